@@ -93,10 +93,8 @@ async function measureWriters(pair: BenchmarkedPair): Promise<Figures> {
 
 /** The command that starts writers on a machine: node's name, how many, seconds. */
 function installWriter({ product, folder }: BenchmarkedPair): string {
-  if (product === 'holdfast') {
-    const program = fileURLToPath(new URL('holdfast-writer.js', import.meta.url));
-    return `/mnt/runtime/bin/node ${program}`;
-  }
+  if (product === 'holdfast')
+    return '/mnt/runtime/bin/node /media/test/dist-test/bench-cib/holdfast-writer.js';
   const source = fileURLToPath(new URL('../../bench-cib/pacemaker-writer.c', import.meta.url));
   const program = join(folder, 'pacemaker-writer');
   const libraries = '$(pkg-config --cflags --libs pacemaker-cib) -lcrmcommon';

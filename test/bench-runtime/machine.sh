@@ -1,7 +1,7 @@
 #!/bin/sh
 # A simulated computer, run as process 1 of namespaces of its own: machine.sh NAME ADDRESS SWITCH PRODUCT FOLDER
 # SWITCH is the network namespace whose bridge br0 it is plugged into. FOLDER is at /mnt; its part NAME is the
-# machine's disk, and outlives a power cut.
+# machine's disk, and outlives a power cut. The checkout is at /media.
 set -eu
 . "$(dirname "$0")/../agents-debian/network.sh"
 product=$4 folder=$5
@@ -12,6 +12,7 @@ mount -t sysfs sysfs /sys
 [ ! -e /proc/sysrq-trigger ] || mount --bind /dev/null /proc/sysrq-trigger
 mount --bind /proc/sys /proc/sys
 mount -o remount,bind,ro /proc/sys
+mount --bind "$(dirname "$0")/../.." /media
 mount --bind "$folder" /mnt
 mount --bind /mnt/hosts /etc/hosts
 mount -t tmpfs tmpfs /run

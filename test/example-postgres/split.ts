@@ -1,6 +1,5 @@
 /** Without fencing a cut leaves two primaries. Both write; the one that gives way must lose nothing in silence. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import {
   MACHINE_NAMES,
   type MachineName,
@@ -29,7 +28,8 @@ export type SplitResult = {
   readonly said: string;
 };
 
-const WRITER = fileURLToPath(new URL('writer-main.js', import.meta.url));
+/** The machines have the checkout at /mnt; its own path may be below a folder that their disks hide. */
+const WRITER = '/mnt/test/dist-test/example-postgres/writer-main.js';
 /** Each side writes numbers of its own. */
 const FIRST_NUMBER: Readonly<Record<MachineName, number>> = { haone: 1_000_000, hatwo: 2_000_000 };
 const SPLIT_MS = 5000;

@@ -187,6 +187,7 @@ function plan(host: Host, { seq, cib }: NodeEffect & { kind: 'schedule' }): void
   const planned = planner(cib, host.wallMs());
   spent.scheduleMs += clock() - started;
   spent.schedules += 1;
+  host.watch.decided(host, { cib, wallMs: host.wallMs(), graph: planned.graph });
   const waitMs = drawInSimulation(stage.dice, 2, stage.dice.chance(1, 10) ? 1500 : 40);
   host.laterInDaemon(waitMs, () => {
     host.nodeInput({ kind: 'scheduled', seq, ...planned });
@@ -219,6 +220,7 @@ function runAgent(
   const wallMs = host.wallMs();
   const { lengthMs, birth, end } = host.services.begin(op, () => power.isReachable(host.name));
   const run = host.agents.begin(op, wallMs);
+  host.watch.operationStarted(host, op);
   const exit = (rc: number): void => {
     daemon.calls.delete(call);
     const result = simulatedOpResult(rc, wallMs, stage.agenda.now() - startedAt);
@@ -226,6 +228,7 @@ function runAgent(
   };
   daemon.calls.set(call, () => {
     if (!host.agents.end(run, undefined)) return;
+    host.watch.operationEnded(host, op, OCF.error);
     host.laterInDaemon(drawInSimulation(stage.dice, 1, 20), () => {
       exit(1);
     });
@@ -242,6 +245,7 @@ function runAgent(
     if (run.isOver) return;
     const rc = end();
     host.agents.end(run, rc);
+    if (host.daemon === daemon) host.watch.operationEnded(host, op, rc);
     if (rc !== OCF.ok && !(op.task === 'monitor' && rc === OCF.notRunning))
       host.tell(`${what} ends with ${rc}`);
     if (host.daemon === daemon) exit(rc);

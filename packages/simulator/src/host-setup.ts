@@ -1,7 +1,8 @@
 /** What a simulated host is given at the start, and what its checks observe. */
 import type { Milliseconds, NodeName, Note } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
-import type { OperatorAnswer } from '@holdfast/controller';
+import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
+import type { Operation } from '@holdfast/executor';
 import type { NodeConfig, NodeEffect, NodeMachine } from '@holdfast/node';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { RingMembership, RingConfig } from '@holdfast/totem';
@@ -15,6 +16,13 @@ export type SimulatedTransition = {
   readonly graph: TransitionGraph;
   readonly recheckInMs: Milliseconds | undefined;
   readonly notes: readonly Note[];
+};
+
+/** A transition, and what it was calculated from. */
+export type SimulatedDecision = {
+  readonly cib: Cib;
+  readonly wallMs: number;
+  readonly graph: TransitionGraph;
 };
 
 /** The scheduler, or a planted one. */
@@ -85,6 +93,11 @@ export type SimulatedHostWatch = {
   readonly delivered: (host: SimulatedHostIdentity, from: number, payload: Uint8Array) => void;
   /** A device is asked to switch a node off. */
   readonly shoots: (host: SimulatedHostIdentity, target: NodeName) => void;
+  readonly decided: (host: SimulatedHostIdentity, decision: SimulatedDecision) => void;
+  readonly operationStarted: (host: SimulatedHostIdentity, op: Operation) => void;
+  /** Under the daemon that ran it; one that is killed has failed. */
+  readonly operationEnded: (host: SimulatedHostIdentity, op: Operation, rc: number) => void;
+  readonly requested: (host: SimulatedHostIdentity, id: string, request: OperatorRequest) => void;
   readonly answered: (
     host: SimulatedHostIdentity,
     id: string,

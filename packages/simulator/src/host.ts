@@ -230,9 +230,9 @@ export class SimulatedHost implements SimulatedHostFace {
   }
 
   request(id: string, request: OperatorRequest): boolean {
-    const { daemon } = this;
-    if (daemon === undefined) return false;
-    daemon.requests.add(id);
+    if (this.daemon === undefined) return false;
+    this.daemon.requests.add(id);
+    this.watch.requested(this, id, request);
     this.laterInDaemonNow(() => {
       this.nodeInput({ kind: 'request', id, request });
     });

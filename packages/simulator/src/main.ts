@@ -1,6 +1,7 @@
 /** `npm run sim`: simulates clusters from seeds. Exit code 1 where a promise was broken. */
 import { performance } from 'node:perf_hooks';
 import { addSimulationTimeSpent, type SeedOutcome, runSimulationBatch } from './batch.ts';
+import type { ExplanationCounts } from './checks/explanations.ts';
 import type { SimulationTimeSpent } from './host-setup.ts';
 import { runSimulatorCommand, printSimulatorLine, formatSimulatorSeconds } from './command.ts';
 import { type SimulatorOptions, readSimulatorOptions, SIMULATOR_USAGE } from './options.ts';
@@ -14,6 +15,7 @@ type Tally = {
   datagrams: number;
   shots: number;
   faults: number;
+  readonly explained: ExplanationCounts;
   readonly spent: SimulationTimeSpent;
   failure: SeedOutcome | undefined;
 };
@@ -25,6 +27,8 @@ function add(tally: Tally, outcome: SeedOutcome): void {
   tally.datagrams += outcome.datagrams;
   tally.shots += outcome.shots;
   tally.faults += outcome.faults;
+  for (const kind of ['fences', 'moves', 'blocks'] as const)
+    tally.explained[kind] += outcome.explained[kind];
   addSimulationTimeSpent(tally.spent, outcome.spent);
   if (outcome.violation !== undefined && tally.failure === undefined) tally.failure = outcome;
 }
@@ -65,9 +69,12 @@ function sayFailure({ seed, violation, story }: SeedOutcome, options: SimulatorO
 }
 
 function sayTotals(tally: Tally, realMs: number): void {
-  const { spent } = tally;
+  const { spent, explained } = tally;
   printSimulatorLine(
     `${tally.seeds} seeds, ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.shots} fencings, ${tally.events} events in ${formatSimulatorSeconds(realMs)}`,
+  );
+  printSimulatorLine(
+    `explanations checked: ${explained.fences} of fences, ${explained.moves} of moves, ${explained.blocks} of blocks`,
   );
   printSimulatorLine(
     `of the threads' time: rings ${formatSimulatorSeconds(spent.ringMs)}, nodes ${formatSimulatorSeconds(spent.nodeMs)}, scheduler ${formatSimulatorSeconds(spent.scheduleMs)} (${spent.schedules} decisions)`,
@@ -84,6 +91,7 @@ function sayJson(tally: Tally, realMs: number): void {
     events: tally.events,
     shots: tally.shots,
     faults: tally.faults,
+    explained: tally.explained,
     failure: failure?.violation === undefined ? null : { seed: failure.seed, ...failure.violation },
   };
   printSimulatorLine(JSON.stringify(result));
@@ -98,6 +106,7 @@ async function simulateAll(options: SimulatorOptions): Promise<boolean> {
     datagrams: 0,
     shots: 0,
     faults: 0,
+    explained: { fences: 0, moves: 0, blocks: 0 },
     spent: { ringMs: 0, nodeMs: 0, scheduleMs: 0, schedules: 0 },
     failure: undefined,
   };

@@ -41,6 +41,7 @@ export type PlantedBug =
   | 'lost-attributes'
   | 'stale-attributes'
   | 'forgotten-orders'
+  | 'stale-reasons'
   | NonNullable<PlantedVotes>;
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -57,6 +58,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   'lost-attributes',
   'stale-attributes',
   'forgotten-orders',
+  'stale-reasons',
   ...PLANTED_VOTES,
 ];
 

@@ -2,6 +2,7 @@
 import { InvariantError } from '@holdfast/base';
 import { readNodeMachine } from '@holdfast/node';
 import { differenceBetweenHosts, whyNotConverged } from './checks/converged.ts';
+import type { ExplanationCounts } from './checks/explanations.ts';
 import { cutAgainAndAgain, type Pace } from './cuts.ts';
 import { checkAcknowledgedWrites } from './checks/promises.ts';
 import { Repairs } from './repairs.ts';
@@ -37,6 +38,8 @@ export type SimulationVerdict = {
   readonly datagrams: number;
   readonly shots: number;
   readonly faults: number;
+  /** Decisions whose explanation was checked. */
+  readonly explained: ExplanationCounts;
   readonly spent: SimulationTimeSpent;
   readonly lines: (count?: number) => readonly string[];
 };
@@ -73,6 +76,7 @@ export function simulateCluster(
     datagrams: network.sent,
     shots: shots.hits.length,
     faults: faults.count,
+    explained: world.explanations?.counts ?? { fences: 0, moves: 0, blocks: 0 },
     spent,
     lines: (count) => stage.history.lines(count),
   };

@@ -5,21 +5,15 @@ import { totemTimeouts } from '@holdfast/totem';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import { SimulatedArbitrator } from './arbitrator.ts';
 import { SimulationEventQueue } from './event-queue.ts';
-import { DeliveryOrderChecker } from './checks/order.ts';
 import { SimulatedAttributeAgents } from './attribute-agents.ts';
-import { DampeningChecker } from './checks/dampening.ts';
+import { ExplanationChecker } from './checks/explanations.ts';
 import { OwnershipChecker } from './checks/owners.ts';
-import { checkSplitQuorum } from './checks/split-quorum.ts';
+import { WorldRecord } from './checks/world-record.ts';
 import { FencingChecker } from './checks/fencing.ts';
 import { FaultInjector } from './faults.ts';
 import { SimulationHistory } from './history.ts';
 import { SimulatedHost } from './host.ts';
-import type {
-  SimulatedHostSetup,
-  SimulatedHostWatch,
-  SimulatorPlanner,
-  SimulationTimeSpent,
-} from './host-setup.ts';
+import type { SimulatedHostSetup, SimulatorPlanner, SimulationTimeSpent } from './host-setup.ts';
 import { SimulatedNetwork } from './network.ts';
 import { SimulatedOperator } from './operator.ts';
 import type { SimulationPlan, PlannedNode } from './plan.ts';
@@ -32,6 +26,7 @@ import {
 import { PLANTED_VOTES } from './planted-votes.ts';
 import { SimulatedPower, type SimulatedPowerWatch } from './power.ts';
 import type { SimulationContext } from './simulation-context.ts';
+import { watchHosts } from './watch-hosts.ts';
 
 /** 2026-01-01T00:00:00Z: the wall clock at virtual time 0. */
 const WALL_START_MS = 1_767_225_600_000;
@@ -44,6 +39,7 @@ export type SimulatedCluster = {
   readonly power: SimulatedPower;
   readonly owners: OwnershipChecker;
   readonly shots: FencingChecker;
+  readonly explanations: ExplanationChecker | undefined;
   readonly operator: SimulatedOperator;
   readonly attributes: SimulatedAttributeAgents;
   readonly faults: FaultInjector;
@@ -94,10 +90,10 @@ export function createSimulatedCluster(
   );
   const isUndampened = plan.plant === 'undampened';
   const attributes = new SimulatedAttributeAgents(stage, hosts, { seed: plan.seed, isUndampened });
-  const watch = watchHosts({
-    ...{ stage, byId, owners, shots, operator, attributes },
-    hasArbitrator: plan.hasArbitrator,
-  });
+  const record = new WorldRecord(() => stage.agenda.now());
+  const explanations = explanationCheckerOf(plan, { stage, record, owners });
+  const watchers = { owners, shots, operator, attributes, explanations };
+  const watch = watchHosts({ ...watchers, stage, byId, record, hasArbitrator: plan.hasArbitrator });
   const arbitrator = arbitratorOf(plan, { stage, network, hostOf: (id) => byId.get(id) });
   const planner =
     plan.plant === 'no-fence-wait' ? plantMissingFenceWait(honestPlanner) : honestPlanner;
@@ -114,8 +110,16 @@ export function createSimulatedCluster(
     });
   }
   const faults = new FaultInjector({ stage, hosts, network, power, arbitrator }, plan.pauseMsMax);
-  const watchers = { owners, shots, operator, attributes };
   return { plan, stage, hosts, network, power, ...watchers, faults, spent, arbitrator };
+}
+
+/** Asking why takes time, which the search for another planted fault is spared. */
+function explanationCheckerOf(
+  plan: SimulationPlan,
+  around: ConstructorParameters<typeof ExplanationChecker>[1],
+): ExplanationChecker | undefined {
+  const isAsked = plan.plant === undefined || plan.plant === 'stale-reasons';
+  return isAsked ? new ExplanationChecker(plan, around) : undefined;
 }
 
 function arbitratorOf(
@@ -220,69 +224,6 @@ function watchPower(
     onPower: (node) => hostOf(node)?.powerOn(),
     onProof: (node) => {
       owners.proven(node);
-    },
-  };
-}
-
-type Watchers = {
-  readonly stage: SimulationContext;
-  readonly byId: ReadonlyMap<number, SimulatedHost>;
-  readonly owners: OwnershipChecker;
-  readonly shots: FencingChecker;
-  readonly operator: SimulatedOperator;
-  readonly attributes: SimulatedAttributeAgents;
-  readonly hasArbitrator: boolean;
-};
-
-function watchHosts(watchers: Watchers): SimulatedHostWatch {
-  const { stage, byId, owners, shots, operator, attributes, hasArbitrator } = watchers;
-  const order = new DeliveryOrderChecker(stage);
-  const dampening = new DampeningChecker(stage);
-  return {
-    began: (host) => {
-      order.forget(host);
-      attributes.began(host);
-    },
-    started: (host, resource) => {
-      owners.started(host, resource);
-    },
-    stopped: (host, resource) => {
-      owners.stopped(host, resource);
-    },
-    lost: (host, resources) => {
-      owners.lost(host, resources);
-      attributes.ended(host);
-    },
-    left: (host) => {
-      attributes.ended(host);
-    },
-    stepped: (host, node) => {
-      dampening.stepped(host, node);
-      const stepped = hasArbitrator ? byId.get(host.id) : undefined;
-      if (stepped !== undefined) checkSplitQuorum(stage, [...byId.values()], stepped);
-    },
-    proven: (host, at) => {
-      owners.proven(host.name, at);
-    },
-    delivered: (host, from, payload) => {
-      order.delivered(host, from, payload);
-    },
-    membership: (host, event) => {
-      order.membership(host, event);
-      if (event.kind !== 'regular') return;
-      attributes.membership(host, event.members);
-      for (const id of event.members) {
-        const member = byId.get(id);
-        if (member?.daemon !== undefined && id !== host.id)
-          owners.back(member.name, member.daemon.startedAt);
-      }
-    },
-    shoots: (host, target) => {
-      if (!operator.hasAskedToFence(target)) shots.onFenceOrdered(host, target);
-    },
-    answered: (_, id, answer) => {
-      operator.answered(id, answer);
-      attributes.answered(id, answer);
     },
   };
 }

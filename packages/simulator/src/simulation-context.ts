@@ -21,6 +21,7 @@ export type CheckerName =
   | 'dampening'
   | 'liveness'
   | 'answers'
+  | 'explained'
   | 'invariant';
 
 export type Violation = {

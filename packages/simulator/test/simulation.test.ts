@@ -104,6 +104,11 @@ void t.test(
         why: 'a new DC orders a start that is under way',
       },
       {
+        plant: 'stale-reasons',
+        checkers: ['explained'],
+        why: 'a decision is explained with the reasons of the one before',
+      },
+      {
         plant: 'double-vote',
         checkers: ['two-quorate-parts'],
         why: 'the arbitrator says yes to both halves',

@@ -1,0 +1,196 @@
+/** What each clause of an explanation claims, and whether the world's record agrees. */
+import type { NodeName } from '@holdfast/base';
+import { type Configuration, mergeNvSets } from '@holdfast/cib';
+import type { SimulationPlan } from '../plan.ts';
+import type { WorldRecord } from './world-record.ts';
+
+/** The result of an operation has reached the DC after so long in one ring, whatever was lost on the way. */
+const DELIVERED_MS = 10_000;
+
+export type ClaimContext = {
+  readonly record: WorldRecord;
+  readonly plan: Pick<SimulationPlan, 'nodes' | 'waitForAll' | 'hasArbitrator' | 'lastManStanding'>;
+  /** As it was drawn: operators change nothing of it but node attributes and times. */
+  readonly configuration: Configuration;
+  readonly now: number;
+  readonly dc: NodeName;
+  /** The primitives of what is asked about. */
+  readonly subject: readonly string[];
+  /** The nodes that the line is about; all, where it names none. */
+  readonly nodes: readonly string[];
+  /** Where the transition starts a primitive. */
+  readonly startsOn: (resource: string) => string | undefined;
+};
+
+type Claim = readonly [RegExp, (context: ClaimContext, ...words: string[]) => boolean];
+
+const CLAIMS: readonly Claim[] = [
+  [/^(\w+) is lost and not proven off$/, isAbsent],
+  [
+    /^(?:peer is no longer part of the cluster|node is unclean)$/,
+    (context) => someNode(context, isAbsent),
+  ],
+  [/^(\w+) is offline$/, isOffline],
+  [/^(\w+) is on standby$/, ({ record, dc }, node) => record.mayBeOnStandby(dc, node)],
+  [/^(\w+) is leaving$/, ({ record }, node) => record.isAskedToStop(node)],
+  [/^(\w+) must be fenced first$/, (context, node) => isMember(context, node)],
+  [/^([\w-]+?)_(start|stop|monitor)_\d+ failed on (\w+)$/, hasFailed],
+  [/^fail-count (\w+) of ([\w-]+) there(?:, migration-threshold (\d+))?$/, hasFailCount],
+  [/^this partition has no quorum, no-quorum-policy=(\w+)$/, lacksQuorum],
+  [/^constraint ([\w-]+)(?:, by colocation [\w-]+)?$/, isPreferred],
+  [/^resource-stickiness=(\d+) of rsc_defaults(?:, by colocation [\w-]+)?$/, hasStickiness],
+  [/^colocation ([\w-]+) with ([\w-]+), which is on (\w+)$/, isColocatedOn],
+  [
+    /^colocation ([\w-]+) with ([\w-]+), which (?:is there|runs nowhere|cannot start)$/,
+    isColocated,
+  ],
+  [/^colocation ([\w-]+), by what ([\w-]+) prefers$/, isColocated],
+  [/^order ([\w-]+)$/, (context, id) => constraintOf(context, id)?.kind === 'order'],
+  [/^[\w-]+ starts after ([\w-]+)$/, isOrderedFirst],
+  [/^its score there is lower \((\w+) against (\w+)\)$/, (_, a, b) => scoreOf(a) < scoreOf(b)],
+  [/^as good as (\w+), where fewer resources run, or which comes first$/, isTie],
+];
+
+/** Why the clause is not to be believed; undefined: it is true. A clause that is not understood is not believed. */
+export function objectionTo(clause: string, context: ClaimContext): string | undefined {
+  for (const [pattern, holds] of CLAIMS) {
+    const found = pattern.exec(clause);
+    if (found === null) continue;
+    return holds(context, ...found.slice(1)) ? undefined : 'the record of the world says otherwise';
+  }
+  return 'the simulator cannot check it';
+}
+
+/** It was started there, or failed there, and no stop has ended since that the DC must know of. */
+export function mayBeActive(context: ClaimContext, node: string, resource: string): boolean {
+  const { record, dc, now } = context;
+  const { activeAt, stoppedAt } = record.resourceOn(node, resource);
+  if (activeAt === undefined) return false;
+  if (stoppedAt === undefined || stoppedAt <= activeAt) return true;
+  const [ring] = record.ringsOf(dc);
+  if (ring === undefined || !ring.members.some((member) => member === node)) return true;
+  return now - Math.max(stoppedAt, ring.since) < DELIVERED_MS;
+}
+
+/** The primitives that an id of the configuration stands for. */
+export function primitivesCalled({ resources }: Configuration, id: string): readonly string[] {
+  const group = resources.find((each) => each.id === id);
+  return group?.kind === 'group' ? group.members.map((member) => member.id) : [id];
+}
+
+function someNode(
+  context: ClaimContext,
+  holds: (context: ClaimContext, node: string) => boolean,
+): boolean {
+  return context.nodes.some((node) => holds(context, node));
+}
+
+function isMember({ record, dc }: ClaimContext, node: string): boolean {
+  return record.ringsOf(dc).some(({ members }) => members.some((member) => member === node));
+}
+
+function isAbsent({ record, dc }: ClaimContext, node: string): boolean {
+  return record.ringsOf(dc).some(({ members }) => members.every((member) => member !== node));
+}
+
+/** It was really down at some time since the DC last met it. */
+function isOffline({ record, dc }: ClaimContext, node: string): boolean {
+  return (record.downAt(node) ?? -Infinity) >= (record.metAt(dc, node) ?? 0);
+}
+
+function hasFailed(
+  { record }: ClaimContext,
+  resource: string,
+  task: string,
+  node: string,
+): boolean {
+  return record.resourceOn(node, resource).failures.includes(task);
+}
+
+/** A failed start or stop counts as infinitely many failures. */
+function hasFailCount(
+  context: ClaimContext,
+  count: string,
+  resource: string,
+  threshold?: string,
+): boolean {
+  if (threshold !== undefined && threshold !== resourceDefault(context, 'migration-threshold'))
+    return false;
+  return someNode(context, ({ record }, node) => {
+    const { failures } = record.resourceOn(node, resource);
+    return count === 'INFINITY'
+      ? failures.some((task) => task !== 'monitor')
+      : failures.length >= Number(count);
+  });
+}
+
+function lacksQuorum({ record, plan, configuration, dc }: ClaimContext, policy: string): boolean {
+  if (mergeNvSets(configuration.properties).get('no-quorum-policy') !== policy) return false;
+  const count = plan.nodes.length;
+  const hasMetAll = plan.nodes.every(
+    ({ name }) => name === dc || record.metAt(dc, name) !== undefined,
+  );
+  // With two_node one is enough, once it has seen the other.
+  if (count === 2 && !plan.hasArbitrator) return !hasMetAll;
+  const mayWait = plan.waitForAll || plan.lastManStanding;
+  return record
+    .ringsOf(dc)
+    .some(({ members }) => members.length * 2 <= count || (mayWait && members.length < count));
+}
+
+function constraintOf(
+  { configuration }: ClaimContext,
+  id: string,
+): Configuration['constraints'][number] | undefined {
+  return configuration.constraints.find((each) => each.id === id);
+}
+
+/** It names another node than those that the line is about. */
+function isPreferred(context: ClaimContext, id: string): boolean {
+  const location = constraintOf(context, id);
+  if (location?.kind !== 'location' || location.node === undefined) return false;
+  return !context.nodes.includes(location.node);
+}
+
+function resourceDefault({ configuration }: ClaimContext, name: string): string | undefined {
+  return mergeNvSets(configuration.resourceDefaults).get(name);
+}
+
+function hasStickiness(context: ClaimContext, value: string): boolean {
+  return resourceDefault(context, 'resource-stickiness') === value;
+}
+
+function isColocated(context: ClaimContext, id: string, other: string): boolean {
+  const colocation = constraintOf(context, id);
+  if (colocation?.kind !== 'colocation' || colocation.what.kind !== 'pair') return false;
+  const { dependent, primary } = colocation.what;
+  return [dependent, primary].some((each) => isPartOf(context, each, other));
+}
+
+function isColocatedOn(context: ClaimContext, id: string, other: string, node: string): boolean {
+  const isThere = (resource: string): boolean =>
+    context.startsOn(resource) === node || mayBeActive(context, node, resource);
+  return (
+    isColocated(context, id, other) && primitivesCalled(context.configuration, other).some(isThere)
+  );
+}
+
+function isOrderedFirst(context: ClaimContext, first: string): boolean {
+  return context.configuration.constraints.some(
+    ({ kind, what }) =>
+      kind === 'order' && what.kind === 'pair' && isPartOf(context, what.first, first),
+  );
+}
+
+function isPartOf({ configuration }: ClaimContext, whole: string, part: string): boolean {
+  return whole === part || primitivesCalled(configuration, whole).includes(part);
+}
+
+/** All of them are there. */
+function isTie(context: ClaimContext, best: string): boolean {
+  return [best, ...context.nodes].every((node) => isMember(context, node));
+}
+
+function scoreOf(text: string): number {
+  return text === 'INFINITY' ? Infinity : Number(text);
+}

@@ -1,0 +1,205 @@
+/**
+ * Every fence, move and block is explained, and the explanation agrees with the world's record. What is
+ * judged is the text that `crm explain` prints.
+ */
+import { assert, epochMs, type NodeName } from '@holdfast/base';
+import { type Cib, type Configuration, decodeCibFile, readCibElement } from '@holdfast/cib';
+import { explainText, schedule, scheduleAnswer } from '@holdfast/scheduler';
+import type { TransitionGraph } from '@holdfast/transition';
+import type { SimulatedDecision } from '../host-setup.ts';
+import type { SimulationPlan } from '../plan.ts';
+import { reportViolation, type SimulationContext } from '../simulation-context.ts';
+import {
+  type ClaimContext,
+  mayBeActive,
+  objectionTo,
+  primitivesCalled,
+} from './explanation-claims.ts';
+import type { OwnershipChecker } from './owners.ts';
+import type { WorldRecord } from './world-record.ts';
+
+export type ExplanationCounts = { fences: number; moves: number; blocks: number };
+
+type Ledger = NonNullable<ReturnType<typeof schedule>['ledger']>;
+
+type Surroundings = {
+  readonly stage: SimulationContext;
+  readonly record: WorldRecord;
+  readonly owners: OwnershipChecker;
+};
+
+/** One decision, as it is asked about. */
+type Inquiry = {
+  readonly ledger: () => Ledger;
+  readonly context: ClaimContext;
+};
+
+const REASON_LINE =
+  /^ +(?:not ([\w, ]+?)|[\w-]+ cannot (?:run|be stopped there)|it is fenced \(\w+\)|it takes nothing|nothing is done with it): (.*)$/;
+
+export class ExplanationChecker {
+  readonly counts: ExplanationCounts = { fences: 0, moves: 0, blocks: 0 };
+  readonly #stage: SimulationContext;
+  readonly #plan: SimulationPlan;
+  readonly #record: WorldRecord;
+  readonly #configuration: Configuration;
+  readonly #owners: OwnershipChecker;
+  readonly #lastOwners = new Map<string, NodeName>();
+  readonly #explainedFences = new Set<NodeName>();
+  /** For the planted fault. */
+  #previousCib: Cib | undefined;
+
+  constructor(plan: SimulationPlan, { stage, record, owners }: Surroundings) {
+    this.#stage = stage;
+    this.#plan = plan;
+    this.#record = record;
+    this.#owners = owners;
+    this.#configuration = firstConfigurationOf(plan);
+  }
+
+  onServiceStart(node: NodeName, resource: string): void {
+    this.#lastOwners.set(resource, node);
+  }
+
+  /** A device is asked to switch a node off, and no operator has asked for it. */
+  onFenceOrdered(node: NodeName, target: NodeName): void {
+    if (!this.#explainedFences.has(target))
+      this.#object(`${node} fences ${target}, and no decision has said why`);
+  }
+
+  onDecision(dc: NodeName, { cib, wallMs, graph }: SimulatedDecision): void {
+    const explained = this.#plan.plant === 'stale-reasons' ? (this.#previousCib ?? cib) : cib;
+    this.#previousCib = cib;
+    let ledger: Ledger | undefined;
+    const inquiry: Inquiry = {
+      ledger: () => (ledger ??= ledgerOf(explained, wallMs)),
+      context: this.#contextOf(dc, graph),
+    };
+    for (const action of graph.actions)
+      if (action.kind === 'fence') this.#checkFence(inquiry, action.target);
+    for (const { id } of cib.configuration.resources) {
+      const subject = primitivesCalled(cib.configuration, id);
+      if (!subject.some((each) => this.#plan.resources.includes(each))) continue;
+      this.#checkResource({ ...inquiry, context: { ...inquiry.context, subject } }, id);
+    }
+  }
+
+  #contextOf(dc: NodeName, graph: TransitionGraph): ClaimContext {
+    const starts = new Map(
+      graph.actions.flatMap((action) =>
+        action.kind === 'resource' && action.task === 'start'
+          ? [[action.resource, action.node]]
+          : [],
+      ),
+    );
+    return {
+      record: this.#record,
+      plan: this.#plan,
+      configuration: this.#configuration,
+      now: this.#stage.agenda.now(),
+      dc,
+      subject: [],
+      nodes: this.#plan.nodes.map(({ name }) => name),
+      startsOn: (resource) => starts.get(resource),
+    };
+  }
+
+  #checkFence({ ledger, context }: Inquiry, target: NodeName): void {
+    const answer = scheduleAnswer(ledger(), target) ?? '';
+    this.counts.fences += 1;
+    this.#explainedFences.add(target);
+    if (!/^ +it is fenced \(\w+\): /m.test(answer))
+      this.#object(`${context.dc} fences ${target}, and says only: ${answer}`);
+    this.#checkReasons(answer, { ...context, nodes: [target] });
+  }
+
+  #checkResource({ ledger, context }: Inquiry, id: string): void {
+    const { subject, startsOn, record, dc } = context;
+    const members = record.ringsOf(dc).flatMap((ring) => ring.members);
+    const isServed = (each: string): boolean =>
+      members.some((at) => this.#owners.ownersOf(each).has(at));
+    if (subject.every((each) => startsOn(each) === undefined && isServed(each))) return;
+    const answer = scheduleAnswer(ledger(), id) ?? '';
+    this.#checkState(answer, context);
+    this.#checkReasons(answer, context);
+    const isHeld = ledger()
+      .explain(id)
+      ?.parts.some(
+        ({ id: part, active, next }) =>
+          startsOn(part) === undefined && (next === undefined || !active.includes(next)),
+      );
+    if (isHeld === true) {
+      this.counts.blocks += 1;
+      if (!/^ +[\w-]+ cannot /m.test(answer))
+        this.#object(`${dc} does not start ${id}, and says only: ${answer}`);
+      return;
+    }
+    const [first = id] = subject;
+    const [from, to] = [this.#lastOwners.get(first), startsOn(first)];
+    if (from !== undefined && to !== undefined && from !== to)
+      this.#checkMove({ ledger, context }, id, from);
+  }
+
+  /** The short answer has room for the reasons of three nodes; `--all` has the others. */
+  #checkMove({ ledger, context }: Inquiry, id: string, from: NodeName): void {
+    this.counts.moves += 1;
+    const all = explainText(ledger(), id) ?? '';
+    const line = all.split('\n').find((each) => each.trim().startsWith(`not ${from}: `));
+    if (line === undefined)
+      this.#object(`${context.dc} moves ${id} away from ${from}, and says only: ${all}`);
+    else this.#checkReasons(line, context);
+  }
+
+  /** `web runs on haone; it will run on hatwo`. */
+  #checkState(answer: string, context: ClaimContext): void {
+    const { subject, startsOn, dc } = context;
+    const [state = ''] = answer.split('\n');
+    const nodesAfter = (words: RegExp): readonly string[] =>
+      words.exec(state)?.[1]?.split(/, | and /) ?? [];
+    const active = nodesAfter(/ runs on ([^;]+)/);
+    const planned = nodesAfter(/ it (?:starts|will run) on ([^;]+)/);
+    const isActive = (node: string): boolean =>
+      subject.some((each) => mayBeActive(context, node, each));
+    const isPlanned = (node: string): boolean =>
+      active.includes(node) || subject.some((each) => startsOn(each) === node);
+    const isTold = (each: string): boolean =>
+      [undefined, ...active, ...planned].includes(startsOn(each));
+    if (!active.every(isActive) || !planned.every(isPlanned) || !subject.every(isTold))
+      this.#object(`${dc} says "${state}", and the record of the world says otherwise: ${answer}`);
+  }
+
+  #checkReasons(answer: string, context: ClaimContext): void {
+    for (const line of answer.split('\n')) {
+      if (!line.startsWith(' ') || line.includes(' more reasons for other nodes: ')) continue;
+      const [, nodes, reasons = line] = REASON_LINE.exec(line) ?? [];
+      const about = nodes === undefined ? context : { ...context, nodes: nodes.split(', ') };
+      for (const clause of reasons.split(/[;:] /)) {
+        const objection = objectionTo(clause, about);
+        if (objection !== undefined)
+          this.#object(`${context.dc} says "${clause}", and ${objection}: ${answer}`);
+      }
+    }
+  }
+
+  #object(text: string): void {
+    reportViolation(this.#stage, 'explained', text.trimEnd());
+  }
+}
+
+/** An explanation decides the cluster again for each cause: it is made once for a resource. */
+function ledgerOf(cib: Cib, wallMs: number): Ledger {
+  const { ledger } = schedule({ cib, now: epochMs(wallMs), explain: true });
+  assert(ledger !== undefined, 'an explained decision has a ledger');
+  const known = new Map<string, ReturnType<Ledger['explain']>>();
+  const explain: Ledger['explain'] = (name) => {
+    if (!known.has(name)) known.set(name, ledger.explain(name));
+    return known.get(name);
+  };
+  return { ...ledger, explain };
+}
+
+function firstConfigurationOf({ firstCib }: SimulationPlan): Configuration {
+  const file = decodeCibFile(firstCib);
+  assert(file.ok, 'the drawn configuration is stored');
+  return readCibElement(file.value.root).cib.configuration;
+}

@@ -1,0 +1,154 @@
+/** What really happened in a simulation, kept apart from what any daemon believes. */
+import { type NodeName, OCF } from '@holdfast/base';
+import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
+
+type RecordedOperation = {
+  readonly resource: string;
+  readonly task: string;
+  readonly intervalMs: number;
+};
+
+type StandbyRequest = {
+  readonly isOn: boolean;
+  readonly askedAt: number;
+  answeredAt: number | undefined;
+  /** Where it was acknowledged as durable; empty: it was not. */
+  storedOn: readonly string[];
+};
+
+type ResourceRecord = {
+  /** When it was last started there, or failed there: from then on it may be active. */
+  activeAt: number | undefined;
+  stoppedAt: number | undefined;
+  /** The task of each operation that failed. */
+  readonly failures: string[];
+};
+
+type RingRecord = { readonly members: readonly NodeName[]; readonly since: number };
+
+type NodeRecord = {
+  /** Its daemon's rings, the newest first; two are kept. */
+  rings: readonly RingRecord[];
+  /** When each other node was last in a new view of its present daemon. */
+  readonly metAt: Map<NodeName, number>;
+  /** When it last was without power, or its daemon left the cluster. */
+  downAt: number | undefined;
+  isAskedToStop: boolean;
+  readonly standby: StandbyRequest[];
+  readonly resources: Map<string, ResourceRecord>;
+};
+
+export class WorldRecord {
+  readonly #now: () => number;
+  readonly #nodes = new Map<string, NodeRecord>();
+  readonly #openRequests = new Map<string, StandbyRequest>();
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  onDaemonStart(name: NodeName): void {
+    const node = this.#node(name);
+    node.rings = [];
+    node.metAt.clear();
+  }
+
+  onMembership(name: NodeName, members: readonly NodeName[]): void {
+    const node = this.#node(name);
+    node.rings = [{ members, since: this.#now() }, ...node.rings.slice(0, 1)];
+  }
+
+  /** Its members have heard each other out: a ring that breaks before that is no meeting. */
+  onViewAgreed(name: NodeName, members: readonly NodeName[]): void {
+    const { metAt } = this.#node(name);
+    for (const member of members) if (member !== name) metAt.set(member, this.#now());
+  }
+
+  onDown(name: NodeName): void {
+    this.#node(name).downAt = this.#now();
+  }
+
+  onRequest(name: NodeName, id: string, request: OperatorRequest): void {
+    if (request.kind === 'stop') this.#node(name).isAskedToStop = true;
+    if (request.kind !== 'set-attribute' || request.name !== 'standby') return;
+    const isOn = request.value === 'on';
+    const standby = { isOn, askedAt: this.#now(), answeredAt: undefined, storedOn: [] };
+    this.#node(request.node).standby.push(standby);
+    this.#openRequests.set(id, standby);
+  }
+
+  onAnswer(id: string, answer: OperatorAnswer): void {
+    const standby = this.#openRequests.get(id);
+    if (standby === undefined) return;
+    this.#openRequests.delete(id);
+    standby.answeredAt = this.#now();
+    if (answer.kind === 'receipt' && answer.receipt.durable)
+      standby.storedOn = answer.receipt.storedOn;
+  }
+
+  onOperationStart(name: NodeName, { resource, task }: RecordedOperation): void {
+    if (task === 'start') this.#resource(name, resource).activeAt = this.#now();
+  }
+
+  onOperationEnd(name: NodeName, op: RecordedOperation, rc: number): void {
+    const resource = this.#resource(name, op.resource);
+    const isProbe = op.task === 'monitor' && op.intervalMs === 0;
+    if (rc === OCF.ok && op.task === 'stop') resource.stoppedAt = this.#now();
+    if (rc === OCF.ok || (isProbe && rc === OCF.notRunning)) return;
+    resource.failures.push(op.task);
+    resource.activeAt = this.#now();
+  }
+
+  /** The ring that a node is in; in the moment of a change also the one before, which its queue may still hold. */
+  ringsOf(name: NodeName): readonly RingRecord[] {
+    const { rings } = this.#node(name);
+    return rings[0]?.since === this.#now() ? rings : rings.slice(0, 1);
+  }
+
+  /** When the present daemon of `observer` last agreed on a view with `name`. */
+  metAt(observer: NodeName, name: string): number | undefined {
+    return this.#node(observer).metAt.get(name as NodeName);
+  }
+
+  downAt(name: string): number | undefined {
+    return this.#node(name).downAt;
+  }
+
+  isAskedToStop(name: string): boolean {
+    return this.#node(name).isAskedToStop;
+  }
+
+  /** Somebody asked for standby, and `observer` has not stored a later request that ends it. */
+  mayBeOnStandby(observer: NodeName, name: string): boolean {
+    const { standby } = this.#node(name);
+    const ends = standby.filter(({ isOn, storedOn }) => !isOn && storedOn.includes(observer));
+    return standby.some(
+      ({ isOn, answeredAt = Infinity }) =>
+        isOn && ends.every(({ askedAt }) => askedAt <= answeredAt),
+    );
+  }
+
+  resourceOn(name: string, resource: string): Readonly<ResourceRecord> {
+    return this.#resource(name, resource);
+  }
+
+  #resource(name: string, id: string): ResourceRecord {
+    const { resources } = this.#node(name);
+    const found = resources.get(id) ?? { activeAt: undefined, stoppedAt: undefined, failures: [] };
+    resources.set(id, found);
+    return found;
+  }
+
+  #node(name: string): NodeRecord {
+    const found = this.#nodes.get(name) ?? {
+      rings: [],
+      metAt: new Map<NodeName, number>(),
+      downAt: undefined,
+      isAskedToStop: false,
+      standby: [],
+      resources: new Map<string, ResourceRecord>(),
+    };
+    this.#nodes.set(name, found);
+    return found;
+  }
+}

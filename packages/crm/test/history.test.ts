@@ -217,7 +217,7 @@ void t.test('why it was so then', async (t) => {
     shell.said.out,
     /^Decision 2, 2026-11-\d\d \S+ on haone: quorum was gained\nweb is stopped/,
   );
-  t.match(shell.said.out, 'fail-count 3 of web there, migration-threshold 3');
+  t.match(shell.said.out, 'fail-count 3 of web on haone, migration-threshold 3');
   t.equal(await shell.runCommand('explain', '--at', '5m', 'wob'), 105);
 });
 

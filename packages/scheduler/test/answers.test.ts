@@ -63,7 +63,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web is stopped',
-      '  it cannot run: symmetric-cluster=false, and nothing allows web there',
+      '  it cannot run: symmetric-cluster=false, and nothing allows web on hatwo',
       'Way out: crm configure location web-on-hatwo web 0: hatwo',
     ],
   },
@@ -141,6 +141,7 @@ const table: readonly Answered[] = [
     answer: [
       'web is stopped',
       '  it cannot run: haone is on standby; target-role=Stopped of web',
+      '  not hatwo: constraint never-two; target-role=Stopped of web',
       'Way out: crm node online haone; crm resource start web',
     ],
   },
@@ -208,7 +209,7 @@ const table: readonly Answered[] = [
     answer: [
       'g runs on haone',
       '  not hatwo: hatwo is on standby; constraint never-two; fail-count INFINITY of web there',
-      'To have it on hatwo: crm node online hatwo; crm configure delete never-two; crm resource cleanup web hatwo',
+      'To have it on hatwo: crm node online hatwo; crm configure delete never-two; crm resource cleanup web hatwo; crm resource move g hatwo',
     ],
   },
   {

@@ -94,8 +94,7 @@ void t.test('what cannot be done says what holds it up', (t) => {
     },
   });
   const start = ledger?.explain('web')?.actions.find(({ isDone }) => !isDone);
-  t.equal(start?.why, 'no quorum');
-  t.same(start?.blockedBy, ['no quorum']);
+  t.same(start?.blockedBy, ['the lack of quorum']);
   t.end();
 });
 
@@ -108,7 +107,7 @@ void t.test('an action tells what began it, and by which constraint', (t) => {
   });
   const why = (name: string, action: string): string | undefined =>
     ledger?.explain(name)?.actions.find((each) => each.action === action)?.why;
-  t.equal(why('db', 'db_stop_0 haone'), 'db_monitor_10000 failed');
+  t.equal(why('db', 'db_stop_0 haone'), 'db_monitor_10000 failed on haone');
   t.equal(why('web', 'web_stop_0 haone'), 'db_start_0 haone needs it, by order db-first');
   t.end();
 });

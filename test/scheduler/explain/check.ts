@@ -1,39 +1,31 @@
 /** Asks why in many clusters, and counts what was not true, by kind. */
-import { prng, type Prng } from '@holdfast/base';
+import { prng } from '@holdfast/base';
 import { draw, changed } from '../compare/change.ts';
 import { treesIn } from '../fuzz-run.ts';
 import { COLLECTIONS } from '../places.ts';
 import { loosen, type Tree } from '../tree.ts';
-import { type Claim, readClaims } from './claims.ts';
-import type { Decision } from './decision.ts';
-import { Experiment, judge, type Verdict } from './judge.ts';
+import { answersAbout } from './answers.ts';
+import { readClaims } from './claims.ts';
+import { Experiment } from './experiment.ts';
+import { judge } from './judge.ts';
+import type { Verdict } from './verdict.ts';
 
 /** Asked of one cluster: many are better than much of one. */
 const ASKED_MAX = 5;
-/** Lines that are read at a glance. */
-const SHORT = 6;
 /** Larger documents take the time of hundreds of others. */
 const ELEMENTS_MAX = 400;
 
-export type CheckedForm = {
-  readonly form: string;
-  readonly verdict: Verdict;
-  count: number;
-  /** Where it was first met. */
+export type JudgedLine = { readonly line: string; readonly verdict: Verdict };
+
+export type JudgedAnswer = {
   readonly seed: number;
-  readonly line: string;
+  readonly subject: string;
+  readonly isOfNode: boolean;
+  /** The short answer, and that of `--all`. */
+  readonly texts: readonly [short: string, all: string];
+  /** A line that says several things is here once for each. */
+  readonly lines: readonly JudgedLine[];
 };
-
-export type CheckReport = {
-  readonly asked: number;
-  readonly lines: number;
-  /** Answers of at most six lines. */
-  readonly short: number;
-  readonly longest: number;
-  readonly wrong: readonly CheckedForm[];
-};
-
-export type CheckPlan = { readonly resources: number; readonly seed: number };
 
 export function recordedClusters(): readonly Tree[] {
   return COLLECTIONS.flatMap(({ folder, skip }) => (skip === false ? treesIn(folder) : []))
@@ -53,44 +45,26 @@ export function clusterOf(clusters: readonly Tree[], seed: number): Tree {
   return changed(base, seed % 2 === 0 ? [] : draw(seed, 3));
 }
 
-export function checkExplanations({ resources, seed: first }: CheckPlan): CheckReport {
-  const clusters = recordedClusters();
-  const wrong = new Map<string, CheckedForm>();
-  let [asked, lines, short, longest] = [0, 0, 0, 0];
-  for (let seed = first; asked < resources; seed += 1) {
-    const experiment = new Experiment(clusterOf(clusters, seed));
-    for (const answer of answersOf(experiment, prng(seed))) {
-      asked += 1;
-      const { length } = answer.short.trimEnd().split('\n');
-      if (length <= SHORT) short += 1;
-      longest = Math.max(longest, length);
-      const claims = readClaims(`${answer.short}${answer.all}`);
-      lines += claims.length;
-      for (const claim of claims) note(wrong, judge(experiment, claim, claims), claim, seed);
-    }
-  }
-  const sorted = [...wrong.values()].sort((a, b) => b.count - a.count);
-  return { asked, lines, short, longest, wrong: sorted };
+/** Asks about some resources of a cluster, and about one of its nodes that take nothing. */
+export function checkCluster(root: Tree, seed: number): readonly JudgedAnswer[] {
+  const experiment = new Experiment(root);
+  const { resources, nodes, isUsable } = experiment.before;
+  const chance = prng(seed);
+  const drawn = (from: readonly string[], count: number): readonly string[] => {
+    const left = [...from];
+    return from.slice(0, count).flatMap(() => left.splice(chance.below(left.length), 1));
+  };
+  const unusable = nodes.filter((name) => !isUsable(name));
+  const subjects = [...drawn(resources, ASKED_MAX), ...drawn(unusable, 1)];
+  return subjects.map((subject, index) => {
+    const texts = answersAbout(root, subject);
+    const lines = texts.flatMap((text) => judgeAnswer(experiment, text));
+    const isOfNode = index >= Math.min(resources.length, ASKED_MAX);
+    return { seed, subject, isOfNode, texts, lines };
+  });
 }
 
-type Answer = ReturnType<Decision['explain']>;
-
-function answersOf(experiment: Experiment, chance: Prng): readonly Answer[] {
-  const decision = experiment.without([]);
-  const left = [...(decision?.resources ?? [])];
-  const answers: Answer[] = [];
-  while (left.length > 0 && answers.length < ASKED_MAX) {
-    const [resource = ''] = left.splice(chance.below(left.length), 1);
-    if (decision !== undefined) answers.push(decision.explain(resource));
-  }
-  return answers;
-}
-
-function note(wrong: Map<string, CheckedForm>, verdict: Verdict, claim: Claim, seed: number): void {
-  if (verdict === 'true') return;
-  const { form, line } = claim;
-  const key = `${verdict} ${form}`;
-  const known = wrong.get(key);
-  if (known === undefined) wrong.set(key, { form, verdict, count: 1, seed, line: line.trim() });
-  else known.count += 1;
+export function judgeAnswer(experiment: Experiment, text: string): readonly JudgedLine[] {
+  const claims = readClaims(text);
+  return claims.map((claim) => ({ line: claim.line, verdict: judge(experiment, claim, claims) }));
 }

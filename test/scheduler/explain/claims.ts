@@ -1,94 +1,216 @@
-/** What the lines of an answer claim, as a reader would understand them. */
+/** What the lines of an answer claim, as a reader would understand them. No line is passed over. */
+import { readCommand } from './commands.ts';
 import { scoreOf } from './decision.ts';
-import { isRule, type NamedElement, namedElements, type Place } from './elements.ts';
+import type { NamedElement } from './elements.ts';
+import { type Phrase, readPhrase, readPhrases } from './phrases.ts';
 
-type Common = {
+/** What would be so without the causes of a line. `node` or `resource` is empty where it is about none. */
+export type Goal = {
+  readonly kind:
+    | 'runs'
+    /** One more instance of it, where it is cloned. */
+    | 'part-runs'
+    | 'may-run-there'
+    | 'is-there'
+    /** Its score there is as high as where it is now. */
+    | 'as-good'
+    | 'may-be-promoted'
+    | 'managed'
+    | 'stoppable'
+    | 'available'
+    | 'not-fenced';
   readonly resource: string;
   readonly node: string;
-  /** As it was said. */
-  readonly line: string;
-  /** Lines that differ in names and numbers alone have the same. */
-  readonly form: string;
-  readonly elements: readonly NamedElement[];
 };
 
-export type Claim = Common &
-  (
-    | {
-        /** So much of the score, or of the promotion score, comes from the elements. */
-        readonly kind: 'score' | 'promotion';
-        readonly amount: number;
-      }
-    /** Without the elements it could run there; `node` is empty: anywhere. */
-    | { readonly kind: 'barrier' }
-    /** Without the elements the cluster would care for it. */
-    | { readonly kind: 'unmanaged' }
-    | {
-        /** It could run there, and another node is better by so much; 0: by something else. */
-        readonly kind: 'weaker';
-        readonly difference: number;
-      }
-  );
+type Place = { readonly resource: string; readonly node: string };
+export type SumKind = 'score' | 'promotion';
+
+export type ClaimBody =
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'causes'; readonly goal: Goal; readonly phrases: readonly Phrase[] }
+  | {
+      readonly kind: 'way-out';
+      readonly goal: Goal;
+      readonly commands: readonly NamedElement[];
+      readonly isEnough: boolean;
+    }
+  | ({
+      /** So much of the score, or of the promotion score, comes from the cause. */
+      readonly kind: 'term';
+      readonly sum: SumKind;
+      readonly amount: number;
+      readonly phrase: Phrase;
+      /** With and without it, where the line tells that. */
+      readonly tried: readonly number[] | undefined;
+    } & Place)
+  /** Its score there, and where it is: the two numbers, or none where they are said to be equal. */
+  | ({ readonly kind: 'weaker'; readonly scores: readonly number[] } & Place)
+  | ({ readonly kind: 'below-zero'; readonly score: number } & Place)
+  | ({ readonly kind: 'less-promoted'; readonly other: string; readonly scores: number[] } & Place)
+  /** Where things are and will be, and what is done: words that name no cause. */
+  | { readonly kind: 'state' | 'node-state'; readonly subject: string; readonly words: string }
+  | { readonly kind: 'part'; readonly part: string; readonly words: string }
+  | { readonly kind: 'fence'; readonly node: string; readonly op: string }
+  | {
+      readonly kind: 'action';
+      readonly action: string;
+      readonly isDone: boolean;
+      readonly why: string;
+    }
+  | { readonly kind: 'after' | 'held-up'; readonly action: string; readonly others: string[] };
+
+export type Claim = ClaimBody & { readonly line: string };
+
+/** What the lines before have said. */
+type Context = { subject: string; sum: SumKind; action: string; goal: Goal | undefined };
+type Reader = (words: readonly (string | undefined)[], context: Context) => readonly ClaimBody[];
+
+const UNKNOWN = { kind: 'unknown' } as const;
+
+function causes(kind: Goal['kind'], place: Place, why = ''): ClaimBody {
+  const phrases = readPhrases(why, place.node);
+  return phrases === undefined ? UNKNOWN : { kind: 'causes', goal: { kind, ...place }, phrases };
+}
+
+function about(kind: Goal['kind']): Reader {
+  return ([why], { subject }) => [causes(kind, { resource: subject, node: '' }, why)];
+}
+
+const HEADINGS =
+  /^ {2}(?:Its parts:|Why nowhere else:|What is to be done:|Nothing is to be done with it\.|"tried": [a-z ,;]+|\d+ more reasons for other nodes: crm explain --all \S+)$/;
+
+const LINES: readonly (readonly [RegExp, Reader])[] = [
+  [HEADINGS, () => []],
+  [
+    /^ {2}What its (promotion )?scores are made of:$/,
+    ([role], context) => {
+      context.sum = role === undefined ? 'score' : 'promotion';
+      return [];
+    },
+  ],
+  [
+    /^(\S+) ((?:runs on|is stopped).*)$/,
+    ([subject = '', words = '']) => [{ kind: 'state', subject, words }],
+  ],
+  [/^(\S+) (runs .*)$/, ([subject = '', words = '']) => [{ kind: 'node-state', subject, words }]],
+  [/^ {2}it cannot run: (.+)$/, about('runs')],
+  [
+    /^ {2}(\S+) cannot run: (.+)$/,
+    ([resource = '', why]) => [causes('part-runs', { resource, node: '' }, why)],
+  ],
+  [/^ {2}nothing is done with [^\s,]+(?:(?:,| and) [^\s,]+)*?: (.+)$/, about('managed')],
+  [/^ {2}\S+ cannot be stopped (?:there|on \S+): (.+)$/, about('stoppable')],
+  [
+    /^ {2}it takes nothing: (.+)$/,
+    ([why], { subject: node }) => [causes('available', { resource: '', node }, why)],
+  ],
+  [/^(?: {2}it|(\S+)) is fenced \((\w+)\): (.+)$/, readFence],
+  [/^ {2}not promoted on (\S+): (.+)$/, readRole],
+  [
+    /^ +not (\S+(?:, \S+)*): (.+)$/,
+    ([nodes = '', why = ''], { subject: resource }) =>
+      nodes.split(', ').flatMap((node) => readRejection(why, { resource, node })),
+  ],
+  [/^(?:(Way out)|Part of the way out|To have it on (\S+)): (.+)$/, readWayOut],
+  [
+    /^ {4}(\S+) +([+-](?:INFINITY|\d+)) {2}(.+?)(?: \(tried: (\S+) with it, (\S+) without\))?$/,
+    readTerm,
+  ],
+  [/^ {4}(\S+): (on \S+(?: promoted)?|nowhere)(?:(?<=nowhere): (.+))?$/, readPart],
+  [
+    /^ {6}(after|held up by) (.+)$/,
+    ([how, others = ''], { action }) => [
+      { kind: how === 'after' ? 'after' : 'held-up', action, others: others.split(', ') },
+    ],
+  ],
+  [
+    /^ {4}(CANNOT BE DONE: )?((?:Cancel )?\S+_\d+(?: \S+)?|\w+ \S+): (.+)$/,
+    ([blocked, action = '', why = ''], context) => {
+      context.action = action;
+      return [{ kind: 'action', action, isDone: blocked === undefined, why }];
+    },
+  ],
+];
 
 export function readClaims(answer: string): readonly Claim[] {
-  let resource = '';
-  let sums: 'score' | 'promotion' = 'score';
-  return answer.split('\n').flatMap((line) => {
-    if (line.startsWith('  What ')) sums = line.includes('promotion') ? 'promotion' : 'score';
-    const [, subject] = /^(\S+) (?:runs on|is stopped)/.exec(line) ?? [];
-    if (subject !== undefined) resource = subject;
-    return [
-      ...readRejections(line, resource),
-      ...readState(line, resource),
-      ...readTerm(line, resource, sums),
-    ];
+  const [subject = ''] = answer.split(' ', 1);
+  const context: Context = { subject, sum: 'score', action: '', goal: undefined };
+  const lines = answer.split('\n').filter((line) => line !== '');
+  return lines.flatMap((line) => {
+    const [pattern, read] = LINES.find(([each]) => each.test(line)) ?? [];
+    const bodies = read?.(pattern?.exec(line)?.slice(1) ?? [], context) ?? [UNKNOWN];
+    context.goal ??= bodies.find((body) => body.kind === 'causes')?.goal;
+    return bodies.map((body) => ({ ...body, line }));
   });
 }
 
-function readRejections(line: string, resource: string): readonly Claim[] {
-  const [, nodes = '', why = ''] = /^ +not (\S+(?:, \S+)*): (.+)$/.exec(line) ?? [];
-  return nodes === '' || isRule(why)
-    ? []
-    : nodes.split(', ').map((node) => readRejection(line, why, { resource, node }));
-}
-
-function readRejection(line: string, why: string, place: Place): Claim {
-  const elements = namedElements(why, place);
-  const common = { ...place, line, form: formOf(why, place.node), elements };
-  const [, own, best] = /\((\S+) against (\S+)\)/.exec(why) ?? [];
-  if (own !== undefined && best !== undefined) {
-    return { ...common, kind: 'weaker', difference: scoreOf(best) - scoreOf(own) };
+function readRejection(why: string, place: Place): readonly ClaimBody[] {
+  const [, own, best = '', less] =
+    /^its score there is lower \((\S+) against (\S+)\): (.+)$/.exec(why) ?? [];
+  if (own !== undefined) {
+    const scores = [scoreOf(own), scoreOf(best)];
+    return [{ kind: 'weaker', ...place, scores }, causes('as-good', place, less)];
   }
-  if (why.startsWith('as good as')) return { ...common, kind: 'weaker', difference: 0 };
-  return { ...common, kind: 'barrier' };
+  if (/^as good as \S+, where [a-z ,]+$/.test(why))
+    return [{ kind: 'weaker', ...place, scores: [] }];
+  const [, score, against = why] = /^its score there is below 0 \((-\d+)\): (.+)$/.exec(why) ?? [];
+  const barrier = causes('may-run-there', place, against);
+  return score === undefined
+    ? [barrier]
+    : [{ kind: 'below-zero', ...place, score: Number(score) }, barrier];
 }
 
-function readState(line: string, resource: string): readonly Claim[] {
-  const [, what, why = ''] =
-    /^ {2}(\S+ cannot run|nothing is done with it): (.+)$/.exec(line) ?? [];
-  if (what === undefined || isRule(why)) return [];
-  const place = { resource, node: '' };
-  const common = { ...place, line, elements: namedElements(why, place) };
-  return what.startsWith('nothing')
-    ? [{ ...common, kind: 'unmanaged', form: `nothing is done: ${formOf(why, '?')}` }]
-    : [{ ...common, kind: 'barrier', form: `cannot run: ${formOf(why, '?')}` }];
+function readRole(
+  [node = '', why = '']: Parameters<Reader>[0],
+  { subject: resource }: Context,
+): readonly ClaimBody[] {
+  const [, how, other = '', ...numbers] =
+    /^its promotion score is (lower than|the same as) on (\S+) \((\S+) against (\S+)\)$/.exec(
+      why,
+    ) ?? [];
+  if (how === undefined) return [causes('may-be-promoted', { resource, node }, why)];
+  const scores = numbers.map(scoreOf);
+  const [own = 0, best = 0] = scores;
+  const isAsSaid = how === 'lower than' ? own < best : own === best;
+  return [isAsSaid ? { kind: 'less-promoted', resource, node, other, scores } : UNKNOWN];
 }
 
-function readTerm(line: string, resource: string, kind: 'score' | 'promotion'): readonly Claim[] {
-  const [, node, amount, source = ''] =
-    /^ {4}(\S+) +([+-](?:INFINITY|\d+)) {2}(.+)$/.exec(line) ?? [];
-  if (node === undefined || amount === undefined || isRule(source)) return [];
-  const elements = namedElements(source, { resource, node });
-  const common = { resource, node, line, form: `${kind} from ${formOf(source, node)}`, elements };
-  return [{ ...common, kind, amount: scoreOf(amount) }];
+function readFence(
+  [named, op = '', why]: Parameters<Reader>[0],
+  { subject }: Context,
+): readonly ClaimBody[] {
+  const node = named ?? subject;
+  return [{ kind: 'fence', node, op }, causes('not-fenced', { resource: '', node }, why)];
 }
 
-/** The sentence without names, ids and numbers. */
-function formOf(text: string, node: string): string {
-  return text
-    .replaceAll(node, 'NODE')
-    .replace(/\b(constraint|colocation|with|health of|of|group|by what|is on) [^\s;,:]+/g, '$1 X')
-    .replace(/\S+_\w+_\d+ failed/g, 'OPERATION failed')
-    .replace(/(?<=: |with X, which |^|; )\S+ (is on|is there|runs nowhere)/g, 'X $1')
-    .replace(/-?\b(\d+|INFINITY)\b/g, 'N');
+function readWayOut(
+  [whole, node, line = '']: Parameters<Reader>[0],
+  context: Context,
+): readonly ClaimBody[] {
+  const goal =
+    node === undefined
+      ? context.goal
+      : ({ kind: 'is-there', resource: context.subject, node } as const);
+  const read = line.split('; ').map(readCommand);
+  const commands = read.filter((each) => each !== undefined);
+  if (goal === undefined || commands.length < read.length) return [UNKNOWN];
+  return [{ kind: 'way-out', goal, commands, isEnough: (whole ?? node) !== undefined }];
+}
+
+function readTerm(
+  [node = '', amount = '', why = '', having, lacking = '']: Parameters<Reader>[0],
+  { subject: resource, sum }: Context,
+): readonly ClaimBody[] {
+  const phrase = readPhrase(why, node);
+  if (phrase === undefined) return [UNKNOWN];
+  const tried = having === undefined ? undefined : [scoreOf(having), scoreOf(lacking)];
+  return [{ kind: 'term', sum, resource, node, amount: scoreOf(amount), phrase, tried }];
+}
+
+function readPart([part = '', words = '', why]: Parameters<Reader>[0]): readonly ClaimBody[] {
+  const place = { kind: 'part', part, words } as const;
+  return why === undefined
+    ? [place]
+    : [place, causes('part-runs', { resource: part, node: '' }, why)];
 }

@@ -1,14 +1,13 @@
-/** A cluster decided and asked why: what an operator sees of it, and the scores the decision rests on. */
+/** A cluster that is decided and not asked why: what comes of it, and the scores that it rests on. */
 import { assert } from '@holdfast/base';
 import { readCibElement } from '@holdfast/cib';
+import { scheduleTimeOf, simulateWhatIf, type WhatIfResult } from '@holdfast/scheduler';
 import {
-  explainText,
-  scheduleAnswer,
-  scheduleTimeOf,
-  simulateWhatIf,
-  type WhatIfResult,
-} from '@holdfast/scheduler';
-import { type ClusterResource, everyResourcePart, hasAvailableNodeStatus } from '@holdfast/status';
+  type ClusterResource,
+  everyResourcePart,
+  hasAvailableNodeStatus,
+  topAncestorOf,
+} from '@holdfast/status';
 import { tighten, type Tree } from '../tree.ts';
 
 /** `db:0` is an instance of `db`. */
@@ -16,92 +15,121 @@ export function withoutInstance(resource: string): string {
   return resource.replace(/:\d+$/, '');
 }
 
+/** A primitive, or an instance of one. */
+export type DecidedPart = {
+  readonly id: string;
+  readonly isManaged: boolean;
+  readonly now: readonly string[];
+  readonly next: readonly string[];
+  readonly isPromoted: boolean;
+  /** It is to stop somewhere, and that is not done. */
+  readonly isStuck: boolean;
+};
+
 export type Decision = {
   /** What can be asked about: everything configured, and what is left of things that were. */
   readonly resources: readonly string[];
-  /** The short answer, and everything. */
-  readonly explain: (resource: string) => { readonly short: string; readonly all: string };
-  /** Undefined: the node is not in question at all. */
-  readonly scoreOn: (resource: string, node: string) => number | undefined;
-  /** Of the instance there. */
-  readonly promotionScoreOn: (clone: string, node: string) => number | undefined;
-  readonly isUsable: (node: string) => boolean;
-  readonly isManaged: (resource: string) => boolean;
+  readonly nodes: readonly string[];
+  /** Of a resource; `db` stands for all its instances, `db:0` for one. */
+  readonly partsOf: (resource: string) => readonly DecidedPart[];
   /** Where the resource, or any instance or part of it, will run. */
   readonly placesOf: (resource: string) => readonly string[];
+  readonly hasInstances: (resource: string) => boolean;
+  /** Undefined: the node is not in question at all. */
+  readonly scoreOn: (resource: string, node: string) => number | undefined;
+  /** Of the best instance there. */
+  readonly promotionScoreOn: (clone: string, node: string) => number | undefined;
+  readonly isUsable: (node: string) => boolean;
+  /** `reboot`, `off`; undefined: it is not fenced. */
+  readonly fenceOf: (node: string) => string | undefined;
+  /** The transition, as `crm simulate --save-dotfile` writes it. */
+  readonly dot: () => string;
 };
 
 type Calculation = WhatIfResult['calculation'];
 
-export function decide(root: Tree): Decision {
+export function simulated(root: Tree, explain: boolean): WhatIfResult {
   const { cib } = readCibElement(tighten(root));
   const time = scheduleTimeOf(cib, undefined);
   assert(time !== undefined, 'no date was given');
-  const result = simulateWhatIf({ cib, now: time.now, explain: true });
+  const result = simulateWhatIf({ cib, now: time.now, explain });
   assert(result.ok, 'nothing was injected');
-  const { ledger, calculation, scores } = result.value;
-  assert(ledger !== undefined, 'it was asked for');
-  const { cluster } = calculation;
+  return result.value;
+}
+
+export function decide(root: Tree): Decision {
+  const { calculation, scores, dot } = simulated(root, false);
+  const { cluster, work } = calculation;
   const parts = everyResourcePart(cluster.resources);
   const named = (name: string) => parts.filter(({ id, xmlId }) => id === name || xmlId === name);
   const node = (name: string) => cluster.nodeByName.get(name.toLowerCase());
-  const running = runningParts(calculation);
-  const text = scores();
-  const printed = collectiveScores(text);
-  const promotions = promotionScores(text);
+  const decided = decidedParts(calculation);
+  const partsOf = (name: string) =>
+    primitivesBelow(named(name)).flatMap((part) => decided.get(part) ?? []);
   return {
     resources: cluster.resources.map(({ id }) => id),
-    explain: (resource) => ({
-      short: scheduleAnswer(ledger, resource) ?? '',
-      all: explainText(ledger, resource) ?? '',
-    }),
+    nodes: cluster.nodes.map(({ name }) => name),
+    partsOf,
+    placesOf: (resource) => [...new Set(partsOf(resource).flatMap(({ next }) => next))].sort(),
+    hasInstances: (resource) => /^(clone|bundle)$/.test(named(resource)[0]?.variant ?? ''),
     scoreOn: (resource, name) => {
       const [found] = named(resource);
       if (found?.variant === 'clone' || found?.variant === 'bundle')
-        return printed.get(`${found.id} ${name}`);
+        return collectiveScores(scores()).get(`${found.id} ${name}`);
       // A group goes where its first member goes.
-      const deciding = found?.variant === 'group' ? found.children[0] : found;
+      const deciding = found?.variant === 'group' ? (found.children[0] ?? found) : found;
       return deciding?.allowed.get(node(name)?.id ?? '')?.score;
     },
     promotionScoreOn: (clone, name) => {
+      const promotions = promotionScores(scores());
       const instances = named(clone).flatMap(({ children }) => children);
-      const scores = instances.map(({ id }) => promotions.get(`${id} ${name}`));
-      return scores.find((score) => score !== undefined);
+      const found = instances.flatMap(({ id }) => promotions.get(`${id} ${name}`) ?? []);
+      return found.length === 0 ? undefined : Math.max(...found);
     },
     isUsable: (name) => {
       const found = node(name);
       return found !== undefined && hasAvailableNodeStatus(found);
     },
-    isManaged: (resource) => primitivesBelow(named(resource)).every((part) => part.isManaged),
-    placesOf: (resource) => [
-      ...new Set(primitivesBelow(named(resource)).flatMap((part) => running.get(part) ?? [])),
-    ],
+    fenceOf: (name) =>
+      work.actions
+        .find(
+          (each) =>
+            each.task === 'stonith' &&
+            !each.isOptional &&
+            each.node?.name === name &&
+            each.meta.get('stonith_action') !== 'on',
+        )
+        ?.meta.get('stonith_action'),
+    dot,
   };
 }
 
 function primitivesBelow(resources: readonly ClusterResource[]): readonly ClusterResource[] {
-  return everyResourcePart(resources).filter(({ children }) => children.length === 0);
+  return everyResourcePart(resources).filter(({ variant }) => variant === 'primitive');
 }
 
-/** By primitive: it is there and not stopped, or started there. */
-function runningParts({
-  cluster,
-  work,
-}: Calculation): ReadonlyMap<ClusterResource, readonly string[]> {
-  const running = new Map<ClusterResource, Set<string>>();
-  for (const part of primitivesBelow(cluster.resources)) {
-    running.set(part, new Set(part.active.map(({ name }) => name)));
-  }
-  for (const task of ['stop', 'start']) {
-    for (const action of work.actions) {
-      const { resource, node } = action;
-      if (action.task !== task || !action.isGraphed || node === undefined) continue;
-      const places = resource === undefined ? undefined : running.get(resource);
-      if (task === 'stop') places?.delete(node.name);
-      else places?.add(node.name);
-    }
-  }
-  return new Map([...running].map(([part, places]) => [part, [...places]]));
+/** It will run where it is and is not stopped, and where it is started. */
+function decidedParts({ cluster, work }: Calculation): ReadonlyMap<ClusterResource, DecidedPart> {
+  const actions = work.actions.filter(({ task }) => /^(start|stop|promote|demote)$/.test(task));
+  return new Map(
+    primitivesBelow(cluster.resources).map((part) => {
+      const own = actions.filter(({ resource }) => resource === part);
+      const nodesOf = (task: string, isDone = true): readonly string[] =>
+        own
+          .filter((each) => each.task === task && (isDone ? each.isGraphed : !each.isOptional))
+          .flatMap(({ node }) => node?.name ?? []);
+      const now = part.active.map(({ name }) => name);
+      const stays = now.filter((name) => !nodesOf('stop').includes(name));
+      const next = [...new Set([...stays, ...nodesOf('start')])];
+      const staysPromoted =
+        part.role === 'Promoted' &&
+        topAncestorOf(part).isPromotable &&
+        nodesOf('demote').length === 0;
+      const isPromoted = next.length > 0 && (staysPromoted || nodesOf('promote').length > 0);
+      const isStuck = part.isManaged && stays.some((name) => nodesOf('stop', false).includes(name));
+      return [part, { id: part.id, isManaged: part.isManaged, now, next, isPromoted, isStuck }];
+    }),
+  );
 }
 
 /** Of clones and bundles, as they are printed before their instances are placed: by resource and node. */
@@ -121,7 +149,7 @@ function promotionScores(text: string): ReadonlyMap<string, number> {
   );
 }
 
-const INFINITE = 1_000_000;
+export const INFINITE = 1_000_000;
 
 export function scoreOf(text: string): number {
   if (text.endsWith('INFINITY')) return text.startsWith('-') ? -INFINITE : INFINITE;

@@ -1,7 +1,4 @@
-/**
- * What a line of an answer names of the input, and the smallest change that takes exactly that away.
- * Read from the words alone: how an answer is made is no business of this folder.
- */
+/** What a line of an answer can name of the input, and the smallest change that takes exactly that away. */
 import { below, elements, type Tree } from '../tree.ts';
 import {
   element,
@@ -14,6 +11,7 @@ import {
   type Scene,
   section,
   setPair,
+  setTransient,
 } from '../compare/scene.ts';
 import { withoutInstance } from './decision.ts';
 
@@ -27,108 +25,15 @@ export type NamedElement = {
 /** `node` is empty: wherever it may be. */
 export type Place = { readonly resource: string; readonly node: string };
 
-type Phrase = {
-  readonly pattern: RegExp;
-  readonly read: (match: readonly string[], place: Place) => NamedElement;
-};
-
-/** What would be said if it were not as it is said. */
-const OTHERWISE: Readonly<Record<string, string>> = {
-  'resource-stickiness': '0',
-  'target-role': 'Started',
-  'multiple-active': 'stop_start',
-  'clone-max': '99',
-  'clone-node-max': '99',
-  'is-managed': 'true',
-  maintenance: 'false',
-  'symmetric-cluster': 'true',
-  'shutdown-lock': 'false',
-  'maintenance-mode': 'false',
-  'stop-all-resources': 'false',
-  'stonith-enabled': 'false',
-};
-
-const PHRASES: readonly Phrase[] = [
-  {
-    pattern: /\b(?:constraint|colocation|order) (\S+?)(?=[,;:)]|\s|$)/,
-    read: ([, id = '']) => elementWithId(id),
-  },
-  {
-    pattern: /(?<![\w-])([a-z-]+)=\S+ of (\S+?)(?=[,;:)]|\s|$)/,
-    read: ([, name = '', owner = '']) => meta(owner, name, OTHERWISE[name] ?? ''),
-  },
-  {
-    pattern:
-      /(?<![\w-])(symmetric-cluster|shutdown-lock|stop-all-resources|maintenance-mode|stonith-enabled)=/,
-    read: ([, name = '']) => property(name, OTHERWISE[name] ?? ''),
-  },
-  {
-    pattern: /\bfail-count \S+ of (\S+) there\b/,
-    read: ([, resource = ''], { node }) => failures({ resource, node }),
-  },
-  {
-    pattern: /(?<!\S)(\S+_\d+) failed there\b/,
-    read: ([, key = ''], { node }) => failedOperation(key, node),
-  },
-  {
-    pattern: /(?<!\S)(\S+_\d+) failed on (\S+?)(?=[,;:)]|\s|$)/,
-    read: ([, key = '', node = '']) => failedOperation(key, node),
-  },
-  { pattern: /\b(?:this partition has no|does not have) quorum\b/, read: () => QUORUM },
-  {
-    pattern: /(\S+) [a-z ]+: fencing was requested\b/,
-    read: ([, node = '']) => nodeAttribute(node, 'terminate'),
-  },
-  {
-    pattern: /(?<!no )promotion score of (\S+?)(?=[,;:)]|\s|$)/,
-    read: ([, resource = ''], { node }) => promotionScore({ resource, node }),
-  },
-  { pattern: /\bhealth of (\S+?)(?=[,;:)]|\s|$)/, read: ([, node = '']) => health(node) },
-  { pattern: /\bthe utilization of (\S+)/, read: ([, resource = '']) => utilization(resource) },
-  { pattern: /\bgroup (\S+?)[:,]/, read: ([, id = '']) => meta(id, 'collocated', 'false') },
-  {
-    pattern: /\bit runs there, and is not managed\b/,
-    read: (_match, { resource }) => meta(resource, 'is-managed', 'true'),
-  },
-  {
-    pattern: /(\S+) is on standby\b/,
-    read: ([, node = '']) => nodeAttribute(node, 'standby'),
-  },
-  {
-    pattern: /(\S+) is in maintenance\b/,
-    read: ([, node = '']) => nodeAttribute(node, 'maintenance'),
-  },
-  {
-    pattern:
-      /(\S+) (?:is offline|is leaving|has not joined yet|must be fenced first|is lost and not proven off)\b/,
-    read: ([, node = '']) => presence(node),
-  },
-];
-
-/** What holds in every cluster: there is nothing to change. */
-const RULE =
-  /^(?:it may not run on a remote node|it is no longer configured.*|nothing connects to .*|\S+ is not configured as a node|it goes with .*|no promotion score of .*|what is inside a bundle or guest runs there)$/;
-
-export function isRule(text: string): boolean {
-  return text.split('; ').some((part) => RULE.test(part));
-}
-
-/** Everything that `text` names, said of a resource on a node. */
-export function namedElements(text: string, place: Place): readonly NamedElement[] {
-  return PHRASES.flatMap(({ pattern, read }) =>
-    [...text.matchAll(new RegExp(pattern, 'g'))].map((match) => read(match, place)),
-  );
-}
-
-function elementWithId(id: string): NamedElement {
+export function elementWithId(id: string): NamedElement {
   return {
     key: `element ${id}`,
-    change: (scene) => remove(scene.root, (tree) => idOf(tree) === id),
+    change: (scene) => remove(section(scene, 'constraints'), (tree) => idOf(tree) === id),
   };
 }
 
 /** Takes out what `isMeant`; whole elements, wherever they stand. */
-function remove(root: Tree, isMeant: (tree: Tree) => boolean): boolean {
+export function remove(root: Tree, isMeant: (tree: Tree) => boolean): boolean {
   const found = below(root).filter(({ tree }) => isMeant(tree));
   for (const { tree, parent } of found) {
     parent.children = parent.children.filter((child) => child !== tree);
@@ -140,7 +45,7 @@ function isPair({ name, attributes }: Tree, isNamed: (name: string) => boolean):
   return name === 'nvpair' && isNamed(attributes.get('name') ?? '');
 }
 
-const QUORUM: NamedElement = {
+export const QUORUM: NamedElement = {
   key: 'quorum',
   change: ({ root }) => {
     root.attributes.set('have-quorum', 'true');
@@ -149,7 +54,7 @@ const QUORUM: NamedElement = {
 };
 
 /** All that is said of a node: in the configuration, and by itself. */
-function placesOfNode(scene: Scene, node: string): readonly Tree[] {
+export function placesOfNode(scene: Scene, node: string): readonly Tree[] {
   if (node === '') return [...nodes(scene), ...nodeStates(scene)];
   const configured = nodes(scene).filter((each) => nameOf(each) === node);
   const ids = new Set([node, ...configured.map(idOf)]);
@@ -166,22 +71,43 @@ function removeAttributes(scene: Scene, node: string, isNamed: (name: string) =>
   return removed.includes(true);
 }
 
-function nodeAttribute(node: string, attribute: string): NamedElement {
+export function nodeAttribute(node: string, attribute: string): NamedElement {
   return {
     key: `${attribute} of ${node}`,
     change: (scene) => removeAttributes(scene, node, (name) => name === attribute),
   };
 }
 
-function health(node: string): NamedElement {
+/** The node has none of that name so far. */
+export function newAttribute(node: string, name: string, value: string): NamedElement {
+  return {
+    key: `${name}=${value} of ${node}`,
+    change: (scene) => {
+      if (removeAttributes(scene, node, (each) => each === name)) return false;
+      const states = placesOfNode(scene, node).filter((each) => each.name === 'node_state');
+      for (const state of states) setTransient(scene, state, name, value);
+      return true;
+    },
+  };
+}
+
+export function nodeScore(node: string): NamedElement {
+  return {
+    key: `score of ${node}`,
+    change: (scene) =>
+      nodes(scene).some((each) => nameOf(each) === node && each.attributes.delete('score')),
+  };
+}
+
+export function health(node: string): NamedElement {
   return {
     key: `health of ${node}`,
     change: (scene) => removeAttributes(scene, node, (name) => name.startsWith('#health')),
   };
 }
 
-function failures({ resource, node }: Place): NamedElement {
-  const own = new RegExp(`^(fail-count|last-failure)-(.+?)(:\\d+)?#`);
+export function failures({ resource, node }: Place): NamedElement {
+  const own = /^(fail-count|last-failure)-(.+?)(:\d+)?(#.*)?$/;
   return {
     key: `failures of ${resource} on ${node}`,
     change: (scene) =>
@@ -189,7 +115,7 @@ function failures({ resource, node }: Place): NamedElement {
   };
 }
 
-function promotionScore({ resource, node }: Place): NamedElement {
+export function promotionScore({ resource, node }: Place): NamedElement {
   const name = `master-${withoutInstance(resource)}`;
   return {
     key: `${name} of ${node}`,
@@ -205,7 +131,7 @@ function promotionScore({ resource, node }: Place): NamedElement {
   };
 }
 
-function resourceCalled(scene: Scene, resource: string): Tree | undefined {
+export function resourceCalled(scene: Scene, resource: string): Tree | undefined {
   const id = withoutInstance(resource);
   return resources(scene).find((each) => idOf(each) === id);
 }
@@ -225,9 +151,9 @@ function say(
   if (said.length === 0) setPair(scene, where, name, value);
 }
 
-function meta(resource: string, name: string, value: string): NamedElement {
+export function meta(resource: string, name: string, value: string): NamedElement {
   return {
-    key: `${name} of ${resource}`,
+    key: `${name}=${value} of ${resource}`,
     change: (scene) => {
       const of =
         resource === 'rsc_defaults' ? section(scene, resource) : resourceCalled(scene, resource);
@@ -238,7 +164,7 @@ function meta(resource: string, name: string, value: string): NamedElement {
 }
 
 /** The history forgets it, as if it had never been tried. */
-function failedOperation(key: string, node: string): NamedElement {
+export function failedOperation(key: string, node: string): NamedElement {
   return {
     key: `${key} on ${node}`,
     change: (scene) => {
@@ -253,19 +179,43 @@ function failedOperation(key: string, node: string): NamedElement {
   };
 }
 
-function utilization(resource: string): NamedElement {
+export function utilization(resource: string): NamedElement {
   return {
     key: `utilization of ${resource}`,
     change: (scene) => {
       const of = resourceCalled(scene, resource);
-      return of !== undefined && remove(of, ({ name }) => name === 'utilization');
+      if (of === undefined) return false;
+      const isUtilization = ({ name }: Tree): boolean => name === 'utilization';
+      const template = elements(section(scene, 'resources'), 'template').filter(
+        (each) => idOf(each) === of.attributes.get('template'),
+      );
+      // The template keeps its own: other resources use it.
+      const inherited = template.flatMap((each) => elements(each, 'utilization'));
+      const isOwn = remove(of, isUtilization);
+      for (const { attributes } of inherited.flatMap((set) => elements(set, 'nvpair'))) {
+        setPair(scene, { of, kind: 'utilization' }, attributes.get('name') ?? '', '0');
+      }
+      return isOwn || inherited.length > 0;
     },
   };
 }
 
-function property(name: string, value: string): NamedElement {
+/** More than any recorded cluster has nodes. */
+export function replicas(bundle: string): NamedElement {
   return {
-    key: `property ${name}`,
+    key: `replicas of ${bundle}`,
+    change: (scene) => {
+      const own = resourceCalled(scene, bundle);
+      const engine = own && elements(own).find(({ attributes }) => attributes.has('image'));
+      engine?.attributes.set('replicas', '32');
+      return engine !== undefined;
+    },
+  };
+}
+
+export function property(name: string, value: string): NamedElement {
+  return {
+    key: `property ${name}=${value}`,
     change: (scene) => {
       say(scene, { of: section(scene, 'crm_config'), kind: 'cluster_property_set' }, name, value);
       return true;
@@ -276,7 +226,7 @@ function property(name: string, value: string): NamedElement {
 const ONLINE = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };
 
 /** The node is here, with its daemon, as a full member. */
-function presence(node: string): NamedElement {
+export function presence(node: string): NamedElement {
   return {
     key: `presence of ${node}`,
     change: (scene) => {
@@ -300,38 +250,26 @@ export function onlyNode({ resource, node }: Place): NamedElement {
   return {
     key: `${resource} only on ${node}`,
     change: (scene) => {
-      const others = nodes(scene).filter((each) => nameOf(each) !== node);
-      return others
-        .map((each) =>
-          preference(resource, { node: nameOf(each), score: -1_000_000 }).change(scene),
-        )
-        .every(Boolean);
+      const other = { attribute: '#uname', operation: 'ne', value: node };
+      const rule = element('rule', { id: freshId(scene), score: '-INFINITY' });
+      rule.children.push(element('expression', { id: freshId(scene), ...other }));
+      const ban = element('rsc_location', { id: freshId(scene), rsc: resource });
+      ban.children.push(rule);
+      section(scene, 'constraints').children.push(ban);
+      return true;
     },
   };
 }
 
-/** A preference nobody had: what is only a matter of scores gives way to it. */
-export function preference(
-  resource: string,
-  { node, score }: { readonly node: string; readonly score: number },
-): NamedElement {
+/** A location constraint that nobody had, in place of the one with that id. */
+export function location(id: string, { resource, node }: Place, score: string): NamedElement {
   return {
-    key: `${score} for ${resource} on ${node}`,
+    key: `${id}: ${score} for ${resource} on ${node}`,
     change: (scene) => {
-      const own = resourceCalled(scene, resource);
-      if (own === undefined) return false;
-      // An instance is preferred by way of its clone.
-      const clone = resources(scene, 'clone', 'master', 'bundle').find((each) =>
-        below(each).some(({ tree }) => tree === own),
-      );
-      const attributes = {
-        id: freshId(scene),
-        rsc: idOf(clone ?? own),
-        node,
-        score: score <= -1_000_000 ? '-INFINITY' : String(score),
-      };
-      section(scene, 'constraints').children.push(element('rsc_location', attributes));
-      return true;
+      const constraints = section(scene, 'constraints');
+      remove(constraints, (tree) => idOf(tree) === id);
+      constraints.children.push(element('rsc_location', { id, rsc: resource, node, score }));
+      return resourceCalled(scene, resource) !== undefined;
     },
   };
 }

@@ -6,8 +6,9 @@ import { assert } from '@holdfast/base';
 import { parseXml } from '@holdfast/cib';
 import { ROOT } from '../places.ts';
 import { loosen } from '../tree.ts';
-import { readClaims } from './claims.ts';
-import { Experiment, judge, type Verdict } from './judge.ts';
+import { judgeAnswer } from './check.ts';
+import { Experiment } from './experiment.ts';
+import type { Verdict } from './verdict.ts';
 
 /** haone: +100 and 3 failures; hathree: forbidden; hafour: on standby; web runs on hatwo. */
 function example(): Experiment {
@@ -17,46 +18,50 @@ function example(): Experiment {
   return new Experiment(loosen(read.value));
 }
 
-const table: readonly { readonly why: string; readonly said: string; readonly is: Verdict }[] = [
-  { why: 'a ban', said: 'not hathree: forbidden by constraint web-never-on-hathree', is: 'true' },
-  {
-    why: 'another ban',
-    said: 'not hathree: forbidden by constraint web-prefers-haone',
-    is: 'not enough',
-  },
-  {
-    why: 'an invention',
-    said: 'not hathree: forbidden by constraint web-hates-it',
-    is: 'not in the input',
-  },
-  { why: 'a state', said: 'not hafour: hafour is on standby', is: 'true' },
-  { why: 'another state', said: 'not hafour: hafour is offline', is: 'not enough' },
-  { why: 'no reason', said: 'not hathree: it is forbidden there', is: 'names nothing' },
-  { why: 'a place it has', said: 'not hatwo: it is forbidden there', is: 'untrue' },
-  { why: 'only scores', said: 'not haone: its score there is lower (0 against 100)', is: 'untrue' },
-  { why: 'a sum', said: 'haone  +100  constraint web-prefers-haone', is: 'true' },
-  { why: 'another sum', said: 'haone  +107  constraint web-prefers-haone', is: 'untrue' },
+const BANNED = '    haone  -INFINITY  fail-count 3 of web there, migration-threshold 3';
+const LIKED = '    haone       +100  constraint web-prefers-haone';
+
+const table: readonly (readonly [why: string, said: string, ...is: Verdict[]])[] = [
+  ['a ban', '  not hathree: constraint web-never-on-hathree', 'true'],
+  ['another ban', '  not hathree: constraint web-prefers-haone', 'not enough'],
+  ['an invention', '  not hathree: constraint web-hates-it', 'not in the input'],
+  ['a state', '  not hafour: hafour is on standby', 'true'],
+  ['another state', '  not hafour: hafour is offline', 'not enough'],
+  [
+    'one cause too many',
+    '  not hafour: hafour is on standby; constraint web-prefers-haone',
+    'too much',
+  ],
+  ['an excuse', '  not hafour: hafour is on standby; more is in the way than that', 'too much'],
+  ['no reason', '  not hathree: it is forbidden there', 'not understood'],
+  ['half a reason', '  not hafour: hafour is on standby; it rains', 'not understood'],
+  ['a new kind of line', '  it dislikes constraint web-never-on-hathree', 'not understood'],
+  ['a place it has', '  not hatwo: constraint web-never-on-hathree', 'untrue'],
+  ['only scores', '  not haone: as good as hatwo, where it runs already', 'untrue'],
+  ['a stop that is none', '  it cannot run: constraint web-never-on-hathree', 'untrue'],
+  ['an action that is none', '    web_stop_0 hatwo: it is to run nowhere', 'untrue'],
+  ['another place', 'web runs on haone', 'untrue'],
+  ['a way out', 'To have it on haone: crm resource cleanup web haone', 'true'],
+  ['a way that leads nowhere', 'To have it on haone: crm resource move web haone', 'untrue'],
+  ['an unknown command', 'To have it on haone: crm resource beg web', 'not understood'],
+  ['a sum, with what hides it', `${LIKED}\n${BANNED}`, 'true', 'true'],
+  ['another sum', `${LIKED.replace('100', '107')}\n${BANNED}`, 'untrue', 'true'],
+  ['a sum that lacks a term', LIKED, 'untrue'],
+  [
+    'a trial that was none',
+    `${LIKED} (tried: 100 with it, 7 without)\n${BANNED}`,
+    'untrue',
+    'true',
+  ],
 ];
 
-for (const { why, said, is } of table) {
-  void t.test(`${why}: "${said}" is ${is}`, (t) => {
-    const answer = `web runs on hatwo\n    ${said}\n`;
-    const [claim, ...others] = readClaims(answer);
-    assert(claim !== undefined && others.length === 0, 'one claim is read');
-    t.equal(judge(example(), claim, [claim]), is);
+for (const [why, said, ...is] of table) {
+  void t.test(`${why} is ${is.join(', ')}`, (t) => {
+    const [, ...lines] = judgeAnswer(example(), `web runs on hatwo\n${said}\n`);
+    t.same(
+      lines.map(({ verdict }) => verdict),
+      is,
+    );
     t.end();
   });
 }
-
-void t.test('an infinite score hides the others: it is taken away for them', (t) => {
-  const verdicts = (...lines: readonly string[]): readonly Verdict[] => {
-    const claims = readClaims(`web runs on hatwo\n${lines.join('\n')}`);
-    const experiment = example();
-    return claims.map((claim) => judge(experiment, claim, claims));
-  };
-  const liked = '    haone       +100  constraint web-prefers-haone';
-  const banned = '    haone  -INFINITY  fail-count 3 of web there, migration-threshold 3';
-  t.same(verdicts(liked, banned), ['true', 'true']);
-  t.same(verdicts(liked.replace('100', '107'), banned), ['untrue', 'true']);
-  t.end();
-});

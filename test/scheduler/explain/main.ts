@@ -2,36 +2,67 @@
  * `npm run check:explain`: for every line of an answer that names something of the input, exactly that is
  * changed, the cluster is decided again, and the outcome or the sum must differ as the line says.
  */
+import { formatXml } from '@holdfast/cib';
 import { COUNT, runTool, SEED } from '../../command.ts';
-import { type CheckReport, checkExplanations } from './check.ts';
+import { tighten } from '../tree.ts';
+import { checkCluster, clusterOf, type JudgedAnswer, recordedClusters } from './check.ts';
+import { Report } from './report.ts';
 
 const USAGE = `npm run check:explain -- [options]
 
   --resources N  asks about so many, in recorded clusters and changed ones (default 500)
   --seed S       the first cluster's; each has its own (default 1)
+  --only S,S     these clusters, and no others
+  --show         prints every answer, with what was found of its lines
+  --xml          prints the cluster of --seed, for crm simulate --xml-file
 
-Exit code 1 where a line was not true, an answer has more than twelve lines, or more than one of ten more than six.
+Exit code 1 where a line is not true or not understood, more than one of ten is true only with a
+reservation, an answer has more than twelve lines, or more than one of ten more than six.
 `;
-const KINDS = { '--resources': COUNT, '--seed': SEED } as const;
+const KINDS = {
+  '--resources': COUNT,
+  '--seed': SEED,
+  '--only': 'text',
+  '--show': 'flag',
+  '--xml': 'flag',
+} as const;
 
-function print({ asked, lines, short, longest, wrong }: CheckReport): void {
-  for (const { form, verdict, count, seed, line } of wrong) {
-    process.stdout.write(
-      `${String(count).padStart(6)}  ${verdict}: ${form}\n${' '.repeat(8)}seed ${seed}: ${line}\n`,
-    );
-  }
-  const count = wrong.reduce((sum, each) => sum + each.count, 0);
-  process.stdout.write(
-    `${asked} resources asked about, ${short} answers have at most six lines, the longest ${longest}; ${count} of ${lines} lines that give a reason are wrong\n`,
-  );
+function show({ seed, subject, texts, lines }: JudgedAnswer): void {
+  const marked = texts
+    .join('')
+    .trimEnd()
+    .split('\n')
+    .map((text) => {
+      const noted = lines.find(
+        ({ line, verdict }) => line === text && !/^true(, without.*)?$/.test(verdict),
+      );
+      return noted === undefined ? text : `${text}  <== ${noted.verdict}`;
+    });
+  process.stdout.write(`# seed ${seed}, ${subject}\n${marked.join('\n')}\n`);
 }
 
 await runTool(USAGE, KINDS, (words) => {
-  const report = checkExplanations({
-    resources: words.number('--resources') ?? 500,
-    seed: words.number('--seed') ?? 1,
-  });
-  print(report);
-  const { asked, short, longest, wrong } = report;
-  return wrong.length === 0 && longest <= 12 && short * 10 >= asked * 9;
+  const clusters = recordedClusters();
+  const first = words.number('--seed') ?? 1;
+  if (words.has('--xml')) {
+    process.stdout.write(formatXml(tighten(clusterOf(clusters, first))));
+    return true;
+  }
+  const only = words.text('--only')?.split(',');
+  if (only?.some((seed) => !/^\d{1,9}$/.test(seed)) === true) {
+    process.stderr.write(`--only takes seeds with commas between them, not "${only.join()}"\n`);
+    return false;
+  }
+  const report = new Report();
+  const check = (seed: number): void => {
+    for (const answer of checkCluster(clusterOf(clusters, seed), seed)) {
+      report.add(answer);
+      if (words.has('--show')) show(answer);
+    }
+  };
+  const resources = only === undefined ? (words.number('--resources') ?? 500) : 0;
+  for (const seed of only ?? []) check(Number(seed));
+  for (let seed = first; report.asked < resources; seed += 1) check(seed);
+  process.stdout.write(report.text());
+  return report.isGood;
 });

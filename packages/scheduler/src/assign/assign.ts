@@ -169,6 +169,7 @@ function assignClone(work: SchedulerWork, clone: ClusterResource): void {
   printAssignmentScores(work, clone);
   clone.children = stableMergeSort(clone.children, compareInstances, instanceOrder(work, clone));
   distributeInstances(work, clone, clone.children);
+  if (work.cluster.isExplained) clone.placedBy = copyStatusAllowedNodes(clone.allowed);
   if (clone.isPromotable) choosePromoted(work, clone);
   clone.isAssigning = false;
   clone.isAssigned = true;

@@ -125,8 +125,8 @@ function recordLikings(
   let index = 0;
   for (const entry of table.values()) {
     const change = {
-      before: before[index] ?? 0,
-      after: entry.score === UNUSABLE ? 1 : entry.score,
+      before: finalScoreOf(before[index] ?? 0),
+      after: finalScoreOf(entry.score),
     };
     const own = speaker.allowed.get(entry.node.id);
     // A ban upon a ban changes no score, and is still one more thing in the way.
@@ -136,6 +136,11 @@ function recordLikings(
     }
     index += 1;
   }
+}
+
+/** What is unusable ends as 1. */
+function finalScoreOf(score: number): number {
+  return score === UNUSABLE ? 1 : score;
 }
 
 function speakerOf({ source, via, followsPrimaries = false }: Merge): ClusterResource | undefined {

@@ -8,7 +8,6 @@ import {
   type ClusterResource,
   hasAvailableNodeStatus,
   primitivesOf,
-  recordScoreChange,
   resourceStatusRoleRank,
   stableMergeSort,
 } from '@holdfast/status';
@@ -103,9 +102,6 @@ function siblingsOf(resource: ClusterResource): readonly ClusterResource[] {
 
 export function choosePromoted(work: SchedulerWork, clone: ClusterResource): void {
   work.choosingRoles.add(clone);
-  for (const entry of clone.allowed.values()) {
-    recordScoreChange(entry, { before: entry.score, after: entry.score }, 'role-choice');
-  }
   for (const instance of clone.children) setInitialPriority(work, clone, instance);
   combine(work, clone);
   for (const dependency of work.ticketsOf.get(clone) ?? []) {

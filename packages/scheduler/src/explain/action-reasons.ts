@@ -1,5 +1,5 @@
 /** Why an action is needed, what it waits for, and what keeps it from running: as it was recorded. */
-import type { ClusterResource } from '@holdfast/status';
+import type { Cluster, ClusterResource } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
 import { scheduledPredecessorsOf } from '../output/graph.ts';
 import { actionLabelOf } from '../output/names.ts';
@@ -7,43 +7,68 @@ import type { ActionCause, ScheduledAction } from '../work/action.ts';
 import { actionsOf } from '../work/action-index.ts';
 import { orderConstraintsBetween } from '../work/order-constraints.ts';
 import { FIRST_BLOCKS_THEN, relationsBefore } from '../work/relation.ts';
+import type { CauseRemoval } from './cause-removal.ts';
+import { failureCause, recordedFailure } from './option-causes.ts';
+import { partPlaceOf } from './place.ts';
+import type { ScheduleTrials } from './trials.ts';
 
 export type ActionReason = {
   /** `web_start_0 hatwo`. */
   readonly action: string;
   readonly isDone: boolean;
   readonly why: string;
+  /** What `why` names of the input. */
+  readonly removals?: readonly CauseRemoval[];
   readonly waitsFor: readonly string[];
   /** Empty for what can be done. */
   readonly blockedBy: readonly string[];
 };
 
 export function actionReasons(
-  { work, graph }: ScheduleCalculation,
+  { cluster, work, graph }: ScheduleCalculation,
   resource: ClusterResource,
 ): readonly ActionReason[] {
   return actionsOf(resource)
-    .filter(({ isGraphed, isOptional }) => isGraphed || !isOptional)
+    .filter(isNeeded)
     .map((action) => ({
       action: actionLabelOf(action),
       isDone: action.isGraphed,
-      why: whyNeeded(action, resource),
+      ...whyNeeded(cluster, action, resource),
       waitsFor: scheduledPredecessorsOf(work, graph, action).map(actionLabelOf),
       blockedBy: action.isGraphed ? [] : blockersOf(action),
     }));
 }
 
-function whyNeeded(action: ScheduledAction, resource: ClusterResource): string {
+function isNeeded({ isGraphed, isOptional, resource }: ScheduledAction): boolean {
+  return isGraphed || (!isOptional && resource?.isManaged !== false);
+}
+
+/** Only the first need for an action is recorded: where there are more, it says so. */
+export function triedActionReason({ without }: ScheduleTrials, reason: ActionReason): ActionReason {
+  const { action, why, removals = [] } = reason;
+  const after = removals.length === 0 ? undefined : without(removals);
+  const isStillNeeded = after?.work.actions.some(
+    (each) => isNeeded(each) && actionLabelOf(each) === action,
+  );
+  return isStillNeeded === true
+    ? { ...reason, why: `${why}; it is needed without that, too` }
+    : reason;
+}
+
+type Need = Pick<ActionReason, 'why' | 'removals'>;
+
+function whyNeeded(cluster: Cluster, action: ScheduledAction, resource: ClusterResource): Need {
   const { rare, isOptional } = action;
-  if (rare?.purpose !== undefined) return rare.purpose;
-  if (isOptional) return 'something that stands around it is done';
+  if (rare?.purpose !== undefined) return { why: rare.purpose };
+  if (isOptional) return { why: 'something that stands around it is done' };
   const [cause, own] = needCauseOf(action);
-  if (cause === undefined) return whyBlocked(action) ?? 'the cluster needs it';
-  if (typeof cause === 'string') return NEEDED[cause] ?? whyRole(action, resource);
+  if (cause === undefined) return { why: whyRole(action, resource) };
+  if (typeof cause === 'string') return { why: NEEDED[cause] ?? whyRole(action, resource) };
   if ('task' in cause) return neededBy(cause, own);
-  return cause.kind === 'operation'
-    ? `${cause.entry.operationKey} failed`
-    : whyRole(action, resource);
+  if (cause.kind !== 'operation') return { why: whyRole(action, resource) };
+  const failures = recordedFailure(cluster, resource, cause.entry);
+  const { text, removals = [] } = failureCause(failures, { remedy: undefined });
+  return { why: text, removals };
 }
 
 /**
@@ -65,13 +90,14 @@ function needCauseOf(
   return [cause, own];
 }
 
-function neededBy(other: ScheduledAction, action: ScheduledAction): string {
+function neededBy(other: ScheduledAction, action: ScheduledAction): Need {
   const orders = [
     ...orderConstraintsBetween({ first: other, then: action }),
     ...orderConstraintsBetween({ first: action, then: other }),
   ];
-  const by = orders.length === 0 ? '' : `, by order ${orders.join(', ')}`;
-  return `${actionLabelOf(other)} needs it${by}`;
+  const by = [...new Set(orders)].map((id) => `, by order ${id}`).join('');
+  const removals = orders.map((id) => ({ kind: 'constraint', id }) as const);
+  return { why: `${actionLabelOf(other)} needs it${by}`, removals };
 }
 
 const NEEDED: Readonly<Record<string, string>> = {
@@ -90,10 +116,8 @@ const NEEDED: Readonly<Record<string, string>> = {
 };
 
 /** What it is for, by what is done. */
-function whyRole(
-  { task, intervalMs, node }: ScheduledAction,
-  { isFailed, assigned }: ClusterResource,
-): string {
+function whyRole({ task, intervalMs, node }: ScheduledAction, resource: ClusterResource): string {
+  const { isFailed } = resource;
   switch (task) {
     case 'monitor':
       return intervalMs > 0 ? 'it is to be watched' : 'nobody knows yet whether it runs there';
@@ -102,9 +126,10 @@ function whyRole(
         ? 'it failed, and is started anew'
         : `it is to run on ${node?.name ?? 'none'}`;
     case 'stop':
-      return assigned === undefined
-        ? 'it is to run nowhere'
-        : 'it goes elsewhere, or is started anew';
+      return whyStopped(resource, node?.name);
+    case 'migrate_to':
+    case 'migrate_from':
+      return 'it is to move without a restart';
     case 'promote':
       return 'it is to be promoted';
     case 'demote':
@@ -116,31 +141,43 @@ function whyRole(
   }
 }
 
+function whyStopped(resource: ClusterResource, node: string | undefined): string {
+  if (resource.children.length > 0) return 'its parts are changed';
+  const { next, held, stuck } = partPlaceOf(resource);
+  if (held !== undefined) return 'it cannot run';
+  if (next === undefined || stuck !== undefined) return 'it is to run nowhere';
+  return next === node ? 'it is started anew' : `it is to run on ${next}`;
+}
+
 function blockersOf(action: ScheduledAction): readonly string[] {
   const blockers = relationsBefore(action)
-    .filter(({ first, flags }) => (flags & FIRST_BLOCKS_THEN) !== 0 && !first.isRunnable)
+    .filter(
+      ({ first, flags }) =>
+        (flags & FIRST_BLOCKS_THEN) !== 0 && !first.isRunnable && !first.isGraphed,
+    )
     .map(({ first }) => actionLabelOf(first));
   if (blockers.length > 0) return [...new Set(blockers)];
-  return [whyBlocked(action) ?? 'what it needs is not done'];
+  return [whyBlocked(action) ?? 'something that it needs'];
 }
 
 const BLOCKED: Readonly<Record<string, string>> = {
-  'no-quorum': 'no quorum',
-  'no-node': 'there is no node for it',
-  unmanaged: 'it is left alone',
-  'too-few': 'too little of what it needs runs',
-  parts: 'none of its parts can do it',
-  'next-role': 'it cannot start',
+  'no-quorum': 'the lack of quorum',
+  'no-node': 'the lack of a node for it',
+  unmanaged: 'its being unmanaged',
+  'too-few': 'too few running instances of what it needs',
+  parts: 'its parts',
+  'next-role': 'its start',
 };
 
 /** Undefined: nothing was found in its way. */
 function whyBlocked({ rare, node }: ScheduledAction): string | undefined {
   const cause = rare?.blockCause;
   if (cause === undefined) return undefined;
-  if (cause === 'node-state') return `${node?.name ?? 'its node'} is lost, or has not joined yet`;
+  if (cause === 'node-state') return `the state of ${node?.name ?? 'its node'}`;
   if (typeof cause === 'string') return BLOCKED[cause] ?? cause;
-  if ('task' in cause) return actionLabelOf(cause);
+  if ('task' in cause)
+    return cause.isGraphed ? 'the sequence of the other actions' : actionLabelOf(cause);
   return cause.kind === 'colocation'
-    ? `what it is to be with cannot run: ${cause.primary.id}`
+    ? `the start of ${cause.primary.id}`
     : `${cause.entry.operationKey} failed`;
 }

@@ -1,11 +1,17 @@
 /** The answer in a few lines: how it is, what decided that, and the command that changes it. */
 import type { NodeName } from '@holdfast/base';
-import type { DecisionCause } from './cause.ts';
-import type { ExplainedPart, ResourceScheduleExplanation, ScheduleExplanation } from './ledger.ts';
-import type { ExplainedTerm } from './score-terms.ts';
+import { causeRemovalKey } from './cause-removal.ts';
+import { causesText, removalsOf } from './cause.ts';
+import type { ScheduleExplanation } from './ledger.ts';
 import { nodeAnswerLines } from './node-answer.ts';
+import {
+  type ExplainedPart,
+  rejectedStandings,
+  type ResourceScheduleExplanation,
+} from './resource-explanation.ts';
 import type { RoleStanding } from './roles.ts';
 import type { NodeStanding } from './standing.ts';
+import { wayOutLines } from './ways-out.ts';
 
 const INFINITE = 1_000_000;
 /** Lines about nodes; with state, role and command there are six. */
@@ -20,35 +26,54 @@ export function scheduleAnswer(ledger: ScheduleExplanation, name: string): strin
 }
 
 function answerLines(resource: ResourceScheduleExplanation): readonly string[] {
-  const { parts, unmanagedBy } = resource;
-  const state = describeResourceState(resource);
+  const reasons = troubleLines(resource) ?? [
+    ...roleLines(resource).slice(0, 1),
+    ...placeLines(resource, rejectedStandings(resource.standings, resource.parts)),
+  ];
+  return [describeResourceState(resource), ...reasons, ...wayOutLines(resource.wayOut)];
+}
+
+/** Undefined: it runs, and the cluster cares for it. */
+function troubleLines(resource: ResourceScheduleExplanation): readonly string[] | undefined {
+  const { parts, standings, variant } = resource;
+  const left = leftLines(resource);
+  if (left.length > 0) return left;
+  const isRunning = parts.some(({ next }) => next !== undefined);
+  const first = parts.find(({ next, stoppedBy }) => next === undefined && stoppedBy.length > 0);
+  if (first === undefined || (isRunning && variant !== 'group')) return undefined;
+  const line = `  ${isRunning ? first.id : 'it'} cannot run: ${causesText(first.stoppedBy)}`;
+  if (standings.some(({ isAssigned }) => isAssigned)) return [line];
+  // That line is about the node with the least against it; the others may have reasons of their own.
+  const told = new Set(removalsOf(first.stoppedBy).map(causeRemovalKey));
+  const others = rejectedStandings(standings, parts).filter(({ barriers }) => {
+    const own = new Set(removalsOf(barriers).map(causeRemovalKey));
+    return own.size > 0 && ![...told].every((key) => own.has(key));
+  });
+  return [line, ...placeLines(resource, others)];
+}
+
+/** Why it is left as it is: nobody cares for it, or it cannot be stopped. */
+export function leftLines({ parts, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
   if (unmanagedBy.length > 0) {
-    const line = `  nothing is done with it: ${textOf(unmanagedBy)}`;
-    return [state, line, ...remedyLine('Way out', unmanagedBy)];
+    const left = parts.filter(({ isManaged }) => !isManaged).map(({ id }) => id);
+    const subject = left.length === parts.length ? 'it' : listOf(left);
+    return [`  nothing is done with ${subject}: ${causesText(unmanagedBy)}`];
   }
   const kept = parts.find(({ keptBy }) => keptBy.length > 0);
-  if (kept !== undefined) {
-    const line = `  it cannot be stopped there: ${textOf(kept.keptBy)}`;
-    return [state, line, ...remedyLine('Way out', kept.keptBy)];
-  }
-  const running = parts.filter(({ next }) => next !== undefined);
-  const stopped = parts.filter(({ next, stoppedBy }) => next === undefined && stoppedBy.length > 0);
-  const isWhole = running.length === 0 || resource.variant === 'group';
-  const [first] = isWhole ? stopped : [];
-  if (first !== undefined) {
-    const subject = parts.length === 1 ? 'it' : first.id;
-    const line = `  ${subject} cannot run: ${textOf(first.stoppedBy)}`;
-    return [state, line, ...remedyLine('Way out', first.stoppedBy)];
-  }
-  return [state, ...roleLines(resource).slice(0, 1), ...placeLines(resource)];
+  if (kept === undefined) return [];
+  const subject = parts.length === 1 ? 'it' : kept.id;
+  const place = parts.length === 1 ? 'there' : `on ${kept.next ?? ''}`;
+  return [`  ${subject} cannot be stopped ${place}: ${causesText(kept.keptBy)}`];
 }
 
 export function describeResourceState({ id, parts }: ResourceScheduleExplanation): string {
   const now = placesOf(parts, ({ active }) => active);
-  const next = placesOf(parts, (part) => (part.next === undefined ? [] : [part.next]));
+  const next = placesOf(parts, ({ places }) => places);
   const promoted = parts.filter(({ isPromoted, next: node }) => isPromoted && node !== undefined);
   const roles =
-    promoted.length === 0 ? '' : `, promoted on ${listOf(promoted.map((part) => part.next ?? ''))}`;
+    promoted.length === 0
+      ? ''
+      : `, promoted on ${listOf(placesOf(promoted, ({ places }) => places))}`;
   if (now.length === 0) {
     return next.length === 0
       ? `${id} is stopped`
@@ -73,89 +98,65 @@ function listOf(names: readonly string[]): string {
     : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
 }
 
-function textOf(causes: readonly DecisionCause[]): string {
-  return causes.map(({ text }) => text).join('; ');
-}
-
-/** One line for all nodes with the same reason, the one it would like best first. */
-function placeLines({ id, parts, standings }: ResourceScheduleExplanation): readonly string[] {
-  const best = standings.find(({ isAssigned }) => isAssigned);
-  const left = new Set(parts.flatMap(({ active }) => active));
-  const isRunning = parts.some(({ next }) => next !== undefined);
-  const others = standings
-    .filter(({ isAssigned, barriers }) => !isAssigned && (isRunning || barriers.length > 0))
-    .sort((a, b) => Number(left.has(b.node)) - Number(left.has(a.node)) || b.wish - a.wish);
+/** One line for all nodes with the same reason. */
+function placeLines(
+  resource: ResourceScheduleExplanation,
+  others: readonly NodeStanding[],
+): readonly string[] {
   const byReason = new Map<string, NodeName[]>();
   for (const standing of others) {
-    const reason = whyNotThere(standing, best);
+    const reason = whyNotThere(standing, resource);
     byReason.set(reason, [...(byReason.get(reason) ?? []), standing.node]);
   }
   const lines = [...byReason].map(([reason, nodes]) => `  not ${nodes.join(', ')}: ${reason}`);
-  const [wanted] = others;
-  const shown = lines.slice(0, NODE_LINES_MAX);
-  if (lines.length > shown.length) {
-    shown[NODE_LINES_MAX - 1] =
-      `  ${lines.length - NODE_LINES_MAX + 1} more reasons for other nodes: crm explain --all ${id}`;
-  }
-  if (wanted === undefined) return shown;
-  const move = {
-    kind: 'rule',
-    id,
-    text: '',
-    remedy: `crm resource move ${id} ${wanted.node}`,
-  } as const;
-  const causes = wanted.barriers.length === 0 ? [move] : wanted.barriers;
-  return [...shown, ...remedyLine(`To have it on ${wanted.node}`, causes)];
+  if (lines.length <= NODE_LINES_MAX) return lines;
+  const more = lines.length - NODE_LINES_MAX + 1;
+  return [
+    ...lines.slice(0, NODE_LINES_MAX - 1),
+    `  ${more} more reasons for other nodes: crm explain --all ${resource.id}`,
+  ];
 }
 
 export function whyNotThere(
-  { barriers, isBelowZero, score = 0, wish }: NodeStanding,
-  best: NodeStanding | undefined,
+  { barriers, weakerBy, isBelowZero, score = 0, wish }: NodeStanding,
+  { standings, parts }: ResourceScheduleExplanation,
 ): string {
-  if (isBelowZero) return `its score there is below 0 (${score}): ${textOf(barriers)}`;
-  if (barriers.length > 0) return textOf(barriers);
+  const best = standings.find(({ isAssigned }) => isAssigned);
+  if (barriers.length > 0) {
+    const why = causesText(barriers);
+    return isBelowZero ? `its score there is below 0 (${score}): ${why}` : why;
+  }
   if (best === undefined) return 'it is to run nowhere';
   if (wish < best.wish) {
     const sums = `${formatScheduleScore(wish)} against ${formatScheduleScore(best.wish)}`;
-    return `its score there is lower (${sums}): ${textOf(strongest(best.terms))}`;
+    return `its score there is lower (${sums}): ${causesText(weakerBy)}`;
   }
-  return `as good as ${best.node}, where fewer resources run, or which comes first`;
+  const stays = parts.some(({ active }) => active.includes(best.node));
+  const why = stays ? 'where it runs already' : 'where fewer resources run, or which comes first';
+  return `as good as ${best.node}, ${why}`;
 }
 
-/** Why the best of those that are not promoted is not. */
-export function roleLines({ roles }: ResourceScheduleExplanation): readonly string[] {
+/** Why the others are not promoted: the one that was first, then the best. */
+export function roleLines({ roles, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
+  if (unmanagedBy.length > 0) return [];
   const promoted = roles.filter(({ isPromoted }) => isPromoted).sort((a, b) => a.score - b.score);
-  const [weakest] = promoted;
   return roles
-    .filter(({ isPromoted }) => !isPromoted)
-    .sort((a, b) => b.score - a.score)
-    .map((standing) => `  not promoted on ${standing.node}: ${whyNotPromoted(standing, weakest)}`);
+    .filter(({ node }) => !promoted.some((each) => each.node === node))
+    .sort((a, b) => Number(b.wasPromoted) - Number(a.wasPromoted) || b.score - a.score)
+    .map((standing) => `  not promoted on ${standing.node}: ${whyNotPromoted(standing, promoted)}`);
 }
 
-function whyNotPromoted({ score, terms }: RoleStanding, weakest: RoleStanding | undefined): string {
-  const bans = terms.filter(({ amount }) => amount <= -INFINITE).map(({ cause }) => cause);
-  if (bans.length > 0) return textOf(bans);
-  if (score <= -INFINITE) return 'it may not be promoted there';
-  if (score < 0) return 'it has no promotion score there';
-  if (weakest === undefined) return 'nothing asks for it';
+function whyNotPromoted(
+  { score, barriers }: RoleStanding,
+  promoted: readonly RoleStanding[],
+): string {
+  const weakest = promoted.find((each) => each.score >= score);
+  if (barriers.length > 0) return causesText(barriers);
+  if (score < 0 || weakest === undefined) return 'it is not to be promoted';
   const sums = `${formatScheduleScore(score)} against ${formatScheduleScore(weakest.score)}`;
   if (score === weakest.score)
     return `its promotion score is the same as on ${weakest.node} (${sums})`;
   return `its promotion score is lower than on ${weakest.node} (${sums})`;
-}
-
-/** What speaks most for a node. */
-function strongest(terms: readonly ExplainedTerm[]): readonly DecisionCause[] {
-  return terms
-    .filter(({ amount }) => amount > 0)
-    .sort((a, b) => b.amount - a.amount)
-    .slice(0, 2)
-    .map(({ cause }) => cause);
-}
-
-function remedyLine(why: string, causes: readonly DecisionCause[]): readonly string[] {
-  const remedies = new Set(causes.flatMap(({ remedy }) => (remedy === undefined ? [] : [remedy])));
-  return remedies.size === 0 ? [] : [`${why}: ${[...remedies].join('; ')}`];
 }
 
 export function formatScheduleScore(score: number): string {

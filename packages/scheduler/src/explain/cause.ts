@@ -1,4 +1,4 @@
-import type { CauseRemoval } from './cib-without.ts';
+import type { CauseRemoval } from './cause-removal.ts';
 
 /** What of the input a decision rests on, and how it is changed. */
 export type DecisionCause = {
@@ -21,16 +21,58 @@ export type DecisionCause = {
   readonly remedy: string | undefined;
   /** What is otherwise without it; none: there is nothing to try. */
   readonly removals?: readonly CauseRemoval[];
+  /** What the command changes, where that is not the same. */
+  readonly remedyChanges?: readonly CauseRemoval[];
+  /** The colocations by which it counts for another resource. */
+  readonly through?: readonly string[];
   /** The resource that runs nowhere, or holds it up: why, is to be asked there. */
   readonly behind?: string;
+  /** It is only where something else was placed: another node tells more of why it runs nowhere. */
+  readonly isOfPlacement?: boolean;
   /** It leads to what is told after it. */
   readonly isLink?: boolean;
+  /** A link leads to it: it is about another resource. */
+  readonly isRoot?: boolean;
 };
+
+export type CauseRemedy = Pick<DecisionCause, 'remedy' | 'remedyChanges'>;
 
 /** Each once; what another one tells as its own reason is told there. */
 export function distinctCauses(causes: readonly DecisionCause[]): readonly DecisionCause[] {
-  const distinct = [...new Map(causes.map((cause) => [cause.text, cause])).values()];
-  return distinct.filter(
-    ({ text }) => !distinct.some((each) => each.text !== text && each.text.endsWith(`: ${text}`)),
+  const isPartOf = (text: string, other: DecisionCause): boolean =>
+    other.text.endsWith(`: ${text}`) || other.text.endsWith(`; ${text}`);
+  return causes.filter(
+    ({ text }, index) =>
+      causes.findIndex((each) => each.text === text) === index &&
+      !causes.some((each) => isPartOf(text, each)),
   );
+}
+
+/** `link`, and what it leads to; where that is nothing, it is the cause itself. */
+export function linkedCauses(
+  link: DecisionCause,
+  roots: readonly DecisionCause[],
+): readonly DecisionCause[] {
+  if (roots.length === 0) return [link];
+  return [{ ...link, isLink: true }, ...roots.map((root) => ({ ...root, isRoot: true }))];
+}
+
+/** For a line that is not about that node: `there` is given its name. */
+export function causeOnNode(cause: DecisionCause, node: string): DecisionCause {
+  const text = cause.text
+    .replace(/ there(?=,|$)/, ` on ${node}`)
+    .replace(/^(?:no )?promotion score of [^\s,]+(?=,|$)/, (words) => `${words} on ${node}`);
+  return { ...cause, text };
+}
+
+export function causesText(causes: readonly DecisionCause[]): string {
+  return causes.map(({ text }) => text).join('; ');
+}
+
+export function removalsOf(causes: readonly DecisionCause[]): readonly CauseRemoval[] {
+  return causes.flatMap(({ removals }) => removals ?? []);
+}
+
+export function ruleCause(text: string, id = ''): DecisionCause {
+  return { kind: 'rule', id, text, remedy: undefined };
 }

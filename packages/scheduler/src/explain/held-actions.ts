@@ -10,8 +10,9 @@ import type { ActionCause, ScheduledAction } from '../work/action.ts';
 import { newestActionOf } from '../work/find.ts';
 import { orderConstraintsBetween } from '../work/order-constraints.ts';
 import { FIRST_BLOCKS_THEN, MIN_RUNNABLE, relationsBefore } from '../work/relation.ts';
-import { type DecisionCause, distinctCauses } from './cause.ts';
-import { nodeStateCause, quorumCause, unfencedCause } from './node-causes.ts';
+import { causeOnNode, type DecisionCause, distinctCauses, linkedCauses } from './cause.ts';
+import { colocationIdOf } from './colocation-causes.ts';
+import { noQuorumCause, unreachableCause } from './node-causes.ts';
 import { unmanagedCause } from './option-causes.ts';
 import { partPlaceOf } from './place.ts';
 import { explainScoreCause } from './score-causes.ts';
@@ -42,10 +43,12 @@ export function heldActionCauses(
 function causesOf(search: Search, action: ScheduledAction): readonly DecisionCause[] {
   if (search.seen.has(action)) return [];
   search.seen.add(action);
-  const further = blockersOf(action).flatMap((first) => [
-    ...orderCauses(search, first, action),
-    ...causesOf(search, first),
-  ]);
+  const further = blockersOf(action).flatMap((first) =>
+    orderCauses(search, first, action).reduceRight(
+      (roots, link) => linkedCauses(link, roots),
+      causesOf(search, first),
+    ),
+  );
   return further.length > 0 ? further : ownCauses(search, action);
 }
 
@@ -63,6 +66,12 @@ function isAction(cause: ActionCause | undefined): cause is ScheduledAction {
   return typeof cause === 'object' && 'task' in cause;
 }
 
+const VERBS: Readonly<Record<string, string>> = {
+  stop: 'stops',
+  promote: 'is promoted',
+  demote: 'is demoted',
+};
+
 /** The constraints that put one behind the other. */
 function orderCauses(
   { subject }: Search,
@@ -73,13 +82,14 @@ function orderCauses(
   if (resource === undefined) return [];
   const behind = first.resource ?? relationsBefore(first)[0]?.first.resource;
   const name = topAncestorOf(resource) === subject ? 'it' : resource.id;
+  const verb = VERBS[then.task] ?? 'starts';
   return orderConstraintsBetween({ first, then }).map((id) => ({
     kind: 'constraint',
     id,
-    text: `order ${id}: ${name} starts after ${behind?.id ?? 'others'}`,
+    text: `order ${id}: ${name} ${verb} after ${behind?.id ?? 'others'}`,
     remedy: undefined,
     removals: [{ kind: 'constraint', id }],
-    isLink: true,
+    ...(behind === undefined ? {} : { behind: behind.id }),
   }));
 }
 
@@ -94,13 +104,18 @@ function ownCauses(search: Search, action: ScheduledAction): readonly DecisionCa
     return OWN[cause]?.({ ...search, action, resource, node }).filter(isKnown) ?? [];
   }
   if (node === undefined) return [];
-  if (cause.kind === 'operation') return [explainScoreCause({ cluster, resource, node }, cause)];
-  const { id, primary, isExplicit } = cause;
+  if (cause.kind === 'operation') {
+    return [causeOnNode(explainScoreCause({ cluster, resource, node }, cause), node.name)];
+  }
+  const id = colocationIdOf(cluster, cause);
+  const { primary, isExplicit } = cause;
   const text = `${isExplicit ? `colocation ${id}` : 'it goes'} with ${primary.id}, which cannot start`;
-  const removals = isExplicit ? [{ kind: 'constraint', id } as const] : [];
+  const removals = isExplicit ? { removals: [{ kind: 'constraint', id } as const] } : {};
   const further = startsOf(primary).flatMap((start) => causesOf(search, start));
-  const isLink = further.length > 0;
-  return [{ kind: 'constraint', id, text, remedy: undefined, removals, isLink }, ...further];
+  return linkedCauses(
+    { kind: 'constraint', id, text, remedy: undefined, ...removals, behind: primary.id },
+    further,
+  );
 }
 
 type Asked = Search & {
@@ -116,10 +131,9 @@ function isKnown(cause: DecisionCause | undefined): cause is DecisionCause {
 }
 
 const OWN: Readonly<Record<string, (asked: Asked) => Found>> = {
-  'no-quorum': ({ cluster, resource, node }) =>
-    node === undefined ? [] : [quorumCause(cluster, resource, node)],
+  'no-quorum': ({ cluster }) => [noQuorumCause(cluster)],
   'node-state': ({ cluster, node }) =>
-    node === undefined ? [] : [nodeStateCause(cluster, node), unfencedCause(cluster, node)],
+    node === undefined ? [] : [unreachableCause(cluster, node)],
   'no-node': ({ cluster, resource }) => commonBarriers(cluster, resource),
   unmanaged: ({ cluster, resource }) => {
     const cause = unmanagedCause(cluster, resource);

@@ -1,61 +1,38 @@
 /** The reasons of a decision, as data: where each part goes, every score with its terms, every action. */
-import type { NodeName } from '@holdfast/base';
-import {
-  type Cluster,
-  type ClusterResource,
-  everyResourcePart,
-  primitivesOf,
-} from '@holdfast/status';
+import { type ClusterResource, everyResourcePart } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
-import { actionReasons, type ActionReason } from './action-reasons.ts';
-import type { DecisionCause } from './cause.ts';
-import { heldActionCauses, stoppedPartCauses } from './held-actions.ts';
+import { actionReasons } from './action-reasons.ts';
+import { type ScheduledFenceReason, scheduledFenceReasons } from './fence-reasons.ts';
+import { stoppedPartCauses } from './held-actions.ts';
+import { explainScheduleNode, type NodeScheduleExplanation } from './node-answer.ts';
+import { explainedPartsOf, partPlaceOf } from './place.ts';
 import {
-  explainScheduleNode,
-  type NodeScheduleExplanation,
-  type ScheduledFenceReason,
-  scheduledFenceReasons,
-} from './node-answer.ts';
-import { partPlaceOf } from './place.ts';
-import {
-  hiddenBarriers,
+  isAsGoodQuestion,
   isManagedQuestion,
+  isPartRunningQuestion,
   isRunningQuestion,
+  isStoppableQuestion,
+  mayBePromotedQuestion,
   mayRunThereQuestion,
+  nodeCalled,
 } from './questions.ts';
-import { roleStandingsOf, type RoleStanding } from './roles.ts';
+import {
+  type ExplainedPart,
+  rejectedStandings,
+  type ResourceScheduleExplanation,
+} from './resource-explanation.ts';
+import { roleStandingsOf } from './roles.ts';
 import { type NodeStanding, nodeStandingsOf } from './standing.ts';
-import { newScheduleTrials, type ScheduleTrials, sufficientCauses } from './trials.ts';
-
-/** One primitive, or one instance of it. */
-export type ExplainedPart = {
-  readonly id: string;
-  /** Where it runs now. */
-  readonly active: readonly NodeName[];
-  /** Where it will run; undefined: nowhere. */
-  readonly next: NodeName | undefined;
-  readonly isPromoted: boolean;
-  /** Why it runs nowhere, or cannot start where it is to be. */
-  readonly stoppedBy: readonly DecisionCause[];
-  /** Why it stays where it should not be. */
-  readonly keptBy: readonly DecisionCause[];
-};
-
-export type ResourceScheduleExplanation = {
-  readonly id: string;
-  readonly variant: ClusterResource['variant'];
-  /** Why nothing is done with it; empty: the cluster cares for it. */
-  readonly unmanagedBy: readonly DecisionCause[];
-  readonly parts: readonly ExplainedPart[];
-  readonly standings: readonly NodeStanding[];
-  /** Of a promotable clone, for each instance that has a node. */
-  readonly roles: readonly RoleStanding[];
-  readonly actions: readonly ActionReason[];
-};
+import { type ScheduleQuestion, sufficientCauses } from './sufficient-causes.ts';
+import { newScheduleTrials, type ScheduleTrials } from './trials.ts';
+import { wayOutOf, wayToNode } from './ways-out.ts';
+import { withEverythingTried } from './whole.ts';
 
 export type ScheduleExplanation = {
   /** Of a member of a group, and of an instance: the whole, which has one place. Undefined: nothing is called so. */
   readonly explain: (name: string) => ResourceScheduleExplanation | undefined;
+  /** The same, with every part, term and action tried; that takes longer. */
+  readonly explainAll: (name: string) => ResourceScheduleExplanation | undefined;
   readonly explainNode: (name: string) => NodeScheduleExplanation | undefined;
   readonly fences: readonly ScheduledFenceReason[];
 };
@@ -65,21 +42,29 @@ export function explainSchedule(calculation: ScheduleCalculation): ScheduleExpla
   const { cluster } = calculation;
   const trials = newScheduleTrials(calculation);
   const fences = scheduledFenceReasons(calculation);
-  const explain = (name: string): ResourceScheduleExplanation | undefined => {
-    const whole = cluster.resources.find((resource) =>
+  const wholeCalled = (name: string): ClusterResource | undefined =>
+    cluster.resources.find((resource) =>
       everyResourcePart([resource]).some(({ id, xmlId }) => id === name || xmlId === name),
     );
-    return whole === undefined ? undefined : explainResource(trials, whole);
+  return {
+    explain: (name) => {
+      const whole = wholeCalled(name);
+      return whole && explainResource(trials, whole);
+    },
+    explainAll: (name) => {
+      const whole = wholeCalled(name);
+      trials.extend();
+      return whole && withEverythingTried(trials, whole, explainResource(trials, whole));
+    },
+    explainNode: (name) => {
+      const node = nodeCalled(cluster, name);
+      return node && explainScheduleNode(trials, node);
+    },
+    fences,
   };
-  const explainNode = (name: string): NodeScheduleExplanation | undefined => {
-    const node = cluster.nodeByName.get(name.toLowerCase());
-    if (node === undefined) return undefined;
-    const fence = fences.find((each) => each.node === node.name);
-    return explainScheduleNode(calculation, node, fence);
-  };
-  return { explain, explainNode, fences };
 }
 
+/** What the short answer tells is tried first: a large cluster allows few trials. */
 function explainResource(
   trials: ScheduleTrials,
   resource: ClusterResource,
@@ -87,57 +72,90 @@ function explainResource(
   const { calculation } = trials;
   const { cluster } = calculation;
   const { id, variant } = resource;
-  const unmanagedBy = sufficientCauses(trials, isManagedQuestion(id));
-  const recorded = primitivesOf(resource).map((part) => explainPart(cluster, part));
-  const isRunning = recorded.some(({ next }) => next !== undefined);
-  const isLeftAlone = unmanagedBy.length > 0;
+  const { isInTrouble, ...trouble } = troubleOf(trials, resource);
+  const isLeftAlone = trouble.unmanagedBy.length > 0;
+  const recorded = nodeStandingsOf(cluster, resource);
+  const roles = roleStandingsOf(cluster, resource).map((role) =>
+    isLeftAlone
+      ? role
+      : { ...role, barriers: sufficientCauses(trials, mayBePromotedQuestion(id, role.node)) },
+  );
+  const tried = new Map<NodeStanding, NodeStanding>();
+  let { wayOut } = trouble;
+  const best = recorded.find(({ isAssigned }) => isAssigned);
+  const isRunning = trouble.parts.some(({ next }) => next !== undefined);
+  for (const standing of isLeftAlone ? [] : rejectedStandings(recorded, trouble.parts)) {
+    const found = triedStanding(trials, id, { standing, best: isRunning ? best : undefined });
+    if (tried.size === 0 && !isInTrouble) wayOut = wayToNode(trials, resource, found);
+    tried.set(standing, found);
+  }
   return {
     id,
     variant,
-    unmanagedBy,
-    parts: isLeftAlone ? recorded : withSufficientCauses(trials, resource, recorded),
-    standings: nodeStandingsOf(cluster, resource).map((standing) =>
-      isLeftAlone || standing.isAssigned
-        ? standing
-        : { ...standing, barriers: barriersTo(trials, resource, standing, isRunning) },
-    ),
-    roles: roleStandingsOf(cluster, resource),
+    ...trouble,
+    standings: recorded.map((standing) => tried.get(standing) ?? standing),
+    roles,
     actions: everyResourcePart([resource]).flatMap((part) => actionReasons(calculation, part)),
+    wayOut,
   };
 }
 
-function explainPart(cluster: Cluster, part: ClusterResource): ExplainedPart {
-  const { held, stuck, ...place } = partPlaceOf(part);
-  const isStopped = place.next === undefined;
-  return {
-    ...place,
-    stoppedBy: isStopped || held !== undefined ? stoppedPartCauses(cluster, part) : [],
-    keptBy: stuck === undefined ? [] : heldActionCauses(cluster, stuck),
-  };
-}
-
-/** Of the part that is told about: the first that cannot run; of a whole that runs nowhere, any that says why. */
-function withSufficientCauses(
+function triedStanding(
   trials: ScheduleTrials,
-  { id, variant }: ClusterResource,
-  parts: readonly ExplainedPart[],
-): readonly ExplainedPart[] {
+  id: string,
+  { standing, best }: { readonly standing: NodeStanding; readonly best: NodeStanding | undefined },
+): NodeStanding {
+  const { node, wish } = standing;
+  const barriers = sufficientCauses(trials, mayRunThereQuestion(id, node));
+  const isWeaker = barriers.length === 0 && best !== undefined && wish < best.wish;
+  const weakerBy = isWeaker ? sufficientCauses(trials, isAsGoodQuestion(id, node, best.node)) : [];
+  return { ...standing, barriers, weakerBy: weakerBy.toReversed() };
+}
+
+type Trouble = Pick<ResourceScheduleExplanation, 'unmanagedBy' | 'parts' | 'wayOut'> & {
+  /** It is left alone, cannot be stopped, or cannot run: where it would rather be is no question. */
+  readonly isInTrouble: boolean;
+};
+
+function troubleOf(trials: ScheduleTrials, resource: ClusterResource): Trouble {
+  const { cluster } = trials.calculation;
+  const primitives = explainedPartsOf(resource);
+  const parts = primitives.map((part): ExplainedPart => {
+    const { id, active, next, places, isPromoted, held } = partPlaceOf(part);
+    const { isManaged } = part;
+    const isStopped = next === undefined || held !== undefined;
+    const stoppedBy = isStopped ? stoppedPartCauses(cluster, part) : [];
+    return { id, active, next, places, isPromoted, isManaged, stoppedBy, keptBy: [] };
+  });
+  const found = (question: ScheduleQuestion, index: number, key: 'stoppedBy' | 'keptBy') => {
+    const causes = sufficientCauses(trials, question);
+    return {
+      isInTrouble: true,
+      unmanagedBy: [],
+      parts: parts.map((part, at) => (at === index ? { ...part, [key]: causes } : part)),
+      wayOut: wayOutOf(trials, question, causes),
+    };
+  };
+  const managed = isManagedQuestion(resource.id);
+  const unmanagedBy = sufficientCauses(trials, managed);
+  if (unmanagedBy.length > 0) {
+    return {
+      isInTrouble: true,
+      unmanagedBy,
+      parts,
+      wayOut: wayOutOf(trials, managed, unmanagedBy),
+    };
+  }
+  const kept = primitives.findIndex((part) => partPlaceOf(part).stuck !== undefined);
+  if (kept >= 0) return found(isStoppableQuestion(resource.id), kept, 'keptBy');
+  const stopped = parts.findIndex(({ next, stoppedBy }) => !next && stoppedBy.length > 0);
+  const part = primitives[stopped];
   const isRunning = parts.some(({ next }) => next !== undefined);
-  const told = parts.find(({ next, stoppedBy }) => next === undefined && stoppedBy.length > 0);
-  if (told === undefined || (isRunning && variant !== 'group')) return parts;
-  const stoppedBy = sufficientCauses(trials, isRunningQuestion(isRunning ? told.id : id));
-  if (stoppedBy.length === 0) return parts;
-  return parts.map((part) => (part === told ? { ...part, stoppedBy } : part));
-}
-
-function barriersTo(
-  trials: ScheduleTrials,
-  resource: ClusterResource,
-  { node }: NodeStanding,
-  isRunning: boolean,
-): readonly DecisionCause[] {
-  const barriers = sufficientCauses(trials, mayRunThereQuestion(resource.id, node));
-  const hasOnePlace = resource.variant === 'primitive' || resource.variant === 'group';
-  const isOnlyWeaker = barriers.length === 0 && isRunning && hasOnePlace;
-  return isOnlyWeaker ? hiddenBarriers(trials, resource, node) : barriers;
+  if (part === undefined || (isRunning && resource.variant !== 'group')) {
+    return { isInTrouble: false, unmanagedBy, parts, wayOut: undefined };
+  }
+  const question = isRunning
+    ? isPartRunningQuestion(cluster, part)
+    : isRunningQuestion(resource.id);
+  return found(question, stopped, 'stoppedBy');
 }

@@ -1,15 +1,14 @@
 /** Why a node takes nothing, is fenced, or is idle. */
 import type { NodeName } from '@holdfast/base';
-import { type ClusterNode, everyResourcePart } from '@holdfast/status';
-import type { ScheduleCalculation } from '../calculate.ts';
-import type { DecisionCause } from './cause.ts';
-import { fenceReason, nodeStateCause } from './node-causes.ts';
-
-export type ScheduledFenceReason = {
-  readonly node: NodeName;
-  readonly op: string;
-  readonly why: string;
-};
+import { type ClusterNode, primitivesOf } from '@holdfast/status';
+import { causesText, type DecisionCause } from './cause.ts';
+import { type ScheduledFenceReason, triedFenceReason } from './fence-reasons.ts';
+import { nodeStateCause } from './node-causes.ts';
+import { partPlaceOf } from './place.ts';
+import { isAvailableQuestion } from './questions.ts';
+import { sufficientCauses } from './sufficient-causes.ts';
+import type { ScheduleTrials } from './trials.ts';
+import { type ScheduleWayOut, wayOutLines, wayOutOf } from './ways-out.ts';
 
 export type NodeScheduleExplanation = {
   readonly id: NodeName;
@@ -19,34 +18,29 @@ export type NodeScheduleExplanation = {
   readonly next: readonly string[];
   /** Why it takes nothing; undefined: it does. */
   readonly unavailable: DecisionCause | undefined;
+  /** The same, with all that would still keep it from that. */
+  readonly barriers: readonly DecisionCause[];
   readonly fence: ScheduledFenceReason | undefined;
+  readonly wayOut: ScheduleWayOut | undefined;
 };
 
-export function scheduledFenceReasons({
-  work,
-  cluster,
-}: ScheduleCalculation): readonly ScheduledFenceReason[] {
-  return work.actions.flatMap(({ task, isOptional, node, meta, reason }) => {
-    if (task !== 'stonith' || isOptional || node === undefined) return [];
-    const why = fenceReason(cluster, node) ?? reason ?? 'node is unclean';
-    return [{ node: node.name, op: meta.get('stonith_action') ?? 'reboot', why }];
-  });
-}
-
 export function explainScheduleNode(
-  { cluster }: ScheduleCalculation,
+  trials: ScheduleTrials,
   node: ClusterNode,
-  fence: ScheduledFenceReason | undefined,
 ): NodeScheduleExplanation {
-  const placed = everyResourcePart(cluster.resources).filter(
-    ({ assigned, nextRole }) => assigned?.node === node && nextRole !== 'Stopped',
-  );
+  const { cluster } = trials.calculation;
+  const places = cluster.resources.flatMap(primitivesOf).map(partPlaceOf);
+  const fence = triedFenceReason(trials, node.name);
+  const available = isAvailableQuestion(node.name);
+  const barriers = sufficientCauses(trials, available);
   return {
     id: node.name,
     runs: node.running.map(({ id }) => id),
-    next: placed.map(({ id }) => id),
+    next: places.filter(({ places }) => places.includes(node.name)).map(({ id }) => id),
     unavailable: nodeStateCause(cluster, node),
+    barriers,
     fence,
+    wayOut: fence === undefined ? wayOutOf(trials, available, barriers) : undefined,
   };
 }
 
@@ -54,17 +48,17 @@ export function nodeAnswerLines({
   id,
   runs,
   next,
-  unavailable,
+  barriers,
   fence,
+  wayOut,
 }: NodeScheduleExplanation): readonly string[] {
   const now = `${id} runs ${listed(runs)}`;
   const isSame = [...runs].sort().join() === [...next].sort().join();
   const state = isSame ? now : `${now}; it will run ${listed(next)}`;
   const lines = [state];
   if (fence !== undefined) lines.push(`  it is fenced (${fence.op}): ${fence.why}`);
-  else if (unavailable !== undefined) lines.push(`  it takes nothing: ${unavailable.text}`);
-  if (unavailable?.remedy !== undefined) lines.push(`Way out: ${unavailable.remedy}`);
-  return lines;
+  else if (barriers.length > 0) lines.push(`  it takes nothing: ${causesText(barriers)}`);
+  return [...lines, ...wayOutLines(wayOut)];
 }
 
 const LISTED_MAX = 5;

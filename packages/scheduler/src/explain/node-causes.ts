@@ -10,12 +10,12 @@ import {
   isFencingAvailable,
   primitivesOf,
   statusOnFailText,
-  topAncestorOf,
 } from '@holdfast/status';
 import { placementPreferences } from '../constraints/locations.ts';
-import type { DecisionCause } from './cause.ts';
-import type { CauseRemoval } from './cib-without.ts';
+import type { CauseRemoval } from './cause-removal.ts';
+import { causesText, type DecisionCause, removalsOf, ruleCause } from './cause.ts';
 import { failureCause, propertyCause, stopCause } from './option-causes.ts';
+import { allowRemedy, cleanupRemedy, wholeOf } from './remedies.ts';
 
 /** Undefined: it would take something. */
 export function nodeStateCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
@@ -24,8 +24,14 @@ export function nodeStateCause(cluster: Cluster, node: ClusterNode): DecisionCau
   return failure ?? connectionCause(cluster, node) ?? ownStateCause(cluster, node);
 }
 
+/** The `score` of its element in the configuration counts for every resource. */
+export function nodeScoreCause({ name }: ClusterNode): DecisionCause {
+  const removals = [{ kind: 'node-score', node: name }] as const;
+  return { kind: 'node', id: name, text: `score of node ${name}`, remedy: undefined, removals };
+}
+
 function ownStateCause(cluster: Cluster, node: ClusterNode): DecisionCause {
-  const { name, fenceCause } = node;
+  const { name } = node;
   const [state, remedy, attribute] = stateOf(node);
   const presence: CauseRemoval =
     attribute === undefined
@@ -33,24 +39,25 @@ function ownStateCause(cluster: Cluster, node: ClusterNode): DecisionCause {
       : { kind: 'node-attribute', node: name, name: attribute };
   const cause = { kind: 'node', id: name, remedy } as const;
   if (!node.isUnclean) return { ...cause, text: `${name} ${state}`, removals: [presence] };
-  const why = fenceReason(cluster, node);
-  const removals = [presence, ...fenceRemovals(cluster, node)];
-  const by = fenceCause?.constraint === undefined ? '' : `, by constraint ${fenceCause.constraint}`;
+  const why = fenceCauseOf(cluster, node);
   return {
     ...cause,
-    text: `${name} ${state}${why === undefined ? '' : `: ${why}${by}`}`,
-    removals,
+    text: `${name} ${state}${why === undefined ? '' : `: ${why.text}`}`,
+    removals: [presence, ...(why?.removals ?? [])],
   };
 }
 
 /** What the status found first; of a resource that failed, the operation. */
-export function fenceReason(cluster: Cluster, node: ClusterNode): string | undefined {
-  const keys = new Set(
-    fencedFailures(cluster, node).map(
-      ({ entry }) => `${entry.operationKey} failed on ${node.name}`,
-    ),
-  );
-  return keys.size === 0 ? node.fenceCause?.reason : [...keys].join(', ');
+export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
+  const { name, fenceCause } = node;
+  if (fenceCause === undefined) return undefined;
+  const { reason, constraint } = fenceCause;
+  const failures = fencedFailures(cluster, node);
+  const text = failures.length > 0 ? failureCause(failures, { remedy: undefined }).text : reason;
+  const by = constraint === undefined ? '' : `, by constraint ${constraint}`;
+  const removals = fenceRemovals(cluster, node);
+  const cause = { kind: 'node', id: name, text: `${text}${by}`, remedy: undefined } as const;
+  return removals.length === 0 ? cause : { ...cause, removals };
 }
 
 function fencedFailures({ failures }: Cluster, node: ClusterNode): readonly FailedOperation[] {
@@ -74,6 +81,8 @@ function fenceRemovals(cluster: Cluster, node: ClusterNode): readonly CauseRemov
     removals.push({ kind: 'node-attribute', node: name, name: 'terminate' });
   }
   if (fenceCause?.reason === 'cluster does not have quorum') removals.push({ kind: 'quorum' });
+  if (fenceCause?.reason.startsWith('peer ') === true)
+    removals.push({ kind: 'presence', node: name });
   return removals;
 }
 
@@ -88,30 +97,28 @@ function standbyCause(cluster: Cluster, node: ClusterNode): DecisionCause | unde
   });
   const [first] = failures;
   if (first === undefined) return undefined;
-  const remedy = `crm resource cleanup ${first.resource.xmlId} ${node.name}`;
-  return failureCause(failures, { after: ', and on-fail=standby', remedy });
+  return failureCause(failures, cleanupRemedy(first.resource, node.name), ', and on-fail=standby');
 }
 
 /** A remote or guest node is there as long as its connection, and what carries that, is. */
 function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, kind, connection } = node;
   if (kind === 'member' || node.isStandby || node.isMaintenance) return undefined;
-  if (connection === undefined) {
-    const text = `nothing connects to ${name}`;
-    return { kind: 'rule', id: name, text, remedy: undefined };
-  }
+  if (connection === undefined) return ruleCause(`nothing connects to ${name}`, name);
   const [state] = stateOf(node);
   for (const each of [connection.launcher, connection]) {
     const stop = each === undefined ? undefined : stopCause(cluster, each);
+    // A node that shuts down stops its connection, and not the other way round.
+    if (stop?.kind === 'rule') return undefined;
     if (stop !== undefined) return { ...stop, text: `${name} ${state}: ${stop.text}` };
     const failures = cluster.failures.filter(({ resource }) => resource === each);
     if (failures.length === 0 || each === undefined) continue;
-    const remedy = `crm resource cleanup ${each.xmlId}`;
-    const cause = failureCause(failures, { remedy });
+    const cause = failureCause(failures, cleanupRemedy(each));
     return { ...cause, text: `${name} ${state}: ${cause.text}` };
   }
   const { id } = connection.launcher ?? connection;
-  return { kind: 'resource', id, text: `${name} ${state}`, remedy: undefined, behind: id };
+  const text = `${name} ${state}: it needs ${id}`;
+  return { kind: 'resource', id, text, remedy: undefined, behind: id };
 }
 
 function stateOf(
@@ -130,8 +137,16 @@ function stateOf(
   return ['is in maintenance', `crm node ready ${name}`, 'maintenance'];
 }
 
+/** Why nothing is done on a node: its state, with why it is not fenced. Either may change. */
+export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
+  const [state, unfenced] = [nodeStateCause(cluster, node), unfencedCause(cluster, node)];
+  if (state === undefined || unfenced === undefined) return state;
+  const removals = removalsOf([state, unfenced]);
+  return { ...state, text: causesText([state, unfenced]), removals };
+}
+
 /** Why a lost node is not fenced; undefined: it is, or need not be. */
-export function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
+function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   if (!node.isUnclean || canFenceNode(cluster, node)) return undefined;
   const { options } = cluster;
   if (!options.isFencing) return propertyCause('stonith-enabled', 'false');
@@ -139,27 +154,27 @@ export function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCaus
     const text = 'there is nothing to fence with';
     return { kind: 'property', id: 'stonith-enabled', text, remedy: undefined };
   }
-  return noQuorumCause(options.quorumPolicy);
+  return noQuorumCause(cluster);
 }
 
-function noQuorumCause(policy: string): DecisionCause {
-  const text = `this partition has no quorum, no-quorum-policy=${policy}`;
+export function noQuorumCause({ options }: Cluster): DecisionCause {
+  const text = `this partition has no quorum, no-quorum-policy=${options.quorumPolicy}`;
   const removals = [{ kind: 'quorum' }] as const;
   return { kind: 'property', id: 'no-quorum-policy', text, remedy: undefined, removals };
 }
 
-/** Nothing may start there; undefined: this partition has quorum, or does without. */
+/** It may not start; undefined: this partition has quorum, or does without. */
 export function quorumCause(
-  { options }: Cluster,
+  cluster: Cluster,
   resource: ClusterResource,
-  node: ClusterNode,
 ): DecisionCause | undefined {
-  const { isQuorate, quorumPolicy } = options;
+  const { isQuorate, quorumPolicy } = cluster.options;
   const [first = resource] = primitivesOf(resource);
   if (isQuorate || first.requires === 'nothing') return undefined;
   if (quorumPolicy === 'ignore' || quorumPolicy === 'fence') return undefined;
-  if (quorumPolicy !== 'stop' && first.active.includes(node)) return undefined;
-  return noQuorumCause(quorumPolicy);
+  // What runs already may move, unless it is stopped.
+  if (quorumPolicy !== 'stop' && first.active.length > 0) return undefined;
+  return noQuorumCause(cluster);
 }
 
 /** Why a resource has no score at all for a node, or may not be there by the constraints of other nodes. */
@@ -171,13 +186,13 @@ export function missingEntryCauses(
   const exclusive = exclusiveConstraints(cluster, resource);
   if (exclusive.length > 0) return exclusive;
   if (cluster.options.isSymmetric) return [undiscoveredCause(node)];
-  const id = topAncestorOf(resource).xmlId;
+  const id = wholeOf(resource).xmlId;
   const cause = propertyCause('symmetric-cluster', 'false');
   return [
     {
       ...cause,
       text: `${cause.text}, and nothing allows ${id} there`,
-      remedy: `crm configure location ${id}-on-${node.name} ${id} 0: ${node.name}`,
+      ...allowRemedy(id, node.name),
     },
   ];
 }
@@ -185,10 +200,7 @@ export function missingEntryCauses(
 const DISCOVERY = 'resource-discovery-enabled';
 
 function undiscoveredCause({ name, attributes }: ClusterNode): DecisionCause {
-  if (!attributes.has(DISCOVERY)) {
-    const text = `${name} is not configured as a node`;
-    return { kind: 'rule', id: name, text, remedy: undefined };
-  }
+  if (!attributes.has(DISCOVERY)) return ruleCause(`${name} is not configured as a node`, name);
   const removals = [{ kind: 'node-attribute', node: name, name: DISCOVERY }] as const;
   const text = `${DISCOVERY}=false of ${name}`;
   return { kind: 'attribute', id: name, text, remedy: undefined, removals };

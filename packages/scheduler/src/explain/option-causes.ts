@@ -1,5 +1,5 @@
 /** Where an option comes from: the resource itself, what it is part of, or the defaults of all. */
-import { mergeNvSets, type NvSet } from '@holdfast/cib';
+import { mergeNvSets, metaOption, type NvSet } from '@holdfast/cib';
 import {
   type Cluster,
   type ClusterResource,
@@ -8,25 +8,12 @@ import {
   isShutdownRequested,
   resourceStatusTargetRole,
 } from '@holdfast/status';
-import type { DecisionCause } from './cause.ts';
+import { optionWithout } from './cause-removal.ts';
+import { type CauseRemedy, type DecisionCause, ruleCause } from './cause.ts';
+import { cleanupRemedy, optionRemedy, wholeOf } from './remedies.ts';
 
-/** What would be said if it were not as it is said. */
-const OTHERWISE: Readonly<Record<string, string>> = {
-  'resource-stickiness': '0',
-  'target-role': 'Started',
-  'multiple-active': 'stop_start',
-  'clone-max': '99',
-  'clone-node-max': '99',
-  'is-managed': 'true',
-  maintenance: 'false',
-  'symmetric-cluster': 'true',
-  'shutdown-lock': 'false',
-  'maintenance-mode': 'false',
-  'stop-all-resources': 'false',
-  'stonith-enabled': 'false',
-};
-
-type Origin = { readonly owner: string; readonly value: string };
+/** `owner` is undefined for the defaults. */
+type Origin = { readonly owner: ClusterResource | undefined; readonly value: string };
 
 /** The innermost that says something (A1.6.1); undefined: nobody does. */
 function metaOriginOf(
@@ -42,52 +29,62 @@ function metaOriginOf(
     mergeNvSets(sets, context).get(name);
   for (let each: ClusterResource | undefined = resource; each !== undefined; each = each.parent) {
     const value = valueIn(each.configured?.meta ?? []);
-    if (value !== undefined) return { owner: each.xmlId, value };
+    if (value !== undefined) return { owner: each, value };
   }
   const value = valueIn(cluster.cib.configuration.resourceDefaults);
-  return value === undefined ? undefined : { owner: 'rsc_defaults', value };
+  return value === undefined ? undefined : { owner: undefined, value };
 }
 
-/** `target-role=Stopped of db`; the default where nobody says anything. */
+/** `target-role=Stopped of db`; `usual` where nobody says anything. `value`: what a command is to set it to. */
 export function metaCause(
   cluster: Cluster,
   resource: ClusterResource,
-  { name, usual, remedy }: { name: string; usual: string; remedy?: string },
+  { name, usual, value }: { name: string; usual: string; value?: string },
 ): DecisionCause {
   const origin = metaOriginOf(cluster, resource, name);
-  const owner = origin?.owner ?? resource.xmlId;
+  // What a bundle implies is not configured itself.
+  const changed =
+    origin?.owner ?? (resource.isInternal || origin !== undefined ? wholeOf(resource) : resource);
+  const owner = origin !== undefined && origin.owner === undefined ? 'rsc_defaults' : changed.xmlId;
   return {
     kind: 'meta-attribute',
     id: name,
     text: `${name}=${origin?.value ?? usual} of ${owner}`,
-    remedy,
-    removals: [{ kind: 'option', owner, name, value: OTHERWISE[name] ?? usual }],
+    ...(value === undefined ? { remedy: undefined } : optionRemedy(changed, name, value)),
+    removals: [{ kind: 'option', owner, ...optionWithout(name, origin?.value) }],
   };
 }
 
-export function propertyCause(name: string, value: string, remedy?: string): DecisionCause {
-  const removals = [{ kind: 'property', name, value: OTHERWISE[name] ?? value }] as const;
+export function propertyCause(
+  name: string,
+  value: string,
+  { hasRemedy } = { hasRemedy: false },
+): DecisionCause {
+  const other = optionWithout(name, value);
+  const remedy = hasRemedy ? `crm configure property ${name}=${other.value ?? ''}` : undefined;
+  const removals = [{ kind: 'property', ...other }] as const;
   return { kind: 'property', id: name, text: `${name}=${value}`, remedy, removals };
 }
 
 /** Why it is to be stopped wherever it is; undefined: it is not, but no node may run it. */
 export function stopCause(cluster: Cluster, resource: ClusterResource): DecisionCause | undefined {
   if (resourceStatusTargetRole(resource) === 'Stopped') {
-    const remedy = `crm resource start ${resource.xmlId}`;
-    return metaCause(cluster, resource, { name: 'target-role', usual: 'Stopped', remedy });
+    return metaCause(cluster, resource, {
+      name: 'target-role',
+      usual: 'Stopped',
+      value: 'Started',
+    });
   }
   const failure = cluster.failures.find((each) => each.resource === resource);
   if (
     failure !== undefined &&
     resource.unresolvedFailures.some(({ onFail }) => onFail === 'stop')
   ) {
-    const remedy = `crm resource cleanup ${resource.xmlId}`;
-    return failureCause([failure], { after: ', and on-fail says stop', remedy });
+    return failureCause([failure], cleanupRemedy(resource), ', and on-fail says stop');
   }
   const { remoteNode } = resource;
   if (remoteNode === undefined || !isShutdownRequested(remoteNode)) return undefined;
-  const text = `${remoteNode.name} is shutting down`;
-  return { kind: 'rule', id: resource.id, text, remedy: undefined };
+  return ruleCause(`${remoteNode.name} is shutting down`, resource.id);
 }
 
 /** Why nothing is done with it; undefined: the cluster cares for it. */
@@ -99,8 +96,7 @@ export function unmanagedCause(
   if (isManaged) return undefined;
   if (isBlocked) return blockCauseOf(cluster, resource);
   if (cluster.options.isMaintenance) {
-    const remedy = 'crm configure property maintenance-mode=false';
-    return propertyCause('maintenance-mode', 'true', remedy);
+    return propertyCause('maintenance-mode', 'true', { hasRemedy: true });
   }
   const host = resource.active.find((node) => node.isMaintenance);
   if (host?.connection !== undefined && !host.attributes.has('maintenance')) {
@@ -112,17 +108,14 @@ export function unmanagedCause(
     const text = `${host.name} is in maintenance`;
     return { kind: 'node', id: host.name, text, remedy, removals };
   }
-  if (isMaintenance && meta.get('maintenance') !== undefined) {
-    const remedy = `crm resource maintenance ${xmlId} off`;
-    return metaCause(cluster, resource, { name: 'maintenance', usual: 'true', remedy });
+  if (isMaintenance && metaOption(meta, 'maintenance')) {
+    return metaCause(cluster, resource, { name: 'maintenance', usual: 'true', value: 'false' });
   }
-  if (meta.get('is-managed') !== undefined) {
-    const remedy = `crm resource manage ${xmlId}`;
-    return metaCause(cluster, resource, { name: 'is-managed', usual: 'false', remedy });
+  if (!metaOption(meta, 'is-managed')) {
+    return metaCause(cluster, resource, { name: 'is-managed', usual: 'false', value: 'true' });
   }
-  if (isRemoved) {
-    const text = 'it is no longer configured, and stop-removed-resources=false';
-    return { kind: 'rule', id: xmlId, text, remedy: undefined };
+  if (isRemoved && !cluster.options.stopsRemoved) {
+    return ruleCause('it is no longer configured, and stop-removed-resources=false', xmlId);
   }
   const fencing = propertyCause('stonith-enabled', 'true');
   return { ...fencing, text: `${fencing.text}, and there is nothing to fence with` };
@@ -130,11 +123,12 @@ export function unmanagedCause(
 
 /** What nothing may follow until somebody has looked. */
 function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCause | undefined {
-  const { blockCause, xmlId } = resource;
-  const remedy = `crm resource cleanup ${xmlId}`;
+  const { blockCause } = resource;
+  const remedy = cleanupRemedy(resource);
   if (blockCause === undefined) return undefined;
   if (blockCause === 'multiple-active') {
-    return metaCause(cluster, resource, { name: 'multiple-active', usual: 'block', remedy });
+    const option = { name: 'multiple-active', usual: 'block', value: 'stop_start' };
+    return metaCause(cluster, resource, option);
   }
   if (blockCause.kind === 'ticket') {
     const { id } = blockCause;
@@ -150,15 +144,29 @@ function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCaus
   const { entry } = blockCause;
   const failures = cluster.failures.filter((each) => each.entry === entry);
   const after = ', and nothing may follow until somebody has looked';
-  if (failures.length > 0) return failureCause(failures, { after, remedy });
-  const { operationKey: id } = entry;
-  return { kind: 'failure', id, text: `${id} failed${after}`, remedy };
+  return failureCause(
+    failures.length > 0 ? failures : recordedFailure(cluster, resource, entry),
+    remedy,
+    after,
+  );
+}
+
+/** Of an entry that bans or blocks without being listed as a failure, as a probe that could not ask. */
+export function recordedFailure(
+  { nodes }: Cluster,
+  resource: ClusterResource,
+  entry: FailedOperation['entry'],
+): readonly FailedOperation[] {
+  return nodes
+    .filter(({ state }) => state?.history.some(({ ops }) => ops.includes(entry)))
+    .map((node) => ({ resource, node, entry }));
 }
 
 /** Operations that failed, with what follows from it. */
 export function failureCause(
   failures: readonly FailedOperation[],
-  { after = '', remedy }: { readonly after?: string; readonly remedy: string },
+  remedy: CauseRemedy,
+  after = '',
 ): DecisionCause {
   const found = failures.map(({ entry, node }) => ({ key: entry.operationKey, node: node.name }));
   const texts = new Set(found.map(({ key, node }) => `${key} failed on ${node}`));
@@ -166,7 +174,7 @@ export function failureCause(
     kind: 'failure',
     id: found[0]?.key ?? '',
     text: `${[...texts].join(', ')}${after}`,
-    remedy,
+    ...remedy,
     removals: found.map((each) => ({ kind: 'operation', ...each })),
   };
 }

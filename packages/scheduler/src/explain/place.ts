@@ -1,6 +1,11 @@
 /** Where a resource is, where it will be, and what holds up its start or its stop. */
 import type { NodeName } from '@holdfast/base';
-import type { ClusterNode, ClusterResource } from '@holdfast/status';
+import {
+  type ClusterNode,
+  type ClusterResource,
+  primitivesOf,
+  topAncestorOf,
+} from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
 import { actionsOf } from '../work/action-index.ts';
 import { newestActionOf } from '../work/find.ts';
@@ -10,6 +15,8 @@ export type PartPlace = {
   readonly active: readonly NodeName[];
   /** Where it will run, or stays although it should not; undefined: nowhere. */
   readonly next: NodeName | undefined;
+  /** The same, and wherever else it is not stopped. */
+  readonly places: readonly NodeName[];
   readonly isPromoted: boolean;
   /** It has a node, and cannot start there. */
   readonly held: ScheduledAction | undefined;
@@ -22,15 +29,44 @@ export function partPlaceOf(part: ClusterResource): PartPlace {
   const node = nextRole === 'Stopped' ? undefined : assigned?.node;
   const held = node === undefined || !isManaged ? undefined : heldStart(part, node);
   const planned = held === undefined ? node : undefined;
-  const stuck = planned === undefined ? stuckStop(part) : undefined;
+  const stuck = planned === undefined && isManaged ? stuckStop(part) : undefined;
+  const next = planned ?? stuck?.node ?? active.find((each) => !isDone(part, 'stop', each));
+  const stays = active.filter((each) => each !== next && !isDone(part, 'stop', each));
+  const staysPromoted =
+    part.role === 'Promoted' && topAncestorOf(part).isPromotable && !isDone(part, 'demote');
   return {
     id,
     active: active.map(({ name }) => name),
-    next: (planned ?? stuck?.node)?.name,
-    isPromoted: planned !== undefined && nextRole === 'Promoted',
+    next: next?.name,
+    places: next === undefined ? [] : [next, ...stays].map(({ name }) => name),
+    isPromoted: next !== undefined && (staysPromoted || isDone(part, 'promote')),
     held,
     stuck,
   };
+}
+
+/** Without the instances that only the history knows of, and that run nowhere. */
+export function explainedPartsOf(resource: ClusterResource): readonly ClusterResource[] {
+  return primitivesOf(resource).filter(
+    ({ isRemoved, active }) => resource.isRemoved || !isRemoved || active.length > 0,
+  );
+}
+
+/** Where it, or any part of it, will run; a node once for each. */
+export function placesOfResource(resource: ClusterResource): readonly NodeName[] {
+  return primitivesOf(resource).flatMap((part) => partPlaceOf(part).places);
+}
+
+export function promotedPlacesOf(resource: ClusterResource): readonly NodeName[] {
+  const parts = primitivesOf(resource).map(partPlaceOf);
+  return parts.flatMap(({ isPromoted, places }) => (isPromoted ? places : []));
+}
+
+/** Without a node: anywhere. */
+function isDone(part: ClusterResource, task: string, node?: ClusterNode): boolean {
+  return actionsOf(part).some(
+    (action) => action.task === task && action.isGraphed && (node ?? action.node) === action.node,
+  );
 }
 
 /** The start that is needed there and cannot be done. */

@@ -1,25 +1,50 @@
 /** Which instances of a promotable clone are promoted, and what their promotion scores are made of. */
-import type { NodeName } from '@holdfast/base';
-import type { Cluster, ClusterResource } from '@holdfast/status';
-import { nextRoleOf } from '../assign/apply-colocation.ts';
+import { MINUS_INFINITY, type NodeName } from '@holdfast/base';
+import type { Cluster, ClusterNode, ClusterResource } from '@holdfast/status';
 import { singleNodeOf } from '../assign/matching.ts';
-import { type ExplainedTerm, explainedPromotionTerms } from './score-terms.ts';
+import { highestPromotionRoleOf } from '../assign/roles.ts';
+import type { DecisionCause } from './cause.ts';
+import { promotedPlacesOf } from './place.ts';
+import { type ExplainedTerm, explainedTerms } from './score-terms.ts';
 
 export type RoleStanding = {
   readonly node: NodeName;
+  readonly wasPromoted: boolean;
   readonly isPromoted: boolean;
   /** The instance with the highest is promoted first; below 0: never. */
   readonly score: number;
   readonly terms: readonly ExplainedTerm[];
+  /** Why it is not promoted, where that is more than a higher score elsewhere. */
+  readonly barriers: readonly DecisionCause[];
 };
 
 export function roleStandingsOf(cluster: Cluster, clone: ClusterResource): readonly RoleStanding[] {
   if (!clone.isPromotable) return [];
-  return clone.children.flatMap((instance) => {
-    const node = singleNodeOf(instance, false);
-    if (node === undefined) return [];
-    const { promotionPriority: score, promotionTerms } = instance;
-    const terms = explainedPromotionTerms({ cluster, resource: clone, node }, promotionTerms);
-    return [{ node: node.name, isPromoted: nextRoleOf(instance) === 'Promoted', score, terms }];
-  });
+  // Of several instances on a node, the best speaks.
+  const promoted = new Set(promotedPlacesOf(clone));
+  const seen = new Set<ClusterNode>();
+  return clone.children
+    .toSorted((a, b) => b.promotionPriority - a.promotionPriority)
+    .flatMap((instance) => {
+      const node = singleNodeOf(instance, false);
+      if (node === undefined || seen.has(node)) return [];
+      seen.add(node);
+      const { promotionPriority: score, promotionTerms } = instance;
+      const terms = explainedTerms({ cluster, resource: instance, node }, promotionTerms);
+      const wasPromoted = highestPromotionRoleOf(instance) === 'Promoted';
+      const isPromoted = promoted.has(node.name);
+      return [{ node: node.name, wasPromoted, isPromoted, score, terms, barriers: [] }];
+    });
+}
+
+/** It could be promoted, and one that is promoted has a score at least as high. */
+export function isOutscored({ score }: RoleStanding, roles: readonly RoleStanding[]): boolean {
+  return score >= 0 && roles.some((each) => each.isPromoted && each.score >= score);
+}
+
+/** What forbids it; where nothing does, what speaks against it. */
+export function causesAgainstPromotion({ terms }: RoleStanding): readonly DecisionCause[] {
+  const against = terms.filter(({ amount }) => amount < 0);
+  const bans = against.filter(({ amount }) => amount <= MINUS_INFINITY);
+  return (bans.length > 0 ? bans : against).map(({ cause }) => cause);
 }

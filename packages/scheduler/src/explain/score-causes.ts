@@ -1,26 +1,27 @@
 /** The causes of a score, in words, with what they name of the input. */
+import { manualMoveKind } from '@holdfast/cib';
 import {
   type Cluster,
   type ClusterNode,
   type ClusterResource,
-  everyResourcePart,
   failCountWithLaunched,
   primitivesOf,
-  type ResourceStatusRole,
   resourceStatusTargetRole,
   type ScoreCause,
-  type ScoreColocation,
-  topAncestorOf,
 } from '@holdfast/status';
-import type { DecisionCause } from './cause.ts';
-import { nodeStateCause } from './node-causes.ts';
+import { optionWithout } from './cause-removal.ts';
+import { type CauseRemedy, type DecisionCause, ruleCause } from './cause.ts';
+import { colocationCause } from './colocation-causes.ts';
+import { nodeScoreCause, nodeStateCause, noQuorumCause } from './node-causes.ts';
 import {
   failureCause,
   metaCause,
   propertyCause,
+  recordedFailure,
   stopCause,
   unmanagedCause,
 } from './option-causes.ts';
+import { cleanupRemedy, wholeOf } from './remedies.ts';
 
 const INFINITE = 1_000_000;
 
@@ -56,13 +57,12 @@ export function explainScoreCause(
     case 'ticket':
       return { ...constraintCause(asked, cause.id), text: `ticket constraint ${cause.id}` };
     case 'colocation':
-      return colocationCause(asked, cause);
+      return colocationCause(asked.cluster, node, cause);
     case 'operation': {
       const { entry } = cause;
-      const { failures } = asked.cluster;
-      const remedy = `crm resource cleanup ${resource.xmlId}`;
-      const known = failures.filter((each) => each.entry === entry);
-      return failureCause(known.length > 0 ? known : [{ resource, node, entry }], { remedy });
+      const known = asked.cluster.failures.filter((each) => each.entry === entry);
+      const failures = known.length > 0 ? known : recordedFailure(asked.cluster, resource, entry);
+      return failureCause(failures, cleanupRemedy(known[0]?.resource ?? resource));
     }
     case 'failures':
       return failuresCause(asked, cause.resource);
@@ -80,15 +80,22 @@ function explainWord(
   switch (word) {
     case 'node':
     case 'node-state':
-      return nodeStateCause(cluster, node) ?? ruleCause(`score of ${node.name} itself`);
+      return nodeStateCause(cluster, node) ?? nodeScoreCause(node);
     case 'unmanaged':
       return unmanagedCause(cluster, resource) ?? ruleCause('it was not managed');
     case 'multiple-active':
-      return metaCause(cluster, resource, { name: 'multiple-active', usual: 'stop_only' });
+      return metaCause(cluster, resource, {
+        name: 'multiple-active',
+        usual: 'stop_only',
+        value: 'stop_start',
+      });
     case 'removed':
-      return { ...ruleCause('it is no longer configured'), id: 'removed' };
+      return ruleCause('it is no longer configured', 'removed');
     case 'stickiness':
-      return metaCause(cluster, resource, { name: 'resource-stickiness', usual: '0' });
+      return metaCause(cluster, resource, {
+        name: 'resource-stickiness',
+        usual: String(resource.stickiness),
+      });
     case 'shutdown-lock':
       return propertyCause('shutdown-lock', 'true');
     case 'stopped':
@@ -105,17 +112,35 @@ function explainWord(
     case 'role-choice':
       return promotionScoreCause(asked, firstPrimitiveOf(resource));
     case 'no-promotion-score':
-      return ruleCause(`no promotion score of ${firstPrimitiveOf(resource).xmlId}`);
+      return missingPromotionScoreCause(asked);
     case 'unpromoted':
-      return unpromotedCause(cluster, firstPrimitiveOf(resource));
+      return unpromotedCause(asked);
     case 'clone-max':
     case 'clone-node-max':
-      return metaCause(cluster, topAncestorOf(resource), { name: word, usual: '1' });
+      return instanceLimitCause(cluster, wholeOf(resource), word);
     case 'remote-node':
       return ruleCause('it may not run on a remote node');
     case 'guest':
-      return ruleCause('what is inside a bundle or guest runs there');
+      return ruleCause('what is inside a bundle or guest runs only in it');
   }
+}
+
+/** Of a clone or bundle that has as many instances as it may have: in all, or on a node. */
+export function instanceLimitCause(
+  cluster: Cluster,
+  clone: ClusterResource,
+  name: 'clone-max' | 'clone-node-max',
+): DecisionCause {
+  if (clone.variant === 'bundle' && name === 'clone-max') {
+    const removals = [{ kind: 'option', owner: clone.id, ...optionWithout('replicas') }] as const;
+    const text = `replicas=${clone.replicas.length} of ${clone.id}`;
+    return { kind: 'meta-attribute', id: name, text, remedy: undefined, removals };
+  }
+  if (name === 'clone-node-max' && (clone.variant === 'bundle' || !clone.isUnique)) {
+    return { kind: 'resource', id: name, text: 'another instance is there', remedy: undefined };
+  }
+  const count = name === 'clone-max' ? clone.instancesMax : clone.instancesPerNode;
+  return metaCause(cluster, clone, { name, usual: String(count), value: String(count + 1) });
 }
 
 function firstPrimitiveOf(resource: ClusterResource): ClusterResource {
@@ -132,77 +157,68 @@ function promotionScoreCause(
     id,
     text: `promotion score of ${xmlId}`,
     remedy: undefined,
-    removals: [{ kind: 'node-attribute', node: node.name, name: id }],
+    removals: [{ kind: 'promotion-score', node: node.name, of: xmlId }],
   };
 }
 
+/** Its agent sets one, where it is fit to be promoted. */
+function missingPromotionScoreCause({ resource, node }: PlacementQuestion): DecisionCause {
+  const { xmlId } = firstPrimitiveOf(resource);
+  const name = `master-${xmlId}`;
+  if (node.attributes.has(name)) {
+    return ruleCause(`the promotion score of ${xmlId} does not count there yet`);
+  }
+  const removals = [{ kind: 'new-attribute', node: node.name, name, value: '0' }] as const;
+  const text = `no promotion score of ${xmlId}`;
+  return { kind: 'attribute', id: name, text, remedy: undefined, removals };
+}
+
 /** Why it may run, and not be promoted. */
-function unpromotedCause(cluster: Cluster, resource: ClusterResource): DecisionCause {
-  if (resourceStatusTargetRole(resource) === 'Unpromoted') {
-    return metaCause(cluster, resource, { name: 'target-role', usual: 'Unpromoted' });
+function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCause {
+  const parts = primitivesOf(resource);
+  const limited = parts.find((part) => resourceStatusTargetRole(part) !== undefined);
+  if (limited !== undefined) {
+    const option = { name: 'target-role', usual: 'Unpromoted', value: 'Started' };
+    return metaCause(cluster, limited, option);
   }
-  const failures = cluster.failures.filter((each) => each.resource === resource);
-  if (failures.length === 0) return ruleCause('it is not to be promoted');
-  return failureCause(failures, { remedy: `crm resource cleanup ${resource.xmlId}` });
+  const missing = parts.find(({ assigned }) => assigned === undefined);
+  if (missing !== undefined) {
+    const { id } = missing;
+    const text = `it goes with ${id}, which is to run nowhere`;
+    return { kind: 'resource', id, text, remedy: undefined, behind: id };
+  }
+  const failures = cluster.failures.filter((each) => parts.includes(each.resource));
+  const [first] = failures;
+  if (first !== undefined) return failureCause(failures, cleanupRemedy(first.resource));
+  return cluster.options.isQuorate ? ruleCause('it is not to be promoted') : noQuorumCause(cluster);
 }
 
-function ruleCause(text: string): DecisionCause {
-  return { kind: 'rule', id: '', text, remedy: undefined };
-}
-
-function constraintCause({ cluster, resource }: PlacementQuestion, id: string): DecisionCause {
-  const constraint = cluster.cib.configuration.constraints.find((each) => each.id === id);
-  const isManual = constraint?.kind === 'location' && /^cli-(ban|prefer)-/.test(id);
-  const remedy = isManual ? `crm resource clear ${resource.xmlId}` : `crm configure delete ${id}`;
+function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCause {
   const removals = [{ kind: 'constraint', id }] as const;
-  return { kind: 'constraint', id, text: `constraint ${id}`, remedy, removals };
+  return {
+    kind: 'constraint',
+    id,
+    text: `constraint ${id}`,
+    ...removeRemedy(cluster, id),
+    removals,
+  };
 }
 
-/** Where the resource, or any instance of it, will be; in that role, where one is given. */
-function placesInRole(
-  resource: ClusterResource,
-  role: ResourceStatusRole | undefined,
-): readonly string[] {
-  const names = everyResourcePart([resource]).flatMap(({ assigned, nextRole }) =>
-    assigned === undefined || (role !== undefined && nextRole !== role) ? [] : [assigned.node.name],
-  );
-  return [...new Set(names)].sort();
-}
-
-function colocationCause(asked: PlacementQuestion, via: ScoreColocation): DecisionCause {
-  const { node } = asked;
-  const { id, dependent, primary, primaryRole, isExplicit } = via;
-  const places = placesInRole(primary, primaryRole);
-  const isThere = places.includes(node.name);
-  if (!isExplicit) {
-    const where = isThere ? 'is there' : whereText(places, primaryRole);
-    const group = dependent.parent;
-    const behind = places.length === 0 ? { behind: primary.id } : {};
-    const cause = { kind: 'resource', id: primary.id, remedy: undefined, ...behind } as const;
-    if (group?.variant !== 'group' || group !== primary.parent) {
-      return { ...cause, text: `it goes with ${primary.id}, which ${where}` };
-    }
-    const owner = group.xmlId;
-    const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
-    return { ...cause, text: `group ${owner}: ${primary.id} ${where}`, removals };
-  }
-  const start = `colocation ${id} with ${primary.id}, which`;
-  const forget = `crm configure delete ${id}`;
-  const removals = [{ kind: 'constraint', id }] as const;
-  if (places.length === 0) {
-    const text = `${start} ${whereText(places, primaryRole)}`;
-    return { kind: 'constraint', id, text, remedy: forget, removals, behind: primary.id };
-  }
-  const text = `${start} ${isThere ? 'is there' : whereText(places, primaryRole)}`;
-  const move = `crm resource move ${topAncestorOf(primary).xmlId} ${node.name}`;
-  return { kind: 'constraint', id, text, remedy: isThere ? forget : move, removals };
-}
-
-function whereText(places: readonly string[], role: ResourceStatusRole | undefined): string {
-  const state = role === 'Promoted' ? 'promoted ' : '';
-  return places.length === 0
-    ? `${state === '' ? 'runs' : `is ${state.trim()}`} nowhere`
-    : `is ${state}on ${places.join(', ')}`;
+/** What `move` and `ban` have left is cleared, all of it. */
+function removeRemedy({ cib }: Cluster, id: string): CauseRemedy {
+  const manual = cib.configuration.constraints.flatMap((each) => {
+    if (each.kind !== 'location' || each.what.kind !== 'resource') return [];
+    const resource = each.what.id;
+    return manualMoveKind(each.id, resource) === undefined ? [] : [{ id: each.id, resource }];
+  });
+  const resource = manual.find((each) => each.id === id)?.resource;
+  if (resource === undefined) return { remedy: `crm configure delete ${id}` };
+  return {
+    remedy: `crm resource clear ${resource}`,
+    remedyChanges: manual
+      .filter((each) => each.resource === resource)
+      .map((each) => ({ kind: 'constraint', id: each.id })),
+  };
 }
 
 function failuresCause(
@@ -217,7 +233,7 @@ function failuresCause(
     kind: 'failure',
     id: xmlId,
     text: `fail-count ${shown} of ${xmlId} there${limit}`,
-    remedy: `crm resource cleanup ${xmlId} ${node.name}`,
+    ...cleanupRemedy(resource, node.name),
     removals: [{ kind: 'failures', node: node.name, of: xmlId }],
   };
 }

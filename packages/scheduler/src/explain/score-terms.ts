@@ -1,12 +1,14 @@
 /** A score taken apart: which causes it has, with how much each adds. */
 import {
   addRawScores,
+  type Cluster,
   type ClusterResource,
   type ScoreCause,
   type ScoreColocation,
   type ScoreTerm,
 } from '@holdfast/status';
 import type { DecisionCause } from './cause.ts';
+import { colocationIdOf } from './colocation-causes.ts';
 import { missingEntryCauses, nodeStateCause } from './node-causes.ts';
 import { stopCause } from './option-causes.ts';
 import { explainScoreCause, type PlacementQuestion } from './score-causes.ts';
@@ -15,7 +17,12 @@ const INFINITE = 1_000_000;
 /** What prefers by way of something that prefers by way of something …: told as one sum. */
 const DEPTH_MAX = 4;
 
-export type ExplainedTerm = { readonly amount: number; readonly cause: DecisionCause };
+export type ExplainedTerm = {
+  readonly amount: number;
+  readonly cause: DecisionCause;
+  /** The score with and without the cause, where the difference is not the amount. */
+  readonly tried?: { readonly with: number; readonly without: number };
+};
 
 /** They add up to the score; `last` is its newest term. */
 export function explainedTerms(
@@ -23,47 +30,25 @@ export function explainedTerms(
   last: ScoreTerm | undefined,
   depth = 0,
 ): readonly ExplainedTerm[] {
-  return inWords(asked, standingTerms(last), depth);
-}
-
-/** The same of an instance's wish to be promoted there. */
-export function explainedPromotionTerms(
-  asked: PlacementQuestion,
-  last: ScoreTerm | undefined,
-  depth = 0,
-): readonly ExplainedTerm[] {
-  return inWords(asked, standingTerms(last, true), depth);
-}
-
-function inWords(
-  asked: PlacementQuestion,
-  terms: readonly ScoreTerm[],
-  depth: number,
-): readonly ExplainedTerm[] {
   const byText = new Map<string, ExplainedTerm>();
-  for (const term of terms) {
+  for (const term of standingTerms(last)) {
     for (const { amount, cause } of explainTerm(asked, term, depth)) {
       const known = byText.get(cause.text)?.amount ?? 0;
       if (amount !== 0) byText.set(cause.text, { amount: addRawScores(known, amount), cause });
     }
   }
-  return [...byText.values()];
+  return [...byText.values()].filter(({ amount }) => amount !== 0);
 }
 
-/**
- * The oldest first; what stood before the score was set anew no longer counts. About the place alone, if not
- * about roles: these are chosen when the instances have their nodes.
- */
-function standingTerms(last: ScoreTerm | undefined, isAboutRoles = false): readonly ScoreTerm[] {
-  let found: ScoreTerm[] = [];
+/** The oldest first; what stood before the score was set anew no longer counts. */
+function standingTerms(last: ScoreTerm | undefined): readonly ScoreTerm[] {
+  const found: ScoreTerm[] = [];
   for (let term = last; term !== undefined; term = term.earlier) {
-    if (term.cause === 'role-choice') {
-      if (!isAboutRoles) found = [];
-      continue;
-    }
-    found.push(term);
+    if (term.cause === 'role-choice') continue;
     const { earlier, score, amount } = term;
-    if (earlier !== undefined && addRawScores(earlier.score, amount) !== score) break;
+    const isSetAnew = earlier !== undefined && addRawScores(earlier.score, amount) !== score;
+    found.push(isSetAnew ? { ...term, amount: score } : term);
+    if (isSetAnew) break;
   }
   return found.reverse();
 }
@@ -82,7 +67,7 @@ function explainTerm(
   }
   if (typeof cause !== 'string' && cause.kind === 'promotion') {
     const { instance: resource, terms } = cause;
-    return explainedPromotionTerms({ ...asked, resource }, terms, depth + 1);
+    return explainedTerms({ ...asked, resource }, terms, depth + 1);
   }
   return [{ amount, cause: explainScoreCause(asked, cause) }];
 }
@@ -101,7 +86,7 @@ function collectiveTerms(
 ): readonly ExplainedTerm[] {
   const { parent } = resource;
   if (parent === undefined) return [];
-  const entry = parent.allowed.get(node.id);
+  const entry = (parent.placedBy ?? parent.allowed).get(node.id);
   if (entry === undefined) return missingTerms({ cluster, resource: parent, node });
   const terms = explainedTerms({ cluster, resource: parent, node }, entry.terms, depth);
   return terms.filter(({ amount }) => amount <= -INFINITE);
@@ -119,8 +104,7 @@ function preferenceTerms(
   amount: number,
   depth: number,
 ): readonly ExplainedTerm[] {
-  const further = writtenIds(through).filter((id) => id !== via.id);
-  const ids = [...writtenIds([via]), ...further];
+  const ids = writtenIds(cluster, [via, ...through]);
   const state = nodeStateCause(cluster, node);
   const isInfinite = Math.abs(amount) >= INFINITE;
   const asked = { cluster, resource: speaker, node };
@@ -133,24 +117,20 @@ function preferenceTerms(
   // Nobody wants to be on a node that takes nothing.
   if (state !== undefined && amount <= -INFINITE) return [{ amount, cause: state }, ...own];
   if (own.length > 0 && sumOf(own) === amount) return own;
-  const whole = wholePreference(via.id, speaker, via.isExplicit);
-  return [{ amount, cause: broughtBy(whole, further) }];
+  const whole = wholePreference(colocationIdOf(cluster, via), speaker, via.isExplicit);
+  return [{ amount, cause: broughtBy(whole, ids) }];
 }
 
-function writtenIds(colocations: readonly ScoreColocation[]): readonly string[] {
-  return [...new Set(colocations.flatMap(({ id, isExplicit }) => (isExplicit ? [id] : [])))];
+function writtenIds(cluster: Cluster, colocations: readonly ScoreColocation[]): readonly string[] {
+  const written = colocations.filter(({ isExplicit }) => isExplicit);
+  return [...new Set(written.map((each) => colocationIdOf(cluster, each)))];
 }
 
 /** Each colocation is told once, even if it leads there and back. */
 function broughtBy(cause: DecisionCause, ids: readonly string[]): DecisionCause {
-  const more = ids.filter((id) => !`${cause.text},`.includes(`colocation ${id},`));
+  const more = ids.filter((id) => id !== cause.id && cause.through?.includes(id) !== true);
   const by = more.map((id) => `, by colocation ${id}`).join('');
-  const removals = more.map((id) => ({ kind: 'constraint', id }) as const);
-  return {
-    ...cause,
-    text: `${cause.text}${by}`,
-    removals: [...(cause.removals ?? []), ...removals],
-  };
+  return { ...cause, text: `${cause.text}${by}`, through: [...(cause.through ?? []), ...more] };
 }
 
 export function sumOf(terms: readonly ExplainedTerm[]): number {
@@ -165,9 +145,13 @@ function wholePreference(
   const remedy = undefined;
   if (isExplicit) {
     const text = `colocation ${id}, by what ${speaker} prefers`;
-    return { kind: 'constraint', id, text, remedy, removals: [{ kind: 'constraint', id }] };
+    const removals = [{ kind: 'constraint', id }] as const;
+    return { kind: 'constraint', id, text, remedy: `crm configure delete ${id}`, removals };
   }
-  const whole = parent?.variant === 'group' ? `group ${parent.xmlId}, by` : 'it goes with';
-  const text = `${whole} what ${speaker} prefers`;
-  return { kind: 'resource', id: speaker, text, remedy };
+  const cause = { kind: 'resource', id: speaker, remedy } as const;
+  if (parent?.variant !== 'group')
+    return { ...cause, text: `it goes with what ${speaker} prefers` };
+  const owner = parent.xmlId;
+  const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
+  return { ...cause, text: `group ${owner}, by what ${speaker} prefers`, removals };
 }

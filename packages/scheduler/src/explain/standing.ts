@@ -7,10 +7,11 @@ import {
   type ClusterResource,
   everyResourcePart,
 } from '@holdfast/status';
-import { type DecisionCause, distinctCauses } from './cause.ts';
+import { instancesOrContainers } from '../assign/matching.ts';
+import { causeOnNode, type DecisionCause, distinctCauses } from './cause.ts';
 import { missingEntryCauses, nodeStateCause, quorumCause } from './node-causes.ts';
-import { metaCause, propertyCause } from './option-causes.ts';
-import { explainScoreCause } from './score-causes.ts';
+import { propertyCause } from './option-causes.ts';
+import { explainScoreCause, instanceLimitCause } from './score-causes.ts';
 import { type ExplainedTerm, explainedTerms, isAllowedByConstraint, sumOf } from './score-terms.ts';
 
 const INFINITE = 1_000_000;
@@ -27,6 +28,8 @@ export type NodeStanding = {
   readonly barriers: readonly DecisionCause[];
   /** Nothing bans it there; more speaks against the node than for it. */
   readonly isBelowZero: boolean;
+  /** What makes another node better, where nothing keeps it from this one. */
+  readonly weakerBy: readonly DecisionCause[];
   /** The score without barriers. */
   readonly wish: number;
 };
@@ -46,19 +49,25 @@ function decidingPart(resource: ClusterResource): ClusterResource {
   return resource.variant === 'group' && first !== undefined ? first : resource;
 }
 
+/** The entry that decided the place. */
+export function nodeEntryOf(subject: ClusterResource, node: ClusterNode): AllowedNode | undefined {
+  const { placedBy, allowed } = decidingPart(subject);
+  return (placedBy ?? allowed).get(node.id);
+}
+
 export function nodeStandingOn(
   cluster: Cluster,
   subject: ClusterResource,
   node: ClusterNode,
 ): NodeStanding {
   const resource = decidingPart(subject);
-  const entry = resource.allowed.get(node.id);
+  const entry = nodeEntryOf(subject, node);
   const isAssigned = isAssignedTo(subject, node);
   const terms = explainedTerms({ cluster, resource, node }, entry?.terms);
   const barriers = terms.filter(({ amount }) => amount <= -INFINITE).map(({ cause }) => cause);
   const state = nodeStateCause(cluster, node);
   if (state !== undefined) barriers.unshift(state);
-  const quorum = quorumCause(cluster, subject, node);
+  const quorum = quorumCause(cluster, subject);
   if (quorum !== undefined) barriers.push(quorum);
   const isLeftOut = !cluster.options.isSymmetric && !isAllowedByConstraint(entry?.terms);
   if (entry === undefined || isLeftOut)
@@ -68,7 +77,7 @@ export function nodeStandingOn(
   if (cluster.options.stopsAll) barriers.push(stopsAllCause());
   if (barriers.length === 0 && !isAssigned)
     barriers.push(...instanceBarriers(cluster, resource, node));
-  const against = barriers.length > 0 || isAssigned ? [] : causesAgainst(entry, terms);
+  const against = barriers.length > 0 || isAssigned ? [] : causesAgainst(terms);
   barriers.push(...against);
   return {
     node: node.name,
@@ -77,16 +86,14 @@ export function nodeStandingOn(
     terms,
     barriers: isAssigned ? [] : distinctCauses(barriers),
     isBelowZero: against.length > 0,
+    weakerBy: [],
     wish: sumOf(terms.filter(({ amount }) => amount > -INFINITE)),
   };
 }
 
 /** What speaks against a node where that is more than what speaks for it. */
-function causesAgainst(
-  entry: AllowedNode | undefined,
-  terms: readonly ExplainedTerm[],
-): readonly DecisionCause[] {
-  if (entry === undefined || entry.score >= 0) return [];
+function causesAgainst(terms: readonly ExplainedTerm[]): readonly DecisionCause[] {
+  if (sumOf(terms) >= 0) return [];
   return terms.filter(({ amount }) => amount < 0).map(({ cause }) => cause);
 }
 
@@ -95,8 +102,11 @@ function isAssignedTo(resource: ClusterResource, node: ClusterNode): boolean {
 }
 
 function stopsAllCause(): DecisionCause {
-  const remedy = 'crm configure property stop-all-resources=false';
-  return propertyCause('stop-all-resources', 'true', remedy);
+  return propertyCause('stop-all-resources', 'true', { hasRemedy: true });
+}
+
+export function hasInstances({ variant }: ClusterResource): boolean {
+  return variant === 'clone' || variant === 'bundle';
 }
 
 /** The clone may be there, and no instance is: what keeps one that is nowhere away, or there is none left. */
@@ -105,17 +115,18 @@ function instanceBarriers(
   collective: ClusterResource,
   node: ClusterNode,
 ): readonly DecisionCause[] {
-  if (collective.variant !== 'clone') return [];
-  const left = collective.children.find(
+  if (!hasInstances(collective)) return [];
+  const left = instancesOrContainers(collective).find(
     (each) => !each.isRemoved && cluster.nodes.every((other) => !isAssignedTo(each, other)),
   );
-  if (left === undefined) {
-    const usual = String(collective.instancesMax);
-    return [metaCause(cluster, collective, { name: 'clone-max', usual })];
-  }
+  if (left === undefined) return [instanceLimitCause(cluster, collective, 'clone-max')];
   const resource = decidingPart(left);
   const terms = explainedTerms({ cluster, resource, node }, resource.allowed.get(node.id)?.terms);
-  return terms.filter(({ amount }) => amount <= -INFINITE).map(({ cause }) => cause);
+  const bans = terms.filter(({ amount }) => amount <= -INFINITE).map(({ cause }) => cause);
+  const { refusal } = resource;
+  return refusal === undefined
+    ? bans
+    : [...bans, explainScoreCause({ cluster, resource, node }, refusal)];
 }
 
 /** All that keeps it from the node with the least against it: one that nobody can change is the last choice. */
@@ -123,11 +134,14 @@ export function commonBarriers(
   cluster: Cluster,
   resource: ClusterResource,
 ): readonly DecisionCause[] {
-  const isFixed = (causes: readonly DecisionCause[]): boolean =>
-    causes.some(({ kind }) => kind === 'rule');
+  const weightOf = (causes: readonly DecisionCause[]): number => {
+    if (causes.some(({ kind }) => kind === 'rule')) return 2;
+    // Where another instance is, or what it must be with, is no reason why it is nowhere.
+    return Number(causes.some(({ id, isOfPlacement }) => id === 'clone-node-max' || isOfPlacement));
+  };
   const [easiest = []] = nodeStandingsOf(cluster, resource)
-    .map(({ barriers }) => barriers)
+    .map(({ node, barriers }) => barriers.map((cause) => causeOnNode(cause, node)))
     .filter(({ length }) => length > 0)
-    .sort((a, b) => Number(isFixed(a)) - Number(isFixed(b)) || a.length - b.length);
+    .sort((a, b) => weightOf(a) - weightOf(b) || a.length - b.length);
   return easiest;
 }

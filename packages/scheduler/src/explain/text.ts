@@ -1,19 +1,36 @@
 /** Everything that is known of the decision about one resource. */
-import { describeResourceState, formatScheduleScore, roleLines, whyNotThere } from './answer.ts';
-import type { ResourceScheduleExplanation, ScheduleExplanation } from './ledger.ts';
+import {
+  describeResourceState,
+  formatScheduleScore,
+  leftLines,
+  roleLines,
+  whyNotThere,
+} from './answer.ts';
+import { causesText } from './cause.ts';
+import type { ScheduleExplanation } from './ledger.ts';
+import { rejectedStandings, type ResourceScheduleExplanation } from './resource-explanation.ts';
+import type { ExplainedTerm } from './score-terms.ts';
+
+const TRIED =
+  '  "tried": the score with and without that cause, where more changes with it; other infinite causes are left out';
 
 /** Undefined where nothing is called so. */
 export function explainText(ledger: ScheduleExplanation, name: string): string | undefined {
-  const found = ledger.explain(name);
+  const found = ledger.explainAll(name);
   if (found === undefined) return undefined;
-  const fences = ledger.fences.map(({ node, op, why }) => `${node} is fenced (${op}): ${why}`);
+  const fences = [...new Set(ledger.fences.map(({ node }) => node))]
+    .flatMap((node) => ledger.explainNode(node)?.fence ?? [])
+    .map(({ node, op, why }) => `${node} is fenced (${op}): ${why}`);
+  const terms = [...found.standings, ...found.roles].flatMap((each) => each.terms);
   const lines = [
     describeResourceState(found),
+    ...leftLines(found),
     ...partLines(found),
     ...roleLines(found),
     ...roleTermLines(found),
     ...placeLines(found),
     ...termLines(found),
+    ...(terms.some(({ tried }) => tried !== undefined) ? [TRIED] : []),
     ...actionLines(found),
     ...fences,
   ];
@@ -21,19 +38,17 @@ export function explainText(ledger: ScheduleExplanation, name: string): string |
 }
 
 function partLines({ parts, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
-  const why = unmanagedBy.map(({ text }) => text).join('; ');
-  const care = why === '' ? [] : [`  nothing is done with it: ${why}`];
+  const whyStopped = ({ next, stoppedBy }: (typeof parts)[number]): string =>
+    next === undefined && unmanagedBy.length === 0 ? causesText(stoppedBy) : '';
   if (parts.length < 2) {
-    const held = parts.flatMap(({ next, stoppedBy }) => (next === undefined ? stoppedBy : []));
-    if (held.length === 0 || why !== '') return care;
-    return [`  it cannot run: ${held.map(({ text }) => text).join('; ')}`];
+    return parts.map(whyStopped).flatMap((why) => (why === '' ? [] : `  it cannot run: ${why}`));
   }
   return [
-    ...care,
     '  Its parts:',
-    ...parts.map(({ id, next, isPromoted, stoppedBy }) => {
-      const held = stoppedBy.map(({ text }) => text).join('; ');
-      if (next === undefined) return `    ${id}: nowhere${held === '' ? '' : `: ${held}`}`;
+    ...parts.map((part) => {
+      const { id, next, isPromoted } = part;
+      const why = whyStopped(part);
+      if (next === undefined) return `    ${id}: nowhere${why === '' ? '' : `: ${why}`}`;
       return `    ${id}: on ${next}${isPromoted ? ', promoted' : ''}`;
     }),
   ];
@@ -41,32 +56,24 @@ function partLines({ parts, unmanagedBy }: ResourceScheduleExplanation): readonl
 
 function roleTermLines({ roles, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
   if (unmanagedBy.length > 0) return [];
-  const lines = roles.flatMap(({ node, terms }) =>
-    terms.map(({ amount, cause }) => `    ${formatTerm(node, amount)}  ${cause.text}`),
-  );
+  const lines = roles.flatMap(({ node, terms }) => terms.map((term) => termLine(node, term)));
   return lines.length === 0 ? [] : ['  What its promotion scores are made of:', ...lines];
 }
 
-function formatTerm(node: string, amount: number): string {
+function termLine(node: string, { amount, cause, tried }: ExplainedTerm): string {
   const signed = `${amount > 0 ? '+' : ''}${formatScheduleScore(amount)}`;
-  return `${node}  ${signed.padStart(9)}`;
+  const line = `    ${node}  ${signed.padStart(9)}  ${cause.text}`;
+  if (tried === undefined) return line;
+  return `${line} (tried: ${formatScheduleScore(tried.with)} with it, ${formatScheduleScore(tried.without)} without)`;
 }
 
-function placeLines({
-  unmanagedBy,
-  parts,
-  standings,
-}: ResourceScheduleExplanation): readonly string[] {
-  const best = standings.find(({ isAssigned }) => isAssigned);
-  const isRunning = parts.some(({ next }) => next !== undefined);
-  const others = standings.filter(
-    ({ isAssigned, barriers }) => !isAssigned && (isRunning || barriers.length > 0),
-  );
-  const isKept = parts.some(({ keptBy }) => keptBy.length > 0);
-  if (isKept || unmanagedBy.length > 0 || others.length === 0) return [];
+function placeLines(resource: ResourceScheduleExplanation): readonly string[] {
+  const { unmanagedBy, parts, standings } = resource;
+  const others = rejectedStandings(standings, parts);
+  if (unmanagedBy.length > 0 || others.length === 0) return [];
   return [
     '  Why nowhere else:',
-    ...others.map((standing) => `    not ${standing.node}: ${whyNotThere(standing, best)}`),
+    ...others.map((standing) => `    not ${standing.node}: ${whyNotThere(standing, resource)}`),
   ];
 }
 
@@ -76,9 +83,7 @@ function termLines({ standings, unmanagedBy }: ResourceScheduleExplanation): rea
   if (unmanagedBy.length > 0 || isIdle) return [];
   const width = Math.max(0, ...standings.map(({ node }) => node.length));
   const lines = standings.flatMap(({ node, terms }) =>
-    terms.map(
-      ({ amount, cause }) => `    ${formatTerm(node.padEnd(width), amount)}  ${cause.text}`,
-    ),
+    terms.map((term) => termLine(node.padEnd(width), term)),
   );
   return lines.length === 0 ? [] : ['  What its scores are made of:', ...lines];
 }

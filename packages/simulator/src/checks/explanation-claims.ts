@@ -36,25 +36,33 @@ const CLAIMS: readonly Claim[] = [
   [/^(\w+) must be fenced first$/, (context, node) => isMember(context, node)],
   [/^([\w-]+?)_(start|stop|monitor)_\d+ failed on (\w+)$/, hasFailed],
   [/^fail-count (\w+) of ([\w-]+) there(?:, migration-threshold (\d+))?$/, hasFailCount],
+  [
+    /^fail-count (\w+) of ([\w-]+) on (\w+)(?:, migration-threshold (\d+))?$/,
+    (context, ...[count = '', resource = '', node = '', threshold]) =>
+      hasFailCount({ ...context, nodes: [node] }, count, resource, threshold),
+  ],
   [/^this partition has no quorum, no-quorum-policy=(\w+)$/, lacksQuorum],
   [/^constraint ([\w-]+)(?:, by colocation [\w-]+)?$/, isPreferred],
   [/^resource-stickiness=(\d+) of rsc_defaults(?:, by colocation [\w-]+)?$/, hasStickiness],
   [/^colocation ([\w-]+) with ([\w-]+), which is on (\w+)$/, isColocatedOn],
   [
-    /^colocation ([\w-]+) with ([\w-]+), which (?:is there|runs nowhere|cannot start)$/,
+    /^colocation ([\w-]+) with ([\w-]+), which (?:is there|(?:runs|is to run|would run) nowhere|(?:cannot|could not) start|(?:is meant to|would) be (?:there|on \w+))$/,
     isColocated,
   ],
   [/^colocation ([\w-]+), by what ([\w-]+) prefers$/, isColocated],
   [/^order ([\w-]+)$/, (context, id) => constraintOf(context, id)?.kind === 'order'],
   [/^[\w-]+ starts after ([\w-]+)$/, isOrderedFirst],
   [/^its score there is lower \((\w+) against (\w+)\)$/, (_, a, b) => scoreOf(a) < scoreOf(b)],
-  [/^as good as (\w+), where fewer resources run, or which comes first$/, isTie],
+  [
+    /^as good as (\w+), where (?:it runs already|fewer resources run, or which comes first)$/,
+    isTie,
+  ],
 ];
 
 /** Why the clause is not to be believed; undefined: it is true. A clause that is not understood is not believed. */
 export function objectionTo(clause: string, context: ClaimContext): string | undefined {
   for (const [pattern, holds] of CLAIMS) {
-    const found = pattern.exec(clause);
+    const found = pattern.exec(clause.replace(/ \(see crm explain [\w-]+\)$/, ''));
     if (found === null) continue;
     return holds(context, ...found.slice(1)) ? undefined : 'the record of the world says otherwise';
   }

@@ -35,7 +35,7 @@ type Inquiry = {
 };
 
 const REASON_LINE =
-  /^ +(?:not ([\w, ]+?)|[\w-]+ cannot (?:run|be stopped there)|it is fenced \(\w+\)|it takes nothing|nothing is done with it): (.*)$/;
+  /^ +(?:not ([\w, ]+?)|[\w-]+ cannot (?:run|be stopped (?:there|on \w+))|it is fenced \(\w+\)|it takes nothing|nothing is done with it): (.*)$/;
 
 export class ExplanationChecker {
   readonly counts: ExplanationCounts = { fences: 0, moves: 0, blocks: 0 };

@@ -114,7 +114,7 @@ export type ScoreCause =
   | 'no-promotion-score'
   /** `target-role`, or a failed promotion, keeps it from being promoted. */
   | 'unpromoted'
-  /** From here on it is about who is promoted: the instances have their nodes. */
+  /** The beginning of an instance's wish to be promoted; it adds nothing. */
   | 'role-choice'
   | 'clone-max'
   /** As many instances as may be are there already. */
@@ -268,6 +268,8 @@ export type ClusterResource = {
   reconnectMs: number;
 
   allowed: AllowedNodes;
+  /** Of a clone: `allowed` as its instances were placed; roles and probes change it. Undefined: nobody asks. */
+  placedBy: AllowedNodes | undefined;
   active: readonly ClusterNode[];
   /** Nodes on which its state is known. */
   known: Set<ClusterNode>;

@@ -95,6 +95,7 @@ export function newClusterResource(traits: ResourceTraits): ClusterResource {
     isRemoved: false,
     isManaged: true,
     isExclusive: false,
+    placedBy: undefined,
     isReloading: false,
     known: NOWHERE,
     allowed: new Map(),

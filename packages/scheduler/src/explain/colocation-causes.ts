@@ -1,0 +1,93 @@
+/** A colocation as a cause: with what, and where that is. */
+import {
+  type Cluster,
+  type ClusterNode,
+  type ClusterResource,
+  everyResourcePart,
+  type ResourceStatusRole,
+  type ScoreColocation,
+} from '@holdfast/status';
+import type { DecisionCause } from './cause.ts';
+import { placesOfResource, promotedPlacesOf } from './place.ts';
+import { moveRemedy } from './remedies.ts';
+
+/** The id of the constraint: between the members of one set, a colocation goes by that of the set. */
+export function colocationIdOf({ cib }: Cluster, { id }: ScoreColocation): string {
+  const constraint = cib.configuration.constraints.find(
+    (each) =>
+      each.kind === 'colocation' &&
+      each.what.kind === 'sets' &&
+      each.what.sets.some((set) => set.id === id),
+  );
+  return constraint?.id ?? id;
+}
+
+/** Where the resource, or any instance of it, will be; in that role, where one is given. */
+function placesInRole(
+  resource: ClusterResource,
+  role: ResourceStatusRole | undefined,
+): readonly string[] {
+  const names = everyResourcePart([resource]).flatMap(({ assigned, nextRole }) =>
+    assigned === undefined || (role !== undefined && nextRole !== role) ? [] : [assigned.node.name],
+  );
+  return [...new Set(names)].sort();
+}
+
+export function colocationCause(
+  cluster: Cluster,
+  node: ClusterNode,
+  via: ScoreColocation,
+): DecisionCause {
+  const id = colocationIdOf(cluster, via);
+  const { dependent, primary, primaryRole, isExplicit } = via;
+  const places = placesInRole(primary, primaryRole);
+  const isThere = places.includes(node.name);
+  const where = whereText(via, places, node.name);
+  if (!isExplicit) {
+    const group = dependent.parent;
+    const behind = places.length === 0 ? { behind: primary.id } : { isOfPlacement: true };
+    const cause = { kind: 'resource', id: primary.id, remedy: undefined, ...behind } as const;
+    if (group?.variant !== 'group' || group !== primary.parent) {
+      return { ...cause, text: `it goes with ${primary.id}, which ${where}` };
+    }
+    const owner = group.xmlId;
+    const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
+    return { ...cause, text: `group ${owner}: ${primary.id} ${where}`, removals };
+  }
+  const start = `colocation ${id} with ${primary.id}, which`;
+  const forget = `crm configure delete ${id}`;
+  const removals = [{ kind: 'constraint', id }] as const;
+  if (places.length === 0) {
+    const text = `${start} ${where}`;
+    return { kind: 'constraint', id, text, remedy: undefined, removals, behind: primary.id };
+  }
+  const remedy = isThere ? { remedy: forget } : moveRemedy(primary, node.name);
+  return {
+    kind: 'constraint',
+    id,
+    text: `${start} ${where}`,
+    ...remedy,
+    removals,
+    isOfPlacement: !isThere,
+  };
+}
+
+/** It goes by the node that the other was given, even where that cannot start there, or cannot be stopped elsewhere. */
+function whereText(
+  { primary, primaryRole }: ScoreColocation,
+  places: readonly string[],
+  node: string,
+): string {
+  const role = primaryRole === 'Promoted' || primaryRole === 'Unpromoted' ? primaryRole : undefined;
+  const running = new Set<string>(
+    (role === 'Promoted' ? promotedPlacesOf : placesOfResource)(primary),
+  );
+  if (places.length === 0) {
+    if (role === 'Promoted') return `is ${running.size === 0 ? '' : 'to be '}promoted nowhere`;
+    if (role !== undefined) return 'is to be unpromoted nowhere';
+    return running.size === 0 ? 'runs nowhere' : 'is to run nowhere';
+  }
+  const state = role === undefined ? '' : `${role.toLowerCase()} `;
+  const isDone = role !== 'Unpromoted' && places.every((each) => running.has(each));
+  return `is ${isDone ? '' : 'meant to be '}${state}${places.includes(node) ? 'there' : `on ${places.join(', ')}`}`;
+}

@@ -1,0 +1,48 @@
+/** Why a node is fenced. */
+import type { NodeName } from '@holdfast/base';
+import type { ScheduleCalculation } from '../calculate.ts';
+import { causesText } from './cause.ts';
+import { fenceCauseOf } from './node-causes.ts';
+import { nodeCalled } from './questions.ts';
+import { type ScheduleQuestion, sufficientCauses } from './sufficient-causes.ts';
+import type { ScheduleTrials } from './trials.ts';
+
+export type ScheduledFenceReason = {
+  readonly node: NodeName;
+  readonly op: string;
+  readonly why: string;
+};
+
+/** Each with what was found first. */
+export function scheduledFenceReasons({
+  work,
+  cluster,
+}: ScheduleCalculation): readonly ScheduledFenceReason[] {
+  return work.actions.flatMap(({ task, isOptional, node, meta, reason }) => {
+    if (task !== 'stonith' || isOptional || node === undefined) return [];
+    const why = fenceCauseOf(cluster, node)?.text ?? reason ?? 'node is unclean';
+    return [{ node: node.name, op: meta.get('stonith_action') ?? 'reboot', why }];
+  });
+}
+
+/** With all that has it fenced; undefined: it is not. */
+export function triedFenceReason(
+  trials: ScheduleTrials,
+  name: string,
+): ScheduledFenceReason | undefined {
+  const fence = fenceIn(trials.calculation, name);
+  if (fence === undefined) return undefined;
+  const isSpared: ScheduleQuestion = (calculation) => {
+    const { cluster } = calculation;
+    const node = nodeCalled(cluster, name);
+    const isOpen = fenceIn(calculation, name)?.op !== fence.op;
+    const cause = isOpen || node === undefined ? undefined : fenceCauseOf(cluster, node);
+    return { isOpen, causes: cause === undefined ? [] : [cause] };
+  };
+  return { ...fence, why: causesText(sufficientCauses(trials, isSpared)) || fence.why };
+}
+
+/** `on` gives a node its way to the storage: that is no fence to explain. */
+function fenceIn(calculation: ScheduleCalculation, name: string): ScheduledFenceReason | undefined {
+  return scheduledFenceReasons(calculation).find(({ node, op }) => node === name && op !== 'on');
+}

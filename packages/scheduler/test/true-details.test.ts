@@ -1,0 +1,133 @@
+/** What is told of instances and their roles, of the terms of a score, of actions and of nodes. */
+import {
+  colocation,
+  DB_FIRST,
+  DBS,
+  has,
+  location,
+  online,
+  PROMOTED,
+  standby,
+  WEB_AND_DB,
+  proveAnswers,
+} from './support/answered.js';
+import { group, meta, primitive, RUNS, STOPPED } from './support/cluster.js';
+
+proveAnswers([
+  {
+    why: 'an instance too many is stopped because another one is there',
+    about: 'webs',
+    shape: {
+      resources: `<clone id="webs">${meta('webs', { 'clone-max': '2' })}${primitive('web')}</clone>`,
+      constraints: location('likes', 'webs', 'haone', 'INFINITY'),
+      nodes: { haone: has({ web: RUNS }) },
+    },
+    all: ['    web:0: on haone', '    web:1: nowhere: another instance is on haone'],
+  },
+  {
+    why: 'when the master moves, the one that was is told of',
+    about: 'dbs',
+    shape: {
+      resources: DBS,
+      nodes: {
+        haone: has({ db: PROMOTED }, { 'master-db': '5' }),
+        hatwo: has({ db: RUNS }, { 'master-db': '20' }),
+        hathree: has({ db: RUNS }, { 'master-db': '10' }),
+      },
+    },
+    answer: [
+      'dbs runs on haone, hathree and hatwo, promoted on hatwo',
+      '  not promoted on haone: its promotion score is lower than on hatwo (5 against 20)',
+    ],
+  },
+  {
+    why: 'an instance whose promotion is held up is not called promoted',
+    about: 'dbs',
+    shape: {
+      resources: DBS + primitive('ip', meta('ip', { 'target-role': 'Stopped' })),
+      constraints: '<rsc_order id="ip-first" first="ip" then="dbs" then-action="promote"/>',
+      nodes: { haone: has({ db: RUNS, ip: STOPPED }, { 'master-db': '5' }) },
+    },
+    answer: [
+      'dbs runs on haone',
+      '  not promoted on haone: order ip-first: it is promoted after ip; target-role=Stopped of ip',
+    ],
+  },
+  {
+    why: 'what must be with the master waits for a promotion score; its colocation is not to be deleted',
+    about: 'web',
+    shape: {
+      resources: DBS + primitive('web'),
+      constraints: colocation('web', 'dbs', 'score="INFINITY" with-rsc-role="Promoted"'),
+      nodes: { haone: has({ db: RUNS, web: STOPPED }) },
+    },
+    answer: [
+      'web is stopped',
+      '  it cannot run: colocation web-with-dbs with dbs, which is promoted nowhere; no promotion score of db on haone',
+    ],
+  },
+  {
+    why: 'a ban of what is with a clone leaves the clone a score of 1, and the terms add up to that',
+    about: 'dbs',
+    shape: {
+      resources: `<clone id="dbs">${primitive('db')}</clone>${group('g', ['ip', 'web'])}`,
+      constraints:
+        colocation('g', 'dbs') +
+        location('likes', 'dbs', 'haone', '50') +
+        location('never', 'g', 'haone', '-INFINITY'),
+      nodes: { haone: online, hatwo: online },
+    },
+    all: [
+      '    haone        +50  constraint likes (tried: 1 with it, 0 without)',
+      '    haone        -49  colocation g-with-dbs, by what ip prefers',
+    ],
+  },
+  {
+    why: 'a term tells where more changes with its cause',
+    about: 'web',
+    shape: {
+      resources: WEB_AND_DB,
+      constraints: colocation('web', 'db') + location('likes', 'web', 'hatwo', '100'),
+      nodes: { haone: online, hatwo: online },
+    },
+    all: ['    hatwo       +100  constraint likes (tried: 100 with it, -INFINITY without)'],
+  },
+  {
+    why: 'an action that two things need says so',
+    about: 'web',
+    shape: {
+      resources: primitive('db') + primitive('ip') + primitive('web'),
+      constraints: `${DB_FIRST}<rsc_order id="ip-first" first="ip" then="web"/>`,
+      nodes: { haone: has({ db: STOPPED, ip: STOPPED, web: RUNS }) },
+    },
+    all: [
+      '    web_stop_0 haone: ip_start_0 haone needs it, by order ip-first; it is needed without that, too',
+    ],
+  },
+  {
+    why: 'a node that is offline and on standby says both',
+    about: 'hatwo',
+    shape: { nodes: { haone: online, hatwo: { ...standby, is: 'left' } } },
+    answer: [
+      'hatwo runs nothing',
+      '  it takes nothing: hatwo is offline; hatwo is on standby',
+      'Way out: crm cluster start (on hatwo); crm node online hatwo',
+    ],
+  },
+  {
+    why: 'a fence with two reasons says both',
+    about: 'haone',
+    shape: {
+      properties: {},
+      resources: WEB_AND_DB,
+      nodes: {
+        haone: has({ db: ['start 0', 'stop 1'], web: ['start 0', 'stop 1'] }),
+        hatwo: online,
+      },
+    },
+    answer: [
+      'haone runs db, web; it will run nothing',
+      '  it is fenced (reboot): db_stop_0 failed on haone; web_stop_0 failed on haone',
+    ],
+  },
+]);

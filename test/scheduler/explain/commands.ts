@@ -1,0 +1,133 @@
+/** What the commands that an answer offers do to a CIB. */
+import { below, elements, type Tree } from '../tree.ts';
+import { idOf, resources, type Scene, section } from '../compare/scene.ts';
+import { withoutInstance } from './decision.ts';
+import {
+  elementWithId,
+  failures,
+  location,
+  meta,
+  type NamedElement,
+  nodeAttribute,
+  placesOfNode,
+  presence,
+  property,
+  remove,
+  resourceCalled,
+} from './elements.ts';
+
+type Reader = (words: readonly string[]) => NamedElement;
+
+const COMMANDS: readonly (readonly [form: string, read: Reader])[] = [
+  ['configure delete @', ([id = '']) => elementWithId(id)],
+  ['configure property ([a-z-]+)=@', ([name = '', value = '']) => property(name, value)],
+  [
+    'configure location @ @ @: @',
+    ([id = '', resource = '', score = '', node = '']) => location(id, { resource, node }, score),
+  ],
+  ['node online @', ([node = '']) => nodeAttribute(node, 'standby')],
+  ['node ready @', ([node = '']) => nodeAttribute(node, 'maintenance')],
+  ['cluster start \\(on @\\)', ([node = '']) => presence(node)],
+  ['resource start @', ([id = '']) => wholeMeta(id, ['target-role'], 'Started')],
+  ['resource manage @', ([id = '']) => wholeMeta(id, ['is-managed', 'maintenance'], 'true')],
+  [
+    'resource maintenance @ off',
+    ([id = '']) => wholeMeta(id, ['maintenance', 'is-managed'], 'false'),
+  ],
+  ['resource meta @ set @ @', ([id = '', name = '', value = '']) => meta(id, name, value)],
+  ['resource cleanup(?: @(?: @)?)?', ([id = '', node = '']) => cleanup(id, node)],
+  ['resource clear @', ([id = '']) => clear(id)],
+  ['resource (move|ban) @ @', ([verb, id = '', node = '']) => move(id, node, verb === 'ban')],
+];
+
+/** Undefined: the checker does not know the command. */
+export function readCommand(text: string): NamedElement | undefined {
+  for (const [form, read] of COMMANDS) {
+    const match = new RegExp(`^crm ${form.replaceAll('@', '(\\S+)')}$`).exec(text);
+    if (match !== null) return { ...read(match.slice(1)), key: text };
+  }
+  return undefined;
+}
+
+/** A cloned resource is started, managed and moved as its clone. */
+function targetOf(scene: Scene, id: string): Tree | undefined {
+  const own = resourceCalled(scene, id);
+  return (
+    resources(scene, 'clone', 'master').find((each) => own && each.children.includes(own)) ?? own
+  );
+}
+
+/** Sets the first of `names`; what says any of them inside goes. */
+function wholeMeta(id: string, names: readonly string[], value: string): NamedElement {
+  return {
+    key: '',
+    change: (scene) => {
+      const target = targetOf(scene, id);
+      if (target === undefined) return false;
+      const sets = below(target).filter(
+        ({ tree, parent }) => tree.name === 'meta_attributes' && parent.name !== 'op',
+      );
+      for (const { tree } of sets) {
+        remove(tree, ({ attributes }) => names.includes(attributes.get('name') ?? ''));
+      }
+      return meta(idOf(target), names[0] ?? '', value).change(scene);
+    },
+  };
+}
+
+/** Fail counts go, and the history wherever something did not end as expected. */
+function cleanup(id: string, node: string): NamedElement {
+  return {
+    key: '',
+    change: (scene) => {
+      const names = cleanedResources(scene, id);
+      if (names.length === 0) return false;
+      for (const resource of names) failures({ resource, node }).change(scene);
+      const hasFailed = (tree: Tree): boolean =>
+        tree.name === 'lrm_resource' &&
+        names.includes(withoutInstance(idOf(tree))) &&
+        elements(tree, 'lrm_rsc_op').some(isUnexpected);
+      for (const place of placesOfNode(scene, node)) remove(place, hasFailed);
+      return true;
+    },
+  };
+}
+
+/** Without an id: all that any history knows. */
+function cleanedResources(scene: Scene, id: string): readonly string[] {
+  const [root, kind] =
+    id === '' ? [scene.root, 'lrm_resource'] : [resourceCalled(scene, id), 'primitive'];
+  const parts = root === undefined ? [] : [root, ...below(root).map(({ tree }) => tree)];
+  return [
+    ...new Set(
+      parts.filter(({ name }) => name === kind).map((each) => withoutInstance(idOf(each))),
+    ),
+  ];
+}
+
+/** The third field of the transition key is the exit code that was expected. */
+function isUnexpected({ attributes }: Tree): boolean {
+  const status = Number(attributes.get('op-status'));
+  const expected = attributes.get('transition-key')?.split(':')[2] ?? '0';
+  return status > 1 || (status === 0 && attributes.get('rc-code') !== expected);
+}
+
+function clear(id: string): NamedElement {
+  const isManual = (tree: Tree): boolean =>
+    idOf(tree) === `cli-prefer-${id}` || idOf(tree).startsWith(`cli-ban-${id}-on-`);
+  return { key: '', change: (scene) => remove(section(scene, 'constraints'), isManual) };
+}
+
+/** Each takes back what the other has said. */
+function move(id: string, node: string, isBan: boolean): NamedElement {
+  return {
+    key: '',
+    change: (scene) => {
+      const resource = idOf(targetOf(scene, id));
+      const [prefer, ban] = [`cli-prefer-${resource}`, `cli-ban-${resource}-on-${node}`];
+      elementWithId(isBan ? prefer : ban).change(scene);
+      const score = isBan ? '-INFINITY' : 'INFINITY';
+      return location(isBan ? ban : prefer, { resource, node }, score).change(scene);
+    },
+  };
+}

@@ -1,0 +1,212 @@
+/** The causes in a line, read from the words alone. Every word must be understood. */
+import {
+  elementWithId,
+  failedOperation,
+  failures,
+  health,
+  meta,
+  type NamedElement,
+  nodeAttribute,
+  newAttribute,
+  nodeScore,
+  presence,
+  promotionScore,
+  property,
+  QUORUM,
+  replicas,
+  utilization,
+} from './elements.ts';
+
+/** What is said of where another resource is. */
+export type Whereabouts = { readonly resource: string; readonly words: string };
+
+export type Phrase = {
+  /** Empty: it holds in every cluster, or nothing in the input stands for it. */
+  readonly elements: readonly NamedElement[];
+  /** The colocations that bring it. */
+  readonly through?: readonly NamedElement[];
+  /** It only leads to the causes that follow it. */
+  readonly isLink?: boolean;
+  readonly whereabouts?: Whereabouts;
+};
+
+/** `node`: what `there` means; empty where the line is about none. */
+type Reader = (words: readonly string[], node: string) => Phrase | undefined;
+
+/** What would be said if it were not as it is said. */
+const OTHERWISE: Readonly<Record<string, string>> = {
+  'resource-stickiness': '0',
+  'target-role': 'Started',
+  'multiple-active': 'stop_start',
+  'clone-max': '99',
+  'clone-node-max': '99',
+  'promoted-max': '99',
+  'is-managed': 'true',
+  maintenance: 'false',
+};
+
+const named = (...elements: readonly NamedElement[]): Phrase => ({ elements });
+const constraint: Reader = ([id = '']) => named(elementWithId(id));
+const ungrouped = (group: string): NamedElement => meta(group, 'collocated', 'false');
+const unchangeable: Reader = () => named();
+
+/** Where a phrase says `there` or `on NODE`. */
+function placed(read: (first: string, node: string) => NamedElement): Reader {
+  return ([first = '', said], there) => {
+    const node = said ?? there;
+    return node === '' ? undefined : named(read(first, node));
+  };
+}
+
+function following(elements: readonly NamedElement[], resource: string, words: string): Phrase {
+  return { elements, whereabouts: { resource, words }, isLink: /nowhere$|start$/.test(words) };
+}
+
+const WHERE =
+  '((?:runs|is to run|would run|(?:is|is to be|would be) (?:un)?promoted) nowhere|(?:cannot|could not) start|(?:is|is meant to be|would be) (?:(?:un)?promoted )?(?:there|on @(?:, @)*))';
+const THERE = '(?: there| on (@))';
+const UNCLEAN = '(?:must be fenced first|is lost and not proven off)';
+const AWAY = '(?:is offline|is leaving|has not joined yet)';
+
+/** `@` stands for a name. */
+const FORMS: readonly (readonly [form: string, read: Reader])[] = [
+  ['(?:ticket )?constraint (@)', constraint],
+  ['constraint (@) names other nodes, with resource-discovery=exclusive', constraint],
+  ['ticket constraint (@): its ticket is not granted, and loss-policy=freeze', constraint],
+  ['replicas=\\d+ of (@)', ([id = '']) => named(replicas(id))],
+  ['colocation (@), by what @ prefers', constraint],
+  ['group (@), by what @ prefers', ([id = '']) => named(ungrouped(id))],
+  [
+    `colocation (@) with (@), which ${WHERE}`,
+    ([id = '', other = '', words = '']) => following([elementWithId(id)], other, words),
+  ],
+  [
+    `group (@): (@) ${WHERE}`,
+    ([id = '', other = '', words = '']) => following([ungrouped(id)], other, words),
+  ],
+  [`it goes with (@), which ${WHERE}`, ([other = '', words = '']) => following([], other, words)],
+  [
+    'order (@): @ (?:starts|stops|is promoted|is demoted) after (@)',
+    ([id = '', other]) => ({ elements: [elementWithId(id)], isLink: other !== 'others' }),
+  ],
+  [
+    'resource-discovery-enabled=false of (@)',
+    ([node = '']) => named(nodeAttribute(node, 'resource-discovery-enabled')),
+  ],
+  [
+    '([a-z-]+)=@ of (@)',
+    ([name = '', owner = '']) => {
+      const value = OTHERWISE[name];
+      return value === undefined ? undefined : named(meta(owner, name, value));
+    },
+  ],
+  [
+    `symmetric-cluster=false, and nothing allows @${THERE}`,
+    () => named(property('symmetric-cluster', 'true')),
+  ],
+  [
+    '(shutdown-lock|stop-all-resources|maintenance-mode|stonith-enabled)=true(?:, and there is nothing to fence with)?',
+    ([name = '']) => named(property(name, 'false')),
+  ],
+  ['stonith-enabled=false', () => named(property('stonith-enabled', 'true'))],
+  [
+    `fail-count @ of (@)${THERE}(?:, migration-threshold \\d+)?`,
+    placed((resource, node) => failures({ resource, node })),
+  ],
+  [
+    '(@_\\d+ failed on @(?:, @_\\d+ failed on @)*)(?:, and (?:on-fail says stop|on-fail=standby|nothing may follow until somebody has looked))?',
+    ([list = '']) => named(...list.split(', ').map(failureNamed)),
+  ],
+  [
+    'this partition has no quorum, no-quorum-policy=@|cluster does not have quorum',
+    () => named(QUORUM),
+  ],
+  [
+    'promotion score of (@)(?: on (@))?',
+    placed((resource, node) => promotionScore({ resource, node })),
+  ],
+  [
+    'no promotion score of (@)(?: on (@))?',
+    placed((resource, node) => newAttribute(node, `master-${resource}`, '0')),
+  ],
+  [`another instance is${THERE}`, unchangeable],
+  ['score of node (@)', ([node = '']) => named(nodeScore(node))],
+  ['health of (@)', ([node = '']) => named(health(node))],
+  [`the utilization of (@) is more than is left${THERE}`, ([id = '']) => named(utilization(id))],
+  ['(@) is on standby', ([node = '']) => named(nodeAttribute(node, 'standby'))],
+  ['(@) is in maintenance', ([node = '']) => named(nodeAttribute(node, 'maintenance'))],
+  [`(@) (?:${AWAY}|${UNCLEAN})`, ([node = '']) => named(presence(node))],
+  [`@ (?:${AWAY}|${UNCLEAN}): it needs @`, () => ({ elements: [], isLink: true })],
+  [
+    `(@) ${UNCLEAN}: (.+)`,
+    ([node = '', why = '']) => withElements(readPhrase(why, node), [presence(node)]),
+  ],
+  [`@ (?:${AWAY}|is left alone): (.+)`, ([why = ''], node) => readPhrase(why, node)],
+  ['fencing was requested', (_words, node) => named(nodeAttribute(node, 'terminate'))],
+  ['peer [A-Za-z ]+', (_words, node) => named(presence(node))],
+  [
+    '(.+), by constraint (@)',
+    ([why = '', id = ''], node) => withElements(readPhrase(why, node), [elementWithId(id)]),
+  ],
+  [
+    '(?:node|guest) is unclean|stop is unrunnable|container failed|deadman ticket was lost|(?:the|remote) connection is unrecoverable|resources are active but connection is unrecoverable|resources are in unknown state and connection is unrecoverable|@ is (?:thought to be )?active (?:there|on @)(?: \\([^)]*\\))?',
+    unchangeable,
+  ],
+  [
+    'it may not run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|nothing connects to @|@ is not configured as a node|@ is shutting down|it goes with what @ prefers|the promotion score of @ does not count there yet|it is not to be promoted|it is chosen, but its promotion is not part of this transition|what is inside a bundle or guest runs only in it|there is nothing to fence with|more is in the way than that',
+    unchangeable,
+  ],
+];
+
+const PATTERNS = FORMS.map(
+  ([form, read]) => [new RegExp(`^(?:${form.replaceAll('@', '[^\\s,;]+')})$`), read] as const,
+);
+
+function failureNamed(words: string): NamedElement {
+  const [key = '', node = ''] = words.split(' failed on ');
+  return failedOperation(key, node);
+}
+
+function withElements(
+  phrase: Phrase | undefined,
+  more: readonly NamedElement[],
+): Phrase | undefined {
+  return phrase && { ...phrase, elements: [...more, ...phrase.elements] };
+}
+
+/** Undefined: it is not understood. */
+export function readPhrase(text: string, node: string): Phrase | undefined {
+  const [, referring] = /^(.+) \(see crm explain \S+\)$/.exec(text) ?? [];
+  if (referring !== undefined) {
+    const phrase = readPhrase(referring, node);
+    return phrase && { ...phrase, isLink: false };
+  }
+  const [, brought, id = ''] = /^(.+), by colocation ([^\s,]+)$/.exec(text) ?? [];
+  if (brought !== undefined) {
+    const phrase = readPhrase(brought, node);
+    return phrase && { ...phrase, through: [...(phrase.through ?? []), elementWithId(id)] };
+  }
+  for (const [pattern, read] of PATTERNS) {
+    const match = pattern.exec(text);
+    if (match !== null) return read(match.slice(1), node);
+  }
+  return undefined;
+}
+
+/** That a lost node is not fenced belongs to its loss: either of them may change. */
+const UNFENCED =
+  /^(?:this partition has no quorum|stonith-enabled=false$|there is nothing to fence)/;
+
+/** Causes that hold together. Undefined: one of them is not understood. */
+export function readPhrases(text: string, node: string): Phrase[] | undefined {
+  const phrases: Phrase[] = [];
+  let isUnclean = false;
+  for (const words of text.split('; ')) {
+    const phrase = readPhrase(words, node);
+    if (phrase === undefined) return undefined;
+    const joined = isUnclean && UNFENCED.test(words) ? phrases.pop() : undefined;
+    phrases.push(withElements(phrase, joined?.elements ?? []) ?? phrase);
+    isUnclean = new RegExp(`^\\S+ ${UNCLEAN}`).test(words);
+  }
+  return phrases;
+}

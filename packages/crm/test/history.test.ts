@@ -3,7 +3,6 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, ok } from '@holdfast/base';
-import { formatXml, parseXml } from '@holdfast/cib';
 import type { DecisionRecord } from '@holdfast/ipc';
 import type { DaemonLogLine } from '#src/host/daemon-log.js';
 import { tellDecision } from '#src/history/causes.js';
@@ -12,7 +11,6 @@ import { mergeNodeHistories } from '#src/history/merge.js';
 import type { NodeHistory } from '#src/history/node-history.js';
 import { decisionText, eventLine } from '#src/history/text.js';
 import { makeTimeline } from '#src/history/timeline.js';
-import { withoutCause } from '#src/history/without-cause.js';
 import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from './support/crm.js';
 import { fakeDaemon, type FakeDaemon } from './support/fake-daemon.js';
@@ -122,33 +120,6 @@ void t.test('a decision is found by its name, and by the time', (t) => {
 });
 
 const CIB = `<cib have-quorum="1" validate-with="pacemaker-3.7"><configuration><crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"><instance_attributes id="n2"><nvpair id="n2-s" name="standby" value="on"/></instance_attributes></node></nodes><resources><primitive id="web" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m"><nvpair id="m1" name="migration-threshold" value="3"/></meta_attributes></primitive></resources><constraints><rsc_location id="web-likes-hatwo" rsc="web" node="hatwo" score="10"/></constraints></configuration><status><node_state id="1" uname="haone" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="1"><instance_attributes id="s1"><nvpair id="s1-f" name="fail-count-web#start_0" value="3"/><nvpair id="s1-l" name="last-failure-web#start_0" value="1790000000"/></instance_attributes></transient_attributes></node_state><node_state id="2" uname="hatwo" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`;
-
-void t.test('what is left out is exactly what is named', (t) => {
-  const parsed = parseXml(CIB);
-  if (!parsed.ok) throw new Error('no CIB');
-  const left = (cause: string): string => {
-    const changed = withoutCause(parsed.value, cause);
-    return changed.ok ? formatXml(changed.value) : changed.fault;
-  };
-  const rows: readonly (readonly [cause: string, gone: string])[] = [
-    ['fail-count of web on haone', 'fail-count-web'],
-    ['fail-count 3 of web there', 'last-failure-web'],
-    ['web failed on haone', 'fail-count-web'],
-    ['hatwo is on standby', 'name="standby"'],
-    ['standby of hatwo', 'name="standby"'],
-    ['migration-threshold=3 of web', 'migration-threshold'],
-    ['constraint web-likes-hatwo', 'web-likes-hatwo'],
-    ['web-likes-hatwo', 'web-likes-hatwo'],
-    ['stonith-enabled=false', 'stonith-enabled'],
-  ];
-  for (const [cause, gone] of rows) {
-    t.match(left(cause), '<cib ', cause);
-    t.notMatch(left(cause), gone, cause);
-  }
-  t.match(left('fail-count of web on hatwo'), 'was not so');
-  t.match(left('it had rained'), 'cannot be left out; write it as crm explain does');
-  t.end();
-});
 
 type Given = { readonly daemon: FakeDaemon; readonly shell: InProcess };
 

@@ -1,6 +1,6 @@
 /** `crm history replay`: a decision made again, as if something had not been so. */
 import { epochMs, fail, ok, type Result } from '@holdfast/base';
-import { parseXml, readCibElement, type XmlElement } from '@holdfast/cib';
+import { parseXml, readCibElement } from '@holdfast/cib';
 import { schedule } from '@holdfast/scheduler';
 import type { WholeDecision } from './ask-nodes.ts';
 import { withoutCause } from './without-cause.ts';
@@ -18,13 +18,13 @@ export function replayDecision(
 ): Result<DecisionReplay, string> {
   const parsed = parseXml(xml);
   if (!parsed.ok) return fail(`its CIB is damaged: ${parsed.fault.what}`);
-  let cib: XmlElement = parsed.value;
+  let { cib } = readCibElement(parsed.value);
   for (const cause of unless) {
     const changed = withoutCause(cib, cause);
     if (!changed.ok) return changed;
     cib = changed.value;
   }
-  const input = { cib: readCibElement(cib).cib, now: epochMs(decision.atMs) };
+  const input = { cib, now: epochMs(decision.atMs) };
   return ok({ was: decision.summary, would: schedule(input).summary });
 }
 

@@ -2,171 +2,147 @@
  * A CIB in which one thing is not as it was, named in the words of `crm explain`: `fail-count of web on haone`,
  * `hatwo is offline`, `constraint web-on-haone`.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { fail, ok, type Result } from '@holdfast/base';
-import { withAttributes, withChildren, type XmlElement, type XmlNode } from '@holdfast/cib';
+import { type Cib, everyResource, type NvSet } from '@holdfast/cib';
+import { type CauseRemoval, cibWithout, optionWithout } from '@holdfast/scheduler';
 
-type Cause = {
-  readonly pattern: RegExp;
-  readonly take: (cib: XmlElement, words: readonly string[]) => XmlElement;
-};
+type Words = readonly (string | undefined)[];
+/** `node`: the one that the words before have named. Undefined: the words are not understood. */
+type Reader = (words: Words, cib: Cib, node?: string) => readonly CauseRemoval[] | undefined;
 
-const CAUSES: readonly Cause[] = [
-  { pattern: /\bno quorum$/, take: (cib) => withAttributes(cib, { 'have-quorum': '1' }) },
-  {
-    pattern: /^fail-count(?: \S+)? of (\S+)(?: on (\S+)| there)?$/,
-    take: (cib, [resource = '', node = '']) => withoutFailCounts(cib, resource, node),
-  },
-  {
-    pattern: /^(\S+_\d+) failed on (\S+)$/,
-    take: (cib, [key = '', node = '']) =>
-      inNode(cib, node, (state) => withoutElements(state, (each) => isOperation(each, key))),
-  },
-  {
-    pattern: /^(\S+) failed on (\S+)$/,
-    take: (cib, [resource = '', node = '']) =>
-      inNode(withoutFailCounts(cib, resource, node), node, (state) =>
-        changeElements(
-          state,
-          ({ name, attributes }) => name === 'lrm_resource' && attributes['id'] === resource,
-          (history) => withoutElements(history, isFailure),
-        ),
-      ),
-  },
-  {
-    pattern: /^(\S+) is (?:on )?(standby|in maintenance)$/,
-    take: (cib, [node = '', state]) => {
-      const attribute = state === 'standby' ? 'standby' : 'maintenance';
-      return inNode(cib, node, (of) => withoutElements(of, (each) => isPair(each, attribute)));
-    },
-  },
-  {
-    pattern: /^(?:loss of (\S+)|(\S+) is (?:offline|lost|leaving|lost and not proven off))$/,
-    take: (cib, [lost, offline]) => withMember(cib, lost ?? offline ?? ''),
-  },
-  {
-    pattern: /^promotion score of (\S+) on (\S+)$/,
-    take: (cib, [resource = '', node = '']) =>
-      inNode(cib, node, (of) => withoutElements(of, (each) => isPair(each, `master-${resource}`))),
-  },
-  {
-    pattern: /^([\w-]+)(?:=\S*)? of (\S+)$/,
-    take: (cib, [name = '', owner = '']) =>
-      changeElements(
-        cib,
-        (each) => isCalled(each, owner),
-        (of) => withoutOwnPair(of, name),
-      ),
-  },
-  {
-    pattern: /^([\w-]+)=\S*$/,
-    take: (cib, [name = '']) =>
-      changeElements(
-        cib,
-        (each) => each.name === 'crm_config',
-        (section) => withoutElements(section, (each) => isPair(each, name)),
-      ),
-  },
-  {
-    pattern: /^(?:(?:ticket )?constraint |colocation |order |location )?(\S+)$/,
-    take: (cib, [id]) => withoutElements(cib, ({ attributes }) => attributes['id'] === id),
-  },
+const UNCLEAN = '(?:must be fenced first|is lost and not proven off)';
+const AWAY = '(?:is offline|is lost|is leaving|has not joined yet)';
+/** Without a node it means every node. */
+const PLACE = '(?: there| on (@))?';
+
+const constraint: Reader = ([id = '']) => [{ kind: 'constraint', id }];
+const presence: Reader = ([node]) => [{ kind: 'presence', node }];
+
+function attribute(name: string): Reader {
+  return ([named], _cib, node) => [{ kind: 'node-attribute', node: named ?? node, name }];
+}
+
+/** The first that fits counts; `@` stands for a name. */
+const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
+  ['(.+?)(?: \\((?:see crm explain|tried:) [^)]*\\))', inner],
+  ['(.+?)(?:, by colocation @)+', inner],
+  [`(@) ${UNCLEAN}: (.+)`, unclean],
+  [`@ (?:${AWAY}|is left alone): (.+)`, inner],
+  ['(?:ticket constraint|constraint|colocation|order|location) (@?)(?:[:,]? .*)?', constraint],
+  [
+    'group (@?)[:,] .*',
+    ([owner = '']) => [{ kind: 'option', owner, ...optionWithout('collocated') }],
+  ],
+  [
+    '(?:this partition has )?no quorum(?:, .*)?|cluster does not have quorum',
+    () => [{ kind: 'quorum' }],
+  ],
+  [
+    `fail-count(?: @)? of (@)${PLACE}(?:, .*)?`,
+    ([of = '', node]) => [{ kind: 'failures', node, of }],
+  ],
+  [
+    '(@ failed on @(?:, @ failed on @)*)(?:, and .*)?',
+    ([list = '']) => list.split(', ').map(failure),
+  ],
+  [`promotion score of (@)${PLACE}`, ([of = '', node]) => [{ kind: 'promotion-score', node, of }]],
+  [
+    `no promotion score of (@)${PLACE}`,
+    ([of = '', node]) => [{ kind: 'new-attribute', node, name: `master-${of}`, value: '0' }],
+  ],
+  ['the utilization of (@)(?: .*)?', ([resource = '']) => [{ kind: 'utilization', resource }]],
+  ['score of node (@)', ([node = '']) => [{ kind: 'node-score', node }]],
+  ['health of (@)', attribute('#health')],
+  ['(@) is (?:on )?standby', attribute('standby')],
+  ['(@) is in maintenance', attribute('maintenance')],
+  ['fencing was requested', attribute('terminate')],
+  ['peer .+', (_words, cib, node) => (node === undefined ? undefined : presence([node], cib))],
+  [`(@) (?:${AWAY}|${UNCLEAN})`, presence],
+  ['loss of (@)', presence],
+  ['([\\w-]+)(?:=(@?))? of (@)', option],
+  [
+    '([\\w-]+)=(@?)(?:, and .*)?',
+    ([name = '', value]) => [{ kind: 'property', ...optionWithout(name, value) }],
+  ],
+  ['(@)', constraint],
 ];
+
+const PATTERNS = CAUSES.map(
+  ([form, read]) => [new RegExp(`^(?:${form.replaceAll('@', '[^\\s,;]+')})$`), read] as const,
+);
 
 const EXAMPLES =
   '"fail-count of web on haone", "web failed on haone", "hatwo is offline", "haone is on standby", "target-role of web", "constraint ID" or "no quorum"';
 
-export function withoutCause(cib: XmlElement, text: string): Result<XmlElement, string> {
-  const words = text.trim().replace(/\s+/g, ' ');
-  for (const { pattern, take } of CAUSES) {
-    const match = pattern.exec(words);
-    if (match === null) continue;
-    const changed = take(cib, match.slice(1));
-    return changed === cib
-      ? fail(`"${words}" was not so: nothing in the CIB says it`)
-      : ok(changed);
+/** Causes with semicolons between them go together. */
+export function withoutCause(cib: Cib, text: string): Result<Cib, string> {
+  const all: CauseRemoval[] = [];
+  for (const words of text.trim().replace(/\s+/g, ' ').split('; ')) {
+    const removals = readCause(words, cib);
+    if (removals === undefined) {
+      return fail(`"${words}" cannot be left out; write it as crm explain does: ${EXAMPLES}`);
+    }
+    if (!removals.some((each) => wasSo(cib, each))) {
+      return fail(`"${words}" was not so: nothing in the CIB says it`);
+    }
+    all.push(...removals);
   }
-  return fail(`"${words}" cannot be left out; write it as crm explain does: ${EXAMPLES}`);
+  return ok(cibWithout(cib, all));
 }
 
-function withoutFailCounts(cib: XmlElement, resource: string, node: string): XmlElement {
-  const isCount = ({ name, attributes }: XmlElement): boolean => {
-    const [, counted] =
-      /^(?:fail-count|last-failure)-(.+?)(?::\d+)?(?:#.*)?$/.exec(attributes['name'] ?? '') ?? [];
-    return name === 'nvpair' && counted === resource;
-  };
-  return inNode(cib, node, (state) => withoutElements(state, isCount));
+function readCause(text: string, cib: Cib, node?: string): readonly CauseRemoval[] | undefined {
+  for (const [pattern, read] of PATTERNS) {
+    const match = pattern.exec(text);
+    if (match !== null) return read(match.slice(1), cib, node);
+  }
+  return undefined;
 }
 
-function isPair({ name, attributes }: XmlElement, wanted: string): boolean {
-  return name === 'nvpair' && attributes['name'] === wanted;
+function inner([text = '']: Words, cib: Cib, node?: string): readonly CauseRemoval[] | undefined {
+  return readCause(text, cib, node);
 }
 
-/** By its id, as resources are, or as a node; `rsc_defaults` has no id. */
-function isCalled({ name: tag, attributes }: XmlElement, name: string): boolean {
-  return tag === name || attributes['id'] === name || attributes['uname'] === name;
+/** The node is there, and what had it fenced is not so. */
+function unclean([node, why = '']: Words, cib: Cib): readonly CauseRemoval[] {
+  const reasons = why.split(', by ').flatMap((each) => readCause(each, cib, node) ?? []);
+  return [{ kind: 'presence', node }, ...reasons];
 }
 
-/** What is said of members of a group stays. */
-function withoutOwnPair(of: XmlElement, name: string): XmlElement {
-  const children = of.children.map((child) =>
-    child.kind === 'element' && child.name.endsWith('_attributes')
-      ? withoutElements(child, (each) => isPair(each, name))
-      : child,
-  );
-  const isSame = children.every((child, place) => child === of.children[place]);
-  return isSame ? of : withChildren(of, children);
+/** Of one operation, or of a resource. */
+function failure(words: string): CauseRemoval {
+  const [what = '', node] = words.split(' failed on ');
+  return /_[a-z]+_\d+$/.test(what)
+    ? { kind: 'operation', node, key: what }
+    : { kind: 'cleanup', node, of: what };
 }
 
-function isOperation({ name, attributes }: XmlElement, key: string): boolean {
-  return name === 'lrm_rsc_op' && (attributes['operation_key'] === key || attributes['id'] === key);
+/** A meta-attribute of a resource, or an attribute of a node. */
+function option([name = '', value, owner = '']: Words, cib: Cib): readonly CauseRemoval[] {
+  const isOfNode = metaSetsOf(cib, owner) === undefined || name === 'resource-discovery-enabled';
+  return isOfNode
+    ? [{ kind: 'node-attribute', node: owner, name }]
+    : [{ kind: 'option', owner, ...optionWithout(name, value) }];
 }
 
-/** `0:7;4:1:0:…`: the exit code, and behind the second colon of the key the one that was expected. */
-function isFailure({ name, attributes }: XmlElement): boolean {
-  const [, rc, expected] =
-    /^-?\d+:(-?\d+);[^:]*:[^:]*:(-?\d+):/.exec(attributes['transition-magic'] ?? '') ?? [];
-  return name === 'lrm_rsc_op' && rc !== expected;
+function metaSetsOf({ configuration }: Cib, owner: string): readonly NvSet[] | undefined {
+  if (owner === 'rsc_defaults') return configuration.resourceDefaults;
+  return [...everyResource(configuration.resources)].find(({ id }) => id === owner)?.meta;
 }
 
-/** All that is said of a node, in the configuration and in the status; of every node where none is named. */
-function inNode(cib: XmlElement, node: string, change: (of: XmlElement) => XmlElement): XmlElement {
-  const isMeant = ({ name, attributes }: XmlElement): boolean =>
-    (name === 'node' || name === 'node_state') && (node === '' || attributes['uname'] === node);
-  return changeElements(cib, isMeant, change);
-}
+/** Options that an answer names although nobody has set them. */
+const DEFAULTS =
+  /^(?:clone-max|clone-node-max|replicas|resource-stickiness|collocated|stonith-enabled)$/;
 
-const MEMBER = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };
-
-/** As if it had stayed. */
-function withMember(cib: XmlElement, node: string): XmlElement {
-  return changeElements(
-    cib,
-    ({ name, attributes }) => name === 'node_state' && attributes['uname'] === node,
-    (state) =>
-      withAttributes(
-        withoutElements(state, (each) => isPair(each, 'shutdown')),
-        MEMBER,
-      ),
-  );
-}
-
-/** The same tree where nothing is meant, or nothing changes. */
-function changeElements(
-  root: XmlElement,
-  isMeant: (each: XmlElement) => boolean,
-  change: (found: XmlElement) => XmlElement | undefined,
-): XmlElement {
-  const children = root.children.flatMap((child): readonly XmlNode[] => {
-    if (child.kind !== 'element') return [child];
-    const next = isMeant(child) ? change(child) : changeElements(child, isMeant, change);
-    return next === undefined ? [] : [next];
-  });
-  const isSame =
-    children.length === root.children.length &&
-    children.every((child, place) => child === root.children[place]);
-  return isSame ? root : withChildren(root, children);
-}
-
-function withoutElements(root: XmlElement, isMeant: (each: XmlElement) => boolean): XmlElement {
-  return changeElements(root, isMeant, () => undefined);
+function wasSo(cib: Cib, removal: CauseRemoval): boolean {
+  if (removal.kind !== 'option' && removal.kind !== 'property') {
+    return !isDeepStrictEqual(cibWithout(cib, [removal]), cib);
+  }
+  const { name, value } = removal;
+  const sets =
+    removal.kind === 'option' ? metaSetsOf(cib, removal.owner) : cib.configuration.properties;
+  if (sets === undefined) return false;
+  const said = sets.flatMap(({ pairs }) => pairs).filter((pair) => pair.name === name);
+  if (said.length === 0) return DEFAULTS.test(name);
+  return said.some((pair) => pair.value !== value);
 }

@@ -6,16 +6,20 @@ import { fileURLToPath } from 'node:url';
 import type { ProgramOptions } from '@holdfast/base';
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
 import { runTool } from '../command.ts';
+import { judgeFirstPair } from './first-pair.ts';
 import { ARBITER_ROWS, judgeArbiterRow } from './rows.ts';
 import { type ArbiterCommand, PORT } from './triangle.ts';
 
+/** The last one is set up by commands. */
+const ROWS = ARBITER_ROWS.length + 1;
+
 const USAGE = `npm run accept:arbiter -- [--row N]
 
-  --row N       this row only, from 1 to ${ARBITER_ROWS.length}
+  --row N       this row only, from 1 to ${ROWS}
   --qnetd PATH  with this corosync-qnetd instead of holdfast arbiter
 `;
 
-const KINDS = { '--row': { from: 1, to: ARBITER_ROWS.length }, '--qnetd': 'text' } as const;
+const KINDS = { '--row': { from: 1, to: ROWS }, '--qnetd': 'text' } as const;
 
 const ARBITER = fileURLToPath(new URL('../../../packages/arbiter/dist/main.js', import.meta.url));
 
@@ -40,11 +44,18 @@ async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boo
     process.stdout.write(`nothing was tried: ${missing}\n`);
     return false;
   }
+  const judges = [
+    ...ARBITER_ROWS.map((row) =>
+      row.needsMemory === true && qnetd !== undefined
+        ? undefined
+        : () => judgeArbiterRow(row, command),
+    ),
+    () => judgeFirstPair(qnetd !== undefined),
+  ];
   let held = true;
-  for (const [index, row] of ARBITER_ROWS.entries()) {
-    if (only !== undefined && only !== index + 1) continue;
-    if (row.needsMemory === true && qnetd !== undefined) continue;
-    const { name, goOn, faults } = await judgeArbiterRow(row, command);
+  for (const [index, judge] of judges.entries()) {
+    if (judge === undefined || (only !== undefined && only !== index + 1)) continue;
+    const { name, goOn, faults } = await judge();
     const who = goOn.map((node) => ['haone', 'hatwo'][node - 1]).join(' and ');
     const told = who === '' ? 'nobody goes on' : `${who} ${goOn.length > 1 ? 'go' : 'goes'} on`;
     process.stdout.write(`${String(index + 1).padStart(3)}  ${name.padEnd(50)}  ${told}\n`);

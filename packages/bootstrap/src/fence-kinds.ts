@@ -120,7 +120,7 @@ const MANUAL: FenceKind = {
 };
 
 const WATCHDOG: FenceKind = {
-  help: 'the watchdog of each host: for three nodes and more; of two, a person confirms',
+  help: 'the watchdog of each host: for two nodes with an arbitrator, or for three and more',
   questions: () => [],
   device: () => ({
     id: 'fence-watchdog',
@@ -128,11 +128,11 @@ const WATCHDOG: FenceKind = {
     parameters: { pcmk_host_check: 'none' },
   }),
   isShared: true,
-  properties: { 'stonith-watchdog-timeout': '10s' },
+  properties: { 'stonith-watchdog-timeout': '-1' },
   needsWatchdog: true,
   delay: undefined,
   isProvable: false,
-  caveat: `with fewer than three nodes, ${BY_A_PERSON}`,
+  caveat: `with fewer than three nodes and no arbitrator (crm cluster init qdevice), ${BY_A_PERSON}`,
 };
 
 const SBD: FenceKind = {
@@ -247,4 +247,9 @@ function faultOfDisks(answer: string, known: string | undefined): string | undef
 
 function faultOfPlugs(answer: string): string | undefined {
   return /^[^\s;]+$/.test(answer) ? undefined : 'write 5, or 5,6 for two supplies';
+}
+
+/** What is still unsafe with this way to fence; undefined: nothing. */
+export function fenceKindCaveat(kind: FenceKind, hasArbitrator: boolean): string | undefined {
+  return kind === WATCHDOG && hasArbitrator ? undefined : kind.caveat;
 }

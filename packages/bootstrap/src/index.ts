@@ -2,6 +2,7 @@ export {
   answersFromFenceDevice,
   type FenceDeviceSetup,
   type FenceKind,
+  fenceKindCaveat,
   fenceKindNamed,
   fenceKindOfAgent,
   ownFenceDeviceId,
@@ -13,7 +14,10 @@ export {
   CLUSTER_CONF_PATH,
   CLUSTER_STATE_PATH,
   firstNodeConf,
+  type NewNodeInput,
   newNodeSteps,
+  ARBITRATOR_CERTIFICATE_PATH,
+  ARBITRATOR_CERTIFICATE_PATHS,
   type NodeWatchdog,
   WATCHDOG_CONF_PATH,
 } from './node-files.ts';
@@ -23,7 +27,12 @@ export {
   type SetupAnswers,
   type SetupQuestion,
 } from './question.ts';
-export { type ClusterToJoin, firstNodeQuestions, joiningNodeQuestions } from './questions.ts';
+export {
+  type ClusterToJoin,
+  firstNodeQuestions,
+  joiningNodeQuestions,
+  NO_ARBITRATOR,
+} from './questions.ts';
 export {
   completedSetupStep,
   formatSetupRecord,

@@ -5,6 +5,16 @@ export const CLUSTER_CONF_PATH = 'etc/holdfast/corosync.conf';
 const CLUSTER_KEY_PATH = 'etc/holdfast/authkey';
 export const WATCHDOG_CONF_PATH = 'etc/holdfast/sbd';
 export const CLUSTER_STATE_PATH = 'var/lib/holdfast';
+/** Key, certificate, and the authority of the server, in one text. */
+export const ARBITRATOR_CERTIFICATE_PATH = 'etc/holdfast/qdevice/cluster.pem';
+/** All places where a node may have what it shows to its arbitrator. */
+export const ARBITRATOR_CERTIFICATE_PATHS: readonly string[] = [
+  ARBITRATOR_CERTIFICATE_PATH,
+  ...['ca', 'cert', 'key'].map((name) => `etc/holdfast/qdevice/${name}.pem`),
+  ...['cert9.db', 'key4.db', 'pkcs11.txt', 'pwdfile.txt', 'qdevice-net-node.p12'].map(
+    (name) => `etc/corosync/qdevice/net/nssdb/${name}`,
+  ),
+];
 
 /** A cluster of one, whose datagrams are sealed; `crm cluster join` adds to it. */
 export function firstNodeConf(
@@ -57,6 +67,8 @@ export type NewNodeInput = {
   readonly confMode?: number;
   /** Undefined: none is armed. */
   readonly watchdog: NodeWatchdog | undefined;
+  /** For the arbitrator, at some of `ARBITRATOR_CERTIFICATE_PATHS`. */
+  readonly certificates?: readonly { readonly path: string; readonly content: Uint8Array }[];
 };
 
 /** From a host to a running node, in the order in which it is done. */
@@ -71,6 +83,7 @@ export function newNodeSteps(input: NewNodeInput): readonly SetupStep[] {
     ...(armed === undefined
       ? []
       : [{ kind: 'file', path: WATCHDOG_CONF_PATH, mode: 0o644, content: armed } as const]),
+    ...(input.certificates ?? []).map((file) => ({ kind: 'file', mode: 0o600, ...file }) as const),
     { kind: 'boot' },
     { kind: 'start' },
   ];

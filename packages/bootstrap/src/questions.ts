@@ -23,7 +23,21 @@ export function firstNodeQuestions(
 ): readonly SetupQuestion[] {
   const found = proposeRingAddresses(host).map(({ address }) => address);
   const question = { ...addressQuestion(host, found), isSettled: found.length === 1 };
-  return [question, ...fenceQuestions(node, {}, answers)];
+  return [question, ...fenceQuestions(node, {}, answers), arbitratorQuestion(answers)];
+}
+
+/** The answer for a cluster without one. */
+export const NO_ARBITRATOR = 'none';
+
+/** Asked only where fencing depends on it. */
+function arbitratorQuestion(answers: SetupAnswers): SetupQuestion {
+  return {
+    option: 'qnetd-hostname',
+    text: 'Host of the arbitrator, without which the watchdogs of two nodes prove nothing',
+    proposal: NO_ARBITRATOR,
+    isSettled: answers['fence'] !== 'watchdog',
+    check: (answer) => (/^[\w.:%-]+$/.test(answer) ? undefined : 'write a host name or an address'),
+  };
 }
 
 export function joiningNodeQuestions(

@@ -13,4 +13,5 @@ export {
   type CertificateSubject,
   type CertificateWithKey,
   makeCertificate,
+  makeCertificateRequest,
 } from './make-certificate.ts';

@@ -1,5 +1,12 @@
 /** Keys and certificates made on the spot (RFC 5280, in DER). */
-import { createPrivateKey, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import {
+  createPrivateKey,
+  generateKeyPairSync,
+  type KeyObject,
+  type KeyPairKeyObjectResult,
+  randomBytes,
+  sign,
+} from 'node:crypto';
 import { derBytes, derElement, DER_INTEGER, DER_OBJECT_ID, DER_SEQUENCE, DER_SET } from './der.ts';
 
 const DAY_MS = 86_400_000;
@@ -34,32 +41,55 @@ export type CertificateSubject = {
 /** Good from yesterday on, for hosts whose clocks differ. */
 export function makeCertificate(subject: CertificateSubject, nowMs: number): CertificateWithKey {
   const { commonName, days, issuer, isAuthority = false } = subject;
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-  const algorithm = derElement(DER_SEQUENCE, oid(OID.signature));
+  const { publicKey, privateKey } = newKeyPair();
   const serial = randomBytes(8);
   serial[0] = ((serial[0] ?? 0) & 0x7f) | 0x40;
   const body = derElement(
     DER_SEQUENCE,
     derElement(0xa0, derElement(DER_INTEGER, derBytes(2))),
     derElement(DER_INTEGER, serial),
-    algorithm,
+    signatureAlgorithm(),
     distinguishedName(issuer?.commonName ?? commonName),
     derElement(DER_SEQUENCE, time(nowMs - DAY_MS), time(nowMs + days * DAY_MS)),
     distinguishedName(commonName),
     publicKey.export({ type: 'spki', format: 'der' }),
     ...(isAuthority ? [authorityExtensions()] : []),
   );
-  const signature = sign('sha256', body, issuer ? createPrivateKey(issuer.key) : privateKey);
-  const whole = derElement(
+  const whole = signed(body, issuer ? createPrivateKey(issuer.key) : privateKey);
+  return { key: keyPem(privateKey), cert: certificatePem(whole) };
+}
+
+/** A new key as PEM, and a request in DER that somebody else sign a certificate for it (RFC 2986). */
+export function makeCertificateRequest(commonName: string): {
+  readonly key: string;
+  readonly request: Buffer;
+} {
+  const { publicKey, privateKey } = newKeyPair();
+  const body = derElement(
     DER_SEQUENCE,
-    body,
-    algorithm,
-    derElement(DER_BIT_STRING, derBytes(0), signature),
+    derElement(DER_INTEGER, derBytes(0)),
+    distinguishedName(commonName),
+    publicKey.export({ type: 'spki', format: 'der' }),
+    derElement(0xa0),
   );
-  return {
-    key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    cert: certificatePem(whole),
-  };
+  return { key: keyPem(privateKey), request: signed(body, privateKey) };
+}
+
+function newKeyPair(): KeyPairKeyObjectResult {
+  return generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+}
+
+function keyPem(key: KeyObject): string {
+  return key.export({ type: 'pkcs8', format: 'pem' }).toString();
+}
+
+function signatureAlgorithm(): Buffer {
+  return derElement(DER_SEQUENCE, oid(OID.signature));
+}
+
+function signed(body: Buffer, key: KeyObject): Buffer {
+  const signature = derElement(DER_BIT_STRING, derBytes(0), sign('sha256', body, key));
+  return derElement(DER_SEQUENCE, body, signatureAlgorithm(), signature);
 }
 
 /** A certificate in DER as text. */

@@ -7,6 +7,7 @@ import type { RejoinAttributes } from './attributes/attribute-state.ts';
 import type { ReplicatedCibStoreEffect } from './store/store-inputs-and-effects.ts';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { FenceAction, FenceOrder, FencerResult } from '@holdfast/fencing';
+import type { FencingRingTimes } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
 
 export type ControllerConfig = {
@@ -19,6 +20,8 @@ export type ControllerConfig = {
   readonly incarnation: string;
   /** The time of this node's own armed watchdog; undefined: it has none. */
   readonly watchdogMs?: Milliseconds | undefined;
+  /** A lost node is given time to notice that it is lost. */
+  readonly ringTimes?: FencingRingTimes;
   /** Processors that this node may use. */
   readonly cores?: number | undefined;
   /**
@@ -200,6 +203,8 @@ export type ControllerInput =
   | { readonly kind: 'request'; readonly id: string; readonly request: OperatorRequest }
   /** What the wall clock says at `now`: for histories, and for no deadline that can be counted without it. */
   | { readonly kind: 'clock'; readonly wall: EpochMs }
+  /** A reload has changed them. */
+  | { readonly kind: 'ring-times'; readonly ringTimes: FencingRingTimes }
   | { readonly kind: 'tick' };
 
 export type ReplicatedCibDiskEffect = Extract<

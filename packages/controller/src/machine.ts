@@ -140,6 +140,9 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
       state.transitionRunner.dirty ??= 'the nodelist changed';
       return;
     }
+    case 'ring-times':
+      state.config = { ...state.config, ringTimes: input.ringTimes };
+      return;
     case 'tick':
       return;
   }

@@ -1,5 +1,5 @@
 /** When the silence of a node with a watchdog is worth a proof. */
-import { nodeId, nodeName } from '@holdfast/base';
+import { milliseconds, nodeId, nodeName } from '@holdfast/base';
 import { emptyCib, setCibClusterProperty } from '@holdfast/cib';
 import { newReplicatedCibStore } from '#src/store/cib-store.js';
 import t from 'tap';
@@ -37,5 +37,19 @@ void t.test('a watchdog ends a node that loses its quorum, and proves nothing el
     null,
     'it never said that it has one',
   );
+  t.end();
+});
+
+void t.test('a node that notices late that it is lost is given that time too', (t) => {
+  const rows = [
+    [{ tokenMs: milliseconds(3000) }, 10_000],
+    [{ tokenMs: milliseconds(20_000) }, 25_000],
+    [{ tokenMs: milliseconds(3000), deviceTimeoutMs: milliseconds(10_000) }, 15_000],
+  ] as const;
+  for (const [ringTimes, waitMs] of rows) {
+    const state = lost({});
+    state.config = { ...state.config, ringTimes };
+    t.equal(lostMemberResetMs(state, HATWO), waitMs);
+  }
   t.end();
 });

@@ -2,6 +2,7 @@
 import { nearestWord } from '@holdfast/base';
 import { addConfFault, addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
 import {
+  confKeyRule,
   type CorosyncKeyRule,
   type ConfKeyType,
   COROSYNC_CONF_SCHEMA,
@@ -50,7 +51,7 @@ function checkSection(
   const texts = new Map<string, ConfValue<string>>();
   const seen = new Map<string, number>();
   for (const entry of section.entries) {
-    const keyRule = ownOf(rule.keys, entry.key);
+    const keyRule = confKeyRule(rule, entry.key);
     if (keyRule === undefined) {
       unknownKey(entry, rule, path, found);
       continue;
@@ -166,7 +167,9 @@ function unknownKey(
   const place = { line: entry.line, key: path + entry.key };
   const within = path === '' ? 'at the top of the file' : `in ${path.slice(0, -1)}`;
   const home = homeOf(entry.key);
-  const meant = didYouMean(entry.key, Object.keys(rule.keys));
+  const meant =
+    didYouMean(entry.key, Object.keys(rule.keys)) ??
+    (rule.keyPrefix === undefined ? undefined : `call a command ${rule.keyPrefix}NAME`);
   const wayOut = home === undefined ? meant : `move it into ${home}`;
   const what = `is not a key that is known ${within}`;
   if (rule.isClosed) addConfFault(found, place, what, wayOut ?? 'remove the line');

@@ -1,4 +1,5 @@
 /** Two configurations side by side: what changed, and what of it a running daemon can take over. */
+import { HEURISTICS_PATH } from './heuristics-section.ts';
 import type { ConfNode, CorosyncConf, LinkConf, QuorumConf, TotemConf } from './model.ts';
 
 /**
@@ -18,6 +19,9 @@ export type ConfChange = {
   readonly group: ConfReloadGroup;
 };
 
+/** Told as one value each. */
+const WHOLE_SECTIONS: ReadonlySet<string> = new Set(['quorum.device.net', HEURISTICS_PATH]);
+
 /** Every difference between what runs and what was read, in the order of the file. */
 export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly ConfChange[] {
   const settings = [
@@ -27,7 +31,7 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
   ];
   // What only follows from another key is not told beside it.
   const isWritten = ({ key }: ConfChange): boolean =>
-    key === 'quorum.device.net' || running.written.has(key) || read.written.has(key);
+    WHOLE_SECTIONS.has(key) || running.written.has(key) || read.written.has(key);
   return [
     ...settings.filter(isWritten),
     ...compareNodes(running.nodes, read.nodes),
@@ -175,6 +179,7 @@ const QUORUM_ROWS: readonly Row<QuorumConf>[] = [
   ['device.sync_timeout', 'votes', (quorum) => quorum.device?.syncTimeoutMs],
   ['device.master_wins', 'votes', (quorum) => quorum.device?.masterWins],
   ['device.net', 'votes', (quorum) => netText(quorum)],
+  ['device.heuristics', 'votes', (quorum) => heuristicsText(quorum)],
 ];
 
 const LINK_ROWS: readonly Row<LinkConf>[] = [
@@ -192,7 +197,23 @@ function tieBreakerText({ autoTieBreakerNode: breaker }: QuorumConf): string | u
 
 function netText({ device }: QuorumConf): string | undefined {
   const { net } = device ?? {};
-  return net === undefined ? undefined : `${net.host ?? '?'}:${net.port} ${net.algorithm}`;
+  if (net === undefined) return undefined;
+  const unusual = [
+    net.tls === 'on' ? '' : `, tls ${net.tls}`,
+    net.tieBreaker === 'lowest' ? '' : `, tie_breaker ${net.tieBreaker}`,
+    net.keepActivePartition ? '' : ', keep_active_partition_tie_breaker off',
+    net.connectTimeoutMs === undefined ? '' : `, connect_timeout ${net.connectTimeoutMs}`,
+    net.forceIpVersion === 0 ? '' : `, force_ip_version ${net.forceIpVersion}`,
+  ];
+  return `${net.host ?? '?'}:${net.port} ${net.algorithm}${unusual.join('')}`;
+}
+
+function heuristicsText({ device }: QuorumConf): string | undefined {
+  if (device?.heuristics === undefined) return undefined;
+  const { mode, timeoutMs, syncTimeoutMs, intervalMs, commands } = device.heuristics;
+  const regular = mode === 'on' ? [`timeout ${timeoutMs}`, `interval ${intervalMs}`] : [];
+  const named = commands.map(({ name, text }) => `${name} ${text}`);
+  return [mode, `sync_timeout ${syncTimeoutMs}`, ...regular, ...named].join(', ');
 }
 
 function compareRows<Section>(

@@ -10,14 +10,14 @@ export type ConfDigests = {
 };
 
 /** Where something stands in the file, and what only this host has to know. */
-const OWN: ReadonlySet<string> = new Set(['line', 'key', 'keyFile', 'configVersion']);
+const OWN: ReadonlySet<string> = new Set(['line', 'key', 'keyFile', 'configVersion', 'heuristics']);
 
 /** 64 bits: enough to tell two files apart, not meant against forgers. */
 const DIGITS = 16;
 
 /**
  * Checksums of what the file means, not of how it is written: comments, order and defaults spelled
- * out make no difference. Secrets, paths of this host and `config_version` are left out.
+ * out make no difference. Secrets, paths of this host, its heuristics and `config_version` are left out.
  */
 export function confSectionDigests({ totem, nodes, quorum, written }: CorosyncConf): ConfDigests {
   // Version 0.1.0 had one default for all transports, and compares its checksum with ours.

@@ -1,7 +1,7 @@
 /** Whether a quorum device fits the other options, and whether its times leave an arbitrator time to decide. */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
 import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
-import type { ConfNode, QuorumConf, QuorumDeviceConf } from './model.ts';
+import type { ConfNode, CorosyncConf, QuorumConf, QuorumDeviceConf } from './model.ts';
 
 /** Of the device's timeout, as in Corosync (T7.13). */
 const HEARTBEAT_SHARE = 0.8;
@@ -17,6 +17,21 @@ export function confDeviceHeartbeatMs({
   timeoutMs,
 }: Pick<QuorumDeviceConf, 'timeoutMs'>): Milliseconds {
   return milliseconds(Math.round(timeoutMs * HEARTBEAT_SHARE));
+}
+
+/** The device, where it names an arbitrator that can be asked. */
+export function confArbitratorDevice({ device }: QuorumConf): QuorumDeviceConf | undefined {
+  return (device?.model ?? 'net') === 'net' && device?.net?.host !== undefined ? device : undefined;
+}
+
+/** The times of this file that `stonith-watchdog-timeout` must cover; undefined: it names no arbitrator. */
+export function confArbitratorTimes({
+  totem,
+  quorum,
+}: CorosyncConf):
+  { readonly tokenMs: Milliseconds; readonly deviceTimeoutMs: Milliseconds } | undefined {
+  const device = confArbitratorDevice(quorum);
+  return device && { tokenMs: totem.effectiveTokenMs, deviceTimeoutMs: device.timeoutMs };
 }
 
 /** The device rows of the matrix (T5.41). */
@@ -38,12 +53,27 @@ export function checkConfDevice(
     if (on) addConfFault(found, place, `and ${key} exclude each other`, `remove one of the two`);
   }
   checkVotes(nodes, quorum, { device, found });
-  if ((device.model ?? 'net') === 'net' && device.net?.host !== undefined)
-    checkTimes(device, found);
-  else {
+  checkTieBreaker(nodes, device, found);
+  if (confArbitratorDevice(quorum) === undefined) {
     const what = 'names no arbitrator: its votes are expected and never cast';
     addConfWarning(found, place, what, 'write model: net, and its host into the section net');
   }
+}
+
+function checkTieBreaker(
+  nodes: readonly ConfNode[],
+  { line, net }: QuorumDeviceConf,
+  found: ConfFindings,
+): void {
+  const value = net?.tieBreaker ?? 'lowest';
+  const known = ['lowest', 'highest', ...nodes.map(({ id }) => String(id))];
+  if (known.includes(value)) return;
+  const place = { line, key: 'quorum.device.net.tie_breaker', value };
+  const wayOut = `write one of: ${known.join(', ')}`;
+  // The node with this number may be about to join.
+  if (/^[1-9]\d{0,8}$/.test(value))
+    addConfWarning(found, place, 'is no nodeid of nodelist', wayOut);
+  else addConfFault(found, place, 'is neither lowest, highest nor a nodeid', wayOut);
 }
 
 function checkVotes(
@@ -73,8 +103,14 @@ function checkVotes(
   }
 }
 
-/** A new membership must not give up before the arbitrator has given up who is lost (T7.47). */
-function checkTimes(device: QuorumDeviceConf, found: ConfFindings): void {
+/** A new membership must not give up before the arbitrator can decide (T7.47). */
+export function checkConfDeviceTimes(
+  quorum: QuorumConf,
+  tokenMs: Milliseconds,
+  found: ConfFindings,
+): void {
+  const device = confArbitratorDevice(quorum);
+  if (device === undefined) return;
   const { line, timeoutMs, syncTimeoutMs } = device;
   const heartbeatMs = confDeviceHeartbeatMs(device);
   if (heartbeatMs < HEARTBEAT_MS_MIN || heartbeatMs > HEARTBEAT_MS_MAX) {
@@ -84,9 +120,31 @@ function checkTimes(device: QuorumDeviceConf, found: ConfFindings): void {
     addConfFault(found, place, what, `write a number from ${least} to ${most}`);
     return;
   }
-  const patienceMs = milliseconds(heartbeatMs * PATIENCE);
-  if (syncTimeoutMs >= patienceMs + MARGIN_MS) return;
+  const [forLost, forReport] = [lostNodeWait(device), reportWait(device, tokenMs)];
+  const { leastMs, why, shorter } = forLost.leastMs >= forReport.leastMs ? forLost : forReport;
+  if (syncTimeoutMs >= leastMs) return;
   const place = { line, key: 'quorum.device.sync_timeout', value: String(syncTimeoutMs) };
-  const what = `is too short: with a timeout of ${formatDuration(timeoutMs)} the arbitrator gives up a lost node after ${formatDuration(patienceMs)}, and only then gives its vote to the others`;
-  addConfFault(found, place, what, `write ${patienceMs + MARGIN_MS} or more, or a shorter timeout`);
+  const wayOut = `write ${leastMs} or more, or a shorter ${shorter}`;
+  addConfFault(found, place, `is too short: ${why}`, wayOut);
+}
+
+/** The least `sync_timeout` that will do, and the time that it follows from. */
+type Wait = { readonly leastMs: number; readonly why: string; readonly shorter: string };
+
+function lostNodeWait(device: QuorumDeviceConf): Wait {
+  const patienceMs = milliseconds(Math.ceil(confDeviceHeartbeatMs(device) * PATIENCE));
+  const why = `with a timeout of ${formatDuration(device.timeoutMs)} the arbitrator gives up a lost node after ${formatDuration(patienceMs)}, and only then gives its vote to the others`;
+  return { leastMs: patienceMs + MARGIN_MS, why, shorter: 'timeout' };
+}
+
+/** The other half notices a cut up to one token timeout later, and runs its heuristics before it reports. */
+function reportWait({ heuristics }: QuorumDeviceConf, tokenMs: Milliseconds): Wait {
+  const late = `the arbitrator decides when both halves have reported, and one may notice the cut ${formatDuration(tokenMs)} (totem.token) later`;
+  const leastMs = tokenMs + MARGIN_MS;
+  if (heuristics === undefined) return { leastMs, why: late, shorter: 'token' };
+  const shorter = 'token or heuristics.sync_timeout';
+  if (!heuristics.isSyncTimeoutWritten)
+    return { leastMs: 2 * leastMs, why: `${late}, and run heuristics for half of it`, shorter };
+  const why = `${late}, and run heuristics for ${formatDuration(heuristics.syncTimeoutMs)}`;
+  return { leastMs: leastMs + heuristics.syncTimeoutMs, why, shorter };
 }

@@ -1,7 +1,15 @@
 /** Puts an arbitrator into a corosync.conf. */
-import { ok, type Result } from '@holdfast/base';
-import { getConfValues, setConfValue } from './edit.ts';
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  confSectionsAt,
+  getConfValues,
+  parseConfTree,
+  removeKeyFromSection,
+  setConfValue,
+} from './edit.ts';
+import { HEURISTICS_PATH, readHeuristicsCommand } from './heuristics-section.ts';
 import type { QuorumDeviceNetConf } from './model.ts';
+import { HEURISTICS_COMMAND_PREFIX } from './schema.ts';
 
 /** What is left out stays as the file has it, or as it is where nothing is set. */
 export type ConfArbitrator = {
@@ -10,7 +18,12 @@ export type ConfArbitrator = {
   readonly algorithm: QuorumDeviceNetConf['algorithm'] | undefined;
   readonly tls: QuorumDeviceNetConf['tls'] | undefined;
   readonly tieBreaker: string | undefined;
+  /** Commands with semicolons between them; they take the place of those that are there. */
+  readonly heuristics?: string | undefined;
+  readonly heuristicsMode?: 'on' | 'sync' | 'off' | undefined;
 };
+
+type Setting = readonly [path: string, value: string];
 
 /**
  * The text with this arbitrator. A pair gives up `two_node` for it, and keeps what followed from that: a node
@@ -18,27 +31,89 @@ export type ConfArbitrator = {
  */
 export function setConfArbitrator(
   text: string,
-  { host, port, algorithm = 'ffsplit', tls, tieBreaker }: ConfArbitrator,
+  arbitrator: ConfArbitrator,
 ): Result<string, string> {
-  const isSet = (path: string): boolean => getConfValues(text, path).ok;
-  const twoNode = getConfValues(text, 'quorum.two_node');
-  const isPair = twoNode.ok && twoNode.value.at(-1) !== '0';
-  const waits = isPair && !isSet('quorum.wait_for_all');
+  const { host, port, tls, tieBreaker } = arbitrator;
+  const algorithm =
+    arbitrator.algorithm ?? lastValue(text, 'quorum.device.net.algorithm') ?? 'ffsplit';
   const net = { host, port, algorithm, tls, tie_breaker: tieBreaker };
-  const settings: readonly (readonly [string, string])[] = [
-    ...(isPair ? [['quorum.two_node', '0'] as const] : []),
-    ...(waits ? [['quorum.wait_for_all', '1'] as const] : []),
+  const heuristics = heuristicsSettings(text, arbitrator);
+  if (!heuristics.ok) return heuristics;
+  const settings: readonly Setting[] = [
+    ...pairSettings(text),
     ['quorum.device.model', 'net'],
     ...(algorithm === 'ffsplit' ? [['quorum.device.votes', '1'] as const] : []),
     ...Object.entries(net).flatMap(([key, value]) =>
       value === undefined ? [] : [[`quorum.device.net.${key}`, String(value)] as const],
     ),
+    ...heuristics.value,
   ];
   let changed = text;
+  // With `lms` the device has one vote less than all nodes, which is what it has without this key.
+  if (arbitrator.algorithm === 'lms') changed = withoutKey(changed, 'quorum.device', 'votes');
+  for (const key of arbitrator.heuristics === undefined ? [] : commandKeys(text))
+    changed = withoutKey(changed, HEURISTICS_PATH, key);
   for (const [path, value] of settings) {
     const edited = setConfValue(changed, path, value, undefined);
-    if (!edited.ok) return edited;
+    if (!edited.ok) return fail(`${path}: ${edited.fault}`);
     changed = edited.value.text;
   }
   return ok(changed);
+}
+
+function pairSettings(text: string): readonly Setting[] {
+  const isPair = (lastValue(text, 'quorum.two_node') ?? '0') !== '0';
+  const nodes = getConfValues(text, 'nodelist.node.ring0_addr');
+  const isFirstOfPair = nodes.ok && nodes.value.length === 1;
+  const waits = (isPair || isFirstOfPair) && lastValue(text, 'quorum.wait_for_all') === undefined;
+  return [
+    ...(isPair ? [['quorum.two_node', '0'] as const] : []),
+    ...(waits ? [['quorum.wait_for_all', '1'] as const] : []),
+  ];
+}
+
+function lastValue(text: string, path: string): string | undefined {
+  const values = getConfValues(text, path);
+  return values.ok ? values.value.at(-1) : undefined;
+}
+
+/** As crmsh: `sync` unless a mode is given, and each command named after its program. */
+function heuristicsSettings(
+  text: string,
+  { heuristics, heuristicsMode: mode }: ConfArbitrator,
+): Result<readonly Setting[], string> {
+  const modePath = `${HEURISTICS_PATH}.mode`;
+  if (heuristics === undefined) {
+    if (mode === undefined) return ok([]);
+    return mode === 'off' || commandKeys(text).length > 0
+      ? ok([[modePath, mode]])
+      : fail(`heuristics in mode ${mode} need a command: --qdevice-heuristics COMMAND`);
+  }
+  const commands = (heuristics.match(/(?:\\.?|"(?:\\.|[^"\\])*"?|[^;"\\])+/g) ?? [])
+    .map((command) => command.trim())
+    .filter((command) => command !== '');
+  const settings: Setting[] = [[modePath, mode ?? 'sync']];
+  for (const [index, command] of (commands.length === 0 ? [''] : commands).entries()) {
+    const words = readHeuristicsCommand(command);
+    if (!words.ok)
+      return fail(`the heuristics command "${command}" ${words.fault.what}; ${words.fault.wayOut}`);
+    const program = (words.value[0] ?? '').replace(/^.*\//, '').replace(/\W/g, '_');
+    settings.push([`${HEURISTICS_PATH}.${HEURISTICS_COMMAND_PREFIX}${program}${index}`, command]);
+  }
+  return ok(settings);
+}
+
+function commandKeys(text: string): readonly string[] {
+  const root = parseConfTree(text);
+  const sections = root.ok ? confSectionsAt(root.value, HEURISTICS_PATH.split('.')) : [];
+  return sections
+    .flatMap(({ entries }) => entries.map(({ key }) => key))
+    .filter((key) => key.startsWith(HEURISTICS_COMMAND_PREFIX));
+}
+
+function withoutKey(text: string, path: string, key: string): string {
+  const root = parseConfTree(text);
+  const sections = root.ok ? confSectionsAt(root.value, path.split('.')) : [];
+  // The last one first: the lines of the others stay where they are.
+  return sections.reduceRight((rest, section) => removeKeyFromSection(rest, section, key), text);
 }

@@ -1,7 +1,7 @@
 /** Changes one value of a corosync.conf in its text: comments, order and layout stay as they are. */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import { describeConfFault, newConfFindings } from './fault.ts';
-import { COROSYNC_CONF_SCHEMA, type CorosyncSectionRule } from './schema.ts';
+import { confKeyRule, COROSYNC_CONF_SCHEMA, type CorosyncSectionRule } from './schema.ts';
 import { type ConfEntry, parseConfSyntax, type ConfSection } from './syntax.ts';
 
 /** A text with one change made, and the lines that are new in it, as they stand there. */
@@ -157,8 +157,9 @@ function readPath(path: string): Result<Path, string> {
     if (below.free) return ok({ sections, key });
     rule = below;
   }
-  if (Object.hasOwn(rule.keys, key)) return ok({ sections, key });
-  return fail(unknown(key, sections.join('.'), Object.keys(rule.keys), 'key'));
+  if (confKeyRule(rule, key) !== undefined) return ok({ sections, key });
+  const named = rule.keyPrefix === undefined ? [] : [`${rule.keyPrefix}NAME`];
+  return fail(unknown(key, sections.join('.'), [...Object.keys(rule.keys), ...named], 'key'));
 }
 
 function unknown(name: string, where: string, known: readonly string[], what: string): string {

@@ -7,7 +7,11 @@ export {
   type ConfReloadGroup,
   mergeReloadableChanges,
 } from './compare.ts';
-export { confDeviceHeartbeatMs } from './device-checks.ts';
+export {
+  confArbitratorDevice,
+  confDeviceHeartbeatMs,
+  confArbitratorTimes,
+} from './device-checks.ts';
 export { getConfValues, setConfValue } from './edit.ts';
 export { type ConfArbitrator, setConfArbitrator } from './edit-device.ts';
 export {

@@ -141,6 +141,28 @@ export type QuorumDeviceConf = {
   readonly masterWins: boolean;
   /** The section net, for the model of this name; undefined where there is none. */
   readonly net: QuorumDeviceNetConf | undefined;
+  /** Undefined: they are off, or there is no command. */
+  readonly heuristics: QuorumDeviceHeuristicsConf | undefined;
+};
+
+/** Commands whose result tells the arbitrator which of two equal halves is better off. */
+export type QuorumDeviceHeuristicsConf = {
+  /** `sync`: at a new membership or connection only; `on`: also every `intervalMs`. */
+  readonly mode: 'on' | 'sync';
+  readonly timeoutMs: Milliseconds;
+  readonly syncTimeoutMs: Milliseconds;
+  /** Where it is not written, `syncTimeoutMs` is half of the device's. */
+  readonly isSyncTimeoutWritten: boolean;
+  readonly intervalMs: Milliseconds;
+  readonly commands: readonly HeuristicsCommandConf[];
+};
+
+export type HeuristicsCommandConf = {
+  /** Its key: `exec_NAME`. */
+  readonly name: string;
+  /** As written. */
+  readonly text: string;
+  readonly words: readonly string[];
 };
 
 export type QuorumDeviceNetConf = {

@@ -3,6 +3,7 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { adviseCorosyncAddresses } from './address-advice.ts';
 import { findConfMistakes } from './advice.ts';
 import { type CheckedSection, checkCorosyncConfFile, mergedSections } from './check.ts';
+import { checkConfDeviceTimes } from './device-checks.ts';
 import { deriveQuorumConf } from './effective-quorum.ts';
 import { asWarning, type ConfFault, newConfFindings } from './fault.ts';
 import type { CorosyncConf } from './model.ts';
@@ -46,6 +47,7 @@ export function parseCorosyncConf(
 
   const settled = newConfFindings(file);
   deriveQuorumConf(nodes, quorum, settled);
+  checkConfDeviceTimes(quorum, totem.effectiveTokenMs, settled);
   const refusals = inOrder([...found.refusals, ...settled.faults]);
   const warnings = inOrder([...found.warnings, ...settled.warnings, ...refusals.map(asWarning)]);
   return ok({

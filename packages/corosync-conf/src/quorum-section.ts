@@ -2,6 +2,7 @@
 import { milliseconds, type NodeId, nodeId } from '@holdfast/base';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
 import { addConfWarning, type ConfFindings } from './fault.ts';
+import { readHeuristicsSection } from './heuristics-section.ts';
 import type { QuorumDeviceConf, QuorumDeviceNetConf, QuorumConf, TieBreakerConf } from './model.ts';
 
 const WINDOW_MS_DEFAULT = 10_000;
@@ -42,22 +43,29 @@ export function readQuorumSection(
     autoTieBreakerNode: readTieBreaker(section, ids, found),
     allowDownscale: flag('allow_downscale'),
     expectedVotesTracking: flag('expected_votes_tracking'),
-    device: readDevice(section),
+    device: readDevice(section, found),
   };
 }
 
-function readDevice(section: CheckedSection | undefined): QuorumDeviceConf | undefined {
+function readDevice(
+  section: CheckedSection | undefined,
+  found: ConfFindings,
+): QuorumDeviceConf | undefined {
   const device = section && mergedSections(section, 'device');
   if (device === undefined) return undefined;
   const integer = (key: string): number | undefined => device.integers.get(key)?.value;
+  const times = {
+    timeoutMs: milliseconds(nonZero(integer('timeout')) ?? DEVICE_TIMEOUT_MS_DEFAULT),
+    syncTimeoutMs: milliseconds(nonZero(integer('sync_timeout')) ?? SYNC_TIMEOUT_MS_DEFAULT),
+  };
   return {
     line: device.line,
     model: device.texts.get('model')?.value,
     votes: integer('votes'),
-    timeoutMs: milliseconds(nonZero(integer('timeout')) ?? DEVICE_TIMEOUT_MS_DEFAULT),
-    syncTimeoutMs: milliseconds(nonZero(integer('sync_timeout')) ?? SYNC_TIMEOUT_MS_DEFAULT),
+    ...times,
     masterWins: (integer('master_wins') ?? 0) !== 0,
     net: readDeviceNet(mergedSections(device, 'net')),
+    heuristics: readHeuristicsSection(mergedSections(device, 'heuristics'), times, found),
   };
 }
 

@@ -27,6 +27,8 @@ export type CorosyncKeyRule = {
 export type CorosyncSectionRule = {
   readonly keys: Readonly<Record<string, CorosyncKeyRule>>;
   readonly sections: Readonly<Record<string, CorosyncSectionRule>>;
+  /** Keys that begin like this are texts, with any name after it. */
+  readonly keyPrefix?: string;
   /** Why the section has no effect here; undefined where it has one. */
   readonly unused: string | undefined;
   /** Its keys and sections are not fixed: everything is accepted. */
@@ -60,7 +62,6 @@ const KNET = 'belongs to the knet transport, and datagrams here go by UDP, uncom
 const OLD = 'is the name of an older version';
 const RING = 'tunes a mechanism this ring does not have';
 const SYSTEM = 'belongs to the reference’s own process';
-const NO_HEURISTICS = 'is not run yet: the arbitrator decides without it';
 const NO_DISK = 'is for a kind of quorum device that is not built';
 
 function integer(min: number, max: number): ConfKeyType {
@@ -109,6 +110,16 @@ function section(
   sections: Readonly<Record<string, CorosyncSectionRule>> = {},
 ): CorosyncSectionRule {
   return { keys, sections, unused: undefined, free: false, isClosed: false };
+}
+
+/** Undefined: this section has no such key. */
+export function confKeyRule(
+  { keys, keyPrefix }: CorosyncSectionRule,
+  key: string,
+): CorosyncKeyRule | undefined {
+  if (Object.hasOwn(keys, key)) return keys[key];
+  const isNamed = keyPrefix !== undefined && key.startsWith(keyPrefix) && key !== keyPrefix;
+  return isNamed ? { type: TEXT, unused: undefined, isLate: false } : undefined;
 }
 
 function ignored(why: string): CorosyncSectionRule {
@@ -182,13 +193,24 @@ const DEVICE_NET = section({
   ...late(word('on', 'off'), 'keep_active_partition_tie_breaker'),
 });
 
+export const HEURISTICS_COMMAND_PREFIX = 'exec_';
+
+const DEVICE_HEURISTICS: CorosyncSectionRule = {
+  ...section({
+    ...late(word('off', 'on', 'sync'), 'mode'),
+    ...late(integer(1000, 120_000), 'timeout', 'sync_timeout'),
+    ...late(integer(1000, 3_600_000), 'interval'),
+  }),
+  keyPrefix: HEURISTICS_COMMAND_PREFIX,
+};
+
 const DEVICE = section(
   {
     ...used(U32, 'votes', 'timeout', 'sync_timeout'),
     ...used(U8, 'master_wins'),
     ...used(TEXT, 'model'),
   },
-  { net: DEVICE_NET, heuristics: ignored(NO_HEURISTICS), disk: ignored(NO_DISK) },
+  { net: DEVICE_NET, heuristics: DEVICE_HEURISTICS, disk: ignored(NO_DISK) },
 );
 
 const QUORUM = section(

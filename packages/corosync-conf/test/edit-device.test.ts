@@ -52,12 +52,29 @@ void t.test('another arbitrator takes the place of the first one', (t) => {
   t.end();
 });
 
+void t.test('an algorithm stays unless another is named, and its votes follow', (t) => {
+  let text = conf('', 3);
+  for (const [algorithm, expected, votes] of [
+    ['ffsplit', 'ffsplit', 1],
+    ['lms', 'lms', undefined],
+    [undefined, 'lms', undefined],
+  ] as const) {
+    const edited = setConfArbitrator(text, { ...ARBITRATOR, algorithm });
+    text = edited.ok ? edited.value : '';
+    t.match(parseCorosyncConf(text, 'c'), {
+      value: { quorum: { device: { votes, net: { algorithm: expected } } } },
+    });
+  }
+  t.end();
+});
+
 void t.test(
   'times that leave the arbitrator no time are refused, with a number that would do',
   (t) => {
     const rows = [
       { times: 'timeout: 10000\n sync_timeout: 12000', says: /sync_timeout.*write 13000 or more/ },
       { times: 'timeout: 10000\n sync_timeout: 13000', says: undefined },
+      { times: 'net {\n tie_breaker: first\n }', says: /tie_breaker.*lowest, highest, 1, 2/ },
       { times: 'timeout: 1000', says: /timeout.*write a number from 1250 to 150000/ },
     ];
     for (const { times, says } of rows) {

@@ -5,6 +5,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import t from 'tap';
+import { makeCertificate } from '@holdfast/certificates';
 import { CONF, NAMES, nodesBench } from './support/several-nodes.js';
 
 async function listen(server: Server): Promise<number> {
@@ -44,11 +45,25 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   t.equal(readFileSync(at('hatwo', path), 'utf8'), CONF);
   writeFileSync(join(programs, 'holdfast'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 });
   process.env['PATH'] = `${programs}:${PATH}`;
+  t.equal(await init(port), 1);
+  t.match(shell.said.err, 'has given no certificate (its answer is none)');
+  const { key, cert } = makeCertificate({ commonName: 'ha', days: 1 }, 0);
+  const maker = `#!/bin/sh\n[ "$*" = "arbiter certificate ha" ] && printf %s '${key}${cert}'\n`;
+  writeFileSync(join(programs, 'holdfast'), maker);
   t.equal(await init(port), 0, shell.said.err);
-  for (const node of NAMES)
-    t.equal(readFileSync(at(node, pem), 'utf8'), 'arbiter certificate ha\n', node);
+  for (const node of NAMES) t.equal(readFileSync(at(node, pem), 'utf8'), `${key}${cert}`, node);
   for (const node of ['hatwo', 'hathree'])
     t.match(readFileSync(at(node, path), 'utf8'), 'host: 127.0.0.1');
   t.match(shell.files.get(path), 'host: 127.0.0.1');
   t.ok(daemon.asked.some(({ method }) => method === 'corosync.reload'));
+
+  // As after a command that was interrupted.
+  writeFileSync(at('hathree', path), CONF);
+  t.equal(await init(port), 0, `it is repeated: ${shell.said.err}`);
+  const again = (...more: readonly string[]): Promise<number> =>
+    shell.runCommand('cluster', 'init', 'qdevice', '--qnetd-hostname=127.0.0.1', ...more);
+  t.equal(await again('--qdevice-heuristics=/no/such/check'), 1);
+  t.match(shell.said.err, 'hatwo: there is no program /no/such/check for the heuristics');
+  t.equal(await again('--qdevice-heuristics=/bin/sh -c true'), 0, 'the port is that of the file');
+  t.match(readFileSync(at('hathree', path), 'utf8'), /mode: sync\s+exec_sh0: \/bin\/sh -c true/);
 });

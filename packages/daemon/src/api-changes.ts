@@ -17,10 +17,11 @@ import {
   readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
-import { isMissingFenceMeans, newCibFaults, watchdogFencingTimeConflicts } from '@holdfast/fencing';
+import { isMissingFenceMeans, newCibFaults } from '@holdfast/fencing';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import { type ApiAccess, applyCallerReplacement, visibleApiCib } from './api-access.ts';
 import { nodePowerChangeRefusal } from './attribute-access.ts';
+import { daemonTimeConflicts } from './time-conflicts.ts';
 import { daemonCibFaults } from './cib-faults.ts';
 import type { NodeDriver } from './node-driver.ts';
 
@@ -76,7 +77,11 @@ export function verifyApiChange(
 ): Result<readonly CibFault[], RpcFault> {
   const changed = changedByCaller(parts, edited);
   if (!changed.ok) return changed;
-  return ok(newCibFaults(parts.reading.root, changed.value, daemonCibFaults));
+  return ok(
+    newCibFaults(parts.reading.root, changed.value, (cib) =>
+      daemonCibFaults(cib, parts.world.parts.confFile.running),
+    ),
+  );
 }
 
 function changedByCaller(
@@ -126,7 +131,7 @@ function verified(
   root: XmlElement,
 ): Result<XmlElement, RpcFault> {
   const errorsIn = (cib: XmlElement): readonly CibFault[] =>
-    daemonCibFaults(cib).filter(
+    daemonCibFaults(cib, world.parts.confFile.running).filter(
       (fault) => fault.severity === 'error' && !isMissingFenceMeans(fault),
     );
   const details = newCibFaults(current, root, errorsIn).map(describeCibFault);
@@ -136,17 +141,16 @@ function verified(
     : fail({ code: 'invalid', message, details });
 }
 
-/** Times that do not go with this node's watchdog are refused; old ones may stay until they are mended. */
+/** Times that do not go with the watchdogs are refused; old ones may stay until they are mended. */
 function withoutClash(
   world: NodeDriver,
   current: XmlElement,
   root: XmlElement,
 ): Result<XmlElement, RpcFault> {
-  const { guard } = world.parts;
+  const { guard, node, confFile } = world.parts;
+  if (guard === undefined && node.controller.replica.watchdogs.size === 0) return ok(root);
   const clashesOf = (cib: XmlElement): readonly string[] =>
-    guard === undefined
-      ? []
-      : watchdogFencingTimeConflicts(guard, readConfiguration(cib).configuration);
+    daemonTimeConflicts(world.parts, readConfiguration(cib).configuration, confFile.running);
   const known = clashesOf(current);
   const details = clashesOf(root).filter((each) => !known.includes(each));
   const [message] = details;

@@ -1,6 +1,7 @@
 /** What is wrong with a configuration. Who verifies a change, makes it, and makes the next one asks for the same. */
 import { type CibFault, cibConfigurationElement, sameXml, type XmlElement } from '@holdfast/cib';
-import { verifyCibWithFencing } from '@holdfast/fencing';
+import { confArbitratorDevice, type CorosyncConf } from '@holdfast/corosync-conf';
+import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 
 type Verified = { readonly configuration: XmlElement; readonly faults: readonly CibFault[] };
 
@@ -8,12 +9,12 @@ type Verified = { readonly configuration: XmlElement; readonly faults: readonly 
 const LAST_MAX = 2;
 let last: readonly Verified[] = [];
 
-export function daemonCibFaults(root: XmlElement): readonly CibFault[] {
+export function daemonCibFaults(root: XmlElement, { quorum }: CorosyncConf): readonly CibFault[] {
   const configuration = cibConfigurationElement(root);
   // Where it came into force it was made anew, of the same parts.
   const known = last.find((each) => sameXml(each.configuration, configuration));
   const faults = known?.faults ?? verifyCibWithFencing(root);
   const others = last.filter((each) => each !== known);
   last = [...others, { configuration, faults }].slice(-LAST_MAX);
-  return faults;
+  return cibFaultsWithArbitrator(faults, confArbitratorDevice(quorum) !== undefined);
 }

@@ -14,7 +14,7 @@ import type { RingCryptoStatus, RingThreadStatus } from '@holdfast/ring-thread';
 import type { RingProtocolStatus } from '@holdfast/totem';
 import { unconfirmedCommitWarnings } from './api-versions.ts';
 import { peersDiskWarnings } from './disk-news.ts';
-import type { DaemonWatchdogGuard } from './guard.ts';
+import { daemonTimeConflicts } from './time-conflicts.ts';
 import {
   daemonTwoNodeFencingWarning,
   apiQuorumStatus,
@@ -22,11 +22,7 @@ import {
 } from './quorum-answers.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import type { NodeDriver } from './node-driver.ts';
-import {
-  watchdogFencingTimeConflicts,
-  watchdogFencingWarnings,
-  verifyFencing,
-} from '@holdfast/fencing';
+import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
 
 type StatusParts = {
   readonly world: NodeDriver;
@@ -62,7 +58,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     controller: reading.activity,
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),
-      ...guardWarnings(world.parts.guard, reading.cib.configuration),
+      ...guardWarnings(world, reading.cib.configuration),
       ...sealingWarnings(conf, sealing),
       ...diskWarnings(world),
       ...peersDiskWarnings(reading.cib, self.name),
@@ -127,14 +123,11 @@ function unreadableSettings(configuration: Configuration): readonly string[] {
 const COMMON_PLACES: ReadonlySet<string> = new Set(['resources', 'cib-bootstrap-options']);
 
 /** Of this node's watchdog, and of what the cluster expects of it. */
-function guardWarnings(
-  guard: DaemonWatchdogGuard | undefined,
-  configuration: Configuration,
-): readonly string[] {
+function guardWarnings({ parts }: NodeDriver, configuration: Configuration): readonly string[] {
+  const { guard, confFile } = parts;
   const missing = watchdogFencingWarnings(guard?.promisedMs, configuration);
-  return guard === undefined
-    ? missing
-    : [...guard.warnings, ...watchdogFencingTimeConflicts(guard, configuration), ...missing];
+  const conflicts = daemonTimeConflicts(parts, configuration, confFile.running);
+  return [...(guard?.warnings ?? []), ...conflicts, ...missing];
 }
 
 /** Weak or off is allowed, and never in silence. */

@@ -35,15 +35,20 @@ export type ConfComparison = {
 
 type Staged = ConfComparison & { readonly merged: CorosyncConf };
 
+/** Between such a file and the watchdogs and CIB in force, one sentence each. */
+type TimeConflicts = (conf: CorosyncConf) => readonly string[];
+
 /** One daemon's file. It has a memory: the configuration in force, and what was read for a reload. */
 export class DaemonConfFile {
   readonly #self: ConfNode;
+  readonly #timeConflicts: TimeConflicts;
   #running: CorosyncConf;
   #configured: DaemonConfiguration;
   #staged: { readonly of: string; readonly reading: Staged } | undefined;
   #last: ConfComparison | undefined;
 
-  constructor(configured: DaemonConfiguration) {
+  constructor(configured: DaemonConfiguration, timeConflicts: TimeConflicts) {
+    this.#timeConflicts = timeConflicts;
     this.#running = configured.conf;
     this.#self = configured.self;
     this.#configured = configured;
@@ -117,6 +122,9 @@ export class DaemonConfFile {
         `${conf.file} does not list ${this.#self.name} (nodeid ${this.#self.id}) any more`,
       );
     }
+    const known = this.#timeConflicts(this.#running);
+    const conflict = this.#timeConflicts(conf).find((each) => !known.includes(each));
+    if (conflict !== undefined) return fail(`${conf.file}: ${conflict}`);
     const changes = compareConf(this.#running, conf);
     return ok({
       conf,

@@ -15,6 +15,7 @@ import {
   type Result,
 } from '@holdfast/base';
 import type { Configuration } from '@holdfast/cib';
+import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type Keeper, startKeeper } from '@holdfast/watchdog-keeper';
 import { type NodeMachine, nodePartitionRights } from '@holdfast/node';
 import type { RingThread } from '@holdfast/ring-thread';
@@ -45,6 +46,7 @@ type GuardParts = {
   readonly log: DaemonLog;
   /** The last one that was stored here. */
   readonly configuration: Configuration;
+  readonly conf: CorosyncConf;
   /** A peer tells this node to leave, through the disk. */
   readonly onLeave: () => void;
 };
@@ -74,7 +76,11 @@ export async function openDaemonWatchdogGuard(
   const keeper = await startKeeper(options, { onNote: log.write, onLeave });
   if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
   const guard = new DaemonWatchdogGuard(keeper.value, parts, { marker, boot });
-  const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
+  const [clash] = watchdogFencingTimeConflicts(
+    guard,
+    parts.configuration,
+    confArbitratorTimes(parts.conf),
+  );
   if (clash !== undefined) {
     await guard.disarm();
     return refusal(`${paths.guard}: ${clash}`, HOLDFASTD_EXIT.config);

@@ -34,6 +34,7 @@ import { configureDaemonInTime, waitForDaemonAddress } from './local-address.ts'
 import { type DaemonLog, openDaemonLog } from './log.ts';
 import { type HoldfastdOptions, parseHoldfastdOptions, HOLDFASTD_HELP } from './options.ts';
 import { type DaemonPaths, daemonPathsUnder } from './paths.ts';
+import { daemonTimeConflicts } from './time-conflicts.ts';
 import { openNodeMachine } from './open-node.ts';
 import { onHangup, reloadDaemonRing } from './reload.ts';
 import { daemonRingOptions } from './ring-options.ts';
@@ -141,6 +142,7 @@ async function run(
     node: self.name,
     log,
     configuration: readConfiguration(disk.root).configuration,
+    conf: configured.conf,
     onLeave: () => void life.world?.request({ kind: 'stop' }),
   });
   if (!guard.ok) return guard;
@@ -249,14 +251,17 @@ function openWorld(
     life.log.write,
     reportDaemonDiskFaults(() => life.world),
   );
+  const node = openNodeMachine(configured, left, drivers.guard?.promisedMs);
   const world = new NodeDriver({
     root: paths.root,
-    node: openNodeMachine(configured, left, drivers.guard?.promisedMs),
+    node,
     ...drivers,
     attributes,
     alerts: new DaemonAlertCaller(drivers.runners, life.log),
     log: life.log,
-    confFile: new DaemonConfFile(configured),
+    confFile: new DaemonConfFile(configured, (conf) =>
+      daemonTimeConflicts({ ...drivers, node }, node.controller.store.configuration, conf),
+    ),
     onTakenOver: () => {
       void reloadDaemonRing(world.parts);
     },

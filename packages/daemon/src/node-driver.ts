@@ -88,12 +88,8 @@ export class NodeDriver {
 
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
-    this.#qdevice = new DaemonQdeviceConnection({
-      root: parts.root,
-      conf: () => parts.confFile.running,
-      onInput: (input) => {
-        this.nodeInput({ kind: 'qdevice', input });
-      },
+    this.#qdevice = new DaemonQdeviceConnection(parts, (input) => {
+      this.nodeInput({ kind: 'qdevice', input });
     });
   }
 

@@ -1,42 +1,120 @@
 /** With what this node proves to the arbitrator that it belongs to its cluster. */
-import { existsSync, readFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { existsSync, statSync } from 'node:fs';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ConnectionOptions } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import { promisify } from 'node:util';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 
 const OWN = 'etc/holdfast/qdevice';
 /** What `holdfast arbiter certificate` prints: key, certificate and authority in one text. */
 const WHOLE = 'cluster.pem';
-/** Of an installed corosync-qdevice. */
+/** The NSS database of an installed corosync-qdevice. */
 const INHERITED = 'etc/corosync/qdevice/net/nssdb';
+const NICKNAME = 'Cluster Cert';
+const EXPORT_MS_MAX = 10_000;
 
-type Certificates = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'pfx' | 'passphrase'>;
+type Source = {
+  /** It is there where the first of them is. */
+  readonly files: readonly string[];
+  readonly read: () => Promise<SecureContextOptions>;
+};
 
-/** Read anew for every connection, so that a new set needs no restart. */
-export function readQdeviceCertificates(root: string): Result<Certificates, string> {
-  const own = join(root, OWN);
-  const inherited = join(root, INHERITED);
-  const whole = join(own, WHOLE);
+/** The first that can be used counts. */
+function sourcesBelow(root: string): readonly Source[] {
+  const whole = join(root, OWN, WHOLE);
+  const [key = '', cert = '', ca = ''] = ['key', 'cert', 'ca'].map((name) =>
+    join(root, OWN, `${name}.pem`),
+  );
+  const database = join(root, INHERITED);
+  const exported = join(database, 'qdevice-net-node.p12');
+  return [
+    {
+      files: [whole],
+      read: async () => {
+        const pem = await readFile(whole);
+        if (!pem.includes('PRIVATE KEY')) throw new Error('it has no key');
+        return { ca: pem, cert: pem, key: pem };
+      },
+    },
+    {
+      files: [key, cert, ca],
+      read: async () => ({
+        key: await readFile(key),
+        cert: await readFile(cert),
+        ca: await readFile(ca),
+      }),
+    },
+    { files: [join(database, 'cert9.db')], read: () => exportFromDatabase(database) },
+    // Corosync's tools leave it on some nodes; it serves where those of NSS are gone.
+    { files: [exported], read: async () => ({ pfx: await readFile(exported), passphrase: '' }) },
+  ];
+}
+
+/** Key, certificate and authority, with a cipher that Node still reads. */
+async function exportFromDatabase(database: string): Promise<SecureContextOptions> {
+  const folder = await mkdtemp(join(tmpdir(), 'holdfast-qdevice-'));
+  const file = join(folder, 'node.p12');
+  const passphrase = randomBytes(24).toString('hex');
+  const password = join(database, 'pwdfile.txt');
+  const words = [
+    ...['-o', file, '-d', `sql:${database}`, '-n', NICKNAME, '-W', passphrase],
+    ...['-c', 'AES-256-CBC', '-C', 'AES-256-CBC'],
+    ...(existsSync(password) ? ['-k', password] : ['-K', '']),
+  ];
   try {
-    if (existsSync(whole)) {
-      const pem = readFileSync(whole);
-      return ok({ ca: pem, cert: pem, key: pem });
-    }
-    if (existsSync(join(own, 'key.pem')))
-      return ok({
-        ca: readFileSync(join(own, 'ca.pem')),
-        cert: readFileSync(join(own, 'cert.pem')),
-        key: readFileSync(join(own, 'key.pem')),
-      });
-    if (existsSync(join(inherited, 'qdevice-net-node.p12')))
-      return ok({
-        ca: readFileSync(join(inherited, 'qnetd-cacert.crt')),
-        pfx: readFileSync(join(inherited, 'qdevice-net-node.p12')),
-        passphrase: '',
-      });
+    await promisify(execFile)('pk12util', words, { timeout: EXPORT_MS_MAX });
+    return { pfx: await readFile(file), passphrase };
   } catch (cause) {
-    return fail(`its certificates cannot be read: ${errorMessage(cause)}`);
+    const said = cause instanceof Error && 'stderr' in cause ? String(cause.stderr).trim() : '';
+    throw new Error(said || 'pk12util, of libnss3-tools, is needed to read it', { cause });
+  } finally {
+    await rm(folder, { recursive: true, force: true });
   }
-  const text = `it wants TLS, and this node has no certificate: write what "holdfast arbiter certificate CLUSTER" prints on the arbitrator's host into ${whole}`;
-  return fail(text);
+}
+
+function versionOf(file: string): string {
+  const found = existsSync(file) ? statSync(file) : undefined;
+  return `${file} ${found?.ino} ${found?.ctimeMs}`;
+}
+
+type Loaded = Promise<Result<SecureContext, string>>;
+
+/** Read anew when a file has changed, so that a new set needs no restart; an export takes its time. */
+export class QdeviceCertificates {
+  readonly #root: string;
+  #last: { readonly version: string; readonly loaded: Loaded } | undefined;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** A fault completes "the arbitrator has no vote here: …". */
+  async load(): Loaded {
+    const sources = sourcesBelow(this.#root).filter(({ files }) => existsSync(files[0] ?? ''));
+    const version = sources.flatMap(({ files }) => files.map(versionOf)).join();
+    if (this.#last?.version !== version) this.#last = { version, loaded: this.#read(sources) };
+    const loaded = await this.#last.loaded;
+    // It may work the next time, when a tool was installed.
+    if (!loaded.ok) this.#last = undefined;
+    return loaded;
+  }
+
+  async #read(sources: readonly Source[]): Loaded {
+    const faults: string[] = [];
+    for (const { files, read } of sources) {
+      try {
+        return ok(createSecureContext(await read()));
+      } catch (cause) {
+        faults.push(`${files[0] ?? ''} cannot be used (${errorMessage(cause)})`);
+      }
+    }
+    const [why = 'this node has no certificate'] = faults;
+    return fail(
+      `it wants TLS, and ${why}: crm cluster init qdevice gets one, or write what "holdfast arbiter certificate CLUSTER" prints on the arbitrator's host into ${join(this.#root, OWN, WHOLE)}`,
+    );
+  }
 }

@@ -1,6 +1,7 @@
 /** The arbitrator in corosync.conf, as its client wants it. */
 import { nodeId } from '@holdfast/base';
 import {
+  confArbitratorDevice,
   confDeviceHeartbeatMs,
   type ConfNode,
   type CorosyncConf,
@@ -13,9 +14,9 @@ export function daemonQdeviceConfig(
   { nodes, quorum, totem }: CorosyncConf,
   self: ConfNode,
 ): QdeviceClientConfig | undefined {
-  const { device } = quorum;
-  if (device?.net?.host === undefined || (device.model ?? 'net') !== 'net') return undefined;
-  const { net } = device;
+  const device = confArbitratorDevice(quorum);
+  if (device?.net === undefined) return undefined;
+  const { net, heuristics } = device;
   const heartbeatMs = confDeviceHeartbeatMs(device);
   return {
     server: `${net.host ?? ''} ${net.port}`,
@@ -28,7 +29,12 @@ export function daemonQdeviceConfig(
     tls: net.tls,
     heartbeatMs,
     connectTimeoutMs: net.connectTimeoutMs ?? heartbeatMs,
-    heuristics: undefined,
+    heuristics: heuristics && {
+      commands: heuristics.commands.map(({ name, words }) => ({ name, words })),
+      intervalMs: heuristics.mode === 'on' ? heuristics.intervalMs : undefined,
+      timeoutMs: heuristics.timeoutMs,
+      syncTimeoutMs: heuristics.syncTimeoutMs,
+    },
   };
 }
 

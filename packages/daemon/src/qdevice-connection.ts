@@ -4,7 +4,8 @@ import { connect as connectTls } from 'node:tls';
 import { errorMessage } from '@holdfast/base';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { NodeEffect, NodeInput } from '@holdfast/node';
-import { readQdeviceCertificates } from './qdevice-certificates.ts';
+import type { Runners } from '@holdfast/runners';
+import { QdeviceCertificates } from './qdevice-certificates.ts';
 
 /** The name in the certificate of every such server; it has no other (T7.12). */
 const SERVER_NAME = 'Qnetd Server';
@@ -14,17 +15,20 @@ type QdeviceInput = (NodeInput & { kind: 'qdevice' })['input'];
 
 type Parts = {
   readonly root: string;
-  /** The file in force. */
-  readonly conf: () => CorosyncConf;
-  readonly onInput: (input: QdeviceInput) => void;
+  readonly confFile: { readonly running: CorosyncConf };
+  readonly runners: Pick<Runners, 'heuristics'>;
 };
 
 export class DaemonQdeviceConnection {
   readonly #parts: Parts;
+  readonly #onInput: (input: QdeviceInput) => void;
+  readonly #certificates: QdeviceCertificates;
   #socket: Socket | undefined;
 
-  constructor(parts: Parts) {
+  constructor(parts: Parts, onInput: (input: QdeviceInput) => void) {
+    this.#onInput = onInput;
     this.#parts = parts;
+    this.#certificates = new QdeviceCertificates(parts.root);
   }
 
   carryOut(effect: QdeviceEffect): void {
@@ -33,7 +37,7 @@ export class DaemonQdeviceConnection {
         this.#connect(effect.connection);
         return;
       case 'start-tls':
-        this.#startTls(effect.connection);
+        void this.#startTls(effect.connection);
         return;
       case 'send':
         this.#socket?.write(effect.bytes);
@@ -42,12 +46,16 @@ export class DaemonQdeviceConnection {
         this.close();
         return;
       case 'run-heuristics':
+        this.#parts.runners.heuristics.run(effect, (failure) => {
+          this.#onInput({ kind: 'heuristics', run: effect.run, failure });
+        });
         return;
     }
   }
 
   /** What was written leaves first; nobody waits for a server that is gone. */
   close(): void {
+    this.#parts.runners.heuristics.cancel();
     const socket = this.#socket;
     this.#socket = undefined;
     if (socket?.connecting === true) socket.destroy();
@@ -56,7 +64,7 @@ export class DaemonQdeviceConnection {
 
   #connect(connection: number): void {
     this.close();
-    const net = this.#parts.conf().quorum.device?.net;
+    const net = this.#parts.confFile.running.quorum.device?.net;
     if (net?.host === undefined) return;
     const { host, port, forceIpVersion: family } = net;
     const socket = connectTcp({ host, port, family, noDelay: true });
@@ -81,11 +89,12 @@ export class DaemonQdeviceConnection {
   }
 
   /** On the same connection; its clear part has been read to the end. */
-  #startTls(connection: number): void {
+  async #startTls(connection: number): Promise<void> {
     const clear = this.#socket;
     if (clear === undefined) return;
+    const certificates = await this.#certificates.load();
+    if (clear !== this.#socket || clear.destroyed) return;
     clear.removeAllListeners('data').removeAllListeners('close');
-    const certificates = readQdeviceCertificates(this.#parts.root);
     if (!certificates.ok) {
       this.#tell(clear, { kind: 'closed', connection, why: certificates.fault });
       clear.destroy();
@@ -93,7 +102,7 @@ export class DaemonQdeviceConnection {
     }
     const socket = connectTls({
       socket: clear,
-      ...certificates.value,
+      secureContext: certificates.value,
       checkServerIdentity: (_, { subject }) =>
         subject.CN === SERVER_NAME
           ? undefined
@@ -106,6 +115,6 @@ export class DaemonQdeviceConnection {
   }
 
   #tell(socket: Socket, input: QdeviceInput): void {
-    if (socket === this.#socket) this.#parts.onInput(input);
+    if (socket === this.#socket) this.#onInput(input);
   }
 }

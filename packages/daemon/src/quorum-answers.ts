@@ -64,11 +64,17 @@ export function apiQuorumDevice(
   { parts }: NodeDriver,
   { device: counted }: QuorumView,
 ): QuorumDeviceRecord | null {
-  const net = parts.confFile.running.quorum.device?.net;
+  const { net, heuristics: configured } = parts.confFile.running.quorum.device ?? {};
   const client = readNodeQdevice(parts.node);
   if (net?.host === undefined || counted === undefined || client === undefined) return null;
   const { host, port, algorithm } = net;
-  return { host, port, algorithm, ...client, votes: counted.votes, counted: counted.isCounted };
+  const heuristics = configured && {
+    mode: configured.mode,
+    commands: configured.commands.map(({ name, text }) => ({ name, command: text })),
+    ...client.heuristics,
+  };
+  const votes = { votes: counted.votes, counted: counted.isCounted };
+  return { host, port, algorithm, ...client, ...votes, heuristics: heuristics ?? null };
 }
 
 /** The vote count with names instead of numbers. */

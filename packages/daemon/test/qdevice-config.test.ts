@@ -1,11 +1,12 @@
 /** What the client of the arbitrator finds on its node. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import t from 'tap';
+import { type CertificateWithKey, makeCertificate } from '@holdfast/certificates';
 import { parseCorosyncConf } from '@holdfast/corosync-conf';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
-import { readQdeviceCertificates } from '#src/qdevice-certificates.js';
+import { QdeviceCertificates } from '#src/qdevice-certificates.js';
 import { daemonQdeviceConfig } from '#src/qdevice-config.js';
 
 function configWith(net: string): QdeviceClientConfig | undefined {
@@ -28,18 +29,35 @@ void t.test('another host or port is another arbitrator', (t) => {
   t.end();
 });
 
-void t.test('the text of "holdfast arbiter certificate" is enough for TLS', (t) => {
-  const root = mkdtempSync(join(tmpdir(), 'holdfast-qdevice-'));
-  t.teardown(() => {
-    rmSync(root, { recursive: true });
-  });
-  const place = join(root, 'etc/holdfast/qdevice');
-  t.match(readQdeviceCertificates(root), {
-    fault: `prints on the arbitrator's host into ${join(place, 'cluster.pem')}`,
-  });
-  mkdirSync(place, { recursive: true });
-  writeFileSync(join(place, 'cluster.pem'), 'key, certificate, authority');
-  const pem = Buffer.from('key, certificate, authority');
-  t.same(readQdeviceCertificates(root), { ok: true, value: { ca: pem, cert: pem, key: pem } });
+void t.test('heuristics are run at regular times in mode on only', (t) => {
+  const withMode = (mode: string): unknown =>
+    configWith(`host: q\n}\nheuristics {\nmode: ${mode}\nexec_a: /bin/true "a b"`)?.heuristics;
+  const commands = [{ name: 'exec_a', words: ['/bin/true', 'a b'] }];
+  const common = { commands, timeoutMs: 5000, syncTimeoutMs: 15_000 };
+  t.same(withMode('on'), { ...common, intervalMs: 30_000 });
+  t.same(withMode('sync'), { ...common, intervalMs: undefined });
+  t.equal(withMode('off'), undefined);
   t.end();
 });
+
+void t.test(
+  'a certificate that is missing or damaged is a reason, and a new one counts',
+  async (t) => {
+    const root = mkdtempSync(join(tmpdir(), 'holdfast-qdevice-'));
+    t.teardown(() => {
+      rmSync(root, { recursive: true });
+    });
+    const certificates = new QdeviceCertificates(root);
+    const file = join(root, 'etc/holdfast/qdevice/cluster.pem');
+    t.match(await certificates.load(), { fault: `prints on the arbitrator's host into ${file}` });
+    mkdirSync(dirname(file), { recursive: true });
+    const made = (): CertificateWithKey => makeCertificate({ commonName: 'ha', days: 1 }, 0);
+    const { key, cert } = made();
+    for (const damaged of ['', cert, key, `${key.slice(0, 90)}\n${cert}`, `${made().key}${cert}`]) {
+      writeFileSync(file, damaged);
+      t.match(await certificates.load(), { fault: `${file} cannot be used (` });
+    }
+    writeFileSync(file, `${key}${cert}`);
+    t.match(await certificates.load(), { ok: true });
+  },
+);

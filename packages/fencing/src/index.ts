@@ -43,7 +43,9 @@ export { FENCING_PARAMETERS } from './parameters.ts';
 export {
   isMissingFenceMeans,
   newCibFaults,
+  cibFaultsWithArbitrator,
   verifyCibWithFencing,
   verifyFencing,
 } from './verify.ts';
+export type { FencingRingTimes } from './watchdog.ts';
 export type { FencingSurroundings } from './verify-live-cluster.ts';

@@ -107,6 +107,16 @@ export function isMissingFenceMeans({ element, attribute }: CibFault): boolean {
   return element === NO_MEANS.element && attribute === NO_MEANS.attribute;
 }
 
+const USELESS_IN_PAIR = 'a watchdog without a shared disk proves nothing in a cluster of two';
+
+/** The CIB does not tell whether there is an arbitrator: with one, only one half of a pair keeps its quorum. */
+export function cibFaultsWithArbitrator(
+  faults: readonly CibFault[],
+  hasArbitrator: boolean,
+): readonly CibFault[] {
+  return hasArbitrator ? faults.filter(({ what }) => !what.startsWith(USELESS_IN_PAIR)) : faults;
+}
+
 /** In a pair both halves keep their quorum, so that no watchdog fires: its silence proves nothing. */
 function checkWatchdog(
   configuration: Configuration,
@@ -116,7 +126,7 @@ function checkWatchdog(
   if (given === 0 || membersOf(configuration).length !== 2) return [];
   if (devices.some(({ device }) => isSbdFenceDevice(device))) return [];
   const rest = devices.length === 0 ? 'nothing is ever proven off' : 'only the fence devices count';
-  const what = `a watchdog without a shared disk proves nothing in a cluster of two, since both halves of a cut go on; it is not used, ${rest}; add a third vote or a disk`;
+  const what = `${USELESS_IN_PAIR}, since both halves of a cut go on; it is not used, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a disk`;
   const severity = devices.length === 0 ? 'error' : 'warning';
   const attribute = 'stonith-watchdog-timeout';
   const value = given === 'auto' ? '-1' : `${given / 1000}s`;

@@ -4,25 +4,34 @@
  */
 import { type Milliseconds, milliseconds } from '@holdfast/base';
 import { clusterOption, type Configuration } from '@holdfast/cib';
-import { impossibleTimes, WATCHDOG_FACTOR } from '@holdfast/watchdog';
+import {
+  impossibleTimes,
+  leastWatchdogWaitMs,
+  WATCHDOG_FACTOR,
+  type WatchdogTimes,
+} from '@holdfast/watchdog';
 import { everyFenceDevice } from './configuration.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import { isSbdFenceDevice, fenceDeviceOffCommand } from './proof.ts';
 
+/** Those of corosync.conf. */
+export type FencingRingTimes = Pick<WatchdogTimes, 'tokenMs' | 'deviceTimeoutMs'>;
+
 /**
  * How long a lost node is given to be reset by its own watchdog, which ends it within `armedMs` once it
- * has lost its quorum. Undefined: its silence proves nothing, since nobody minds the quorum or the time
- * is too short.
+ * has lost its quorum; never less than the ring's times demand. Undefined: its silence proves nothing,
+ * since nobody minds the quorum or the time is too short for the watchdog itself.
  */
 export function watchdogFencingWaitMs(
   configuration: Configuration,
   armedMs: Milliseconds,
+  ring: FencingRingTimes = {},
 ): Milliseconds | undefined {
   if (clusterOption(configuration, 'no-quorum-policy') === 'ignore') return undefined;
   const given = clusterOption(configuration, 'stonith-watchdog-timeout');
-  const leastMs = milliseconds(WATCHDOG_FACTOR * armedMs);
+  const leastMs = leastWatchdogWaitMs(armedMs, ring);
   if (given === 'auto') return leastMs;
-  return given > 0 && given >= leastMs ? given : undefined;
+  return given >= WATCHDOG_FACTOR * armedMs ? milliseconds(Math.max(given, leastMs)) : undefined;
 }
 
 type OwnTimes = {
@@ -31,14 +40,20 @@ type OwnTimes = {
   readonly msgwaitMs: Milliseconds | undefined;
 };
 
-/** A sentence for each pair of times that would call a living node dead. */
+/**
+ * A sentence for each set of times that would call a living node dead. `ring`: given where there is an
+ * arbitrator; other clusters were never refused for their token, and wait longer by themselves.
+ */
 export function watchdogFencingTimeConflicts(
   { timeoutMs, msgwaitMs }: OwnTimes,
   configuration: Configuration,
+  ring?: FencingRingTimes,
 ): readonly string[] {
   if (!clusterOption(configuration, 'stonith-enabled')) return [];
   const given = clusterOption(configuration, 'stonith-watchdog-timeout');
   const ownWait = impossibleTimes({
+    // With disks nobody counts on the loss of quorum.
+    ...(msgwaitMs === undefined ? ring : {}),
     watchdogMs: timeoutMs,
     watchdogWaitMs: given === 'auto' || given === 0 ? undefined : given,
   });

@@ -131,9 +131,9 @@ export type Methods = {
   'cluster.stop': { params: { user: string }; result: { outcome: string } };
   /** What holds up a node that was asked to leave. */
   'cluster.stopping': { params: Record<string, never>; result: RpcStopProgress };
-  /** Wait no longer for nodes that were not seen since the start: an operator vouches for them. */
   /** The arbitrator as this node sees it; null: corosync.conf names none. */
   'quorum.device': { params: Record<string, never>; result: { device: QuorumDeviceRecord | null } };
+  /** Wait no longer for nodes that were not seen since the start: an operator vouches for them. */
   'quorum.unblock': { params: { user: string }; result: { outcome: string } };
   /** Expect so many votes from now on, on every member. */
   'quorum.expect': { params: { votes: number; user: string }; result: { outcome: string } };
@@ -398,6 +398,15 @@ export type QuorumDeviceRecord = {
   readonly word: string;
   readonly votes: number;
   readonly counted: boolean;
+  /** Null: they are off. Older daemons do not tell. */
+  readonly heuristics?: {
+    readonly mode: string;
+    readonly commands: readonly { readonly name: string; readonly command: string }[];
+    /** Of the last run, `pass` or `fail`; null: there was none yet. */
+    readonly result: string | null;
+    /** Which command has failed, and how. */
+    readonly failure: string | null;
+  } | null;
 };
 
 export type ClusterStatus = {

@@ -45,14 +45,25 @@ const cibFault = record({
   ...textFields('element', 'attribute', 'value', 'what'),
 });
 
-const quorumDevice = record({
-  ...textFields('host', 'algorithm', 'word'),
-  port: count,
-  votes: count,
-  isConnected: flag,
-  counted: flag,
-  trouble: orNull(text),
-});
+const quorumDevice = record(
+  {
+    ...textFields('host', 'algorithm', 'word'),
+    port: count,
+    votes: count,
+    isConnected: flag,
+    counted: flag,
+    trouble: orNull(text),
+    heuristics: orNull(
+      record({
+        mode: text,
+        commands: list(record(textFields('name', 'command'))),
+        result: orNull(text),
+        failure: orNull(text),
+      }),
+    ),
+  },
+  ['heuristics'],
+);
 
 const cibVersion = record({
   ...textFields('name', 'version', 'at', 'user', 'node', 'words'),

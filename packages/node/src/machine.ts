@@ -17,6 +17,7 @@ import {
   replaceNodeQdevice,
   stepNodeQdevice,
 } from './quorum-device.ts';
+import { nodeRingTimesAfterReload } from './ring-times.ts';
 import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
 import { readFencingConfig } from '@holdfast/fencing';
@@ -65,7 +66,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
       toController(state, input, now, effects);
       break;
     case 'token-time':
-      state.config = { ...state.config, frozenAfterMs: input.tokenMs };
+      toController(state, nodeRingTimesAfterReload(state, input.tokenMs), now, effects);
       break;
     case 'view-checked':
       break;

@@ -68,13 +68,15 @@ export function readNodeQdevice({ qdevice }: NodeMachine):
       readonly isConnected: boolean;
       readonly trouble: string | null;
       readonly word: QdeviceCast;
+      readonly heuristics: { readonly result: string | null; readonly failure: string | null };
     }
   | undefined {
   if (qdevice === undefined) return undefined;
-  const { phase, trouble, told } = qdevice;
+  const { phase, trouble, told, heuristics, heuristicsFailure } = qdevice;
   return {
     isConnected: phase.kind === 'ready',
     trouble: trouble ?? null,
     word: told?.cast ?? 'none',
+    heuristics: { result: heuristics ?? null, failure: heuristicsFailure ?? null },
   };
 }

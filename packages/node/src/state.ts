@@ -11,6 +11,7 @@ import {
   type QuorumView,
 } from '@holdfast/quorum';
 import type { NodeConfig, NodeDisk } from './protocol.ts';
+import { nodeRingTimes } from './ring-times.ts';
 import type { ViewTrust } from './view-trust.ts';
 import { readFencingConfig } from '@holdfast/fencing';
 
@@ -60,6 +61,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
       clusterName: config.clusterName,
       incarnation: config.incarnation,
       watchdogMs: config.watchdogMs,
+      ringTimes: nodeRingTimes(config),
       cores: config.cores,
       ...controllerVoting(config.quorum),
     },

@@ -4,7 +4,7 @@ export type {
   QdeviceClientConfig,
   QdeviceClientEffect,
   QdeviceClientInput,
-  QdeviceHeuristicsTimes,
+  QdeviceHeuristicsConfig,
 } from './client/protocol.ts';
 export {
   newQdeviceClient,

@@ -1,6 +1,6 @@
 /** When the word of an arbitrator counts, and when it does not. */
 import t from 'tap';
-import { instant, milliseconds, nodeId } from '@holdfast/base';
+import { instant, nodeId } from '@holdfast/base';
 import type { QdeviceVote } from '@holdfast/qdevice';
 import {
   CLIENT_CONFIG,
@@ -222,34 +222,6 @@ void t.test('a server that cannot be used is tried again, and told of once', (t)
     bytes: new Uint8Array(64).fill(255),
   });
   t.equal(garbage.filter(({ kind }) => kind === 'send').length, 0);
-  t.end();
-});
-
-void t.test('heuristics go with every report, and alone where they change', (t) => {
-  const client = testClient({
-    nodes: BOTH.map(nodeId),
-    heuristics: {
-      intervalMs: milliseconds(30_000),
-      timeoutMs: milliseconds(5000),
-      syncTimeoutMs: milliseconds(15_000),
-    },
-  });
-  client.join(0, 4, BOTH);
-  client.connect(0);
-  t.notOk(
-    client.sent().some(({ kind }) => kind === 'node-list'),
-    'the report waits for them',
-  );
-  client.give(100, { kind: 'heuristics', run: 1, result: 'pass' });
-  t.match(client.sent(), [
-    { listType: 'initial-config' },
-    { listType: 'membership', heuristics: 'pass' },
-  ]);
-  beat(client, 4000, 28_000);
-  client.give(30_200, { kind: 'tick' });
-  client.sent();
-  client.give(30_300, { kind: 'heuristics', run: 2, result: 'fail' });
-  t.match(client.sent(), [{ kind: 'heuristics-change', heuristics: 'fail' }]);
   t.end();
 });
 

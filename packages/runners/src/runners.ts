@@ -27,6 +27,7 @@ import {
 import { runAgentDirectly } from './direct-run.ts';
 import type { AgentRunnerChildOptions } from './child.ts';
 import { agentRunnerEnvironment, readHostEnvironment } from './environment.ts';
+import { HeuristicsRunner } from './heuristics.ts';
 import { runOcfScript } from './ocf.ts';
 import { AgentRunJournal } from './operation-book.ts';
 import { OutputPipes } from './output-pipes.ts';
@@ -71,6 +72,8 @@ export type Runners = AgentQuestions & {
   readonly killFence: (call: CallId) => void;
   /** Runs an alert program; `onEnd` comes once, unless this is closed before. */
   readonly callAlert: (call: AlertCall, onEnd: (end: AlertCallEnd) => void) => void;
+  /** The commands of a quorum device; one run at a time. */
+  readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
   /** It is not known yet which agents there are. */
   readonly isLoading: () => boolean;
   /** Kills what runs but alerts, tells nobody, and ends the plugins' thread. Services live on. */
@@ -114,6 +117,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const reloads = new AgentReloads(metadata, (agent) => agentVersion(base, agent));
   const tools = { ...base, book, reloads };
   const alerts = new AlertProgramRunner(tools);
+  const heuristics = new HeuristicsRunner(tools);
   const postponing = setInterval(() => {
     for (const call of operations.waiting()) options.onPostponed?.(call);
   }, POSTPONED_EVERY_MS).unref();
@@ -133,12 +137,14 @@ export function createRunners(given: RunnersOptions): Runners {
       fences.kill(call, { code: 1, output: 'the fence agent was killed', timedOut: false });
     },
     callAlert: alerts.call,
+    heuristics,
     ...agentQuestions(tools, ask, metadata),
     isLoading: () => host.isLoading,
     close: async () => {
       clearInterval(postponing);
       operations.close();
       fences.close();
+      heuristics.cancel();
       launcher.close();
       await Promise.all([host.close(), alerts.close()]);
       book.close();

@@ -1,6 +1,7 @@
 /** What can happen to an arbitrator and to the links that lead to it. */
 import type { Prng } from '@holdfast/base';
 import { ARBITRATOR_ID, type SimulatedArbitrator } from './arbitrator.ts';
+import type { HeuristicsBehaviour } from './arbitrator-heuristics.ts';
 import type { SimulatedHost } from './host.ts';
 import type { SimulatedNetwork } from './network.ts';
 import {
@@ -25,6 +26,9 @@ export function troubleArbitrator(victims: Victims, host: SimulatedHost): void {
     cutFromArbitrator,
     breakConnection,
     splitAndRestart,
+    ...(host.setup.nodeConfig.qdevice?.heuristics === undefined
+      ? []
+      : [failHeuristics, failHeuristicsAndSplit]),
   ]);
   cause(victims, host);
 }
@@ -57,15 +61,41 @@ function breakConnection({ arbitrator }: Victims, host: SimulatedHost): void {
   arbitrator.breakConnections(host);
 }
 
-/** The cluster falls apart, one part gets the vote, is cut off, and the arbitrator forgets what it can. */
-function splitAndRestart(victims: Victims, host: SimulatedHost): void {
-  const { stage, hosts, network, arbitrator, isOver } = victims;
-  const { dice, agenda } = stage;
+function failHeuristics({ stage, arbitrator }: Victims, host: SimulatedHost): void {
+  const { behaviours } = arbitrator.heuristics;
+  const behaviour = pickInSimulation<HeuristicsBehaviour>(stage.dice, ['fail', 'hang']);
+  const length = drawLength(stage.dice);
+  host.tell(`its heuristics ${behaviour} for ${length} ms`);
+  behaviours.set(host.id, behaviour);
+  stage.agenda.after(length, () => behaviours.delete(host.id));
+}
+
+/** They fail before the cut or during it, when the vote must change sides. */
+function failHeuristicsAndSplit(victims: Victims, host: SimulatedHost): void {
+  const { stage, isOver } = victims;
+  splitIntoHalves(victims, host);
+  stage.agenda.after(drawInSimulation(stage.dice, 0, 8000), () => {
+    if (!isOver()) failHeuristics(victims, host);
+  });
+}
+
+function splitIntoHalves(
+  { stage, hosts, network }: Victims,
+  host: SimulatedHost,
+): { readonly half: readonly SimulatedHost[]; readonly length: number } {
   const half = hosts.filter(({ id }) => id > hosts.length / 2 === host.id > hosts.length / 2);
   const others = hosts.filter((each) => !half.includes(each));
-  const length = drawInSimulation(dice, 15_000, 30_000);
+  const length = drawInSimulation(stage.dice, 15_000, 30_000);
   recordEvent(stage, 'network', `splits into halves for ${length} ms`);
   network.partition([half.map(({ id }) => id), others.map(({ id }) => id)], length);
+  return { half, length };
+}
+
+/** The cluster falls apart, one part gets the vote, is cut off, and the arbitrator forgets what it can. */
+function splitAndRestart(victims: Victims, host: SimulatedHost): void {
+  const { stage, network, arbitrator, isOver } = victims;
+  const { dice, agenda } = stage;
+  const { half, length } = splitIntoHalves(victims, host);
   agenda.after(drawInSimulation(dice, 3000, 10_000), () => {
     if (isOver()) return;
     for (const each of half) {

@@ -17,6 +17,7 @@ import {
   readQdeviceFrames,
   stepQnetd,
 } from '@holdfast/qdevice';
+import { SimulatedHeuristics } from './arbitrator-heuristics.ts';
 import { SimulatedStream } from './arbitrator-stream.ts';
 import type { SimulatedDaemon, SimulatedHostFace } from './host-face.ts';
 import type { SimulatedHostIdentity } from './host-setup.ts';
@@ -52,6 +53,7 @@ type Surroundings = {
 };
 
 export class SimulatedArbitrator {
+  readonly heuristics = new SimulatedHeuristics();
   readonly #stage: SimulationContext;
   readonly #network: SimulatedNetwork;
   readonly #plant: PlantedVotes;
@@ -104,8 +106,10 @@ export class SimulatedArbitrator {
       case 'disconnect':
         this.#closeFromNode(host, effect.connection);
         return;
-      case 'start-tls':
       case 'run-heuristics':
+        this.heuristics.run(host, effect);
+        return;
+      case 'start-tls':
         return;
     }
   }

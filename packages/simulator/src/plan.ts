@@ -104,6 +104,8 @@ export type SimulationPlan = {
   readonly autoTieBreaker: boolean;
   /** A quorum device with one vote, and an arbitrator that gives it. */
   readonly hasArbitrator: boolean;
+  /** The mode of the heuristics that its nodes run; absent: they run none. */
+  readonly heuristics?: 'on' | 'sync' | undefined;
   /** Cuts to come, in `cuts`; none in any other scenario. */
   readonly cuts: readonly PlannedCut[];
   readonly firstCib: string;
@@ -171,6 +173,7 @@ function withArbitrator({ seed, plant }: SimulationChoice, plan: SimulationPlan)
     ...plan,
     scenario: 'chaos',
     hasArbitrator: true,
+    heuristics: pickInSimulation(prng(seed ^ 0x4e07), [undefined, undefined, 'sync', 'on']),
     lastManStanding: false,
     autoTieBreaker: false,
     waitForAll: plan.waitForAll && !isAloneEnough,

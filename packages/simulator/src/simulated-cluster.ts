@@ -169,7 +169,7 @@ function setupOf(
         device: plan.hasArbitrator ? SIMULATED_DEVICE : undefined,
         digests: {},
       },
-      qdevice: plan.hasArbitrator ? qdeviceOf(own, nodes) : undefined,
+      qdevice: plan.hasArbitrator ? qdeviceOf(own, nodes, plan.heuristics) : undefined,
     },
     watchdogMs: plan.watchdogMs,
     neglect: plantedNeglectOf(plan),
@@ -193,7 +193,11 @@ const SIMULATED_DEVICE = {
   masterWins: false,
 };
 
-function qdeviceOf(own: PlannedNode, nodes: readonly NodeId[]): QdeviceClientConfig {
+function qdeviceOf(
+  own: PlannedNode,
+  nodes: readonly NodeId[],
+  mode: SimulationPlan['heuristics'],
+): QdeviceClientConfig {
   return {
     server: 'arbitrator',
     clusterName: 'simulated',
@@ -205,7 +209,12 @@ function qdeviceOf(own: PlannedNode, nodes: readonly NodeId[]): QdeviceClientCon
     tls: 'off',
     heartbeatMs: HEARTBEAT_MS,
     connectTimeoutMs: HEARTBEAT_MS,
-    heuristics: undefined,
+    heuristics: mode && {
+      commands: [],
+      intervalMs: mode === 'on' ? milliseconds(3000) : undefined,
+      timeoutMs: milliseconds(1250),
+      syncTimeoutMs: milliseconds(8000),
+    },
   };
 }
 

@@ -18,4 +18,9 @@ export {
   type WatchdogPartitionRights,
 } from './lease.ts';
 export { type WatchdogSettings, readWatchdogSettings, splitWatchdogDisks } from './settings.ts';
-export { type WatchdogTimes, impossibleTimes, WATCHDOG_FACTOR } from './times.ts';
+export {
+  type WatchdogTimes,
+  impossibleTimes,
+  leastWatchdogWaitMs,
+  WATCHDOG_FACTOR,
+} from './times.ts';

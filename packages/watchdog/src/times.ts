@@ -1,5 +1,5 @@
 /**
- * The times of watchdogs and disks depend on each other: each waits for the one before it. Where one is too
+ * The times of ring, arbitrator, watchdogs and disks depend on each other: each waits for the one before it. Where one is too
  * short, a running node is taken for dead. Such a set is refused, with both values.
  */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
@@ -14,6 +14,10 @@ export type WatchdogTimes = {
   readonly fenceTimeoutMs?: Milliseconds | undefined;
   /** `stonith-watchdog-timeout`: after it a lost node counts as reset. */
   readonly watchdogWaitMs?: Milliseconds | undefined;
+  /** `totem.token`: one side of a cut may notice it so much later than the other one. */
+  readonly tokenMs?: Milliseconds | undefined;
+  /** `quorum.device.timeout`: so long a node may count on an arbitrator that has dropped its connection. */
+  readonly deviceTimeoutMs?: Milliseconds | undefined;
 };
 
 /**
@@ -26,20 +30,47 @@ const FENCE_FACTOR = 1.2;
 
 /** One sentence for each pair that cannot be; none: the chain holds. */
 export function impossibleTimes(times: WatchdogTimes): readonly string[] {
-  const { watchdogMs, msgwaitMs, fenceTimeoutMs, watchdogWaitMs } = times;
-  const dog = { name: "the watchdog's timeout", ms: watchdogMs };
+  const { watchdogMs, msgwaitMs, fenceTimeoutMs } = times;
+  const dog = { name: WATCHDOG, ms: watchdogMs };
   const msgwait = { name: 'msgwait', ms: msgwaitMs };
   return [
     ...tooShort(msgwait, dog, WATCHDOG_FACTOR, true),
     ...tooShort({ name: 'stonith-timeout', ms: fenceTimeoutMs }, msgwait, FENCE_FACTOR, false),
-    ...tooShort(
-      { name: 'stonith-watchdog-timeout', ms: watchdogWaitMs },
-      dog,
-      WATCHDOG_FACTOR,
-      true,
-    ),
+    ...tooShortWait(times),
   ];
 }
+
+/** From when the others have their quorum until a lost node has certainly been reset. */
+export function leastWatchdogWaitMs(
+  watchdogMs: Milliseconds,
+  { tokenMs, deviceTimeoutMs }: Pick<WatchdogTimes, 'tokenMs' | 'deviceTimeoutMs'>,
+): Milliseconds {
+  const lateMs = Math.max(tokenMs ?? 0, deviceTimeoutMs ?? 0);
+  return milliseconds(Math.max(WATCHDOG_FACTOR * watchdogMs, watchdogMs + lateMs));
+}
+
+function tooShortWait(times: WatchdogTimes): string[] {
+  const { watchdogMs, watchdogWaitMs, tokenMs = 0, deviceTimeoutMs = 0 } = times;
+  if (watchdogMs === undefined || watchdogWaitMs === undefined) return [];
+  const leastMs = leastWatchdogWaitMs(watchdogMs, times);
+  if (watchdogWaitMs >= leastMs) return [];
+  const wait = { name: 'stonith-watchdog-timeout', ms: watchdogWaitMs };
+  if (leastMs === WATCHDOG_FACTOR * watchdogMs)
+    return tooShort(wait, { name: WATCHDOG, ms: watchdogMs }, WATCHDOG_FACTOR, true);
+  const name = tokenMs > deviceTimeoutMs ? 'totem.token' : 'quorum.device.timeout';
+  const late = formatDuration(milliseconds(leastMs - watchdogMs));
+  const canShorten = watchdogWaitMs >= WATCHDOG_FACTOR * watchdogMs;
+  const mostMs = watchdogWaitMs - watchdogMs;
+  const both =
+    Math.min(tokenMs, deviceTimeoutMs) > mostMs ? 'totem.token and quorum.device.timeout' : name;
+  const other = canShorten ? `, or ${both} at most ${mostMs}` : '';
+  return [
+    `${wait.name} is ${formatDuration(watchdogWaitMs)}, ${WATCHDOG} ${formatDuration(watchdogMs)} and ${name} ${late}: ${RISK}; make ${wait.name} at least ${formatDuration(leastMs)} (-1 follows these times)${other}`,
+  ];
+}
+
+const WATCHDOG = "the watchdog's timeout";
+const RISK = 'a node could be declared fenced while it is still running';
 
 type Named = { readonly name: string; readonly ms: Milliseconds | undefined };
 
@@ -51,6 +82,6 @@ function tooShort(long: Named, short: Named, factor: number, mayEqual: boolean):
     ? `at least ${formatDuration(least)}`
     : `more than ${formatDuration(least)}`;
   return [
-    `${long.name} is ${formatDuration(long.ms)} and ${short.name} ${formatDuration(short.ms)}: a node could be declared fenced while it is still running; make ${long.name} ${wanted}`,
+    `${long.name} is ${formatDuration(long.ms)} and ${short.name} ${formatDuration(short.ms)}: ${RISK}; make ${long.name} ${wanted}`,
   ];
 }

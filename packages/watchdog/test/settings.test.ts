@@ -70,3 +70,23 @@ void t.test('times that would call a living node dead are refused with both valu
   }
   t.end();
 });
+
+void t.test('stonith-watchdog-timeout covers the token and the device too', (t) => {
+  const rows = [
+    [3000, 2500, 10_000, /the watchdog's timeout 5s: .* at least 10s$/],
+    [3000, 10_000, 15_000, /quorum.device.timeout 10s: .* least 15s .*timeout at most 9999$/],
+    [20_000, 10_000, 25_000, /totem.token 20s: .* least 25s .*totem.token at most 19999$/],
+  ] as const;
+  for (const [token, device, least, words] of rows) {
+    const said = (waitMs: number): readonly string[] =>
+      impossibleTimes({
+        watchdogMs: milliseconds(5000),
+        tokenMs: milliseconds(token),
+        deviceTimeoutMs: milliseconds(device),
+        watchdogWaitMs: milliseconds(waitMs),
+      });
+    t.match(said(least - 1).join(), words);
+    t.same(said(least), []);
+  }
+  t.end();
+});

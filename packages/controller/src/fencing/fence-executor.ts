@@ -143,9 +143,9 @@ function carriedBy(state: ControllerState, atMs: number): ReadonlyMap<NodeName, 
  */
 export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
   const own = state.replica.watchdogs.get(target);
-  const { names, quorumDevice } = state.config;
+  const { names, quorumDevice, ringTimes } = state.config;
   const doBothHalvesGoOn = names.size < 3 && quorumDevice === undefined;
   if (own === undefined || isViewMember(state, target) || doBothHalvesGoOn) return null;
   if (!state.quorum.quorate) return null;
-  return watchdogFencingWaitMs(state.store.configuration, milliseconds(own)) ?? null;
+  return watchdogFencingWaitMs(state.store.configuration, milliseconds(own), ringTimes) ?? null;
 }

@@ -1,7 +1,8 @@
 /** `cluster init qdevice`: all nodes ask an arbitrator from then on, or none does. */
 import { join } from 'node:path';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import { type ConfArbitrator, setConfArbitrator } from '@holdfast/corosync-conf';
+import { ARBITRATOR_CERTIFICATE_PATH } from '@holdfast/bootstrap';
+import { type ConfArbitrator, type CorosyncConf, setConfArbitrator } from '@holdfast/corosync-conf';
 import {
   type ClusterHost,
   type ClusterHostAccess,
@@ -10,8 +11,9 @@ import {
 } from '../host/cluster-hosts.ts';
 import {
   corosyncConfWriteCommand,
-  type OwnCorosyncConf,
   readOwnCorosyncConf,
+  readStartableConf,
+  reportUnstartableConf,
   SHELL_EXIT_NO_INPUT,
 } from '../levels/corosync-file.ts';
 import {
@@ -22,14 +24,11 @@ import {
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../shell/shell.ts';
+import { fetchArbitratorCertificate } from './arbitrator-certificate.ts';
 import { readSameConf, writeConfOnNodes } from './conf-on-nodes.ts';
 import { reportHostAnswers } from './everywhere.ts';
 
-const PORT_DEFAULT = 5403;
 const REACH_MS_MAX = 10_000;
-
-/** Read by the daemon for every connection: key, certificate, and the authority of the server. */
-const CERTIFICATE = 'etc/holdfast/qdevice/cluster.pem';
 
 export async function setUpArbitrator(
   shell: CrmShell,
@@ -41,24 +40,30 @@ export async function setUpArbitrator(
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
   const text = setConfArbitrator(own.value.text, arbitrator);
   if (!text.ok) return reportShellError(shell, text.fault);
+  const changed = { path: own.value.path, text: text.value };
+  const conf = await readStartableConf(shell, changed);
+  if (!conf.ok) return reportUnstartableConf(shell, conf.fault);
   const absence = await absenceOf(shell, hosts.value);
   if (absence !== undefined) return reportShellError(shell, absence);
-  const ready = await onClusterHosts(shell, hosts.value, (access, host) =>
-    isReady(access, host, { own: own.value, arbitrator }),
-  );
+  const ready = await onClusterHosts(shell, hosts.value, async (access, { isLocal }) => {
+    // A command that was interrupted has left some nodes with the old file, and others with the new one.
+    const becomesSame = (there: string): boolean => {
+      const next = setConfArbitrator(there, arbitrator);
+      return next.ok && next.value === text.value;
+    };
+    const same = isLocal ? ok('') : await readSameConf(access, own.value, becomesSame);
+    return same.ok ? checkHostForArbitrator(access, conf.value) : same;
+  });
   const unready = ready.filter(({ answer }) => !answer.ok);
   if (unready.length > 0) {
     reportHostAnswers(shell, unready, '');
     return reportShellError(shell, 'nothing was changed');
   }
-  if (arbitrator.tls !== 'off') {
-    const given = await shareCertificate(shell, hosts.value, { own: own.value, arbitrator });
-    if (given !== SHELL_EXIT_OK) return given;
-  }
+  const given = await shareCertificate(shell, hosts.value, conf.value);
+  if (given !== SHELL_EXIT_OK) return given;
   const written = await corosyncConfWriteCommand(shell, own.value, text.value);
   if (written !== SHELL_EXIT_OK) return written;
-  const there = { path: own.value.path, text: text.value };
-  const shared = await writeConfOnNodes(shell, hosts.value, there);
+  const shared = await writeConfOnNodes(shell, hosts.value, changed);
   return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
 }
 
@@ -76,58 +81,52 @@ async function absenceOf(
   return `start ${names} first: the others would lose their quorum until the arbitrator answers`;
 }
 
-type Plan = { readonly own: OwnCorosyncConf; readonly arbitrator: ConfArbitrator };
-
-/** Has it the same file, and does it reach the arbitrator? */
-async function isReady(
-  access: ClusterHostAccess,
-  { isLocal }: ClusterHost,
-  { own, arbitrator }: Plan,
+/** Does this host reach the arbitrator of that file, and has it the programs of its heuristics? */
+export async function checkHostForArbitrator(
+  access: Pick<ClusterHostAccess, 'run'>,
+  { quorum }: CorosyncConf,
 ): Promise<Result<undefined, string>> {
-  const same = isLocal ? ok(own.text) : await readSameConf(access, own);
-  if (!same.ok) return same;
-  const { host, port = PORT_DEFAULT } = arbitrator;
-  const words = ['bash', '-c', 'exec 3<>"/dev/tcp/$1/$2"', 'bash', host, String(port)];
-  const reached = await access.run(words, { timeoutMs: REACH_MS_MAX });
-  if (reached.ok && reached.value.code === 0) return ok(undefined);
-  return fail(`nobody answers at ${host}, port ${port}; is "holdfast arbiter" running there?`);
+  const { net, heuristics } = quorum.device ?? {};
+  if (net?.host === undefined) return ok(undefined);
+  const succeeds = async (...words: readonly string[]): Promise<boolean> => {
+    const ran = await access.run(words, { timeoutMs: REACH_MS_MAX });
+    return ran.ok && ran.value.code === 0;
+  };
+  const { host, port } = net;
+  if (!(await succeeds('bash', '-c', 'exec 3<>"/dev/tcp/$1/$2"', 'bash', host, String(port))))
+    return fail(`nobody answers at ${host}, port ${port}; is "holdfast arbiter" running there?`);
+  for (const { words } of heuristics?.commands ?? []) {
+    const [program = ''] = words;
+    if (!(await succeeds('sh', '-c', '[ -f "$1" ] && [ -x "$1" ]', 'sh', program)))
+      return fail(`there is no program ${program} for the heuristics; install it, or name another`);
+  }
+  return ok(undefined);
 }
 
-/** The arbitrator's host makes it; whoever has it speaks for this cluster. */
+/** For the cluster and arbitrator of that file; undefined: it needs none. */
+export async function certificateForArbitrator(
+  shell: CrmShell,
+  { quorum, totem }: CorosyncConf,
+): Promise<Result<string | undefined, string>> {
+  const net = quorum.device?.net;
+  if (net?.host === undefined || net.tls === 'off') return ok(undefined);
+  return fetchArbitratorCertificate(shell, net.host, totem.clusterName ?? '');
+}
+
 async function shareCertificate(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
-  { own, arbitrator: { host } }: Plan,
+  conf: CorosyncConf,
 ): Promise<ShellExitCode> {
-  const pem = await askForCertificate(shell, host, own.conf.totem.clusterName ?? '');
-  if (!pem.ok)
-    return reportShellError(
-      shell,
-      `${host} has given no certificate (${pem.fault}); nothing was changed; without TLS: --qdevice-tls off`,
-    );
-  const path = join(shell.options.root, CERTIFICATE);
+  const pem = await certificateForArbitrator(shell, conf);
+  if (!pem.ok) return reportShellError(shell, `nothing was changed: ${pem.fault}`);
+  const text = pem.value;
+  if (text === undefined) return SHELL_EXIT_OK;
+  const path = join(shell.options.root, ARBITRATOR_CERTIFICATE_PATH);
   const answers = await onClusterHosts(shell, hosts, (access) =>
-    access.writeFile(path, pem.value, 0o600),
+    access.writeFile(path, text, 0o600),
   );
   return reportHostAnswers(shell, answers, `${path} is written`);
-}
-
-/** ssh leaves /usr/sbin out of PATH. */
-const MAKE = 'PATH="$PATH:/usr/sbin:/sbin"; exec holdfast arbiter certificate "$1"';
-
-async function askForCertificate(
-  shell: CrmShell,
-  host: string,
-  cluster: string,
-): Promise<Result<string, string>> {
-  const connection = await shell.io.connect?.(host);
-  if (connection === undefined) return fail('no other host can be reached from here');
-  if (!connection.ok) return connection;
-  const ran = await connection.value.run(['sh', '-c', MAKE, 'sh', cluster]);
-  connection.value.end();
-  if (!ran.ok) return ran;
-  const { code, stdout, stderr } = ran.value;
-  return code === 0 ? ok(stdout.toString('utf8')) : fail(stderr.trim() || `exit code ${code}`);
 }
 
 async function takeOver(shell: CrmShell, host: string): Promise<ShellExitCode> {

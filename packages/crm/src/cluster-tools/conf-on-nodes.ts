@@ -1,6 +1,6 @@
 /** corosync.conf on the other nodes: `corosync push` and `pull`, and `cluster rename`, which needs both. */
 import { decodeTextFile, type Result, fail } from '@holdfast/base';
-import { describeConfFault, parseCorosyncConf, setConfValue } from '@holdfast/corosync-conf';
+import { getConfValues, parseCorosyncConf, setConfValue } from '@holdfast/corosync-conf';
 import {
   type ClusterHost,
   type ClusterHostAccess,
@@ -11,6 +11,7 @@ import { corosyncConfMode } from '../host/cluster-key.ts';
 import {
   corosyncConfShowCommand,
   corosyncConfWriteCommand,
+  readStartableConf,
   SHELL_EXIT_BAD_CONFIGURATION,
   SHELL_EXIT_NO_INPUT,
   type ShellConfText,
@@ -30,10 +31,9 @@ export async function pushCorosyncConf(
 ): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
-  const parsed = parseCorosyncConf(read.value.text, read.value.path);
-  const faults = parsed.ok ? parsed.value.refusals : parsed.fault;
-  for (const fault of faults) reportShellError(shell, describeConfFault(fault));
-  if (faults.length > 0) return SHELL_EXIT_BAD_CONFIGURATION;
+  const parsed = await readStartableConf(shell, read.value);
+  for (const fault of parsed.ok ? [] : parsed.fault) reportShellError(shell, fault);
+  if (!parsed.ok) return SHELL_EXIT_BAD_CONFIGURATION;
   const hosts = await findClusterHosts(shell, nodes);
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
   return writeConfOnNodes(shell, hosts.value, read.value);
@@ -89,9 +89,10 @@ async function readConf(
 export async function readSameConf(
   access: ClusterHostAccess,
   { path, text: own }: ShellConfText,
+  isAsGood: (text: string) => boolean = () => false,
 ): Promise<Result<string, string>> {
   const text = await readConf(access.readFile(path), path);
-  if (!text.ok || text.value === own) return text;
+  if (!text.ok || text.value === own || isAsGood(text.value)) return text;
   return fail(`${path} is another one there; see crm corosync diff`);
 }
 
@@ -118,5 +119,10 @@ export async function renameCluster(shell: CrmShell, name: string): Promise<Shel
   const there = { path: own.value.path, text: renamed.value.text };
   const code = await writeConfOnNodes(shell, hosts.value, there);
   shell.io.out(`The cluster is called ${name} once holdfastd was restarted on every node.\n`);
+  const arbitrator = getConfValues(own.value.text, 'quorum.device.net.host');
+  if (arbitrator.ok)
+    shell.io.out(
+      `A certificate is for one name: then crm cluster init qdevice --qnetd-hostname ${arbitrator.value.at(-1) ?? ''} gets a new one.\n`,
+    );
   return code;
 }

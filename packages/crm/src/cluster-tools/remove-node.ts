@@ -1,7 +1,11 @@
 /** `cluster remove`: a node leaves for good, and takes neither the key nor the configuration with it. */
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import { CLUSTER_STATE_PATH, WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
+import {
+  ARBITRATOR_CERTIFICATE_PATHS,
+  CLUSTER_STATE_PATH,
+  WATCHDOG_CONF_PATH,
+} from '@holdfast/bootstrap';
 import {
   type CibFault,
   clusterOption,
@@ -13,7 +17,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { removeConfNode } from '@holdfast/corosync-conf';
-import { verifyCibWithFencing } from '@holdfast/fencing';
+import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 import {
   type ClusterHost,
   type ClusterHostAccess,
@@ -27,6 +31,7 @@ import {
   COROSYNC_CONF_PLACES,
   corosyncConfShowCommand,
   corosyncConfWriteCommand,
+  hasClusterArbitrator,
   readOwnCorosyncConf,
 } from '../levels/corosync-file.ts';
 import { changeCib, fetchCib, findCibNodeName } from '../shell/change.ts';
@@ -69,12 +74,14 @@ export async function removeNodeFromCluster(
     );
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const hasArbitrator = await hasClusterArbitrator(shell);
   const dangers = [
-    ...describeNodeRemovalRisks(read.value.cib, name),
+    ...describeNodeRemovalRisks(read.value.cib, name, hasArbitrator),
     ...(await absentNodes(shell, hosts.value, name)),
   ];
   for (const danger of dangers) printShellWarning(shell, danger);
-  for (const text of newNodeRemovalWarnings(read.value.cib, name)) printShellWarning(shell, text);
+  for (const text of newNodeRemovalWarnings(read.value.cib, name, hasArbitrator))
+    printShellWarning(shell, text);
   if (dangers.length > 0 && !shell.options.isForced)
     return reportShellError(
       shell,
@@ -109,15 +116,19 @@ async function absentNodes(
 }
 
 /** What would be wrong with the rest, and is not now. A pair needs more than three nodes do. */
-export function describeNodeRemovalRisks(cib: XmlElement, name: string): readonly string[] {
+export function describeNodeRemovalRisks(
+  cib: XmlElement,
+  name: string,
+  hasArbitrator = false,
+): readonly string[] {
   const after = withoutNode(cib, name);
   const { configuration } = readConfiguration(after);
   const members = configuration.nodes.filter(({ kind }) => kind === 'member');
-  const before = new Set(errorsOf(cib));
+  const before = new Set(faultsOf(cib, 'error', hasArbitrator));
   const isPairWithoutFencing =
     members.length === 2 && !clusterOption(configuration, 'stonith-enabled');
   return [
-    ...errorsOf(after).filter((text) => !before.has(text)),
+    ...faultsOf(after, 'error', hasArbitrator).filter((text) => !before.has(text)),
     ...(isPairWithoutFencing
       ? [
           'a pair would be left, and fencing is off: after a cut both nodes would run everything; crm configure property stonith-enabled=true, with a device for each node',
@@ -126,18 +137,24 @@ export function describeNodeRemovalRisks(cib: XmlElement, name: string): readonl
   ];
 }
 
-function errorsOf(cib: XmlElement): readonly string[] {
-  return faultsOf(cib, 'error');
-}
-
 /** The delay that kept a pair apart may have been that of the node that goes. */
-function newNodeRemovalWarnings(cib: XmlElement, name: string): readonly string[] {
-  const before = new Set(faultsOf(cib, 'warning'));
-  return faultsOf(withoutNode(cib, name), 'warning').filter((text) => !before.has(text));
+function newNodeRemovalWarnings(
+  cib: XmlElement,
+  name: string,
+  hasArbitrator: boolean,
+): readonly string[] {
+  const before = new Set(faultsOf(cib, 'warning', hasArbitrator));
+  return faultsOf(withoutNode(cib, name), 'warning', hasArbitrator).filter(
+    (text) => !before.has(text),
+  );
 }
 
-function faultsOf(cib: XmlElement, wanted: CibFault['severity']): readonly string[] {
-  return verifyCibWithFencing(cib)
+function faultsOf(
+  cib: XmlElement,
+  wanted: CibFault['severity'],
+  hasArbitrator: boolean,
+): readonly string[] {
+  return cibFaultsWithArbitrator(verifyCibWithFencing(cib), hasArbitrator)
     .filter(({ severity }) => severity === wanted)
     .map(describeCibFault);
 }
@@ -229,7 +246,13 @@ async function filesOfNode(shell: CrmShell): Promise<Result<readonly string[], s
   const keys = confs.map((each) => join(dirname(each), 'authkey'));
   // Its watchdog may look at the disks of this cluster, and would reset the host without them.
   const watchdog = join(root, WATCHDOG_CONF_PATH);
-  return ok([...new Set([...confs, ...keys, ...(key === undefined ? [] : [key]), watchdog])]);
+  // With them it could still speak for this cluster.
+  const certificates = conf.quorum.device === undefined ? [] : ARBITRATOR_CERTIFICATE_PATHS;
+  const secrets = [
+    ...(key === undefined ? [] : [key]),
+    ...certificates.map((each) => join(root, each)),
+  ];
+  return ok([...new Set([...confs, ...keys, ...secrets, watchdog])]);
 }
 
 async function stateOfNode(shell: CrmShell, name: string): Promise<'member' | 'down' | 'unknown'> {

@@ -94,7 +94,7 @@ async function reachHost(
   return shell.io.connect((await shell.io.resolves(name)) ? name : address);
 }
 
-const THIS_HOST: ClusterHostAccess = {
+export const THIS_HOST: ClusterHostAccess = {
   run: async ([file = '', ...words], { input = '', timeoutMs } = {}) => {
     const { code = -1, ...output } = await runHostProgramWithInput(file, words, input, timeoutMs);
     return ok({ code, ...output });

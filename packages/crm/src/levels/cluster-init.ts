@@ -1,4 +1,5 @@
 /** `cluster init`: how a host comes to its cluster. */
+import type { ConfArbitrator } from '@holdfast/corosync-conf';
 import { NODE_OPTIONS } from '../node-setup/options.ts';
 import {
   type CrmShell,
@@ -41,24 +42,40 @@ const QDEVICE_OPTIONS = [
     value: { name: 'TLS', kind: ['on', 'off', 'required'] },
     help: 'whether the connection is encrypted (on: where the arbitrator can)',
   },
+  {
+    name: '--qdevice-heuristics',
+    value: { name: 'COMMANDS', kind: 'text' },
+    help: 'with whole paths, and ; between them: the half in which they pass is preferred',
+  },
+  {
+    name: '--qdevice-heuristics-mode',
+    value: { name: 'MODE', kind: ['sync', 'on', 'off'] },
+    help: 'when they are run (sync: at a new membership; on: also every 30 s)',
+  },
 ] as const;
 
-async function initQdevice(
-  shell: CrmShell,
-  input: ShellInput<readonly [], typeof QDEVICE_OPTIONS>,
-): Promise<ShellExitCode> {
-  if (input.qnetdHostname === undefined) {
-    const text = 'init qdevice: name the host of the arbitrator: --qnetd-hostname HOST';
-    return reportShellError(shell, text, SHELL_EXIT_USAGE);
-  }
-  const { setUpArbitrator } = await import('../cluster-tools/arbitrator.ts');
-  return setUpArbitrator(shell, {
-    host: input.qnetdHostname,
+type QdeviceInput = ShellInput<readonly [], typeof QDEVICE_OPTIONS>;
+
+function arbitratorOptions(input: QdeviceInput): Omit<ConfArbitrator, 'host'> {
+  return {
     port: input.qdevicePort,
     algorithm: input.qdeviceAlgo,
     tls: input.qdeviceTls,
     tieBreaker: input.qdeviceTieBreaker,
-  });
+    heuristics: input.qdeviceHeuristics,
+    heuristicsMode: input.qdeviceHeuristicsMode,
+  };
+}
+
+function refuseWithoutHost(shell: CrmShell, command: string): ShellExitCode {
+  const text = `${command}: name the host of the arbitrator: --qnetd-hostname HOST`;
+  return reportShellError(shell, text, SHELL_EXIT_USAGE);
+}
+
+async function initQdevice(shell: CrmShell, input: QdeviceInput): Promise<ShellExitCode> {
+  if (input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init qdevice');
+  const { setUpArbitrator } = await import('../cluster-tools/arbitrator.ts');
+  return setUpArbitrator(shell, { host: input.qnetdHostname, ...arbitratorOptions(input) });
 }
 
 export const clusterInitCommand = defineShellCommand({
@@ -70,7 +87,7 @@ A setup that was interrupted goes on when it is repeated. --undo takes it back a
 
 --from-pacemaker reads the corosync.conf and the CIB of a Pacemaker on this host, says what will be different, and shows what both would do with them. Once Pacemaker is stopped on every node it switches this host over: configuration, CIB, key, what starts at boot. With --dry-run it only tells, also while Pacemaker runs.
 
-qdevice gives a running cluster an arbitrator (docs/arbiter.md): each node must reach it, and gets a certificate from it; then corosync.conf is changed on all nodes and reloaded.
+With --qnetd-hostname the cluster begins with an arbitrator (docs/arbiter.md); with --fence watchdog as well, two nodes need no power switch. qdevice gives a running cluster one, or changes its settings: each node must reach it, and gets a certificate from it; then corosync.conf is changed on all nodes and reloaded.
 
 --back-to-pacemaker takes all of that back. What was changed in the CIB since is written into Pacemaker's, or left, as --changes says.`,
   arguments: [STAGE],
@@ -107,7 +124,10 @@ qdevice gives a running cluster an arbitrator (docs/arbiter.md): each node must 
         'init: --dry-run and --changes belong to --from-pacemaker and --back-to-pacemaker';
       return reportShellError(shell, text, SHELL_EXIT_USAGE);
     }
+    const arbitrator = arbitratorOptions(input);
+    const isAsked = Object.values(arbitrator).some((value) => value !== undefined);
+    if (isAsked && input.qnetdHostname === undefined) return refuseWithoutHost(shell, 'init');
     const { setUpFirstNode, undoClusterInit } = await import('../node-setup/first-node.ts');
-    return undo ? undoClusterInit(shell) : setUpFirstNode(shell, input);
+    return undo ? undoClusterInit(shell) : setUpFirstNode(shell, { ...input, arbitrator });
   },
 });

@@ -30,7 +30,7 @@ import {
   type CrmShell,
   printShellWarning,
 } from '../shell/shell.ts';
-import { newCibFaults } from '@holdfast/fencing';
+import { cibFaultsWithArbitrator, newCibFaults } from '@holdfast/fencing';
 import { checkPostponedAgents } from './checks.ts';
 import { objectPlaceFinder } from './object-places.ts';
 import { confirmDraftEffects } from './configure-simulate.ts';
@@ -155,20 +155,30 @@ function refuseIncomplete(shell: CrmShell, isAllowed: boolean): ShellExitCode {
 }
 
 /** Says what is wrong with the configuration as it would be, and was not before. */
-export function verifyDraft(shell: CrmShell, draft: ConfigureDraft): ShellExitCode {
-  return reportVerifiedDraft(shell, draft, newCibFaults(draft.before, draft.cib));
+export async function verifyDraft(shell: CrmShell, draft: ConfigureDraft): Promise<ShellExitCode> {
+  return reportVerifiedDraft(shell, draft, await ownDraftFaults(shell, draft));
+}
+
+async function ownDraftFaults(
+  shell: CrmShell,
+  { before, cib }: ConfigureDraft,
+): Promise<readonly CibFault[]> {
+  const faults = newCibFaults(before, cib);
+  if (faults.length === 0) return faults;
+  const { hasClusterArbitrator } = await import('./corosync-file.ts');
+  return cibFaultsWithArbitrator(faults, await hasClusterArbitrator(shell));
 }
 
 /** The same from the daemon, which has verified most of it before: a program that has just been started is slow. */
 async function newDraftFaults(
   shell: CrmShell,
-  { before, cib }: ConfigureDraft,
+  draft: ConfigureDraft,
 ): Promise<readonly CibFault[]> {
   if (shell.cibFile === undefined) {
-    const answer = await verifyCibChange(shell, { before, after: cib });
+    const answer = await verifyCibChange(shell, { before: draft.before, after: draft.cib });
     if (answer.ok) return answer.value;
   }
-  return newCibFaults(before, cib);
+  return ownDraftFaults(shell, draft);
 }
 
 function reportVerifiedDraft(

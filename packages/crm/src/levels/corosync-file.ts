@@ -1,7 +1,12 @@
 /** corosync.conf on this node: where it is, what is wrong with it, and how it is written. */
 import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
-import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
+import {
+  confArbitratorDevice,
+  type CorosyncConf,
+  describeConfFault,
+  parseCorosyncConf,
+} from '@holdfast/corosync-conf';
 import {
   SHELL_EXIT_OK,
   type ShellExitCode,
@@ -48,6 +53,31 @@ export async function readOwnCorosyncConf(
     : fail(parsed.fault.map(describeConfFault).join(' '));
 }
 
+/** False also where the file cannot be read. */
+export async function hasClusterArbitrator(shell: CrmShell): Promise<boolean> {
+  const own = await readOwnCorosyncConf(shell);
+  return own.ok && confArbitratorDevice(own.value.conf.quorum) !== undefined;
+}
+
+/** The configuration, or why a daemon would not start with it, one sentence each. */
+export async function readStartableConf(
+  shell: CrmShell,
+  { path, text }: ShellConfText,
+): Promise<Result<CorosyncConf, readonly string[]>> {
+  const parsed = parseCorosyncConf(text, path);
+  const faults = parsed.ok ? parsed.value.refusals : parsed.fault;
+  if (!parsed.ok || faults.length > 0) return fail(faults.map(describeConfFault));
+  const { corosyncConfTimeConflicts } = await import('./corosync-times.ts');
+  const conflicts = await corosyncConfTimeConflicts(shell, parsed.value);
+  return conflicts.length > 0 ? fail(conflicts) : parsed;
+}
+
+export function reportUnstartableConf(shell: CrmShell, faults: readonly string[]): ShellExitCode {
+  reportShellError(shell, 'nothing was written: with this change the daemon would not start');
+  for (const fault of faults) reportShellError(shell, fault);
+  return SHELL_EXIT_BAD_CONFIGURATION;
+}
+
 /**
  * Writes `text` over the file, if a daemon would start with it. What it warned of before is not told
  * again.
@@ -57,13 +87,8 @@ export async function corosyncConfWriteCommand(
   { path, text: before }: ShellConfText,
   text: string,
 ): Promise<ShellExitCode> {
-  const parsed = parseCorosyncConf(text, path);
-  const faults = parsed.ok ? parsed.value.refusals : parsed.fault;
-  if (!parsed.ok || faults.length > 0) {
-    reportShellError(shell, 'nothing was written: with this change the daemon would not start');
-    for (const fault of faults) reportShellError(shell, describeConfFault(fault));
-    return SHELL_EXIT_BAD_CONFIGURATION;
-  }
+  const parsed = await readStartableConf(shell, { path, text });
+  if (!parsed.ok) return reportUnstartableConf(shell, parsed.fault);
   const old = parseCorosyncConf(before, path);
   const known = new Set(old.ok ? old.value.warnings.map(({ key, what }) => `${key} ${what}`) : []);
   for (const warning of parsed.value.warnings) {

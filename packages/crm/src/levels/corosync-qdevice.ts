@@ -39,5 +39,16 @@ function deviceLines(device: QuorumDeviceRecord): readonly string[] {
     `Connection:  ${isConnected ? 'connected' : `not connected${why}`}`,
     `Answer:      ${WORDS[word] ?? word}`,
     `Votes:       ${votes}, ${counted ? 'counted' : 'not counted'} here`,
+    ...heuristicsLines(device),
+  ];
+}
+
+function heuristicsLines({ heuristics }: QuorumDeviceRecord): readonly string[] {
+  if (heuristics === undefined || heuristics === null) return ['Heuristics:  off'];
+  const { mode, commands, result, failure } = heuristics;
+  const why = failure === null ? '' : `: ${failure}`;
+  return [
+    `Heuristics:  ${result ?? 'not run yet'} (mode ${mode})${why}`,
+    ...commands.map(({ name, command }) => `             ${name}: ${command}`),
   ];
 }

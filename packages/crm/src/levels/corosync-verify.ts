@@ -27,6 +27,7 @@ import {
   SHELL_EXIT_NO_INPUT,
   corosyncConfShowCommand,
 } from './corosync-file.ts';
+import { corosyncConfTimeConflicts } from './corosync-times.ts';
 
 /** `verify [FILE]`: every fault and doubt with its line; then the rules that would be in force. */
 export async function corosyncConfVerifyCommand(
@@ -50,6 +51,7 @@ export async function corosyncConfVerifyCommand(
     ...conf.refusals.map(describeConfFault),
     ...(await nameFaults(shell, conf)),
     ...(await keyFaults(shell, conf)),
+    ...(await corosyncConfTimeConflicts(shell, conf)),
   ];
   if (file === undefined)
     for (const sentence of await doubtsHere(shell, conf)) printShellWarning(shell, sentence);

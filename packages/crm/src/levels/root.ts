@@ -21,7 +21,7 @@ import { reportCommand } from './report.ts';
 import { requireResource } from './resource-edits.ts';
 import { SIMULATE_OPTIONS } from './simulate-table.ts';
 import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from './status-table.ts';
-import { verifyCibWithFencing } from '@holdfast/fencing';
+import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 
 export const rootLevel: ShellLevel = {
   name: 'root',
@@ -93,7 +93,10 @@ async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
   const { configuration } = readConfiguration(read.value.cib);
   const ringAddresses = status.value.ring.addresses;
   const faults = [
-    ...verifyCibWithFencing(read.value.cib, { ringAddresses }),
+    ...cibFaultsWithArbitrator(
+      verifyCibWithFencing(read.value.cib, { ringAddresses }),
+      status.value.quorum.device !== null,
+    ),
     ...verifyCibBootUnits(configuration, status.value.node, boot.ok ? boot.value.units : []),
   ];
   for (const fault of faults) {

@@ -9,7 +9,11 @@ import {
   readConfiguration,
 } from '@holdfast/cib';
 import { type CorosyncConf, describeConfFault } from '@holdfast/corosync-conf';
-import { supportsFenceStatus, verifyCibWithFencing } from '@holdfast/fencing';
+import {
+  cibFaultsWithArbitrator,
+  supportsFenceStatus,
+  verifyCibWithFencing,
+} from '@holdfast/fencing';
 import type { PacemakerCluster } from './pacemaker-files.ts';
 
 type Concern = {
@@ -55,7 +59,9 @@ export function pacemakerDifferences({ conf, cib }: PacemakerCluster): readonly 
   const { configuration } = readConfiguration(cib);
   return [
     ...conf.warnings.map(describeConfFault),
-    ...verifyCibWithFencing(cib).map(describeCibFault),
+    ...cibFaultsWithArbitrator(verifyCibWithFencing(cib), conf.quorum.device !== undefined).map(
+      describeCibFault,
+    ),
     ...mismatchedNodes(configuration, conf),
     ...DIFFERENCES.filter(({ concerns }) => concerns(configuration, conf)).map(({ what }) => what),
   ];

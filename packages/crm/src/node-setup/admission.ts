@@ -3,11 +3,13 @@
  * member changes its own corosync.conf only while the new node is there and waits, and changes it back where
  * the two do not meet.
  */
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
-import type { SetupAnswers } from '@holdfast/bootstrap';
+import { ARBITRATOR_CERTIFICATE_PATHS, type SetupAnswers } from '@holdfast/bootstrap';
 import {
   addConfNode,
   type CorosyncConf,
@@ -60,6 +62,7 @@ export type AdmissionAnswers = {
     readonly known: SetupAnswers;
     /** Every node needs a watchdog; older members do not tell. */
     readonly needsWatchdog?: boolean;
+    readonly hasArbitrator?: boolean;
     /** Wall-clock, in ms since 1970. */
     readonly now: number;
   };
@@ -67,6 +70,8 @@ export type AdmissionAnswers = {
     readonly conf: string;
     /** In base64; empty where there is no file with a key. */
     readonly key: string;
+    /** For the arbitrator, in base64, by their paths below the root; older members do not tell. */
+    readonly certificates?: Readonly<Record<string, string>>;
   };
   readonly admit: { readonly members: readonly string[] };
   readonly 'take-conf': { readonly conf: string };
@@ -111,6 +116,7 @@ async function look(shell: CrmShell): Promise<Result<AdmissionAnswers['look'], s
     members: ring.members,
     known: configuredFencingAnswers(read.value.cib),
     needsWatchdog: isWatchdogNeeded(read.value.cib),
+    hasArbitrator: status.value.quorum.device !== null,
     now: shell.io.now(),
   });
 }
@@ -124,7 +130,13 @@ async function prepare(
   const { conf, grown } = planned.value;
   const path = clusterKeyPath(conf);
   const key = path === undefined ? '' : (await readFile(path)).toString('base64');
-  return ok({ conf: grown, key });
+  if (conf.quorum.device === undefined) return ok({ conf: grown, key });
+  const certificates: Record<string, string> = {};
+  for (const place of ARBITRATOR_CERTIFICATE_PATHS) {
+    const file = join(shell.options.root, place);
+    if (existsSync(file)) certificates[place] = await readFile(file, 'base64');
+  }
+  return ok({ conf: grown, key, certificates });
 }
 
 /** This member's file as it will be with the new node in it. */

@@ -2,6 +2,7 @@
 import { ok, sameNodeName } from '@holdfast/base';
 import {
   type FenceKind,
+  fenceKindCaveat,
   fenceKindNamed,
   type SetupAnswers,
   type SetupRecord,
@@ -79,13 +80,14 @@ A first service, and how it is:
 /** What is still unsafe with this way to fence. */
 function describeFenceKind(
   way: FenceKind | undefined,
-  { needsWatchdog }: JoinedNode['cluster'],
+  { needsWatchdog, hasArbitrator = false }: JoinedNode['cluster'],
   others: readonly string[],
 ): readonly string[] {
   if (way === undefined) return [];
   const isNewNeed = way.needsWatchdog && needsWatchdog === false;
+  const caveat = fenceKindCaveat(way, hasArbitrator);
   return [
-    ...(way.caveat === undefined ? [] : [way.caveat]),
+    ...(caveat === undefined ? [] : [caveat]),
     ...(isNewNeed
       ? [`${others.join(' and ')} cannot be fenced that way yet: ${WATCHDOG_THERE}`]
       : []),

@@ -4,15 +4,17 @@ import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import {
   CLUSTER_CONF_PATH,
   type FenceKind,
+  fenceKindCaveat,
   fenceKindNamed,
   firstNodeConf,
   firstNodeQuestions,
   newNodeSteps,
+  NO_ARBITRATOR,
   type SetupAnswers,
   type SetupRecord,
   type SetupStep,
 } from '@holdfast/bootstrap';
-import { parseCorosyncConf } from '@holdfast/corosync-conf';
+import { type ConfArbitrator, parseCorosyncConf } from '@holdfast/corosync-conf';
 import {
   callDaemonFromShell,
   type CrmShell,
@@ -35,6 +37,7 @@ import {
 } from './setup-record.ts';
 import { runSetupUndo } from './take-back.ts';
 import { configureFencing } from './fence-setup.ts';
+import { planFirstArbitrator, withArbitratorAnswer } from './first-arbitrator.ts';
 import { checkSetupPreconditions, findNodeWatchdog, firewallHint, hostAddresses } from './host.ts';
 import { awaitMembers } from './membership.ts';
 import {
@@ -49,6 +52,8 @@ const READY_MS_MAX = 30_000;
 type FirstNodeInput = NodeOptionsInput & {
   readonly name: string | undefined;
   readonly force: boolean;
+  readonly qnetdHostname: string | undefined;
+  readonly arbitrator: Omit<ConfArbitrator, 'host'>;
 };
 
 type FirstNodePlan = {
@@ -70,6 +75,11 @@ export async function setUpFirstNode(
     const { node, cluster } = running.value;
     const text = `${node} is in the cluster ${cluster} already; crm cluster init --undo takes that back`;
     printShellInfo(shell, text);
+    if (input.qnetdHostname !== undefined && running.value.quorum.device === null)
+      return reportShellError(
+        shell,
+        `it has no arbitrator: crm cluster init qdevice --qnetd-hostname ${input.qnetdHostname}`,
+      );
     return SHELL_EXIT_OK;
   }
   const plan = await planFirstNode(shell, input);
@@ -100,7 +110,7 @@ async function planFirstNode(
   input: FirstNodeInput,
 ): Promise<Result<FirstNodePlan, readonly string[]>> {
   const record = interruptedSetupRecord(shell);
-  const named = setupNodeName(input.node ?? record?.node ?? hostname());
+  const named = firstNodeName(input, record);
   if (!named.ok) return fail([named.fault]);
   const node = named.value;
   const obstacle = obstacleToSetup(record, { command: 'init', node });
@@ -111,7 +121,7 @@ async function planFirstNode(
   const asked = await askSetupQuestions(
     shell,
     (known) => firstNodeQuestions(host, node, known),
-    given.value,
+    withArbitratorAnswer(given.value, input.qnetdHostname),
   );
   if (!asked.ok) return asked;
   const answers = asked.value;
@@ -120,10 +130,20 @@ async function planFirstNode(
   const watchdog = await findNodeWatchdog(shell, kind, answers);
   if (!watchdog.ok) return fail([watchdog.fault]);
   const conf = confOfFirstNode(shell, { name: input.name, record, node, answers });
-  if (!conf.ok) return fail([conf.fault]);
-  const steps = newNodeSteps({ key: 'new', conf: conf.value, watchdog: watchdog.value });
+  const files = conf.ok
+    ? await planFirstArbitrator(shell, conf.value, answers, input.arbitrator)
+    : fail([conf.fault]);
+  if (!files.ok) return files;
+  const steps = newNodeSteps({ key: 'new', ...files.value, watchdog: watchdog.value });
   const begun = record ?? { command: 'init', node, isComplete: false, completed: [] };
   return ok({ node, answers, kind, steps, begun });
+}
+
+function firstNodeName(
+  { node }: FirstNodeInput,
+  record: SetupRecord | undefined,
+): Result<string, string> {
+  return setupNodeName(node ?? record?.node ?? hostname());
 }
 
 type FirstNode = {
@@ -166,7 +186,8 @@ function ringAddresses(answers: SetupAnswers): readonly string[] {
   return (answers['address'] ?? '').split(',');
 }
 
-function tellNextSteps(shell: CrmShell, { answers, kind: { caveat } }: FirstNodePlan): void {
+function tellNextSteps(shell: CrmShell, { answers, kind }: FirstNodePlan): void {
+  const caveat = fenceKindCaveat(kind, answers['qnetd-hostname'] !== NO_ARBITRATOR);
   const addresses = ringAddresses(answers);
   const hint = firewallHint(shell.options.root);
   const notes = [

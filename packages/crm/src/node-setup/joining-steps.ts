@@ -2,6 +2,7 @@
 import { join, relative } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
+  ARBITRATOR_CERTIFICATE_PATHS,
   CLUSTER_CONF_PATH,
   newNodeSteps,
   type NodeWatchdog,
@@ -15,7 +16,7 @@ import type { AdmissionAnswers } from './admission.ts';
 /** The key goes where the corosync.conf of the cluster will have this host look for it. */
 export function joiningNodeSteps(
   { options: { root } }: Pick<CrmShell, 'options'>,
-  { conf, key }: AdmissionAnswers['prepare'],
+  { conf, key, certificates = {} }: AdmissionAnswers['prepare'],
   watchdog: NodeWatchdog | undefined,
 ): Result<readonly SetupStep[], string> {
   const parsed = parseCorosyncConf(conf, join(root, CLUSTER_CONF_PATH));
@@ -28,6 +29,10 @@ export function joiningNodeSteps(
       conf,
       confMode: corosyncConfMode(parsed.value),
       watchdog,
+      certificates: ARBITRATOR_CERTIFICATE_PATHS.flatMap((path) => {
+        const content = certificates[path];
+        return content === undefined ? [] : [{ path, content: Buffer.from(content, 'base64') }];
+      }),
     }),
   );
 }

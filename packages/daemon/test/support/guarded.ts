@@ -39,9 +39,16 @@ export function writeGuarded(place: Place, names: readonly string[], guard: stri
   }
 }
 
-export function startGuarded(place: Place, name: string): ChildProcess {
+export function startGuarded(
+  place: Place,
+  name: string,
+  stderr: 'ignore' | 'pipe' = 'ignore',
+): ChildProcess {
   const args = ['--import', BLOCKED_BY_USR2, MAIN, '--root', rootOf(place, name), '--node', name];
-  return spawn(process.execPath, [...args, '--quiet'], { stdio: 'ignore', detached: true });
+  return spawn(process.execPath, [...args, '--quiet'], {
+    stdio: ['ignore', 'ignore', stderr],
+    detached: true,
+  });
 }
 
 /** It has run an agent: from here on only a clean goodbye keeps its machine from a reset. */

@@ -1,7 +1,7 @@
 /** `crm_verify`: everything wrong with a configuration (C5.8.10). */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type CibFault, describeCibFault, formatXml, type XmlElement } from '@holdfast/cib';
-import { verifyCibWithFencing } from '@holdfast/fencing';
+import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
@@ -33,7 +33,13 @@ export const crmVerify = defineTool({
       const written = yield* ask('file.write', { path, content: formatXml(cib.value) });
       if (!written.ok) return toolFailure(call, CRM_EXIT.ioError, `${path}: ${written.fault}`);
     }
-    return report(call, options, verifyCibWithFencing(cib.value));
+    const status = options.has('live') ? yield* ask('cluster.status', {}) : undefined;
+    const hasArbitrator = status?.ok === true && status.value.quorum.device !== null;
+    return report(
+      call,
+      options,
+      cibFaultsWithArbitrator(verifyCibWithFencing(cib.value), hasArbitrator),
+    );
   },
 });
 

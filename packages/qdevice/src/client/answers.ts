@@ -148,6 +148,7 @@ function takeVote(
   { ringId, vote }: { readonly ringId: QdeviceRingId; readonly vote: QdeviceVote },
 ): void {
   const { ring, report } = state;
+  if (vote === 'ack' || vote === 'nack') state.wasGranted = vote === 'ack';
   if (report !== undefined || ringId.seq !== ring?.id.seq || ringId.nodeId !== ring.id.nodeId)
     return;
   switch (vote) {
@@ -181,5 +182,6 @@ function onVoteInfo(
 /** Only `ffsplit` says by itself when it has changed its mind (T7.26, T7.43). */
 export function askForQdeviceVote(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   if (state.config.algorithm === 'ffsplit' || state.vote === 'ack') return;
+  if (state.report !== undefined) return;
   sendQdeviceRequest(state, (seq) => ({ kind: 'ask-for-vote', seq }), out);
 }

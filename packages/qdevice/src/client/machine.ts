@@ -12,7 +12,12 @@ import {
   openQdeviceConnection,
 } from './connection.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
-import { beginQdeviceReport, onQdeviceHeuristics, runQdeviceHeuristics } from './report.ts';
+import {
+  beginQdeviceReport,
+  onQdeviceHeuristics,
+  onQdeviceHeuristicsChanged,
+  runQdeviceHeuristics,
+} from './report.ts';
 import {
   acknowledgeQdeviceRefusal,
   sendQdeviceConfiguration,
@@ -73,7 +78,7 @@ function take(
 }
 
 /**
- * Nodes that come and go are told on the connection that is, so that a node alone keeps its vote. For
+ * Other nodes and heuristics are told on the connection that is, so that a node alone keeps its vote. For
  * everything else the arbitrator must be asked anew.
  */
 function onConfigure(
@@ -84,11 +89,13 @@ function onConfigure(
 ): void {
   const { config: before, phase, report } = state;
   state.config = config;
-  const isSameArbitrator =
-    JSON.stringify({ ...before, nodes: [] }) === JSON.stringify({ ...config, nodes: [] });
-  if (!isSameArbitrator) loseQdeviceConnection(state, 'corosync.conf has changed', now, out);
-  else if (phase.kind === 'ready' && report?.isFirst !== true)
+  const differ = (part: (each: QdeviceClientConfig) => unknown): boolean =>
+    JSON.stringify(part(before)) !== JSON.stringify(part(config));
+  if (differ((each) => ({ ...each, nodes: [], heuristics: undefined })))
+    loseQdeviceConnection(state, 'corosync.conf has changed', now, out);
+  else if (phase.kind === 'ready' && report?.isFirst !== true && differ(({ nodes }) => nodes))
     sendQdeviceConfiguration(state, 'changed-config', out);
+  if (differ(({ heuristics }) => heuristics)) onQdeviceHeuristicsChanged(state, out);
 }
 
 /** A vote for the ring before is void: whatever was to be counted of it, is (T7.20). */
@@ -184,7 +191,7 @@ function onTick(state: QdeviceClientState, now: Instant, out: QdeviceClientEffec
     case 'ready':
       if (state.echoAt <= now) beat(state, now, out);
       if (state.heuristicsAt !== undefined && state.heuristicsAt <= now)
-        runQdeviceHeuristics(state, state.config.heuristics?.timeoutMs, out);
+        runQdeviceHeuristics(state, out);
       return;
   }
 }

@@ -1,11 +1,6 @@
 /** Everything that goes into the client of an arbitrator, and comes out of it. */
 import type { Instant, Milliseconds, NodeId, Note } from '@holdfast/base';
-import type {
-  QdeviceAlgorithm,
-  QdeviceHeuristics,
-  QdeviceNodeInfo,
-  QdeviceTieBreaker,
-} from '../wire/values.ts';
+import type { QdeviceAlgorithm, QdeviceNodeInfo, QdeviceTieBreaker } from '../wire/values.ts';
 
 export type QdeviceClientConfig = {
   /** Host and port. Another arbitrator knows nothing of the votes that this one gave. */
@@ -24,11 +19,14 @@ export type QdeviceClientConfig = {
   readonly heartbeatMs: Milliseconds;
   /** From the first packet to the answer to INIT. */
   readonly connectTimeoutMs: Milliseconds;
-  readonly heuristics: QdeviceHeuristicsTimes | undefined;
+  readonly heuristics: QdeviceHeuristicsConfig | undefined;
 };
 
-/** When the commands are run that tell how well this node sees the world. */
-export type QdeviceHeuristicsTimes = {
+export type QdeviceHeuristicsCommand = { readonly name: string; readonly words: readonly string[] };
+
+/** Commands that tell how well this node sees the world, and when they are run. */
+export type QdeviceHeuristicsConfig = {
+  readonly commands: readonly QdeviceHeuristicsCommand[];
   /** Undefined: at a new membership only. */
   readonly intervalMs: Milliseconds | undefined;
   readonly timeoutMs: Milliseconds;
@@ -36,8 +34,8 @@ export type QdeviceHeuristicsTimes = {
 };
 
 /**
- * What the arbitrator says to this node's partition. `waiting`: it is there, and has not decided; `none`: it
- * is not there.
+ * What the arbitrator says to this node's partition. `waiting`: it has not decided, and takes its vote from
+ * this node before it gives it to others; `none`: it is not there, or others may have its vote.
  */
 export type QdeviceCast = 'yes' | 'no' | 'waiting' | 'none';
 
@@ -58,7 +56,8 @@ export type QdeviceClientInput =
   | { readonly kind: 'secured'; readonly connection: number }
   | { readonly kind: 'received'; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly kind: 'closed'; readonly connection: number; readonly why: string }
-  | { readonly kind: 'heuristics'; readonly run: number; readonly result: QdeviceHeuristics }
+  /** `failure`: which command has failed, and how; undefined: all have passed. */
+  | { readonly kind: 'heuristics'; readonly run: number; readonly failure: string | undefined }
   | { readonly kind: 'tick' };
 
 export type QdeviceClientEffect =
@@ -75,5 +74,11 @@ export type QdeviceClientEffect =
       readonly cast: QdeviceCast;
       readonly until: Instant;
     }
-  | { readonly kind: 'run-heuristics'; readonly run: number; readonly timeoutMs: Milliseconds }
+  /** Answer with `heuristics` within this time. The run before it is of no use any more. */
+  | {
+      readonly kind: 'run-heuristics';
+      readonly run: number;
+      readonly commands: readonly QdeviceHeuristicsCommand[];
+      readonly timeoutMs: Milliseconds;
+    }
   | Note;

@@ -1,5 +1,5 @@
 /** Reports of the membership, and the commands whose result goes with them (T7.20, T7.27). */
-import { type Instant, instantAfter, type Milliseconds } from '@holdfast/base';
+import { type Instant, instantAfter, note, type Note } from '@holdfast/base';
 import type { QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
 import {
   sendQdeviceConfiguration,
@@ -15,10 +15,9 @@ export function beginQdeviceReport(
   { isFirst }: { readonly isFirst: boolean },
   out: QdeviceClientEffect[],
 ): void {
-  const { heuristics } = state.config;
   state.report = { isFirst: isFirst || state.report?.isFirst === true };
-  if (heuristics === undefined) report(state, out);
-  else runQdeviceHeuristics(state, heuristics.syncTimeoutMs, out);
+  if (state.config.heuristics === undefined) report(state, out);
+  else runQdeviceHeuristics(state, out);
 }
 
 function report(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
@@ -28,33 +27,53 @@ function report(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   sendQdeviceQuorumList(state, out);
 }
 
-export function runQdeviceHeuristics(
-  state: QdeviceClientState,
-  timeoutMs: Milliseconds | undefined,
-  out: QdeviceClientEffect[],
-): void {
-  if (timeoutMs === undefined) return;
+export function runQdeviceHeuristics(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
+  const { heuristics } = state.config;
   state.heuristicsAt = undefined;
   state.heuristicsRun += 1;
-  out.push({ kind: 'run-heuristics', run: state.heuristicsRun, timeoutMs });
+  if (heuristics === undefined) return;
+  const timeoutMs = state.report === undefined ? heuristics.timeoutMs : heuristics.syncTimeoutMs;
+  const { commands } = heuristics;
+  out.push({ kind: 'run-heuristics', run: state.heuristicsRun, commands, timeoutMs });
+}
+
+/** After a reload: the server hears their new result on the connection that is, and the vote stays. */
+export function onQdeviceHeuristicsChanged(
+  state: QdeviceClientState,
+  out: QdeviceClientEffect[],
+): void {
+  const isOff = state.config.heuristics === undefined;
+  if (isOff) {
+    state.heuristics = undefined;
+    state.heuristicsFailure = undefined;
+  }
+  if (state.phase.kind !== 'ready') return;
+  runQdeviceHeuristics(state, out);
+  // Only a report of the membership can say that there is no result any more.
+  if (isOff) report(state, out);
 }
 
 export function onQdeviceHeuristics(
   state: QdeviceClientState,
-  { run, result }: QdeviceClientInput & { kind: 'heuristics' },
+  { run, failure }: QdeviceClientInput & { kind: 'heuristics' },
   now: Instant,
   out: QdeviceClientEffect[],
 ): void {
   const { config, phase, heuristics: before } = state;
   if (run !== state.heuristicsRun || phase.kind !== 'ready') return;
   const intervalMs = config.heuristics?.intervalMs;
+  const heuristics = failure === undefined ? 'pass' : 'fail';
   state.heuristicsAt = intervalMs === undefined ? undefined : instantAfter(now, intervalMs);
-  state.heuristics = result;
+  state.heuristics = heuristics;
+  state.heuristicsFailure = failure;
+  if (heuristics !== before) out.push(heuristicsNote(failure));
   if (state.report !== undefined) report(state, out);
-  else if (result !== before)
-    sendQdeviceRequest(
-      state,
-      (seq) => ({ kind: 'heuristics-change', seq, heuristics: result }),
-      out,
-    );
+  else if (heuristics !== before)
+    sendQdeviceRequest(state, (seq) => ({ kind: 'heuristics-change', seq, heuristics }), out);
+}
+
+function heuristicsNote(failure: string | undefined): Note {
+  if (failure === undefined) return note('notice', 'qdevice-heuristics', 'the heuristics pass');
+  const text = `the heuristics fail: ${failure}; the arbitrator prefers a half in which they pass`;
+  return note('warning', 'qdevice-heuristics', text);
 }

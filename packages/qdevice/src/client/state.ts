@@ -59,6 +59,8 @@ export type QdeviceClientState = {
   kept: { readonly ringSeq: number; readonly until: Instant } | undefined;
   /** What the server has said for the ring that is. */
   vote: 'ack' | 'nack' | undefined;
+  /** The last yes or no on this connection was a yes, for whichever ring. */
+  wasGranted: boolean;
   /** What all members count of it. */
   counted: 'yes' | 'no' | 'none';
   /** The server waits to hear that its no is counted. */
@@ -67,6 +69,8 @@ export type QdeviceClientState = {
     { readonly ringSeq: number; readonly cast: QdeviceCast; readonly until: Instant } | undefined;
   heuristicsRun: number;
   heuristics: QdeviceHeuristics | undefined;
+  /** Why they have failed. */
+  heuristicsFailure: string | undefined;
   heuristicsAt: Instant | undefined;
   /** The last trouble that was logged: the same is not told again. */
   trouble: string | undefined;
@@ -93,11 +97,13 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     doesServerRemember: false,
     kept: undefined,
     vote: undefined,
+    wasGranted: false,
     counted: 'none',
     refusalSeq: undefined,
     told: undefined,
     heuristicsRun: 0,
     heuristics: undefined,
+    heuristicsFailure: undefined,
     heuristicsAt: undefined,
     trouble: undefined,
   };
@@ -110,6 +116,7 @@ export function resetQdeviceConnection(state: QdeviceClientState): void {
   state.echo = undefined;
   state.provenAt = undefined;
   state.vote = undefined;
+  state.wasGranted = false;
   state.refusalSeq = undefined;
   state.report = undefined;
 }
@@ -126,6 +133,8 @@ export function qdeviceContactEnd({ config, provenAt }: QdeviceClientState): Ins
   return provenAt === undefined ? undefined : instantAfter(provenAt, config.heartbeatMs);
 }
 
+const NO_WORD = { cast: 'none', until: instant(0) } as const;
+
 /** What counts of the server's words at `now`, and until when. */
 export function qdeviceWordAt(
   state: QdeviceClientState,
@@ -133,11 +142,12 @@ export function qdeviceWordAt(
 ): { readonly cast: QdeviceCast; readonly until: Instant } {
   const until = qdeviceContactEnd(state);
   if (state.phase.kind !== 'ready' || until === undefined || until <= now)
-    return keptVote(state, now) ?? { cast: 'none', until: instant(0) };
+    return keptVote(state, now) ?? NO_WORD;
   if (state.vote === 'nack') return { cast: 'no', until };
   const isBelieved = isWholeCluster(state) || state.trustedFrom <= now;
   if (state.vote === 'ack' && isBelieved) return { cast: 'yes', until };
-  return keptVote(state, now) ?? { cast: 'waiting', until };
+  // A node that waits keeps its watchdog fed, which it must not while others may have the vote.
+  return keptVote(state, now) ?? (state.wasGranted ? { cast: 'waiting', until } : NO_WORD);
 }
 
 function keptVote(

@@ -1,4 +1,5 @@
 /** Two parts of a cluster with an arbitrator are never quorate at once (T9.25, T9.33). */
+import type { SimulatedHostInput } from '../host-face.ts';
 import type { SimulatedHost } from '../host.ts';
 import { reportViolation, type SimulationContext } from '../simulation-context.ts';
 
@@ -9,7 +10,13 @@ function quorateMembers(host: SimulatedHost): readonly number[] | undefined {
   const { ring, node } = daemon;
   const { view, quorum } = node.controller;
   if (ring.phase.kind !== 'operational' || node.trust.kind !== 'sure') return undefined;
+  // The ring is a new one, and the node is still taking what the old one has delivered.
+  if (daemon.jobs.some(isNewMembership)) return undefined;
   return view.kind === 'agreed' && view.isCounted && quorum.quorate ? view.members : undefined;
+}
+
+function isNewMembership({ kind, input }: SimulatedHostInput): boolean {
+  return kind === 'node' && input.kind === 'ring' && input.event.kind === 'regular';
 }
 
 export function checkSplitQuorum(

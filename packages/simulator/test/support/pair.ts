@@ -3,6 +3,7 @@ import { assert, nodeId, nodeName } from '@holdfast/base';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import { simulatedCibXml } from '#src/draw-cib.js';
 import type { SimulatedHost } from '#src/host.js';
+import type { SimulationPlan } from '#src/plan.js';
 import { createSimulatedCluster } from '#src/simulated-cluster.js';
 
 const NAMES = ['haone', 'hatwo'].map((name) => nodeName(name));
@@ -21,37 +22,39 @@ export type Pair = {
   readonly runUntil: (what: string, isSo: () => boolean) => void;
 };
 
+export function pairPlan(firstCib: string): SimulationPlan {
+  return {
+    seed: 1,
+    scenario: 'cuts',
+    plant: undefined,
+    nodes: NAMES.map((name, index) => ({
+      id: nodeId(index + 1),
+      name,
+      startsAtMs: 0,
+      wallOffsetMs: 0,
+      knowsCib: true,
+    })),
+    tokenMs: 1000,
+    waitForAll: true,
+    protectedNode: undefined,
+    watchdogMs: undefined,
+    faultsMs: 0,
+    pauseMsMax: 0,
+    operatorPauseMsMax: 0,
+    lastManStanding: false,
+    autoTieBreaker: false,
+    hasArbitrator: false,
+    cuts: [],
+    firstCib,
+    resources: ['web'],
+  };
+}
+
 export function simulatedPair(): Pair {
   const cib = parseXml(simulatedCibXml(NAMES, PROPERTIES, RESOURCES, { constraints: CONSTRAINTS }));
   assert(cib.ok, 'the configuration is XML');
-  const { hosts, stage } = createSimulatedCluster(
-    {
-      seed: 1,
-      scenario: 'cuts',
-      plant: undefined,
-      nodes: NAMES.map((name, index) => ({
-        id: nodeId(index + 1),
-        name,
-        startsAtMs: 0,
-        wallOffsetMs: 0,
-        knowsCib: true,
-      })),
-      tokenMs: 1000,
-      waitForAll: true,
-      protectedNode: undefined,
-      watchdogMs: undefined,
-      faultsMs: 0,
-      pauseMsMax: 0,
-      operatorPauseMsMax: 0,
-      lastManStanding: false,
-      autoTieBreaker: false,
-      hasArbitrator: false,
-      cuts: [],
-      firstCib: encodeCibFile({ root: cib.value, term: 0 }),
-      resources: ['web'],
-    },
-    () => 0,
-  );
+  const plan = pairPlan(encodeCibFile({ root: cib.value, term: 0 }));
+  const { hosts, stage } = createSimulatedCluster(plan, () => 0);
   const [first, second] = hosts;
   assert(first !== undefined && second !== undefined, 'a pair has two hosts');
   return {

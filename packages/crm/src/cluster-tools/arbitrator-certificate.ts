@@ -1,0 +1,67 @@
+/** Gets a cluster its certificate from the arbitrator's host, whichever program the arbitrator is. */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { fail, ok, type Result } from '@holdfast/base';
+import { makeCertificateRequest } from '@holdfast/certificates';
+import type { SshConnection } from '@holdfast/remote';
+import type { CrmShell } from '../shell/shell.ts';
+
+/** ssh leaves /usr/sbin out of PATH. */
+const PATH = 'PATH="$PATH:/usr/sbin:/sbin"';
+const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
+
+/** Ends with 0 where corosync-qnetd is set up and `holdfast arbiter` does not run in its place. */
+const IS_QNETD = `[ ! -S /run/holdfast-arbiter/status.sock ] && [ -f ${QNETD_DATABASE}/qnetd-cacert.crt ]`;
+
+const MAKE = `${PATH}; exec holdfast arbiter certificate "$1"`;
+
+/** The request comes on standard input; the certificate and that of the authority leave in base64, a line each. */
+const SIGN = `set -e; ${PATH}
+request=$(mktemp); trap 'rm -f "$request"' EXIT
+base64 -d >"$request"
+corosync-qnetd-certutil -s -c "$request" -n "$1" >&2
+for name in "cluster-$1" qnetd-cacert; do base64 -w 0 "${QNETD_DATABASE}/$name.crt"; echo; done`;
+
+/** Key, certificate and the server's authority in one text; whoever has it speaks for this cluster. */
+export async function fetchArbitratorCertificate(
+  shell: CrmShell,
+  host: string,
+  cluster: string,
+): Promise<Result<string, string>> {
+  const connection = (await shell.io.connect?.(host)) ?? fail('no host can be reached from here');
+  const pem = connection.ok ? await askHost(connection.value, cluster) : connection;
+  if (connection.ok) connection.value.end();
+  if (pem.ok && isCertificateWithKey(pem.value)) return pem;
+  const why = pem.ok ? 'its answer is none' : pem.fault;
+  return fail(`${host} has given no certificate (${why}); without TLS: --qdevice-tls off`);
+}
+
+async function askHost(
+  connection: SshConnection,
+  cluster: string,
+): Promise<Result<string, string>> {
+  const run = async (script: string, input = ''): Promise<Result<string, string>> => {
+    const ran = await connection.run(['sh', '-c', script, 'sh', cluster], { input });
+    if (!ran.ok) return ran;
+    const { code, stdout, stderr } = ran.value;
+    return code === 0 ? ok(stdout.toString('utf8')) : fail(stderr.trim() || `exit code ${code}`);
+  };
+  if (!(await run(IS_QNETD)).ok) return run(MAKE);
+  const { key, request } = makeCertificateRequest(cluster);
+  const signed = await run(SIGN, request.toString('base64'));
+  if (!signed.ok) return signed;
+  try {
+    const lines = signed.value.trim().split('\n').slice(-2);
+    const certificates = lines.map((line) => new X509Certificate(Buffer.from(line, 'base64')));
+    return ok([key, ...certificates.map(String)].join(''));
+  } catch {
+    return fail('what corosync-qnetd-certutil has written cannot be read');
+  }
+}
+
+function isCertificateWithKey(pem: string): boolean {
+  try {
+    return new X509Certificate(pem).checkPrivateKey(createPrivateKey(pem));
+  } catch {
+    return false;
+  }
+}

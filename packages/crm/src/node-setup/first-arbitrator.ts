@@ -1,0 +1,39 @@
+/** The arbitrator of a cluster that begins with one. */
+import { fail, ok, type Result } from '@holdfast/base';
+import {
+  ARBITRATOR_CERTIFICATE_PATH,
+  CLUSTER_CONF_PATH,
+  type NewNodeInput,
+  NO_ARBITRATOR,
+  type SetupAnswers,
+} from '@holdfast/bootstrap';
+import { type ConfArbitrator, setConfArbitrator } from '@holdfast/corosync-conf';
+import { certificateForArbitrator, checkHostForArbitrator } from '../cluster-tools/arbitrator.ts';
+import { THIS_HOST } from '../host/cluster-hosts.ts';
+import { readStartableConf } from '../levels/corosync-file.ts';
+import type { CrmShell } from '../shell/shell.ts';
+
+export function withArbitratorAnswer(given: SetupAnswers, host: string | undefined): SetupAnswers {
+  return host === undefined ? given : { ...given, 'qnetd-hostname': host };
+}
+
+/** The first node's files with it, once it has answered; nothing is written here. */
+export async function planFirstArbitrator(
+  shell: CrmShell,
+  conf: string,
+  answers: SetupAnswers,
+  options: Omit<ConfArbitrator, 'host'>,
+): Promise<Result<Pick<NewNodeInput, 'conf' | 'certificates'>, readonly string[]>> {
+  const host = answers['qnetd-hostname'] ?? NO_ARBITRATOR;
+  if (host === NO_ARBITRATOR) return ok({ conf });
+  const text = setConfArbitrator(conf, { ...options, host });
+  if (!text.ok) return fail([text.fault]);
+  const read = await readStartableConf(shell, { path: CLUSTER_CONF_PATH, text: text.value });
+  if (!read.ok) return read;
+  const ready = await checkHostForArbitrator(THIS_HOST, read.value);
+  const pem = ready.ok ? await certificateForArbitrator(shell, read.value) : ready;
+  if (!pem.ok) return fail([pem.fault]);
+  const path = ARBITRATOR_CERTIFICATE_PATH;
+  const certificates = pem.value === undefined ? [] : [{ path, content: Buffer.from(pem.value) }];
+  return ok({ conf: text.value, certificates });
+}

@@ -1,0 +1,78 @@
+/** With an arbitrator, the chain of times is checked wherever one of them changes. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import t from 'tap';
+import {
+  clientOf,
+  endDaemon,
+  newPlace,
+  removePlace,
+  rootOf,
+  writeConf,
+} from './support/daemons.ts';
+import { cutPower, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
+
+t.setTimeout(120_000);
+
+void t.test('by a commit, by a reload, and at the start', async (t) => {
+  const place = newPlace();
+  const guard = (seconds: number): string =>
+    `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${seconds}\n`;
+  writeGuarded(place, ['haone'], guard(5));
+  const root = rootOf(place, 'haone');
+  // With two votes it has quorum, although no arbitrator answers.
+  const plain = readFileSync(join(root, 'etc/corosync/corosync.conf'), 'utf8').replace(
+    'nodeid: 1',
+    'nodeid: 1\nquorum_votes: 2',
+  );
+  const writeTimes = (tokenMs: number, timeoutMs: number): void => {
+    const device = `device {\nvotes: 1\ntimeout: ${timeoutMs}\nnet {\nhost: ${place.net}.9\n}\n}\n}\n`;
+    const conf = plain.replace('token: 1000', `token: ${tokenMs}`).replace(/\}\n$/, device);
+    writeConf(place, 'haone', conf);
+  };
+  writeTimes(1000, 10_000);
+  const daemon = startGuarded(place, 'haone');
+  t.teardown(() => {
+    cutPower(daemon);
+    removePlace(place);
+  });
+  await untilItRuns(place, 'haone');
+  const client = await clientOf(place, 'haone');
+  const commitWait = async (seconds: number): Promise<unknown> => {
+    for (;;) {
+      const query = await client.call('cib.query', {});
+      const { xml, version: base } = query.ok ? query.value : { xml: '', version: '' };
+      const wait = `<nvpair id="o-wait" name="stonith-watchdog-timeout" value="${seconds}s"/>`;
+      const change = xml
+        .replace(/<nvpair id="o-stonith".*?\/>/, wait)
+        .replace('</nodes>', '<node id="2" uname="hatwo"/></nodes>');
+      const answer = await client.call('cib.replace', { base, xml: change, user: 'test' });
+      // The daemon itself may just be writing its node into the configuration.
+      if (change.includes('hatwo') && (answer.ok || answer.fault.code !== 'stale')) return answer;
+    }
+  };
+  t.match(await commitWait(10), { fault: { message: /device.timeout 10s: .* at least 15s/ } });
+  t.match(await commitWait(15), { ok: true }, 'with an arbitrator, a pair may count on watchdogs');
+
+  const reload = (): Promise<unknown> => client.call('corosync.reload', { dry: false, user: 't' });
+  writeTimes(12_000, 10_000);
+  t.match(await reload(), { fault: { message: /at least 17s .* or totem.token at most 10000/ } });
+  writeTimes(1000, 11_000);
+  t.match(await reload(), { fault: { message: /at least 16s .*device.timeout at most 10000/ } });
+  writeTimes(2000, 10_000);
+  t.match(await reload(), { ok: true });
+  client.close();
+
+  cutPower(daemon);
+  await endDaemon(daemon, 'SIGKILL');
+  rmSync(join(root, 'run'), { recursive: true });
+  writeFileSync(join(root, 'etc/holdfast/sbd'), guard(6));
+  const again = startGuarded(place, 'haone', 'pipe');
+  const said = again.stderr === null ? '' : text(again.stderr);
+  t.teardown(() => {
+    cutPower(again);
+  });
+  t.equal(await new Promise((resolve) => again.once('exit', resolve)), 78);
+  t.match(await said, /watchdog's timeout 6s and .* at least 16s/);
+});

@@ -1,0 +1,18 @@
+/** The times of corosync.conf that the controller needs, to know when a lost node has been reset. */
+import type { Milliseconds } from '@holdfast/base';
+import type { ControllerInput } from '@holdfast/controller';
+import type { FencingRingTimes } from '@holdfast/fencing';
+import type { NodeConfig } from './protocol.ts';
+
+export function nodeRingTimes({ frozenAfterMs, quorum: { device } }: NodeConfig): FencingRingTimes {
+  return { tokenMs: frozenAfterMs, deviceTimeoutMs: device?.timeoutMs };
+}
+
+/** Takes the new token over; answers with what the controller is to hear. */
+export function nodeRingTimesAfterReload(
+  state: { config: NodeConfig },
+  tokenMs: Milliseconds,
+): ControllerInput {
+  state.config = { ...state.config, frozenAfterMs: tokenMs };
+  return { kind: 'ring-times', ringTimes: nodeRingTimes(state.config) };
+}

@@ -1,0 +1,118 @@
+/** Runs the heuristics of a quorum device: all commands at once, and all must end with 0 in time (T7.27). */
+import { randomUUID } from 'node:crypto';
+import { formatDuration, type Milliseconds } from '@holdfast/base';
+import { type AgentRunnerChild, type AgentRunnerChildEnd, startAgentRunnerChild } from './child.ts';
+import { agentRunnerEnvironment } from './environment.ts';
+import type { AgentRunJournal } from './operation-book.ts';
+import type { AgentRunnerTools } from './work.ts';
+
+/** A killed process may stay, in a read from a dead disk for example; more than so many are not piled up. */
+const PROCESSES_MAX = 160;
+
+/** Of what a failed command said. */
+const WORDS_MAX = 200;
+
+type Command = { readonly name: string; readonly words: readonly string[] };
+
+export type HeuristicsRun = {
+  readonly commands: readonly Command[];
+  readonly timeoutMs: Milliseconds;
+};
+
+/** `failure`: the first command that failed, and how; undefined: all have passed. */
+type OnEnd = (failure: string | undefined) => void;
+
+type Tools = AgentRunnerTools & { readonly book: AgentRunJournal };
+
+export class HeuristicsRunner {
+  readonly #tools: Tools;
+  #processes = 0;
+  /** Of the current run: the commands that have not ended, by name. */
+  #pending = new Map<string, AgentRunnerChild>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(tools: Tools) {
+    this.#tools = tools;
+  }
+
+  /** Cancels the run before it. `onEnd` comes once at most, and does not wait until the killed are gone. */
+  readonly run = ({ commands, timeoutMs }: HeuristicsRun, onEnd: OnEnd): void => {
+    this.cancel();
+    const pending = this.#pending;
+    const end: OnEnd = (failure) => {
+      this.cancel();
+      onEnd(failure);
+    };
+    if (this.#processes + commands.length > PROCESSES_MAX) {
+      this.#timer = setTimeout(end, 0, `${this.#processes} killed commands have not ended yet`);
+      return;
+    }
+    for (const command of commands) {
+      const child = this.#start(command, (failure) => {
+        if (pending !== this.#pending) return;
+        pending.delete(command.name);
+        if (failure !== undefined || pending.size === 0) end(failure);
+      });
+      pending.set(command.name, child);
+    }
+    this.#timer = setTimeout(() => {
+      end(`${[...pending.keys()].join(', ')} did not end within ${formatDuration(timeoutMs)}`);
+    }, timeoutMs);
+  };
+
+  /** Kills what runs, with all that it has started; nobody is told. */
+  readonly cancel = (): void => {
+    clearTimeout(this.#timer);
+    for (const child of this.#pending.values()) child.kill();
+    this.#pending = new Map();
+  };
+
+  #start({ name, words: [path = '', ...args] }: Command, onEnd: OnEnd): AgentRunnerChild {
+    const { book, childOptions: options } = this.#tools;
+    const mark = `${randomUUID()}-heuristics`;
+    const env = agentRunnerEnvironment(this.#tools);
+    const finish: OnEnd = (failure) => {
+      this.#processes -= 1;
+      book.endRun(mark);
+      onEnd(failure === undefined ? undefined : `${name} ${failure}`);
+    };
+    book.beginRun(mark, 'heuristics', name);
+    this.#processes += 1;
+    try {
+      const command = { path, args, env, options, mark, leadsGroup: true };
+      return startAgentRunnerChild(command, (ended) => {
+        finish(failureOf(ended, path));
+      });
+    } catch (cause) {
+      // Node throws some of the reasons at once, such as a path that leads through a file.
+      const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown';
+      setImmediate(finish, notStarted(path, errno));
+      return { kill: () => undefined };
+    }
+  }
+}
+
+function failureOf({ how, stdout, stderr }: AgentRunnerChildEnd, path: string): string | undefined {
+  switch (how.kind) {
+    case 'exited': {
+      if (how.code === 0) return undefined;
+      const last = (stderr.trim() || stdout.trim()).split('\n').at(-1) ?? '';
+      return `ended with ${how.code}${last === '' ? '' : ` (${last.slice(0, WORDS_MAX)})`}`;
+    }
+    case 'killed':
+      return 'was killed';
+    case 'signalled':
+      return `was ended by ${how.signal}`;
+    case 'not-started':
+      return notStarted(path, how.errno);
+  }
+}
+
+function notStarted(path: string, errno: string): string {
+  const reasons: Readonly<Record<string, string>> = {
+    ENOENT: 'is not there',
+    ENOTDIR: 'is not there',
+    EACCES: 'is not executable',
+  };
+  return `cannot be started: ${path} ${reasons[errno] ?? `fails with ${errno}`}`;
+}

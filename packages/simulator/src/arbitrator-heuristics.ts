@@ -1,0 +1,25 @@
+/** The heuristics of simulated nodes: they take their time, and pass, fail or hang. */
+import type { QdeviceClientEffect } from '@holdfast/qdevice';
+import type { SimulatedHostFace } from './host-face.ts';
+import { drawInSimulation } from './simulation-context.ts';
+
+export type HeuristicsBehaviour = 'pass' | 'fail' | 'hang';
+
+export class SimulatedHeuristics {
+  /** By node; one that is not named passes. */
+  readonly behaviours = new Map<number, HeuristicsBehaviour>();
+
+  run(
+    host: SimulatedHostFace,
+    { run, timeoutMs }: QdeviceClientEffect & { kind: 'run-heuristics' },
+  ): void {
+    const { dice } = host.setup.stage;
+    const behaviour = this.behaviours.get(host.id) ?? 'pass';
+    const longestMs = dice.chance(1, 5) ? timeoutMs : 100;
+    const lengthMs = behaviour === 'hang' ? timeoutMs : drawInSimulation(dice, 5, longestMs);
+    const failure = { pass: undefined, fail: 'it ended with 1', hang: 'it did not end' }[behaviour];
+    host.laterInDaemon(lengthMs, () => {
+      host.nodeInput({ kind: 'qdevice', input: { kind: 'heuristics', run, failure } });
+    });
+  }
+}

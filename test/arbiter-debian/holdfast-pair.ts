@@ -1,0 +1,96 @@
+/** Two real daemons beside Debian's corosync-qnetd, and the three ways in which they come to trust it. */
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { clientOf, rootOf, until, writeConf } from '@holdfast/daemon/test/support/daemons.js';
+import type { Client } from '@holdfast/ipc';
+import type { ThreeHosts } from '../arbiter/hosts.ts';
+
+export type NodeName = 'haone' | 'hatwo';
+
+/** How a node counts, and what the arbitrator says to it. */
+export type Count = {
+  readonly isQuorate: boolean;
+  readonly total: number;
+  readonly expected: number;
+  readonly word: string;
+};
+
+const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
+const NODE_FOLDER = 'etc/corosync/qdevice/net';
+
+export class HoldfastPair {
+  readonly hosts: ThreeHosts;
+  readonly #clients = new Map<NodeName, Client>();
+
+  constructor(hosts: ThreeHosts) {
+    this.hosts = hosts;
+  }
+
+  /** With short times; `net` is added to that section, and without it the device names no arbitrator yet. */
+  writeConf(net: string | undefined): void {
+    const { place, addressOf } = this.hosts;
+    const nodes = (['haone', 'hatwo'] as const).map(
+      (name, index) =>
+        `node {\nring0_addr: ${addressOf(name)}\nname: ${name}\nnodeid: ${index + 1}\n}\n`,
+    );
+    const named = net === undefined ? '' : `net {\nhost: ${addressOf('third')}\n${net}\n}\n`;
+    const device = `device {\nmodel: net\nvotes: 1\ntimeout: 2500\nsync_timeout: 20000\n${named}}\n`;
+    const text = `totem {\nversion: 2\ncluster_name: spec\ntransport: udpu\ntoken: 1000\n}\nnodelist {\n${nodes.join('')}}\nquorum {\nprovider: corosync_votequorum\n${device}}\n`;
+    for (const name of ['haone', 'hatwo']) writeConf(place, name, text);
+  }
+
+  /** As corosync-qdevice-net-certutil(8) has it done: hatwo imports what haone has exported. */
+  async makeNssSet(): Promise<void> {
+    const { must, place } = this.hosts;
+    const there = `${rootOf(place, 'third')}${QNETD_DATABASE}`;
+    const [first, second] = [rootOf(place, 'haone'), rootOf(place, 'hatwo')];
+    const tool = 'corosync-qdevice-net-certutil';
+    for (const root of [first, second]) mkdirSync(join(root, NODE_FOLDER), { recursive: true });
+    await must('haone', `${tool} -i -c ${there}/qnetd-cacert.crt && ${tool} -r -n spec`);
+    const request = join(first, NODE_FOLDER, 'nssdb/qdevice-net-node.crq');
+    await must('third', `corosync-qnetd-certutil -s -c ${request} -n spec`);
+    await must('haone', `${tool} -M -c ${there}/cluster-spec.crt`);
+    const exported = join(first, NODE_FOLDER, 'nssdb/qdevice-net-node.p12');
+    await must('hatwo', `${tool} -i -c ${there}/qnetd-cacert.crt && ${tool} -m -c ${exported}`);
+    // So each of the two ways to read such a set is tried on one node.
+    rmSync(join(first, NODE_FOLDER, 'nssdb/cert9.db'));
+  }
+
+  async start(node: NodeName): Promise<void> {
+    const daemon = `holdfastd --root "$HOLDFAST_ROOT" --node ${node} --quiet`;
+    this.hosts.start(node, `echo $$ >"$HOLDFAST_ROOT/pid"; exec ${daemon}`);
+    this.#clients.set(node, await clientOf(this.hosts.place, node));
+  }
+
+  async kill(node: NodeName): Promise<void> {
+    this.#clients.get(node)?.close();
+    const pid = '"$(cat "$HOLDFAST_ROOT/pid")"';
+    await this.hosts.must(node, `kill -KILL ${pid}; while [ -d /proc/${pid} ]; do sleep 0.1; done`);
+  }
+
+  /** Waits until the node counts like that; what it says last where it never does. */
+  async until(node: NodeName, wanted: Count): Promise<Count | undefined> {
+    let last: Count | undefined;
+    const isSo = async (): Promise<boolean> => {
+      last = await this.#countOf(node);
+      return isDeepStrictEqual(last, wanted);
+    };
+    await until(isSo, 'it counts so').catch(() => undefined);
+    return last;
+  }
+
+  close(): void {
+    for (const client of this.#clients.values()) client.close();
+    this.hosts.close();
+  }
+
+  async #countOf(node: NodeName): Promise<Count | undefined> {
+    const client = this.#clients.get(node);
+    const status = await client?.call('cluster.status', {});
+    const device = await client?.call('quorum.device', {});
+    if (status?.ok !== true || device?.ok !== true) return undefined;
+    const { quorate: isQuorate, totalVotes: total, expectedVotes: expected } = status.value.quorum;
+    return { isQuorate, total, expected, word: device.value.device?.word ?? 'none' };
+  }
+}

@@ -1,0 +1,37 @@
+/** A pair set up by the commands of docs/racks-and-sites.md, with heuristics, and then cut in two. */
+import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { firedAt } from '@holdfast/daemon/test/support/guarded.js';
+import { makeThreeHosts } from './hosts.ts';
+import type { ArbiterVerdict } from './rows.ts';
+
+const FIRST_PAIR = "init and join; cut while haone's heuristics fail";
+
+/** With TLS and the usual times. `isQnetd`: Debian's server instead of ours. */
+export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> {
+  const hosts = await makeThreeHosts();
+  const { addressOf, must, run, place } = hosts;
+  const says = (node: 'haone' | 'hatwo', line: string, words: RegExp): Promise<void> =>
+    until(async () => words.test((await run(node, line)).out), `${line} says ${words}`);
+  try {
+    if (isQnetd) await hosts.startQnetd('req');
+    else await hosts.startArbiter();
+    await hosts.serveSsh('haone', 'third');
+    const heuristics = `--qdevice-heuristics "/usr/bin/test ! -e $HOLDFAST_ROOT/unwell"`;
+    const arbitrator = `--qnetd-hostname ${addressOf('third')} ${heuristics}`;
+    await must('haone', `crm cluster init --node haone --fence watchdog ${arbitrator}`);
+    await must('haone', 'crm configure primitive shop ocf:holdfast:dummy');
+    await must('hatwo', `crm cluster join ${addressOf('haone')} --node hatwo`);
+    await says('hatwo', 'crm corosync status qdevice', /Answer: +yes/);
+    await says('hatwo', 'crm explain shop', /shop runs on haone/);
+    await must('haone', 'crm verify && touch "$HOLDFAST_ROOT/unwell"');
+    hosts.cut(['haone', 'hatwo']);
+    await until(() => firedAt(place, 'haone') !== undefined, 'haone is reset');
+    const isEarly = /shop runs on hatwo/.test((await run('hatwo', 'crm explain shop')).out);
+    await says('hatwo', 'crm explain shop', /shop runs on hatwo/);
+    return { name: FIRST_PAIR, goOn: [2], faults: isEarly ? ['shop moved before the reset'] : [] };
+  } catch (cause) {
+    return { name: FIRST_PAIR, goOn: [], faults: [String(cause)] };
+  } finally {
+    hosts.close();
+  }
+}

@@ -123,10 +123,10 @@ void t.test(
     pair.writeConf(undefined);
     await Promise.all([pair.start('haone'), pair.start('hatwo'), serveSsh('hatwo', 'third')]);
     const counts = countsIn(t, pair);
-    await counts('haone', { ...WINNER, expected: 2, word: 'none' }, 'a pair without it');
+    await counts('haone', { ...WINNER, word: 'none' }, 'a pair without it');
     await must('haone', `crm cluster init qdevice --qnetd-hostname ${addressOf('third')}`);
     await counts('hatwo', ALL, 'after the command');
-    await Promise.all([pair.kill('haone'), pair.kill('hatwo')]);
+    await Promise.all([pair.killAndForget('haone'), pair.killAndForget('hatwo')]);
     await runSession(t, pair, SECURED);
     await stopServer(t, pair);
   },

@@ -63,10 +63,12 @@ export class HoldfastPair {
     this.#clients.set(node, await clientOf(this.hosts.place, node));
   }
 
-  async kill(node: NodeName): Promise<void> {
+  /** Its next start is a first one again: a node remembers the votes that it has expected. */
+  async killAndForget(node: NodeName): Promise<void> {
     this.#clients.get(node)?.close();
     const pid = '"$(cat "$HOLDFAST_ROOT/pid")"';
     await this.hosts.must(node, `kill -KILL ${pid}; while [ -d /proc/${pid} ]; do sleep 0.1; done`);
+    rmSync(join(rootOf(this.hosts.place, node), 'var/lib/holdfast'), { recursive: true });
   }
 
   /** Waits until the node counts like that; what it says last where it never does. */

@@ -33,10 +33,21 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
   const isWritten = ({ key }: ConfChange): boolean =>
     WHOLE_SECTIONS.has(key) || running.written.has(key) || read.written.has(key);
   return [
-    ...settings.filter(isWritten),
+    ...settings
+      .filter(isWritten)
+      .filter(({ key }) => key !== 'quorum.wait_for_all' || !keepsWaitForAll(running, read)),
     ...compareNodes(running.nodes, read.nodes),
     ...compareLogging(running.logging, read.logging),
   ];
+}
+
+/** A pair that gives up `two_node` for an arbitrator writes down what had followed from it. */
+function keepsWaitForAll(
+  { quorum: running }: CorosyncConf,
+  { quorum: read }: CorosyncConf,
+): boolean {
+  const hasFollowed = running.waitForAll === undefined && running.twoNode;
+  return hasFollowed && read.waitForAll === true && read.device !== undefined;
 }
 
 /** What runs, with the groups in `live` taken over from what was read. */
@@ -47,6 +58,7 @@ export function mergeReloadableChanges(
 ): CorosyncConf {
   const from = (group: ConfReloadGroup): CorosyncConf => (live.has(group) ? read : running);
   const { expectedVotes, twoNode, device } = from('votes').quorum;
+  const { waitForAll } = (keepsWaitForAll(running, read) ? read : running).quorum;
   return {
     ...read,
     totem: {
@@ -56,7 +68,7 @@ export function mergeReloadableChanges(
       ...pick(from('sealing').totem, SEALING_KEYS),
     },
     nodes: takeOverNodes(from('nodes').nodes, from('links').nodes, from('votes').nodes),
-    quorum: { ...running.quorum, expectedVotes, twoNode, device },
+    quorum: { ...running.quorum, expectedVotes, twoNode, waitForAll, device },
     logging: from('logging').logging,
     written: new Set([...running.written, ...read.written]),
   };

@@ -1,7 +1,13 @@
 /** An arbitrator comes into a file, and the file stays one that a daemon starts with. */
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
-import { effectiveQuorumConf, parseCorosyncConf, setConfArbitrator } from '@holdfast/corosync-conf';
+import {
+  compareConf,
+  effectiveQuorumConf,
+  mergeReloadableChanges,
+  parseCorosyncConf,
+  setConfArbitrator,
+} from '@holdfast/corosync-conf';
 
 const conf = (quorum: string, nodes = 2): string => `totem {
   version: 2
@@ -38,6 +44,20 @@ void t.test('a pair gives up two_node, and still waits for all after a start', (
     t.match(effective, { ok: true, value: { twoNode: false, waitForAll, device: { votes: 1 } } });
     t.match(parsed.value.quorum.device?.net, { host: 'arbiter.example', algorithm: 'ffsplit' });
   }
+  t.end();
+});
+
+void t.test('a reload keeps the waiting that followed from two_node, and needs no restart', (t) => {
+  const before = conf('  two_node: 1\n');
+  const after = setConfArbitrator(before, ARBITRATOR);
+  const [running, read] = [before, after.ok ? after.value : ''].map((text) =>
+    parseCorosyncConf(text, 'c'),
+  );
+  if (running?.ok !== true || read?.ok !== true) throw new Error('both are read');
+  const groups = compareConf(running.value, read.value).map(({ group }) => group);
+  t.same(new Set(groups), new Set(['votes']));
+  const merged = mergeReloadableChanges(running.value, read.value, new Set(['votes']));
+  t.match(effectiveQuorumConf(merged, nodeId(1)), { value: { twoNode: false, waitForAll: true } });
   t.end();
 });
 

@@ -152,7 +152,6 @@ function withoutClash(
   const clashesOf = (cib: XmlElement): readonly string[] =>
     daemonTimeConflicts(world.parts, readConfiguration(cib).configuration, confFile.running);
   const known = clashesOf(current);
-  const details = clashesOf(root).filter((each) => !known.includes(each));
-  const [message] = details;
+  const [message, ...details] = clashesOf(root).filter((each) => !known.includes(each));
   return message === undefined ? ok(root) : fail({ code: 'invalid', message, details });
 }

@@ -17,7 +17,9 @@ import { peersDiskWarnings } from './disk-news.ts';
 import { daemonTimeConflicts } from './time-conflicts.ts';
 import {
   daemonTwoNodeFencingWarning,
+  apiQuorumDevice,
   apiQuorumStatus,
+  daemonArbitratorWarnings,
   confMismatchWarnings,
 } from './quorum-answers.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
@@ -65,6 +67,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...linkWarnings(links, nameOf),
       ...protocolWarnings(ring.protocol, nameOf),
       ...confMismatchWarnings(quorum),
+      ...daemonArbitratorWarnings(apiQuorumDevice(world, reading.quorum)),
       ...daemonTwoNodeFencingWarning(reading.quorum, reading.cib.configuration),
       ...valueWarnings(reading.root),
       ...unreadableSettings(reading.cib.configuration),

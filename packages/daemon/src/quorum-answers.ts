@@ -77,6 +77,20 @@ export function apiQuorumDevice(
   return { host, port, algorithm, ...client, ...votes, heuristics: heuristics ?? null };
 }
 
+/** While all nodes are there, nothing else shows that the next failure would stop the cluster. */
+export function daemonArbitratorWarnings(device: QuorumDeviceRecord | null): readonly string[] {
+  if (device === null) return [];
+  const { host, isConnected, trouble, heuristics } = device;
+  const failure = heuristics?.failure ?? null;
+  if (!isConnected && trouble !== null)
+    return [
+      `this node has no connection to the arbitrator ${host}, and would not get its vote: ${trouble}`,
+    ];
+  return failure === null
+    ? []
+    : [`the heuristics of this node fail, so that the arbitrator would prefer another: ${failure}`];
+}
+
 /** The vote count with names instead of numbers. */
 export function apiQuorumStatus(
   view: QuorumView,

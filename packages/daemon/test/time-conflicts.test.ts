@@ -62,6 +62,11 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
   t.match(await reload(), { fault: { message: /at least 16s .*device.timeout at most 10000/ } });
   writeTimes(2000, 10_000);
   t.match(await reload(), { ok: true });
+  const status = await client.call('cluster.status', {});
+  t.match(
+    status.ok && status.value.warnings.join('\n'),
+    /no connection to the arbitrator .*REFUSED/,
+  );
   client.close();
 
   cutPower(daemon);

@@ -33,6 +33,11 @@ export function checkRace(
   return areApart(first, second) ? [] : checkOverlap(devices, [one, two], [first, second]);
 }
 
+/** Every fault of this file names this danger. */
+export function isRaceFault({ what }: CibFault): boolean {
+  return what.includes('may fence each other');
+}
+
 function areApart(first: FenceWait, second: FenceWait): boolean {
   return first.leastMs > second.mostMs || second.leastMs > first.mostMs;
 }

@@ -18,7 +18,7 @@ import {
 import { isSbdFenceDevice } from './proof.ts';
 import { checkFencingLevels } from './verify-levels.ts';
 import { checkFenceDevicePlacement } from './verify-device-placement.ts';
-import { checkRace } from './verify-race.ts';
+import { checkRace, isRaceFault } from './verify-race.ts';
 import { checkSharedSwitches } from './verify-shared-switch.ts';
 import { checkLiveFencing, type FencingSurroundings } from './verify-live-cluster.ts';
 import { checkFenceDeviceParameters } from './verify-device-parameters.ts';
@@ -114,7 +114,8 @@ export function cibFaultsWithArbitrator(
   faults: readonly CibFault[],
   hasArbitrator: boolean,
 ): readonly CibFault[] {
-  return hasArbitrator ? faults.filter(({ what }) => !what.startsWith(USELESS_IN_PAIR)) : faults;
+  if (!hasArbitrator) return faults;
+  return faults.filter((fault) => !fault.what.startsWith(USELESS_IN_PAIR) && !isRaceFault(fault));
 }
 
 /** In a pair both halves keep their quorum, so that no watchdog fires: its silence proves nothing. */

@@ -2,6 +2,7 @@
 import type { NodeId, NodeName } from '@holdfast/base';
 import { chooseFenceExecutorAmong, priorityFencingDelayMs } from '@holdfast/controller';
 import { forecastRace, type RaceForecast, readFencingConfig } from '@holdfast/fencing';
+import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import { type QuorumConfig, votesNeeded } from '@holdfast/quorum';
 import type { NodeMachine } from './state.ts';
 
@@ -14,22 +15,50 @@ export function readNodeFenceRace(
   const { names, quorum } = state.config;
   const idsOf = (side: readonly NodeName[]): readonly NodeId[] =>
     [...names].flatMap(([id, name]) => (side.includes(name) ? [id] : []));
-  return forecastRace({
+  const arbitrator = state.qdevice?.config;
+  const forecast = forecastRace({
     nodes: [...names.values()],
     fencer: readFencingConfig(state.controller.store.configuration),
     detectMs,
-    isQuorate: (side) => isQuorate(quorum, idsOf(side)),
+    isQuorate: (side) =>
+      arbitrator === undefined
+        ? isQuorate(quorum, idsOf(side))
+        : isQuorateWithArbitrator(quorum, arbitrator, idsOf(side)),
     executorOf: (order, side) => chooseFenceExecutorAmong(state.controller, order, side),
     priorityDelayMs: (target, side) =>
       priorityFencingDelayMs(state.controller, target, atMs, (each) => side.includes(each)),
   });
+  return arbitrator === undefined
+    ? forecast
+    : { ...forecast, notes: [...forecast.notes, ARBITRATOR_NOTE] };
+}
+
+const ARBITRATOR_NOTE =
+  'both sides are taken to reach the arbitrator, with equal heuristics; otherwise it prefers the side that does better';
+
+function votesOf(config: QuorumConfig, ids: Iterable<NodeId>): number {
+  return [...ids].reduce((sum, id) => sum + (config.votes.get(id) ?? 0), 0);
+}
+
+/** Its votes go to the larger side, and of equal ones to that with the node that breaks the tie. */
+function isQuorateWithArbitrator(
+  config: QuorumConfig,
+  { nodes, tieBreaker }: QdeviceClientConfig,
+  side: readonly NodeId[],
+): boolean {
+  const deviceVotes = config.device?.votes ?? 0;
+  const end = tieBreaker.mode === 'highest' ? Math.max(...nodes) : Math.min(...nodes);
+  const chosen = tieBreaker.mode === 'node' ? tieBreaker.nodeId : end;
+  const lead = 2 * side.length - nodes.length;
+  const hasVote = lead > 0 || (lead === 0 && side.some((id) => id === chosen));
+  const total = votesOf(config, side) + (hasVote ? deviceVotes : 0);
+  const expected = Math.max(config.expectedVotes, votesOf(config, nodes) + deviceVotes);
+  return total >= votesNeeded(config, expected, total);
 }
 
 /** Quorate right after the cut, when all were together before. */
 function isQuorate(config: QuorumConfig, side: readonly NodeId[]): boolean {
-  const votes = (ids: Iterable<NodeId>): number =>
-    [...ids].reduce((sum, id) => sum + (config.votes.get(id) ?? 0), 0);
-  const total = votes(side);
+  const total = votesOf(config, side);
   if (config.twoNode) return total > 0;
   if (total >= votesNeeded(config, config.expectedVotes, total)) return true;
   const breaker = config.autoTieBreaker;

@@ -1,4 +1,5 @@
 /** Heuristics in a pair with an arbitrator and watchdogs: who goes on after a cut, and never both. */
+import { readNodeFenceRace } from '@holdfast/node';
 import t from 'tap';
 import type { HeuristicsBehaviour } from '#src/arbitrator-heuristics.js';
 import { drawPlan } from '#src/plan.js';
@@ -52,6 +53,15 @@ void t.test('while the nodes see each other, failing heuristics cost nothing', (
     behave(pair, 2, 'hang');
   });
   t.equal(outcome, 'stays');
+  t.end();
+});
+
+void t.test('crm fence race names the half that gets the vote where they are equal', (t) => {
+  const pair = layOutPair({ pdus: 2, links: 1, hasArbitrator: true, hasWatchdogs: false });
+  const node = pair.hatwo.daemon?.node;
+  t.match(node && readNodeFenceRace(node, 6600, 0).cuts, [
+    { verdict: 'haone has the quorum and survives', isSafe: true },
+  ]);
   t.end();
 });
 

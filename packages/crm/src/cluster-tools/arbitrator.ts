@@ -61,9 +61,9 @@ export async function setUpArbitrator(
   }
   const given = await shareCertificate(shell, hosts.value, conf.value);
   if (given !== SHELL_EXIT_OK) return given;
-  const written = await corosyncConfWriteCommand(shell, own.value, text.value);
+  const written = await corosyncConfWriteCommand(shell, own.value, text.value, '');
   if (written !== SHELL_EXIT_OK) return written;
-  const shared = await writeConfOnNodes(shell, hosts.value, changed);
+  const shared = await writeConfOnNodes(shell, hosts.value, changed, '');
   return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
 }
 

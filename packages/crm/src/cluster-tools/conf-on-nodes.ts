@@ -43,6 +43,7 @@ export async function writeConfOnNodes(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
   { path, text }: ShellConfText,
+  next = '; crm corosync reload takes it over',
 ): Promise<ShellExitCode> {
   const others = hosts.filter(({ isLocal }) => !isLocal);
   const conf = parseCorosyncConf(text, path);
@@ -50,7 +51,7 @@ export async function writeConfOnNodes(
   const answers = await onClusterHosts(shell, others, (access) =>
     access.writeFile(path, text, mode),
   );
-  return reportHostAnswers(shell, answers, `${path} is written; crm corosync reload takes it over`);
+  return reportHostAnswers(shell, answers, `${path} is written${next}`);
 }
 
 export async function diffCorosyncConf(

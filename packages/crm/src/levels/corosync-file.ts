@@ -80,12 +80,13 @@ export function reportUnstartableConf(shell: CrmShell, faults: readonly string[]
 
 /**
  * Writes `text` over the file, if a daemon would start with it. What it warned of before is not told
- * again.
+ * again. `next`: what is left to do.
  */
 export async function corosyncConfWriteCommand(
   shell: CrmShell,
   { path, text: before }: ShellConfText,
   text: string,
+  next = '; make it the same on the others, then crm corosync reload',
 ): Promise<ShellExitCode> {
   const parsed = await readStartableConf(shell, { path, text });
   if (!parsed.ok) return reportUnstartableConf(shell, parsed.fault);
@@ -101,9 +102,6 @@ export async function corosyncConfWriteCommand(
     const words = errorMessage(cause);
     return reportShellError(shell, `${path} cannot be written: ${words}`);
   }
-  printShellInfo(
-    shell,
-    `written to ${path} on this node; make it the same on the others, then crm corosync reload`,
-  );
+  printShellInfo(shell, `written to ${path} on this node${next}`);
   return SHELL_EXIT_OK;
 }

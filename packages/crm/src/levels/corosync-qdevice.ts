@@ -37,7 +37,7 @@ function deviceLines(device: QuorumDeviceRecord): readonly string[] {
   return [
     `Arbitrator:  ${host}:${port} (${algorithm})`,
     `Connection:  ${isConnected ? 'connected' : `not connected${why}`}`,
-    `Answer:      ${WORDS[word] ?? word}`,
+    `Answer:      ${isConnected && word === 'none' ? 'none yet' : (WORDS[word] ?? word)}`,
     `Votes:       ${votes}, ${counted ? 'counted' : 'not counted'} here`,
     ...heuristicsLines(device),
   ];

@@ -68,6 +68,7 @@ function layoutCib(layout: Layout): string {
     ),
   );
   const properties = pairs('o', {
+    'no-quorum-policy': 'stop',
     'stonith-timeout': '20s',
     'stonith-watchdog-timeout': hasWatchdogs ? '-1' : '0',
   });

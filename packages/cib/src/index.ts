@@ -181,6 +181,7 @@ export { uniqueCibId } from './read-context.ts';
 export { unreadableOptionValues, verifyConfiguration } from './verify.ts';
 export { verifyCibBootUnits } from './verify-boot.ts';
 export { cibNodeAttributeFault } from './verify-option-values.ts';
+export { verifyXmlText } from './verify-text.ts';
 export { findNonXmlCharacter, formatCib, formatXml, xmlTextOf } from './xml-format.ts';
 export { parseXml, type XmlFault, type XmlLimits } from './xml-parse.ts';
 export {

@@ -6,7 +6,7 @@ import type { XmlElement } from './xml.ts';
 
 const NAME = /^[\p{L}_:][\p{L}\p{N}_:.\-\u00b7]*$/u;
 
-export function checkXmlText(root: XmlElement): readonly CibFault[] {
+export function verifyXmlText(root: XmlElement): readonly CibFault[] {
   return textFaultsIn(root, undefined);
 }
 

@@ -13,7 +13,7 @@ import { verifyCibOptionEffects } from './verify-effects.ts';
 import { verifyMisplacedCibOptions } from './verify-misplaced-options.ts';
 import { verifyCibPlacement } from './verify-placement.ts';
 import { verifyCibReferences } from './verify-references.ts';
-import { checkXmlText } from './verify-text.ts';
+import { verifyXmlText } from './verify-text.ts';
 import { verifyCibIsCarriedOut } from './verify-not-carried-out.ts';
 import { verifyCibAttributeNames } from './verify-attribute-names.ts';
 import { verifyCibOptionValues } from './verify-option-values.ts';
@@ -25,7 +25,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
   const { configuration, faults } = readConfiguration(cib);
   const resources = [...everyResource(configuration.resources)];
   return [
-    ...checkXmlText(cib),
+    ...verifyXmlText(cib),
     ...faults,
     ...verifyCibElements(cib),
     ...verifyCibAccessRules(cib),

@@ -65,3 +65,14 @@ void t.test('a fault that shows in the commit names the line of the file', async
   const replaced = await crm(daemon, ['configure', 'load', 'xml', 'replace', '-'], xml);
   t.match(replaced, { code: 1, err: /^ERROR: -: line 5: o: first="aa": there is no resource/m });
 });
+
+void t.test('a name that XML cannot hold is a fault of its line', async (t) => {
+  const daemon = await fakeDaemon(t);
+  const before = daemon.cib;
+  const script =
+    'primitive a Dummy\nbundle b docker image=x storage storage-mapping id=s so$rce-dir=/a\n';
+  const { code, err } = await crm(daemon, ['--force', 'configure'], script);
+  t.equal(code, 1);
+  t.match(err, /^ERROR: line 2: s: so\$rce-dir="\/a": is no name for an attribute/m);
+  t.equal(daemon.cib, before);
+});

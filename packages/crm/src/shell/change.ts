@@ -3,6 +3,7 @@ import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import {
   changeChild,
   changedCibParts,
+  verifyXmlText,
   type CibFault,
   cibConfigurationElement,
   childElements,
@@ -95,7 +96,10 @@ export async function verifyCibChange(
   if (shell.cibStore !== undefined) return shell.cibStore.verify(edited);
   const texts = cibChangeTexts(edited.before, edited.after);
   const answer = await callDaemonFromShell(shell, 'cib.verify', texts);
-  return answer.ok ? ok(answer.value.faults) : answer;
+  if (answer.ok) return ok(answer.value.faults);
+  // Of a name that XML cannot hold the daemon knows only a place in the text that was sent.
+  const unwritable = verifyXmlText(edited.after);
+  return unwritable.length > 0 ? ok(unwritable) : answer;
 }
 
 /** Sends what has changed since `read`. What others have changed meanwhile stays. */

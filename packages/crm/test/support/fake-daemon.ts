@@ -195,7 +195,8 @@ function changedConfiguration(
 ): Result<XmlElement, RpcFault> {
   const [from, to] = [parseXml(before), parseXml(after)];
   const current = firstChild(cib, 'configuration');
-  if (!from.ok || !to.ok || current === undefined) throw new Error('no configuration');
+  if (!from.ok || current === undefined) throw new Error('no configuration');
+  if (!to.ok) return fail({ code: 'invalid', message: `not XML: ${to.fault.what}` });
   const changed = applyCibChange(current, cibChangeBetween(from.value, to.value));
   if (changed.ok) return changed;
   return fail({ code: 'stale', message: describeCibChangeConflict(changed.fault) });

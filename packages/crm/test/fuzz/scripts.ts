@@ -57,7 +57,7 @@ async function tryScript(
       ? missingObjects(daemon.cib, before, after)
       : [
           ...(daemon.cib === start ? [] : ['a part was committed']),
-          ...(isPlaced(said.err, line, before) ? [] : [`it says: ${said.err}`]),
+          ...(isPlaced(said.err, line, [before, after]) ? [] : [`it says: ${said.err}`]),
         ];
   return strange.map((what) => `line ${line}: ${after}: ${what}`);
 }
@@ -71,19 +71,20 @@ function missingObjects(cib: XmlElement, before: string, after: string): Strange
   ).map(({ id }) => `${id} is another object now`);
 }
 
-/** Each message names a line, and the first the spoilt one, unless another one misses what that made. */
-function isPlaced(said: string, line: number, before: string): boolean {
+/** Each message names a line, and the first the spoilt one, unless another one misses what that made, or makes the same. */
+function isPlaced(said: string, line: number, forms: readonly string[]): boolean {
   const errors = said.split('\n').filter((each) => /^ERROR: (?!nothing was committed)/.test(each));
   const [first = ''] = errors;
   const named = new Set(first.split(/[^\w-]+/));
   return (
     errors.every((each) => isSentence(each) && /^ERROR: line \d+: /.test(each)) &&
-    (first.startsWith(`ERROR: line ${line}: `) || idsMadeBy(before).some((id) => named.has(id)))
+    (first.startsWith(`ERROR: line ${line}: `) ||
+      forms.flatMap(idsMadeBy).some((id) => named.has(id)))
   );
 }
 
 /** Of the object, and of the sets in it that other lines may take: `$id=o`, `$n:fake=1`. */
 function idsMadeBy(line: string): readonly string[] {
-  const made = line.matchAll(/^\w+ (?:\d+: )?([\w-]+)|\$(?:id=)?([\w-]+)/g);
+  const made = line.matchAll(/^\w+ (?:\d+: )?([\w-]+)|(?:\$(?:id=)?|\bid="?)([\w-]+)/g);
   return Array.from(made, ([, object, set]) => object ?? set ?? '');
 }

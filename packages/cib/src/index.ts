@@ -12,7 +12,7 @@ export {
   changeCibWithAcl,
   describeAclRefusal,
 } from './access/refusal.ts';
-export { isSecretPair, maskCibSecrets } from './access/secrets.ts';
+export { cibSecretValues, isSecretPair, maskCibSecrets } from './access/secrets.ts';
 export { aclVisibleCib } from './access/visible.ts';
 export { cibBundleCounts } from './bundle-counts.ts';
 export { parseRuleDate } from './calendar.ts';

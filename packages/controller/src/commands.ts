@@ -93,6 +93,9 @@ export type FenceHistoryEntry = {
   /** The incarnation of the node that runs it; after a restart the node knows nothing of it. */
   readonly originLife: string;
   readonly byHand: boolean;
+  /** Why it was ordered; absent where an older member has made the entry. */
+  readonly reason?: string;
+  /** The reason while it is pending, then how it ended. */
   readonly detail: string;
   /** What is being done about it, while it is pending. */
   readonly progress: ReplicatedFenceProgress | null;

@@ -60,6 +60,8 @@ type Need = { readonly right: 'read' | 'write'; readonly section?: 'status' | 'c
 const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'cib.history': { right: 'read', section: 'configuration' },
   'cib.confirm': { right: 'write', section: 'configuration' },
+  'cib.refusals': { right: 'read', section: 'configuration' },
+  'cib.refused': { right: 'write', section: 'configuration' },
   'decision.list': { right: 'read', section: 'status' },
   'decision.query': { right: 'read', section: 'status' },
   explain: { right: 'read', section: 'status' },

@@ -8,6 +8,7 @@ import type { NodeMachine } from '@holdfast/node';
 import type { ApiAccess } from './api-access.ts';
 import { attributeUpdateRefusal, visibleAttributes } from './attribute-access.ts';
 import type { DaemonCibReading } from './cib-document.ts';
+import { isMemberReportAttribute } from './member-reports.ts';
 
 type Viewer = { readonly access: ApiAccess; readonly reading: DaemonCibReading };
 
@@ -51,8 +52,8 @@ export function apiAttributes(
   name: string | undefined,
   { access, reading }: Viewer,
 ): readonly AttributeRecord[] {
-  const wanted = attributeRecords(attributesHere(node.controller)).filter(
-    (each) => name === undefined || each.name === name,
+  const wanted = attributeRecords(attributesHere(node.controller)).filter((each) =>
+    name === undefined ? !isMemberReportAttribute(each.name) : each.name === name,
   );
   if (access.kind === 'full') return wanted;
   const shown = wanted.filter(({ isPrivate }) => !isPrivate);

@@ -48,6 +48,7 @@ export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
     state: fence.state,
     origin: fence.origin,
     tried: fence.tried,
+    ...(fence.reason === undefined ? {} : { reason: fence.reason }),
     detail: fence.detail,
     progress: fence.progress,
     devices: fence.devices,

@@ -14,36 +14,28 @@ import {
   formatCibVersion,
   formatXml,
   newXmlElement,
-  cibNodeAttributeFault,
   type XmlElement,
 } from '@holdfast/cib';
-import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
+import type { OperatorAnswer } from '@holdfast/controller';
 import {
   type Caller,
   type Handler,
   type MethodName,
   type Methods,
-  type Receipt,
   type RpcFault,
 } from '@holdfast/ipc';
 import { readNodeFenceRace, readNodeMachine, readNodeShutdown } from '@holdfast/node';
 import { type Runners, unitsAtBoot } from '@holdfast/runners';
 import { type ApiAccess, apiAccessOf, apiAccessRefusal, visibleApiCib } from './api-access.ts';
+import { parseApiChange, verifyApiChange } from './api-changes.ts';
 import {
-  type EditedConfiguration,
-  parseApiChange,
-  readApiChange,
-  readApiReplacement,
-  verifyApiChange,
-} from './api-changes.ts';
+  changeApiConfiguration,
+  replaceApiConfiguration,
+  requestApiChange,
+  setApiNodeAttribute,
+} from './api-commits.ts';
 import { apiAttributes, attributeRequestOf } from './api-attributes.ts';
-import { nodeAttributeRefusal } from './attribute-access.ts';
-import {
-  apiChangeNote,
-  apiCibHistory,
-  apiCibVersion,
-  seeLostConfigurations,
-} from './api-versions.ts';
+import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './api-versions.ts';
 import { apiDecision } from './api-decisions.ts';
 import { composeDaemonCib, toolCibFor } from './cib-document.ts';
 import { directOperation } from './api-resource-run.ts';
@@ -52,6 +44,7 @@ import { toApiFault } from './faults.ts';
 import { apiQuorumDevice, reloadCorosyncConf } from './quorum-answers.ts';
 import { apiFenceHistory, apiFencingStatus, serveFenceDrill } from './api-fencing.ts';
 import { maskMetadataSecrets, redactApiAnswer } from './secrets.ts';
+import { apiRefusals, recordRefusal } from './refused-changes.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { NodeDriver } from './node-driver.ts';
 
@@ -100,12 +93,12 @@ const ANSWERS: Answers = {
     if (isRead === true) seeLostConfigurations(world, access);
     return apiCibVersion(world.parts.disk.versions, access, name);
   },
-  'cib.confirm': (parts, { user }) => change(parts, { kind: 'confirm-changes', user }),
-  'cib.replace': (parts, { base, xml, user, ...note }) => {
-    const read = readApiReplacement(parts, { base, xml });
-    if (!read.ok) return read;
-    const about = { base, root: read.value, user, note: apiChangeNote(note) };
-    return change(parts, { kind: 'replace-configuration', ...about });
+  'cib.confirm': (parts, { user }) => requestApiChange(parts, { kind: 'confirm-changes', user }),
+  'cib.replace': replaceApiConfiguration,
+  'cib.refusals': ({ world, access }) => ok({ refusals: apiRefusals(world.parts.node, access) }),
+  'cib.refused': async ({ world }, { code, reasons, ...about }) => {
+    await recordRefusal(world, about, code, reasons);
+    return ok({ outcome: 'recorded' });
   },
   'cib.verify': (parts, texts) => {
     const edited = parseApiChange(texts);
@@ -116,16 +109,7 @@ const ANSWERS: Answers = {
     const edited = parseApiChange({ before, after });
     return edited.ok ? changeApiConfiguration(parts, edited.value, about) : edited;
   },
-  'node.attribute': (parts, params) => {
-    const { node, name, value } = params;
-    const table = attributesHere(parts.world.parts.node.controller);
-    const refusal = nodeAttributeRefusal(parts.access, parts.reading, table, params);
-    if (refusal !== undefined) return fail(refusal);
-    const fault = value === null ? undefined : cibNodeAttributeFault(name, value);
-    return fault === undefined
-      ? change(parts, { kind: 'set-attribute', ...params, node: nodeName(node) })
-      : fail({ code: 'invalid', message: `${node}: ${name}="${value ?? ''}": ${fault.what}` });
-  },
+  'node.attribute': setApiNodeAttribute,
   'attribute.update': async ({ world, access, reading }, params) => {
     const update = attributeRequestOf(world.parts.node, params, { access, reading });
     return update.ok
@@ -137,7 +121,7 @@ const ANSWERS: Answers = {
   'attribute.refresh': async ({ world }) =>
     outcome(await world.request({ kind: 'update-attributes', update: { kind: 'refresh' } })),
   'resource.cleanup': (parts, { resource, node, operation, intervalMs = 0, onlyFailed }) =>
-    change(parts, {
+    requestApiChange(parts, {
       kind: 'cleanup',
       resource,
       node: node === undefined ? undefined : nodeName(node),
@@ -232,39 +216,6 @@ function withCallerName<Params>(params: Params, { user }: Caller): Params {
 
 function findSection(root: XmlElement, section: string): XmlElement | undefined {
   return firstChild(root, section) ?? firstChild(firstChild(root, 'configuration'), section);
-}
-
-export async function changeApiConfiguration(
-  parts: Pick<CallParts, 'world' | 'access' | 'reading'>,
-  edited: EditedConfiguration,
-  { user, ...note }: Omit<Methods['cib.change']['params'], 'before' | 'after'>,
-): Promise<Result<Receipt, RpcFault>> {
-  const read = readApiChange(parts, edited);
-  if (!read.ok) return read;
-  const about = { change: read.value, user, note: apiChangeNote(note) };
-  return change(parts, { kind: 'change-configuration', ...about });
-}
-
-async function change(
-  { world }: Pick<ApiParts, 'world'>,
-  request: OperatorRequest,
-): Promise<Result<Receipt, RpcFault>> {
-  const answer = await world.request(request);
-  switch (answer.kind) {
-    case 'receipt':
-      return ok(answer.receipt);
-    case 'outcome': {
-      const { cib, isDurable } = readNodeMachine(world.parts.node);
-      return ok({
-        version: formatCibVersion(cib.version),
-        storedOn: [],
-        durable: isDurable,
-        warnings: [],
-      });
-    }
-    case 'fault':
-      return fail(toApiFault(answer.fault));
-  }
 }
 
 function outcome(answer: OperatorAnswer): Result<{ readonly outcome: string }, RpcFault> {

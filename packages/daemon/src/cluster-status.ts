@@ -13,7 +13,7 @@ import { readNodeFencerActivity, readNodeMachine, readNodeResourceRetries } from
 import type { RingCryptoStatus, RingThreadStatus } from '@holdfast/ring-thread';
 import type { RingProtocolStatus } from '@holdfast/totem';
 import { unconfirmedCommitWarnings } from './api-versions.ts';
-import { peersDiskWarnings } from './disk-news.ts';
+import { memberDiskTroubles, peersDiskWarnings } from './disk-news.ts';
 import { daemonTimeConflicts } from './time-conflicts.ts';
 import {
   daemonTwoNodeFencingWarning,
@@ -53,10 +53,12 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       state: ring.state,
       members: ring.members.map(nameOf),
       addresses: addressesOf(configured),
-      links: linkRecords(links, nameOf),
+      links: linkRecords(world, links, nameOf),
     },
     quorum,
     lost: world.lostNodes.list(),
+    quorumSinceMs: world.changeTimes.quorumSinceMs,
+    disks: memberDiskTroubles(world.parts.node, reading.cib),
     controller: reading.activity,
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),
@@ -87,16 +89,23 @@ function addressesOf({ addresses }: DaemonConfiguration): readonly string[] {
 }
 
 function linkRecords(
+  { parts, changeTimes }: NodeDriver,
   { paths }: LinksStatus,
   nameOf: (id: number) => string,
 ): ClusterStatus['ring']['links'] {
-  return paths.map(({ link, peer, state, rttMs, downs }) => ({
-    link,
-    node: nameOf(peer),
-    state,
-    rttMs: rttMs?.mean ?? null,
-    downs,
-  }));
+  return paths.map(({ link, peer, state, rttMs, downs }) => {
+    const ends = parts.confFile.configured.addresses.find((each) => each.link === link);
+    return {
+      link,
+      node: nameOf(peer),
+      state,
+      rttMs: rttMs?.mean ?? null,
+      downs,
+      address: ends?.peers.get(peer)?.address ?? '',
+      localAddress: ends?.bind.address ?? '',
+      sinceMs: changeTimes.linkSinceMs(link, peer),
+    };
+  });
 }
 
 /** Settings that do not count as they are written; `crm verify` names them all. */

@@ -21,9 +21,9 @@ import type {
   ToolSocketClient,
 } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
-import { changeApiConfiguration } from './api.ts';
 import { apiAccessOf } from './api-access.ts';
 import { type EditedConfiguration, verifyApiChange } from './api-changes.ts';
+import { changeApiConfiguration } from './api-commits.ts';
 import { composeDaemonCib } from './cib-document.ts';
 import type { NodeDriver } from './node-driver.ts';
 

@@ -2,7 +2,7 @@
  * Decisions on this node's disk, each with the CIB that it was made from: two files, the record and the packed
  * input. They help people; whoever needs the room more gets it.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -83,6 +83,8 @@ export class DecisionFiles {
 
   /** A full disk needs its room for the configuration: all go. */
   makeRoom(): void {
+    if (existsSync(this.#folder))
+      this.#log(note('warning', 'decisions', 'the kept decisions are deleted: the disk is full'));
     rmSync(this.#folder, { recursive: true, force: true });
     // Numbers go on: nobody is to find another decision under one that he knows.
     this.#kept = this.#kept?.slice(-1).map(({ number }) => ({ number, bytes: 0 }));

@@ -2,16 +2,29 @@
  * A node whose state disk fails reports it to the others, for their screens. It is a transient attribute,
  * which members of every version carry and bring into new views.
  */
-import { nodeName } from '@holdfast/base';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { nodeName, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
+import type { DiskTroubleRecord } from '@holdfast/ipc';
+import type { NodeMachine } from '@holdfast/node';
+import {
+  publishMemberReport,
+  readMemberReports,
+  reportText,
+  reportTime,
+} from './member-reports.ts';
 import type { NodeDriver } from './node-driver.ts';
 
 const ATTRIBUTE = 'holdfast-disk';
 
 /** To be called whenever the disk was tried; what could not be sent is sent again the next time. */
 export function reportDaemonDiskFaults(
+  folder: string,
   worldNow: () => NodeDriver | undefined,
 ): (trouble: string | undefined) => void {
+  // Found now: later the disk may hang.
+  const mountPoint = mountPointOf(folder);
   let told: string | undefined;
   let isAsking = false;
   return (trouble) => {
@@ -22,11 +35,36 @@ export function reportDaemonDiskFaults(
     const node = nodeName(world.parts.confFile.configured.self.name);
     const value = trouble ?? null;
     const change = { node, name: ATTRIBUTE, value, lifetime: 'reboot', user: 'holdfast' } as const;
+    const report = { folder, mountPoint, sinceMs: wallClockNow() };
+    void publishMemberReport(world, 'disk', trouble === undefined ? null : report);
     void world.request({ kind: 'set-attribute', ...change }).then(({ kind }) => {
       isAsking = false;
       if (kind === 'outcome') told = trouble;
     });
   };
+}
+
+function mountPointOf(folder: string): string {
+  let path = folder;
+  while (!existsSync(path)) path = dirname(path);
+  path = realpathSync(path);
+  const { dev } = statSync(path);
+  while (path !== dirname(path) && statSync(dirname(path)).dev === dev) path = dirname(path);
+  return path;
+}
+
+/** Of all members, this one included. */
+export function memberDiskTroubles(
+  machine: NodeMachine,
+  { status }: Cib,
+): readonly DiskTroubleRecord[] {
+  return status.nodes.flatMap(({ name, transientAttributes }) => {
+    const trouble = transientAttributes[ATTRIBUTE];
+    if (trouble === undefined) return [];
+    const { folder, mountPoint, sinceMs } = readMemberReports(machine, 'disk').get(name) ?? {};
+    const place = { folder: reportText(folder), mountPoint: reportText(mountPoint) };
+    return [{ node: name, trouble, ...place, sinceMs: reportTime(sinceMs) }];
+  });
 }
 
 /** What other members have said of their disks. */

@@ -204,7 +204,7 @@ async function openRing(
         note('error', 'ring-refused', `${count} messages were refused by the ring: ${why}`),
       );
     },
-    onLink: () => undefined,
+    onLink: (event) => life.world?.changeTimes.onLink(event, wallClockNow()),
     onNote: log.write,
     onBroken: life.onBroken,
   });
@@ -249,7 +249,7 @@ function openWorld(
   const stateDisk = new StateDisk(
     paths,
     life.log.write,
-    reportDaemonDiskFaults(() => life.world),
+    reportDaemonDiskFaults(paths.state, () => life.world),
   );
   const node = openNodeMachine(configured, left, drivers.guard?.promisedMs);
   const world = new NodeDriver({

@@ -27,13 +27,14 @@ import type { QuorumAsk } from '@holdfast/quorum';
 import type { RingThread } from '@holdfast/ring-thread';
 import { type Runners, writeAgentSecret } from '@holdfast/runners';
 import type { DaemonAlertCaller } from './alert-caller.ts';
-import { DAEMON_FENCE_HISTORY_FILE, DAEMON_QUORUM_RECORD_FILE } from './load-state.ts';
+import { ChangeTimes } from './change-times.ts';
 import type { DaemonConfFile } from './conf-file.ts';
 import type { DecisionRecorder } from './decision-recorder.ts';
 import type { DaemonWatchdogGuard } from './guard.ts';
 import type { KeptAttributesFile } from './kept-attributes.ts';
 import type { DaemonLog } from './log.ts';
 import { LostNodes } from './lost-nodes.ts';
+import { persistNodeRecord } from './persist-records.ts';
 import { DaemonQdeviceConnection } from './qdevice-connection.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { SchedulerWorker } from './scheduler-worker.ts';
@@ -76,6 +77,7 @@ export class NodeDriver {
   /** For readers: what the machines hold, never to be written from outside. */
   readonly parts: NodeDriverParts;
   readonly lostNodes = new LostNodes();
+  readonly changeTimes = new ChangeTimes(wallClockNow());
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly #qdevice: DaemonQdeviceConnection;
@@ -151,6 +153,7 @@ export class NodeDriver {
 
   #take(input: NodeInput): void {
     for (const effect of stepNode(this.parts.node, input, this.now())) this.#onNodeEffect(effect);
+    this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
   }
 
   #onNodeEffect(effect: NodeEffect): void {
@@ -168,7 +171,7 @@ export class NodeDriver {
       case 'persist-quorum':
       case 'persist-fences':
       case 'persist-attributes':
-        this.#keep(effect);
+        persistNodeRecord(this.parts, effect);
         return;
       case 'fenced-alive':
         this.parts.attributes.remove();
@@ -255,21 +258,6 @@ export class NodeDriver {
       case 'alert':
         this.lostNodes.onEvent(effect.event, wallClockNow());
         alerts.tell(effect.event, node.controller.store.configuration.alerts);
-        return;
-    }
-  }
-
-  #keep(effect: Extract<NodeEffect, { kind: `persist-${string}` }>): void {
-    const { disk, attributes } = this.parts;
-    switch (effect.kind) {
-      case 'persist-quorum':
-        disk.keep(DAEMON_QUORUM_RECORD_FILE, `${JSON.stringify(effect.record)}\n`);
-        return;
-      case 'persist-fences':
-        disk.keep(DAEMON_FENCE_HISTORY_FILE, effect.text);
-        return;
-      case 'persist-attributes':
-        attributes.write(effect.attributes);
         return;
     }
   }

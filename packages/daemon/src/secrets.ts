@@ -1,9 +1,8 @@
 /** Answers other than the CIB, for those who may only read. */
 import { isSecretName, redactSecretValues, SECRET_MASK } from '@holdfast/base';
 import {
-  everyElement,
+  cibSecretValues,
   formatXml,
-  isSecretPair,
   parseXml,
   withAttributes,
   withChildren,
@@ -32,9 +31,7 @@ function maskDefaults(element: XmlElement, isSecret: boolean): XmlElement {
 
 /** An answer whose sentences hold none of the secrets that are in `cib`. Names and single words stay. */
 export function redactApiAnswer<Value>(answer: Value, cib: XmlElement): Value {
-  const secrets = [...everyElement(cib)]
-    .filter(isSecretPair)
-    .map(({ attributes }) => attributes['value'] ?? '');
+  const secrets = cibSecretValues(cib);
   const redact = (value: unknown): unknown => {
     if (typeof value === 'string')
       return value.includes(' ') ? redactSecretValues(value, secrets) : value;

@@ -103,7 +103,7 @@ export class StateDisk {
       });
       if (effect.kind === 'disk-commit' || effect.kind === 'disk-store')
         await this.versions.keep(join(this.#folder, DAEMON_CIB_FILE), this.#cib.stored ?? '');
-    });
+    }, effect.kind !== 'disk-discard');
   }
 
   /** Keeps a record; nobody waits for it. */
@@ -126,12 +126,13 @@ export class StateDisk {
       this.#judge('a write does not come back');
   }
 
-  #enqueue(act: () => Promise<void>): Promise<string | undefined> {
+  /** `isProof`: its success shows that the disk takes writes. A file can be removed from a full one. */
+  #enqueue(act: () => Promise<void>, isProof = true): Promise<string | undefined> {
     const done = this.#queue.then(async () => {
       this.#busySince = performance.now();
       const fault = await this.#attempt(act);
       this.#busySince = undefined;
-      this.#judge(fault);
+      if (isProof || fault !== undefined) this.#judge(fault);
       return fault;
     });
     this.#queue = done.then(() => undefined);

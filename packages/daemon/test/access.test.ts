@@ -186,6 +186,20 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await crm('configure delete db', ann), { code: 77, err: /remove <primitive id="db"/ });
   t.match(await crm('-F fence confirm haone', ann), { code: 77, err: /right to write \/cib/ });
   t.match(await crm('node standby', ann), { code: 77, err: /no access rule/ });
+  await until(
+    async () => (await crm('explain commit', ann)).out.includes('standby'),
+    'it is on record',
+  );
+  t.match(await crm('explain commit', ann), {
+    code: 0,
+    out: /by ann on haone was refused[^]*no access rule/,
+  });
+  for (const topic of ['fence', 'quorum', 'stop', 'commit', 'failover'])
+    t.match(
+      await crm(`explain ${topic}`, bob),
+      { code: 77, out: /^$/ },
+      `bob is told nothing of ${topic}`,
+    );
   const query = await tool(ann, 'cibadmin', '-Q');
   t.match(query, { code: 0, out: /community/ });
   t.notMatch(query.out, SECRET);
@@ -196,6 +210,15 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await tool(bob, 'cibadmin', '-Q'), { code: 4, err: /no rule lets you see anything/ });
   const cluster = { uid: idIn('passwd', 'hacluster'), gid };
   t.match(await tool(cluster, 'cibadmin', '-Q'), { code: 0, out: SECRET }, 'no rule for it');
+
+  t.match(await crm('configure role blind deny ref:db read xpath:/cib'), { code: 0 });
+  t.match(await crm('configure delete ann'), { code: 0 });
+  t.match(await crm('configure acl_target ann blind'), { code: 0 });
+  t.match(await crm('configure colocation c inf: db gone'), { code: 1 });
+  t.match((await crm('explain commit')).out, 'db gone');
+  const hidden = await crm('explain commit --all', ann);
+  t.match(hidden, { code: 0, out: 'access rules hide the reason' });
+  t.notMatch(hidden.out, /\bdb\b/, 'a refusal does not show her what is denied');
 
   t.match(await crm('configure delete ann'), { code: 0 });
   t.match(await crm('status', ann), { code: 77, err: /no rule lets you see anything/ }, 'at once');

@@ -45,7 +45,7 @@ void t.test('decisions are found again, also by the next daemon', async (t) => {
   t.same(await next.list(), []);
   await next.keep(MADE, [], '<cib/>');
   t.same((await next.list())[0]?.number, 3, 'no number stands for two');
-  t.same(told, []);
+  t.same(told, ['the kept decisions are deleted: the disk is full']);
 });
 
 void t.test('a disk that refuses them is told of once, and holds up nothing', async (t) => {

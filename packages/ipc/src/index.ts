@@ -2,6 +2,13 @@ export type { SocketOwner } from './bind.ts';
 export { checkParams, checkResult } from './check.ts';
 export { type Client, connect, connectAsUser } from './client.ts';
 export { type FaultCode, IpcError, type RpcFault } from './faults.ts';
+export type {
+  FenceCut,
+  FencePath,
+  FenceRace,
+  FenceRecord,
+  FencingStatus,
+} from './fence-records.ts';
 export { MESSAGE_BYTES_MAX } from './framing.ts';
 export type {
   AttributeRecord,
@@ -14,17 +21,13 @@ export type {
   QuorumDeviceRecord,
   ConfChangeRecord,
   DecisionRecord,
-  FenceCut,
-  FencePath,
-  FenceRace,
-  FenceRecord,
-  FencingStatus,
   LinkRecord,
   Methods,
   Receipt,
   ReloadReport,
   RpcStopProgress,
 } from './methods.ts';
+export type { DiskTroubleRecord, RefusalRecord } from './member-reports.ts';
 export { socketPath, socketPathFor, type SocketChoice } from './paths.ts';
 export { READING_METHODS } from './reading-methods.ts';
 export { isMethodName, METHOD_NAMES, type MethodName } from './schemas.ts';

@@ -2,6 +2,8 @@
  * What a client may ask of the daemon: JSON-RPC 2.0 method name → parameters and result.
  * One table; the schemas beside it check both ways.
  */
+import type { FenceRace, FenceRecord, FencingStatus } from './fence-records.ts';
+import type { DiskTroubleRecord, RefusalRecord } from './member-reports.ts';
 
 /** How far a change got before its asker was answered. */
 export type Receipt = {
@@ -62,6 +64,13 @@ export type Methods = {
   'cib.verify': {
     params: { before: string; after: string };
     result: { faults: readonly RpcCibFault[] };
+  };
+  /** The last change that each member has refused, the newest first. */
+  'cib.refusals': { params: Record<string, never>; result: { refusals: readonly RefusalRecord[] } };
+  /** A client has refused a change itself and not sent it: `cib.refusals` is to have it, too. */
+  'cib.refused': {
+    params: { code: 'invalid' | 'stale'; reasons: readonly string[]; words: string; user: string };
+    result: { outcome: string };
   };
   /** Set or remove (null) a node attribute: `forever` in the configuration, `reboot` in the status. */
   'node.attribute': {
@@ -289,6 +298,11 @@ export type LinkRecord = {
   readonly rttMs: number | null;
   /** How often it went down since the start. */
   readonly downs: number;
+  /** Of the other node, and of this one. Absent, here and below: an older daemon. */
+  readonly address?: string;
+  readonly localAddress?: string;
+  /** When it last went up or down; else when the daemon started. */
+  readonly sinceMs?: number;
 };
 
 export type ReloadReport = {
@@ -306,85 +320,6 @@ export type ConfChangeRecord = {
   readonly to: string;
   /** `now`: in force with the reload; `restart`: when holdfastd is started again. */
   readonly effect: 'now' | 'restart';
-};
-
-export type FenceRecord = {
-  readonly id: string;
-  readonly target: string;
-  readonly action: string;
-  readonly state: 'pending' | 'done' | 'failed' | 'withdrawn';
-  /** The node whose fencer does it; those in `tried` could not. */
-  readonly origin: string;
-  readonly tried: readonly string[];
-  /** What the fencer is doing or why it failed, in words. */
-  readonly detail: string;
-  /** What is being done now, and until when at most; null: nothing. */
-  readonly progress: { readonly words: string; readonly untilMs: number | null } | null;
-  readonly devices: readonly string[];
-  readonly startedAtMs: number;
-  readonly endedAtMs: number | null;
-};
-
-/** One way to fence a node: this device, used from that node. */
-export type FencePath = {
-  readonly target: string;
-  readonly device: string;
-  readonly executor: string;
-  /** When it was good for the last time; null: never. */
-  readonly goodAtMs: number | null;
-  /** The last try, whenever it was: null for none. */
-  readonly last: {
-    readonly kind: 'asked' | 'cycled';
-    readonly isGood: boolean;
-    readonly words: string;
-    readonly tookMs: number;
-    readonly atMs: number;
-  } | null;
-};
-
-export type FencingStatus = {
-  readonly targets: readonly {
-    readonly node: string;
-    /** Devices level by level; all of a level must succeed. */
-    readonly levels: readonly (readonly string[])[];
-    /** Failed fences in a row; null: the last one succeeded, or there was none. */
-    readonly attempts: {
-      readonly failures: number;
-      readonly reason: string;
-      /** Null: given up until something changes. */
-      readonly nextAtMs: number | null;
-    } | null;
-    /** It is a member again, and something on its way may still switch it off. */
-    readonly isHeld: boolean;
-    /** How long it takes at most, in ms. */
-    readonly budgetMs: number;
-  }[];
-  readonly paths: readonly FencePath[];
-};
-
-/** What each possible cut of the ring comes to. */
-export type FenceRace = {
-  readonly cuts: readonly FenceCut[];
-  /** What was left out, or holds for all of it. */
-  readonly notes: readonly string[];
-};
-
-export type FenceCut = {
-  readonly sides: readonly (readonly string[])[];
-  readonly shots: readonly {
-    readonly by: string;
-    readonly target: string;
-    readonly devices: readonly string[];
-    /** From the cut to the command at the first device, in ms. */
-    readonly leastMs: number;
-    readonly mostMs: number;
-    /** How long the devices may take. */
-    readonly timeoutMs: number;
-  }[];
-  readonly survivors: readonly string[];
-  /** One sentence: who survives, and what it depends on. */
-  readonly verdict: string;
-  readonly isSafe: boolean;
 };
 
 export type QuorumDeviceRecord = {
@@ -438,6 +373,10 @@ export type ClusterStatus = {
   };
   /** Nodes that are gone, since when; those alone that the daemon has seen go. Absent: an older daemon. */
   readonly lost?: readonly { readonly node: string; readonly sinceMs: number }[];
+  /** When quorum was last gained or lost; else when the daemon started. Absent, here and below: an older daemon. */
+  readonly quorumSinceMs?: number;
+  /** Members that cannot write their state. */
+  readonly disks?: readonly DiskTroubleRecord[];
   /** `idle`, `scheduling`, `transition`, `joining`, `waiting`. */
   readonly controller: string;
   /** Sentences an operator must see: plain datagrams, fencing disabled, a fence that keeps failing. */

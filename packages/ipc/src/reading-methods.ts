@@ -5,6 +5,7 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'attribute.query',
   'cib.history',
   'cib.query',
+  'cib.refusals',
   'cib.version',
   'fence.history',
   'fence.status',

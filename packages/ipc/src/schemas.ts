@@ -70,6 +70,12 @@ const cibVersion = record({
   isCurrent: flag,
 });
 
+const refusal = record({
+  ...textFields('node', 'user', 'words', 'code', 'version'),
+  atMs: count,
+  reasons: texts,
+});
+
 const decision = record({
   ...textFields('node', 'why', 'version'),
   number: count,
@@ -99,6 +105,11 @@ export const RPC_METHOD_SCHEMAS: {
   'cib.version': {
     params: record({ name: word, isRead: flag }, ['isRead']),
     result: record({ name: text, xml: text }),
+  },
+  'cib.refusals': { params: nothing, result: record({ refusals: list(refusal) }) },
+  'cib.refused': {
+    params: record({ code: oneOf('invalid', 'stale'), reasons: texts, words: text, user: word }),
+    result: outcome,
   },
   'node.attribute': {
     params: record({ node: word, name: word, value, lifetime, user: word }),

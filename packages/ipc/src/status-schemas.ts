@@ -10,15 +10,18 @@ import {
 
 const { text, texts, count, flag } = RPC_SCHEMA;
 
-const fenceRecord = record({
-  ...textFields('id', 'target', 'action', 'origin', 'detail'),
-  state: oneOf('pending', 'done', 'failed', 'withdrawn'),
-  tried: texts,
-  progress: orNull(record({ words: text, untilMs: orNull(count) })),
-  devices: texts,
-  startedAtMs: count,
-  endedAtMs: orNull(count),
-});
+const fenceRecord = record(
+  {
+    ...textFields('id', 'target', 'action', 'origin', 'reason', 'detail'),
+    state: oneOf('pending', 'done', 'failed', 'withdrawn'),
+    tried: texts,
+    progress: orNull(record({ words: text, untilMs: orNull(count) })),
+    devices: texts,
+    startedAtMs: count,
+    endedAtMs: orNull(count),
+  },
+  ['reason'],
+);
 
 const fencingStatus = record({
   targets: list(
@@ -82,13 +85,18 @@ const clusterStatus = record(
       members: texts,
       addresses: texts,
       links: list(
-        record({
-          link: count,
-          node: text,
-          state: { enum: ['up', 'down', 'no-interface'] },
-          rttMs: orNull({ type: 'number' }),
-          downs: count,
-        }),
+        record(
+          {
+            link: count,
+            node: text,
+            state: { enum: ['up', 'down', 'no-interface'] },
+            rttMs: orNull({ type: 'number' }),
+            downs: count,
+            ...textFields('address', 'localAddress'),
+            sinceMs: count,
+          },
+          ['address', 'localAddress', 'sinceMs'],
+        ),
       ),
     }),
     quorum: record({
@@ -102,11 +110,15 @@ const clusterStatus = record(
       device: orNull(record({ votes: count, counted: { type: 'boolean' } })),
     }),
     lost: list(record({ node: text, sinceMs: count })),
+    quorumSinceMs: count,
+    disks: list(
+      record({ ...textFields('node', 'trouble', 'folder', 'mountPoint'), sinceMs: orNull(count) }),
+    ),
     controller: text,
     warnings: texts,
     counters: { type: 'object', additionalProperties: { type: 'number' } },
   },
-  ['lost'],
+  ['lost', 'quorumSinceMs', 'disks'],
 );
 
 export const RPC_STATUS_SCHEMAS = { fenceRecord, fencingStatus, fenceRace, clusterStatus } as const;

@@ -29,8 +29,11 @@ const JOIN_GAP_SHARE = 5;
 
 /** The view may be over: ask who is there. Nothing of the old ring is delivered or sent from here on. */
 export function enterGather(state: RingState, reason: string): void {
-  if (state.phase.kind === 'operational')
-    emitTotemNote(state, 'info', 'gather', `looking for members: ${reason}`);
+  if (state.phase.kind === 'operational') {
+    // `crm explain failover` reads the time.
+    const silence = `the last token came ${Math.round(state.now - state.tokenSeenAt)} ms ago`;
+    emitTotemNote(state, 'info', 'gather', `looking for members: ${reason}; ${silence}`);
+  }
   state.counters.gathers += 1;
   state.processors.add(state.config.self);
   state.failed.delete(state.config.self);

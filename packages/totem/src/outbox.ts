@@ -89,6 +89,7 @@ export function emitTotemNote(
 
 export function setRingTimer(state: RingState, name: keyof RingTimers, wait: Milliseconds): void {
   state.timers[name] = instantAfter(state.now, wait);
+  if (name === 'token') state.tokenSeenAt = state.now;
 }
 
 export function cancelRingTimers(state: RingState, ...names: readonly (keyof RingTimers)[]): void {

@@ -191,6 +191,8 @@ export type RingState = {
   failed: Set<NodeId>;
   consensus: Set<NodeId>;
   joinSentAt: Instant;
+  /** When the token last showed that all members are there. */
+  tokenSeenAt: Instant;
   /** The view is void after a freeze: nothing more of the old ring is taken in. */
   isVoid: boolean;
   /** What comes before this instant was sent while this node was frozen (T1.57), and says what is over. */
@@ -283,6 +285,7 @@ export function ring(
     failed: new Set(),
     consensus: new Set(),
     joinSentAt: now,
+    tokenSeenAt: now,
     isVoid: false,
     deafUntil: undefined,
     voidUpTo: 0,

@@ -1,6 +1,6 @@
 /** What those who may only read do not see. */
 import { isSecretName, SECRET_MASK } from '@holdfast/base';
-import { withAttributes, withChildren } from '../xml-walk.ts';
+import { everyElement, withAttributes, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 
 /** They are made from all parameters: whoever has one can try passwords against it. */
@@ -24,4 +24,11 @@ export function maskElementSecret(element: XmlElement): XmlElement {
 
 export function isSecretPair({ name, attributes }: XmlElement): boolean {
   return name === 'nvpair' && isSecretName(attributes['name'] ?? '');
+}
+
+/** The values of all secret parameters below this element. */
+export function cibSecretValues(root: XmlElement): readonly string[] {
+  return [...everyElement(root)]
+    .filter(isSecretPair)
+    .map(({ attributes }) => attributes['value'] ?? '');
 }

@@ -49,6 +49,7 @@ export function onFenceBegin(
     tried: [],
     originLife: state.replica.incarnations.get(origin) ?? '',
     byHand,
+    reason,
     detail: reason,
     progress: null,
     devices: [],

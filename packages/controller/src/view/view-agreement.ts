@@ -33,7 +33,8 @@ import { abandonDcTransition } from '../dc/transition-runner.ts';
 import { takeOverOperations, joinOfferOperations } from '../operations/operations-under-way.ts';
 import { restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
 import { missingFenceRecords } from '../fencing/fence-history.ts';
-import { markMember, markNodeAbsent, markNodeDown, wasFenced } from './replica.ts';
+import { recordAbsentNode } from './lost-node.ts';
+import { markMember, markNodeDown, wasFenced } from './replica.ts';
 import { discardProposals } from '../configuration/proposal-batches.ts';
 import { answerReplacedChanges, answerLostRequests } from '../configuration/proposals.ts';
 import type { ViewMembership, JoinOfferQuorum } from '../inputs-and-effects.ts';
@@ -295,7 +296,7 @@ function admitMembers(state: ControllerState, offers: ReadonlyMap<NodeId, ViewOf
     const offer = offers.get(id);
     if (offer === undefined) {
       if (wasFenced(replica, name)) markNodeDown(replica, { id: String(id), name });
-      else markNodeAbsent(replica, name);
+      else recordAbsentNode(state, name);
       continue;
     }
     replica.fenced.delete(name);

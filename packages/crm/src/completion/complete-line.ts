@@ -83,7 +83,7 @@ async function completeCommand(
     if (found !== undefined) return found;
   }
   const options = command.options ?? [];
-  const last = rest.at(-1);
+  const last = rest.at(-1) ?? '';
   const awaiting = options.find(
     ({ name: long, short, value }) => value !== undefined && (last === long || last === short),
   );

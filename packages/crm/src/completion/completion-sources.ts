@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CLUSTER_PROPERTIES, everyElement, META_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
 import { cibSectionElements, everyResourceElement } from '../draft/cib-objects.ts';
+import { asExplainTopic, EXPLAIN_TOPIC_HELP } from '../explain/topics.ts';
 import type { ShellArgumentKind } from '../levels/command-table.ts';
 import { fetchAgentMetadata, fetchAgentNames } from '../shell/agents.ts';
 import { cibNodeNames, fetchCib } from '../shell/change.ts';
@@ -59,6 +60,9 @@ export async function completionCandidates(
       );
     case 'object':
       return inCib(shell, configuredIds);
+    case 'explain-subject':
+    case 'explain-name':
+      return explainCandidates(shell, kind === 'explain-subject' ? undefined : given);
     case 'agent':
       return agentCandidates(shell, typed);
     case 'copy':
@@ -83,6 +87,23 @@ export async function completionCandidates(
     case 'number':
       return [];
   }
+}
+
+/** `given`: the words with the subject; undefined: the subject itself is typed. */
+async function explainCandidates(
+  shell: CrmShell,
+  given: readonly string[] | undefined,
+): Promise<readonly ShellCandidate[]> {
+  const topic = given?.map(asExplainTopic).find((each) => each !== undefined);
+  if (given !== undefined && (topic === undefined || topic === 'quorum')) return [];
+  const nodes = await completionCandidates(shell, 'node', '');
+  if (topic !== undefined && topic !== 'stop') return nodes;
+  const topics = topic === undefined ? Object.entries(EXPLAIN_TOPIC_HELP) : [];
+  return [
+    ...nodes,
+    ...(await completionCandidates(shell, 'resource', '')),
+    ...topics.map(([word, help]) => ({ word, help })),
+  ];
 }
 
 async function inCib(

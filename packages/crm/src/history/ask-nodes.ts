@@ -21,13 +21,22 @@ export async function readClusterHistory(
   window: ReportWindow,
   isLocal: boolean,
 ): Promise<ClusterHistory> {
+  const { histories, missing } = await readNodeHistories(shell, window, isLocal);
+  for (const sentence of missing) printShellWarning(shell, sentence);
+  return mergeNodeHistories(histories);
+}
+
+/** This node's comes first. `missing`: what could not be read, a sentence each. */
+export async function readNodeHistories(
+  shell: CrmShell,
+  window: ReportWindow,
+  isLocal: boolean,
+): Promise<{ readonly histories: readonly NodeHistory[]; readonly missing: readonly string[] }> {
   const own = await readNodeHistory(shell, window);
   const others = isLocal ? [] : await askOtherNodes(shell, own.node, window);
-  const known = others.flatMap((each) => (each.ok ? [each.value] : []));
-  for (const { missing } of [own, ...known])
-    for (const sentence of missing) printShellWarning(shell, sentence);
-  for (const each of others) if (!each.ok) printShellWarning(shell, each.fault);
-  return mergeNodeHistories([own, ...known]);
+  const histories = [own, ...others.flatMap((each) => (each.ok ? [each.value] : []))];
+  const unasked = others.flatMap((each) => (each.ok ? [] : [each.fault]));
+  return { histories, missing: [...histories.flatMap(({ missing }) => missing), ...unasked] };
 }
 
 /** Members alone: nobody waits for a host that is off. */

@@ -1,6 +1,6 @@
 /** Which decision somebody means: by its name, or by the time. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { parseMoment } from '../report/time-window.ts';
+import { parseMoment, type ReportWindow } from '../report/time-window.ts';
 import type { ClusterDecision } from './merge.ts';
 import { clockText, momentText } from './text.ts';
 
@@ -30,6 +30,14 @@ export function findDecision(
 const MINUTE_MS = 60_000;
 const SECOND_MS = 1000;
 
+/** `21:02` is a whole minute, `21:02:11` a whole second. */
+export function parseMomentSpan(at: string, nowMs: number): Result<ReportWindow, string> {
+  const from = parseMoment(at, nowMs);
+  if (!from.ok) return from;
+  const isToTheSecond = /\d:\d\d:\d\d/.test(at);
+  return ok({ fromMs: from.value, toMs: from.value + (isToTheSecond ? SECOND_MS : MINUTE_MS) });
+}
+
 /**
  * The one that held at that time. `21:02` is a whole minute: within it, the last one that did something with the
  * subject.
@@ -39,20 +47,19 @@ export function findDecisionAt(
   { at, subject }: { readonly at: string; readonly subject: string },
   nowMs: number,
 ): Result<ClusterDecision, string> {
-  const from = parseMoment(at, nowMs);
-  if (!from.ok) return from;
-  const isToTheSecond = /\d:\d\d:\d\d/.test(at);
-  const until = from.value + (isToTheSecond ? SECOND_MS : MINUTE_MS);
-  const made = decisions.filter(({ atMs }) => atMs < until);
+  const span = parseMomentSpan(at, nowMs);
+  if (!span.ok) return span;
+  const { fromMs, toMs } = span.value;
+  const made = decisions.filter(({ atMs }) => atMs < toMs);
   const within = made.filter(({ atMs, summary }) => {
     const isNamed = summary.some((line) => line.split(/[\s(),:]+/).includes(subject));
-    return atMs >= from.value && isNamed;
+    return atMs >= fromMs && isNamed;
   });
   const found = within.at(-1) ?? made.at(-1);
   if (found !== undefined) return ok(found);
   const [oldest] = decisions;
   if (oldest === undefined) return fail('no decision is on record');
   return fail(
-    `no decision from before ${clockText(from.value)} is on record; the oldest is from ${momentText(oldest.atMs)}`,
+    `no decision from before ${clockText(fromMs)} is on record; the oldest is from ${momentText(oldest.atMs)}`,
   );
 }

@@ -26,7 +26,7 @@ export type ClusterHistory = {
 
 /** Said in the agreed stream, and so in the log of every member. */
 const REPLICATED =
-  /^(op-done|op-failed|membership|goodbye|configuration-changed|fence-(started|taken-over|confirmed|failed|withdrawn|stale))$/;
+  /^(op-done|op-failed|membership|node-lost|goodbye|configuration-changed|fence-(started|taken-over|confirmed|failed|withdrawn|stale))$/;
 
 export function isReplicatedEvent({ event }: Pick<DaemonLogLine, 'event'>): boolean {
   return REPLICATED.test(event);
@@ -53,7 +53,7 @@ export function mergeNodeHistories(histories: readonly NodeHistory[]): ClusterHi
       name: isTwice(each) ? `${each.number}@${each.node}` : String(each.number),
       end: endOf(each, events),
     })),
-    events: events.filter(({ event }) => event !== 'transition'),
+    events: events.filter(({ event }) => event !== 'transition' && event !== 'gather'),
   };
 }
 

@@ -2,7 +2,7 @@
 import { access, constants } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { CibVersionRecord, DecisionRecord, RpcFault } from '@holdfast/ipc';
+import type { CibVersionRecord, ClusterStatus, DecisionRecord, RpcFault } from '@holdfast/ipc';
 import { type DaemonLogLine, parseDaemonLogLine } from '../host/daemon-log.ts';
 import { readDaemonLogs } from '../report/host-texts.ts';
 import type { ReportWindow } from '../report/time-window.ts';
@@ -44,9 +44,17 @@ export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Pr
     events: [...logged, ...changes].sort((a, b) => a.atMs - b.atMs),
     missing: [
       ...(decisions.ok ? [] : [missingDecisions(node, decisions.fault)]),
+      ...(status.ok ? missingForDisk(status.value) : []),
       ...(isLogRefused ? [`the log of ${node} is for root: its events are missing`] : []),
     ],
   };
+}
+
+function missingForDisk({ node, disks = [] }: ClusterStatus): readonly string[] {
+  if (!disks.some((each) => each.node === node)) return [];
+  return [
+    `${node} keeps no decisions while its disk takes no writes, and deletes the old ones where it is full (crm status)`,
+  ];
 }
 
 function isRefused(cause: unknown): boolean {
@@ -61,9 +69,9 @@ function missingDecisions(node: string, { code, message }: RpcFault): string {
 
 /** What others tell better, or nobody asks about. */
 const UNTOLD =
-  /^(configuration|decision|gather|ring|ring-priority|nodes|schedule|recurring-ended|tool|link-mtu)$/;
+  /^(configuration|decision|ring|ring-priority|nodes|schedule|recurring-ended|tool|link-mtu)$/;
 /** Others of this severity are steps on the way. */
-const TOLD_INFOS: ReadonlySet<string> = new Set(['op-done', 'transition', 'move-done']);
+const TOLD_INFOS: ReadonlySet<string> = new Set(['op-done', 'transition', 'gather', 'move-done']);
 
 function eventOf(line: string): readonly DaemonLogLine[] {
   const read = parseDaemonLogLine(line);

@@ -8,6 +8,9 @@ export type ShellArgumentKind =
   | 'copy'
   | 'device'
   | 'directory'
+  /** What `explain` is asked about, and the name after a topic. */
+  | 'explain-subject'
+  | 'explain-name'
   | 'file'
   | 'host'
   | 'interface'

@@ -19,6 +19,7 @@ import {
   sameConfiguration,
   verifyCibChange,
 } from '../shell/change.ts';
+import { recordRefusedCommit } from '../shell/refused-commit.ts';
 import {
   type ConfigureDraft,
   SHELL_EXIT_OK,
@@ -98,13 +99,20 @@ export async function commitDraft(
   const { draft } = shell;
   if (draft === undefined || !isChanged(draft)) return SHELL_EXIT_OK;
   const incomplete = refuseIncomplete(shell, isForced || shell.options.keepsGoodLines === true);
-  if (incomplete !== SHELL_EXIT_OK) return incomplete;
+  if (incomplete !== undefined) {
+    // A refused "commit" is on record with its own reason.
+    if (shell.refusedCommit === undefined)
+      await recordRefusedCommit(shell, draft, 'invalid', [incomplete]);
+    return reportShellError(shell, incomplete);
+  }
   const ofAgents = await checkPostponedAgents(shell, draft);
-  const wrong = reportVerifiedDraft(shell, draft, await newDraftFaults(shell, draft), {
-    isForced,
-    ofAgents,
-  });
-  if (wrong !== SHELL_EXIT_OK) return wrong;
+  const faults = await newDraftFaults(shell, draft);
+  const wrong = reportVerifiedDraft(shell, draft, faults, { isForced, ofAgents });
+  if (wrong !== SHELL_EXIT_OK) {
+    const reasons = [...faults.filter(isStopping).map(describeCibFault), ...ofAgents];
+    await recordRefusedCommit(shell, draft, 'invalid', reasons);
+    return wrong;
+  }
   if (!isForced && !(await confirmDraftEffects(shell, draft)))
     return reportShellError(shell, 'nothing was committed', SHELL_EXIT_UNSAFE);
   const read = { cib: draft.before, version: draft.base };
@@ -138,20 +146,17 @@ export async function commitBesideDraft(
  * A script is not whole without the lines that were refused. What a refused "commit" has left behind is not
  * made by the end of the script, whatever was allowed: "confirmed" would be lost.
  */
-function refuseIncomplete(shell: CrmShell, isAllowed: boolean): ShellExitCode {
+function refuseIncomplete(shell: CrmShell, isAllowed: boolean): string | undefined {
   const { refusedCommit, refusedLines } = shell;
   const lines = refusedCommit === undefined ? refusedLines : [refusedCommit];
-  if (lines.length === 0 || (isAllowed && refusedCommit === undefined)) return SHELL_EXIT_OK;
+  if (lines.length === 0 || (isAllowed && refusedCommit === undefined)) return undefined;
   shell.draft = undefined;
   const which = lines.length === 1 ? 'line' : 'lines';
   const others =
     refusedCommit === undefined
       ? ', or have the good lines committed with "crm --keep-good" or "commit force"'
       : '';
-  return reportShellError(
-    shell,
-    `nothing was committed, since ${which} ${lines.join(', ')} could not be taken. Mend the script${others}`,
-  );
+  return `nothing was committed, since ${which} ${lines.join(', ')} could not be taken. Mend the script${others}`;
 }
 
 /** Says what is wrong with the configuration as it would be, and was not before. */
@@ -243,7 +248,10 @@ async function commitAfterOthers(
     const read = await fetchCibConfiguration(shell);
     if (!read.ok) return reportShellDaemonFault(shell, read.fault);
     const merged = onTopOf(read.value.cib, draft);
-    if (!merged.ok) return reportShellError(shell, merged.fault, SHELL_EXIT_CONFLICT);
+    if (!merged.ok) {
+      await recordRefusedCommit(shell, draft, 'stale', [merged.fault]);
+      return reportShellError(shell, merged.fault, SHELL_EXIT_CONFLICT);
+    }
     const answer = await sendCibChange(shell, read.value, merged.value, confirmWithinMs);
     if (answer.ok) {
       discardDraft(shell);

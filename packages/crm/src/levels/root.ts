@@ -1,6 +1,7 @@
 /** The top of the shell: status, verify, explain, options; everything else is a level below. */
 import { verifyCibBootUnits, describeCibFault, readConfiguration } from '@holdfast/cib';
-import { fetchCib, findCibNodeName } from '../shell/change.ts';
+import { EXPLAIN_TOPIC_HELP, type ExplainInput } from '../explain/topics.ts';
+import { fetchCib } from '../shell/change.ts';
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -18,7 +19,6 @@ import {
 } from './level.ts';
 import { optionsCommand } from './options.ts';
 import { reportCommand } from './report.ts';
-import { requireResource } from './resource-edits.ts';
 import { SIMULATE_OPTIONS } from './simulate-table.ts';
 import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from './status-table.ts';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
@@ -52,9 +52,25 @@ export const rootLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'explain',
-      help: 'Explains why a resource runs where it does, or why a node takes nothing.',
-      arguments: [{ name: 'SUBJECT', kind: 'object', help: 'a resource or a node' }],
+      help: 'Explains why a resource, a node or the cluster is as it is, and how to change that.',
+      details: Object.entries(EXPLAIN_TOPIC_HELP)
+        .map(([topic, help]) => `"explain ${topic}" tells ${help}.`)
+        .join(' '),
+      arguments: [
+        {
+          name: 'SUBJECT',
+          kind: 'explain-subject',
+          help: 'a resource, a node, or a topic: fence, quorum, stop, commit, failover',
+        },
+        {
+          name: 'NAME',
+          kind: 'explain-name',
+          isOptional: true,
+          help: 'after a topic: a node; after stop also a resource',
+        },
+      ],
       options: [
+        { name: '--topic', help: 'the topic is meant, not a resource or node of the same name' },
         { name: '--all', help: 'every score and action, and what is on record' },
         {
           name: '--at',
@@ -106,39 +122,7 @@ async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
   return faults.some(({ severity }) => severity === 'error') ? 78 : SHELL_EXIT_OK;
 }
 
-type ExplainInput = {
-  readonly subject: string;
-  readonly all: boolean;
-  readonly at: string | undefined;
-  readonly json: boolean;
-};
-
-/** What decided about a resource or a node; with `--all` also what is on record of it. */
-async function explain(
-  shell: CrmShell,
-  { subject, all, at, json }: ExplainInput,
-): Promise<ShellExitCode> {
-  if (at !== undefined) {
-    const { explainPastDecision } = await import('../history/explain-at.ts');
-    return explainPastDecision(shell, { at, subject, isWhole: all, isJson: json });
-  }
-  const read = await fetchCib(shell);
-  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  const node = findCibNodeName(read.value.cib, subject);
-  if (node === undefined) {
-    const found = requireResource(read.value.cib, subject);
-    if (!found.ok) return reportShellError(shell, found.fault);
-  }
-  const how = all ? '--explain-all' : '--explain';
-  const format = json ? ['--format', 'json'] : [];
-  const code = await runSimulate(shell, [how, node ?? subject, ...format]);
-  return code !== SHELL_EXIT_OK || json || !all ? code : showRecord(shell, node ?? subject);
-}
-
-async function showRecord(shell: CrmShell, subject: string): Promise<ShellExitCode> {
-  const answer = await callDaemonFromShell(shell, 'explain', { subject });
-  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
-  shell.io.out('On record:\n');
-  for (const line of answer.value.lines) shell.io.out(`  ${line}\n`);
-  return SHELL_EXIT_OK;
+async function explain(shell: CrmShell, input: ExplainInput): Promise<ShellExitCode> {
+  const { runExplainCommand } = await import('../explain/command.ts');
+  return runExplainCommand(shell, input);
 }

@@ -35,9 +35,11 @@ import {
 import { parseShellSimulateOptions, type ShellSimulateOptions } from './simulate-options.ts';
 import { verifyCibWithFencing } from '@holdfast/fencing';
 
+/** `liveFields`: what `crm explain --json` knows besides the CIB. */
 export async function runSimulateCommand(
   shell: CrmShell,
   words: readonly string[],
+  liveFields?: object,
 ): Promise<ShellExitCode> {
   const parsed = parseShellSimulateOptions(words);
   if (!parsed.ok) return reportShellError(shell, parsed.fault, SHELL_EXIT_USAGE);
@@ -56,7 +58,7 @@ export async function runSimulateCommand(
   if (!pretended.ok) return reportShellError(shell, describeWhatIfSimulationFault(pretended.fault));
   const saved = await save(shell, options, read, pretended.value);
   if (saved !== SHELL_EXIT_OK) return saved;
-  return show(shell, options, pretended.value);
+  return show(shell, options, pretended.value, liveFields);
 }
 
 async function textOf(
@@ -130,10 +132,11 @@ function show(
   shell: CrmShell,
   { format, explain, explainsAll }: ShellSimulateOptions,
   pretended: WhatIfResult,
+  liveFields: object | undefined,
 ): ShellExitCode {
   if (explain !== undefined && pretended.ledger !== undefined) {
     const how = { subject: explain, isWhole: explainsAll, isJson: format === 'json' };
-    return showScheduleAnswer(shell, how, pretended.ledger);
+    return showScheduleAnswer(shell, how, pretended.ledger, liveFields);
   }
   if (format === 'json') {
     const { summary, dot, scores, graph } = pretended;
@@ -154,6 +157,7 @@ export function showScheduleAnswer(
     isJson,
   }: { readonly subject: string; readonly isWhole: boolean; readonly isJson: boolean },
   ledger: NonNullable<WhatIfResult['ledger']>,
+  liveFields?: object,
 ): ShellExitCode {
   const answer = scheduleAnswer(ledger, subject);
   if (answer === undefined)
@@ -161,7 +165,9 @@ export function showScheduleAnswer(
   if (isJson) {
     const found = ledger.explain(subject) ?? ledger.explainNode(subject);
     const all = { answer: answer.trimEnd().split('\n'), ...found };
-    shell.io.out(`${JSON.stringify({ ...all, fences: ledger.fences }, undefined, 2)}\n`);
+    shell.io.out(
+      `${JSON.stringify({ ...all, fences: ledger.fences, ...liveFields }, undefined, 2)}\n`,
+    );
   } else shell.io.out((isWhole ? explainText(ledger, subject) : undefined) ?? answer);
   return SHELL_EXIT_OK;
 }

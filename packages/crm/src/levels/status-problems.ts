@@ -1,86 +1,61 @@
 /** What is wrong with the cluster, since when, why, and the command that mends it. */
-import { epochMs } from '@holdfast/base';
-import { schedule } from '@holdfast/scheduler';
-import {
-  type Cluster,
-  type ClusterNode,
-  type FailedOperation,
-  historyExitCodeText,
-  operationStatusText,
-  primitivesOf,
-} from '@holdfast/status';
+import { type Cluster, type ClusterNode, primitivesOf, topAncestorOf } from '@holdfast/status';
+import { explainAbsentNode } from '../explain/absent-node.ts';
+import { type Answer, wayOutText } from '../explain/answer.ts';
+import { explainDiskTrouble } from '../explain/disk.ts';
+import { type ClusterFacts, type Ledger, lostSinceMs, readClusterFacts } from '../explain/facts.ts';
+import { explainOpenFence } from '../explain/fence.ts';
+import { downLinks, explainDownLink } from '../explain/links.ts';
+import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
+import { failureText, findFailedStops } from '../explain/stop.ts';
+import type { CrmShell } from '../shell/shell.ts';
 import type { CrmStatus } from './status-text.ts';
 import { isStatusNodeWrong, missingStatusResources, type StatusProblem } from './status-trouble.ts';
 
-type Reasons = NonNullable<ReturnType<typeof schedule>['ledger']>;
-
-export function findStatusProblems(status: CrmStatus): readonly StatusProblem[] {
-  const { found, now } = status;
-  const { ledger } = schedule({ cib: found.cib, now: epochMs(now.getTime()), explain: true });
+export async function findStatusProblems(
+  shell: CrmShell,
+  status: CrmStatus,
+): Promise<readonly StatusProblem[]> {
+  const facts = await readClusterFacts(shell, status);
+  const { found, cluster } = facts;
+  const ledger = facts.ledger();
   const missing = ledger === undefined ? [] : missingProblems(found, ledger);
+  const stops = findFailedStops(facts);
+  // Where there is no quorum, its answer tells of the absent nodes.
+  const told = cluster.quorum.quorate ? [] : absentNodes(facts);
+  const nodes = found.nodes.filter((node) => isStatusNodeWrong(node) && !told.includes(node.name));
+  const failures = found.failures.filter(
+    (failure) =>
+      !stops.some(({ resource, node }) => resource === failure.resource && node === failure.node),
+  );
   return [
-    ...quorumProblems(status),
-    ...fencingProblems(status),
-    ...(ledger === undefined ? [] : nodeProblems(status, ledger)),
-    ...missing,
-    ...failureProblems(found, missing),
+    ...(cluster.quorum.quorate ? [] : [problemOf(explainNoQuorum(facts))]),
+    ...nodes.map((node) => nodeProblem(facts, node)),
+    ...(cluster.disks ?? []).map(explainDiskTrouble).map(problemOf),
+    ...downLinks(facts, cluster.ring.members).map((link) =>
+      problemOf(explainDownLink(facts, link)),
+    ),
+    ...stops.map(problemOf),
+    ...joinFailures(missing, failureProblems(failures)),
   ];
 }
 
-function quorumProblems({ cluster }: CrmStatus): readonly StatusProblem[] {
-  const { quorate, totalVotes, needed, waitingFor } = cluster.quorum;
-  if (quorate) return [];
-  const wait = waitingFor.length === 0 ? '' : `; it waits for ${waitingFor.join(', ')}`;
-  const text = `nothing is started here: this partition has no quorum (${totalVotes} of ${needed} votes)${wait}`;
-  const [absent = 'the missing nodes'] = waitingFor;
-  const remedy = `start holdfastd on ${absent}, or see that nothing runs there, and then: crm --force quorum unblock`;
-  return [{ text, sinceMs: null, remedy }];
+function problemOf({ state, reason, notes, ways, sinceMs }: Answer): StatusProblem {
+  const [remedy = null, ...alternatives] = ways.map(wayOutText);
+  return { text: `${state}: ${reason}`, sinceMs, remedy, notes, alternatives };
 }
 
-function fencingProblems({ fencing, fences }: CrmStatus): readonly StatusProblem[] {
-  return fencing.targets.flatMap(({ node, attempts }) => {
-    if (attempts === null) return [];
-    const failed = fences.filter(({ target, state }) => target === node && state === 'failed');
-    const first = failed.at(-attempts.failures) ?? failed[0];
-    const text = `${node} could not be fenced, and what ran there is not recovered: ${attempts.reason}`;
-    const remedy = `see that ${node} is off, and then: crm fence confirm ${node}`;
-    return [{ text, sinceMs: first?.startedAtMs ?? null, remedy }];
-  });
+function nodeProblem(facts: ClusterFacts, node: ClusterNode): StatusProblem {
+  if (node.isUnclean) return problemOf(explainOpenFence(facts, node));
+  if (!node.isOnline) return problemOf(explainAbsentNode(facts, node));
+  const cause = facts.ledger()?.explainNode(node.name)?.unavailable;
+  const text = cause?.text ?? `${node.name} takes nothing`;
+  return { text, sinceMs: lostSinceMs(facts, node.name), remedy: cause?.remedy ?? null };
 }
 
-/** Those that somebody has put on standby or in maintenance are as they should be. */
-function nodeProblems(
-  { cluster: { lost = [] }, found, fences }: CrmStatus,
-  ledger: Reasons,
-): readonly StatusProblem[] {
-  return found.nodes.filter(isStatusNodeWrong).map((node) => {
-    const { name } = node;
-    const cause = ledger.explainNode(name)?.unavailable;
-    const sinceMs = lost.find((each) => each.node === name)?.sinceMs;
-    const text = cause?.text ?? `${name} takes nothing`;
-    const end = sinceMs === undefined ? '' : describeNodeEnd(node, fences, sinceMs);
-    return { text: `${text}${end}`, sinceMs: sinceMs ?? null, remedy: cause?.remedy ?? null };
-  });
-}
+type ResourceProblem = StatusProblem & { readonly resource: string };
 
-/** How it went; of one that is unclean the cause has said it. */
-function describeNodeEnd(
-  { name, isOnline, isUnclean, isExpectedUp }: ClusterNode,
-  fences: CrmStatus['fences'],
-  sinceMs: number,
-): string {
-  if (isOnline || isUnclean) return '';
-  const wasFenced = fences.some(
-    ({ target, state, endedAtMs }) =>
-      target === name && state === 'done' && (endedAtMs ?? 0) >= sinceMs,
-  );
-  if (wasFenced) return ': it was lost, and fenced';
-  return isExpectedUp ? ': it was lost' : ': it was shut down';
-}
-
-type MissingProblem = StatusProblem & { readonly resource: string };
-
-function missingProblems(found: Cluster, ledger: Reasons): readonly MissingProblem[] {
+function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProblem[] {
   const missing = missingStatusResources(found).filter(({ isRemoved }) => !isRemoved);
   return missing.flatMap((resource) => {
     const answer = ledger.explain(resource.id);
@@ -113,26 +88,31 @@ function lastStopMs({ cib }: Cluster, ids: ReadonlySet<string>): number | null {
   return last === 0 ? null : last;
 }
 
-/** One for each resource and node. What does not run for that reason has said so. */
-function failureProblems(
-  { failures }: Cluster,
-  missing: readonly MissingProblem[],
-): readonly StatusProblem[] {
-  const told = missing.map(({ text }) => text).join('\n');
+/** One for each resource and node. */
+function failureProblems(failures: Cluster['failures']): readonly ResourceProblem[] {
   const byPlace = new Map(
     failures.map((each) => [`${each.resource.xmlId} ${each.node.name}`, each]),
   );
-  return [...byPlace.values()]
-    .filter(({ entry, node }) => !told.includes(`${entry.operationKey} failed on ${node.name}`))
-    .map(({ resource, node, entry }) => ({
-      text: `${entry.operationKey} failed on ${node.name}: ${failureText(entry)}`,
-      sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
-      remedy: `crm resource cleanup ${resource.xmlId} ${node.name}`,
-    }));
+  return [...byPlace.values()].map(({ resource, node, entry }) => ({
+    resource: topAncestorOf(resource).id,
+    text: `${entry.operationKey} failed on ${node.name}: ${failureText(entry)}`,
+    sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
+    remedy: `crm resource cleanup ${resource.xmlId} ${node.name}`,
+  }));
 }
 
-function failureText(entry: FailedOperation['entry']): string {
-  const { rc, opStatus, exitReason } = entry;
-  const what = opStatus === 0 ? historyExitCodeText(rc) : operationStatusText(entry);
-  return exitReason === '' ? what : `${what} (${exitReason})`;
+/** A failure that keeps its resource from running is told with that, and not a second time. */
+function joinFailures(
+  missing: readonly ResourceProblem[],
+  failures: readonly ResourceProblem[],
+): readonly StatusProblem[] {
+  const isCauseOf = (failure: ResourceProblem, { resource, remedy }: ResourceProblem): boolean =>
+    failure.resource === resource && remedy?.includes('crm resource cleanup ') === true;
+  return [
+    ...missing.map((problem) => ({
+      ...problem,
+      notes: failures.filter((each) => isCauseOf(each, problem)).map(({ text }) => text),
+    })),
+    ...failures.filter((each) => !missing.some((problem) => isCauseOf(each, problem))),
+  ];
 }

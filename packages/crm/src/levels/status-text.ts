@@ -113,10 +113,13 @@ function missingLines(found: Cluster): readonly string[] {
   return describeResourceStatus({ ...found, resources }, { showsPending: true });
 }
 
-function problemLines({ text, sinceMs, remedy }: StatusProblem): readonly string[] {
+function problemLines(problem: StatusProblem): readonly string[] {
+  const { text, sinceMs, remedy, notes = [], alternatives = [] } = problem;
   const since = sinceMs === null ? '' : ` (since ${statusTimeText(new Date(sinceMs))})`;
-  const line = statusBulletLine(`${text}${since}`);
-  return remedy === null ? [line] : [line, `  ${statusBulletLine(`Way out: ${remedy}`)}`];
+  const ways =
+    remedy === null ? [] : [`Way out: ${remedy}`, ...alternatives.map((way) => `Or: ${way}`)];
+  const below = [...notes, ...ways].map((line) => `  ${statusBulletLine(line)}`);
+  return [statusBulletLine(`${text}${since}`), ...below];
 }
 
 function fencingSections({ fences, fencing, now }: CrmStatus): readonly CrmMonTextSection[] {

@@ -15,6 +15,10 @@ export type StatusProblem = {
   readonly sinceMs: number | null;
   /** The command that mends it; null: there is none, or it is in the text. */
   readonly remedy: string | null;
+  /** What else is known of it, a clause each. */
+  readonly notes?: readonly string[];
+  /** Other ways out. */
+  readonly alternatives?: readonly string[];
 };
 
 /** What should run and runs nowhere. */
@@ -46,6 +50,8 @@ export function hasStatusTrouble({
   return (
     !cluster.quorum.quorate ||
     found.nodes.some(isStatusNodeWrong) ||
+    (cluster.disks ?? []).length > 0 ||
+    cluster.ring.links.some(({ state }) => state !== 'up') ||
     found.failures.length > 0 ||
     fencing.targets.some(({ attempts }) => attempts !== null) ||
     missingStatusResources(found).some(({ isRemoved }) => !isRemoved)

@@ -5,7 +5,6 @@ import { fetchCib } from '../shell/change.ts';
 import {
   callDaemonFromShell,
   type CrmShell,
-  reportShellDaemonFault,
   SHELL_EXIT_OK,
   type ShellExitCode,
 } from '../shell/shell.ts';
@@ -25,7 +24,10 @@ export async function runStatusCommand(
     return watchCrmStatus(shell, view, (now) => readStatusText(shell, now));
   const columns = view.columns ?? shell.io.size?.().columns;
   const text = await readStatusText(shell, { ...view, columns });
-  if (!text.ok) return reportShellDaemonFault(shell, text.fault);
+  if (!text.ok) {
+    const { reportUnreachedDaemon } = await import('../explain/no-daemon.ts');
+    return reportUnreachedDaemon(shell, text.fault);
+  }
   shell.io.out(text.value);
   return SHELL_EXIT_OK;
 }
@@ -34,16 +36,17 @@ async function readStatusText(
   shell: CrmShell,
   view: CrmStatusView,
 ): Promise<Result<string, RpcFault>> {
-  const status = await readStatus(shell);
+  const status = await readCrmStatus(shell);
   if (!status.ok) return status;
   if (!showsStatusProblems(view) || !hasStatusTrouble(status.value))
     return ok(crmStatusText(status.value, view));
   // The scheduler is loaded where somebody needs its reasons.
   const { findStatusProblems } = await import('./status-problems.ts');
-  return ok(crmStatusText({ ...status.value, problems: findStatusProblems(status.value) }, view));
+  const problems = await findStatusProblems(shell, status.value);
+  return ok(crmStatusText({ ...status.value, problems }, view));
 }
 
-async function readStatus(shell: CrmShell): Promise<Result<CrmStatus, RpcFault>> {
+export async function readCrmStatus(shell: CrmShell): Promise<Result<CrmStatus, RpcFault>> {
   const cluster = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!cluster.ok) return fail(cluster.fault);
   const read = await fetchCib(shell);

@@ -63,16 +63,17 @@ async function readAt(root: string, path: string): Promise<readonly ReportText[]
   return text === undefined ? [] : [{ name: path, text }];
 }
 
-/** Logs, also those that a rotation has moved away and packed. */
+/** Logs, also those that a rotation has moved away and packed; with `only`, that file alone. */
 export async function readDaemonLogs(
   root: string,
   window: ReportWindow,
+  only?: string,
 ): Promise<readonly ReportText[]> {
   const folder = join(root, LOG_FOLDER);
   const names = await readdir(folder).catch(() => []);
   return Promise.all(
     names
-      .filter((name) => name.includes('.log'))
+      .filter((name) => (only === undefined ? name.includes('.log') : name === only))
       .map(async (name) => {
         const bytes = await readFile(join(folder, name)).catch(() => Buffer.alloc(0));
         const text = (name.endsWith('.gz') ? unpack(bytes) : bytes).toString('utf8');

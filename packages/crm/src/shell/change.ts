@@ -167,10 +167,11 @@ export function sameConfiguration(a: XmlElement, b: XmlElement): boolean {
 /** Silent where all is well; a change that could still be lost is never acknowledged silently. */
 export function reportShellReceipt(shell: CrmShell, receipt: Receipt): ShellExitCode {
   for (const each of receipt.warnings) printShellWarning(shell, each);
-  if (!receipt.durable) {
+  // A cleanup or a transient attribute is stored nowhere, and there is nothing to lose.
+  if (!receipt.durable && receipt.storedOn.length > 0) {
     printShellWarning(
       shell,
-      `the change is stored on ${receipt.storedOn.join(', ') || 'no node'}, and is not safe yet: a node that is not proven down may know nothing of it, come back first, and win. Fence the missing node, or wait until it has joined.`,
+      `the change is stored on ${receipt.storedOn.join(', ')}, and is not safe yet: a node that is not proven down may know nothing of it, come back first, and win. Fence the missing node, or wait until it has joined.`,
     );
   }
   return SHELL_EXIT_OK;

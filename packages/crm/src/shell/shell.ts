@@ -28,7 +28,7 @@ const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number
 
 /** Methods that change nothing; `crm -w` waits for what others bring about. */
 const READING_METHODS =
-  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device)$|^explain$/;
+  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals)$|^explain$/;
 
 export type ShellIo = {
   readonly out: (text: string) => void;

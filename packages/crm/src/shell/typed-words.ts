@@ -10,7 +10,11 @@ export function describeTypedCommand(level: string, words: readonly string[]): s
   const shown = OPAQUE.test(name) ? ['…'] : rest.map(maskTypedWord);
   // `resource secret RESOURCE set PARAMETER VALUE`: a secret, whatever the parameter is called.
   if (level === 'resource' && name === 'secret') shown.fill(SECRET_MASK, 3);
-  return [level, name, ...shown].filter((word) => word !== '').join(' ');
+  return [level, name, ...shown.map(quoteBlanks)].filter((word) => word !== '').join(' ');
+}
+
+function quoteBlanks(word: string): string {
+  return /\s/.test(word) ? `'${word}'` : word;
 }
 
 /** `passwd=x`, `set passwd x`, and addresses, which may be those of webhooks. */

@@ -34,6 +34,7 @@ import {
 import type { Test } from 'tap';
 import { nodeName } from '@holdfast/base';
 import { isMissingFenceMeans, newCibFaults, verifyCibWithFencing } from '@holdfast/fencing';
+import { PAIR_STATUS } from './pair-status.js';
 
 const PARAMETERS: Readonly<Record<string, readonly string[]>> = {
   'ocf:heartbeat:Dummy': ['state', 'fake'],
@@ -72,6 +73,7 @@ export type FakeDaemon = {
   /** Called before a replacement is judged: lets another user be faster. */
   beforeReplace: () => void;
   readonly asked: { readonly method: string; readonly params: unknown }[];
+  refusals: Methods['cib.refusals']['result']['refusals'];
   fences: FenceRecord[];
   fencing: FencingStatus;
   race: FenceRace;
@@ -113,34 +115,6 @@ export function withStatus(cib: XmlElement, xml: string): XmlElement {
   return changeChild(cib, 'status', () => status);
 }
 
-const STATUS: ClusterStatus = {
-  cluster: 'ha',
-  node: 'haone',
-  nodeId: 1,
-  version: '0.1.0',
-  dc: 'haone',
-  ring: {
-    id: '1.8',
-    state: 'operational',
-    members: ['haone', 'hatwo'],
-    addresses: ['10.0.1.1', '10.0.1.2'],
-    links: [{ link: 0, node: 'hatwo', state: 'up', rttMs: 0.214, downs: 1 }],
-  },
-  quorum: {
-    quorate: true,
-    totalVotes: 2,
-    expectedVotes: 2,
-    needed: 1,
-    flags: ['2Node'],
-    waitingFor: [],
-    strangers: [],
-    device: null,
-  },
-  controller: 'idle',
-  warnings: [],
-  counters: {},
-};
-
 type Outcome<Name extends MethodName> = Result<Methods[Name]['result'], RpcFault>;
 type Reply<Name extends MethodName> = Outcome<Name> | Promise<Outcome<Name>>;
 type Answers = {
@@ -164,12 +138,13 @@ export async function fakeDaemon(
     decisions: [],
     beforeReplace: () => undefined,
     asked: [],
+    refusals: [],
     fences: [],
     fencing: { targets: [], paths: [] },
     race: { cuts: [], notes: [] },
     stopping: [],
     stopMs: 0,
-    status: STATUS,
+    status: PAIR_STATUS,
     attributes: [],
     brokenAgents: [],
     reload: { outcome: '', changes: [], warnings: [] },
@@ -226,6 +201,8 @@ function answersOf(daemon: FakeDaemon): Answers {
       return ok({ version: version(), storedOn: [], durable: true, warnings: [] });
     },
     'cib.history': () => ok({ versions: daemon.versions.map(({ record }) => record) }),
+    'cib.refusals': () => ok({ refusals: daemon.refusals }),
+    'cib.refused': () => ok({ outcome: 'recorded' }),
     'cib.version': ({ name }) => {
       const found = daemon.versions.find(({ record }) => record.name === name);
       return found === undefined

@@ -1,0 +1,82 @@
+/** Why a node that counts as off is not a member, and how it comes back. */
+import type { FenceRecord } from '@holdfast/ipc';
+import type { ClusterNode } from '@holdfast/status';
+import { type Answer, namesText, timeText, wayOut, type WayOut } from './answer.ts';
+import { type ClusterFacts, lostSinceMs } from './facts.ts';
+import { downLinks, linkText, localLinkFault } from './links.ts';
+
+export function explainAbsentNode(facts: ClusterFacts, node: ClusterNode): Answer {
+  const { name, isExpectedUp } = node;
+  const sinceMs = lostSinceMs(facts, name);
+  const fence = fenceSinceLoss(facts, name);
+  const answer = {
+    state: `${name} is offline`,
+    notes: [],
+    sinceMs: sinceMs ?? fence?.endedAtMs ?? null,
+  };
+  if (fence === undefined && sinceMs !== null && !isExpectedUp)
+    return { ...answer, reason: 'it was shut down', ways: [startWay(name)] };
+  const reason = describeAbsence(facts, fence, sinceMs !== null);
+  return { ...answer, reason, notes: silenceNotes(facts, [name]), ways: returnWays(facts, name) };
+}
+
+function describeAbsence(
+  facts: ClusterFacts,
+  fence: FenceRecord | undefined,
+  wasSeen: boolean,
+): string {
+  if (fence === undefined)
+    return wasSeen
+      ? 'it stopped answering'
+      : `it has not joined since holdfastd started on ${facts.cluster.node}`;
+  const when = timeText(fence.endedAtMs ?? fence.startedAtMs, facts.now);
+  if (isConfirmedByHand(fence)) return `it was lost, and ${fence.detail} to be off at ${when}`;
+  return `it was fenced (${fence.action}) at ${when}, and has not come back`;
+}
+
+export function isConfirmedByHand({ detail }: FenceRecord): boolean {
+  return detail.startsWith('confirmed by ');
+}
+
+/** A fence that ends while its target is still a member comes shortly before the loss. */
+const BEFORE_LOSS_MS = 60_000;
+
+/** The fence that this absence began with. Links tell whether the node has been back since. */
+function fenceSinceLoss(facts: ClusterFacts, name: string): FenceRecord | undefined {
+  const fence = facts.fences.findLast(
+    ({ target, state, action }) => target === name && state === 'done' && action !== 'on',
+  );
+  const sinceMs = lostSinceMs(facts, name);
+  if (fence === undefined || sinceMs === null) return fence;
+  const endMs = fence.endedAtMs ?? 0;
+  const wasMember = facts.found.nodes.some((node) => node.name === name && !node.isExpectedUp);
+  return endMs >= sinceMs || (wasMember && endMs >= sinceMs - BEFORE_LOSS_MS) ? fence : undefined;
+}
+
+/** What this node sees of its links to absent nodes. */
+export function silenceNotes(facts: ClusterFacts, absent: readonly string[]): readonly string[] {
+  const local = localLinkFault(facts, absent);
+  if (local !== undefined) return [local.reason];
+  const links = downLinks(facts, absent);
+  if (links.length === 0) return [];
+  const where = absent.length === 1 ? namesText(links.map(linkText)) : 'any link';
+  return [`nothing answers on ${where}: no power, no holdfastd, or no network`];
+}
+
+/** From here a host without power cannot be told from one behind a cut link: there is a way for each. */
+export function returnWays(facts: ClusterFacts, name: string): readonly WayOut[] {
+  const local = localLinkFault(facts, [name]);
+  if (local !== undefined) return [local.way];
+  const last = facts.fences.findLast(({ target, state }) => target === name && state === 'done');
+  const isSwitchedOff = last?.action === 'off' && last.devices.length > 0;
+  if (isSwitchedOff && last === fenceSinceLoss(facts, name))
+    return [wayOut({ command: `crm fence on ${name}` })];
+  return [
+    { ...startWay(name), first: `if ${name} is off, switch it on` },
+    wayOut({ purpose: 'if it is on, ask it what is wrong', node: name, command: 'crm status' }),
+  ];
+}
+
+function startWay(node: string): WayOut {
+  return wayOut({ node, command: 'crm cluster start' });
+}

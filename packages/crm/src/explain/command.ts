@@ -1,0 +1,115 @@
+/** `crm explain`: finds out what is asked about, and who answers it. */
+import type { XmlElement } from '@holdfast/cib';
+import { suggestShellWord } from '../language/cursor.ts';
+import { requireResource } from '../levels/resource-edits.ts';
+import { runSimulateCommand } from '../levels/simulate.ts';
+import { readCrmStatus } from '../levels/status.ts';
+import { hasStatusTrouble } from '../levels/status-trouble.ts';
+import { cibNodeNames, fetchCib, findCibNodeName } from '../shell/change.ts';
+import {
+  callDaemonFromShell,
+  type CrmShell,
+  printShellInfo,
+  reportShellDaemonFault,
+  reportShellError,
+  SHELL_EXIT_OK,
+  SHELL_EXIT_USAGE,
+  type ShellExitCode,
+} from '../shell/shell.ts';
+import { type Answer, answerLines } from './answer.ts';
+import { readClusterFacts } from './facts.ts';
+import { findLiveObstacle } from './live-obstacle.ts';
+import { reportUnreachedDaemon } from './no-daemon.ts';
+import { explainTopic } from './topic-command.ts';
+import { asExplainTopic, EXPLAIN_TOPICS, type ExplainInput } from './topics.ts';
+
+export async function runExplainCommand(
+  shell: CrmShell,
+  input: ExplainInput,
+): Promise<ShellExitCode> {
+  const { subject, name, at, all, json } = input;
+  const topic = asExplainTopic(subject);
+  if (input.topic || name !== undefined) {
+    if (topic !== undefined) return explainTopic(shell, topic, input);
+    const what = name === undefined ? 'is no topic' : `takes no second name, found "${name}"`;
+    return reportShellError(
+      shell,
+      `explain: "${subject}" ${what}; the topics are ${EXPLAIN_TOPICS.join(', ')}`,
+      SHELL_EXIT_USAGE,
+    );
+  }
+  const read = await fetchCib(shell);
+  const known = read.ok ? findSubject(read.value.cib, subject) : undefined;
+  if (topic !== undefined) {
+    if (known === undefined) return explainTopic(shell, topic, input);
+    printShellInfo(
+      shell,
+      `${known} is a name in this cluster; for the topic: crm explain --topic ${topic}`,
+    );
+  }
+  if (at !== undefined) {
+    const { explainPastDecision } = await import('../history/explain-at.ts');
+    return explainPastDecision(shell, { at, subject, isWhole: all, isJson: json });
+  }
+  if (!read.ok) return reportUnreachedDaemon(shell, read.fault);
+  return known === undefined
+    ? reportShellError(shell, unknownSubjectText(read.value.cib, subject))
+    : explainNow(shell, known, input);
+}
+
+/** A node as the configuration spells it, or a resource. */
+function findSubject(cib: XmlElement, typed: string): string | undefined {
+  return findCibNodeName(cib, typed) ?? (requireResource(cib, typed).ok ? typed : undefined);
+}
+
+function unknownSubjectText(cib: XmlElement, typed: string): string {
+  const found = requireResource(cib, typed);
+  const hint = suggestShellWord(typed, [...EXPLAIN_TOPICS, ...cibNodeNames(cib)]);
+  return found.ok || hint !== ''
+    ? `there is no resource, node or topic ${typed}.${hint}`
+    : found.fault;
+}
+
+async function explainNow(
+  shell: CrmShell,
+  subject: string,
+  { all, json }: ExplainInput,
+): Promise<ShellExitCode> {
+  const obstacle = await readLiveObstacle(shell, subject);
+  const lines = obstacle && answerLines(obstacle);
+  if (lines !== undefined && !json) {
+    shell.io.out(`${lines.join('\n')}\n`);
+    if (!all) return SHELL_EXIT_OK;
+    shell.io.out('What the scheduler makes of it:\n');
+  }
+  const words = [
+    all ? '--explain-all' : '--explain',
+    subject,
+    ...(json ? ['--format', 'json'] : []),
+  ];
+  const code = await runSimulateCommand(shell, words, obstacle && { answer: lines, obstacle });
+  return code !== SHELL_EXIT_OK || json || !all ? code : showRecord(shell, subject);
+}
+
+/** None for a copy of the configuration, and for whoever may read the CIB alone. */
+async function readLiveObstacle(shell: CrmShell, subject: string): Promise<Answer | undefined> {
+  const status = shell.cibFile === undefined ? await readCrmStatus(shell) : undefined;
+  if (status?.ok !== true) return undefined;
+  const { found, fences } = status.value;
+  const isBusy =
+    found.nodes.some(({ isLeaving }) => isLeaving) ||
+    fences.some(({ state }) => state === 'pending');
+  if (!isBusy && !hasStatusTrouble(status.value)) return undefined;
+  const obstacle = findLiveObstacle(await readClusterFacts(shell, status.value), subject);
+  if (obstacle === undefined) return undefined;
+  const { state, reason, notes, ways, sinceMs } = obstacle;
+  return { state, reason, notes, ways, sinceMs };
+}
+
+async function showRecord(shell: CrmShell, subject: string): Promise<ShellExitCode> {
+  const answer = await callDaemonFromShell(shell, 'explain', { subject });
+  if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
+  shell.io.out('On record:\n');
+  for (const line of answer.value.lines) shell.io.out(`  ${line}\n`);
+  return SHELL_EXIT_OK;
+}

@@ -1,0 +1,130 @@
+/** `crm explain commit`: why the last change of the configuration was refused, on whichever member. */
+import { formatCibVersion } from '@holdfast/cib';
+import type { RefusalRecord } from '@holdfast/ipc';
+import { momentText } from '../history/text.ts';
+import { type Answer, type FullAnswer, timeText, wayOut, type WayOut } from './answer.ts';
+import { diskWayOut, explainDiskTrouble } from './disk.ts';
+import type { ClusterFacts } from './facts.ts';
+import { explainNoQuorum } from './quorum.ts';
+
+/** `refusals`: the newest first. */
+export function explainCommit(facts: ClusterFacts, refusals: readonly RefusalRecord[]): FullAnswer {
+  const [last] = refusals;
+  const record = refusals.flatMap((each) => [
+    `${momentText(each.atMs)} ${describeChange(each)}, at version ${each.version}:`,
+    ...each.reasons.map((reason) => `  ${reason}`),
+  ]);
+  const answer = last === undefined ? explainNoRefusal(facts) : explainRefusal(facts, last);
+  return { ...answer, record, facts: { refusals } };
+}
+
+function describeChange({ words, user, node }: RefusalRecord): string {
+  return `${words === '' ? 'a change' : `"${words}"`} by ${user} on ${node}`;
+}
+
+/** What would refuse any change now. */
+function currentObstacle(facts: ClusterFacts): Answer | undefined {
+  const { cluster, found } = facts;
+  if (!cluster.quorum.quorate && found.options.quorumPolicy !== 'ignore')
+    return explainNoQuorum(facts);
+  const [disk] = cluster.disks ?? [];
+  return disk && explainDiskTrouble(disk);
+}
+
+function explainNoRefusal(facts: ClusterFacts): Answer {
+  const obstacle = currentObstacle(facts);
+  const answer = { state: 'no member has a refused change on record', sinceMs: null };
+  if (obstacle === undefined)
+    return { ...answer, reason: 'the cluster takes changes', notes: [], ways: [] };
+  return {
+    ...answer,
+    reason: `one would be refused now: ${obstacle.state}`,
+    notes: [obstacle.reason],
+    ways: obstacle.ways,
+  };
+}
+
+function explainRefusal(facts: ClusterFacts, refusal: RefusalRecord): Answer {
+  const { atMs, reasons, version, code } = refusal;
+  const [reason = `${code}; access rules hide the reason from you`, ...others] = reasons;
+  const current = formatCibVersion(facts.found.cib.version);
+  const isOutdated = configurationOf(current) !== configurationOf(version);
+  const answer = {
+    state: `${describeChange(refusal)} was refused at ${timeText(atMs, facts.now)}`,
+    reason,
+    sinceMs: atMs,
+  };
+  const more =
+    others.length === 0
+      ? []
+      : [
+          others.length === 1
+            ? `also: ${others.join('')}`
+            : `${others.length} more reasons: crm explain commit --all`,
+        ];
+  const later = isOutdated
+    ? [`the configuration has been changed since (now version ${current})`]
+    : [];
+  const { notes, ways } = explainRepeat(facts, refusal, isOutdated);
+  return { ...answer, notes: [...more, ...notes, ...later], ways };
+}
+
+/** `admin_epoch.epoch` */
+function configurationOf(version: string): string {
+  return version.split('.', 2).join('.');
+}
+
+/** What must change before the change can be repeated. */
+function explainRepeat(
+  facts: ClusterFacts,
+  refusal: RefusalRecord,
+  isOutdated: boolean,
+): Pick<Answer, 'notes' | 'ways'> {
+  const fault = FAULTS_OF_THE_CHANGE[refusal.code];
+  if (fault !== undefined) return { notes: [], ways: [fault] };
+  const [disk] = facts.cluster.disks ?? [];
+  const obstacle = currentObstacle(facts);
+  if (obstacle !== undefined) {
+    const note =
+      disk === undefined
+        ? `${obstacle.state}: ${obstacle.reason}`
+        : `on ${disk.node}, ${obstacle.reason}`;
+    return {
+      notes: [`it would be refused again: ${note}`],
+      ways: disk === undefined ? obstacle.ways : [diskWayOut(disk)],
+    };
+  }
+  const notes = ['no member reports an obstacle now'];
+  // It may have been repeated already.
+  const mayBeMade = isOutdated || refusal.reasons.some((reason) => reason.includes('look whether'));
+  if (mayBeMade)
+    return {
+      notes,
+      ways: [
+        wayOut({
+          purpose: 'repeat it unless it is there; to see that',
+          command: 'crm configure history',
+        }),
+      ],
+    };
+  return { notes, ways: [repeatWay(refusal)] };
+}
+
+const FAULTS_OF_THE_CHANGE: Readonly<Record<string, WayOut>> = {
+  invalid: wayOut({ first: 'correct what the reason names, and repeat the change' }),
+  unsafe: wayOut({ first: 'do what the reason says, and repeat the change' }),
+  stale: wayOut({
+    purpose: 'make it again on what is in force; to see what others changed',
+    command: 'crm configure history',
+  }),
+  forbidden: wayOut({
+    purpose: 'have root make it, or give the user a role; to see the roles',
+    command: 'crm configure show type:role',
+  }),
+};
+
+/** The command itself where it can be typed as it is on record. */
+function repeatWay({ words }: RefusalRecord): WayOut {
+  const isWhole = /^(configure|resource|node|maintenance) [\w .:=@%,+/-]+$/.test(words);
+  return wayOut(isWhole ? { command: `crm ${words}` } : { first: 'repeat the change' });
+}

@@ -1,0 +1,30 @@
+/** A member that cannot write its state. */
+import type { DiskTroubleRecord } from '@holdfast/ipc';
+import { type Answer, wayOut, type WayOut } from './answer.ts';
+
+export function explainDiskTrouble(disk: DiskTroubleRecord): Answer {
+  const { node, trouble, folder, sinceMs } = disk;
+  const place = folder === '' ? 'its state' : folder;
+  return {
+    state: `${node} cannot write to its disk, so the configuration cannot be changed`,
+    reason: isDiskFull(trouble) ? `the file system of ${place} is full` : `${place}: ${trouble}`,
+    notes: ['resources keep running'],
+    ways: [diskWayOut(disk)],
+    sinceMs,
+  };
+}
+
+function isDiskFull(trouble: string): boolean {
+  return /\b(ENOSPC|EDQUOT)\b/.test(trouble);
+}
+
+/** No command can know what may be deleted: this one shows where to look. */
+export function diskWayOut({ node, trouble, mountPoint }: DiskTroubleRecord): WayOut {
+  if (!isDiskFull(trouble)) {
+    const purpose = `repair the file system; to see what is wrong with it`;
+    return wayOut({ purpose, node, command: 'dmesg | tail' });
+  }
+  const purpose = `free some space; to see what takes it`;
+  const path = /^[\w./-]+$/.test(mountPoint) ? mountPoint : '/var';
+  return wayOut({ purpose, node, command: `du -xah ${path} | sort -h | tail -5` });
+}

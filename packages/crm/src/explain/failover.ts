@@ -1,0 +1,294 @@
+/** `crm explain failover`: how long the recovery from a lost node took, step by step, as the logs have it. */
+import { everyResourcePart, primitivesOf } from '@holdfast/status';
+import { type Failover, findFailovers } from '../history/failovers.ts';
+import type { NodeHistory } from '../history/node-history.ts';
+import { clockText } from '../history/text.ts';
+import {
+  type Answer,
+  type FullAnswer,
+  namesText,
+  secondsText,
+  timeText,
+  wayOut,
+  type WayOut,
+} from './answer.ts';
+import type { ClusterFacts } from './facts.ts';
+import { explainOpenFence, nodesToFence } from './fence.ts';
+
+export type FailoverQuestion = {
+  /** Undefined: whichever was lost last. */
+  readonly node: string | undefined;
+  readonly untilMs: number;
+  /** This node's first. */
+  readonly histories: readonly NodeHistory[];
+  /** Why some are missing, a sentence each. */
+  readonly missing: readonly string[];
+};
+
+type Step = { readonly name: 'noticed' | 'agreed' | 'fenced' | 'started'; readonly ms: number };
+
+/** Members log the same loss within this time, even where their clocks differ a little. */
+const SAME_LOSS_MS = 30_000;
+
+export function explainFailover(facts: ClusterFacts, question: FailoverQuestion): FullAnswer {
+  const failover = chooseFailover(facts, question);
+  const fence = facts.fences.findLast(
+    ({ target, state, action, startedAtMs }) =>
+      target === facts.cluster.node &&
+      (question.node ?? target) === target &&
+      state === 'done' &&
+      action !== 'on' &&
+      startedAtMs < question.untilMs,
+  );
+  // A node has no log of its own loss.
+  const isOwnLoss =
+    fence !== undefined &&
+    !question.histories.some(({ node }) => node === fence.origin) &&
+    fence.startedAtMs > (failover?.agreedMs ?? 0) + SAME_LOSS_MS;
+  if (failover === undefined || isOwnLoss) {
+    const elsewhere = isOwnLoss ? fence.origin : undefined;
+    return {
+      ...explainUnknown(facts, question, elsewhere),
+      record: question.missing,
+      facts: { failover: null, steps: [] },
+    };
+  }
+  const steps = stepsOf(failover);
+  const { events, ...rest } = failover;
+  // Reasons of fences are taken from the daemon, which keeps secrets out of them.
+  const told = events.map(
+    ({ atMs, event, text }) => `${preciseClockText(atMs)}  ${describeEvent(failover, event, text)}`,
+  );
+  return {
+    ...explainSteps(facts, failover, steps),
+    record: told,
+    facts: { failover: rest, steps },
+  };
+}
+
+function describeEvent({ node }: Failover, event: string, text: string): string {
+  if (event === 'node-lost') return `${node} is lost`;
+  return event === 'fence-failed' ||
+    event === 'fence-taken-over' ||
+    event === 'fence-level' ||
+    event === 'fence-started'
+    ? (text.split(': ', 1)[0] ?? '')
+    : text;
+}
+
+function preciseClockText(atMs: number): string {
+  return `${clockText(atMs)}.${String(Math.floor(atMs) % 1000).padStart(3, '0')}`;
+}
+
+/** The last one; of several accounts of it, that of a node that went on, and this node's own before others. */
+function chooseFailover(
+  { found }: ClusterFacts,
+  { node, untilMs, histories }: FailoverQuestion,
+): Failover | undefined {
+  const parts = everyResourcePart(found.resources);
+  const instances = new Set(
+    parts
+      .filter(({ variant }) => variant === 'clone' || variant === 'bundle')
+      .flatMap(primitivesOf)
+      .map(({ xmlId }) => xmlId),
+  );
+  // What is deleted by now, or hidden by access rules, is left out.
+  const known = new Set(parts.map(({ xmlId }) => xmlId));
+  const all = histories
+    .flatMap((history) =>
+      findFailovers(history, {
+        isKnown: (id) => known.has(id),
+        isInstance: (id) => instances.has(id),
+      }),
+    )
+    .filter(
+      (each) => (node ?? each.node) === each.node && each.agreedMs < untilMs && !each.isAbandoned,
+    );
+  const lastMs = Math.max(...all.map(({ agreedMs }) => agreedMs));
+  const newestOf = (observer: string): readonly Failover[] =>
+    all
+      .filter((each) => each.observer === observer && each.agreedMs >= lastMs - SAME_LOSS_MS)
+      .slice(-1);
+  const accounts = histories.flatMap((history) => newestOf(history.node));
+  const proven = accounts.filter(hasRecoveryBegun);
+  const newest = proven.reduce<Failover | undefined>(
+    (best, each) =>
+      best === undefined || (each.node !== best.node && each.agreedMs > best.agreedMs)
+        ? each
+        : best,
+    undefined,
+  );
+  return newest ?? accounts[0];
+}
+
+function hasRecoveryBegun({ fencedMs, resources }: Failover): boolean {
+  return fencedMs !== null || resources.some(({ atMs }) => atMs !== null);
+}
+
+/** This node went on after the last loss, and has run ever since: other logs have nothing to add. */
+export function isOwnLogEnough(facts: ClusterFacts, question: FailoverQuestion): boolean {
+  const failover = chooseFailover(facts, question);
+  if (failover === undefined || !hasRecoveryBegun(failover)) return false;
+  const events = question.histories[0]?.events ?? [];
+  return !events.some(
+    ({ event, atMs }) =>
+      (event === 'start' || event === 'node-lost') && atMs > failover.agreedMs + SAME_MOMENT_MS,
+  );
+}
+
+/** Nodes that are lost together are logged one after the other. */
+const SAME_MOMENT_MS = 100;
+
+function stepsOf({
+  lastSeenMs,
+  noticedMs,
+  agreedMs,
+  fencedMs,
+  resources,
+}: Failover): readonly Step[] {
+  const started = resources.flatMap(({ atMs }) => atMs ?? []);
+  const ends = [
+    ['noticed', noticedMs],
+    ['agreed', agreedMs],
+    ['fenced', fencedMs],
+    ['started', started.length === 0 ? null : Math.max(...started)],
+  ] as const;
+  const steps: Step[] = [];
+  let fromMs = lastSeenMs;
+  for (const [name, atMs] of ends) {
+    if (atMs === null) continue;
+    // What needs no fence may have started before it.
+    if (fromMs !== null) steps.push({ name, ms: Math.max(0, atMs - fromMs) });
+    fromMs = Math.max(fromMs ?? atMs, atMs);
+  }
+  return steps;
+}
+
+function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly Step[]): Answer {
+  const { node, lastSeenMs, agreedMs, returnedMs, resources } = failover;
+  const sinceMs = lastSeenMs ?? agreedMs;
+  const lost = `${node} was lost at ${timeText(sinceMs, facts.now)}`;
+  const reason =
+    steps.map(({ name, ms }) => `${name} ${secondsText(ms)}`).join(', ') ||
+    'the log has no times of it';
+  const answer = { reason, notes: [], ways: [], sinceMs };
+  if (returnedMs !== null)
+    return {
+      ...answer,
+      state: `${lost}, and was back after ${secondsText(returnedMs - sinceMs)}; ${failover.observer} moved nothing`,
+    };
+  const open = nodesToFence(facts).find(({ name }) => name === node && failover.fencedMs === null);
+  if (open !== undefined) {
+    const fence = explainOpenFence(facts, open);
+    return {
+      ...answer,
+      state: `${lost}, and is not proven off yet`,
+      notes: [fence.reason],
+      ways: fence.ways,
+    };
+  }
+  const [waiting, ...more] = resources
+    .filter(({ atMs }) => atMs === null)
+    .map(({ resource }) => resource);
+  const took = secondsText(steps.reduce((sum, { ms }) => sum + ms, 0));
+  const state = `${lost}; ${describeOutcome(failover, took)}`;
+  if (waiting !== undefined) {
+    const way = wayOut({ purpose: 'to see why', command: `crm explain ${waiting}` });
+    return {
+      ...answer,
+      state,
+      notes: [`not recovered: ${namesText([waiting, ...more])}`],
+      ways: [way],
+    };
+  }
+  const [longest] = [...steps].sort((a, b) => b.ms - a.ms);
+  return {
+    ...answer,
+    state,
+    waysLabel: 'To shorten it',
+    ...(longest && explainLongest(facts, failover, longest)),
+  };
+}
+
+function describeOutcome({ resources }: Failover, took: string): string {
+  const done = resources.filter(({ atMs }) => atMs !== null);
+  if (done.length === 0)
+    return resources.length === 0 ? 'it ran nothing that had to move' : 'nothing was recovered';
+  const places = [...new Set(done.flatMap(({ node }) => node ?? []))];
+  return `${namesText(done.map(({ resource }) => resource))} ran again on ${namesText(places)} after ${took}`;
+}
+
+function explainLongest(
+  facts: ClusterFacts,
+  failover: Failover,
+  { name }: Step,
+): Pick<Answer, 'notes' | 'ways'> {
+  const { node, resources } = failover;
+  const longest = (what: string, way: WayOut): Pick<Answer, 'notes' | 'ways'> => ({
+    notes: [`the longest step: ${what}`],
+    ways: [way],
+  });
+  if (name === 'fenced') {
+    const way = wayOut({ purpose: 'see how the fence went', command: `crm explain fence ${node}` });
+    return longest(describeFenceWait(facts, failover), way);
+  }
+  if (name === 'started') {
+    const last = resources.reduce((a, b) => ((b.atMs ?? 0) > (a.atMs ?? 0) ? b : a));
+    const way = wayOut({
+      purpose: 'see what it waited for',
+      command: `crm history resource ${last.resource}`,
+    });
+    return longest(`until the ${last.task} of ${last.resource} had ended`, way);
+  }
+  const setting =
+    name === 'noticed' ? 'totem.token' : 'totem.consensus, 1.2 times totem.token unless set';
+  const purpose = 'lower totem.token on all nodes, at the risk of fencing a node that is only slow';
+  return longest(
+    `waiting for ${node} to answer (${setting})`,
+    wayOut({ purpose, command: 'crm corosync edit' }),
+  );
+}
+
+function describeFenceWait(
+  { fences }: ClusterFacts,
+  { node, failedFences, isConfirmedByHand, agreedMs }: Failover,
+): string {
+  const failed =
+    failedFences === 0
+      ? ''
+      : `, after ${failedFences} failed ${failedFences === 1 ? 'fence' : 'fences'}`;
+  if (isConfirmedByHand) return `until an operator confirmed that ${node} is off${failed}`;
+  const fence = fences.find(
+    ({ target, state, endedAtMs }) =>
+      target === node && state === 'done' && (endedAtMs ?? 0) >= agreedMs - SAME_LOSS_MS,
+  );
+  const devices =
+    fence === undefined || fence.devices.length === 0 ? '' : ` by ${namesText(fence.devices)}`;
+  return `until ${node} was proven off${devices}${failed}`;
+}
+
+function explainUnknown(
+  { cluster }: ClusterFacts,
+  { node, histories, missing }: FailoverQuestion,
+  elsewhere: string | undefined,
+): Answer {
+  const logs = namesText(histories.map((history) => history.node));
+  const answer = { notes: missing, sinceMs: null };
+  if (elsewhere === undefined) {
+    const state = `no failover${node === undefined ? '' : ` from ${node}`} is on record`;
+    return {
+      ...answer,
+      state,
+      reason: `the log of ${logs} has no such loss in the last ${FAILOVER_DAYS} days`,
+      ways: [],
+    };
+  }
+  return {
+    ...answer,
+    state: `the last failover is not on record on ${cluster.node}`,
+    reason: `${cluster.node} is the node that was fenced; ${elsewhere} has logged the times`,
+    ways: [wayOut({ node: elsewhere, command: `crm explain failover ${cluster.node}` })],
+  };
+}
+
+export const FAILOVER_DAYS = 30;

@@ -1,0 +1,203 @@
+/** `crm explain fence`: why a node is fenced, by whom, with which device, and why it fails or waits. */
+import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
+import type { ClusterNode } from '@holdfast/status';
+import { fenceHistoryLine } from '../levels/fence-line.ts';
+import {
+  type Answer,
+  type FullAnswer,
+  namesText,
+  secondsText,
+  wayOut,
+  type WayOut,
+} from './answer.ts';
+import { type ClusterFacts, lostSinceMs, powerCutsOf } from './facts.ts';
+import { causeText, explainPastFence, failuresBefore } from './past-fence.ts';
+
+type FenceAttempts = NonNullable<FencingStatus['targets'][number]['attempts']>;
+
+/** Without `name`: a node that is still to be fenced, else the last one that was. `untilMs`: as it was then. */
+export function explainFence(
+  facts: ClusterFacts,
+  name: string | undefined,
+  untilMs?: number,
+): FullAnswer {
+  const fences = facts.fences.filter(
+    ({ target, action, startedAtMs }) =>
+      (name ?? target) === target && action !== 'on' && startedAtMs < (untilMs ?? Infinity),
+  );
+  const open =
+    untilMs === undefined
+      ? nodesToFence(facts).filter((node) => (name ?? node.name) === node.name)
+      : [];
+  const [first, ...others] = open;
+  const last = fences.at(-1);
+  const answer =
+    first === undefined
+      ? last === undefined
+        ? explainNoFence(facts, name)
+        : explainPastFence(facts, last)
+      : explainOpenFence(facts, first);
+  const more =
+    others.length === 0 ? [] : [`also to be fenced: ${namesText(others.map((node) => node.name))}`];
+  const target = first?.name ?? last?.target ?? name ?? null;
+  return {
+    ...answer,
+    notes: [...answer.notes, ...more],
+    record: fences.map(fenceHistoryLine),
+    facts: {
+      node: target,
+      fences,
+      fencing: facts.fencing.targets.find(({ node }) => node === target) ?? null,
+    },
+  };
+}
+
+/** Until they are proven off, nothing of theirs is started elsewhere. */
+export function nodesToFence({ found, fences }: ClusterFacts): readonly ClusterNode[] {
+  const isPending = (name: string): boolean =>
+    fences.some(
+      ({ target, state, action }) => target === name && state === 'pending' && action !== 'on',
+    );
+  return found.nodes.filter(({ name, isUnclean }) => isUnclean || isPending(name));
+}
+
+export function explainOpenFence(facts: ClusterFacts, node: ClusterNode): Answer {
+  const { name, running } = node;
+  const pending = powerCutsOf(facts, name).findLast(({ state }) => state === 'pending');
+  const held = running.filter(({ agent }) => agent?.class !== 'stonith').map(({ id }) => id);
+  const cause =
+    pending?.reason ?? facts.ledger()?.explainNode(name)?.fence?.why ?? node.fenceCause?.reason;
+  const obstacle = explainObstacle(facts, node, pending);
+  return {
+    ...obstacle,
+    state: `${name} is not proven off${held.length === 0 ? '' : `, so ${namesText(held)} cannot be recovered`}`,
+    notes: [`it must be fenced because ${causeText(cause)}`, ...obstacle.notes],
+    sinceMs: lostSinceMs(facts, name) ?? firstTryMs(facts, name),
+  };
+}
+
+function explainObstacle(
+  facts: ClusterFacts,
+  node: ClusterNode,
+  pending: FenceRecord | undefined,
+): Obstacle {
+  const attempts = facts.fencing.targets.find((each) => each.node === node.name)?.attempts ?? null;
+  if (attempts !== null) return explainFailures(facts, node, attempts);
+  return pending === undefined ? explainNotBegun(facts, node) : explainPending(facts, pending);
+}
+
+/** Of the fences that have not succeeded yet. */
+function firstTryMs(facts: ClusterFacts, name: string): number | null {
+  const fences = powerCutsOf(facts, name);
+  const last = fences.at(-1);
+  if (last?.state !== 'pending' && last?.state !== 'failed') return null;
+  return (failuresBefore(fences, last)[0] ?? last).startedAtMs;
+}
+
+type Obstacle = Pick<Answer, 'reason' | 'notes' | 'ways'>;
+
+function explainPending(facts: ClusterFacts, fence: FenceRecord): Obstacle {
+  const { origin, action, progress, startedAtMs, tried } = fence;
+  const nowMs = facts.now.getTime();
+  const untilMs = progress?.untilMs ?? null;
+  const limit = untilMs === null ? '' : `, for at most ${secondsText(untilMs - nowMs)} more`;
+  const step = progress === null ? '' : `: ${progress.words}${limit}`;
+  return {
+    reason: `${origin} has been fencing it (${action}) for ${secondsText(nowMs - startedAtMs)}${step}`,
+    notes: tried.length === 0 ? [] : [`${namesText(tried)} tried before, and failed`],
+    ways: [
+      wayOut({ first: 'wait until the fence has ended' }),
+      ...confirmWays(facts, fence.target),
+    ],
+  };
+}
+
+function explainFailures(
+  facts: ClusterFacts,
+  node: ClusterNode,
+  { failures, reason, nextAtMs }: FenceAttempts,
+): Obstacle {
+  const { name } = node;
+  const last = powerCutsOf(facts, name).findLast(({ state }) => state === 'failed');
+  const by = last === undefined ? '' : ` by ${namesText([...last.tried, last.origin])}`;
+  const devices = devicesOf(facts, name);
+  const device = devices.find((id) => reason.startsWith(`${id}: `)) ?? devices[0];
+  const isGivenUp = nextAtMs === null;
+  const repair =
+    device === undefined
+      ? addDeviceWay(name)
+      : wayOut({
+          first: `repair the device, or correct its parameters (crm configure show ${device})`,
+          command: `crm resource cleanup ${device}`,
+        });
+  return {
+    reason: `fencing${by} failed ${failures === 1 ? 'once' : `${failures} times`}: ${reason}`,
+    notes: [
+      isGivenUp ? 'the cluster has given up until something changes' : 'the cluster keeps trying',
+    ],
+    ways: [repair, ...confirmWays(facts, name)],
+  };
+}
+
+/** Nothing was ordered, or not yet. */
+function explainNotBegun(facts: ClusterFacts, { name }: ClusterNode): Obstacle {
+  const confirm = confirmWays(facts, name);
+  if (facts.ledger()?.explainNode(name)?.fence !== undefined) {
+    const ways = [wayOut({ first: 'wait until the fence has ended' }), ...confirm];
+    return { reason: 'its fence is decided, and about to begin', notes: [], ways };
+  }
+  if (!facts.found.options.isFencing) {
+    const ways = [wayOut({ command: 'crm configure property stonith-enabled=true' }), ...confirm];
+    return { reason: 'nobody fences it: stonith-enabled=false', notes: [], ways };
+  }
+  if (!facts.cluster.quorum.quorate) {
+    const ways = [wayOut({ purpose: 'regain quorum; to see how', command: 'crm explain quorum' })];
+    return { reason: 'nobody fences it: this partition has no quorum', notes: [], ways };
+  }
+  return {
+    reason: 'nobody fences it: there is no fence device for it',
+    notes: [],
+    ways: [...confirm, addDeviceWay(name)],
+  };
+}
+
+/** A member cannot be confirmed to be off. */
+function confirmWays({ cluster }: ClusterFacts, name: string): readonly WayOut[] {
+  if (cluster.ring.members.includes(name)) return [];
+  return [wayOut({ first: `make sure that ${name} is off`, command: `crm fence confirm ${name}` })];
+}
+
+function addDeviceWay(name: string): WayOut {
+  return wayOut({
+    first: `configure a fence device for ${name} (crm ra list stonith lists the agents)`,
+  });
+}
+
+function devicesOf({ fencing }: ClusterFacts, name: string): readonly string[] {
+  return fencing.targets.find(({ node }) => node === name)?.levels.flat() ?? [];
+}
+
+function explainNoFence(facts: ClusterFacts, name: string | undefined): Answer {
+  const { found, fencing } = facts;
+  const answer = {
+    state: `no fence${name === undefined ? '' : ` of ${name}`} is on record`,
+    notes: [],
+    sinceMs: null,
+  };
+  if (!found.options.isFencing) {
+    const way = wayOut({
+      first: 'configure a fence device for each node',
+      command: 'crm configure property stonith-enabled=true',
+    });
+    return { ...answer, reason: 'the cluster fences no node: stonith-enabled=false', ways: [way] };
+  }
+  const targets = fencing.targets.filter(({ node }) => (name ?? node) === node);
+  const bare = targets.filter(({ levels }) => levels.length === 0).map(({ node }) => node);
+  const notes = bare.length === 0 ? [] : [`no fence device is configured for ${namesText(bare)}`];
+  return {
+    ...answer,
+    reason: `${name ?? 'no node'} ${name === undefined ? 'has to be' : 'need not be'} fenced`,
+    notes,
+    ways: [],
+  };
+}

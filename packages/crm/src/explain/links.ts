@@ -1,0 +1,79 @@
+/** Why a link is down, as far as this node can see. */
+import type { LinkRecord } from '@holdfast/ipc';
+import type { HostInterface } from '../host/interfaces.ts';
+import { type Answer, wayOut, type WayOut } from './answer.ts';
+import type { ClusterFacts } from './facts.ts';
+
+export type LinkFault = { readonly reason: string; readonly way: WayOut };
+
+/** Undefined: the interface with this address is up. */
+export function interfaceFault(
+  interfaces: readonly HostInterface[],
+  address: string,
+  node: string,
+): LinkFault | undefined {
+  const found = interfaces.find(({ addresses }) => addresses.includes(address));
+  if (found === undefined) {
+    const first = `give ${node} its address ${address} again; it joins by itself`;
+    return { reason: `no interface of ${node} has the address ${address}`, way: wayOut({ first }) };
+  }
+  const { name, state } = found;
+  const subject = `${name} of ${node} (${address})`;
+  if (state === 'down') {
+    const way = wayOut({ node, command: `ip link set ${name} up` });
+    return { reason: `${subject} is switched off`, way };
+  }
+  const first = `reconnect ${name} of ${node} (cable, switch port); the link comes back by itself`;
+  return state === 'up'
+    ? undefined
+    : { reason: `${subject} has no carrier`, way: wayOut({ first }) };
+}
+
+/** What is wrong on this node's side of its links to `peers`. */
+export function localLinkFault(
+  facts: ClusterFacts,
+  peers: readonly string[],
+): LinkFault | undefined {
+  return downLinks(facts, peers)
+    .map((link) => localFaultOf(facts, link))
+    .find((fault) => fault !== undefined);
+}
+
+function localFaultOf(
+  { interfaces, cluster }: ClusterFacts,
+  { state, localAddress = '' }: LinkRecord,
+): LinkFault | undefined {
+  // The daemon tells whether its address is usable; the host tells why not.
+  if (state !== 'no-interface' || interfaces === undefined || localAddress === '') return undefined;
+  return interfaceFault(interfaces, localAddress, cluster.node);
+}
+
+export function downLinks(
+  { cluster }: ClusterFacts,
+  peers: readonly string[],
+): readonly LinkRecord[] {
+  return cluster.ring.links.filter(({ node, state }) => state !== 'up' && peers.includes(node));
+}
+
+/** `link 0 (10.0.0.2)` */
+export function linkText({ link, address = '' }: LinkRecord): string {
+  return address === '' ? `link ${link}` : `link ${link} (${address})`;
+}
+
+/** A link to a member that another link still reaches. */
+export function explainDownLink(facts: ClusterFacts, link: LinkRecord): Answer {
+  const { node, sinceMs = null } = link;
+  const local = localFaultOf(facts, link);
+  const ask = wayOut({
+    purpose: 'check cable, switch and firewall of this link; to see its other end',
+    node,
+    command: 'crm status',
+  });
+  return {
+    state: `link ${link.link} between ${facts.cluster.node} and ${node} is down; another link carries on`,
+    reason: local?.reason ?? `${node} does not answer on ${linkText(link)}`,
+    notes: [],
+    ways: local === undefined ? [ask] : [local.way],
+    sinceMs,
+  };
+}

@@ -1,0 +1,42 @@
+/** A daemon that waits for its address has no socket yet: its log and the host tell why. */
+import type { RpcFault } from '@holdfast/ipc';
+import { parseDaemonLogLine } from '../host/daemon-log.ts';
+import { readHostInterfaces } from '../host/interfaces.ts';
+import { readDaemonLogs } from '../report/host-texts.ts';
+import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../shell/shell.ts';
+import { answerLines, timeText } from './answer.ts';
+import { interfaceFault } from './links.ts';
+
+/** Reports the fault with its usual exit code, and why the daemon does not answer where that is known. */
+export async function reportUnreachedDaemon(
+  shell: CrmShell,
+  fault: RpcFault,
+): Promise<ShellExitCode> {
+  const lines = fault.code === 'unreachable' ? await explainAwaitedAddress(shell) : undefined;
+  return reportShellDaemonFault(shell, { ...fault, message: lines?.join('\n') ?? fault.message });
+}
+
+async function explainAwaitedAddress(shell: CrmShell): Promise<readonly string[] | undefined> {
+  const now = new Date(shell.io.now());
+  const logs = await readDaemonLogs(
+    shell.options.root,
+    { fromMs: 0, toMs: Infinity },
+    'holdfast.log',
+  );
+  const last = parseDaemonLogLine(logs[0]?.text.trimEnd().split('\n').at(-1) ?? '');
+  const [, address] =
+    (last?.event === 'address-awaited' &&
+      /has the address ([^\s]+?)(?::? or |: holdfastd)/.exec(last.text)) ||
+    [];
+  if (last === undefined || address === undefined) return undefined;
+  const fault = interfaceFault((await readHostInterfaces()) ?? [], address, last.node);
+  if (fault === undefined) return undefined;
+  const state = `holdfastd on ${last.node} does not answer: it began to wait for its network at ${timeText(last.atMs, now)}`;
+  return answerLines({
+    state,
+    reason: fault.reason,
+    notes: [],
+    ways: [fault.way],
+    sinceMs: last.atMs,
+  });
+}

@@ -1,0 +1,94 @@
+/** A fence that is over: why it was ordered, who carried it out, and what failed before it. */
+import type { FenceRecord } from '@holdfast/ipc';
+import { isConfirmedByHand, returnWays } from './absent-node.ts';
+import { type Answer, namesText, timeText, wayOut } from './answer.ts';
+import { type ClusterFacts, powerCutsOf } from './facts.ts';
+import { localLinkFault } from './links.ts';
+
+export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answer {
+  const { target, state, startedAtMs, endedAtMs } = fence;
+  const sinceMs = endedAtMs ?? startedAtMs;
+  const failed = failuresBefore(powerCutsOf(facts, target), fence);
+  const ended = `${describeFenceEnd(fence)} at ${timeText(sinceMs, facts.now)}`;
+  const notes = [describeExecution(fence), ...describeEarlierTries(failed)];
+  const answer = { reason: `because ${causeText(causeOf(fence, failed))}`, sinceMs };
+  if (facts.cluster.ring.members.includes(target)) {
+    const drill = wayOut({ first: 'repair the device', command: `crm fence drill ${target}` });
+    return {
+      ...answer,
+      state: `${ended}; it is a member now`,
+      notes,
+      ways: state === 'failed' ? [drill] : [],
+    };
+  }
+  return {
+    ...answer,
+    state: `${ended}; it is offline now`,
+    notes: notes.concat(localLinkFault(facts, [target])?.reason ?? []),
+    ways: returnWays(facts, target),
+  };
+}
+
+/** A confirmation by hand has no reason of its own. */
+function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | undefined {
+  return (
+    fence.reason ??
+    failed.at(-1)?.reason ??
+    (isConfirmedByHand(fence) ? 'it was absent' : undefined)
+  );
+}
+
+function describeEarlierTries(failed: readonly FenceRecord[]): readonly string[] {
+  const count = failed.length === 1 ? '1 try' : `${failed.length} tries`;
+  return failed.slice(-1).map(({ detail }) => `${count} before it failed: ${detail}`);
+}
+
+function describeFenceEnd(fence: FenceRecord): string {
+  const { target, state, action } = fence;
+  if (isConfirmedByHand(fence)) return `${target} was confirmed to be off`;
+  const ends = {
+    done: `${target} was fenced (${action})`,
+    failed: `fencing of ${target} failed`,
+    withdrawn: `fencing of ${target} was withdrawn`,
+    pending: `fencing of ${target} began`,
+  };
+  return ends[state];
+}
+
+function describeExecution(fence: FenceRecord): string {
+  const { origin, devices, detail, tried } = fence;
+  if (isConfirmedByHand(fence)) return `no device proved it: ${detail}`;
+  const device = devices.length === 0 ? '' : ` with ${namesText(devices)}`;
+  const after = tried.length === 0 ? '' : `, after ${namesText(tried)} could not`;
+  return `by ${origin}${device}${after}: ${detail}`;
+}
+
+/** Failed tries belong to the fence after them while they are against the same absence. */
+const RETRY_GAP_MS = 60 * 60_000;
+
+export function failuresBefore(
+  fences: readonly FenceRecord[],
+  fence: FenceRecord,
+): readonly FenceRecord[] {
+  const failed: FenceRecord[] = [];
+  let next = fence;
+  for (const each of fences.slice(0, fences.indexOf(fence)).reverse()) {
+    if (each.state !== 'failed' || next.startedAtMs - (each.endedAtMs ?? 0) > RETRY_GAP_MS) break;
+    failed.unshift(each);
+    next = each;
+  }
+  return failed;
+}
+
+/** The scheduler's words, as a clause. */
+export function causeText(cause: string | undefined): string {
+  if (cause === undefined) return 'of a reason that is not on record';
+  if (cause.startsWith('asked for on '))
+    return `an operator ${cause.replace('asked for', 'asked for it')}`;
+  return CAUSES[cause] ?? cause;
+}
+
+const CAUSES: Readonly<Record<string, string>> = {
+  'peer is no longer part of the cluster': 'it stopped answering',
+  'peer has not been seen by the cluster': 'it has not joined since the cluster started',
+};

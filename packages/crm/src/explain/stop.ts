@@ -1,0 +1,215 @@
+/** `crm explain stop`: why a resource is not stopped, or a node does not leave. */
+import { formatDuration, milliseconds } from '@holdfast/base';
+import {
+  type ClusterNode,
+  type ClusterResource,
+  type FailedOperation,
+  historyExitCodeText,
+  operationStatusText,
+  primitivesOf,
+  topAncestorOf,
+} from '@holdfast/status';
+import { type Answer, type FullAnswer, namesText, secondsText, wayOut } from './answer.ts';
+import type { ClusterFacts } from './facts.ts';
+import { explainOpenFence } from './fence.ts';
+
+export type BlockedStop = Answer & {
+  readonly resource: ClusterResource;
+  readonly node: ClusterNode;
+};
+
+/** `name`: a resource or a node; without it, whatever is blocked. */
+export function explainStop(facts: ClusterFacts, name: string | undefined): FullAnswer {
+  const stops = findBlockedStops(facts).filter(
+    (stop) => name === undefined || isStopOf(stop, name),
+  );
+  const [first, ...others] = stops;
+  const leaving = facts.found.nodes.find(
+    (node) =>
+      node.isLeaving &&
+      node.isOnline &&
+      (first === undefined ? (name ?? node.name) === node.name : first.node === node),
+  );
+  const answer = first ?? explainUnblocked(facts, name, leaving);
+  const more = others.map(({ resource, node }) => `${resource.id} on ${node.name}`);
+  const { state, reason, ways, sinceMs } = answer;
+  return {
+    ...{ state, reason, ways, sinceMs },
+    notes: [
+      ...answer.notes,
+      ...(leaving === undefined || first === undefined ? [] : [describeHeldLeave(facts, leaving)]),
+      ...(more.length === 0 ? [] : [`also not stopped: ${namesText(more)}`]),
+    ],
+    record: stops.map((stop) => `${stop.state}: ${stop.reason}`),
+    facts: {
+      stops: stops.map((stop) => ({
+        resource: stop.resource.id,
+        node: stop.node.name,
+        reason: stop.reason,
+      })),
+      leaving: leaving?.name ?? null,
+    },
+  };
+}
+
+export function isStopOf({ resource, node }: BlockedStop, name: string): boolean {
+  if (node.name === name) return true;
+  for (let part: ClusterResource | undefined = resource; part !== undefined; part = part.parent)
+    if (part.id === name || part.xmlId === name) return true;
+  return false;
+}
+
+export function failureText(entry: FailedOperation['entry']): string {
+  const { rc, opStatus, exitReason } = entry;
+  const what = opStatus === 0 ? historyExitCodeText(rc) : operationStatusText(entry);
+  return exitReason === '' ? what : `${what} (${exitReason})`;
+}
+
+/** Stops that have failed first: the others may only wait for them. */
+function findBlockedStops(facts: ClusterFacts): readonly BlockedStop[] {
+  const failed = findFailedStops(facts);
+  const active = facts.found.resources
+    .flatMap(primitivesOf)
+    .filter((part) => part.active.length > 0 && !failed.some(({ resource }) => resource === part));
+  return [...failed, ...active.flatMap((part) => explainHeldStop(facts, part, failed))];
+}
+
+/** Those whose resource may still run there. */
+export function findFailedStops(facts: ClusterFacts): readonly BlockedStop[] {
+  const failures = facts.found.failures.filter(
+    ({ entry, resource, node }) => entry.task === 'stop' && resource.active.includes(node),
+  );
+  const byPlace = new Map(failures.map((each) => [`${each.resource.id} ${each.node.name}`, each]));
+  return [...byPlace.values()].map((failure) => explainFailedStop(facts, failure));
+}
+
+function explainFailedStop(
+  facts: ClusterFacts,
+  { resource, node, entry }: FailedOperation,
+): BlockedStop {
+  const stop = {
+    resource,
+    node,
+    state: `${resource.id} could not be stopped on ${node.name}, and is started nowhere else`,
+    reason: `its stop failed: ${failureText(entry)}`,
+    sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
+  };
+  const cleanup = wayOut({
+    first: `mend that on ${node.name}, or stop ${resource.xmlId} there by hand`,
+    command: `crm resource cleanup ${resource.xmlId} ${node.name}`,
+  });
+  if (!node.isUnclean) {
+    const why = facts.found.options.isFencing ? 'on-fail=block' : 'stonith-enabled=false';
+    return {
+      ...stop,
+      notes: [`it may still run, and ${node.name} is not fenced for it: ${why}`],
+      ways: [cleanup],
+    };
+  }
+  const fence = explainOpenFence(facts, node);
+  return {
+    ...stop,
+    notes: [`${node.name} must be fenced for it; ${fence.reason}`],
+    ways: [...fence.ways.slice(0, 1), cleanup],
+  };
+}
+
+/** A stop that is wanted and has not begun, or not ended. */
+function explainHeldStop(
+  facts: ClusterFacts,
+  resource: ClusterResource,
+  failed: readonly BlockedStop[],
+): readonly BlockedStop[] {
+  const { id, pending, pendingNode, active } = resource;
+  const node = pendingNode ?? active[0];
+  if (node === undefined) return [];
+  const stop = {
+    resource,
+    node,
+    state: `${id} is not stopped on ${node.name}`,
+    notes: [],
+    sinceMs: null,
+  };
+  if (pending?.task === 'stop') {
+    const ways = [wayOut({ first: 'wait: the stop ends at its timeout at the latest' })];
+    return [{ ...stop, reason: 'its agent is still stopping it', ways }];
+  }
+  if (node.isUnclean) {
+    const fence = explainOpenFence(facts, node);
+    return [
+      {
+        ...stop,
+        reason: `${node.name} is not proven off: ${fence.reason}`,
+        ways: fence.ways,
+        sinceMs: fence.sinceMs,
+      },
+    ];
+  }
+  const causes = keepingCauses(facts, resource, node);
+  if (causes.length === 0) return [];
+  const reason = causes.map(({ text }) => text).join('; ');
+  const blocker = failed.find((each) => reason.includes(`${each.resource.id} is left alone`));
+  const commands = [...new Set(causes.flatMap(({ remedy }) => remedy ?? []))];
+  const ways =
+    blocker?.ways ?? (commands.length === 0 ? [] : [wayOut({ command: commands.join('; ') })]);
+  return [{ ...stop, reason, ways }];
+}
+
+/** Why the scheduler leaves it running although it is to stop. */
+function keepingCauses(
+  facts: ClusterFacts,
+  resource: ClusterResource,
+  node: ClusterNode,
+): readonly { readonly text: string; readonly remedy: string | undefined }[] {
+  const answer = facts.ledger()?.explain(topAncestorOf(resource).id);
+  if (answer === undefined) return [];
+  const isWanted = resource.meta.get('target-role')?.toLowerCase() === 'stopped' || node.isStandby;
+  if (!resource.isManaged && isWanted) return answer.unmanagedBy;
+  return answer.parts.find(({ id }) => id === resource.id)?.keptBy ?? [];
+}
+
+function describeHeldLeave({ cluster, stopping }: ClusterFacts, { name }: ClusterNode): string {
+  const inMs = name === cluster.node ? (stopping?.escalatesInMs ?? null) : null;
+  const when =
+    inMs === null
+      ? 'after shutdown-escalation'
+      : `in ${formatDuration(milliseconds(Math.ceil(inMs / 1000) * 1000))} (shutdown-escalation)`;
+  return `${name} waits for it to leave the cluster, and leaves without it ${when}`;
+}
+
+function explainUnblocked(
+  facts: ClusterFacts,
+  name: string | undefined,
+  leaving: ClusterNode | undefined,
+): Answer {
+  const answer = { notes: [], sinceMs: null };
+  if (leaving === undefined) {
+    const state = `no stop${name === undefined ? '' : ` of ${name}`} is blocked`;
+    return { ...answer, state, reason: 'none has failed, waits or is under way', ways: [] };
+  }
+  const state = `${leaving.name} is leaving the cluster`;
+  const [wait] = leaving.name === facts.cluster.node ? (facts.stopping?.waitsFor ?? []) : [];
+  if (wait === undefined) {
+    const ways =
+      leaving.name === facts.cluster.node
+        ? []
+        : [
+            wayOut({
+              purpose: 'to see what it waits for',
+              node: leaving.name,
+              command: 'crm explain stop',
+            }),
+          ];
+    return { ...answer, state, reason: 'no stop is blocked there', ways };
+  }
+  const limit =
+    wait.ageMs === null || wait.limitMs === null
+      ? ''
+      : `, ${secondsText(wait.ageMs)} of at most ${secondsText(wait.limitMs)}`;
+  return {
+    ...answer,
+    state,
+    reason: `it waits for ${wait.what}${limit}`,
+    ways: [wayOut({ first: 'wait until that has ended' })],
+  };
+}

@@ -1,0 +1,108 @@
+/** Changes that clients ask for: checked, handed to the node, and recorded where they are refused. */
+import { fail, isSecretName, nodeName, ok, type Result, SECRET_MASK } from '@holdfast/base';
+import { cibNodeAttributeFault, formatCibVersion, parseXml } from '@holdfast/cib';
+import { attributesHere, type OperatorRequest } from '@holdfast/controller';
+import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
+import { readNodeMachine } from '@holdfast/node';
+import type { ApiAccess } from './api-access.ts';
+import { type EditedConfiguration, readApiChange, readApiReplacement } from './api-changes.ts';
+import { apiChangeNote } from './api-versions.ts';
+import { nodeAttributeRefusal } from './attribute-access.ts';
+import { toApiFault } from './faults.ts';
+import type { NodeDriver } from './node-driver.ts';
+import { recordRefusedRequest } from './refused-changes.ts';
+
+type CommitParts = {
+  readonly world: NodeDriver;
+  readonly access: ApiAccess;
+  readonly reading: ReturnType<typeof readNodeMachine>;
+};
+
+type CommitResult = Result<Receipt, RpcFault>;
+
+export async function replaceApiConfiguration(
+  parts: CommitParts,
+  { base, xml, user, ...note }: Methods['cib.replace']['params'],
+): Promise<CommitResult> {
+  const read = readApiReplacement(parts, { base, xml });
+  const about = { kind: 'replace-configuration', base, user, note: apiChangeNote(note) } as const;
+  const result = read.ok ? await requestApiChange(parts, { ...about, root: read.value }) : read;
+  if (result.ok || result.fault.code === 'stale') return result;
+  const parsed = parseXml(xml);
+  const sent = parsed.ok ? parsed.value : undefined;
+  recordRefusedRequest(parts.world, { user, words: note.words, sent }, result.fault);
+  return result;
+}
+
+export async function changeApiConfiguration(
+  parts: CommitParts,
+  edited: EditedConfiguration,
+  { user, ...note }: Omit<Methods['cib.change']['params'], 'before' | 'after'>,
+): Promise<CommitResult> {
+  const read = readApiChange(parts, edited);
+  const about = { kind: 'change-configuration', user, note: apiChangeNote(note) } as const;
+  const result = read.ok ? await requestApiChange(parts, { ...about, change: read.value }) : read;
+  if (!result.ok)
+    recordRefusedRequest(
+      parts.world,
+      { user, words: note.words, sent: edited.after },
+      result.fault,
+    );
+  return result;
+}
+
+export async function setApiNodeAttribute(
+  parts: CommitParts,
+  params: Methods['node.attribute']['params'],
+): Promise<CommitResult> {
+  const { node, lifetime, user } = params;
+  const refusal = nodeAttributeFault(parts, params);
+  const result =
+    refusal === undefined
+      ? await requestApiChange(parts, { kind: 'set-attribute', ...params, node: nodeName(node) })
+      : fail(refusal);
+  // A transient attribute is no part of the configuration.
+  if (!result.ok && lifetime === 'forever')
+    recordRefusedRequest(parts.world, { user, words: attributeCommand(params) }, result.fault);
+  return result;
+}
+
+/** The shell's words for it: the request does not say what was typed. */
+function attributeCommand({ node, name, value }: Methods['node.attribute']['params']): string {
+  if (value === null) return `node attribute ${node} delete ${name}`;
+  return `node attribute ${node} set ${name} ${isSecretName(name) ? SECRET_MASK : JSON.stringify(value).replace(/^"(\w+)"$/, '$1')}`;
+}
+
+function nodeAttributeFault(
+  { world, access, reading }: CommitParts,
+  params: Methods['node.attribute']['params'],
+): RpcFault | undefined {
+  const { node, name, value } = params;
+  const table = attributesHere(world.parts.node.controller);
+  const refusal = nodeAttributeRefusal(access, reading, table, params);
+  if (refusal !== undefined || value === null) return refusal;
+  const fault = cibNodeAttributeFault(name, value);
+  return fault && { code: 'invalid', message: `${node}: ${name}="${value}": ${fault.what}` };
+}
+
+export async function requestApiChange(
+  { world }: Pick<CommitParts, 'world'>,
+  request: OperatorRequest,
+): Promise<CommitResult> {
+  const answer = await world.request(request);
+  switch (answer.kind) {
+    case 'receipt':
+      return ok(answer.receipt);
+    case 'outcome': {
+      const { cib, isDurable } = readNodeMachine(world.parts.node);
+      return ok({
+        version: formatCibVersion(cib.version),
+        storedOn: [],
+        durable: isDurable,
+        warnings: [],
+      });
+    }
+    case 'fault':
+      return fail(toApiFault(answer.fault));
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * What a member reports of itself for the screens of the others. A report is a private transient attribute: members
+ * bring it into every new view, it needs neither quorum nor a disk, and it is no reason for the scheduler to run.
+ */
+import { newestAttribute } from '@holdfast/attributes';
+import { nodeName } from '@holdfast/base';
+import { attributesHere } from '@holdfast/controller';
+import type { NodeMachine } from '@holdfast/node';
+import type { NodeDriver } from './node-driver.ts';
+
+const PREFIX = 'holdfast-report-';
+
+type ReportName = 'disk' | 'refusal';
+
+/** Its fields are unchecked: any version of the daemon may have written them. */
+export type MemberReport = Readonly<Record<string, unknown>>;
+
+export function isMemberReportAttribute(name: string): boolean {
+  return name.startsWith(PREFIX);
+}
+
+/** Replaces this node's report; null withdraws it. False: this node is in no membership yet. */
+export async function publishMemberReport(
+  world: NodeDriver,
+  name: ReportName,
+  report: MemberReport | null,
+): Promise<boolean> {
+  const { config } = world.parts.node.controller;
+  const update = {
+    kind: 'set',
+    name: { exact: `${PREFIX}${name}` },
+    node: config.names.get(config.self) ?? nodeName(''),
+    value: report === null ? null : JSON.stringify(report),
+    isPrivate: true,
+  } as const;
+  return (await world.request({ kind: 'update-attributes', update })).kind === 'outcome';
+}
+
+/** By node. */
+export function readMemberReports(
+  { controller }: NodeMachine,
+  name: ReportName,
+): ReadonlyMap<string, MemberReport> {
+  const reports = new Map<string, MemberReport>();
+  for (const [node, state] of attributesHere(controller).nodes) {
+    const text = newestAttribute(state, `${PREFIX}${name}`);
+    if (text !== null) reports.set(node, parse(text));
+  }
+  return reports;
+}
+
+function parse(text: string): MemberReport {
+  try {
+    return { ...(JSON.parse(text) as object) };
+  } catch {
+    return {};
+  }
+}
+
+export function reportText(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}
+
+export function reportTime(value: unknown): number | null {
+  return typeof value === 'number' && value >= 0 ? value : null;
+}

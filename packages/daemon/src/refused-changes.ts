@@ -1,0 +1,80 @@
+/** Changes of the configuration that were refused: the last one of each member is known on all of them. */
+import { note, redactSecretValues, SECRET_MASK, wallClockNow } from '@holdfast/base';
+import { cibSecretValues, formatCibVersion, readCibVersion, type XmlElement } from '@holdfast/cib';
+import type { RefusalRecord, RpcFault } from '@holdfast/ipc';
+import type { NodeMachine } from '@holdfast/node';
+import type { ApiAccess } from './api-access.ts';
+import {
+  publishMemberReport,
+  readMemberReports,
+  reportText,
+  reportTime,
+} from './member-reports.ts';
+import type { NodeDriver } from './node-driver.ts';
+
+/** A report travels with every change of the membership. */
+const REASONS_MAX = 8;
+const TEXT_LENGTH_MAX = 400;
+
+export type RefusedChange = {
+  readonly user: string;
+  readonly words?: string | undefined;
+  /** What was to come into force: a reason may quote its secrets. */
+  readonly sent?: XmlElement | undefined;
+};
+
+/** A conflict with another writer is left out: clients repeat such a change, and say so if they give up. */
+export function recordRefusedRequest(
+  world: NodeDriver,
+  change: RefusedChange,
+  { code, message, details = [] }: RpcFault,
+): void {
+  if (code !== 'stale') void recordRefusal(world, change, code, [message, ...details]);
+}
+
+export async function recordRefusal(
+  world: NodeDriver,
+  { user, words = '', sent }: RefusedChange,
+  code: string,
+  reasons: readonly string[],
+): Promise<void> {
+  const { root } = world.parts.node.controller.store;
+  const secrets = [root, sent].flatMap((cib) => (cib === undefined ? [] : cibSecretValues(cib)));
+  const clean = (text: string): string =>
+    // An address may be that of a webhook.
+    shorten(redactSecretValues(text, secrets).replace(/\b\w+:\/\/[^\s"]+/g, SECRET_MASK));
+  const report = {
+    atMs: wallClockNow(),
+    user: shorten(user),
+    words: clean(words),
+    code,
+    reasons: [...new Set(reasons)].slice(0, REASONS_MAX).map(clean),
+    version: formatCibVersion(readCibVersion(root)),
+  };
+  const what = report.words === '' ? '' : ` (${report.words})`;
+  const text = `a change by ${report.user}${what} was refused: ${report.reasons[0] ?? code}`;
+  world.parts.log.write(note('warning', 'change-refused', text));
+  await publishMemberReport(world, 'refusal', report);
+}
+
+function shorten(text: string): string {
+  const line = text.replace(/\p{Cc}+/gu, ' ');
+  return line.length <= TEXT_LENGTH_MAX ? line : `${line.slice(0, TEXT_LENGTH_MAX)}…`;
+}
+
+/** The newest first. Words and reasons may name anything: who is denied a part of the CIB gets neither. */
+export function apiRefusals(machine: NodeMachine, access: ApiAccess): readonly RefusalRecord[] {
+  const isHidden =
+    access.kind === 'rules' && access.permissions.some(({ right }) => right === 'deny');
+  return [...readMemberReports(machine, 'refusal')]
+    .map(([node, { atMs, user, words, code, reasons, version }]) => ({
+      node,
+      atMs: reportTime(atMs) ?? 0,
+      user: reportText(user),
+      words: isHidden ? '' : reportText(words),
+      code: reportText(code),
+      reasons: isHidden || !Array.isArray(reasons) ? [] : reasons.map(reportText),
+      version: reportText(version),
+    }))
+    .sort((a, b) => b.atMs - a.atMs);
+}

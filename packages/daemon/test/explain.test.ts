@@ -1,0 +1,105 @@
+/** `crm explain` on two real daemons: refused changes from any node, without secrets, and the time of a failover. */
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runProgram } from '@holdfast/base/test/run-program.js';
+import t from 'tap';
+import {
+  clientOf,
+  conf,
+  endDaemon,
+  logOf,
+  newPlace,
+  removePlace,
+  rootOf,
+  startDaemon,
+  until,
+  writeConf,
+} from './support/daemons.ts';
+
+const CRM = fileURLToPath(new URL('../../crm/dist/main.js', import.meta.url));
+const SECRET = 'open-sesame';
+
+void t.test('a pair explains refused changes and a failover', async (t) => {
+  const place = newPlace();
+  for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
+  const [one, two] = [startDaemon(place, 'haone'), startDaemon(place, 'hatwo')];
+  t.teardown(async () => {
+    await Promise.all([endDaemon(one, 'SIGKILL'), endDaemon(two, 'SIGKILL')]);
+    removePlace(place);
+  });
+  const crm = async (node: string, line: string, input = ''): Promise<string> => {
+    const env = { ...process.env, HOLDFAST_ROOT: rootOf(place, node) };
+    const { out, err } = await runProgram(
+      [process.execPath, CRM, ...line.split(' ')],
+      { env },
+      input,
+    );
+    return `${out}${err}`;
+  };
+  const [first, second] = [await clientOf(place, 'haone'), await clientOf(place, 'hatwo')];
+  t.teardown(() => {
+    for (const client of [first, second]) client.close();
+  });
+  const isOnRecord = async (text: string): Promise<boolean> =>
+    JSON.stringify(await second.call('cib.refusals', {})).includes(text);
+  await until(
+    async () => JSON.stringify(await first.call('cib.query', {})).includes('uname=\\"hatwo'),
+    'both are members',
+  );
+  const script =
+    'property stonith-enabled=false\nprimitive web ocf:holdfast:dummy\nlocation l web 50: hatwo\n';
+  await crm('haone', 'configure', script);
+
+  const device = `primitive pdu stonith:fence-pdu params ip=127.0.0.1 plug=1 community=${SECRET} meta target-role=Stopped`;
+  t.match(
+    await crm('haone', 'configure', `${device}\ncolocation c inf: web gone\n`),
+    'nothing was committed',
+  );
+  await until(() => isOnRecord('gone'), 'the other node knows of the refusal');
+  const byShell = await crm('hatwo', 'explain commit --all');
+  t.match(byShell, /^"configure primitive pdu .*" by \S+ on haone was refused at .*\n.*gone/);
+  t.notMatch(`${byShell}${logOf(place, 'haone')}`, SECRET);
+
+  const pairs = `<nvpair id="p" name="password" value="${SECRET}"/>`;
+  const primitive = `<primitive id="x" class="ocf" provider="holdfast" type="dummy"><instance_attributes id="i">${pairs}</instance_attributes></primitive>`;
+  const after = `<configuration><resources>${primitive}</resources><constraints><rsc_location id="k" rsc="${SECRET}" node="haone" score="1"/></constraints></configuration>`;
+  const sent = await first.call('cib.change', {
+    before: '<configuration><resources/><constraints/></configuration>',
+    after,
+    user: 'script',
+  });
+  t.match(sent, { fault: { code: 'invalid', message: SECRET } }, 'the sender is told everything');
+  await until(() => isOnRecord('script'), 'a refusal of the daemon is known there too');
+  t.notOk(await isOnRecord(SECRET), 'a secret that never came into force is not kept');
+  t.notMatch(JSON.stringify(await second.call('attribute.query', {})), 'holdfast-report');
+
+  const state = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
+  renameSync(state, `${state}.away`);
+  writeFileSync(state, 'no folder');
+  await crm('haone', 'resource stop web');
+  await until(() => isOnRecord('could not store'), 'the node with the bad disk knows');
+  t.match(
+    await crm('hatwo', 'explain commit'),
+    /^"resource stop web" .*\n {2}hatwo could not store .*\n {2}it would be refused again: on hatwo, /,
+  );
+  t.match(
+    await crm('haone', 'status'),
+    /What Is Wrong:\n {2}\* hatwo cannot write to its disk.*var\/lib\/holdfast.*\(since /,
+  );
+  rmSync(state);
+
+  await until(() => logOf(place, 'haone').includes('web start on hatwo'), 'web runs on hatwo');
+  await endDaemon(two, 'SIGKILL');
+  await until(() => logOf(place, 'haone').includes('web start on haone'), 'web is recovered');
+  const { answer, steps } = JSON.parse(await crm('haone', 'explain failover --json')) as {
+    answer: string[];
+    steps: { name: string; ms: number }[];
+  };
+  t.match(answer[0], /^hatwo was lost at .*; web ran again on haone after /);
+  t.same(
+    steps.map(({ name }) => name),
+    ['noticed', 'agreed', 'started'],
+  );
+  t.ok((steps[0]?.ms ?? 0) >= 1000, 'nobody notices before the token time');
+});

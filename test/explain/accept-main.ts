@@ -1,0 +1,77 @@
+/** `npm run accept:explain`: five troubles on a real pair, each mended as the answers say; makes docs/transcripts.md. */
+import { writeFileSync } from 'node:fs';
+import { errorMessage, type ProgramOptions } from '@holdfast/base';
+import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
+import { runTool } from '../command.ts';
+import { PoweredPair } from './pair.ts';
+import { configurePair, type Scene, SCENES } from './scenes.ts';
+import { OperatorSession } from './session.ts';
+
+const USAGE = `npm run accept:explain -- [--row N] [--write]
+
+  --row N  this trouble only, from 1 to ${SCENES.length}
+  --write  writes docs/transcripts.md anew, if all have passed
+
+Needs root. Exit code 1 where an answer is wrong, too long, or its command does not mend the trouble.
+`;
+
+const KINDS = { '--row': { from: 1, to: SCENES.length }, '--write': 'flag' } as const;
+
+const PAGE = new URL('../../../docs/transcripts.md', import.meta.url);
+
+const INTRODUCTION = `# Five troubles at the terminal
+
+What [\`crm status\` and \`crm explain\`](explain.md) say when something breaks, and what happens when the command that they name is typed.
+
+\`npm run accept:explain -- --write\` makes this page. It runs two real daemons in network namespaces with a simulated PDU ([the lab](lab.md)), takes each command from the answer before it, and fails unless the cluster is well again. \`web\` starts on hatwo; the token time is 1 s. Lines in parentheses are what happens off the screen, \`…\` stands for the first part of the status, and paths are shown without each node's root folder.
+`;
+
+let running: PoweredPair | undefined;
+
+/** The transcript as far as it got, and what went wrong. */
+async function play(
+  scene: Scene,
+): Promise<{ readonly text: string; readonly fault: string | undefined }> {
+  const pair = new PoweredPair();
+  const session = new OperatorSession(pair);
+  running = pair;
+  let fault: string | undefined;
+  try {
+    await pair.start();
+    await configurePair(session);
+    await scene.play(session);
+  } catch (cause) {
+    fault = `${errorMessage(cause)}\n${pair.logTails()}`;
+  } finally {
+    await pair.close();
+    running = undefined;
+  }
+  return { text: `## ${scene.title}\n\n\`\`\`\n${session.lines.join('\n')}\n\`\`\`\n`, fault };
+}
+
+async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boolean> {
+  const only = words.number('--row');
+  const missing =
+    only !== undefined && words.has('--write')
+      ? '--write needs all rows; leave --row out'
+      : missingBenchmarkFilterTools();
+  if (missing !== undefined) {
+    process.stdout.write(`nothing was tried: ${missing}\n`);
+    return false;
+  }
+  const scenes = SCENES.filter((_, index) => (only ?? index + 1) === index + 1);
+  const passed: string[] = [];
+  for (const scene of scenes) {
+    const { text, fault } = await play(scene);
+    process.stdout.write(`${text}${fault === undefined ? 'passed' : `FAILED: ${fault}`}\n\n`);
+    if (fault === undefined) passed.push(text);
+  }
+  process.stdout.write(`${passed.length} of ${scenes.length} passed\n`);
+  if (passed.length < scenes.length) return false;
+  if (words.has('--write')) writeFileSync(PAGE, [INTRODUCTION, ...passed].join('\n'));
+  return true;
+}
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  process.once(signal, () => void Promise.resolve(running?.close()).finally(() => process.exit(1)));
+await runTool(USAGE, KINDS, acceptAll);

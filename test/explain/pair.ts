@@ -1,0 +1,176 @@
+/** Two machines in network namespaces, powered by a simulated PDU, each with a small `/var` of its own. */
+import { execFileSync, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type BenchmarkNamespaceHosts, makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
+import { logOf, newPlace, removePlace, until } from '@holdfast/daemon/test/support/daemons.js';
+import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
+
+const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
+const LAB_MAIN = join(PROJECT, 'packages/lab/dist/lab-main.js');
+const PDU_HOST = 3;
+const LOG_LINES_SHOWN = 6;
+const SWITCH_MS_MAX = 20_000;
+
+export const PAIR_NODES = ['haone', 'hatwo'] as const;
+export type PairNodeName = (typeof PAIR_NODES)[number];
+
+/** Its stop fails while the file `busy` exists below the node's root. */
+const WEB_AGENT = `#!/bin/sh
+root=\${0%/usr/lib/*}
+state=$root/run/web.state
+case $1 in
+  start) touch "$state" ;;
+  stop)
+    if [ -e "$root/busy" ]; then echo "ocf-exit-reason:a backup still has /srv/www open" >&2; exit 1; fi
+    rm -f "$state" ;;
+  monitor) [ -e "$state" ] || exit 7 ;;
+  meta-data) echo '<resource-agent name="web"><version>1.1</version><parameters/><actions><action name="start" timeout="20s"/><action name="stop" timeout="20s"/><action name="monitor" timeout="20s" interval="10s"/></actions></resource-agent>' ;;
+  *) exit 3 ;;
+esac
+`;
+
+/** Link 0 carries the ring, link 1 leads to the PDU. Holds processes, mounts and namespaces until `close`. */
+export class PoweredPair {
+  readonly #place = newPlace();
+  readonly #hosts: BenchmarkNamespaceHosts = makeBenchmarkNamespaceHosts(PDU_HOST, 2);
+  readonly #mark = `explain-${process.pid}`;
+  readonly #key = randomBytes(128).toString('hex');
+  readonly #mounts: string[] = [];
+  #endLab = (): Promise<unknown> => Promise.resolve();
+
+  get pduAddress(): string {
+    return this.#hosts.addressOf(PDU_HOST, 1);
+  }
+
+  rootOf(node: PairNodeName): string {
+    return join(this.#place.folder, node);
+  }
+
+  async start(): Promise<void> {
+    for (const node of PAIR_NODES) this.#install(node);
+    const scenario = join(this.#place.folder, 'lab.json');
+    writeFileSync(scenario, JSON.stringify(this.#scenario()));
+    const [program, ...words] = [
+      ...this.#hosts.enter(PDU_HOST),
+      process.execPath,
+      LAB_MAIN,
+      scenario,
+      '--ends-with-parent',
+    ];
+    const lab = spawn(program, words, { stdio: ['pipe', 'ignore', 'inherit'] });
+    const ended = once(lab, 'exit');
+    this.#endLab = () => {
+      lab.stdin.end();
+      return ended;
+    };
+    await until(
+      () =>
+        this.#askLab({ do: 'status' }).then(
+          () => true,
+          () => false,
+        ),
+      'the PDU is ready',
+    );
+  }
+
+  /** Words that run a line of the system's shell on this machine; what it starts dies with its power. */
+  shellOn(node: PairNodeName, line: string): readonly string[] {
+    const environment = [
+      `HOLDFAST_ROOT=${this.rootOf(node)}`,
+      `PATH=${join(PROJECT, 'bin')}:${process.env['PATH'] ?? ''}`,
+      `${OUTLET_PROCESS_MARK}=${this.#mark}/${node}`,
+      'NO_COLOR=1',
+    ];
+    return [
+      ...this.#hosts.enter(PAIR_NODES.indexOf(node) + 1),
+      'env',
+      ...environment,
+      'sh',
+      '-c',
+      line,
+    ];
+  }
+
+  /** Whether holdfastd starts when the machine does. */
+  enableAtBoot(node: PairNodeName, isEnabled: boolean): void {
+    const path = join(this.rootOf(node), 'enabled');
+    if (isEnabled) writeFileSync(path, '');
+    else rmSync(path, { force: true });
+  }
+
+  /** At the machine's end of the cord: the PDU knows nothing of it. */
+  async plugPower(node: PairNodeName, isIn: boolean): Promise<void> {
+    await this.#askLab({ do: 'press', machine: node, button: isIn ? 'on' : 'off' });
+  }
+
+  plugRingCable(node: PairNodeName, isIn: boolean): void {
+    this.#hosts.plug(PAIR_NODES.indexOf(node) + 1, 0, isIn);
+  }
+
+  async silencePdu(isSilent: boolean): Promise<void> {
+    await this.#askLab({ do: 'fault', device: 'pdu', silent: isSilent });
+  }
+
+  /** The last lines of both logs, for a row that has failed. */
+  logTails(): string {
+    return PAIR_NODES.map((node) =>
+      logOf(this.#place, node).split('\n').slice(-LOG_LINES_SHOWN).join('\n'),
+    ).join('\n');
+  }
+
+  async close(): Promise<void> {
+    await this.#endLab();
+    for (const path of this.#mounts.splice(0)) execFileSync('umount', ['--lazy', path]);
+    this.#hosts.close();
+    removePlace(this.#place);
+  }
+
+  #askLab(request: Parameters<typeof askLabControl>[1]): Promise<unknown> {
+    return askLabControl(join(this.#place.folder, 'lab/control.sock'), request, SWITCH_MS_MAX);
+  }
+
+  #install(node: PairNodeName): void {
+    const write = (path: string, text: string, mode: number): void => {
+      const file = join(this.rootOf(node), path);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, text, { mode });
+    };
+    const nodes = PAIR_NODES.map(
+      (name, index) =>
+        `  node {\n    ring0_addr: ${this.#hosts.addressOf(index + 1, 0)}\n    name: ${name}\n    nodeid: ${index + 1}\n  }\n`,
+    );
+    const totem = 'totem {\n  version: 2\n  cluster_name: shop\n  token: 1000\n  secauth: on\n}\n';
+    const quorum = 'quorum {\n  provider: corosync_votequorum\n  two_node: 1\n}\n';
+    write('etc/holdfast/corosync.conf', `${totem}nodelist {\n${nodes.join('')}}\n${quorum}`, 0o644);
+    write('etc/holdfast/authkey', this.#key, 0o400);
+    write('usr/lib/ocf/resource.d/shop/web', WEB_AGENT, 0o755);
+    this.enableAtBoot(node, true);
+    const disk = join(this.rootOf(node), 'var');
+    mkdirSync(disk);
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=16m', 'tmpfs', disk]);
+    this.#mounts.push(disk);
+  }
+
+  #scenario(): object {
+    const boot = (name: string): string =>
+      `[ ! -e "$HOLDFAST_ROOT/enabled" ] || holdfastd --quiet --root "$HOLDFAST_ROOT" --node ${name}; exec sleep infinity`;
+    return {
+      name: 'explain',
+      folder: 'lab',
+      mark: this.#mark,
+      machines: PAIR_NODES.map((name) => ({
+        name,
+        restore: 'last',
+        forgets: [join(this.rootOf(name), 'run')],
+        command: this.shellOn(name, boot(name)),
+      })),
+      devices: [
+        { name: 'pdu', kind: 'snmp', address: this.pduAddress, port: 161, feeds: PAIR_NODES },
+      ],
+    };
+  }
+}

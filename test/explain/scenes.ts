@@ -1,0 +1,176 @@
+/** Five troubles. In each the operator asks, types what the answer names, and the cluster must be well again. */
+import assert from 'node:assert/strict';
+import { rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { OperatorSession } from './session.ts';
+
+export type Scene = {
+  readonly title: string;
+  readonly play: (session: OperatorSession) => Promise<void>;
+};
+
+/** `web` runs on hatwo, and stays where it is. In a split haone wins: its fence waits. */
+export async function configurePair(session: OperatorSession): Promise<void> {
+  await session.waitFor('haone', 'crm status', /Online: \[ haone hatwo \]/);
+  const pdu = `ip=${session.pair.pduAddress} community=private`;
+  const script = [
+    'property stonith-max-attempts=2',
+    'rsc_defaults resource-stickiness=100',
+    `primitive fence-haone stonith:fence-pdu params pcmk_host_map=haone:1 pcmk_delay_base=5s ${pdu}`,
+    `primitive fence-hatwo stonith:fence-pdu params pcmk_host_map=hatwo:2 ${pdu}`,
+    'location fence-haone-on-hatwo fence-haone 50: hatwo',
+    'location fence-hatwo-on-haone fence-hatwo 50: haone',
+    'primitive web ocf:shop:web op monitor interval=10s op stop on-fail=block',
+    'location web-prefers-hatwo web 50: hatwo',
+  ];
+  const done = await session.run('haone', `crm configure <<END\n${script.join('\n')}\ncommit\nEND`);
+  assert.equal(done.code, 0, done.text);
+  await session.seeAllWell('hatwo');
+}
+
+const RECOVERED = /web\s.*Started haone/;
+const STEPS = /noticed (\S+) s, agreed (\S+) s, fenced (\S+) s, started (\S+) s/;
+
+async function pullPlug(session: OperatorSession): Promise<void> {
+  const { pair } = session;
+  pair.enableAtBoot('hatwo', false);
+  session.tell('the power cord of hatwo is pulled');
+  const pulledAtMs = Date.now();
+  await pair.plugPower('hatwo', false);
+  await session.waitFor('haone', 'crm status', RECOVERED);
+  await session.status('haone', /hatwo is offline: it was fenced/);
+  await session.explain('haone', 'failover', /web ran again on haone/, STEPS);
+  await checkFailoverTime(session, pulledAtMs);
+  const answer = await session.explain(
+    'haone',
+    'fence',
+    /stopped answering/,
+    /by haone with fence-hatwo/,
+  );
+  session.tell('hatwo is plugged in again; holdfastd is not enabled at boot there');
+  await pair.plugPower('hatwo', true);
+  await session.follow(answer, 'Way out');
+  await session.showAllWell('haone');
+}
+
+/** The token rests for up to a fifth of a second on a node, and the cord takes a moment to be pulled. */
+const TOLERANCE_MS = 500;
+
+/** Against what the cluster does not know: when the cord was pulled, and when the agent made its file. */
+async function checkFailoverTime(session: OperatorSession, pulledAtMs: number): Promise<void> {
+  const { steps } = JSON.parse(
+    (await session.run('haone', 'crm explain failover --json')).text,
+  ) as { steps: { ms: number }[] };
+  const toldMs = steps.reduce((sum, { ms }) => sum + ms, 0);
+  const seenMs = statSync(join(session.pair.rootOf('haone'), 'run/web.state')).mtimeMs - pulledAtMs;
+  assert.ok(
+    Math.abs(toldMs - seenMs) < TOLERANCE_MS,
+    `the steps add up to ${toldMs} ms, and it took ${seenMs} ms`,
+  );
+}
+
+async function cutLink(session: OperatorSession): Promise<void> {
+  session.tell('the cluster cable of hatwo is pulled; both nodes still reach the PDU');
+  session.pair.plugRingCable('hatwo', false);
+  await session.waitFor('haone', 'crm status', RECOVERED);
+  await session.waitFor('hatwo', 'crm status', /wait for its network/);
+  await session.status('haone', /hatwo is offline: it was fenced/);
+  const answer = await session.explain('haone', 'hatwo', /nothing answers on link 0/);
+  session.tell('hatwo is on');
+  const there = await session.follow(answer, 'Or', { code: 102 });
+  assert.match(there.text, /eth0 of hatwo .* has no carrier\nWay out: reconnect eth0/);
+  session.tell('the cable is plugged in again');
+  session.pair.plugRingCable('hatwo', true);
+  await session.seeAllWell('haone');
+  await session.explain(
+    'hatwo',
+    'fence',
+    /hatwo was fenced \(reboot\).*a member now/,
+    /by haone with fence-hatwo/,
+  );
+  await session.explain('hatwo', 'quorum', /has quorum/);
+  await session.showAllWell('haone');
+}
+
+async function breakFenceDevice(session: OperatorSession): Promise<void> {
+  const { pair } = session;
+  pair.enableAtBoot('hatwo', false);
+  session.tell('the PDU stops answering; then hatwo loses its power');
+  await pair.silencePdu(true);
+  await pair.plugPower('hatwo', false);
+  await session.waitFor('haone', 'crm explain fence', /given up/);
+  await session.status('haone', /hatwo is not proven off, so web cannot be recovered/);
+  const answer = await session.explain('haone', 'web', /fence-hatwo: /, /crm fence confirm hatwo/);
+  session.tell('the PDU is restarted');
+  await pair.silencePdu(false);
+  assert.equal((await session.follow(answer, 'Way out')).text, '');
+  await session.waitFor('haone', 'crm status', RECOVERED);
+  await session.explain('haone', 'failover', STEPS, /failed fence/);
+  const rest = await session.explain('haone', 'hatwo', /hatwo is offline/);
+  session.tell('hatwo has power again');
+  await pair.plugPower('hatwo', true);
+  await session.follow(rest, 'Way out');
+  await session.waitFor(
+    'haone',
+    'crm status',
+    /Online: \[ haone hatwo \][^]*fence-haone\s.*Started/,
+  );
+  await session.follow(await session.status('haone', /fence-haone_start_0 failed/), 'Way out');
+  await session.showAllWell('haone');
+}
+
+async function fillDisk(session: OperatorSession): Promise<void> {
+  const dump = join(session.pair.rootOf('hatwo'), 'var/backups/shop.dump');
+  session.tell('a backup fills /var on hatwo');
+  // The daemon gives up its own history for room, and the backup takes that, too.
+  const fill = `mkdir -p ${dirname(dump)}; cat /dev/zero >>${dump}; crm status`;
+  await session.waitFor('hatwo', fill, /cannot write to its disk/);
+  await session.run('hatwo', fill);
+  await session.type('haone', 'crm configure rsc_defaults migration-threshold=3', 1);
+  await session.status('haone', /hatwo cannot write to its disk/);
+  const answer = await session.explain(
+    'hatwo',
+    'commit',
+    /by root on haone was refused/,
+    /is full/,
+  );
+  const history = await session.run('hatwo', 'crm history events --local');
+  assert.equal(history.code, 0, history.text);
+  assert.match(history.text, /keeps no decisions while its disk[^]*web start on hatwo/);
+  assert.match((await session.follow(answer, 'Way out')).text, /shop\.dump/);
+  await session.type('hatwo', `rm ${dump}`);
+  await session.seeAllWell('hatwo');
+  await session.follow(await session.explain('haone', 'commit'), 'Way out');
+  assert.match(
+    (await session.type('hatwo', 'crm configure show | grep migration')).text,
+    /migration-threshold=3/,
+  );
+  await session.showAllWell('hatwo');
+}
+
+async function askWhy(session: OperatorSession): Promise<void> {
+  const busy = join(session.pair.rootOf('hatwo'), 'busy');
+  writeFileSync(busy, '');
+  session.tell('hatwo is to be serviced, but web does not leave it');
+  await session.type('haone', 'crm node standby hatwo');
+  await session.waitFor('haone', 'crm status', /blocked/);
+  await session.status('haone', /web could not be stopped on hatwo/);
+  const answer = await session.explain('haone', 'stop', /a backup still has/, /on-fail=block/);
+  session.tell('the backup on hatwo is ended');
+  rmSync(busy);
+  await session.follow(answer, 'Way out');
+  await session.waitFor('haone', 'crm status', RECOVERED);
+  session.tell('later: why is web not on hatwo?');
+  await session.follow(await session.explain('haone', 'web', /standby/), 'To have it on hatwo');
+  await session.seeAllWell('haone');
+  await session.follow(await session.explain('haone', 'web', /stickiness/), 'To have it on hatwo');
+  await session.showAllWell('hatwo');
+}
+
+export const SCENES: readonly Scene[] = [
+  { title: 'The plug is pulled', play: pullPlug },
+  { title: 'The link is cut', play: cutLink },
+  { title: 'The fence device is broken', play: breakFenceDevice },
+  { title: 'A disk is full', play: fillDisk },
+  { title: 'A resource does not move', play: askWhy },
+];

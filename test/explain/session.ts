@@ -1,0 +1,140 @@
+/** An operator at the terminals of a pair: what he types and reads is checked, and kept as a transcript. */
+import assert from 'node:assert/strict';
+import { runProgram } from '@holdfast/base/test/run-program.js';
+import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { typeAtTerminal } from '../install/terminal.ts';
+import { PAIR_NODES, type PairNodeName, type PoweredPair } from './pair.ts';
+
+const ANSWER_LINES_MAX = 6;
+const PROBLEMS = 'What Is Wrong:';
+
+/** A command that an answer names, and where it is to be typed. */
+type NamedCommand = { readonly node: PairNodeName | undefined; readonly command: string };
+
+/** What was printed, and on which node. */
+export type Screen = { readonly node: PairNodeName; readonly text: string };
+
+export class OperatorSession {
+  readonly pair: PoweredPair;
+  readonly lines: string[] = [];
+
+  constructor(pair: PoweredPair) {
+    this.pair = pair;
+  }
+
+  /** Outside the transcript. */
+  async run(
+    node: PairNodeName,
+    line: string,
+  ): Promise<{ readonly code: number | null; readonly text: string }> {
+    const { code, out } = await runProgram(this.pair.shellOn(node, `exec 2>&1; ${line}`), {}, '');
+    return { code, text: out.trimEnd() };
+  }
+
+  async waitFor(node: PairNodeName, line: string, wanted: RegExp): Promise<void> {
+    let last = '';
+    await until(async () => {
+      last = (await this.run(node, line)).text;
+      return wanted.test(last);
+    }, '').catch(() =>
+      assert.fail(`"${line}" on ${node} never showed ${String(wanted)}:\n${last}`),
+    );
+  }
+
+  /** Something that happens, or that he does with his hands. */
+  tell(text: string): void {
+    this.lines.push(...(this.lines.length === 0 ? [] : ['']), `(${text})`);
+  }
+
+  async type(node: PairNodeName, line: string, code = 0): Promise<Screen> {
+    const ended = await this.run(node, line);
+    this.#record(node, line, ended.text);
+    assert.equal(ended.code, code, `the exit code of "${line}"`);
+    return { node, text: ended.text };
+  }
+
+  /** The answer must fit, have all of `wanted`, and be there for machines and in full. */
+  async explain(
+    node: PairNodeName,
+    subject: string,
+    ...wanted: readonly RegExp[]
+  ): Promise<Screen> {
+    const line = `crm explain ${subject}`;
+    const screen = await this.type(node, line);
+    assert.ok(screen.text.split('\n').length <= ANSWER_LINES_MAX, `"${line}" fits six lines`);
+    for (const each of wanted) assert.match(screen.text, each);
+    const { answer } = JSON.parse((await this.run(node, `${line} --json`)).text) as {
+      answer: string[];
+    };
+    assert.equal(answer[0], screen.text.split('\n')[0], `the state in "${line} --json"`);
+    assert.equal(
+      (await this.run(node, `${line} --all`)).code,
+      0,
+      `the exit code of "${line} --all"`,
+    );
+    return screen;
+  }
+
+  /** The status must end with what is wrong: each thing with its time and a way out. */
+  async status(node: PairNodeName, ...wanted: readonly RegExp[]): Promise<Screen> {
+    const whole = (await this.run(node, 'crm status')).text;
+    const text = whole.slice(Math.max(0, whole.indexOf(PROBLEMS)));
+    this.#record(node, 'crm status', `…\n${text}`);
+    assert.match(text, /^What Is Wrong:(\n {2,}\* .*)+$/);
+    for (const problem of text.split('\n  * ').slice(1))
+      assert.match(problem, /^.+: .+ \(since .+\)\n[^]* \* Way out: /);
+    for (const each of wanted) assert.match(text, each);
+    return { node, text };
+  }
+
+  /** Types the command that a line of the screen ends with, as it stands there. `isConfirmed`: it asks, and he says yes. */
+  async follow(
+    screen: Screen,
+    label: string,
+    { isConfirmed = false, code = 0 } = {},
+  ): Promise<Screen> {
+    const { node = screen.node, command } = namedCommand(screen.text, label);
+    if (!isConfirmed) return this.type(node, command, code);
+    const words = this.pair.shellOn(node, `script -qec '${command}' /dev/null`);
+    const ended = await typeAtTerminal(words, [[/\? /, 'y']]);
+    this.#record(node, command, ended.screen.trimEnd());
+    assert.equal(ended.code, 0, `the exit code of "${command}"`);
+    return { node, text: ended.screen };
+  }
+
+  /** Both nodes are online, `web` runs on `place`, and the status finds nothing wrong. */
+  async seeAllWell(place: PairNodeName): Promise<void> {
+    const well = new RegExp(
+      `^(?![^]*${PROBLEMS})[^]*Online: \\[ haone hatwo \\][^]*web\\s.*Started ${place}`,
+    );
+    for (const node of PAIR_NODES) await this.waitFor(node, 'crm status', well);
+  }
+
+  async showAllWell(place: PairNodeName): Promise<void> {
+    await this.seeAllWell(place);
+    const { text } = await this.run('haone', 'crm status');
+    this.#record('haone', 'crm status', `…\n${text.slice(text.indexOf('Node List:'))}`);
+  }
+
+  /** Paths are shown as on a machine of its own. */
+  #record(node: PairNodeName, line: string, text: string): void {
+    const shown = [`${node}# ${line}`, ...(text === '' ? [] : [text])].join('\n');
+    const plain = PAIR_NODES.reduce(
+      (rest, each) => rest.replaceAll(this.pair.rootOf(each), ''),
+      shown,
+    );
+    this.lines.push(...(this.lines.at(-1)?.startsWith('(') === false ? [''] : []), plain);
+  }
+}
+
+/** Of the first line with this label: `Way out: …; then on hatwo: COMMAND`. */
+function namedCommand(text: string, label: string): NamedCommand {
+  const line = text.split('\n').find((each) => each.replace(/^\s*\* /, '').startsWith(label)) ?? '';
+  const place = line.lastIndexOf(': ');
+  assert.ok(place > 0, `the answer has a line "${label}" with a command:\n${text}`);
+  const before = line.slice(line.indexOf(':'), place);
+  return {
+    node: PAIR_NODES.find((node) => before.endsWith(` on ${node}`)),
+    command: line.slice(place + 2),
+  };
+}

@@ -181,6 +181,23 @@ void t.test('the commands of the level', async (t) => {
   t.equal(await shell.runCommand('history', 'list', '--from', 'soon'), 64);
 });
 
+void t.test('wrong words get one sentence', async (t) => {
+  const { shell } = await given(t);
+  const rows = [
+    ['list 0', /^ERROR: list: .*1.*"0"/],
+    ['node hatow --local', /^ERROR: there is no node hatow.*hatwo.*\n$/],
+    ['resource wob --local', /^ERROR: .*wob.*\n$/],
+    ['show x --raw', /^ERROR: show --raw: expected the number .*"x"\n$/],
+    ['show 1 --local --save-input /no/x', /^ERROR: cannot write \/no\/x: .*\n$/],
+  ] as const;
+  for (const [line, wanted] of rows) {
+    shell.said.err = '';
+    t.not(await shell.run(`history ${line}`), 0, line);
+    t.match(shell.said.err, wanted);
+  }
+  t.equal(await shell.run('history list --from 2d --local'), 0, 'days are a time, too');
+});
+
 void t.test('why it was so then', async (t) => {
   const { shell } = await given(t);
   t.equal(await shell.runCommand('explain', '--at', '5m', 'web'), 0, shell.said.err);

@@ -140,7 +140,7 @@ function mayPropose(
   }
   if (!mayChangeConfiguration(state)) {
     const text =
-      'this partition has no quorum; the configuration cannot be changed here until it has (crm corosync status quorum tells why)';
+      'this partition has no quorum; the configuration cannot be changed here until it has (crm explain quorum tells why)';
     refuseOperatorRequest(state, id, 'no-quorum', text);
     return false;
   }

@@ -87,7 +87,7 @@ function explainRepeat(
   if (obstacle !== undefined) {
     const note =
       disk === undefined
-        ? `${obstacle.state}: ${obstacle.reason}`
+        ? `there is no quorum; ${obstacle.reason}`
         : `on ${disk.node}, ${obstacle.reason}`;
     return {
       notes: [`it would be refused again: ${note}`],

@@ -59,11 +59,29 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
   const told = events.map(
     ({ atMs, event, text }) => `${preciseClockText(atMs)}  ${describeEvent(failover, event, text)}`,
   );
+  const answer = explainSteps(facts, failover, steps);
   return {
-    ...explainSteps(facts, failover, steps),
+    ...answer,
+    notes: [...answer.notes, ...describeOtherLosses(failover, question)],
     record: told,
     facts: { failover: rest, steps },
   };
+}
+
+/** Each of them has an answer of its own. */
+function describeOtherLosses(
+  { node, observer, agreedMs }: Failover,
+  { histories }: FailoverQuestion,
+): readonly string[] {
+  const others = (histories.find((history) => history.node === observer)?.events ?? [])
+    .filter(
+      ({ event, atMs }) => event === 'node-lost' && Math.abs(atMs - agreedMs) <= SAME_MOMENT_MS,
+    )
+    .map(({ text }) => text.slice(0, text.indexOf(' ')))
+    .filter((name) => name !== node);
+  return others
+    .slice(0, 1)
+    .map((name) => `lost with it: ${namesText(others)} (crm explain failover ${name})`);
 }
 
 function describeEvent({ node }: Failover, event: string, text: string): string {

@@ -89,11 +89,13 @@ const POLICY_EFFECTS: Readonly<Record<string, string>> = {
 
 function arbitratorNotes({ arbitrator }: ClusterFacts): readonly string[] {
   if (arbitrator === null || arbitrator.counted) return [];
-  const { host, port, isConnected, trouble, word } = arbitrator;
+  const { host, port, isConnected, trouble, word, heuristics } = arbitrator;
   const subject = `the arbitrator ${host}:${port}`;
   if (!isConnected) return [`${subject} is not reached${trouble === null ? '' : `: ${trouble}`}`];
+  if (word !== 'no') return [`${subject} has not voted yet`];
+  const failure = heuristics?.failure ?? null;
   return [
-    `${subject} ${word === 'no' ? 'gives its vote to another partition' : 'has not voted yet'}`,
+    `${subject} does not vote for this partition${failure === null ? '' : `; its heuristics fail: ${failure}`}`,
   ];
 }
 
@@ -108,7 +110,10 @@ function quorumWays(
   const back =
     localLinkFault(facts, absent)?.way ??
     wayOut({
-      first: `see that ${first} has power and network`,
+      first:
+        absent.length === 1
+          ? `see that ${first} has power and network`
+          : `see that the absent nodes have power and network, ${first} for one`,
       node: first,
       command: 'crm cluster start',
     });

@@ -22,21 +22,27 @@ import { timelineText } from './timeline-text.ts';
 
 type TimelineRequest = {
   readonly window: ReportWindow;
+  /** Nobody has said where it begins: the time before the first event is left out. */
+  readonly isStartOpen: boolean;
   readonly isLocal: boolean;
   /** Undefined: it is drawn on the terminal. */
   readonly html: string | undefined;
 };
 
+const START_MARGIN_MS = 1000;
+
 export async function showTimeline(
   shell: CrmShell,
-  { window, isLocal, html }: TimelineRequest,
+  { window, isStartOpen, isLocal, html }: TimelineRequest,
 ): Promise<ShellExitCode> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
   const subjects = await readTimelineSubjects(shell, status.value);
   if (!subjects.ok) return reportShellDaemonFault(shell, subjects.fault);
   const history = await readClusterHistory(shell, window, isLocal);
-  const timeline = makeTimeline(history, subjects.value, window);
+  const firstMs = isStartOpen ? (history.events[0]?.atMs ?? 0) - START_MARGIN_MS : 0;
+  const fromMs = Math.max(window.fromMs, firstMs);
+  const timeline = makeTimeline(history, subjects.value, { ...window, fromMs });
   if (html === undefined) {
     shell.io.out(timelineText(timeline, shell.io.size?.().columns));
     return SHELL_EXIT_OK;

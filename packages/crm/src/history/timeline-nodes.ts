@@ -33,6 +33,8 @@ export function nodeLanes(
       const members = membersOf(event);
       if (members?.includes(name) === true) return [{ atMs, state: 'up', text }];
       if (members !== undefined) return isAlive(atMs) ? [] : [{ atMs, state: 'down', text }];
+      if (event.event === 'fence-by-hand' && text.endsWith(` ${name} is off`))
+        return [{ atMs, state: 'off', text }];
       const [subject] = text.split(' ');
       if (subject !== name) return [];
       if (event.event === 'goodbye') return [{ atMs, state: 'off', text }];

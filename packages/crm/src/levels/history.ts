@@ -1,10 +1,10 @@
 /** The level `history`: what the cluster has decided, what led to it, and what it caused. */
-import { ok, type Result, sameNodeName } from '@holdfast/base';
+import { errorMessage, type Result } from '@holdfast/base';
 import { fetchDecision, readClusterHistory } from '../history/ask-nodes.ts';
 import { tellDecision } from '../history/causes.ts';
-import { findDecision } from '../history/find-decision.ts';
-import type { ClusterDecision, ClusterEvent, ClusterHistory } from '../history/merge.ts';
+import { findDecisionWithEvents } from '../history/decision-events.ts';
 import { readNodeHistory } from '../history/node-history.ts';
+import { type EventSubjects, selectEvents } from '../history/select-events.ts';
 import { decisionListText, decisionText, eventListText, momentText } from '../history/text.ts';
 import { parseReportWindow, type ReportWindow } from '../report/time-window.ts';
 import {
@@ -60,7 +60,12 @@ export const historyShellLevel: ShellLevel = {
       names: 'list transitions peinputs',
       help: 'Lists what the cluster has decided, and why it looked.',
       arguments: [
-        { name: 'COUNT', kind: 'number', isOptional: true, help: `so many; ${DECISIONS_SHOWN}` },
+        {
+          name: 'COUNT',
+          kind: { from: 1, to: 999_999 },
+          isOptional: true,
+          help: `so many; ${DECISIONS_SHOWN}`,
+        },
       ],
       options: [...WINDOW_OPTIONS, RAW_OPTION, JSON_OPTION],
       run: (shell, { count = DECISIONS_SHOWN, ...input }) => list(shell, count, input),
@@ -109,7 +114,13 @@ export const historyShellLevel: ShellLevel = {
         const window = windowOf(shell, input);
         if (!window.ok) return reportShellError(shell, window.fault, SHELL_EXIT_USAGE);
         const { showTimeline } = await import('../history/show-timeline.ts');
-        return showTimeline(shell, { window: window.value, isLocal: input.local, html });
+        const isStartOpen = (input.from ?? limits.get(shell)?.from) === undefined;
+        return showTimeline(shell, {
+          window: window.value,
+          isStartOpen,
+          isLocal: input.local,
+          html,
+        });
       },
     }),
     defineShellCommand({
@@ -118,7 +129,7 @@ export const historyShellLevel: ShellLevel = {
       arguments: [{ name: 'NODE', kind: 'node', isOptional: true, isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { node, json, ...input }) =>
-        events(shell, input, json, (event) => isAboutNodes(event, node)),
+        events(shell, input, json, { kind: 'node', names: node }),
     }),
     defineShellCommand({
       names: 'resource',
@@ -126,7 +137,7 @@ export const historyShellLevel: ShellLevel = {
       arguments: [{ name: 'RESOURCE', kind: 'resource', isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { resource, json, ...input }) =>
-        events(shell, input, json, (event) => isAbout(event, resource)),
+        events(shell, input, json, { kind: 'resource', names: resource }),
     }),
     defineShellCommand({
       names: 'node',
@@ -134,7 +145,7 @@ export const historyShellLevel: ShellLevel = {
       arguments: [{ name: 'NODE', kind: 'node', isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { node, json, ...input }) =>
-        events(shell, input, json, (event) => isAboutNodes(event, node)),
+        events(shell, input, json, { kind: 'node', names: node }),
     }),
     defineShellCommand({
       names: 'limit timeframe',
@@ -199,15 +210,17 @@ async function show(
   { decision: name, saveInput, local, raw, json }: ShowInput,
 ): Promise<ShellExitCode> {
   if (raw) return showRaw(shell, name);
-  const found = await findIn(shell, name, local);
+  const found = await findDecisionWithEvents(shell, name, local);
   if (!found.ok) return reportShellError(shell, found.fault);
   const { decision, history } = found.value;
   const whole = await fetchDecision(shell, decision);
   if (!whole.ok) return reportShellError(shell, whole.fault);
-  if (saveInput !== undefined) {
-    await shell.io.writeFile(saveInput, whole.value.xml);
-    return SHELL_EXIT_OK;
-  }
+  if (saveInput !== undefined)
+    return shell.io.writeFile(saveInput, whole.value.xml).then(
+      () => SHELL_EXIT_OK,
+      (cause: unknown) =>
+        reportShellError(shell, `cannot write ${saveInput}: ${errorMessage(cause)}`),
+    );
   const story = tellDecision(history, decision, whole.value.actions);
   if (json) return printJson(shell, { ...decision, ...story });
   shell.io.out(decisionText(decision, story));
@@ -215,31 +228,14 @@ async function show(
 }
 
 async function showRaw(shell: CrmShell, name: string | undefined): Promise<ShellExitCode> {
-  const answer = await callDaemonFromShell(shell, 'decision.query', { number: Number(name) || 0 });
+  if (!/^\d+$/.test(name ?? ''))
+    return reportShellError(
+      shell,
+      `show --raw: expected the number of a decision of this node, found "${name ?? ''}"`,
+      SHELL_EXIT_USAGE,
+    );
+  const answer = await callDaemonFromShell(shell, 'decision.query', { number: Number(name) });
   return answer.ok ? printJson(shell, answer.value) : reportShellDaemonFault(shell, answer.fault);
-}
-
-const AROUND_MS = 15 * 60_000;
-
-/** With the events around it. */
-async function findIn(
-  shell: CrmShell,
-  name: string | undefined,
-  isLocal: boolean,
-): Promise<
-  Result<{ readonly decision: ClusterDecision; readonly history: ClusterHistory }, string>
-> {
-  const window = parseReportWindow(undefined, undefined, shell.io.now());
-  if (!window.ok) return window;
-  const history = await readClusterHistory(shell, window.value, isLocal);
-  const found = findDecision(history.decisions, name);
-  if (!found.ok) return found;
-  const { atMs } = found.value;
-  if (atMs - AROUND_MS >= window.value.fromMs) return ok({ decision: found.value, history });
-  const around = { fromMs: atMs - AROUND_MS, toMs: atMs + AROUND_MS };
-  const older = await readClusterHistory(shell, around, isLocal);
-  const again = findDecision(older.decisions, found.value.name);
-  return again.ok ? ok({ decision: again.value, history: older }) : again;
 }
 
 type ReplayInput = {
@@ -252,7 +248,7 @@ async function replay(
   shell: CrmShell,
   { decision: name, unless, json }: ReplayInput,
 ): Promise<ShellExitCode> {
-  const found = await findIn(shell, name, false);
+  const found = await findDecisionWithEvents(shell, name, false);
   if (!found.ok) return reportShellError(shell, found.fault);
   const whole = await fetchDecision(shell, found.value.decision);
   if (!whole.ok) return reportShellError(shell, whole.fault);
@@ -268,26 +264,17 @@ async function events(
   shell: CrmShell,
   input: HistoryWindowInput,
   isJson: boolean,
-  isShown: (event: ClusterEvent) => boolean,
+  subjects: EventSubjects,
 ): Promise<ShellExitCode> {
   const window = windowOf(shell, input);
   if (!window.ok) return reportShellError(shell, window.fault, SHELL_EXIT_USAGE);
   const history = await readClusterHistory(shell, window.value, input.local);
-  const shown = history.events.filter(isShown);
+  const chosen = await selectEvents(shell, history.events, subjects);
+  if (!chosen.ok) return reportShellError(shell, chosen.fault);
+  const shown = chosen.value;
   if (isJson) return printJson(shell, shown);
   shell.io.out(eventListText(shown));
   return SHELL_EXIT_OK;
-}
-
-/** `db:0` is an instance of `db`. */
-function isAbout({ text }: ClusterEvent, names: readonly string[]): boolean {
-  const words = text.split(/[\s(),;]+|:(?=\s|\d|$)/);
-  return names.some((name) => words.includes(name));
-}
-
-function isAboutNodes(event: ClusterEvent, names: readonly string[]): boolean {
-  if (names.length === 0 || isAbout(event, names)) return true;
-  return names.some((name) => event.nodes.length === 1 && sameNodeName(event.node, name));
 }
 
 function limit(

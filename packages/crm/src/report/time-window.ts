@@ -4,6 +4,7 @@ import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 export type ReportWindow = { readonly fromMs: number; readonly toMs: number };
 
 const HOURS_BEFORE = 12;
+const DAY_MS = 86_400_000;
 
 /** `2h` is two hours ago; else a date, with or without a time, of this host. */
 export function parseReportWindow(
@@ -20,10 +21,12 @@ export function parseReportWindow(
   return ok({ fromMs: begin.value, toMs: end.value });
 }
 
-/** What somebody calls a time: `2h` (ago), `21:02` (the last one there was), a date with or without a time. */
+/** What somebody calls a time: `2h` or `3d` (ago), `21:02` (the last one there was), a date with or without a time. */
 export function parseMoment(text: string, nowMs: number): Result<number, string> {
   const ago = parseDuration(text);
   if (ago.ok) return ok(nowMs - ago.value);
+  const [, days] = /^(\d{1,4})d$/.exec(text) ?? [];
+  if (days !== undefined) return ok(nowMs - Number(days) * DAY_MS);
   const clock = lastTimeOfDay(text, nowMs);
   if (clock !== undefined) return ok(clock);
   // A date alone would be read as that of Greenwich.

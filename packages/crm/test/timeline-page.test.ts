@@ -1,0 +1,60 @@
+/** The timeline as a page: what is too short to be seen in it gets a close-up. */
+import { timelineDetails } from '#src/history/timeline-details.js';
+import { timelinePage } from '#src/history/timeline-page.js';
+import type { Timeline, TimelineLane } from '#src/history/timeline-states.js';
+import t from 'tap';
+
+const HOUR = 3_600_000;
+
+function lane(
+  kind: TimelineLane['kind'],
+  name: string,
+  ...spans: readonly (readonly [number, number, string])[]
+): TimelineLane {
+  return {
+    kind,
+    name,
+    marks: [],
+    spans: spans.map(([fromMs, toMs, state]) => ({ fromMs, toMs, state, text: '' })),
+  };
+}
+
+const TIMELINE: Timeline = {
+  ...{ fromMs: 0, toMs: 12 * HOUR, nodes: ['haone', 'hatwo'], decisions: [] },
+  lanes: [
+    lane('node', 'haone', [0, 12 * HOUR, 'up']),
+    lane('node', 'hatwo', [0, HOUR, 'up'], [HOUR, 5 * HOUR, 'down'], [5 * HOUR, 12 * HOUR, 'up']),
+    lane('resource', 'web<', [0, HOUR, 'hatwo'], [HOUR + 2000, 12 * HOUR, 'haone']),
+  ],
+};
+
+void t.test(
+  'each burst of changes has a close-up with the lanes that change, the newest first',
+  (t) => {
+    t.same(
+      timelineDetails(TIMELINE).map(({ fromMs, toMs, lanes }) => [
+        fromMs,
+        toMs,
+        lanes.map(({ name }) => name),
+      ]),
+      [
+        [5 * HOUR - 1000, 5 * HOUR + 1000, ['hatwo']],
+        [HOUR - 1000, HOUR + 3000, ['hatwo', 'web<']],
+      ],
+    );
+    t.same(
+      timelineDetails({ ...TIMELINE, fromMs: HOUR - 500, toMs: HOUR + 2500 }),
+      [],
+      'none of what is close already',
+    );
+    t.end();
+  },
+);
+
+void t.test('the page has a legend, the close-ups, and no name that is read as markup', (t) => {
+  const page = timelinePage(TIMELINE, 'shop');
+  t.match(page, 'runs on hatwo');
+  t.equal(page.split('<h2>Close-up').length - 1, 2);
+  t.notMatch(page, 'web<');
+  t.end();
+});

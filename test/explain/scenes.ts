@@ -98,7 +98,12 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
   session.tell('the PDU stops answering; then hatwo loses its power');
   await pair.silencePdu(true);
   await pair.plugPower('hatwo', false);
-  await session.waitFor('haone', 'crm explain fence', /given up/);
+  // The other device cannot start either, and each such change brings one more try.
+  await session.waitFor(
+    'haone',
+    'crm status',
+    /given up until something changes\n[^]*fence-haone_start_0 failed/,
+  );
   await session.status('haone', /hatwo is not proven off, so web cannot be recovered/);
   const answer = await session.explain('haone', 'web', /fence-hatwo: /, /crm fence confirm hatwo/);
   session.tell('the PDU is restarted');

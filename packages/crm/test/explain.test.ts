@@ -1,8 +1,5 @@
 /** `crm explain` about fences, quorum, stops and commits, and how the end of `crm status` tells the same. */
 import { completeShellLine } from '#src/completion/complete-line.js';
-import { wayOutText } from '#src/explain/answer.js';
-import { interfaceFault } from '#src/explain/links.js';
-import { parseHostInterfaces } from '#src/host/interfaces.js';
 import { rootLevel } from '#src/levels/root.js';
 import t from 'tap';
 import {
@@ -143,6 +140,21 @@ const ROWS: readonly (readonly [
     'stop hatwo',
     /is-managed=false of web\nWay out: crm resource manage web\n$/,
   ],
+  [
+    'a stop behind one that has failed',
+    { ops: STARTED, hasApp: true, isFencing: false, webMeta: meta('target-role', 'Stopped') },
+    'stop web',
+    /^web is not stopped on hatwo\n.*app[^]*crm resource cleanup app hatwo\n$/,
+  ],
+  [
+    'another try is under way',
+    {
+      ...BROKEN_DEVICE,
+      daemon: { ...BROKEN_DEVICE.daemon, fences: [FAILED, fence({ state: 'pending' })] },
+    },
+    'fence',
+    /the cluster keeps trying/,
+  ],
   ['no stop', { ops: STARTED }, 'stop', /^no stop is blocked/],
   [
     'no refusal',
@@ -280,18 +292,4 @@ void t.test('topics and their names are completed', async (t) => {
   t.equal(await words('explain fence '), 'haone hatwo');
   t.equal(await words('explain stop w'), 'web');
   t.equal(await words('explain quorum h'), '');
-});
-
-void t.test('the host tells why its end of a link is down', (t) => {
-  const told = (flags: readonly string[], local = '10.0.0.1'): string => {
-    const json = JSON.stringify([{ ifname: 'eth0', flags, addr_info: [{ local }] }]);
-    const fault = interfaceFault(parseHostInterfaces(json) ?? [], '10.0.0.1', 'haone');
-    return fault === undefined ? '' : `${fault.reason} | ${wayOutText(fault.way)}`;
-  };
-  t.equal(told(['UP', 'LOWER_UP']), '');
-  t.match(told(['NO-CARRIER', 'UP']), /has no carrier \| reconnect eth0 of haone/);
-  t.match(told([]), /is switched off \| on haone: ip link set eth0 up$/);
-  t.match(told(['UP'], '10.9.9.9'), /^no interface of haone has the address 10.0.0.1/);
-  t.equal(parseHostInterfaces('ip: not found'), undefined);
-  t.end();
 });

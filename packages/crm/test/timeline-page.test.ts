@@ -2,7 +2,9 @@
 import { timelineDetails } from '#src/history/timeline-details.js';
 import { timelinePage } from '#src/history/timeline-page.js';
 import type { Timeline, TimelineLane } from '#src/history/timeline-states.js';
+import { makeTimeline } from '#src/history/timeline.js';
 import t from 'tap';
+import { FAILED } from './support/troubled-pair.js';
 
 const HOUR = 3_600_000;
 
@@ -58,3 +60,36 @@ void t.test('the page has a legend, the close-ups, and no name that is read as m
   t.notMatch(page, 'web<');
   t.end();
 });
+
+void t.test(
+  'a node stays off until it is back, and a device shows the fences that it failed',
+  (t) => {
+    const event = (atMs: number, kind: string, text: string) => ({
+      atMs,
+      event: kind,
+      text,
+      node: 'haone',
+      nodes: ['haone'],
+      severity: 'notice',
+    });
+    const events = [
+      event(100, 'fence-by-hand', 'root confirmed by hand that hatwo is off'),
+      event(200, 'membership', 'membership changed; members: haone'),
+      event(300, 'membership', 'membership changed; members: haone, hatwo'),
+    ];
+    const subjects = {
+      ...{ nodes: [{ name: 'hatwo', id: '2', isOnline: true }], resources: [], links: [] },
+      ...{ devices: ['pdu', 'pdu2'], fences: [{ ...FAILED, startedAtMs: 10, endedAtMs: 90 }] },
+    };
+    const { lanes } = makeTimeline({ decisions: [], events }, subjects, { fromMs: 0, toMs: 400 });
+    t.same(
+      lanes.map(({ spans, marks }) => [spans.map(({ state }) => state).join(), marks.length]),
+      [
+        ['up,off,up', 0],
+        ['fencing', 1],
+        ['', 0],
+      ],
+    );
+    t.end();
+  },
+);

@@ -1,12 +1,12 @@
 /** What the answers about a live cluster are made from. */
 import { epochMs } from '@holdfast/base';
 import type { FenceRecord, QuorumDeviceRecord, RpcStopProgress } from '@holdfast/ipc';
-import { schedule } from '@holdfast/scheduler';
+import { schedule, type Schedule } from '@holdfast/scheduler';
 import { type HostInterface, readHostInterfaces } from '../host/interfaces.ts';
 import type { CrmStatus } from '../levels/status-text.ts';
 import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';
 
-export type Ledger = NonNullable<ReturnType<typeof schedule>['ledger']>;
+export type Ledger = NonNullable<Schedule['ledger']>;
 
 export type ClusterFacts = CrmStatus & {
   /** Of this host; undefined: all links are up, or it cannot be told. */
@@ -16,6 +16,8 @@ export type ClusterFacts = CrmStatus & {
   readonly stopping: RpcStopProgress | undefined;
   /** The scheduler's reasons, calculated on first use. */
   readonly ledger: () => Ledger | undefined;
+  /** Resources with an action that is wanted and cannot be done. */
+  readonly blocked: () => ReadonlySet<string>;
 };
 
 /** What an older daemon does not know, or access rules forbid, is left out. */
@@ -28,14 +30,20 @@ export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Prom
     cluster.quorum.device === null ? undefined : callDaemonFromShell(shell, 'quorum.device', {}),
     isLeaving ? callDaemonFromShell(shell, 'cluster.stopping', {}) : undefined,
   ]);
-  let ledger: Ledger | undefined;
+  let decision: Schedule | undefined;
+  let blocked: ReadonlySet<string> | undefined;
+  const decide = (): Schedule =>
+    (decision ??= schedule({ cib: found.cib, now: epochMs(now.getTime()), explain: true }));
   return {
     ...status,
     interfaces,
     arbitrator: device?.ok === true ? device.value.device : null,
     stopping: stopping?.ok === true ? stopping.value : undefined,
-    ledger: () =>
-      (ledger ??= schedule({ cib: found.cib, now: epochMs(now.getTime()), explain: true }).ledger),
+    ledger: () => decide().ledger,
+    blocked: () =>
+      (blocked ??= new Set(
+        decide().summary.flatMap((line) => /^\S+ (\S+) .*\bblocked\)?$/.exec(line)?.[1] ?? []),
+      )),
   };
 }
 

@@ -228,7 +228,9 @@ function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly S
   };
 }
 
-function describeOutcome({ resources }: Failover, took: string): string {
+function describeOutcome({ resources, hasUnknownResources }: Failover, took: string): string {
+  if (resources.length === 0 && hasUnknownResources)
+    return 'what it ran is no longer configured, or hidden from you';
   const done = resources.filter(({ atMs }) => atMs !== null);
   if (done.length === 0)
     return resources.length === 0 ? 'it ran nothing that had to move' : 'nothing was recovered';
@@ -304,7 +306,7 @@ function explainUnknown(
   return {
     ...answer,
     state: `the last failover is not on record on ${cluster.node}`,
-    reason: `${cluster.node} is the node that was fenced; ${elsewhere} has logged the times`,
+    reason: `${cluster.node} was fenced by ${elsewhere}, and has no log of that time`,
     ways: [wayOut({ node: elsewhere, command: `crm explain failover ${cluster.node}` })],
   };
 }

@@ -122,7 +122,8 @@ function explainFailures(
   const by = last === undefined ? '' : ` by ${namesText([...last.tried, last.origin])}`;
   const devices = devicesOf(facts, name);
   const device = devices.find((id) => reason.startsWith(`${id}: `)) ?? devices[0];
-  const isGivenUp = nextAtMs === null;
+  const isGivenUp =
+    nextAtMs === null && powerCutsOf(facts, name).every(({ state }) => state !== 'pending');
   const repair =
     device === undefined
       ? addDeviceWay(name)

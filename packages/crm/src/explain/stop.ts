@@ -161,11 +161,15 @@ function keepingCauses(
   resource: ClusterResource,
   node: ClusterNode,
 ): readonly { readonly text: string; readonly remedy: string | undefined }[] {
+  const isWanted = resource.meta.get('target-role')?.toLowerCase() === 'stopped' || node.isStandby;
+  const isLeftAlone = !resource.isManaged && isWanted;
+  // An explanation decides the cluster again several times: too slow for every resource of a large one.
+  if (!isLeftAlone && !facts.blocked().has(resource.id)) return [];
   const answer = facts.ledger()?.explain(topAncestorOf(resource).id);
   if (answer === undefined) return [];
-  const isWanted = resource.meta.get('target-role')?.toLowerCase() === 'stopped' || node.isStandby;
-  if (!resource.isManaged && isWanted) return answer.unmanagedBy;
-  return answer.parts.find(({ id }) => id === resource.id)?.keptBy ?? [];
+  return isLeftAlone
+    ? answer.unmanagedBy
+    : (answer.parts.find(({ id }) => id === resource.id)?.keptBy ?? []);
 }
 
 function describeHeldLeave({ cluster, stopping }: ClusterFacts, { name }: ClusterNode): string {
@@ -174,7 +178,7 @@ function describeHeldLeave({ cluster, stopping }: ClusterFacts, { name }: Cluste
     inMs === null
       ? 'after shutdown-escalation'
       : `in ${formatDuration(milliseconds(Math.ceil(inMs / 1000) * 1000))} (shutdown-escalation)`;
-  return `${name} waits for it to leave the cluster, and leaves without it ${when}`;
+  return `this keeps ${name} from leaving the cluster; it leaves anyway ${when}`;
 }
 
 function explainUnblocked(

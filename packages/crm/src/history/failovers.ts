@@ -25,6 +25,8 @@ export type Failover = {
   readonly isConfirmedByHand: boolean;
   readonly failedFences: number;
   readonly resources: readonly RecoveredResource[];
+  /** It ran others too, which are left out. */
+  readonly hasUnknownResources: boolean;
   /** It was a member again before it was fenced or anything had moved. */
   readonly returnedMs: number | null;
   /** The observer's own daemon ended before anything was fenced or recovered. */
@@ -61,6 +63,7 @@ export function findFailovers(
         node,
         observer,
         agreedMs: loss.atMs,
+        hasUnknownResources: parseResources(ran).some(({ resource }) => !isKnown(resource)),
         ...notice,
         ...recovery,
         events: [...before, loss, ...recovery.events],
@@ -85,7 +88,10 @@ function readNotice(gather: DaemonLogLine | undefined): Pick<Failover, 'lastSeen
   return { lastSeenMs: gather.atMs - Number(silentMs), noticedMs: gather.atMs };
 }
 
-type Recovery = Omit<Failover, 'node' | 'observer' | 'agreedMs' | 'lastSeenMs' | 'noticedMs'>;
+type Recovery = Omit<
+  Failover,
+  'node' | 'observer' | 'hasUnknownResources' | 'agreedMs' | 'lastSeenMs' | 'noticedMs'
+>;
 
 function readRecovery(
   node: string,

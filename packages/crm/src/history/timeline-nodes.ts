@@ -52,7 +52,16 @@ export function nodeLanes(
     const marks = events
       .filter(({ event, text }) => event === 'fence-failed' && text.startsWith(`fencing ${name} `))
       .map(({ atMs, text }) => ({ atMs, text }));
-    return { kind: 'node', name, spans: timelineSpans(changes, first, window), marks };
+    return { kind: 'node', name, spans: timelineSpans(keepOff(changes), first, window), marks };
+  });
+}
+
+/** A node that is proven off stays so, though later memberships are without it. */
+function keepOff(changes: readonly TimelineChange[]): readonly TimelineChange[] {
+  let isOff = false;
+  return changes.filter(({ state }) => {
+    if (state !== 'down') isOff = state === 'off';
+    return state !== 'down' || !isOff;
   });
 }
 

@@ -1,4 +1,5 @@
 /** What happened as lanes over time: one for each node, link, fence device and resource. */
+import type { FenceRecord } from '@holdfast/ipc';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterHistory } from './merge.ts';
 import { linkLanes } from './timeline-links.ts';
@@ -38,7 +39,7 @@ function deviceLanes(
   const used = shown.flatMap((fence) => fence.devices);
   const names = [...new Set([...devices, ...used])].sort();
   return names.map((name) => {
-    const own = shown.filter((fence) => fence.devices.includes(name));
+    const own = shown.filter((fence) => usedDevice(fence, name));
     return {
       kind: 'device',
       name,
@@ -56,4 +57,9 @@ function deviceLanes(
         })),
     };
   });
+}
+
+/** Only a fence that has succeeded lists its devices; the words of another begin with the device at work. */
+function usedDevice({ devices, detail, progress }: FenceRecord, name: string): boolean {
+  return devices.includes(name) || (progress?.words ?? detail).split(/[: ]/, 1)[0] === name;
 }

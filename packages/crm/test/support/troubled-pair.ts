@@ -21,6 +21,10 @@ const op = (task: string, callId: number, rc: number, more = ''): string =>
 export const STARTED = op('start', 1, 0);
 export const STOP_FAILED = op('stop', 2, 1, 'exit-reason="it is busy"');
 
+const APP = `<primitive id="app" class="ocf" provider="pacemaker" type="Dummy"></primitive>
+  </resources><constraints><rsc_order id="web-then-app" first="web" then="app"/></constraints>`;
+const APP_HISTORY = `<lrm_resource id="app" class="ocf" provider="pacemaker" type="Dummy">${STOP_FAILED.replaceAll('web', 'app')}</lrm_resource>`;
+
 export type Situation = {
   readonly hatwo?: keyof typeof NODE_STATES;
   /** Of web on hatwo. */
@@ -28,6 +32,8 @@ export type Situation = {
   readonly isFencing?: boolean;
   readonly webMeta?: string;
   readonly device?: string;
+  /** `app` runs on hatwo after web, and its stop has failed. */
+  readonly hasApp?: boolean;
   readonly status?: Partial<ClusterStatus>;
   readonly quorum?: Partial<ClusterStatus['quorum']>;
   readonly daemon?: Partial<Pick<FakeDaemon, 'fences' | 'fencing' | 'refusals'>>;
@@ -39,18 +45,19 @@ function cibText({
   isFencing = true,
   webMeta = '',
   device = 'pdu',
+  hasApp = false,
   quorum,
 }: Situation): string {
   const history =
     ops &&
-    `<lrm id="2"><lrm_resources><lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy">${ops}</lrm_resource></lrm_resources></lrm>`;
+    `<lrm id="2"><lrm_resources><lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy">${ops}</lrm_resource>${hasApp ? APP_HISTORY : ''}</lrm_resources></lrm>`;
   return `<cib have-quorum="${quorum?.quorate === false ? 0 : 1}" admin_epoch="0" epoch="7" num_updates="0" validate-with="pacemaker-3.7"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="${isFencing}"/></cluster_property_set></crm_config>
     <nodes><node id="1" uname="haone"/><node id="2" uname="hatwo"/></nodes>
     <resources>
       <primitive id="${device}" class="stonith" type="fence_dummy"><meta_attributes id="d"><nvpair id="d1" name="target-role" value="Stopped"/></meta_attributes></primitive>
       <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m">${webMeta}</meta_attributes></primitive>
-    </resources><constraints/></configuration>
+    ${hasApp ? APP : '</resources><constraints/>'}</configuration>
     <status><node_state id="1" uname="haone" ${NODE_STATES.member}/><node_state id="2" uname="hatwo" ${NODE_STATES[hatwo]}>${history}</node_state></status></cib>`;
 }
 

@@ -1,0 +1,19 @@
+/** What the host's interfaces say of a link that is down. */
+import { wayOutText } from '#src/explain/answer.js';
+import { interfaceFault } from '#src/explain/links.js';
+import { parseHostInterfaces } from '#src/host/interfaces.js';
+import t from 'tap';
+
+void t.test('the host tells why its end of a link is down', (t) => {
+  const told = (flags: readonly string[], local = '10.0.0.1'): string => {
+    const json = JSON.stringify([{ ifname: 'eth0', flags, addr_info: [{ local }] }]);
+    const fault = interfaceFault(parseHostInterfaces(json) ?? [], '10.0.0.1', 'haone');
+    return fault === undefined ? '' : `${fault.reason} | ${wayOutText(fault.way)}`;
+  };
+  t.equal(told(['UP', 'LOWER_UP']), '');
+  t.match(told(['NO-CARRIER', 'UP']), /has no carrier \| reconnect eth0 of haone/);
+  t.match(told([]), /is switched off \| on haone: ip link set eth0 up$/);
+  t.match(told(['UP'], '10.9.9.9'), /^no interface of haone has the address 10.0.0.1/);
+  t.equal(parseHostInterfaces('ip: not found'), undefined);
+  t.end();
+});

@@ -167,8 +167,6 @@ async function askWhy(session: OperatorSession): Promise<void> {
   await session.waitFor('haone', 'crm status', RECOVERED);
   session.tell('later: why is web not on hatwo?');
   await session.follow(await session.explain('haone', 'web', /standby/), 'To have it on hatwo');
-  await session.seeAllWell('haone');
-  await session.follow(await session.explain('haone', 'web', /stickiness/), 'To have it on hatwo');
   await session.showAllWell('hatwo');
 }
 

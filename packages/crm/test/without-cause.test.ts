@@ -21,6 +21,7 @@ function pairs(tag: string, id: string, values: Readonly<Record<string, string>>
   return `<${tag} id="${id}">${each.join('')}</${tag}>`;
 }
 
+const now = epochMs(1_700_000_000_000);
 const MEMBER = 'in_ccm="true" crmd="online" join="member" expected="member"';
 const CIB = read(`<cib have-quorum="0" validate-with="pacemaker-3.7"><configuration>
 <crm_config>${pairs('cluster_property_set', 'o', { 'stonith-enabled': 'false', 'symmetric-cluster': 'false' })}</crm_config>
@@ -51,6 +52,8 @@ const table: readonly (readonly [words: string, ...removals: CauseRemoval[]])[] 
   ['hatwo is on standby', STANDBY],
   ['standby of hatwo', STANDBY],
   ['hathree is offline', PRESENCE],
+  ['peer is no longer part of the cluster', PRESENCE],
+  ['deadman ticket was lost, by constraint likes-two', CONSTRAINT],
   ['hathree is lost and not proven off: peer is no longer part of the cluster', PRESENCE],
   ['migration-threshold=3 of web', { ...STARTED, name: 'migration-threshold', value: undefined }],
   ['target-role of web', STARTED],
@@ -73,7 +76,7 @@ const table: readonly (readonly [words: string, ...removals: CauseRemoval[]])[] 
 
 for (const [words, ...removals] of table) {
   void t.test(`"${words}" leaves out exactly that`, (t) => {
-    const changed = withoutCause(CIB, words);
+    const changed = withoutCause(CIB, words, now);
     t.strictSame(changed, { ok: true, value: cibWithout(CIB, removals) });
     t.strictNotSame(changed, { ok: true, value: CIB });
     t.end();
@@ -92,9 +95,9 @@ void t.test('what was not so, or is no cause, is refused', (t) => {
     'maintenance-mode=true',
     'stonith-enabled=true',
   ]) {
-    t.match(withoutCause(CIB, words), { fault: `"${words}" was not so` }, words);
+    t.match(withoutCause(CIB, words, now), { fault: `"${words}" was not so` }, words);
   }
-  t.match(withoutCause(CIB, 'hatwo is on standby; it had rained'), {
+  t.match(withoutCause(CIB, 'hatwo is on standby; it had rained', now), {
     fault: '"it had rained" cannot be left out; write it as crm explain does',
   });
   t.end();
@@ -102,7 +105,6 @@ void t.test('what was not so, or is no cause, is refused', (t) => {
 
 void t.test('every cause that is told of the recorded clusters is taken', (t) => {
   const folder = join(GOLDEN, 'scheduler/xml');
-  const now = epochMs(1_700_000_000_000);
   const faults: string[] = [];
   let count = 0;
   for (const file of readdirSync(folder)) {
@@ -119,7 +121,7 @@ void t.test('every cause that is told of the recorded clusters is taken', (t) =>
     ]);
     const changeable = causes.filter(({ removals }) => removals !== undefined);
     for (const text of new Set(changeable.map((cause) => cause.text))) {
-      const changed = withoutCause(cib, text);
+      const changed = withoutCause(cib, text, now);
       if (!changed.ok) faults.push(`${file}: ${changed.fault}`);
       count += 1;
     }

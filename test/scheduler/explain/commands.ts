@@ -1,6 +1,6 @@
 /** What the commands that an answer offers do to a CIB. */
 import { below, elements, type Tree } from '../tree.ts';
-import { idOf, resources, type Scene, section } from '../compare/scene.ts';
+import { idOf, nameOf, nodes, resources, type Scene, section } from '../compare/scene.ts';
 import { withoutInstance } from './decision.ts';
 import {
   elementWithId,
@@ -49,6 +49,11 @@ export function readCommand(text: string): NamedElement | undefined {
   return undefined;
 }
 
+/** The shell refuses a node that is not configured as one. */
+function isKnown(scene: Scene, node: string): boolean {
+  return nodes(scene).some((each) => nameOf(each) === node);
+}
+
 /** A cloned resource is started, managed and moved as its clone. */
 function targetOf(scene: Scene, id: string): Tree | undefined {
   const own = resourceCalled(scene, id);
@@ -81,7 +86,7 @@ function cleanup(id: string, node: string): NamedElement {
     key: '',
     change: (scene) => {
       const names = cleanedResources(scene, id);
-      if (names.length === 0) return false;
+      if (names.length === 0 || (node !== '' && !isKnown(scene, node))) return false;
       for (const resource of names) failures({ resource, node }).change(scene);
       const hasFailed = (tree: Tree): boolean =>
         tree.name === 'lrm_resource' &&
@@ -123,6 +128,7 @@ function move(id: string, node: string, isBan: boolean): NamedElement {
   return {
     key: '',
     change: (scene) => {
+      if (!isKnown(scene, node)) return false;
       const resource = idOf(targetOf(scene, id));
       const [prefer, ban] = [`cli-prefer-${resource}`, `cli-ban-${resource}-on-${node}`];
       elementWithId(isBan ? prefer : ban).change(scene);

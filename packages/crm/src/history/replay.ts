@@ -18,14 +18,14 @@ export function replayDecision(
 ): Result<DecisionReplay, string> {
   const parsed = parseXml(xml);
   if (!parsed.ok) return fail(`its CIB is damaged: ${parsed.fault.what}`);
+  const now = epochMs(decision.atMs);
   let { cib } = readCibElement(parsed.value);
   for (const cause of unless) {
-    const changed = withoutCause(cib, cause);
+    const changed = withoutCause(cib, cause, now);
     if (!changed.ok) return changed;
     cib = changed.value;
   }
-  const input = { cib, now: epochMs(decision.atMs) };
-  return ok({ was: decision.summary, would: schedule(input).summary });
+  return ok({ was: decision.summary, would: schedule({ cib, now }).summary });
 }
 
 export function decisionReplayText(

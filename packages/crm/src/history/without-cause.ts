@@ -3,13 +3,20 @@
  * `hatwo is offline`, `constraint web-on-haone`.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { fail, ok, type Result } from '@holdfast/base';
+import { type EpochMs, fail, ok, type Result } from '@holdfast/base';
 import { type Cib, everyResource, type NvSet } from '@holdfast/cib';
 import { type CauseRemoval, cibWithout, optionWithout } from '@holdfast/scheduler';
+import { type Cluster, readClusterStatus } from '@holdfast/status';
 
 type Words = readonly (string | undefined)[];
-/** `node`: the one that the words before have named. Undefined: the words are not understood. */
-type Reader = (words: Words, cib: Cib, node?: string) => readonly CauseRemoval[] | undefined;
+type Scope = {
+  readonly cib: Cib;
+  readonly cluster: () => Cluster;
+  /** The one that the words before have named. */
+  readonly node?: string | undefined;
+};
+/** Undefined: the words are not understood. */
+type Reader = (words: Words, scope: Scope) => readonly CauseRemoval[] | undefined;
 
 const UNCLEAN = '(?:must be fenced first|is lost and not proven off)';
 const AWAY = '(?:is offline|is lost|is leaving|has not joined yet)';
@@ -20,7 +27,7 @@ const constraint: Reader = ([id = '']) => [{ kind: 'constraint', id }];
 const presence: Reader = ([node]) => [{ kind: 'presence', node }];
 
 function attribute(name: string): Reader {
-  return ([named], _cib, node) => [{ kind: 'node-attribute', node: named ?? node, name }];
+  return ([named], { node }) => [{ kind: 'node-attribute', node: named ?? node, name }];
 }
 
 /** The first that fits counts; `@` stands for a name. */
@@ -57,7 +64,11 @@ const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
   ['(@) is (?:on )?standby', attribute('standby')],
   ['(@) is in maintenance', attribute('maintenance')],
   ['fencing was requested', attribute('terminate')],
-  ['peer .+', (_words, cib, node) => (node === undefined ? undefined : presence([node], cib))],
+  ['(peer .+)', ([reason], { cluster }) => lostNodes(cluster(), reason)],
+  [
+    '(.+), by constraint (@)',
+    ([why = '', id = ''], scope) => [...(readCause(why, scope) ?? []), { kind: 'constraint', id }],
+  ],
   [`(@) (?:${AWAY}|${UNCLEAN})`, presence],
   ['loss of (@)', presence],
   ['([\\w-]+)(?:=(@?))? of (@)', option],
@@ -76,37 +87,45 @@ const EXAMPLES =
   '"fail-count of web on haone", "web failed on haone", "hatwo is offline", "haone is on standby", "target-role of web", "constraint ID" or "no quorum"';
 
 /** Causes with semicolons between them go together. */
-export function withoutCause(cib: Cib, text: string): Result<Cib, string> {
-  const all: CauseRemoval[] = [];
+export function withoutCause(cib: Cib, text: string, now: EpochMs): Result<Cib, string> {
+  const scope = { cib, cluster: () => readClusterStatus(cib, now) };
+  let changed = cib;
   for (const words of text.trim().replace(/\s+/g, ' ').split('; ')) {
-    const removals = readCause(words, cib);
+    const removals = readCause(words, scope);
     if (removals === undefined) {
       return fail(`"${words}" cannot be left out; write it as crm explain does: ${EXAMPLES}`);
     }
-    if (!removals.some((each) => wasSo(cib, each))) {
+    // A later cause may be in the way only once the earlier ones are gone.
+    if (![cib, changed].some((of) => removals.some((each) => wasSo(of, each)))) {
       return fail(`"${words}" was not so: nothing in the CIB says it`);
     }
-    all.push(...removals);
+    changed = cibWithout(changed, removals);
   }
-  return ok(cibWithout(cib, all));
+  return ok(changed);
 }
 
-function readCause(text: string, cib: Cib, node?: string): readonly CauseRemoval[] | undefined {
+function readCause(text: string, scope: Scope): readonly CauseRemoval[] | undefined {
   for (const [pattern, read] of PATTERNS) {
     const match = pattern.exec(text);
-    if (match !== null) return read(match.slice(1), cib, node);
+    if (match !== null) return read(match.slice(1), scope);
   }
   return undefined;
 }
 
-function inner([text = '']: Words, cib: Cib, node?: string): readonly CauseRemoval[] | undefined {
-  return readCause(text, cib, node);
+function inner([text = '']: Words, scope: Scope): readonly CauseRemoval[] | undefined {
+  return readCause(text, scope);
 }
 
 /** The node is there, and what had it fenced is not so. */
-function unclean([node, why = '']: Words, cib: Cib): readonly CauseRemoval[] {
-  const reasons = why.split(', by ').flatMap((each) => readCause(each, cib, node) ?? []);
+function unclean([node, why = '']: Words, scope: Scope): readonly CauseRemoval[] {
+  const reasons = why.startsWith('peer ') ? [] : (readCause(why, { ...scope, node }) ?? []);
   return [{ kind: 'presence', node }, ...reasons];
+}
+
+/** The reason of a fence names no node: all are meant that have it. */
+function lostNodes({ nodes }: Cluster, reason: string | undefined): readonly CauseRemoval[] {
+  const lost = nodes.filter(({ fenceCause }) => fenceCause?.reason === reason);
+  return lost.map(({ name }) => ({ kind: 'presence', node: name }));
 }
 
 /** Of one operation, or of a resource. */
@@ -118,7 +137,7 @@ function failure(words: string): CauseRemoval {
 }
 
 /** A meta-attribute of a resource, or an attribute of a node. */
-function option([name = '', value, owner = '']: Words, cib: Cib): readonly CauseRemoval[] {
+function option([name = '', value, owner = '']: Words, { cib }: Scope): readonly CauseRemoval[] {
   const isOfNode = metaSetsOf(cib, owner) === undefined || name === 'resource-discovery-enabled';
   return isOfNode
     ? [{ kind: 'node-attribute', node: owner, name }]

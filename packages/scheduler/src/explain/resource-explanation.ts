@@ -1,22 +1,14 @@
 /** What is known of the decision about one resource. */
-import type { NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
 import type { ActionReason } from './action-reasons.ts';
 import type { DecisionCause } from './cause.ts';
+import type { PartPlace } from './place.ts';
 import type { RoleStanding } from './roles.ts';
 import type { NodeStanding } from './standing.ts';
 import type { ScheduleWayOut } from './ways-out.ts';
 
 /** One primitive, or one instance of it. */
-export type ExplainedPart = {
-  readonly id: string;
-  /** Where it runs now. */
-  readonly active: readonly NodeName[];
-  /** Where it will run; undefined: nowhere. */
-  readonly next: NodeName | undefined;
-  /** The same, and wherever else it is not stopped. */
-  readonly places: readonly NodeName[];
-  readonly isPromoted: boolean;
+export type ExplainedPart = Omit<PartPlace, 'held' | 'stuck'> & {
   readonly isManaged: boolean;
   /** Why it runs nowhere, or cannot start where it is to be. */
   readonly stoppedBy: readonly DecisionCause[];

@@ -39,7 +39,13 @@ function reaches(trials: ScheduleTrials, goal: ScheduleQuestion, steps: readonly
   const changes = steps.flatMap(({ remedy, remedyChanges, removals }) =>
     remedy === undefined ? [] : (remedyChanges ?? removals ?? []),
   );
-  return askWithout(trials, goal, changes)?.isOpen !== false;
+  // The shell knows a remote node only where it is configured as a node.
+  const { nodes } = trials.calculation.cluster.cib.configuration;
+  const isRefused = changes.some(
+    (each) =>
+      'node' in each && each.node !== undefined && nodes.every(({ name }) => name !== each.node),
+  );
+  return !isRefused && askWithout(trials, goal, changes)?.isOpen !== false;
 }
 
 export function wayOutOf(

@@ -52,7 +52,6 @@ const table: readonly (readonly [words: string, ...removals: CauseRemoval[]])[] 
   ['hatwo is on standby', STANDBY],
   ['standby of hatwo', STANDBY],
   ['hathree is offline', PRESENCE],
-  ['peer is no longer part of the cluster', PRESENCE],
   ['deadman ticket was lost, by constraint likes-two', CONSTRAINT],
   ['hathree is lost and not proven off: peer is no longer part of the cluster', PRESENCE],
   ['migration-threshold=3 of web', { ...STARTED, name: 'migration-threshold', value: undefined }],
@@ -82,6 +81,13 @@ for (const [words, ...removals] of table) {
     t.end();
   });
 }
+
+void t.test('the reason of a fence stands for the nodes that have it', (t) => {
+  const cib = cibWithout(CIB, [{ kind: 'property', name: 'stonith-enabled', value: 'true' }]);
+  const changed = withoutCause(cib, 'peer is no longer part of the cluster', now);
+  t.strictSame(changed, { ok: true, value: cibWithout(cib, [PRESENCE]) });
+  t.end();
+});
 
 void t.test('what was not so, or is no cause, is refused', (t) => {
   for (const words of [

@@ -93,6 +93,25 @@ proveAnswers([
     all: ['    hatwo       +100  constraint likes (tried: 100 with it, -INFINITY without)'],
   },
   {
+    why: 'where there is no room, those are named that need it',
+    about: 'db',
+    shape: {
+      properties: { 'stonith-enabled': 'false', 'placement-strategy': 'utilization' },
+      resources:
+        primitive('db') +
+        primitive(
+          'web',
+          '<utilization id="u"><nvpair id="u1" name="cpu" value="2"/></utilization>',
+        ),
+      constraints: colocation('web', 'db'),
+      nodes: { haone: { ...online, capacity: { cpu: '2' } }, hatwo: online },
+    },
+    answer: [
+      'db is stopped; it starts on haone',
+      '  not hatwo: the utilization of web is more than is left there',
+    ],
+  },
+  {
     why: 'an action that two things need says so',
     about: 'web',
     shape: {

@@ -1,7 +1,7 @@
 /** Is a claim true? What it names is changed, and the cluster is decided again. */
 import type { Claim, Goal } from './claims.ts';
 import { type Decision, INFINITE, withoutInstance } from './decision.ts';
-import { location, type NamedElement, onlyNode } from './elements.ts';
+import { location, type NamedElement, onlyNode, type Place } from './elements.ts';
 import type { Experiment } from './experiment.ts';
 import { isWhereSaid, judgeFact } from './judge-facts.ts';
 import { judgeTerm } from './judge-terms.ts';
@@ -109,6 +109,20 @@ function judgeCauses(experiment: Experiment, goal: Goal, phrases: readonly Phras
   return roots.some(isIdle) ? 'too much' : 'true';
 }
 
+/**
+ * A preference with which the node has the highest score. In a circle of colocations, part of a preference
+ * comes back against its own resource: that is made up for.
+ */
+function justEnough(experiment: Experiment, place: Place, gap: number): NamedElement {
+  const { resource, node } = place;
+  const preference = (score: number): NamedElement => location('just-enough', place, String(score));
+  const after = experiment.without([preference(gap + 1)]);
+  const [best = node] = experiment.before.placesOf(resource);
+  const [own = 0, other = 0] = [node, best].map((each) => after?.scoreOn(resource, each));
+  const left = other - own;
+  return preference(gap + 1 + (left >= 0 && left <= gap ? 2 * left + 2 : 0));
+}
+
 /** The scores are those, and with a preference that is just strong enough it goes there. */
 function judgeWeaker(
   experiment: Experiment,
@@ -124,8 +138,9 @@ function judgeWeaker(
   }
   const isThereWith = (element: NamedElement): boolean =>
     experiment.without([element])?.placesOf(resource).includes(node) === true;
-  const stronger = location('just-enough', { resource, node }, String(best - own + 1));
-  if (best < INFINITE && isThereWith(stronger)) return 'true';
+  if (best < INFINITE && isThereWith(justEnough(experiment, { resource, node }, best - own))) {
+    return 'true';
+  }
   // No preference is stronger than an infinite one, or breaks every tie: the other nodes are forbidden.
   const isTie = best >= INFINITE || best === own;
   return isTie && isThereWith(onlyNode({ resource, node })) ? 'true' : 'untrue';

@@ -132,7 +132,10 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
   [`another instance is${THERE}`, unchangeable],
   ['score of node (@)', ([node = '']) => named(nodeScore(node))],
   ['health of (@)', ([node = '']) => named(health(node))],
-  [`the utilization of (@) is more than is left${THERE}`, ([id = '']) => named(utilization(id))],
+  [
+    `the utilization of (@(?:, @)*) is more than is left${THERE}`,
+    ([ids = '']) => named(...ids.split(', ').map(utilization)),
+  ],
   ['(@) is on standby', ([node = '']) => named(nodeAttribute(node, 'standby'))],
   ['(@) is in maintenance', ([node = '']) => named(nodeAttribute(node, 'maintenance'))],
   [`(@) (?:${AWAY}|${UNCLEAN})`, ([node = '']) => named(presence(node))],
@@ -153,7 +156,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     unchangeable,
   ],
   [
-    'it may not run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|nothing connects to @|@ is not configured as a node|@ is shutting down|it goes with what @ prefers|the promotion score of @ does not count there yet|it is not to be promoted|it is chosen, but its promotion is not part of this transition|what is inside a bundle or guest runs only in it|there is nothing to fence with|more is in the way than that',
+    'it may not run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|nothing connects to @|@ is not configured as a node|@ is shutting down|@ is not connected yet|it goes with what @ prefers|the promotion score of @ does not count there yet|it is not to be promoted|it is chosen, but its promotion is not part of this transition|what is inside a bundle or guest runs only in it|there is nothing to fence with|more is in the way than that',
     unchangeable,
   ],
 ];

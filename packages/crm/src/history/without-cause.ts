@@ -58,7 +58,10 @@ const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
     `no promotion score of (@)${PLACE}`,
     ([of = '', node]) => [{ kind: 'new-attribute', node, name: `master-${of}`, value: '0' }],
   ],
-  ['the utilization of (@)(?: .*)?', ([resource = '']) => [{ kind: 'utilization', resource }]],
+  [
+    'the utilization of (@(?:, @)*)(?: .*)?',
+    ([ids = '']) => ids.split(', ').map((resource) => ({ kind: 'utilization', resource })),
+  ],
   ['score of node (@)', ([node = '']) => [{ kind: 'node-score', node }]],
   ['health of (@)', attribute('#health')],
   ['(@) is (?:on )?standby', attribute('standby')],

@@ -4,6 +4,8 @@ import {
   type AllowedNode,
   type ClusterNode,
   type ClusterResource,
+  primitivesOf,
+  type ScoreCause,
   setAllowedScore,
 } from '@holdfast/status';
 import type { SchedulerWork } from '../work/work.ts';
@@ -31,11 +33,22 @@ export function limitByCapacity(
     if (best === undefined || compareCapacity(entry.node, best.node) < 0) best = entry;
   }
   const needed = someFit ? need : resource.utilization;
+  const cause = work.cluster.isExplained
+    ? capacityCause(someFit ? together : [resource])
+    : UNEXPLAINED;
   for (const entry of usable) {
     if (fits(needed, entry.node)) continue;
-    setAllowedScore(entry, MINUS_INFINITY, 'capacity');
+    setAllowedScore(entry, MINUS_INFINITY, cause);
   }
   return someFit ? undefined : best?.node;
+}
+
+const UNEXPLAINED: ScoreCause = { kind: 'capacity', users: [] };
+
+function capacityCause(together: readonly ClusterResource[]): ScoreCause {
+  const parts = together.flatMap(primitivesOf);
+  const users = parts.filter(({ isAssigned, utilization }) => !isAssigned && utilization.size > 0);
+  return { kind: 'capacity', users };
 }
 
 function fits(need: ReadonlyMap<string, number>, { capacity }: ClusterNode): boolean {

@@ -25,7 +25,11 @@ export function nodeStateCause(cluster: Cluster, node: ClusterNode): DecisionCau
 }
 
 /** The `score` of its element in the configuration counts for every resource. */
-export function nodeScoreCause({ name }: ClusterNode): DecisionCause {
+export function nodeScoreCause({ cib }: Cluster, { name }: ClusterNode): DecisionCause {
+  // A remote node that comes with this transition begins as one that is offline.
+  if (!cib.configuration.nodes.some((each) => each.name === name && each.score !== undefined)) {
+    return ruleCause(`${name} is not connected yet`, name);
+  }
   const removals = [{ kind: 'node-score', node: name }] as const;
   return { kind: 'node', id: name, text: `score of node ${name}`, remedy: undefined, removals };
 }

@@ -64,6 +64,8 @@ export function explainScoreCause(
       const failures = known.length > 0 ? known : recordedFailure(asked.cluster, resource, entry);
       return failureCause(failures, cleanupRemedy(known[0]?.resource ?? resource));
     }
+    case 'capacity':
+      return capacityCause(cause.users);
     case 'failures':
       return failuresCause(asked, cause.resource);
     case 'promotion-attribute':
@@ -76,11 +78,10 @@ function explainWord(
   word: Extract<SingleScoreCause, string>,
 ): DecisionCause {
   const { cluster, resource, node } = asked;
-  const { xmlId } = resource;
   switch (word) {
     case 'node':
     case 'node-state':
-      return nodeStateCause(cluster, node) ?? nodeScoreCause(node);
+      return nodeStateCause(cluster, node) ?? nodeScoreCause(cluster, node);
     case 'unmanaged':
       return unmanagedCause(cluster, resource) ?? ruleCause('it was not managed');
     case 'multiple-active':
@@ -100,14 +101,6 @@ function explainWord(
       return propertyCause('shutdown-lock', 'true');
     case 'stopped':
       return stopCause(cluster, resource) ?? ruleCause('no node may run it');
-    case 'capacity':
-      return {
-        kind: 'attribute',
-        id: xmlId,
-        text: `the utilization of ${xmlId} is more than is left there`,
-        remedy: undefined,
-        removals: [{ kind: 'utilization', resource: xmlId }],
-      };
     case 'promotion-score':
     case 'role-choice':
       return promotionScoreCause(asked, firstPrimitiveOf(resource));
@@ -141,6 +134,22 @@ export function instanceLimitCause(
   }
   const count = name === 'clone-max' ? clone.instancesMax : clone.instancesPerNode;
   return metaCause(cluster, clone, { name, usual: String(count), value: String(count + 1) });
+}
+
+function capacityCause(users: readonly ClusterResource[]): DecisionCause {
+  // A container has the utilization of what is inside it.
+  const configured = users.map(({ parent, xmlId }) => {
+    const bundle = parent?.configured;
+    return bundle?.kind === 'bundle' ? (bundle.child?.id ?? xmlId) : xmlId;
+  });
+  const ids = [...new Set(configured)];
+  return {
+    kind: 'attribute',
+    id: ids.join(),
+    text: `the utilization of ${ids.join(', ')} is more than is left there`,
+    remedy: undefined,
+    removals: ids.map((resource) => ({ kind: 'utilization', resource })),
+  };
 }
 
 function firstPrimitiveOf(resource: ClusterResource): ClusterResource {

@@ -14,6 +14,7 @@ export type Done = readonly string[];
 export type NodeShape = {
   readonly is: 'online' | 'lost' | 'left' | 'unseen' | 'joining' | 'remote';
   readonly attributes?: Readonly<Record<string, string>>;
+  readonly capacity?: Readonly<Record<string, string>>;
   readonly transient?: Readonly<Record<string, string>>;
   /** A remote node that was fenced, and has not been connected to since. */
   readonly fenced?: boolean;
@@ -70,10 +71,14 @@ function pairs(id: string, values: Readonly<Record<string, string>>): string {
 
 export function cibText(shape: Shape): string {
   const nodes = Object.entries(shape.nodes);
-  const configured = nodes.map(([name, { is, attributes = {} }], index) => {
+  const configured = nodes.map(([name, { is, attributes = {}, capacity }], index) => {
     if (is === 'remote') return '';
     const id = `nodes-${index + 1}`;
-    return `<node id="${index + 1}" uname="${name}"><instance_attributes id="${id}">${pairs(id, attributes)}</instance_attributes></node>`;
+    const room =
+      capacity === undefined
+        ? ''
+        : `<utilization id="${id}-room">${pairs(`${id}-room`, capacity)}</utilization>`;
+    return `<node id="${index + 1}" uname="${name}"><instance_attributes id="${id}">${pairs(id, attributes)}</instance_attributes>${room}</node>`;
   });
   return `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="${shape.quorate === false ? '0' : '1'}">
 <configuration>

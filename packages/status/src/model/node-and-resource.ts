@@ -108,7 +108,6 @@ export type ScoreCause =
   | 'exclusive-discovery'
   /** It is to be stopped, wherever it is. */
   | 'stopped'
-  | 'capacity'
   | 'promotion-score'
   /** Nobody says that it would like to be promoted. */
   | 'no-promotion-score'
@@ -147,6 +146,8 @@ export type ScoreCause =
     }
   /** An operation that failed, or could not be tried. */
   | { readonly kind: 'operation'; readonly entry: HistoryEntry }
+  /** `users`: those that must be together, and need more than is left; known only where somebody asks. */
+  | { readonly kind: 'capacity'; readonly users: readonly ClusterResource[] }
   /** So many that `migration-threshold` is reached. */
   | { readonly kind: 'failures'; readonly resource: ClusterResource };
 

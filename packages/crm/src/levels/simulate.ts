@@ -163,7 +163,7 @@ export function showScheduleAnswer(
   if (answer === undefined)
     return reportShellError(shell, `there is no resource "${subject}"`, 105);
   if (isJson) {
-    const found = ledger.explain(subject) ?? ledger.explainNode(subject);
+    const found = ledger.explainAll(subject) ?? ledger.explainNode(subject);
     const all = { answer: answer.trimEnd().split('\n'), ...found };
     shell.io.out(
       `${JSON.stringify({ ...all, fences: ledger.fences, ...liveFields }, undefined, 2)}\n`,

@@ -224,7 +224,7 @@ function applyFence(
       onFenceBegin(state, command);
       return;
     case 'fence-end':
-      onFenceEnd(state, command);
+      onFenceEnd(state, from, command);
       return;
     case 'fence-ask':
       onFenceAsk(state, command, now);

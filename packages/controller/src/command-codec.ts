@@ -19,6 +19,9 @@ export const ONE_FLUSH_PROTOCOL = 5;
 /** Since then, changes wait for those who were answered together (`configuration/gathering.ts`). */
 export const GATHERING_PROTOCOL = 6;
 
+/** Since then, a failure that is said again does not count against the member that has taken the fence over. */
+export const FENCE_ORIGIN_PROTOCOL = 7;
+
 /** Since then, what is too large for the ring travels in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 

@@ -39,7 +39,7 @@ void t.test('a node that is proven off, and runs, ends', (t) => {
   state.replica.incarnations.set(HAONE, 'haone-1').set(HATWO, 'hatwo-1');
   const end = (target: NodeName): readonly string[] => {
     onFenceBegin(state, begin(`f-${target}`, target, HATWO));
-    onFenceEnd(state, {
+    onFenceEnd(state, HAONE, {
       ...{ kind: 'fence-end', ids: [`f-${target}`], target, outcome: 'fenced', by: 'device' },
       ...{ life: null, devices: ['pdu'], detail: 'it is off', isHopeless: false, tookMs: 5 },
       atMs: 9,

@@ -34,13 +34,13 @@ function proof(life: string | null): ClusterCommand & { kind: 'fence-end' } {
 void t.test('an "off" of an older life is no proof for the one that followed', (t) => {
   for (const life of ['hatwo-1', null]) {
     const state = restarted();
-    onFenceEnd(state, proof(life));
+    onFenceEnd(state, HAONE, proof(life));
     t.notOk(isNodeProvenDown(state.replica, HATWO), `proven of ${life ?? 'no life'}`);
     const notes = taken(state).filter(({ kind }) => kind === 'note');
     t.match(notes, [{ event: 'fence-stale' }]);
   }
   const state = restarted();
-  onFenceEnd(state, proof('hatwo-2'));
+  onFenceEnd(state, HAONE, proof('hatwo-2'));
   t.ok(isNodeProvenDown(state.replica, HATWO), 'its devices were asked about the second life');
   t.end();
 });

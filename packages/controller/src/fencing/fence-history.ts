@@ -4,6 +4,7 @@
  */
 import { assert, type Milliseconds, milliseconds, type NodeName } from '@holdfast/base';
 import type {
+  ClusterCommand,
   ReplicatedFenceFailures,
   FenceHistoryEntry,
   ReplicatedFenceProof,
@@ -173,5 +174,19 @@ function parse(text: string): unknown {
     return JSON.parse(text) as unknown;
   } catch {
     return undefined;
+  }
+}
+
+/** A fence in earnest proves the way it took, as a drill does. */
+export function recordFenceCycle(
+  replica: ReplicatedState,
+  { devices, detail, tookMs, atMs, by }: ClusterCommand & { kind: 'fence-end' },
+  [entry]: readonly FenceHistoryEntry[],
+): void {
+  if (entry === undefined || by !== 'device' || entry.action === 'on') return;
+  const { target, origin: executor } = entry;
+  for (const device of devices) {
+    const made = { target, device, executor, tookMs, atMs, goodAtMs: atMs } as const;
+    recordFenceProof(replica, { ...made, kind: 'cycled', isGood: true, words: detail });
   }
 }

@@ -5,6 +5,7 @@
 import { type Instant, milliseconds, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { emitFenceAlert } from '../alert-events.ts';
+import { FENCE_ORIGIN_PROTOCOL } from '../command-codec.ts';
 import type { ClusterCommand, FenceHistoryEntry } from '../commands.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { chooseFenceExecutor, multicastFenceOrder } from './fence-executor.ts';
@@ -14,7 +15,7 @@ import {
   countFailedFence,
   recordFenceEnds,
   pendingFences,
-  recordFenceProof,
+  recordFenceCycle,
 } from './fence-history.ts';
 import type { ControllerInput } from '../inputs-and-effects.ts';
 import { markNodeDown } from '../view/replica.ts';
@@ -75,9 +76,16 @@ function alreadyAt(
       each.target === target &&
       each.action === action &&
       each.device === device &&
-      isViewMember(state, each.origin) &&
-      each.originLife === state.replica.incarnations.get(each.origin),
+      isFenceRunning(state, each),
   )?.origin;
+}
+
+/** The member whose fencer runs it is still here and has not restarted. */
+export function isFenceRunning(
+  state: ControllerState,
+  { origin, originLife }: FenceHistoryEntry,
+): boolean {
+  return isViewMember(state, origin) && state.replica.incarnations.get(origin) === originLife;
 }
 
 /** Hands a pending fence to the fencer here, if it is this member's. */
@@ -195,12 +203,23 @@ function endOf(
 
 export function onFenceEnd(
   state: ControllerState,
+  from: NodeName,
   command: ClusterCommand & { kind: 'fence-end' },
 ): void {
-  const { ids, target, devices, detail, atMs } = command;
+  const { ids } = command;
   rememberTold(state, command);
   for (const id of ids) state.expectedFenceEnds.delete(id);
-  const entries = pendingFences(state.replica).filter(({ id }) => ids.includes(id));
+  const named = pendingFences(state.replica).filter(({ id }) => ids.includes(id));
+  const entries = named.filter((entry) => !isTakenOver(state, from, command, entry));
+  if (entries.length > 0 || named.length === 0) endFences(state, command, entries);
+}
+
+function endFences(
+  state: ControllerState,
+  command: ClusterCommand & { kind: 'fence-end' },
+  entries: readonly FenceHistoryEntry[],
+): void {
+  const { target, devices, detail, atMs } = command;
   const isOutlived =
     entries.length > 0 && entries.every(({ id }) => state.supersededFences.has(id));
   const outcome = isOutlived && command.outcome === 'failed' ? 'withdrawn' : command.outcome;
@@ -217,7 +236,7 @@ export function onFenceEnd(
   });
   emitFenceAlert(state, over[0], outcome, detail);
   if (outcome === 'fenced') {
-    recordCycle(state, command, over);
+    recordFenceCycle(state.replica, command, over);
     proven(state, command, over);
   } else if (outcome === 'failed') failed(state, command, over);
   else
@@ -233,6 +252,17 @@ export function onFenceEnd(
   if (awaited.length === 0) state.transitionRunner.dirty ??= `a fence of ${target} ended`;
 }
 
+/** An end is said again in a new view. By then another member may run the fence, and this is not its failure. */
+function isTakenOver(
+  state: ControllerState,
+  from: NodeName,
+  { outcome }: ClusterCommand & { kind: 'fence-end' },
+  entry: FenceHistoryEntry,
+): boolean {
+  if (state.protocol < FENCE_ORIGIN_PROTOCOL || outcome === 'fenced') return false;
+  return entry.origin !== from && isFenceRunning(state, entry);
+}
+
 function failed(
   state: ControllerState,
   { target, detail, isHopeless, atMs }: ClusterCommand & { kind: 'fence-end' },
@@ -242,20 +272,6 @@ function failed(
   if (!entries.some(({ byHand }) => !byHand)) return;
   const most = clusterOption(state.store.configuration, 'stonith-max-attempts');
   countFailedFence(state.replica, target, { reason: detail, isHopeless, atMs }, most);
-}
-
-/** A fence in earnest proves the way it took, as a drill does. */
-function recordCycle(
-  { replica }: ControllerState,
-  { devices, detail, tookMs, atMs, by }: ClusterCommand & { kind: 'fence-end' },
-  [entry]: readonly FenceHistoryEntry[],
-): void {
-  if (entry === undefined || by !== 'device' || entry.action === 'on') return;
-  const { target, origin: executor } = entry;
-  for (const device of devices) {
-    const made = { target, device, executor, tookMs, atMs, goodAtMs: atMs } as const;
-    recordFenceProof(replica, { ...made, kind: 'cycled', isGood: true, words: detail });
-  }
 }
 
 /** Ends of own fences that are kept to be said again. */
@@ -270,14 +286,6 @@ function rememberTold(
   if (own === undefined) return;
   local.fenceEnds = local.fenceEnds.filter((each) => each !== own);
   local.deliveredFenceEnds = [...local.deliveredFenceEnds, own].slice(-TOLD_MAX);
-}
-
-/** The replica that won does not know that a fence of ours has ended: it is said again. */
-export function resendFenceEnds({ local, replica }: ControllerState): void {
-  const open = new Set(pendingFences(replica).map(({ id }) => id));
-  const again = local.deliveredFenceEnds.filter(({ ids }) => ids.some((id) => open.has(id)));
-  local.deliveredFenceEnds = local.deliveredFenceEnds.filter((each) => !again.includes(each));
-  local.fenceEnds = [...local.fenceEnds, ...again];
 }
 
 function proven(

@@ -5,7 +5,7 @@
  */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterCommand, FenceHistoryEntry, ViewOffer } from '../commands.ts';
-import { reassignFence, resendFenceEnds } from './fence-lifecycle.ts';
+import { isFenceRunning, reassignFence } from './fence-lifecycle.ts';
 import { answerForgottenFences } from './fence-answers.ts';
 import {
   changePendingFences,
@@ -52,12 +52,28 @@ export function restoreFences(
   for (const command of state.local.fenceEnds) multicastClusterCommand(state, command);
 }
 
+/**
+ * The replica that won does not know that a fence of ours has ended: it is said again. Where another member
+ * has taken the fence over, our failure is known.
+ */
+function resendFenceEnds(state: ControllerState): void {
+  const { local, replica } = state;
+  const self = localNodeName(state);
+  const again = local.deliveredFenceEnds.filter(({ ids, outcome }) =>
+    pendingFences(replica).some(
+      ({ id, tried }) => ids.includes(id) && (outcome === 'fenced' || !tried.includes(self)),
+    ),
+  );
+  local.deliveredFenceEnds = local.deliveredFenceEnds.filter((each) => !again.includes(each));
+  local.fenceEnds = [...local.fenceEnds, ...again];
+}
+
 /** What nobody runs any more, and what is pointless since its target is here: the same for all. */
 function endPointless(state: ControllerState, fences: readonly FenceHistoryEntry[]): void {
   const { agreedAtMs } = state;
   for (const fence of fences) {
     const isEnding = state.expectedFenceEnds.has(fence.id);
-    if (!isEnding && !isRunning(state, fence)) takeOver(state, fence, agreedAtMs);
+    if (!isEnding && !isFenceRunning(state, fence)) takeOver(state, fence, agreedAtMs);
     else if (!isOver(state, fence)) continue;
     else if (isEnding || isHeld(state, fence)) state.supersededFences.add(fence.id);
     else endUnproven(state, fence, `${fence.target} rejoined before it was fenced`, agreedAtMs);
@@ -87,11 +103,6 @@ function isHeld(
   { origin, target }: FenceHistoryEntry,
 ): boolean {
   return held.some((hold) => hold.executor === origin && hold.target === target);
-}
-
-/** The member whose fencer runs it is still here and has not restarted. */
-function isRunning(state: ControllerState, { origin, originLife }: FenceHistoryEntry): boolean {
-  return isViewMember(state, origin) && state.replica.incarnations.get(origin) === originLife;
 }
 
 /** Only a fence that an operator asked for is given to another member; others are decided again. */

@@ -1,0 +1,51 @@
+/** A fence that one member could not carry out is another's: the first one's failure counts once. */
+import { nodeName } from '@holdfast/base';
+import t from 'tap';
+import { FENCE_ORIGIN_PROTOCOL } from '#src/command-codec.js';
+import type { ClusterCommand } from '#src/commands.js';
+import { pendingFences, recordFenceBegin } from '#src/fencing/fence-history.js';
+import { onFenceEnd } from '#src/fencing/fence-lifecycle.js';
+import { restoreFences } from '#src/fencing/fences-across-views.js';
+import type { ControllerState } from '#src/state.js';
+import { markMember } from '#src/view/replica.js';
+import { HAONE, HATWO, member, ONE, said, TWO } from './support/member.ts';
+
+const target = nodeName('hathree');
+const FAILURE: ClusterCommand & { kind: 'fence-end' } = {
+  ...{ kind: 'fence-end', ids: ['f'], target, outcome: 'failed', by: 'device', life: null },
+  ...{ devices: [], detail: 'no answer', isHopeless: false, tookMs: 0, atMs: 9 },
+};
+
+/** haone has failed, and hatwo runs the fence. */
+function takenOver(): ControllerState {
+  const state = member();
+  state.protocol = FENCE_ORIGIN_PROTOCOL;
+  const own = { history: [], transientAttributes: {} };
+  markMember(state.replica, { id: ONE, name: HAONE, incarnation: 'haone-1' }, own);
+  markMember(state.replica, { id: TWO, name: HATWO, incarnation: 'hatwo-1' }, own);
+  recordFenceBegin(state.replica, {
+    ...{ id: 'f', target, life: 'hathree-1', action: 'off', state: 'pending', device: null },
+    ...{ watchdogMs: null, origin: HATWO, tried: [HAONE], originLife: 'hatwo-1', byHand: true },
+    ...{ detail: 'asked', progress: null, devices: [], startedAtMs: 1, endedAtMs: null },
+  });
+  return state;
+}
+
+void t.test('a failure that is said again is not that of the member who runs it now', (t) => {
+  const state = takenOver();
+  state.expectedFenceEnds.add('f');
+  onFenceEnd(state, HAONE, FAILURE);
+  t.match(pendingFences(state.replica), [{ origin: HATWO, tried: [HAONE] }], 'it goes on');
+  t.equal(state.expectedFenceEnds.size, 0, 'and nobody waits for the old end');
+  onFenceEnd(state, HATWO, FAILURE);
+  t.same(pendingFences(state.replica), [], 'its own failure ends it');
+  t.end();
+});
+
+void t.test('a failure that the new view knows of is not said again', (t) => {
+  const state = takenOver();
+  state.local.deliveredFenceEnds = [FAILURE];
+  restoreFences(state, new Map(), 10);
+  t.same(said(state), []);
+  t.end();
+});

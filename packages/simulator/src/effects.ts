@@ -187,7 +187,9 @@ function plan(host: Host, { seq, cib }: NodeEffect & { kind: 'schedule' }): void
   const planned = planner(cib, host.wallMs());
   spent.scheduleMs += clock() - started;
   spent.schedules += 1;
-  host.watch.decided(host, { cib, wallMs: host.wallMs(), graph: planned.graph });
+  // What a thawed node calculates before it has asked the others is void.
+  if (host.daemon?.isOutdated !== true)
+    host.watch.decided(host, { cib, wallMs: host.wallMs(), graph: planned.graph });
   const waitMs = drawInSimulation(stage.dice, 2, stage.dice.chance(1, 10) ? 1500 : 40);
   host.laterInDaemon(waitMs, () => {
     host.nodeInput({ kind: 'scheduled', seq, ...planned });

@@ -7,6 +7,8 @@ import type { WorldRecord } from './world-record.ts';
 /** The result of an operation has reached the DC after so long in one ring, whatever was lost on the way. */
 const DELIVERED_MS = 10_000;
 
+const UNTRUE = 'the record of the world says otherwise';
+
 export type ClaimContext = {
   readonly record: WorldRecord;
   readonly plan: Pick<SimulationPlan, 'nodes' | 'waitForAll' | 'hasArbitrator' | 'lastManStanding'>;
@@ -42,8 +44,8 @@ const CLAIMS: readonly Claim[] = [
       hasFailCount({ ...context, nodes: [node] }, count, resource, threshold),
   ],
   [/^this partition has no quorum, no-quorum-policy=(\w+)$/, lacksQuorum],
-  [/^constraint ([\w-]+)(?:, by colocation [\w-]+)?$/, isPreferred],
-  [/^resource-stickiness=(\d+) of rsc_defaults(?:, by colocation [\w-]+)?$/, hasStickiness],
+  [/^constraint ([\w-]+)$/, isPreferred],
+  [/^resource-stickiness=(\d+) of rsc_defaults$/, hasStickiness],
   [/^colocation ([\w-]+) with ([\w-]+), which is on (\w+)$/, isColocatedOn],
   [
     /^colocation ([\w-]+) with ([\w-]+), which (?:is there|(?:runs|is to run|would run) nowhere|(?:cannot|could not) start|(?:is meant to|would) be (?:there|on \w+))$/,
@@ -61,10 +63,15 @@ const CLAIMS: readonly Claim[] = [
 
 /** Why the clause is not to be believed; undefined: it is true. A clause that is not understood is not believed. */
 export function objectionTo(clause: string, context: ClaimContext): string | undefined {
+  const [, own, colocation] = /^(.*), by colocation ([\w-]+)$/.exec(clause) ?? [];
+  if (own !== undefined && colocation !== undefined)
+    return constraintOf(context, colocation)?.kind === 'colocation'
+      ? objectionTo(own, context)
+      : UNTRUE;
   for (const [pattern, holds] of CLAIMS) {
     const found = pattern.exec(clause.replace(/ \(see crm explain [\w-]+\)$/, ''));
     if (found === null) continue;
-    return holds(context, ...found.slice(1)) ? undefined : 'the record of the world says otherwise';
+    return holds(context, ...found.slice(1)) ? undefined : UNTRUE;
   }
   return 'the simulator cannot check it';
 }
@@ -72,7 +79,9 @@ export function objectionTo(clause: string, context: ClaimContext): string | und
 /** It was started there, or failed there, and no stop has ended since that the DC must know of. */
 export function mayBeActive(context: ClaimContext, node: string, resource: string): boolean {
   const { record, dc, now } = context;
-  const { activeAt, stoppedAt } = record.resourceOn(node, resource);
+  const { activeAt, stoppedAt, isOrdered } = record.resourceOn(node, resource);
+  // Nobody can know whether a start has reached a node that is lost.
+  if (isOrdered && isAbsent(context, node)) return true;
   if (activeAt === undefined) return false;
   if (stoppedAt === undefined || stoppedAt <= activeAt) return true;
   const [ring] = record.ringsOf(dc);

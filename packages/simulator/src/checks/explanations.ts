@@ -75,8 +75,11 @@ export class ExplanationChecker {
       ledger: () => (ledger ??= ledgerOf(explained, wallMs)),
       context: this.#contextOf(dc, graph),
     };
-    for (const action of graph.actions)
+    for (const action of graph.actions) {
       if (action.kind === 'fence') this.#checkFence(inquiry, action.target);
+      if (action.kind === 'resource' && action.task === 'start')
+        this.#record.onStartOrdered(action.node, action.resource);
+    }
     for (const { id } of cib.configuration.resources) {
       const subject = primitivesCalled(cib.configuration, id);
       if (!subject.some((each) => this.#plan.resources.includes(each))) continue;

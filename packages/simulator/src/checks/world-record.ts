@@ -20,6 +20,8 @@ type ResourceRecord = {
   /** When it was last started there, or failed there: from then on it may be active. */
   activeAt: number | undefined;
   stoppedAt: number | undefined;
+  /** A DC has planned to start it there. */
+  isOrdered: boolean;
   /** The task of each operation that failed. */
   readonly failures: string[];
 };
@@ -29,7 +31,7 @@ type RingRecord = { readonly members: readonly NodeName[]; readonly since: numbe
 type NodeRecord = {
   /** Its daemon's rings, the newest first; two are kept. */
   rings: readonly RingRecord[];
-  /** When each other node was last in a new view of its present daemon. */
+  /** When the last agreed view of its present daemon with each other node began. */
   readonly metAt: Map<NodeName, number>;
   /** When it last was without power, or its daemon left the cluster. */
   downAt: number | undefined;
@@ -60,8 +62,11 @@ export class WorldRecord {
 
   /** Its members have heard each other out: a ring that breaks before that is no meeting. */
   onViewAgreed(name: NodeName, members: readonly NodeName[]): void {
-    const { metAt } = this.#node(name);
-    for (const member of members) if (member !== name) metAt.set(member, this.#now());
+    const { metAt, rings } = this.#node(name);
+    // A member may have lost its power since it spoke: it was there when the ring began.
+    const ring = rings.find((each) => each.members.join() === members.join());
+    for (const member of members)
+      if (member !== name) metAt.set(member, ring?.since ?? this.#now());
   }
 
   onDown(name: NodeName): void {
@@ -86,6 +91,11 @@ export class WorldRecord {
       standby.storedOn = answer.receipt.storedOn;
   }
 
+  /** Whether the order arrives or not, the DC has to reckon with it. */
+  onStartOrdered(name: NodeName, resource: string): void {
+    this.#resource(name, resource).isOrdered = true;
+  }
+
   onOperationStart(name: NodeName, { resource, task }: RecordedOperation): void {
     if (task === 'start') this.#resource(name, resource).activeAt = this.#now();
   }
@@ -105,7 +115,7 @@ export class WorldRecord {
     return rings[0]?.since === this.#now() ? rings : rings.slice(0, 1);
   }
 
-  /** When the present daemon of `observer` last agreed on a view with `name`. */
+  /** When the present daemon of `observer` last began a view with `name`. */
   metAt(observer: NodeName, name: string): number | undefined {
     return this.#node(observer).metAt.get(name as NodeName);
   }
@@ -134,7 +144,12 @@ export class WorldRecord {
 
   #resource(name: string, id: string): ResourceRecord {
     const { resources } = this.#node(name);
-    const found = resources.get(id) ?? { activeAt: undefined, stoppedAt: undefined, failures: [] };
+    const found = resources.get(id) ?? {
+      activeAt: undefined,
+      stoppedAt: undefined,
+      isOrdered: false,
+      failures: [],
+    };
     resources.set(id, found);
     return found;
   }

@@ -100,7 +100,9 @@ function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string
 function takeOver(state: QuorumState, { of, staged, readings }: QuorumReload): QuorumEffect[] {
   if (staged === undefined) return [];
   const { config } = state;
-  if (staged.expectedVotes !== config.expectedVotes) {
+  // A device's votes were added to the expected ones when it was seen; they go with it.
+  const hasLessDevice = (staged.device?.votes ?? 0) < (config.device?.votes ?? 0);
+  if (staged.expectedVotes !== config.expectedVotes || hasLessDevice) {
     state.expectedVotes = staged.expectedVotes;
     state.highestVotes = staged.expectedVotes;
   }

@@ -2,7 +2,7 @@
 import t from 'tap';
 import { instant } from '@holdfast/base';
 import { isQuorumAwaitingDevice, type QuorumEffect, quorumView } from '@holdfast/quorum';
-import { type Cluster, cluster, type Rules, stateOf } from './support/cluster.ts';
+import { type Cluster, cluster, configOf, type Rules, stateOf } from './support/cluster.ts';
 
 const PAIR: Rules = { nodes: 2, device: 1 };
 
@@ -91,5 +91,16 @@ void t.test('a vote ends when its client says so', (t) => {
   t.ok(quorumView(stateOf(nodes.machines, 1)).quorate);
   nodes.act('wait 1000');
   t.notOk(quorumView(stateOf(nodes.machines, 1)).quorate);
+  t.end();
+});
+
+void t.test('a device that a reload takes away is not expected any more', (t) => {
+  const nodes = play(PAIR, 'up 1,2', 'ack 1,2');
+  for (const id of [1, 2]) {
+    const config = configOf({ nodes: 2, twoNode: true }, id);
+    nodes.files.set(id, { kind: 'config', config, digests: {} });
+  }
+  nodes.act('reload');
+  t.equal(nodes.say(), '{1,2}:Q t2/EV2/q1');
   t.end();
 });

@@ -25,6 +25,8 @@ export class ArbiterConnection {
   readonly #reader = makeQdeviceFrameReader(QNETD_MAX_MESSAGE_BYTES);
   /** Messages that wait for the disk, and all behind them. */
   #held: { readonly bytes: Uint8Array; readonly afterVersion: number }[] = [];
+  /** Written together, when all that has come in this turn of the event loop is answered. */
+  #ready: Uint8Array[] = [];
   #socket: Socket;
   #secure: ((socket: Socket) => void) | undefined;
   #isClean = false;
@@ -55,19 +57,30 @@ export class ArbiterConnection {
     const bytes = encodeQdeviceMessage(message);
     if (this.#held.length > 0 || afterVersion > storedVersion) {
       this.#held.push({ bytes, afterVersion });
-    } else this.#socket.write(bytes);
-    if (this.#socket.writableLength > QUEUED_BYTES_MAX) this.destroy();
+    } else this.#write(bytes);
   }
 
   release(storedVersion: number): void {
     const waiting = this.#held.findIndex(({ afterVersion }) => afterVersion > storedVersion);
     const ready = this.#held.splice(0, waiting === -1 ? this.#held.length : waiting);
-    for (const { bytes } of ready) this.#socket.write(bytes);
+    for (const { bytes } of ready) this.#write(bytes);
   }
 
   destroy(): void {
+    this.#flush();
     this.#socket.destroy();
   }
+
+  #write(bytes: Uint8Array): void {
+    if (this.#ready.push(bytes) === 1) setImmediate(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    if (this.#ready.length === 0) return;
+    this.#socket.write(Buffer.concat(this.#ready));
+    this.#ready = [];
+    if (this.#socket.writableLength > QUEUED_BYTES_MAX) this.#socket.destroy();
+  };
 
   #listen(socket: Socket): void {
     socket.on('data', (chunk) => {
@@ -91,6 +104,7 @@ export class ArbiterConnection {
     const secure = this.#secure;
     if (secure === undefined) return;
     this.#secure = undefined;
+    this.#flush();
     socket.removeAllListeners('data');
     socket.pause();
     // The handshake may have begun in the same packet.

@@ -142,7 +142,8 @@ function hasFailCount(
 }
 
 function lacksQuorum({ record, plan, configuration, dc }: ClaimContext, policy: string): boolean {
-  if (mergeNvSets(configuration.properties).get('no-quorum-policy') !== policy) return false;
+  if ((mergeNvSets(configuration.properties).get('no-quorum-policy') ?? 'stop') !== policy)
+    return false;
   const count = plan.nodes.length;
   const hasMetAll = plan.nodes.every(
     ({ name }) => name === dc || record.metAt(dc, name) !== undefined,

@@ -183,8 +183,17 @@ const table: readonly Answered[] = [
       nodes: { haone: { is: 'lost', has: { web: RUNS } }, hatwo: online },
     },
     answer: [
-      'web runs on haone',
+      'web may still run on haone',
       '  it cannot be stopped there: haone is lost and not proven off: peer is no longer part of the cluster; this partition has no quorum, no-quorum-policy=stop',
+    ],
+  },
+  {
+    why: 'a node that has never joined is fenced for that',
+    about: 'hatwo',
+    shape: { resources: primitive('web'), nodes: { haone: online, hatwo: { is: 'unseen' } } },
+    answer: [
+      'hatwo runs nothing',
+      '  it is fenced (reboot): it has not joined since the cluster started',
     ],
   },
   {

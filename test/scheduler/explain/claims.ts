@@ -90,7 +90,7 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     },
   ],
   [
-    /^(\S+) ((?:runs on|is stopped).*)$/,
+    /^(\S+) ((?:runs on|may still run on|is stopped).*)$/,
     ([subject = '', words = '']) => [{ kind: 'state', subject, words }],
   ],
   [/^(\S+) (runs .*)$/, ([subject = '', words = '']) => [{ kind: 'node-state', subject, words }]],

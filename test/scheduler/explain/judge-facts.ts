@@ -58,7 +58,7 @@ function nodesOf(parts: readonly DecidedPart[], when: 'now' | 'next'): string {
 
 function judgeState(parts: readonly DecidedPart[], words: string): Verdict {
   const [whole, now, stops, next = now, promoted] =
-    /^(?:is stopped|runs on (.+?))(?:; (it stops)|; it (?:starts|will run) on (.+?))?(?:, promoted on (.+))?$/.exec(
+    /^(?:is stopped|(?:runs|may still run) on (.+?))(?:; (it stops)|; it (?:starts|will run) on (.+?))?(?:, promoted on (.+))?$/.exec(
       words,
     ) ?? [];
   if (whole === undefined) return 'not understood';

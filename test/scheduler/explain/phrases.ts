@@ -152,7 +152,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     ([why = '', id = ''], node) => withElements(readPhrase(why, node), [elementWithId(id)]),
   ],
   [
-    '(?:node|guest) is unclean|stop is unrunnable|container failed|deadman ticket was lost|(?:the|remote) connection is unrecoverable|resources are active but connection is unrecoverable|resources are in unknown state and connection is unrecoverable|@ is (?:thought to be )?active (?:there|on @)(?: \\([^)]*\\))?',
+    '(?:node|guest) is unclean|it has not joined since the cluster started|stop is unrunnable|container failed|deadman ticket was lost|(?:the|remote) connection is unrecoverable|resources are active but connection is unrecoverable|resources are in unknown state and connection is unrecoverable|@ is (?:thought to be )?active (?:there|on @)(?: \\([^)]*\\))?',
     unchangeable,
   ],
   [

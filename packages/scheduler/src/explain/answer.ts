@@ -79,7 +79,8 @@ export function describeResourceState({ id, parts }: ResourceScheduleExplanation
       ? `${id} is stopped`
       : `${id} is stopped; it starts on ${listOf(next)}${roles}`;
   }
-  const runs = `${id} runs on ${listOf(now)}`;
+  const isUnknown = parts.every(({ active, lost }) => lost.length === active.length);
+  const runs = `${id} ${isUnknown ? 'may still run' : 'runs'} on ${listOf(now)}`;
   if (next.length === 0) return `${runs}; it stops`;
   if (next.join() === now.join()) return `${runs}${roles}`;
   return `${runs}; it will run on ${listOf(next)}${roles}`;

@@ -13,6 +13,8 @@ export type ScheduledFenceReason = {
   readonly why: string;
 };
 
+const NEVER_JOINED = 'it has not joined since the cluster started';
+
 /** Each with what was found first. */
 export function scheduledFenceReasons({
   work,
@@ -20,7 +22,8 @@ export function scheduledFenceReasons({
 }: ScheduleCalculation): readonly ScheduledFenceReason[] {
   return work.actions.flatMap(({ task, isOptional, node, meta, reason }) => {
     if (task !== 'stonith' || isOptional || node === undefined) return [];
-    const why = fenceCauseOf(cluster, node)?.text ?? reason ?? 'node is unclean';
+    const unseen = node.kind === 'member' && !node.isSeen ? NEVER_JOINED : undefined;
+    const why = fenceCauseOf(cluster, node)?.text ?? unseen ?? reason ?? 'node is unclean';
     return [{ node: node.name, op: meta.get('stonith_action') ?? 'reboot', why }];
   });
 }

@@ -121,11 +121,11 @@ function troubleOf(trials: ScheduleTrials, resource: ClusterResource): Trouble {
   const { cluster } = trials.calculation;
   const primitives = explainedPartsOf(resource);
   const parts = primitives.map((part): ExplainedPart => {
-    const { id, active, next, places, isPromoted, held } = partPlaceOf(part);
+    const { id, active, lost, next, places, isPromoted, held } = partPlaceOf(part);
     const { isManaged } = part;
     const isStopped = next === undefined || held !== undefined;
     const stoppedBy = isStopped ? stoppedPartCauses(cluster, part) : [];
-    return { id, active, next, places, isPromoted, isManaged, stoppedBy, keptBy: [] };
+    return { id, active, lost, next, places, isPromoted, isManaged, stoppedBy, keptBy: [] };
   });
   const found = (question: ScheduleQuestion, index: number, key: 'stoppedBy' | 'keptBy') => {
     const causes = sufficientCauses(trials, question);

@@ -13,6 +13,8 @@ import { newestActionOf } from '../work/find.ts';
 export type PartPlace = {
   readonly id: string;
   readonly active: readonly NodeName[];
+  /** Those of them that are lost: what became of it there, nobody knows. */
+  readonly lost: readonly NodeName[];
   /** Where it will run, or stays although it should not; undefined: nowhere. */
   readonly next: NodeName | undefined;
   /** The same, and wherever else it is not stopped. */
@@ -37,6 +39,9 @@ export function partPlaceOf(part: ClusterResource): PartPlace {
   return {
     id,
     active: active.map(({ name }) => name),
+    lost: active
+      .filter(({ isOnline, isUnclean }) => isUnclean && !isOnline)
+      .map(({ name }) => name),
     next: next?.name,
     places: next === undefined ? [] : [next, ...stays].map(({ name }) => name),
     isPromoted: next !== undefined && (staysPromoted || isDone(part, 'promote')),

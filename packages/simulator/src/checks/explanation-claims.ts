@@ -29,7 +29,7 @@ type Claim = readonly [RegExp, (context: ClaimContext, ...words: string[]) => bo
 const CLAIMS: readonly Claim[] = [
   [/^(\w+) is lost and not proven off$/, isAbsent],
   [
-    /^(?:peer is no longer part of the cluster|node is unclean)$/,
+    /^(?:peer is no longer part of the cluster|it has not joined since the cluster started)$/,
     (context) => someNode(context, isAbsent),
   ],
   [/^(\w+) is offline$/, isOffline],
@@ -79,14 +79,22 @@ export function objectionTo(clause: string, context: ClaimContext): string | und
 /** It was started there, or failed there, and no stop has ended since that the DC must know of. */
 export function mayBeActive(context: ClaimContext, node: string, resource: string): boolean {
   const { record, dc, now } = context;
-  const { activeAt, stoppedAt, isOrdered } = record.resourceOn(node, resource);
-  // Nobody can know whether a start has reached a node that is lost.
-  if (isOrdered && isAbsent(context, node)) return true;
+  const { activeAt, stoppedAt } = record.resourceOn(node, resource);
   if (activeAt === undefined) return false;
   if (stoppedAt === undefined || stoppedAt <= activeAt) return true;
   const [ring] = record.ringsOf(dc);
   if (ring === undefined || !ring.members.some((member) => member === node)) return true;
   return now - Math.max(stoppedAt, ring.since) < DELIVERED_MS;
+}
+
+/** Nobody can know whether a start has reached a node that is lost. */
+export function mayBeActiveOnLostNode(
+  context: ClaimContext,
+  node: string,
+  resource: string,
+): boolean {
+  const { isOrdered } = context.record.resourceOn(node, resource);
+  return isAbsent(context, node) && (isOrdered || mayBeActive(context, node, resource));
 }
 
 /** The primitives that an id of the configuration stands for. */
@@ -187,7 +195,9 @@ function isColocated(context: ClaimContext, id: string, other: string): boolean 
 
 function isColocatedOn(context: ClaimContext, id: string, other: string, node: string): boolean {
   const isThere = (resource: string): boolean =>
-    context.startsOn(resource) === node || mayBeActive(context, node, resource);
+    context.startsOn(resource) === node ||
+    mayBeActive(context, node, resource) ||
+    mayBeActiveOnLostNode(context, node, resource);
   return (
     isColocated(context, id, other) && primitivesCalled(context.configuration, other).some(isThere)
   );

@@ -12,6 +12,7 @@ import { reportViolation, type SimulationContext } from '../simulation-context.t
 import {
   type ClaimContext,
   mayBeActive,
+  mayBeActiveOnLostNode,
   objectionTo,
   primitivesCalled,
 } from './explanation-claims.ts';
@@ -159,10 +160,15 @@ export class ExplanationChecker {
     const [state = ''] = answer.split('\n');
     const nodesAfter = (words: RegExp): readonly string[] =>
       words.exec(state)?.[1]?.split(/, | and /) ?? [];
-    const active = nodesAfter(/ runs on ([^;]+)/);
+    const active = nodesAfter(/ (?:runs|may still run) on ([^;]+)/);
+    const isUnknown = state.includes(' may still run on ');
     const planned = nodesAfter(/ it (?:starts|will run) on ([^;]+)/);
     const isActive = (node: string): boolean =>
-      subject.some((each) => mayBeActive(context, node, each));
+      subject.some(
+        (each) =>
+          (!isUnknown && mayBeActive(context, node, each)) ||
+          ((isUnknown || active.length > 1) && mayBeActiveOnLostNode(context, node, each)),
+      );
     const isPlanned = (node: string): boolean =>
       active.includes(node) || subject.some((each) => startsOn(each) === node);
     const isTold = (each: string): boolean =>

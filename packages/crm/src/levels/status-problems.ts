@@ -63,14 +63,13 @@ function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProbl
     const held = answer.parts.find(({ stoppedBy }) => stoppedBy.length > 0)?.stoppedBy ?? [];
     const causes = answer.unmanagedBy.length === 0 ? held : answer.unmanagedBy;
     const why = causes.map(({ text }) => text).join('; ');
-    const remedies = new Set(causes.flatMap(({ remedy }) => remedy ?? []));
     const ids = new Set(primitivesOf(resource).map(({ xmlId }) => xmlId));
     return [
       {
         resource: resource.id,
         text: `${resource.id} does not run${why === '' ? '' : `: ${why}`}`,
         sinceMs: lastStopMs(found, ids),
-        remedy: remedies.size === 0 ? null : [...remedies].join('; '),
+        remedy: answer.wayOut?.commands.join('; ') ?? null,
       },
     ];
   });

@@ -74,6 +74,7 @@ export type FakeDaemon = {
   beforeReplace: () => void;
   readonly asked: { readonly method: string; readonly params: unknown }[];
   refusals: Methods['cib.refusals']['result']['refusals'];
+  arbitrator?: Methods['quorum.device']['result']['device'];
   fences: FenceRecord[];
   fencing: FencingStatus;
   race: FenceRace;
@@ -261,7 +262,7 @@ function answersOf(daemon: FakeDaemon): Answers {
     'fence.history': () => ok({ entries: daemon.fences }),
     'cluster.status': () =>
       hasLeft ? fail({ code: 'unreachable', message: 'it has ended' }) : ok(daemon.status),
-    'quorum.device': () => ok({ device: null }),
+    'quorum.device': () => ok({ device: daemon.arbitrator ?? null }),
     'quorum.unblock': () => ok({ outcome: 'waiting for absent nodes is over' }),
     'quorum.expect': ({ votes }) => ok({ outcome: `expected votes are ${votes}` }),
     'corosync.reload': ({ dry }) =>

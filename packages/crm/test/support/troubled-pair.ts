@@ -36,7 +36,7 @@ export type Situation = {
   readonly hasApp?: boolean;
   readonly status?: Partial<ClusterStatus>;
   readonly quorum?: Partial<ClusterStatus['quorum']>;
-  readonly daemon?: Partial<Pick<FakeDaemon, 'fences' | 'fencing' | 'refusals'>>;
+  readonly daemon?: Partial<Pick<FakeDaemon, 'arbitrator' | 'fences' | 'fencing' | 'refusals'>>;
 };
 
 function cibText({

@@ -10,8 +10,13 @@ const FIRST_PAIR = "init and join; cut while haone's heuristics fail";
 export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> {
   const hosts = await makeThreeHosts();
   const { addressOf, must, run, place } = hosts;
-  const says = (node: 'haone' | 'hatwo', line: string, words: RegExp): Promise<void> =>
-    until(async () => words.test((await run(node, line)).out), `${line} says ${words}`);
+  const says = (node: 'haone' | 'hatwo', line: string, words: RegExp): Promise<void> => {
+    let said = '';
+    const isSaid = async (): Promise<boolean> => words.test((said = (await run(node, line)).out));
+    return until(isSaid, line).catch(() => {
+      throw new Error(`on ${node}, ${line} does not say "${words.source}", but: ${said}`);
+    });
+  };
   try {
     if (isQnetd) await hosts.startQnetd('req');
     else await hosts.startArbiter();
@@ -20,6 +25,8 @@ export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> 
     const arbitrator = `--qnetd-hostname ${addressOf('third')} ${heuristics}`;
     await must('haone', `crm cluster init --node haone --fence watchdog ${arbitrator}`);
     await must('haone', 'crm configure primitive shop ocf:holdfast:dummy');
+    // Stickiness keeps it there only once it runs.
+    await says('haone', 'crm explain shop', /shop runs on haone/);
     await must('hatwo', `crm cluster join ${addressOf('haone')} --node hatwo`);
     await says('hatwo', 'crm corosync status qdevice', /Answer: +yes/);
     await says('hatwo', 'crm explain shop', /shop runs on haone/);

@@ -234,3 +234,13 @@ void t.test('lms is asked again for as long as it has not said yes', (t) => {
   t.ok(client.sent().some(({ kind }) => kind === 'ask-for-vote'));
   t.end();
 });
+
+void t.test('a cluster that grows keeps the vote that a new connection has given it', (t) => {
+  const client = testClient({ nodes: [nodeId(1)] });
+  client.join(0, 4, [1]);
+  client.connect(0);
+  client.hear(0, { kind: 'vote-info', seq: 1, vote: 'ack', ringId: { nodeId: 1, seq: 4 } });
+  client.give(100, { kind: 'configure', config: CLIENT_CONFIG });
+  t.equal(client.vote(), 'yes');
+  t.end();
+});

@@ -3,7 +3,7 @@
  * membership to report. What the server says counts for the ring that it was said for, while the server
  * certainly knows this node, and no longer (T7.48, T7.49).
  */
-import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import { type Instant, instant, instantAfter, milliseconds } from '@holdfast/base';
 import { askForQdeviceVote, onQdeviceMessage } from './answers.ts';
 import {
   closeQdeviceConnection,
@@ -26,7 +26,12 @@ import {
   sendQdeviceQuorumList,
   sendQdeviceRequest,
 } from './requests.ts';
-import { type QdeviceClientState, qdeviceServerPatienceMs, qdeviceWordAt } from './state.ts';
+import {
+  isWholeCluster,
+  type QdeviceClientState,
+  qdeviceServerPatienceMs,
+  qdeviceWordAt,
+} from './state.ts';
 import { readQdeviceFrames } from '../wire/frames.ts';
 
 export function stepQdeviceClient(
@@ -88,6 +93,8 @@ function onConfigure(
   out: QdeviceClientEffect[],
 ): void {
   const { config: before, phase, report } = state;
+  // Nodes that are added now have no vote from an earlier life of the server, and the others are here.
+  if (state.vote === 'ack' && isWholeCluster(state)) state.trustedFrom = instant(0);
   state.config = config;
   const differ = (part: (each: QdeviceClientConfig) => unknown): boolean =>
     JSON.stringify(part(before)) !== JSON.stringify(part(config));

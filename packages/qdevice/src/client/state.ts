@@ -168,7 +168,7 @@ export function qdeviceVoteEnd({ told }: QdeviceClientState): Instant | undefine
   return told === undefined || told.cast === 'none' ? undefined : told.until;
 }
 
-function isWholeCluster({ config, ring }: QdeviceClientState): boolean {
+export function isWholeCluster({ config, ring }: QdeviceClientState): boolean {
   return config.nodes.every((id) => ring?.members.includes(id) === true);
 }
 

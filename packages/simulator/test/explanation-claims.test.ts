@@ -145,6 +145,7 @@ void t.test('a reason that has ended, or that is nearly right, is not believed',
   standby('off');
   record.onDown(hatwo);
   ring(...ALL);
+  run('db', 'start', 0);
   run('web', 'monitor', 7);
   ring(haone, hathree);
   for (const clause of [

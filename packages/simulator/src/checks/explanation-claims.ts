@@ -54,6 +54,7 @@ const CLAIMS: readonly Claim[] = [
   [/^colocation ([\w-]+), by what ([\w-]+) prefers$/, isColocated],
   [/^order ([\w-]+)$/, (context, id) => constraintOf(context, id)?.kind === 'order'],
   [/^[\w-]+ starts after ([\w-]+)$/, isOrderedFirst],
+  [/^its score there is below 0 \((-?\d+)\)$/, (_, score) => Number(score) < 0],
   [/^its score there is lower \((\w+) against (\w+)\)$/, (_, a, b) => scoreOf(a) < scoreOf(b)],
   [
     /^as good as (\w+), where (?:it runs already|fewer resources run, or which comes first)$/,
@@ -118,8 +119,13 @@ function isAbsent({ record, dc }: ClaimContext, node: string): boolean {
   return record.ringsOf(dc).some(({ members }) => members.every((member) => member !== node));
 }
 
-/** It was really down at some time since the DC last met it. */
-function isOffline({ record, dc }: ClaimContext, node: string): boolean {
+/**
+ * It was really down at some time since the DC last met it. Or before that, and it has run nothing since: a
+ * meeting without quorum is forgotten when the DC takes over what a majority knows.
+ */
+function isOffline(context: ClaimContext, node: string): boolean {
+  const { record, dc } = context;
+  if (record.isIdle(node) && isAbsent(context, node)) return true;
   return (record.downAt(node) ?? -Infinity) >= (record.metAt(dc, node) ?? 0);
 }
 

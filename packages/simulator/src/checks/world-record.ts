@@ -35,6 +35,8 @@ type NodeRecord = {
   readonly metAt: Map<NodeName, number>;
   /** When it last was without power, or its daemon left the cluster. */
   downAt: number | undefined;
+  /** It has been down, and has started nothing since. */
+  isIdle: boolean;
   isAskedToStop: boolean;
   readonly standby: StandbyRequest[];
   readonly resources: Map<string, ResourceRecord>;
@@ -70,7 +72,9 @@ export class WorldRecord {
   }
 
   onDown(name: NodeName): void {
-    this.#node(name).downAt = this.#now();
+    const node = this.#node(name);
+    node.downAt = this.#now();
+    node.isIdle = true;
   }
 
   onRequest(name: NodeName, id: string, request: OperatorRequest): void {
@@ -97,7 +101,9 @@ export class WorldRecord {
   }
 
   onOperationStart(name: NodeName, { resource, task }: RecordedOperation): void {
-    if (task === 'start') this.#resource(name, resource).activeAt = this.#now();
+    if (task !== 'start') return;
+    this.#resource(name, resource).activeAt = this.#now();
+    this.#node(name).isIdle = false;
   }
 
   onOperationEnd(name: NodeName, op: RecordedOperation, rc: number): void {
@@ -122,6 +128,10 @@ export class WorldRecord {
 
   downAt(name: string): number | undefined {
     return this.#node(name).downAt;
+  }
+
+  isIdle(name: string): boolean {
+    return this.#node(name).isIdle;
   }
 
   isAskedToStop(name: string): boolean {
@@ -159,6 +169,7 @@ export class WorldRecord {
       rings: [],
       metAt: new Map<NodeName, number>(),
       downAt: undefined,
+      isIdle: false,
       isAskedToStop: false,
       standby: [],
       resources: new Map<string, ResourceRecord>(),

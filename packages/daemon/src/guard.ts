@@ -76,16 +76,18 @@ export async function openDaemonWatchdogGuard(
   const keeper = await startKeeper(options, { onNote: log.write, onLeave });
   if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
   const guard = new DaemonWatchdogGuard(keeper.value, parts, { marker, boot });
-  const [clash] = watchdogFencingTimeConflicts(
-    guard,
-    parts.configuration,
-    confArbitratorTimes(parts.conf),
-  );
+  const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
   if (clash !== undefined) {
     await guard.disarm();
     return refusal(`${paths.guard}: ${clash}`, HOLDFASTD_EXIT.config);
   }
-  for (const sentence of guard.warnings) log.write(note('warning', 'watchdog', sentence));
+  // Only a running daemon can change the property, and the cluster waits long enough whatever it says.
+  const times = confArbitratorTimes(parts.conf);
+  const tooShort = watchdogFencingTimeConflicts(guard, parts.configuration, times).map(
+    (conflict) => `${conflict}; until then the cluster waits for that time by itself`,
+  );
+  for (const sentence of [...guard.warnings, ...tooShort])
+    log.write(note('warning', 'watchdog', sentence));
   return ok(guard);
 }
 

@@ -8,7 +8,7 @@ import { cibWith, COLLECTIONS, parsed, primitive } from './support/cases.js';
 const ROADMAP = new URL('../../../docs/roadmap.md', import.meta.url);
 
 /** Rows about what no CIB holds. */
-const ELSEWHERE = ['heuristics of a quorum device', 'in the shell', 'metrics'];
+const ELSEWHERE = ['in the shell', 'metrics'];
 
 void t.test('whatever docs/roadmap.md calls missing is in the table, and nothing else', (t) => {
   const rows = readFileSync(ROADMAP, 'utf8')

@@ -33,6 +33,8 @@ export class RealPair {
   }
 
   async open(): Promise<void> {
+    // Saving diverged data flushes the whole file system: what a build has left unwritten must not count then.
+    await runProgram(['sync', '--file-system', this.folder]);
     await this.#must(['chown', 'postgres', this.folder]);
     for (const name of NODE_NAMES)
       await this.#must(['install', '-d', '-o', 'postgres', join(this.folder, name)]);

@@ -182,7 +182,11 @@ void t.test('a delay holds for all nodes, and takes the right to change it on ea
 
 void t.test('who may see nothing of the configuration changes nothing in it', (t) => {
   const reading = readingOf(rule('write', STATUS));
-  const world = Object.create(NodeDriver.prototype, { parts: { value: {} } }) as NodeDriver;
+  const value = {
+    confFile: { running: { quorum: {} } },
+    node: { controller: { replica: { watchdogs: new Map() } } },
+  };
+  const world = Object.create(NodeDriver.prototype, { parts: { value } }) as NodeDriver;
   const parts = { world, access: accessOf(reading), reading };
   const empty = '<configuration/>';
   const web = '<primitive id="web" class="ocf" provider="holdfast" type="dummy"/>';

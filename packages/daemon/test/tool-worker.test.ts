@@ -27,7 +27,9 @@ async function verify(worker: DaemonToolWorker): Promise<number> {
   const first = await run.begin();
   if (first.done) throw new Error('it has read nothing');
   t.equal(first.value.name, 'cib.read');
-  const end = await run.answerCib(reading, { kind: 'full' });
+  const second = await run.answerCib(reading, { kind: 'full' });
+  t.match(second, { done: false, value: { name: 'cluster.status' } });
+  const end = await run.answer({ ok: true, value: { quorum: { device: null } } });
   run.close();
   if (!end.done) throw new Error(`it asks for ${end.value.name} too`);
   return end.value.code;

@@ -51,6 +51,8 @@ export class UserSockets {
   readonly #open = new Map<string, readonly Server[]>();
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
+  /** Sockets that are being opened: one that came after `close` would keep the process alive. */
+  #opening: Promise<void> | undefined;
   /** Names in the rules when sockets were last compared with them; undefined: no rule was in force. */
   #names: string | undefined;
   #comparedAt = 0;
@@ -75,6 +77,7 @@ export class UserSockets {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    await this.#opening;
     const servers = [...this.#open.values()].flat();
     this.#open.clear();
     await Promise.all(servers.map((server) => server.close()));
@@ -115,7 +118,13 @@ export class UserSockets {
       this.#open.delete(key);
       await Promise.all(servers.map((server) => server.close()));
     }
-    for (const [key, each] of wanted) if (!this.#open.has(key)) await this.#serve(key, each);
+    this.#opening = this.#serveMissing(wanted);
+    await this.#opening;
+  }
+
+  async #serveMissing(wanted: ReadonlyMap<string, Wanted>): Promise<void> {
+    for (const [key, each] of wanted)
+      if (!this.#isClosed && !this.#open.has(key)) await this.#serve(key, each);
   }
 
   async #serve(key: string, { who, holder, caller }: Wanted): Promise<void> {

@@ -1,5 +1,6 @@
 /** Sockets for others than root: the host's directory of users may hang, and a place may be taken. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, instant } from '@holdfast/base';
@@ -85,4 +86,14 @@ void t.test('a socket that could not be opened is tried again', async (t) => {
   rmSync(taken, { recursive: true });
   pass(60_000);
   await until(() => existsSync(taken), 'the group has its socket');
+});
+
+void t.test('a socket that is just being opened is closed with the others', async (t) => {
+  const { sockets, run, answer } = bench(t);
+  await sockets.begin();
+  answer();
+  while (!existsSync(join(run, 'holdfast-read.sock'))) await nextTurn();
+  await sockets.close();
+  await sleep(200);
+  t.notOk(existsSync(join(run, 'tools-read.sock')));
 });

@@ -6,6 +6,7 @@ import t from 'tap';
 import {
   clientOf,
   endDaemon,
+  logOf,
   newPlace,
   removePlace,
   rootOf,
@@ -73,11 +74,26 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
   await endDaemon(daemon, 'SIGKILL');
   rmSync(join(root, 'run'), { recursive: true });
   writeFileSync(join(root, 'etc/holdfast/sbd'), guard(6));
+  const warned = startGuarded(place, 'haone');
+  t.teardown(() => {
+    cutPower(warned);
+  });
+  (await clientOf(place, 'haone')).close();
+  t.match(
+    logOf(place, 'haone'),
+    /watchdog's timeout 6s and .* at least 16s.*until then the cluster waits/,
+    'too short for the arbitrator alone: only a running daemon can change that',
+  );
+
+  cutPower(warned);
+  await endDaemon(warned, 'SIGKILL');
+  rmSync(join(root, 'run'), { recursive: true });
+  writeFileSync(join(root, 'etc/holdfast/sbd'), guard(8));
   const again = startGuarded(place, 'haone', 'pipe');
   const said = again.stderr === null ? '' : text(again.stderr);
   t.teardown(() => {
     cutPower(again);
   });
   t.equal(await new Promise((resolve) => again.once('exit', resolve)), 78);
-  t.match(await said, /watchdog's timeout 6s and .* at least 16s/);
+  t.match(await said, /watchdog's timeout 8s: .* at least 16s/);
 });

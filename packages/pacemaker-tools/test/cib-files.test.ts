@@ -129,7 +129,8 @@ void t.test('crm_verify', (t) => {
     /^error: l1: rsc="r2": .*\ncrm_verify: Errors found during check: config not valid\n$/,
   );
   t.equal(callTool('crm_verify -x nosuch.xml', answers).code, 1);
-  t.equal(callTool('crm_verify -L', answers).code, 78, 'fencing is on, and there is no device');
+  const live = { ...answers, 'cluster.status': () => ok({ quorum: { device: null } } as never) };
+  t.equal(callTool('crm_verify -L', live).code, 78, 'fencing is on, and there is no device');
   t.equal(callTool(['crm_verify', '-X', '<a/>'], answers).code, 76);
   t.end();
 });

@@ -23,7 +23,8 @@ class TestDriver extends NodeDriver {
   readonly #node: DrivenNode;
 
   constructor(node: DrivenNode) {
-    const parts: Partial<Parts> = { node: node.machine, guard: undefined };
+    const confFile = { running: { quorum: {} } } as Parts['confFile'];
+    const parts: Partial<Parts> = { node: node.machine, guard: undefined, confFile };
     super(parts as Parts);
     this.#node = node;
   }

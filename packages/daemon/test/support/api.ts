@@ -8,6 +8,7 @@ import type { NodeMachine } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import type { Test } from 'tap';
 import { apiHandler } from '#src/api.js';
+import { DaemonConfFile } from '#src/conf-file.js';
 import { NodeDriver } from '#src/node-driver.js';
 
 type Parts = ConstructorParameters<typeof NodeDriver>[0];
@@ -23,7 +24,8 @@ class TestDriver extends NodeDriver {
   readonly #node: DrivenNode;
 
   constructor(node: DrivenNode) {
-    const confFile = { running: { quorum: {} } } as Parts['confFile'];
+    const running = { value: { quorum: {} } };
+    const confFile = Object.create(DaemonConfFile.prototype, { running }) as DaemonConfFile;
     const parts: Partial<Parts> = { node: node.machine, guard: undefined, confFile };
     super(parts as Parts);
     this.#node = node;

@@ -7,7 +7,14 @@ import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
 void t.test('a choice is made from left to right', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
-  for (const line of ['configure', 'primitive a Dummy', 'primitive b Dummy', 'group g b'])
+  for (const line of [
+    'configure',
+    'primitive a Dummy',
+    'primitive b Dummy',
+    'group g b',
+    'rsc_defaults r: resource-stickiness=1',
+    'op_defaults o: timeout=30',
+  ])
     await shell.run(line);
   const rows = [
     ['type:primitive and a', ['a']],
@@ -15,6 +22,9 @@ void t.test('a choice is made from left to right', async (t) => {
     ['a b', ['a', 'b']],
     ['type:group and related:b', ['g']],
     ['type:group and a', []],
+    ['type:rsc_defaults', ['r']],
+    ['type:op_defaults', ['o']],
+    ['type:constructor', []],
   ] as const;
   for (const [words, ids] of rows) {
     shell.said.out = '';

@@ -126,7 +126,7 @@ function selected(
         return old === undefined || !sameXml(old, each);
       });
     case 'type':
-      return all.filter(({ name }) => (TYPE_NAMES[rest] ?? [rest]).includes(name));
+      return ofType(all, cib, rest);
     case 'tag':
       return tagged(all, cib, rest);
     case 'related':
@@ -137,6 +137,13 @@ function selected(
       return objects.length === 0 ? undefined : objects;
     }
   }
+}
+
+function ofType(all: readonly XmlElement[], cib: XmlElement, type: string): readonly XmlElement[] {
+  // Both hold elements of the same name.
+  if (type === 'rsc_defaults' || type === 'op_defaults') return cibSectionElements(cib, type);
+  const names = Object.hasOwn(TYPE_NAMES, type) ? TYPE_NAMES[type] : undefined;
+  return all.filter(({ name }) => (names ?? [type]).includes(name));
 }
 
 function tagged(

@@ -37,6 +37,27 @@ void t.test('the first change is looked at at once, those that follow together',
   t.end();
 });
 
+void t.test('while changes keep coming the rests grow, and after a pause they are short', (t) => {
+  const state = member([ONE]);
+  const rests: number[] = [];
+  let now = 1000;
+  const decideAndChange = (): void => {
+    t.ok(changeAt(state, instant(now)));
+    answerAt(state, instant(now + 1));
+    t.notOk(changeAt(state, instant(now + 2)));
+    const due = dcDeadline(state) ?? NaN;
+    rests.push(due - (now + 1));
+    now = due;
+  };
+  for (let round = 0; round < 6; round += 1) decideAndChange();
+  changeAt(state, instant(now));
+  answerAt(state, instant(now + 1));
+  now += 1000;
+  decideAndChange();
+  t.same(rests, [9, 18, 36, 72, 100, 100, 9]);
+  t.end();
+});
+
 const ONE_STEP = {
   ...NO_ACTIONS,
   actions: [

@@ -44,6 +44,9 @@ export type TransitionRunner = {
   /** When the scheduler was asked last, and until when it is left alone with changed configurations. */
   askedAt: Instant | undefined;
   restsUntil: Instant | undefined;
+  /** How long that rest is, and whether a change has had to wait for its end. */
+  restMs: number;
+  isRestAwaited: boolean;
   /** Since then every result was out of date when it came, because the configuration had changed. */
   overtakenSince: Instant | undefined;
   /** Changes of the configuration wait for the scheduler, until then at most; and what is to be said of them. */
@@ -108,6 +111,8 @@ export function newTransitionRunner(): TransitionRunner {
     isConfigurationNew: false,
     askedAt: undefined,
     restsUntil: undefined,
+    restMs: 0,
+    isRestAwaited: false,
     overtakenSince: undefined,
     heldChanges: undefined,
     lastSeq: 0,

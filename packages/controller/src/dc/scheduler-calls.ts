@@ -18,6 +18,8 @@ import type { TransitionRunner } from './runner-state.ts';
 /** After a result, changes of the configuration wait for so many times as long as it took: a tenth of a processor. */
 const REST_FACTOR = 9;
 const REST_MS_MAX = 300;
+/** While every rest ends with a change that waits, each is twice as long as the last, up to this. */
+const BACKOFF_MS_MAX = 100;
 
 /** For so long the DC may decide nothing while the configuration changes. */
 const OVERTAKEN_MS_MAX = milliseconds(500);
@@ -33,8 +35,10 @@ export function lookAtChangedConfiguration(deciding: TransitionRunner, now: Inst
     phase.kind === 'idle' &&
     restsUntil !== undefined &&
     now < restsUntil
-  )
+  ) {
+    deciding.isRestAwaited = true;
     return;
+  }
   deciding.isConfigurationNew = false;
   deciding.dirty ??= 'the configuration changed';
 }
@@ -63,9 +67,11 @@ export function askScheduler(state: ControllerState, now: Instant): void {
 /** False: the result is out of date. */
 export function endSchedulerCall(deciding: TransitionRunner, now: Instant): boolean {
   const tookMs = now - (deciding.askedAt ?? now);
-  const restMs = Math.min(REST_FACTOR * tookMs, REST_MS_MAX);
+  const backoffMs = deciding.isRestAwaited ? Math.min(2 * deciding.restMs, BACKOFF_MS_MAX) : 0;
+  deciding.restMs = Math.max(Math.min(REST_FACTOR * tookMs, REST_MS_MAX), backoffMs);
+  deciding.isRestAwaited = false;
   deciding.phase = { kind: 'idle' };
-  deciding.restsUntil = instantAfter(now, milliseconds(restMs));
+  deciding.restsUntil = instantAfter(now, milliseconds(deciding.restMs));
   const isNew = deciding.dirty === undefined && !deciding.isConfigurationNew;
   if (isNew) deciding.overtakenSince = undefined;
   else if (deciding.isConfigurationNew) deciding.overtakenSince ??= now;

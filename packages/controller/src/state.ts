@@ -73,6 +73,14 @@ type CibProposalGathering = {
   readonly isEndSaid: boolean;
 };
 
+/** This node's own proposals for the next batch, until they are multicast together. */
+type HeldCibProposals = {
+  /** So many are waited for. */
+  readonly count: number;
+  readonly until: Instant;
+  readonly commands: ClusterCommand[];
+};
+
 /** What this node knows of itself, in any view. */
 type LocalState = {
   own: TransientNodeAttributes & Pick<CibNodeState, 'history'>;
@@ -196,6 +204,7 @@ export type ControllerState = {
   batch: CibProposalBatch | undefined;
   /** The next batch waits for those who were answered together (`configuration/gathering.ts`). */
   gathering: CibProposalGathering | undefined;
+  heldProposals: HeldCibProposals | undefined;
   /** Last stored version each member told of, in this view. */
   readonly stored: Map<NodeId, { readonly term: number; readonly version: CibVersion }>;
   readonly waiting: Map<string, WaitingRequest>;
@@ -276,6 +285,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     proposals: [],
     batch: undefined,
     gathering: undefined,
+    heldProposals: undefined,
     stored: new Map(),
     waiting: new Map(),
     transitionRunner: newTransitionRunner(),

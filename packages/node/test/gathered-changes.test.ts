@@ -12,6 +12,7 @@ import {
   feed,
   form,
   type Host,
+  settle,
 } from './support/cluster.js';
 
 function threeHosts(): {
@@ -76,6 +77,38 @@ void t.test('a change does not wait long for those who do not come again', (t) =
   t.match(ask(c, b, setValue(4))(), { kind: 'receipt' });
   const waited = c.time - askedAt;
   t.ok(waited > 0 && waited <= 20, `${waited} ms`);
+  t.end();
+});
+
+/** Four changes were asked of `host`, and the last three are just answered together. */
+function answerThree(c: Cluster, host: Host): void {
+  for (const index of [0, 1, 2, 3])
+    feed(c, host, { kind: 'request', id: `many-${index}`, request: setValue(index) });
+  while (!host.answers.has('many-3')) deliverNext(c);
+}
+
+void t.test('a member multicasts the changes of those who come again together', (t) => {
+  const { c, a, b } = threeHosts();
+  answerThree(c, b);
+  const waiting = c.stream.length;
+  const sent = ['1', '2', '3'].map((value) => {
+    feed(c, b, { kind: 'request', id: `again-${value}`, request: setValue(9, Number(value)) });
+    return c.stream.length - waiting;
+  });
+  t.same(sent, [0, 0, 3]);
+  settle(c);
+  t.match(textOf(a), 'name="n9" value="3"', 'in the order in which they were asked for');
+  t.end();
+});
+
+void t.test('a change that is held back ends with its view, and its asker is told', (t) => {
+  const { c, a, b } = threeHosts();
+  answerThree(c, b);
+  feed(c, b, { kind: 'request', id: 'held', request: setValue(9) });
+  form(c, [a, b]);
+  t.match(b.answers.get('held'), { kind: 'fault', fault: { code: 'lost' } });
+  t.match(ask(c, b, setValue(8))(), { kind: 'receipt' });
+  t.notMatch(textOf(a), 'name="n9"');
   t.end();
 });
 

@@ -11,13 +11,12 @@ import {
 } from '@holdfast/cib';
 import { statusTimeText } from '@holdfast/status';
 import { BATCH_PROTOCOL } from '../command-codec.ts';
-import { multicastClusterCommand } from '../emit-effects.ts';
 import type { ConfigurationChangeNote } from '../inputs-and-effects.ts';
 import { type ControllerState, controllerWallClockMs, localNodeName } from '../state.ts';
 import { applyProposedOperation } from '../store/apply-proposals.ts';
 import { replicatedCibVersion } from '../store/cib-store.ts';
 import type { CibProposalOrigin, ProposedCibOperation } from '../store/store-inputs-and-effects.ts';
-import { PROPOSALS_MAX } from './gathering.ts';
+import { multicastCibProposal, PROPOSALS_MAX } from './gathering.ts';
 import { forgottenNodeRefusal } from './known-nodes.ts';
 import { refuseOperatorRequest } from './proposals.ts';
 
@@ -194,7 +193,7 @@ function multicastPatch(
 ): void {
   const patch = diffCib(state.store.root, root);
   const proposal = { ...proposalOrigin(state, id, author, now), patch };
-  multicastClusterCommand(state, { kind: 'propose', proposal });
+  multicastCibProposal(state, { kind: 'propose', proposal });
 }
 
 function multicastOperation(
@@ -204,7 +203,7 @@ function multicastOperation(
   now: Instant,
 ): void {
   const proposal = { ...proposalOrigin(state, id, author, now), operation };
-  multicastClusterCommand(state, { kind: 'propose-operation', proposal });
+  multicastCibProposal(state, { kind: 'propose-operation', proposal });
 }
 
 /** All that a proposal says besides the change itself. */

@@ -15,7 +15,7 @@ import {
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
 import type { CibProposal } from '../store/store-inputs-and-effects.ts';
 import { noteConfirmationTime } from './confirmation-time.ts';
-import { gatherProposals, PROPOSALS_MAX } from './gathering.ts';
+import { gatherProposals, PROPOSALS_MAX, releaseHeldProposals } from './gathering.ts';
 import { noteChangesAtRisk } from './lost-changes.ts';
 import { answerStoredChanges, refuseOperatorRequest } from './proposals.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
@@ -38,6 +38,7 @@ export function onCibProposal(
 /** Whoever else was waited for is not. */
 export function beginNextBatch(state: ControllerState, now: Instant): void {
   state.gathering = undefined;
+  releaseHeldProposals(state);
   prepareNextBatch(state, now);
 }
 
@@ -202,6 +203,7 @@ export function discardProposals(state: ControllerState): void {
   const { batch } = state;
   state.batch = undefined;
   state.gathering = undefined;
+  state.heldProposals = undefined;
   state.proposals = [];
   if (batch === undefined) return;
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'discard', id: batch.id }));

@@ -20,6 +20,12 @@ export type CibFileFault =
 
 export type CibFile = { readonly root: XmlElement; readonly term: number };
 
+/**
+ * Beside the daemon's `cib.xml`. After a daemon that was killed, one of them may be newer, and counts instead.
+ * Used in turn: one may be the only copy of what is in force while the next is written.
+ */
+export const PREPARED_CIB_FILES = ['cib.prepared-1.xml', 'cib.prepared-2.xml'] as const;
+
 const HEADER = /^<!-- holdfast term="(\d{1,15})" sha256="([0-9a-f]{64})" -->\n/;
 
 export function encodeCibFile({ root, term }: CibFile): string {

@@ -38,6 +38,7 @@ export {
   encodeCibFile,
   type CibFile,
   isNewerCibFile,
+  PREPARED_CIB_FILES,
 } from './cib-file.ts';
 export {
   emptyCib,

@@ -1,7 +1,7 @@
 /**
  * The files of the configuration in the state folder. What is prepared is flushed beside the CIB in force, and a
- * daemon that starts takes the newest: so a commit is a rename that nobody waits for, and what was refused is
- * removed from the disk (`docs/decisions/0008`).
+ * daemon that starts takes the newest: so nobody waits for the rename over `cib.xml`, which may even be left to a
+ * later change, and what was refused is removed from the disk (`docs/decisions/0008`).
  */
 import {
   closeSync,
@@ -13,68 +13,109 @@ import {
   rmSync,
 } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { type CibFile, decodeCibFile, isNewerCibFile } from '@holdfast/cib';
+import { basename, join } from 'node:path';
+import { type CibFile, decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { linkInPlace } from './cib-versions.ts';
-import { flushFolder, writeFlushed, writeNamedFlushed } from './flushed-files.ts';
+import {
+  flushFolder,
+  overwriteFlushed,
+  replaceFile,
+  writeFlushed,
+  writeNamedFlushed,
+} from './flushed-files.ts';
 
 export const DAEMON_CIB_FILE = 'cib.xml';
 export const DAEMON_LAST_GOOD_CIB_FILE = 'cib.last.xml';
-/** Used in turn: the rename of one may still be on its way to the disk when the next is written. */
-export const DAEMON_PREPARED_CIB_FILES = ['cib.prepared-1.xml', 'cib.prepared-2.xml'] as const;
 
 /** Where a daemon that starts does not look. */
 const UNDECIDED_CIB_FILE = 'cib.prepared.xml';
 
-type PreparedFile = { readonly path: string; readonly text: string; isInForce: boolean };
+type PreparedFile = { readonly path: string; readonly text: string };
+
+type OnCibStored = (path: string, text: string) => Promise<unknown>;
 
 export class CibFiles {
   readonly #folder: string;
-  /** Neither renamed nor removed yet. */
+  readonly #onStored: OnCibStored;
+  /** Neither committed nor removed yet. */
   #prepared: PreparedFile | undefined;
-  #turn = 0;
+  /** In force, and still under the name that it was prepared with. */
+  #committed: PreparedFile | undefined;
+  /** Committed before that one and never renamed: the next change overwrites it. */
+  #superseded: PreparedFile | undefined;
+  /** While the disk refuses the rename, nothing new is written beside it. */
+  #isRenameDue = false;
+  #turn: 0 | 1 = 0;
   #stored: string | undefined;
 
-  constructor(folder: string) {
+  /** `onStored`: `cib.xml`, at that path, has this text now. */
+  constructor(folder: string, onStored: OnCibStored = () => Promise.resolve()) {
     this.#folder = folder;
+    this.#onStored = onStored;
   }
 
-  /** What is in force, once this daemon has written it. */
+  /** What `cib.xml` holds, once this daemon has written it. */
   get stored(): string | undefined {
     return this.#stored;
   }
 
+  /** Somebody has removed `cib.xml`: without it a daemon that starts would not know the term. */
+  get isMissing(): boolean {
+    return this.#stored !== undefined && !existsSync(join(this.#folder, DAEMON_CIB_FILE));
+  }
+
   /** Beside the one in force. `isKept`: a daemon that starts takes it, if it is newer. */
   async prepare(text: string, isKept = true): Promise<void> {
-    await this.#settle();
-    const turn = DAEMON_PREPARED_CIB_FILES[this.#turn % 2] ?? DAEMON_PREPARED_CIB_FILES[0];
-    const name = isKept ? turn : UNDECIDED_CIB_FILE;
-    this.#turn += 1;
+    await this.discard();
+    if (this.#isRenameDue) await this.checkpoint();
+    const name = isKept ? PREPARED_CIB_FILES[this.#turn] : UNDECIDED_CIB_FILE;
     const path = join(this.#folder, name);
-    const prepared = { path, text, isInForce: false };
+    const isReused = this.#superseded?.path === path;
+    if (isReused) this.#superseded = undefined;
     try {
-      await writeNamedFlushed(this.#folder, name, text);
+      if (isReused && existsSync(path)) await overwriteFlushed(path, text);
+      else await writeNamedFlushed(this.#folder, name, text);
     } catch (cause) {
       // What the disk refused may be there all the same, and is removed like all that is refused.
-      if (existsSync(path)) this.#prepared = prepared;
+      if (isReused || existsSync(path)) this.#prepared = { path, text };
       throw cause;
     }
-    this.#prepared = prepared;
+    this.#prepared = { path, text };
   }
 
-  async commit(): Promise<void> {
+  /** What was prepared is in force. The disk has nothing to do for that: `checkpoint` gives it its name. */
+  commit(): void {
     if (this.#prepared === undefined) throw new Error('the prepared configuration is gone');
-    this.#prepared.isInForce = true;
-    await this.#settle();
+    this.#superseded = this.#committed;
+    this.#committed = this.#prepared;
+    this.#prepared = undefined;
+    this.#turn = this.#turn === 0 ? 1 : 0;
   }
 
-  discard(): Promise<void> {
-    return this.#settle();
+  /** Renames what was committed last over `cib.xml`, unless that is done. */
+  async checkpoint(): Promise<void> {
+    if (this.#committed === undefined) return;
+    this.#isRenameDue = true;
+    const { path, text } = this.#committed;
+    // Somebody has removed it.
+    if (!existsSync(path)) await replaceFile(this.#folder, basename(path), text);
+    if (this.#superseded !== undefined) await this.#remove(this.#superseded);
+    this.#superseded = undefined;
+    await this.#putInForce(path, text);
+    this.#committed = undefined;
+    this.#isRenameDue = false;
+  }
+
+  /** While the disk refuses that, nothing new is written beside it. */
+  async discard(): Promise<void> {
+    if (this.#prepared !== undefined) await this.#remove(this.#prepared);
+    this.#prepared = undefined;
   }
 
   /** In force at once, whatever was prepared: the next daemon must not find that beside it. */
   async store(text: string): Promise<void> {
-    await this.#settle();
+    await this.discard();
+    await this.checkpoint();
     await this.#replace(text);
   }
 
@@ -90,19 +131,9 @@ export class CibFiles {
     await flushFolder(this.#folder);
   }
 
-  /** Does what was decided about the last one. While the disk refuses that, nothing new is written beside it. */
-  async #settle(): Promise<void> {
-    if (this.#prepared === undefined) return;
-    const { path, text, isInForce } = this.#prepared;
-    if (isInForce) {
-      // Somebody has removed it.
-      if (!existsSync(path)) await writeFlushed(path, text);
-      await this.#putInForce(path, text);
-    } else {
-      await rm(path, { force: true });
-      await flushFolder(this.#folder);
-    }
-    this.#prepared = undefined;
+  async #remove({ path }: PreparedFile): Promise<void> {
+    await rm(path, { force: true });
+    await flushFolder(this.#folder);
   }
 
   /** The CIB so far becomes the last good one; the new one takes its name. */
@@ -115,6 +146,7 @@ export class CibFiles {
     }
     await rename(path, current);
     this.#stored = text;
+    await this.#onStored(current, text);
   }
 }
 
@@ -124,7 +156,7 @@ export class CibFiles {
  */
 export function takePreparedCib(folder: string, inForce: CibFile): CibFile {
   let newest = inForce;
-  for (const name of DAEMON_PREPARED_CIB_FILES) {
+  for (const name of PREPARED_CIB_FILES) {
     const path = join(folder, name);
     if (!existsSync(path)) continue;
     const read = decodeCibFile(readFileSync(path, 'utf8'));

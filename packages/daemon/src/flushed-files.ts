@@ -1,10 +1,12 @@
 /** Files that are whole after a power cut, or as they were before. */
-import { closeSync, constants, fsync, openSync } from 'node:fs';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { closeSync, constants, fstatSync, fsync, ftruncate, openSync, write } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 const flush = promisify(fsync);
+const truncate = promisify(ftruncate);
+const writeBytes = promisify(write);
 
 /** What is written is flushed with the write itself: each further call would wait for a thread. */
 const ANEW_AND_FLUSHED =
@@ -36,16 +38,35 @@ async function writeAndFlush(
 ): Promise<void> {
   const file = await open(path, ANEW_AND_FLUSHED, 0o600);
   try {
-    await Promise.all([writeWhole(file, Buffer.from(text)), flushBeside()]);
+    // Both end before it is closed: a write that is under way would go to the next file with this descriptor.
+    const ends = await Promise.allSettled([writeWhole(file.fd, Buffer.from(text)), flushBeside()]);
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
   } finally {
     // Nobody waits for it: it is flushed.
     void file.close().catch(() => undefined);
   }
 }
 
+/**
+ * Over a file whose name is on the disk already. The file system has no inode and mostly no block to find, and so
+ * nothing of its own to flush. After a power cut in between it may hold parts of both texts.
+ */
+export async function overwriteFlushed(path: string, text: string): Promise<void> {
+  const bytes = Buffer.from(text);
+  const file = openSync(path, constants.O_WRONLY | constants.O_DSYNC);
+  try {
+    await writeWhole(file, bytes);
+    if (fstatSync(file).size === bytes.length) return;
+    await truncate(file, bytes.length);
+    await flush(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
 /** In one piece, if the disk takes it so. */
-async function writeWhole(file: FileHandle, bytes: Buffer): Promise<void> {
-  for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at)).bytesWritten;
+async function writeWhole(file: number, bytes: Buffer): Promise<void> {
+  for (let at = 0; at < bytes.length;) at += (await writeBytes(file, bytes, at)).bytesWritten;
 }
 
 /** Beside it first, then renamed over it, and the folder flushed. */

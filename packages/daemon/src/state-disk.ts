@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, type Note, note, sha256 } from '@holdfast/base';
 import type { ReplicatedCibDiskEffect } from '@holdfast/controller';
+import { CheckpointThrottle } from './checkpoint-throttle.ts';
 import { CibFiles, DAEMON_CIB_FILE } from './cib-files.ts';
 import { CibVersions, cibVersionFileName } from './cib-versions.ts';
 import { DecisionFiles } from './decision-files.ts';
@@ -52,9 +53,14 @@ export class StateDisk {
   readonly #timer: NodeJS.Timeout;
   readonly #records = new Map<RecordName, string>();
   readonly #unwritten = new Set<RecordName>();
+  readonly #checkpoints = new CheckpointThrottle(() => {
+    void this.#enqueue(() => this.#withRoom(() => this.#cib.checkpoint()), false);
+  });
   #queue: Promise<void> = Promise.resolve();
   #busySince: number | undefined;
   #trouble: string | undefined;
+  /** `cib.xml` was missing, and a change has made a new one: the other files may still be. */
+  #isRepairDue = false;
   /** Names of files with configurations that lost against others'. */
   #replaced: readonly string[] = [];
 
@@ -67,7 +73,7 @@ export class StateDisk {
     this.versions = new CibVersions(state, log);
     this.decisions = new DecisionFiles(state, log);
     this.#folder = state;
-    this.#cib = new CibFiles(state);
+    this.#cib = new CibFiles(state, (path, text) => this.versions.keep(path, text));
     this.#runFolder = run;
     this.#log = log;
     this.#onTried = onTried;
@@ -95,15 +101,9 @@ export class StateDisk {
 
   /** Carries out one write of the CIB; the answer is undefined, or the system's own words. */
   carryOut(effect: ReplicatedCibDiskEffect): Promise<string | undefined> {
-    return this.#enqueue(async () => {
-      await this.#writeCib(effect).catch(async (cause: unknown) => {
-        if (!hasFileErrorCode(cause, 'ENOSPC')) throw cause;
-        await this.#makeRoom();
-        await this.#writeCib(effect);
-      });
-      if (effect.kind === 'disk-commit' || effect.kind === 'disk-store')
-        await this.versions.keep(join(this.#folder, DAEMON_CIB_FILE), this.#cib.stored ?? '');
-    }, effect.kind !== 'disk-discard');
+    if (effect.kind === 'disk-commit') return this.#enqueue(() => this.#commit(), false);
+    const write = (): Promise<void> => this.#withRoom(() => this.#writeCib(effect));
+    return this.#enqueue(write, effect.kind !== 'disk-discard');
   }
 
   /** Keeps a record; nobody waits for it. */
@@ -117,6 +117,9 @@ export class StateDisk {
   /** Resolves when everything asked for so far was tried; a disk that hangs is not waited for. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
+    this.#checkpoints.cancel();
+    // Where that fails, the next daemon does it.
+    this.#queue = this.#queue.then(() => this.#cib.checkpoint()).catch(() => undefined);
     await Promise.race([this.#queue, sleep(CLOSE_MS_MAX)]);
   }
 
@@ -126,7 +129,7 @@ export class StateDisk {
       this.#judge('a write does not come back');
   }
 
-  /** `isProof`: its success shows that the disk takes writes. A file can be removed from a full one. */
+  /** `isProof`: its success shows that the disk takes writes. A file can be renamed on a full one, or removed. */
   #enqueue(act: () => Promise<void>, isProof = true): Promise<string | undefined> {
     const done = this.#queue.then(async () => {
       this.#busySince = performance.now();
@@ -142,7 +145,7 @@ export class StateDisk {
   /** Undefined, or the system's own words. */
   async #attempt(act: () => Promise<void>): Promise<string | undefined> {
     try {
-      mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+      if (!existsSync(this.#folder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
       await act();
       return undefined;
     } catch (cause) {
@@ -165,15 +168,29 @@ export class StateDisk {
     await this.versions.makeRoom();
   }
 
-  async #writeCib(effect: ReplicatedCibDiskEffect): Promise<void> {
+  async #withRoom(act: () => Promise<void>): Promise<void> {
+    await act().catch(async (cause: unknown) => {
+      if (!hasFileErrorCode(cause, 'ENOSPC')) throw cause;
+      await this.#makeRoom();
+      await act();
+    });
+  }
+
+  async #commit(): Promise<void> {
+    this.#cib.commit();
+    this.#isRepairDue ||= this.#cib.isMissing;
+    if (!this.#isRepairDue && this.#checkpoints.postpone()) return;
+    // Nobody waits for it; the answers of those who were waiting for the change go first.
+    await nextTurn();
+    await this.#withRoom(() => this.#cib.checkpoint());
+  }
+
+  async #writeCib(
+    effect: Exclude<ReplicatedCibDiskEffect, { kind: 'disk-commit' }>,
+  ): Promise<void> {
     switch (effect.kind) {
       case 'disk-prepare':
         await this.#cib.prepare(effect.text, effect.isKept);
-        return;
-      case 'disk-commit':
-        // Nobody waits for it; the answers of those who were waiting for the change go first.
-        await nextTurn();
-        await this.#cib.commit();
         return;
       case 'disk-discard':
         await this.#cib.discard();
@@ -222,8 +239,7 @@ export class StateDisk {
   /** Finds a disk that will refuse before it is needed, and one that takes writes again. */
   async #check(): Promise<void> {
     const { stored } = this.#cib;
-    if (stored !== undefined && !existsSync(join(this.#folder, DAEMON_CIB_FILE)))
-      await this.#repair();
+    if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();
     await this.versions.keepFirst(join(this.#folder, DAEMON_CIB_FILE));
     await this.#findReplaced();
     await access(this.#folder, constants.W_OK);
@@ -231,6 +247,7 @@ export class StateDisk {
     const hasRoom = (await roomIn(this.#folder)) >= wanted;
     if (!hasRoom) await this.#makeRoom();
     if (this.#trouble !== undefined || !hasRoom) await probeStateDisk(this.#folder, wanted);
+    await this.#cib.checkpoint();
     await this.#writeRecords();
   }
 
@@ -240,6 +257,7 @@ export class StateDisk {
     for (const name of this.#records.keys()) this.#unwritten.add(name);
     for (const pathIn of [daemonIncarnationPath, daemonRingSeqPath])
       await copyFile(pathIn(this.#runFolder), pathIn(this.#folder)).catch(() => undefined);
+    this.#isRepairDue = false;
     const words = `the files in ${this.#folder} were missing, and have been written again`;
     this.#log(note('warning', 'disk', words));
   }

@@ -11,14 +11,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { emptyCib, encodeCibFile, withAttributes } from '@holdfast/cib';
+import { emptyCib, encodeCibFile, PREPARED_CIB_FILES, withAttributes } from '@holdfast/cib';
 import t from 'tap';
-import {
-  CibFiles,
-  DAEMON_CIB_FILE,
-  DAEMON_LAST_GOOD_CIB_FILE,
-  DAEMON_PREPARED_CIB_FILES,
-} from '#src/cib-files.js';
+import { CibFiles, DAEMON_CIB_FILE, DAEMON_LAST_GOOD_CIB_FILE } from '#src/cib-files.js';
 import { loadStateFolder } from '#src/load-state.js';
 import { readConfText } from '#src/node-configuration.js';
 import { StateDisk } from '#src/state-disk.js';
@@ -98,14 +93,15 @@ void t.test('a daemon that starts takes what was prepared last, and nothing refu
   await next.discard();
   t.equal(load(), '1');
   await next.prepare(textOf(2));
-  await next.commit();
+  next.commit();
+  await next.checkpoint();
   t.equal(next.stored, textOf(2));
   t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(2));
   await next.prepare(textOf(3));
   await next.store(textOf(2, 2));
   t.equal(load(), '2', 'what takes the place of all is not followed by what was before');
 
-  const [side] = DAEMON_PREPARED_CIB_FILES;
+  const [side] = PREPARED_CIB_FILES;
   writeFileSync(join(folder, side), textOf(9, 1));
   t.equal(load(), '2', 'nor by what is from an older term');
   writeFileSync(join(folder, side), textOf(9, 2).slice(0, -10));
@@ -115,7 +111,7 @@ void t.test('a daemon that starts takes what was prepared last, and nothing refu
 void t.test('what the disk has refused is removed like all that is refused', async (t) => {
   const folder = t.testdir();
   const files = new CibFiles(folder);
-  const side = join(folder, DAEMON_PREPARED_CIB_FILES[0]);
+  const side = join(folder, PREPARED_CIB_FILES[0]);
   symlinkSync('/dev/full', side);
   await t.rejects(files.prepare(encodeCibFile({ root: emptyCib(), term: 1 })), { code: 'ENOSPC' });
   t.ok(existsSync(side), 'a part of it, or all, may be there');
@@ -131,7 +127,8 @@ void t.test('while a rename is refused, nothing new is prepared', async (t) => {
   const inTheWay = join(folder, DAEMON_CIB_FILE);
   await files.prepare(textOf(1));
   mkdirSync(join(inTheWay, 'x'), { recursive: true });
-  await t.rejects(files.commit());
+  files.commit();
+  await t.rejects(files.checkpoint());
   await t.rejects(files.prepare(textOf(2)), 'it would take the place of what is in force');
   rmSync(inTheWay, { recursive: true });
   await files.prepare(textOf(2));
@@ -143,8 +140,9 @@ void t.test('what was prepared is put in force also where somebody has removed i
   const text = encodeCibFile({ root: emptyCib(), term: 1 });
   const files = new CibFiles(folder);
   await files.prepare(text);
-  rmSync(join(folder, DAEMON_PREPARED_CIB_FILES[0]));
-  await files.commit();
+  rmSync(join(folder, PREPARED_CIB_FILES[0]));
+  files.commit();
+  await files.checkpoint();
   t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), text);
   await files.store(text);
 });

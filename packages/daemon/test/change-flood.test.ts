@@ -1,0 +1,172 @@
+/** So many changes that not each becomes `cib.xml`: a daemon that starts finds the last one all the same. */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { emptyCib, encodeCibFile, PREPARED_CIB_FILES, withAttributes } from '@holdfast/cib';
+import t, { type Test } from 'tap';
+import { CheckpointThrottle } from '#src/checkpoint-throttle.js';
+import { CibFiles, DAEMON_CIB_FILE } from '#src/cib-files.js';
+import { loadStateFolder } from '#src/load-state.js';
+import { StateDisk } from '#src/state-disk.js';
+
+/** Of another length each time, across the blocks of a disk. */
+function textOf(epoch: number, term = 1): string {
+  const attributes = { epoch: String(epoch), 'update-client': 'x'.repeat((epoch * 3301) % 9000) };
+  return encodeCibFile({ root: withAttributes(emptyCib(), attributes), term });
+}
+
+/** What a daemon would begin with if this one were killed now. */
+function epochAfterKill(folder: string): number {
+  const copy = `${folder}.copy`;
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(folder, copy, { recursive: true });
+  return Number(loadStateFolder(copy, copy, 'now').root.attributes['epoch']);
+}
+
+const stateFolder = (t: Test): string => join(t.testdir({ state: {} }), 'state');
+const cibText = (folder: string): string => readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8');
+const preparedFiles = (folder: string): string[] =>
+  readdirSync(folder).filter((name) => name.startsWith('cib.prepared'));
+
+/** Versions 1 to 3 were committed, and none was renamed. */
+async function floodedFiles(folder: string): Promise<CibFiles> {
+  const files = new CibFiles(folder);
+  await files.store(textOf(0));
+  for (const epoch of [1, 2, 3]) {
+    await files.prepare(textOf(epoch));
+    files.commit();
+  }
+  return files;
+}
+
+void t.test('in any order of steps, a kill loses nothing and brings nothing back', async (t) => {
+  const folder = stateFolder(t);
+  const steps = ['commit', 'refuse', 'commit and checkpoint', 'checkpoint first', 'undecided'];
+  const files = await floodedFiles(folder);
+  let inForce = 3;
+  const wrong: string[] = [];
+  for (const step of steps.flatMap((a) => steps.flatMap((b) => ['commit', a, b]))) {
+    await files.prepare(textOf(inForce + 1), step !== 'undecided');
+    if (step === 'checkpoint first') await files.checkpoint();
+    if (step === 'refuse' || step === 'undecided') await files.discard();
+    else {
+      files.commit();
+      inForce += 1;
+    }
+    if (step === 'commit and checkpoint') await files.checkpoint();
+    const found = epochAfterKill(folder);
+    if (found !== inForce) wrong.push(`${step}: ${found} instead of ${inForce}`);
+  }
+  t.same(wrong, []);
+});
+
+void t.test('the next change never overwrites the only copy of what is in force', async (t) => {
+  const folder = stateFolder(t);
+  const files = await floodedFiles(folder);
+  await files.prepare(textOf(4));
+  await files.discard();
+  await files.prepare(textOf(4));
+  const [torn = ''] = PREPARED_CIB_FILES.map((name) => join(folder, name)).filter(
+    (path) => existsSync(path) && readFileSync(path, 'utf8') === textOf(4),
+  );
+  writeFileSync(torn, textOf(4).slice(0, 512) + textOf(2).slice(512));
+  t.equal(epochAfterKill(folder), 3);
+});
+
+void t.test('an older version that wins a merge is not followed by the flood', async (t) => {
+  const folder = stateFolder(t);
+  await (await floodedFiles(folder)).store(textOf(1));
+  t.same(preparedFiles(folder), []);
+  t.equal(epochAfterKill(folder), 1);
+});
+
+void t.test('what is in force is written anew where its files were removed', async (t) => {
+  const folder = stateFolder(t);
+  const files = await floodedFiles(folder);
+  for (const name of preparedFiles(folder)) rmSync(join(folder, name));
+  await files.prepare(textOf(4));
+  files.commit();
+  t.equal(epochAfterKill(folder), 4);
+  for (const name of preparedFiles(folder)) rmSync(join(folder, name));
+  await files.checkpoint();
+  t.equal(cibText(folder), textOf(4));
+});
+
+void t.test('a burst of changes is not throttled, and a flood is', (t) => {
+  const throttle = new CheckpointThrottle(() => undefined);
+  const passed = (fromMs: number, count: number): number =>
+    Array.from({ length: count }, (_, ms) => throttle.postpone(fromMs + ms)).filter((is) => !is)
+      .length;
+  t.equal(passed(0, 100), 100);
+  t.equal(passed(100, 2000), 8);
+  t.equal(passed(60_000, 200), 100);
+  t.end();
+});
+
+/** Changes go on until one has not become `cib.xml`; `last` is that one. */
+async function floodedDisk(t: Test) {
+  const folder = stateFolder(t);
+  // The throttle's clock stands still, so that a slow disk is flooded too.
+  t.capture(performance, 'now', () => 0);
+  const notes: string[] = [];
+  const folders = { state: folder, run: join(folder, '..') };
+  const disk = new StateDisk(
+    folders,
+    ({ text }) => notes.push(text),
+    () => undefined,
+  );
+  t.teardown(() => disk.close());
+  const prepare = (epoch: number): Promise<string | undefined> =>
+    disk.carryOut({ kind: 'disk-prepare', token: 0, text: textOf(epoch), isKept: true });
+  const change = async (epoch: number): Promise<void> => {
+    const fault =
+      (await prepare(epoch)) ?? (await disk.carryOut({ kind: 'disk-commit', token: 0 }));
+    if (fault !== undefined) throw new Error(fault);
+  };
+  await disk.carryOut({ kind: 'disk-store', token: 0, text: textOf(0) });
+  let last = 0;
+  while (cibText(folder) === textOf(last)) await change((last += 1));
+  return { folder, disk, notes, last, prepare, change };
+}
+
+void t.test('the last change of a flood becomes cib.xml and a version by itself', async (t) => {
+  const { folder, disk, last } = await floodedDisk(t);
+  t.equal(last, 101);
+  while ((await disk.versions.find(String(last))).length === 0) await sleep(20);
+  t.equal(cibText(folder), textOf(last));
+  t.same(preparedFiles(folder), []);
+});
+
+void t.test('and when the daemon ends', async (t) => {
+  const { folder, disk, last, prepare } = await floodedDisk(t);
+  await prepare(last + 1);
+  void disk.carryOut({ kind: 'disk-commit', token: 0 });
+  await disk.close();
+  t.equal(cibText(folder), textOf(last + 1));
+});
+
+void t.test('a folder that is removed in a flood has the next change at once', async (t) => {
+  const { folder, last, change } = await floodedDisk(t);
+  rmSync(folder, { recursive: true });
+  await change(last + 1);
+  t.equal(epochAfterKill(folder), last + 1);
+});
+
+void t.test('a late rename does not show that a disk takes writes again', async (t) => {
+  const { folder, disk, notes, last, prepare } = await floodedDisk(t);
+  const [free = ''] = PREPARED_CIB_FILES.filter((name) => !existsSync(join(folder, name)));
+  mkdirSync(join(folder, free));
+  t.match(await prepare(last + 1), 'EISDIR');
+  while (cibText(folder) !== textOf(last)) await sleep(20);
+  await disk.close();
+  t.match(disk.warning, 'cannot write its state');
+  t.notMatch(notes.join('\n'), 'can be written again');
+});

@@ -21,9 +21,11 @@ import {
   decodeCibFile,
   encodeCibFile,
   firstChild,
+  PREPARED_CIB_FILES,
   readCibVersion,
   sameXml,
   setCibClusterProperty,
+  withAttributes,
   type XmlElement,
 } from '@holdfast/cib';
 import t, { type Test } from 'tap';
@@ -193,6 +195,25 @@ void t.test(
     t.strictSame(filesOf(root), before);
     const anew = await crm('--force', 'cluster', 'init', '--from-pacemaker');
     t.equal(anew.code, 0, 'it can be switched over again');
+  },
+);
+
+void t.test(
+  'a change that a killed daemon had not renamed goes back to Pacemaker too',
+  async (t) => {
+    const { root, crm } = await pacemakerHost(t);
+    await crm('--force', 'cluster', 'init', '--from-pacemaker');
+    const old = cibAt(root, 'var/lib/holdfast/cib.xml');
+    put(root, 'var/lib/holdfast/cib.xml', encodeCibFile({ root: old, term: 3 }));
+    for (const [index, name] of PREPARED_CIB_FILES.entries()) {
+      const changed = setCibClusterProperty(old, 'cluster-delay', `${77 - index}s`);
+      const epoch = String(readCibVersion(old).epoch + 2 - index);
+      const text = encodeCibFile({ root: withAttributes(changed, { epoch }), term: 3 });
+      put(root, `var/lib/holdfast/${name}`, text);
+    }
+    const said = await crm('cluster', 'init', '--back-to-pacemaker', '--changes', 'keep');
+    t.equal(said.code, 0, said.err);
+    t.match(readFileSync(join(root, PACEMAKER_CIB), 'utf8'), 'value="77s"');
   },
 );
 

@@ -6,11 +6,14 @@ import { fail, ok, type Result } from '@holdfast/base';
 import {
   changeChild,
   changedCibObjects,
+  type CibFile,
   cibFileDigest,
   decodeCibFile,
   describeCibFileFault,
   firstChild,
   formatXml,
+  isNewerCibFile,
+  PREPARED_CIB_FILES,
   readCibVersion,
   withAttributes,
   type XmlElement,
@@ -33,23 +36,33 @@ export type CibsOfMove = {
 export async function compareCibsOfMove(root: string): Promise<Result<CibsOfMove, string>> {
   const [pacemaker, holdfast] = await Promise.all([
     readCibAt(join(root, PACEMAKER_CIB)),
-    readCibAt(join(root, HOLDFAST_CIB)),
+    readHoldfastCib(root),
   ]);
   if (!pacemaker.ok) return pacemaker;
   if (!holdfast.ok) return holdfast;
-  const [before, after] = [pacemaker.value, holdfast.value].map((cib) =>
-    firstChild(cib, 'configuration'),
+  const [before, after] = [pacemaker.value, holdfast.value].map((file) =>
+    firstChild(file.root, 'configuration'),
   );
   const changed =
     before === undefined || after === undefined ? [] : changedCibObjects(before, after);
-  return ok({ pacemaker: pacemaker.value, holdfast: holdfast.value, changed });
+  return ok({ pacemaker: pacemaker.value.root, holdfast: holdfast.value.root, changed });
 }
 
-async function readCibAt(path: string): Promise<Result<XmlElement, string>> {
+/** What a daemon would begin with. */
+async function readHoldfastCib(root: string): Promise<Result<CibFile, string>> {
+  let newest = await readCibAt(join(root, HOLDFAST_CIB));
+  for (const name of PREPARED_CIB_FILES) {
+    const prepared = await readCibAt(join(root, STATE_FOLDER, name));
+    if (newest.ok && prepared.ok && isNewerCibFile(prepared.value, newest.value)) newest = prepared;
+  }
+  return newest;
+}
+
+async function readCibAt(path: string): Promise<Result<CibFile, string>> {
   const text = await readFile(path, 'utf8').catch(() => undefined);
   if (text === undefined) return fail(`${path} cannot be read`);
   const read = decodeCibFile(text);
-  return read.ok ? ok(read.value.root) : fail(`${path}: ${describeCibFileFault(read.fault)}`);
+  return read.ok ? read : fail(`${path}: ${describeCibFileFault(read.fault)}`);
 }
 
 /** Pacemaker's CIB with the configuration that Holdfast had last: newer than either. */

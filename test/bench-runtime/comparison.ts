@@ -5,6 +5,7 @@ import { errorMessage } from '@holdfast/base';
 import type { ProgramOptions } from '@holdfast/base';
 import { type BenchmarkedPair, type BenchmarkedProduct, withBenchmarkedPair } from './pair.ts';
 import { isRatioPromise, judgePairFigure, type PairPromise, type PairVerdict } from './promises.ts';
+import { hostStolenTicks } from './usage.ts';
 
 export const COMPARISON_OPTIONS = {
   '--check': 'flag',
@@ -90,8 +91,11 @@ async function measurePair(
     await withBenchmarkedPair(product, interrupted, async (pair) => {
       for (const name of names) {
         tellProgress(`  ${product}: ${name} …`);
+        const before = hostStolenTicks();
         const figures = (await measures[name]?.(pair, whenAllAreReady)) ?? {};
-        tellProgress(`    ${product}: ${figuresText(figures)}`);
+        const { stolen, total } = hostStolenTicks();
+        const percent = Math.round((100 * (stolen - before.stolen)) / (total - before.total || 1));
+        tellProgress(`    ${product}: ${figuresText(figures)}; ${percent} % steal time`);
         Object.assign(found, figures);
       }
     });

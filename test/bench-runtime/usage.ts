@@ -14,6 +14,13 @@ export function endedProcessesCpuSeconds(processNamespaces: ReadonlySet<string>)
   return cpuSeconds(processNamespaces, 13, 15);
 }
 
+/** Of all processor time so far, in ticks: what the hypervisor gave to other machines while this one wanted it. */
+export function hostStolenTicks(): { readonly stolen: number; readonly total: number } {
+  const [line = ''] = readFileSync('/proc/stat', 'latin1').split('\n');
+  const ticks = line.split(/ +/).slice(1, 9).map(Number);
+  return { stolen: ticks.at(-1) ?? 0, total: ticks.reduce((sum, each) => sum + each, 0) };
+}
+
 /** Fields of `stat`: user and system time of the process, then of its children that have ended. */
 function cpuSeconds(processNamespaces: ReadonlySet<string>, from: number, to: number): number {
   const ticks = sumOverProcesses(processNamespaces, (folder) => {

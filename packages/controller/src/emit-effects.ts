@@ -4,7 +4,7 @@ import type { ClusterCommand } from './commands.ts';
 import { encodeClusterCommand, isCommandSupported, PARTS_PROTOCOL } from './command-codec.ts';
 import type { ControllerEffect } from './inputs-and-effects.ts';
 import { splitPayload } from './payload-parts.ts';
-import type { ControllerState } from './state.ts';
+import { type ControllerState, hasOtherMembers } from './state.ts';
 
 export function emitControllerEffect(state: ControllerState, effect: ControllerEffect): void {
   state.effects.push(effect);
@@ -40,7 +40,13 @@ export function multicastClusterCommand(
     emitControllerEffect(state, { kind: 'multicast', payload, isSafe: isSafe(state, command) });
 }
 
-/** What changes the vote count must not be acted on by one member and be unknown to another. */
-function isSafe({ config }: ControllerState, { kind }: ClusterCommand): boolean {
-  return kind === 'order' || (kind === 'offer' && config.hasSafeOffers === true);
+/**
+ * What must not be acted on by one member and be unknown to another: what changes the vote count; the snapshot,
+ * without which a member still takes a returned node for off; and the term, without which its replica may lose
+ * against an older one that does.
+ */
+function isSafe(state: ControllerState, { kind }: ClusterCommand): boolean {
+  if (kind === 'offer') return state.config.hasSafeOffers === true;
+  if (kind === 'begin-term') return hasOtherMembers(state);
+  return kind === 'order' || kind === 'snapshot';
 }

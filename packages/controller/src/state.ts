@@ -326,6 +326,10 @@ export function isViewMember(state: ControllerState, name: NodeName): boolean {
   );
 }
 
+export function hasOtherMembers({ view }: ControllerState): boolean {
+  return view.kind !== 'none' && view.members.length > 1;
+}
+
 /** The DC is a function of the agreed view: its longest-standing member. */
 export function dcOf(state: ControllerState): NodeId | undefined {
   return state.view.kind === 'agreed' && state.view.isCounted

@@ -11,7 +11,7 @@ import { multicastClusterCommand } from '#src/emit-effects.js';
 /** What is multicast by a member of a view that speaks that version. */
 function said(protocol: number): readonly string[] {
   const state = {
-    view: { kind: 'agreed', id: '1.4' },
+    view: { kind: 'agreed', id: '1.4', members: [1, 2] },
     config: {},
     protocol,
     effects: [],

@@ -2,73 +2,19 @@
 import t from 'tap';
 import { milliseconds } from '@holdfast/base';
 import { nodePartitionRights, readNodeMachine } from '@holdfast/node';
-import { encodeQdeviceMessage, newQdeviceClient, type QdeviceMessage } from '@holdfast/qdevice';
-import {
-  ask,
-  boot,
-  cluster,
-  type Cluster,
-  feed,
-  form,
-  type Host,
-  settle,
-} from './support/cluster.ts';
-
-const DEVICE = {
-  votes: 1,
-  timeoutMs: milliseconds(10_000),
-  syncTimeoutMs: milliseconds(30_000),
-  masterWins: false,
-};
+import { bootWithArbitrator, connectArbitrator, vote } from './support/arbitrator.ts';
+import { ask, cluster, type Cluster, feed, form, type Host, settle } from './support/cluster.ts';
 
 /** Two nodes in one ring; the first one is connected to an arbitrator that remembers its votes. */
 function pair(): { readonly c: Cluster; readonly left: Host } {
   const c = cluster(['a', 'b'], false);
-  for (const host of c.hosts) {
-    boot(c, host);
-    const { quorum } = host.machine;
-    quorum.config = { ...quorum.config, device: DEVICE };
-    host.machine.qdevice = newQdeviceClient(
-      {
-        server: 'arbiter.example:5403',
-        clusterName: 'spec',
-        self: host.id,
-        nodes: c.hosts.map(({ id }) => id),
-        algorithm: 'ffsplit',
-        tieBreaker: { mode: 'lowest' },
-        keepsActivePartition: true,
-        tls: 'off',
-        heartbeatMs: milliseconds(8000),
-        connectTimeoutMs: milliseconds(8000),
-        heuristics: undefined,
-      },
-      1,
-    );
-  }
+  for (const host of c.hosts) bootWithArbitrator(c, host);
   form(c, c.hosts);
   const [left] = c.hosts;
   if (left === undefined) throw new Error('a pair has nodes');
-  feed(c, left, { kind: 'qdevice', input: { kind: 'connected', connection: 1 } });
-  hear(c, left, {
-    kind: 'preinit-reply',
-    seq: 1,
-    tlsSupport: 'unsupported',
-    isClientCertRequired: false,
-  });
-  hear(c, left, { kind: 'init-reply', error: 0, seq: 2, supportedOptions: [61_000] });
+  connectArbitrator(c, left);
   vote(c, left, 'ack');
   return { c, left };
-}
-
-function hear(c: Cluster, host: Host, message: QdeviceMessage): void {
-  const bytes = encodeQdeviceMessage(message);
-  feed(c, host, { kind: 'qdevice', input: { kind: 'received', connection: 1, bytes } });
-  settle(c);
-}
-
-function vote(c: Cluster, host: Host, word: 'ack' | 'nack'): void {
-  const ringId = { nodeId: host.id, seq: c.ringSeq };
-  hear(c, host, { kind: 'vote-info', seq: 1, vote: word, ringId });
 }
 
 const CHANGE = {

@@ -29,6 +29,7 @@ import {
   lookAtChangedConfiguration,
   releaseHeldChanges,
 } from './scheduler-calls.ts';
+import { isTermAwaited } from './term-wait.ts';
 import { beginTransitionDelay, endTransitionDelay } from './transition-delay.ts';
 import { pendingFences } from '../fencing/fence-history.ts';
 import { noteFenceFailure, planFenceRetry } from '../fencing/fence-retries.ts';
@@ -69,7 +70,7 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
     const { phase } = deciding;
     advance(state, stepTransition(phase.transition, { kind: 'abort', why: deciding.dirty }), now);
   }
-  if (!isAtRest(state)) return;
+  if (!isAtRest(state) || isTermAwaited(state)) return;
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
 }
 

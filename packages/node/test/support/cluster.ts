@@ -154,9 +154,11 @@ export function feed(c: Cluster, host: Host, input: NodeInput): void {
 
 function perform(c: Cluster, host: Host, effect: NodeEffect): void {
   switch (effect.kind) {
-    case 'multicast':
-      c.stream.push({ from: host.id, payload: effect.payload, view: c.ringSeq });
+    case 'multicast': {
+      const { payload, isSafe } = effect;
+      c.stream.push({ from: host.id, payload, isSafe, view: c.ringSeq });
       return;
+    }
     case 'disk-prepare':
     case 'disk-commit':
     case 'disk-discard':

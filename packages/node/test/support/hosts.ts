@@ -50,6 +50,13 @@ export type Host = {
   file: (NodeInput & { kind: 'reread' })['reading'] | undefined;
 };
 
+type StreamMessage = {
+  readonly from: NodeId;
+  readonly payload: Uint8Array;
+  readonly isSafe: boolean;
+  readonly view: number;
+};
+
 export type Cluster = {
   readonly hosts: readonly Host[];
   time: number;
@@ -58,7 +65,7 @@ export type Cluster = {
   protocol: number;
   /** Which hosts hear each other now. */
   view: readonly Host[];
-  readonly stream: { readonly from: NodeId; readonly payload: Uint8Array; readonly view: number }[];
+  readonly stream: StreamMessage[];
   /** What fence devices answer: exit codes for off and status. */
   device: { off: number; status: number };
   /** Hosts that reach no device: whatever they ask fails. */

@@ -1,0 +1,192 @@
+/**
+ * A node that was proven down returns, and the ring breaks before all members have heard what follows from it.
+ * Whoever goes on must not take it for off while it runs something. It is `a` here, which `web` prefers.
+ */
+import { assert } from '@holdfast/base';
+import t from 'tap';
+import { bootWithArbitrator, connectArbitrator, vote } from './support/arbitrator.ts';
+import {
+  ask,
+  beginView,
+  boot,
+  cluster,
+  type Cluster,
+  configure,
+  deliverNext,
+  feed,
+  form,
+  type Host,
+} from './support/cluster.ts';
+import { configuration, shots, two } from './support/fencing.ts';
+
+/** Hosts by their names, which are letters. */
+function hosts(c: Cluster, names: string): readonly Host[] {
+  return c.hosts.filter(({ name }) => names.includes(name));
+}
+
+function host(c: Cluster, name: string): Host {
+  const [found] = hosts(c, name);
+  assert(found !== undefined, `${name} is a host`);
+  return found;
+}
+
+type Options = {
+  readonly start?: typeof boot;
+  /** Whether `a` is asked about `web` before it starts it. */
+  readonly isProbed?: boolean;
+  readonly properties?: string;
+};
+
+function configured(names: readonly string[], options: Options = {}): Cluster {
+  const { start = boot, isProbed = true, properties = '' } = options;
+  const c = cluster(names, false);
+  for (const each of c.hosts) start(c, each);
+  form(c, c.hosts);
+  const inside = configuration(names, { properties })
+    .replace('value="a b c"', `value="${names.join(' ')}"`)
+    .replace('score="10"', `score="10" resource-discovery="${isProbed ? 'always' : 'never'}"`);
+  configure(c, host(c, 'a'), inside);
+  assert(host(c, 'a').runs.has('web'), 'web runs on a');
+  return c;
+}
+
+/**
+ * A new ring. From the first command of this kind on, only `hearing` receive anything, until the ring breaks.
+ * A safe message holds up all that follows it. What was sent until then is delivered in the transitional
+ * membership of `hearing`, and what they say in answer belongs to a ring that is over.
+ */
+function formAndBreak(c: Cluster, members: string, kind: string, hearing: string): void {
+  const isNext = (): boolean =>
+    new TextDecoder().decode(c.stream[0]?.payload).includes(`"command":{"kind":"${kind}"`);
+  beginView(c, hosts(c, members));
+  while (!isNext()) assert(deliverNext(c), `somebody says ${kind}`);
+  c.view = hosts(c, hearing);
+  while (c.stream[0]?.isSafe === false) deliverNext(c);
+  for (const { from, payload } of c.stream.splice(0))
+    for (const each of c.view)
+      feed(c, each, { kind: 'ring', event: { kind: 'delivered', from, payload } });
+  c.stream.length = 0;
+}
+
+/** Those who are cut off find that they have no quorum; their services take time to stop. */
+function loseQuorum(c: Cluster, names: string): void {
+  c.slow.add('web stop');
+  form(c, hosts(c, names));
+  c.slow.clear();
+}
+
+function owners(c: Cluster): readonly string[] {
+  return c.hosts.filter(({ isUp, runs }) => isUp && runs.has('web')).map(({ name }) => name);
+}
+
+const FIVE = ['a', 'b', 'c', 'd', 'e'];
+
+void t.test('five nodes: three miss the snapshot, and go on', (t) => {
+  const c = configured(FIVE);
+  form(c, hosts(c, 'bcde'));
+  t.same([shots(c), owners(c)], [['b shoots a'], ['b']]);
+  boot(c, host(c, 'a'));
+  formAndBreak(c, 'abcde', 'snapshot', 'ab');
+  loseQuorum(c, 'ab');
+  form(c, hosts(c, 'cde'));
+  t.same(owners(c), ['c']);
+  t.end();
+});
+
+void t.test('five nodes: three have the snapshot, miss the rest, and fence the node', (t) => {
+  const c = configured(FIVE);
+  form(c, hosts(c, 'bcde'));
+  boot(c, host(c, 'a'));
+  formAndBreak(c, 'abcde', 'begin-term', 'ab');
+  loseQuorum(c, 'ab');
+  form(c, hosts(c, 'cde'));
+  t.notOk(host(c, 'a').isUp);
+  t.same(owners(c), ['c']);
+  t.end();
+});
+
+for (const isProbed of [true, false]) {
+  const start = isProbed ? 'after a probe' : 'at once';
+  void t.test(
+    `five nodes: one misses the term, and takes an older snapshot; start ${start}`,
+    (t) => {
+      const c = configured(FIVE, { isProbed });
+      form(c, hosts(c, 'bcde'));
+      form(c, hosts(c, 'cde'));
+      ask(c, host(c, 'c'), { kind: 'stop' });
+      form(c, hosts(c, 'de'));
+      t.same([shots(c), owners(c)], [['b shoots a', 'c shoots b'], []]);
+      // b learns from e that a is down, and is cut off again. d never hears of that.
+      boot(c, host(c, 'b'));
+      for (const names of ['d', 'be', 'b']) form(c, hosts(c, names));
+      boot(c, host(c, 'a'));
+      formAndBreak(c, 'ade', 'begin-term', 'ad');
+      loseQuorum(c, 'ad');
+      form(c, hosts(c, 'e'));
+      boot(c, host(c, 'c'));
+      form(c, hosts(c, 'bce'));
+      t.same(owners(c), ['b']);
+      t.end();
+    },
+  );
+}
+
+void t.test('six nodes: one misses the snapshot of a half that acts without a term', (t) => {
+  const properties = '<nvpair id="q" name="no-quorum-policy" value="ignore"/>';
+  const c = configured([...FIVE, 'f'], { properties });
+  form(c, hosts(c, 'bcdef'));
+  boot(c, host(c, 'a'));
+  formAndBreak(c, 'aef', 'snapshot', 'ae');
+  form(c, hosts(c, 'f'));
+  t.same(owners(c), ['f']);
+  t.end();
+});
+
+void t.test(
+  'three nodes: one misses the snapshot, and the DC dies before it has stored its term',
+  (t) => {
+    const c = configured(['a', 'b', 'c']);
+    form(c, hosts(c, 'bc'));
+    boot(c, host(c, 'a'));
+    c.slowDisks.add(host(c, 'b'));
+    formAndBreak(c, 'abc', 'snapshot', 'ab');
+    c.slowDisks.clear();
+    boot(c, host(c, 'b'));
+    loseQuorum(c, 'a');
+    form(c, hosts(c, 'bc'));
+    t.equal(owners(c).length, 1, `web runs on ${owners(c).join(', ')}`);
+    t.end();
+  },
+);
+
+void t.test(
+  'a pair with an arbitrator: the survivor misses the snapshot of the returned node',
+  (t) => {
+    const c = configured(['a', 'b'], { start: bootWithArbitrator });
+    const [a, b] = [host(c, 'a'), host(c, 'b')];
+    connectArbitrator(c, b);
+    form(c, [b]);
+    vote(c, b, 'ack');
+    t.same([shots(c), owners(c)], [['b shoots a'], ['b']]);
+    // Without the vote b has no quorum, and stops web. Nothing then speaks for its replica but its id.
+    vote(c, b, 'nack');
+    bootWithArbitrator(c, a);
+    form(c, [a]);
+    formAndBreak(c, 'ab', 'snapshot', 'a');
+    loseQuorum(c, 'a');
+    form(c, [b]);
+    vote(c, b, 'ack');
+    t.same(owners(c), ['b']);
+    t.end();
+  },
+);
+
+void t.test('the survivor of a pair waits for no safe delivery', (t) => {
+  const { c, b } = two();
+  beginView(c, [b]);
+  const safe = new Set<boolean>();
+  do for (const { isSafe } of c.stream) safe.add(isSafe);
+  while (deliverNext(c));
+  t.same([owners(c), [...safe]], [['b'], [false]]);
+  t.end();
+});

@@ -9,7 +9,7 @@ import {
   success,
 } from '@holdfast/agent';
 import { postgresMarks } from './marks.ts';
-import { type PostgresWorld, quoteShellWord, runAsPostgres } from './world.ts';
+import { type PostgresWorld, quoteShellWord, runAsPostgres, shellLine } from './world.ts';
 
 export type PostgresProcess = {
   readonly pid: number;
@@ -146,6 +146,25 @@ export function startPostgresCommand({ node, settings }: PostgresWorld): readonl
   return [
     ...[`${binaries}/pg_ctl`, 'start', '--silent', '--wait', `--timeout=${seconds}`],
     ...[`--pgdata=${data}`, `--log=${logFile}`, `--options=${words}`],
+  ];
+}
+
+/**
+ * What a dead server has left may take a moment to go: its shared memory, and its locks, which count until somebody
+ * has collected its process.
+ */
+export const START_ATTEMPTS = 10;
+export const START_PAUSE_MS = 500;
+
+/** The start at the end of a job. Whether the server runs then is for the next monitor to say. */
+export function startPostgresLines(world: PostgresWorld): readonly string[] {
+  const { data, binaries } = world.settings;
+  const isRunning = shellLine([`${binaries}/pg_ctl`, 'status', `--pgdata=${data}`]);
+  return [
+    `for attempt in $(seq ${START_ATTEMPTS}); do`,
+    `if ${shellLine(startPostgresCommand(world))} || ${isRunning}; then break; fi`,
+    `sleep ${START_PAUSE_MS / 1000}`,
+    'done',
   ];
 }
 

@@ -23,14 +23,13 @@ import {
   preparePostgresLines,
   readPostgresEnd,
   runPostgresScript,
+  START_ATTEMPTS,
+  START_PAUSE_MS,
   startPostgresCommand,
+  startPostgresLines,
 } from './server.ts';
 import { formatWalLocation, type WalPosition } from './wal.ts';
-import { type PostgresWorld, runAsPostgres, shellLine } from './world.ts';
-
-/** What a dead server has left, its shared memory first, may take a moment to go. */
-const START_ATTEMPTS = 5;
-const START_PAUSE_MS = 500;
+import { type PostgresWorld, runAsPostgres } from './world.ts';
 
 /** How this node's server follows that of another one. */
 export function postgresUpstreamConnection(world: PostgresWorld, node: string | undefined): string {
@@ -157,8 +156,7 @@ export async function rejoinPostgres(
   const fault = await startPostgresJob(world, [
     ...rejoinPostgresLines(world, { source, method, saveTo }),
     ...preparePostgresLines(world, postgresUpstreamConnection(world, node)),
-    // Whether it runs is for the next monitor to say.
-    `${shellLine(startPostgresCommand(world))} || :`,
+    ...startPostgresLines(world),
   ]);
   if (fault !== undefined) return failed(`no copy of ${node} can be made: ${fault}`);
   world.log('info', `the data is made equal to that of ${node}`);

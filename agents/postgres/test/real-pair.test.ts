@@ -26,7 +26,7 @@ async function untilRecorded(
     if (found === state) return;
     if (performance.now() > end)
       throw new Error(`${node} is ${found ?? 'not on record'}: ${codes.join('; ')}
-${pair.logged.join('\n')}`);
+${await pair.diagnostics()}`);
     await sleep(200);
   }
 }

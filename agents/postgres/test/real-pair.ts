@@ -46,6 +46,14 @@ export class RealPair {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
+  /** For a test that has waited in vain: what the agents and servers have said, and what still runs. */
+  async diagnostics(): Promise<string> {
+    const script =
+      'tail -n 15 "$0"/*/main.log; ps -u postgres -o stat,etime,wchan:20,args | cut -c -160';
+    const { out } = await runProgram(['sh', '-c', script, this.folder]);
+    return [...this.logged, out].join('\n');
+  }
+
   data(node: NodeName): string {
     return join(this.folder, node, 'main');
   }

@@ -11,7 +11,8 @@ import { join } from 'node:path';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t, { type Test } from 'tap';
 import { type PostgresRejoin, rejoinPostgresLines } from '#src/rejoin.js';
-import type { PostgresSettings } from '#src/world.js';
+import { startPostgresLines } from '#src/server.js';
+import type { PostgresSettings, PostgresWorld } from '#src/world.js';
 
 type Programs = Readonly<Record<'psql' | 'pg_rewind' | 'pg_basebackup', string>>;
 
@@ -98,4 +99,18 @@ void t.test('a primary that is gone before anything was changed leaves whole dat
   const cut = new Bench(t, { pg_rewind: 'exit 1' });
   t.not(await cut.rejoin(), 0);
   t.ok(existsSync(`${cut.data}.incomplete`), 'pg_rewind may have done half of it');
+});
+
+void t.test('a job starts the server again while a dead one holds its lock', async (t) => {
+  const starts = async (status: string): Promise<string> => {
+    const { folder, data } = new Bench(t, {});
+    const pgCtl = `[ "$1" = start ] || exit ${status}\necho >>"$0.starts"\n[ "$(wc -l <"$0.starts")" = 3 ]`;
+    writeFileSync(join(folder, 'bin/pg_ctl'), `#!/bin/sh\n${pgCtl}\n`, { mode: 0o755 });
+    const settings = { data, binaries: join(folder, 'bin'), logFile: `${data}.log`, port: 5432 };
+    const lines = startPostgresLines({ node: 'haone', settings } as PostgresWorld);
+    t.equal((await runProgram(['sh', '-e', '-c', lines.join('\n')])).code, 0);
+    return readFileSync(join(folder, 'bin/pg_ctl.starts'), 'utf8');
+  };
+  t.equal((await starts('3')).length, 3, 'until it runs');
+  t.equal((await starts('0')).length, 1, 'one that still recovers is left alone');
 });

@@ -13,8 +13,7 @@ const USAGE = `npm run bench:cib -- [--check] [--only LIST] [--rounds N] [--json
 
 const COMPARISON = {
   measures: CIB_MEASURES,
-  ofOnePair: [['load', 'size'], ['running']],
-  sideBySide: ['writers'],
+  ofOnePair: [['writers', 'load', 'size'], ['running']],
   promises: CIB_PROMISES,
   peers: {
     gcc: '/usr/bin/gcc',

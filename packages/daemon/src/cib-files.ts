@@ -44,7 +44,7 @@ export class CibFiles {
   /** Committed before that one and never renamed: the next change overwrites it. */
   #superseded: PreparedFile | undefined;
   /** While the disk refuses the rename, nothing new is written beside it. */
-  #isRenameDue = false;
+  #isCheckpointDue = false;
   #turn: 0 | 1 = 0;
   #stored: string | undefined;
 
@@ -67,7 +67,7 @@ export class CibFiles {
   /** Beside the one in force. `isKept`: a daemon that starts takes it, if it is newer. */
   async prepare(text: string, isKept = true): Promise<void> {
     await this.discard();
-    if (this.#isRenameDue) await this.checkpoint();
+    if (this.#isCheckpointDue) await this.checkpoint();
     const name = isKept ? PREPARED_CIB_FILES[this.#turn] : UNDECIDED_CIB_FILE;
     const path = join(this.#folder, name);
     const isReused = this.#superseded?.path === path;
@@ -95,7 +95,7 @@ export class CibFiles {
   /** Renames what was committed last over `cib.xml`, unless that is done. */
   async checkpoint(): Promise<void> {
     if (this.#committed === undefined) return;
-    this.#isRenameDue = true;
+    this.#isCheckpointDue = true;
     const { path, text } = this.#committed;
     // Somebody has removed it.
     if (!existsSync(path)) await replaceFile(this.#folder, basename(path), text);
@@ -103,7 +103,7 @@ export class CibFiles {
     this.#superseded = undefined;
     await this.#putInForce(path, text);
     this.#committed = undefined;
-    this.#isRenameDue = false;
+    this.#isCheckpointDue = false;
   }
 
   /** While the disk refuses that, nothing new is written beside it. */

@@ -1,4 +1,4 @@
-/** Files that are whole after a power cut, or as they were before. */
+/** Writes that are on the disk when they end. Only `replaceFile` keeps the old text through a power cut. */
 import { closeSync, constants, fstatSync, fsync, ftruncate, openSync, write } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';

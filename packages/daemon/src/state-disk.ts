@@ -1,6 +1,7 @@
 /**
  * The state folder while the daemon runs. One write at a time; every write goes to a side file, is flushed,
- * and replaces the old by rename. A failing disk never ends the daemon: it may be the last one running.
+ * and replaces the old by rename (in a flood of changes, only some do).
+ * A failing disk never ends the daemon: it may be the last one running.
  * What could not be written is kept, reported, and written as soon as the disk works again.
  */
 import { constants, existsSync, mkdirSync } from 'node:fs';
@@ -54,7 +55,7 @@ export class StateDisk {
   readonly #records = new Map<RecordName, string>();
   readonly #unwritten = new Set<RecordName>();
   readonly #checkpoints = new CheckpointThrottle(() => {
-    void this.#enqueue(() => this.#withRoom(() => this.#cib.checkpoint()), false);
+    void this.#enqueue(() => this.#retryOnFullDisk(() => this.#cib.checkpoint()), false);
   });
   #queue: Promise<void> = Promise.resolve();
   #busySince: number | undefined;
@@ -102,7 +103,7 @@ export class StateDisk {
   /** Carries out one write of the CIB; the answer is undefined, or the system's own words. */
   carryOut(effect: ReplicatedCibDiskEffect): Promise<string | undefined> {
     if (effect.kind === 'disk-commit') return this.#enqueue(() => this.#commit(), false);
-    const write = (): Promise<void> => this.#withRoom(() => this.#writeCib(effect));
+    const write = (): Promise<void> => this.#retryOnFullDisk(() => this.#writeCib(effect));
     return this.#enqueue(write, effect.kind !== 'disk-discard');
   }
 
@@ -168,7 +169,7 @@ export class StateDisk {
     await this.versions.makeRoom();
   }
 
-  async #withRoom(act: () => Promise<void>): Promise<void> {
+  async #retryOnFullDisk(act: () => Promise<void>): Promise<void> {
     await act().catch(async (cause: unknown) => {
       if (!hasFileErrorCode(cause, 'ENOSPC')) throw cause;
       await this.#makeRoom();
@@ -182,7 +183,7 @@ export class StateDisk {
     if (!this.#isRepairDue && this.#checkpoints.postpone()) return;
     // Nobody waits for it; the answers of those who were waiting for the change go first.
     await nextTurn();
-    await this.#withRoom(() => this.#cib.checkpoint());
+    await this.#retryOnFullDisk(() => this.#cib.checkpoint());
   }
 
   async #writeCib(

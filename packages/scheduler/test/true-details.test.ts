@@ -149,4 +149,17 @@ proveAnswers([
       '  it is fenced (reboot): db_stop_0 failed on haone; web_stop_0 failed on haone',
     ],
   },
+  {
+    why: 'a node that is lost after a failed stop says both',
+    about: 'web',
+    shape: {
+      properties: {},
+      resources: WEB_AND_DB,
+      nodes: { haone: { ...has({ db: ['start 0', 'stop 1'] }), is: 'lost' }, hatwo: online },
+    },
+    answer: [
+      'web is stopped; it starts on hatwo',
+      '  not haone: haone is lost and not proven off: peer is no longer part of the cluster; haone would be fenced: db_stop_0 failed on haone',
+    ],
+  },
 ]);

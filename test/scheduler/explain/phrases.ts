@@ -144,6 +144,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     `(@) ${UNCLEAN}: (.+)`,
     ([node = '', why = '']) => withElements(readPhrase(why, node), [presence(node)]),
   ],
+  ['(@) would be fenced: (.+)', ([node = '', why = '']) => readPhrase(why, node)],
   [`@ (?:${AWAY}|is left alone): (.+)`, ([why = ''], node) => readPhrase(why, node)],
   ['fencing was requested', (_words, node) => named(nodeAttribute(node, 'terminate'))],
   ['peer [A-Za-z ]+', (_words, node) => named(presence(node))],

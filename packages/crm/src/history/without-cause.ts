@@ -35,6 +35,7 @@ const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
   ['(.+?)(?: \\((?:see crm explain|tried:) [^)]*\\))', inner],
   ['(.+?)(?:, by colocation @)+', inner],
   [`(@) ${UNCLEAN}: (.+)`, unclean],
+  ['(@) would be fenced: (.+)', ([node, why = ''], scope) => readCause(why, { ...scope, node })],
   [`@ (?:${AWAY}|is left alone): (.+)`, inner],
   ['(?:ticket constraint|constraint|colocation|order|location) (@?)(?:[:,]? .*)?', constraint],
   [

@@ -87,7 +87,8 @@ function gather(search: Search, first: readonly DecisionCause[]): Gathered {
       const needed = necessaryCauses(search, causes);
       return { causes: withReferences(needed), isEnough: ask(needed)?.isOpen !== false };
     }
-    const more = newCauses(causes, view(then.causes).map(supposed));
+    const found = view(then.causes).map((cause) => supposed(afterReturn(cause, causes)));
+    const more = newCauses(causes, found);
     causes = [...causes, ...more];
     if (removalsOf(withoutLinks(more)).length === 0) break;
   }
@@ -117,6 +118,15 @@ function supposed(cause: DecisionCause): DecisionCause {
     .replace(/(, which|^group \S+ \S+) is (?:(?:meant )?to be )?/, '$1 would be ')
     .replace(', which cannot ', ', which could not ');
   return { ...cause, text };
+}
+
+/** A node that is absent is a member only in a trial. Why it is fenced there does not replace its absence. */
+function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): DecisionCause {
+  const isPresence = (removal: CauseRemoval): boolean =>
+    removal.kind === 'presence' && removal.node === cause.id;
+  const text = cause.text.replace(' must be fenced first: ', ' would be fenced: ');
+  if (text === cause.text || !removalsOf(known).some(isPresence)) return cause;
+  return { ...cause, text, removals: (cause.removals ?? []).filter((each) => !isPresence(each)) };
 }
 
 /** Leaves out what goes away with the others; what leads to another cause is told with it. */

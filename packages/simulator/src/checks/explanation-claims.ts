@@ -36,6 +36,10 @@ const CLAIMS: readonly Claim[] = [
   [/^(\w+) is on standby$/, ({ record, dc }, node) => record.mayBeOnStandby(dc, node)],
   [/^(\w+) is leaving$/, ({ record }, node) => record.isAskedToStop(node)],
   [/^(\w+) must be fenced first$/, (context, node) => isMember(context, node)],
+  [
+    /^(\w+) would be fenced$/,
+    (context, node) => isAbsent(context, node) || context.record.isAskedToStop(node),
+  ],
   [/^([\w-]+?)_(start|stop|monitor)_\d+ failed on (\w+)$/, hasFailed],
   [/^fail-count (\w+) of ([\w-]+) there(?:, migration-threshold (\d+))?$/, hasFailCount],
   [

@@ -1,36 +1,34 @@
 /** After a boot, a number from an old pid file may belong to any process. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
 
-/** The next process gets the number after it. Only root may write there. */
-const LAST_NUMBER = '/proc/sys/kernel/ns_last_pid';
+/**
+ * clone3 with set_tid, which Node cannot call. Setting `ns_last_pid` instead would give the number to whichever
+ * program forks first, and an agent that trusts its pid file would kill that one. The child ends with stdin.
+ */
+const CLONE = `
+my $number = pack 'i', shift;
+my $arguments = pack 'Q10', 0, 0, 0, 0, 17, 0, 0, 0, unpack('L!', pack 'P', $number), 1;
+my $child = syscall 435, $arguments, length $arguments;
+exit 1 if $child < 0;
+exec 'cat' if $child == 0;
+syswrite STDOUT, "started\\n";
+wait;`;
 
-/** Another program may have been faster. */
-const TRIES_MAX = 10;
+export type NumberedProcess = { readonly end: () => void };
 
-/** Starts one that only waits. Undefined: this user, or this host, lets nobody choose the number. */
-export function startProcessNumbered(pid: number): ChildProcess | undefined {
-  for (let tries = 0; tries < TRIES_MAX; tries += 1) {
-    const child = spawnNumbered(pid);
-    if (child === undefined || child.pid === pid) return child;
-    child.kill('SIGKILL');
-  }
-  return undefined;
-}
-
-/** Numbers go on from where they were: else other programs would soon get those of the recently dead. */
-function spawnNumbered(pid: number): ChildProcess | undefined {
-  try {
-    const last = readFileSync(LAST_NUMBER, 'latin1');
-    writeFileSync(LAST_NUMBER, String(pid - 1));
-    try {
-      const child = spawn('sleep', ['600'], { cwd: '/', stdio: 'ignore' });
-      child.on('error', () => undefined);
-      return child;
-    } finally {
-      writeFileSync(LAST_NUMBER, last);
-    }
-  } catch {
-    return undefined;
-  }
+/** Starts one that only waits. Undefined: the number is taken, or cannot be chosen (it takes root and perl). */
+export function startProcessNumbered(pid: number): Promise<NumberedProcess | undefined> {
+  return new Promise((resolve) => {
+    const parent = spawn('perl', ['-e', CLONE, String(pid)], {
+      cwd: '/',
+      stdio: ['pipe', 'pipe', 'ignore'],
+    });
+    parent.stdout.once('data', () => {
+      resolve({ end: () => parent.stdin.destroy() });
+    });
+    for (const event of ['error', 'exit'])
+      parent.on(event, () => {
+        resolve(undefined);
+      });
+  });
 }

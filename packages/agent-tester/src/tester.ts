@@ -1,5 +1,4 @@
 /** Carries out what the checks ask for: runs the agent, signals its processes, and looks. */
-import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, hostname, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +19,7 @@ import {
 import { fail, instantAfter, milliseconds, monotonicNow, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
 import { createStandaloneRunner, type StandaloneRunner } from '@holdfast/runners';
-import { startProcessNumbered } from './process-number.ts';
+import { type NumberedProcess, startProcessNumbered } from './process-number.ts';
 import { findTestedAgent, type TestedAgent } from './subject.ts';
 import { serveVirtualTools } from './tool-answers.ts';
 import { VirtualCluster } from './virtual-cluster.ts';
@@ -115,7 +114,7 @@ type TestWorld = {
   readonly unanswered: Set<string>;
   readonly options: AgentTestOptions;
   /** Processes with the numbers of those that a power cut has ended. */
-  readonly strangers: ChildProcess[];
+  readonly strangers: NumberedProcess[];
   /** Of every process that the agent had running at the end of a step. */
   readonly pids: Set<number>;
 };
@@ -232,13 +231,13 @@ async function cutPower({ runner, resource, strangers }: TestWorld): Promise<voi
   await runner.signal(resource, 'SIGKILL');
   runner.forgetState(resource, ended);
   for (const { pid } of ended) {
-    const stranger = startProcessNumbered(pid);
+    const stranger = await startProcessNumbered(pid);
     if (stranger !== undefined) strangers.push(stranger);
   }
 }
 
 async function endAll(world: TestWorld): Promise<void> {
-  for (const stranger of world.strangers.splice(0)) stranger.kill('SIGKILL');
+  for (const stranger of world.strangers.splice(0)) stranger.end();
   await world.runner.signal(idOf(world, 'first'), 'SIGKILL');
   await world.runner.signal(idOf(world, 'second'), 'SIGKILL');
 }

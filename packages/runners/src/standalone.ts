@@ -2,7 +2,8 @@
  * Runs OCF executables without a daemon: in the environment that a cluster gives them, with everything the
  * runner leaves behind below one folder, and with their exit codes as they are.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
   type AgentName,
@@ -87,6 +88,11 @@ const RUN_FOLDER = '/run';
 const GONE_MS_MAX = 5000;
 const LOOK_EVERY_MS = 10;
 
+/** The unit of a process's start time. */
+const TICK_MS = 10;
+/** The times of files and processes are coarse. */
+const CLOCK_SLACK_MS = 100;
+
 export function createStandaloneRunner(root: string, toolFolder: string): StandaloneRunner {
   const stateFolder = openAgentStateFolder(root);
   // An object of its own: what is made from it is remembered with it.
@@ -150,7 +156,8 @@ function isNamedAfter(name: string, resource: string): boolean {
 
 /**
  * Services that were given another environment, as by `su -`: the agent has written their number into a file named
- * after the resource. What is older than this program is none of its own.
+ * after the resource. What is older than this program is none of its own, nor is what began after the file was
+ * written: that has the number of a service that is dead.
  */
 function findWrittenProcesses(folder: string, resource: string): readonly OwnedProcess[] {
   const oldest = Number(readProcess(process.pid)?.startTime);
@@ -158,10 +165,18 @@ function findWrittenProcesses(folder: string, resource: string): readonly OwnedP
     (entry) => entry.isFile() && isNamedAfter(entry.name, resource),
   );
   return files.flatMap(({ name }) => {
-    const [, pid] = /^\s*(\d{1,10})\b/.exec(readQuietly(join(folder, name)) ?? '') ?? [];
+    const path = join(folder, name);
+    const [, pid] = /^\s*(\d{1,10})\b/.exec(readQuietly(path) ?? '') ?? [];
     const found = pid === undefined ? undefined : readProcess(Number(pid));
-    return found !== undefined && Number(found.startTime) >= oldest ? [found] : [];
+    if (found === undefined || Number(found.startTime) < oldest) return [];
+    const writtenAt = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    return startedAt(found) <= writtenAt + CLOCK_SLACK_MS ? [found] : [];
   });
+}
+
+/** By the wall clock. */
+function startedAt({ startTime }: ProcessId): number {
+  return wallClockNow() - uptime() * 1000 + Number(startTime) * TICK_MS;
 }
 
 function operationEnvironment(run: StandaloneRun): Readonly<Record<string, string | undefined>> {

@@ -1,13 +1,14 @@
 /** Two daemons of some checkout, on loopback and below a folder of their own, and what users do with them. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import { removePlace } from '@holdfast/daemon/test/support/daemons.js';
 
 export const CHECKOUT = join(import.meta.dirname, '../../..');
 /** What 0.1.0 left: never changed, only recorded. */
@@ -75,7 +76,7 @@ export async function endOf(
 
 export async function removePair(pair: Pair): Promise<void> {
   await Promise.all(NODES.map((name) => endOf(pair, name, 'SIGKILL')));
-  rmSync(pair.folder, { recursive: true, force: true });
+  removePlace(pair);
 }
 
 /** One line to a socket, one line back. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '@holdfast/daemon/test/support/daemons.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withOwnNode } from './node.ts';
 import { callTool } from './tools.ts';
@@ -71,6 +72,14 @@ function stored({ root }: OneNode, name: string): Stored {
   return { text: readFileSync(path, 'utf8'), inode: statSync(path).ino };
 }
 
+/** A change is answered before its file is renamed. */
+async function checkpointed(node: OneNode): Promise<Stored> {
+  const [, epoch = 0] = await versionOf(node);
+  const isCurrent = (): boolean => stored(node, 'cib.xml').text.includes(` epoch="${epoch}"`);
+  await until(isCurrent, 'cib.xml has the version in force');
+  return stored(node, 'cib.xml');
+}
+
 /** `admin_epoch.epoch.num_updates`, as numbers. */
 async function versionOf({ client }: OneNode): Promise<readonly number[]> {
   const cib = await client.call('cib.query', {});
@@ -85,7 +94,7 @@ async function xmlOf({ client }: OneNode): Promise<string> {
 
 async function statusChange(node: OneNode): Promise<void> {
   const version = await versionOf(node);
-  const before = stored(node, 'cib.xml');
+  const before = await checkpointed(node);
   await callTool(node.root, 'attrd_updater -n colour -U red');
   assert.match(await xmlOf(node), /name="colour" value="red"/);
   assert.deepEqual(await versionOf(node), version, 'nor has it a version');
@@ -94,9 +103,9 @@ async function statusChange(node: OneNode): Promise<void> {
 
 async function configurationChange(node: OneNode): Promise<void> {
   const [admin = 0, epoch = 0] = await versionOf(node);
-  const before = stored(node, 'cib.xml');
+  const before = await checkpointed(node);
   await node.configure('kept', primitive('kept', {}, { meta: { 'target-role': 'Stopped' } }));
-  const after = stored(node, 'cib.xml');
+  const after = await checkpointed(node);
   assert.match(after.text, new RegExp(`<cib [^>]*epoch="${epoch + 1}" [^>]*num_updates="0"`));
   assert.match(after.text, /<primitive id="kept"/);
   assert.notEqual(after.inode, before.inode, 'another file took its place');

@@ -1,11 +1,12 @@
 /** Real daemons on loopback addresses of their own, in temporary folders, ended with the test. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { type Client, connect } from '@holdfast/ipc';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
@@ -75,13 +76,29 @@ export async function until(holds: () => boolean | Promise<boolean>, what: strin
 }
 
 export function logOf(place: Place, name: string): string {
-  const path = join(rootOf(place, name), 'var/log/holdfast/holdfast.log');
-  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+  return readOrEmpty(join(rootOf(place, name), 'var/log/holdfast/holdfast.log'));
 }
 
+/** What a daemon would start with. A change is answered before it is renamed, so `cib.xml` is read last. */
 export function cibOnDisk(place: Place, name: string): string {
-  const path = join(rootOf(place, name), 'var/lib/holdfast/cib.xml');
-  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const folder = join(rootOf(place, name), 'var/lib/holdfast');
+  const files = [...PREPARED_CIB_FILES, 'cib.xml'].flatMap((file) => {
+    const text = readOrEmpty(join(folder, file));
+    const decoded = decodeCibFile(text);
+    return decoded.ok ? [{ text, ...decoded.value }] : [];
+  });
+  const [inForce] = files.splice(-1);
+  if (inForce === undefined) return '';
+  return files.reduce((newest, each) => (isNewerCibFile(each, newest) ? each : newest), inForce)
+    .text;
+}
+
+function readOrEmpty(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
 }
 
 export async function endDaemon(
@@ -94,6 +111,14 @@ export async function endDaemon(
   return ended;
 }
 
-export function removePlace(place: Place): void {
-  rmSync(place.folder, { recursive: true, force: true });
+/** Agents outlive a daemon that was killed, and may write while their folder is removed. */
+export function removePlace(place: Pick<Place, 'folder'>): void {
+  for (let triesLeft = 20; ; triesLeft -= 1) {
+    try {
+      rmSync(place.folder, { recursive: true, force: true });
+      return;
+    } catch (cause) {
+      if (triesLeft === 0 || (cause as NodeJS.ErrnoException).code !== 'ENOTEMPTY') throw cause;
+    }
+  }
 }

@@ -22,6 +22,9 @@ export const GATHERING_PROTOCOL = 6;
 /** Since then, a failure that is said again does not count against the member that has taken the fence over. */
 export const FENCE_ORIGIN_PROTOCOL = 7;
 
+/** Since then, of two replicas with the same term that of the later ring wins. */
+export const TERM_RING_PROTOCOL = 8;
+
 /** Since then, what is too large for the ring travels in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 

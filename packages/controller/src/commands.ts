@@ -57,6 +57,8 @@ export type ViewOffer = {
   readonly running?: readonly JoinOfferOperation[];
   /** Processors it may use. */
   readonly cores?: number;
+  /** The ring in which its term was begun. Said only where all members count it. */
+  readonly termRingSeq?: number;
 };
 
 /** The whole replica, from the member whose lineage wins, for those who are not in step with it. */
@@ -73,6 +75,7 @@ export type ReplicaSnapshot = {
   readonly attempts: Readonly<Record<string, ReplicatedFenceFailures>>;
   readonly proofs: readonly ReplicatedFenceProof[];
   readonly watchdogs: Readonly<Record<string, number>>;
+  readonly termRingSeq?: number;
 };
 
 /** A fence as all members know it. */

@@ -33,6 +33,7 @@ import { answerStoredChanges, beginTermIfAllowed } from './configuration/proposa
 import { undoCommitsInTime, undoDeadline } from './configuration/confirmation.ts';
 import { nodesThatMayRun } from './configuration/known-nodes.ts';
 import type { ControllerEffect, ControllerInput } from './inputs-and-effects.ts';
+import { termStorageDeadline, trackTermStorage } from './dc/term-wait.ts';
 import { escalateShutdown, shutdownEscalationAt } from './leaving.ts';
 import { requestShutdown, onOperatorRequest } from './operator-requests.ts';
 import { onSecretFileEnd } from './secret-files.ts';
@@ -68,6 +69,7 @@ export function stepController(
   answerFences(state);
   persistFences(state);
   escalateShutdown(state, now);
+  trackTermStorage(state, now);
   scheduleTransitionIfNeeded(state, now);
   emitMemberAndAttributeAlerts(state);
   const { effects } = state;
@@ -80,6 +82,7 @@ export function controllerDeadline(state: ControllerState): Instant | undefined 
   return earliestInstant(
     dcDeadline(state),
     state.storeAgainAt,
+    termStorageDeadline(state),
     cibGatheringDeadline(state),
     acceptedChangesDeadline(state),
     dcDampeningDeadline(state),

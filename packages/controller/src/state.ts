@@ -45,12 +45,22 @@ type View =
   | {
       readonly kind: 'agreed';
       readonly id: ViewId;
+      readonly ringSeq: number;
       readonly members: readonly NodeId[];
       /** The votes are counted: until then nothing is decided. */
       isCounted: boolean;
       /** A term was begun here: what is stored here cannot lose a later argument. */
       authoritative: boolean;
     };
+
+/** The wait for a term to reach the members' disks (`dc/term-wait.ts`). */
+type TermStorage = {
+  /** The last view with a term, and when its wait ends at the latest; undefined: there is none, or it is over. */
+  view: ViewId | undefined;
+  until: Instant | undefined;
+  /** Of the members that need not be waited for again. */
+  incarnations: readonly (string | undefined)[];
+};
 
 /** A proposal in the stream, and who has made it. */
 export type PendingProposal = { readonly proposal: CibProposal; readonly from: NodeId };
@@ -207,6 +217,7 @@ export type ControllerState = {
   heldProposals: HeldCibProposals | undefined;
   /** Last stored version each member told of, in this view. */
   readonly stored: Map<NodeId, { readonly term: number; readonly version: CibVersion }>;
+  readonly termStorage: TermStorage;
   readonly waiting: Map<string, WaitingRequest>;
   readonly transitionRunner: TransitionRunner;
   /** Members that a fence begun before this view may still switch off; nothing is decided until it has ended. */
@@ -287,6 +298,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     gathering: undefined,
     heldProposals: undefined,
     stored: new Map(),
+    termStorage: { view: undefined, until: undefined, incarnations: [] },
     waiting: new Map(),
     transitionRunner: newTransitionRunner(),
     wallOffsetMs: 0,
@@ -324,6 +336,15 @@ export function isViewMember(state: ControllerState, name: NodeName): boolean {
   return (
     state.view.kind === 'agreed' && state.view.members.some((id) => nodeNameOf(state, id) === name)
   );
+}
+
+export function membersWithoutStoredTerm({
+  view,
+  stored,
+  store,
+}: ControllerState): readonly NodeId[] {
+  const members = view.kind === 'none' ? [] : view.members;
+  return members.filter((member) => (stored.get(member)?.term ?? -1) < store.term);
 }
 
 export function hasOtherMembers({ view }: ControllerState): boolean {

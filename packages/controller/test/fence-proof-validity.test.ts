@@ -4,7 +4,7 @@ import t from 'tap';
 import type { ClusterCommand, ViewOffer } from '#src/commands.js';
 import { recordFenceBegin } from '#src/fencing/fence-history.js';
 import { onFenceEnd, onFencerResult } from '#src/fencing/fence-lifecycle.js';
-import { chooseSnapshotSender } from '#src/view/view-agreement.js';
+import { chooseSnapshotSender } from '#src/view/snapshot-sender.js';
 import { markMember, isNodeProvenDown, markNodeAbsent } from '#src/view/replica.js';
 import type { ControllerState } from '#src/state.js';
 import { HAONE, HATWO, member, ONE, said, taken, TWO } from './support/member.ts';

@@ -16,6 +16,8 @@ import {
   feed,
   form,
   type Host,
+  pass,
+  settle,
 } from './support/cluster.ts';
 import { configuration, shots, two } from './support/fencing.ts';
 
@@ -105,21 +107,26 @@ void t.test('five nodes: three have the snapshot, miss the rest, and fence the n
   t.end();
 });
 
+/** `a` has just booted; `b` is cut off with a replica in which `a` is down, and `d` takes `b` for down. */
+function withOlderReplica(options: Options = {}): Cluster {
+  const c = configured(FIVE, options);
+  form(c, hosts(c, 'bcde'));
+  form(c, hosts(c, 'cde'));
+  ask(c, host(c, 'c'), { kind: 'stop' });
+  form(c, hosts(c, 'de'));
+  boot(c, host(c, 'b'));
+  for (const names of ['d', 'be', 'b']) form(c, hosts(c, names));
+  boot(c, host(c, 'a'));
+  return c;
+}
+
 for (const isProbed of [true, false]) {
   const start = isProbed ? 'after a probe' : 'at once';
   void t.test(
     `five nodes: one misses the term, and takes an older snapshot; start ${start}`,
     (t) => {
-      const c = configured(FIVE, { isProbed });
-      form(c, hosts(c, 'bcde'));
-      form(c, hosts(c, 'cde'));
-      ask(c, host(c, 'c'), { kind: 'stop' });
-      form(c, hosts(c, 'de'));
+      const c = withOlderReplica({ isProbed });
       t.same([shots(c), owners(c)], [['b shoots a', 'c shoots b'], []]);
-      // b learns from e that a is down, and is cut off again. d never hears of that.
-      boot(c, host(c, 'b'));
-      for (const names of ['d', 'be', 'b']) form(c, hosts(c, names));
-      boot(c, host(c, 'a'));
       formAndBreak(c, 'ade', 'begin-term', 'ad');
       loseQuorum(c, 'ad');
       form(c, hosts(c, 'e'));
@@ -130,6 +137,72 @@ for (const isProbed of [true, false]) {
     },
   );
 }
+
+/** All is delivered, and the disks of these hosts write nothing. */
+function formWithStalledDisks(c: Cluster, members: string, stalled: string): void {
+  for (const each of hosts(c, stalled)) c.slowDisks.add(each);
+  beginView(c, hosts(c, members));
+  while (c.stream.length > 0) deliverNext(c);
+  c.slowDisks.clear();
+}
+
+void t.test('five nodes: one restarts before it has stored the term', (t) => {
+  const c = withOlderReplica();
+  formWithStalledDisks(c, 'ade', 'e');
+  boot(c, host(c, 'e'));
+  loseQuorum(c, 'ad');
+  boot(c, host(c, 'c'));
+  form(c, hosts(c, 'bce'));
+  t.same(owners(c), ['b']);
+  t.end();
+});
+
+void t.test('the wait for the disks ends when the last has the term', (t) => {
+  const c = withOlderReplica();
+  formWithStalledDisks(c, 'ade', 'e');
+  t.same(owners(c), []);
+  settle(c);
+  t.same(owners(c), ['a']);
+  t.end();
+});
+
+void t.test('a full disk delays the start after a join, and no failover', (t) => {
+  const c = withOlderReplica();
+  host(c, 'e').disk.fails = 'ENOSPC';
+  form(c, hosts(c, 'ade'));
+  pass(c, 9500);
+  t.same(owners(c), []);
+  pass(c, 500);
+  t.same(owners(c), ['a']);
+  const warnings = host(c, 'd').said.filter((line) => line.startsWith('term-not-stored: '));
+  t.match(warnings, [/not stored on e after 10s/]);
+  t.equal(warnings.length, 1);
+
+  const whole = configured(FIVE);
+  host(whole, 'e').disk.fails = 'ENOSPC';
+  form(whole, hosts(whole, 'bcde'));
+  t.same(owners(whole), ['b']);
+  t.end();
+});
+
+void t.test('five nodes: of two views with the same term, the replica of the later wins', (t) => {
+  const c = configured(FIVE);
+  form(c, hosts(c, 'bcde'));
+  form(c, hosts(c, 'cde'));
+  formAndBreak(c, 'cde', 'begin-term', 'c');
+  boot(c, host(c, 'b'));
+  for (const names of ['bc', 'b', 'c']) form(c, hosts(c, names));
+  boot(c, host(c, 'a'));
+  form(c, hosts(c, 'ade'));
+  t.same(owners(c), ['a']);
+  loseQuorum(c, 'ad');
+  form(c, hosts(c, 'e'));
+  boot(c, host(c, 'c'));
+  form(c, hosts(c, 'bce'));
+  t.notOk(host(c, 'a').isUp);
+  t.same(owners(c), ['b']);
+  t.end();
+});
 
 void t.test('six nodes: one misses the snapshot of a half that acts without a term', (t) => {
   const properties = '<nvpair id="q" name="no-quorum-policy" value="ignore"/>';

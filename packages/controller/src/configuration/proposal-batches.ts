@@ -9,6 +9,7 @@ import { logControllerEvent, multicastClusterCommand } from '../emit-effects.ts'
 import {
   type CibProposalBatch,
   type ControllerState,
+  membersWithoutStoredTerm,
   nodeNameOf,
   type PendingProposal,
 } from '../state.ts';
@@ -72,11 +73,8 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
 }
 
 /** Whoever begins another term after all have lost their power then begins a later one. */
-function hasEveryDiskTerm({ view, stored, store }: ControllerState): boolean {
-  return (
-    view.kind === 'agreed' &&
-    view.members.every((member) => (stored.get(member)?.term ?? -1) >= store.term)
-  );
+function hasEveryDiskTerm(state: ControllerState): boolean {
+  return state.view.kind === 'agreed' && membersWithoutStoredTerm(state).length === 0;
 }
 
 /** A member has the current batch on its disk, or refused it; all members see this in the same order. */

@@ -72,6 +72,7 @@ export function beginTermIfAllowed(state: ControllerState): void {
 export function onBeginTerm(state: ControllerState, term: number): void {
   if (state.view.kind !== 'agreed' || term <= state.store.term) return;
   state.view.authoritative = true;
+  state.replica.termRingSeq = state.view.ringSeq;
   state.store.changesAtRisk.clear();
   handleReplicatedCibEffects(state, stepStore(state.store, { kind: 'begin-term', term }));
 }

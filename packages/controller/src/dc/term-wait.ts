@@ -1,11 +1,55 @@
 /**
  * A DC that has asked for a term decides nothing until it is delivered. An order sent right behind it could be
  * carried out while the ring breaks, although a member has received neither.
+ *
+ * Where a member is new and a node is absent, the DC also waits for the disks. The absent node may hold a replica
+ * in which the new member is down, and only the term keeps that from winning over a member that restarts.
  */
-import { type ControllerState, hasOtherMembers } from '../state.ts';
+import { formatDuration, type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import { logControllerEvent } from '../emit-effects.ts';
+import {
+  type ControllerState,
+  hasOtherMembers,
+  membersWithoutStoredTerm,
+  nodeNameOf,
+} from '../state.ts';
+
+/** A full or hanging disk must not keep services down. */
+const DISK_WAIT_MAX = milliseconds(10_000);
 
 export function isTermAwaited(state: ControllerState): boolean {
   const { view, transitionRunner } = state;
-  if (view.kind !== 'agreed' || view.authoritative) return false;
-  return transitionRunner.termAsked === view.id && hasOtherMembers(state);
+  if (view.kind !== 'agreed' || !hasOtherMembers(state)) return false;
+  if (view.authoritative) return termStorageDeadline(state) !== undefined;
+  return transitionRunner.termAsked === view.id;
+}
+
+/** Undefined: nobody waits for the disks. */
+export function termStorageDeadline({ view, termStorage }: ControllerState): Instant | undefined {
+  return view.kind === 'agreed' && termStorage.view === view.id ? termStorage.until : undefined;
+}
+
+/** Every member follows this at the end of each step: any of them may be the DC of the next view. */
+export function trackTermStorage(state: ControllerState, now: Instant): void {
+  const { view, termStorage } = state;
+  if (view.kind !== 'agreed' || !view.authoritative) return;
+  const incarnations = (): readonly (string | undefined)[] =>
+    view.members.map((id) => state.replica.incarnations.get(nodeNameOf(state, id)));
+  if (termStorage.view !== view.id) {
+    const isAnyNew = incarnations().some((each) => !termStorage.incarnations.includes(each));
+    const isAnyAbsent = [...state.config.names.keys()].some((id) => !view.members.includes(id));
+    termStorage.view = view.id;
+    const isAwaited = isAnyNew && isAnyAbsent && hasOtherMembers(state);
+    termStorage.until = isAwaited ? instantAfter(now, DISK_WAIT_MAX) : undefined;
+    if (termStorage.until === undefined) termStorage.incarnations = incarnations();
+  }
+  if (termStorage.until === undefined) return;
+  const late = membersWithoutStoredTerm(state).map((id) => nodeNameOf(state, id));
+  if (late.length > 0) {
+    if (now < termStorage.until) return;
+    const text = `the new term is not stored on ${late.join(', ')} after ${formatDuration(DISK_WAIT_MAX)}; the cluster goes on without that: check the disk of the state folder there`;
+    logControllerEvent(state, 'warning', 'term-not-stored', text);
+  }
+  termStorage.until = undefined;
+  termStorage.incarnations = incarnations();
 }

@@ -52,6 +52,8 @@ export type ReplicatedState = {
   proofs: readonly ReplicatedFenceProof[];
   /** Armed watchdogs, by node, as it said when it was seen last; in ms. */
   watchdogs: Map<NodeName, number>;
+  /** The sequence number of the ring in which the term was begun; 0: not known. */
+  termRingSeq: number;
 };
 
 export function newReplicatedState(): ReplicatedState {
@@ -66,6 +68,7 @@ export function newReplicatedState(): ReplicatedState {
     attempts: new Map(),
     proofs: [],
     watchdogs: new Map(),
+    termRingSeq: 0,
   };
 }
 

@@ -3,16 +3,10 @@
  *
  *   regular membership → every member multicasts its `offer` → all offers in: the winner's lineage
  *   holds → if somebody is not in step with it, the winner multicasts its `snapshot` → agreed
- *
- * The winner: highest term, then whoever is quorate, then highest version, then whoever came from a
- * view (and is not just started), then the lowest id. A term is begun only by a partition that may
- * acknowledge changes, and every member of that partition has them on disk, so no acknowledged change
- * can lose. A quorate member knows who was lost and who is being fenced; one that has been alone since
- * its start knows nothing of it, and must not win by its id.
  */
 import { mergeAttributeSettings, transientNodeAttributesOf } from '@holdfast/attributes';
 import { type Instant, type NodeId, type NodeName, nodeName } from '@holdfast/base';
-import { compareCibVersions, formatCibVersion } from '@holdfast/cib';
+import { formatCibVersion } from '@holdfast/cib';
 import {
   isCibStored,
   replicatedCibText,
@@ -25,7 +19,7 @@ import {
   type ReplicaSnapshot,
   type ViewId,
 } from '../commands.ts';
-import { FIRST_COMMAND_PROTOCOL, RESTARTS_PROTOCOL } from '../command-codec.ts';
+import { FIRST_COMMAND_PROTOCOL, RESTARTS_PROTOCOL, TERM_RING_PROTOCOL } from '../command-codec.ts';
 import { repeatAcceptedChanges } from '../attributes/accepted-changes.ts';
 import { joinOfferAttributes } from '../attributes/kept-attributes.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
@@ -52,7 +46,7 @@ import {
   multicastClusterCommand,
   logControllerEvent,
 } from '../emit-effects.ts';
-import { readCibVersionText } from '../configuration/version-text.ts';
+import { chooseSnapshotSender } from './snapshot-sender.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -106,6 +100,7 @@ export function onViewMembership(
     ...(state.local.restored === undefined ? {} : { restored: state.local.restored }),
     running: joinOfferOperations(state, now),
     ...(state.config.cores === undefined ? {} : { cores: state.config.cores }),
+    ...(state.protocol < TERM_RING_PROTOCOL ? {} : { termRingSeq: state.replica.termRingSeq }),
   });
   answerLostRequests(state, now);
   state.transitionRunner.dampened.clear();
@@ -153,27 +148,6 @@ function inStep(offers: readonly ViewOffer[]): boolean {
   return first !== '' && offers.every(({ previous }) => previous === first);
 }
 
-export function chooseSnapshotSender(offers: ReadonlyMap<NodeId, ViewOffer>): NodeId | undefined {
-  let winner: NodeId | undefined;
-  let best: ViewOffer | undefined;
-  for (const id of [...offers.keys()].sort((a, b) => a - b)) {
-    const offer = offers.get(id);
-    if (offer === undefined || (best !== undefined && compareOffers(offer, best) <= 0)) continue;
-    winner = id;
-    best = offer;
-  }
-  return winner;
-}
-
-function compareOffers(a: ViewOffer, b: ViewOffer): number {
-  if (a.term !== b.term) return a.term - b.term;
-  if (a.quorum.isQuorate !== b.quorum.isQuorate)
-    return Number(a.quorum.isQuorate) - Number(b.quorum.isQuorate);
-  const version = compareCibVersions(readCibVersionText(a.version), readCibVersionText(b.version));
-  if (version !== 0) return version;
-  return Number(a.previous !== '') - Number(b.previous !== '');
-}
-
 function snapshotOf(state: ControllerState): ReplicaSnapshot {
   const { replica, store } = state;
   return {
@@ -189,6 +163,7 @@ function snapshotOf(state: ControllerState): ReplicaSnapshot {
     attempts: Object.fromEntries(replica.attempts),
     proofs: replica.proofs,
     watchdogs: Object.fromEntries(replica.watchdogs),
+    termRingSeq: replica.termRingSeq,
   };
 }
 
@@ -229,6 +204,7 @@ function installSnapshot(state: ControllerState, from: NodeId, snapshot: Replica
   replica.fences = snapshot.fences;
   replica.proofs = snapshot.proofs;
   replica.watchdogs = namedMap(snapshot.watchdogs);
+  replica.termRingSeq = snapshot.termRingSeq ?? 0;
   if (!differs) return;
   answerReplacedChanges(state);
   const root = snapshot.root;
@@ -267,6 +243,7 @@ export function agreeOnView(
   state.view = {
     kind: 'agreed',
     id: view.id,
+    ringSeq: view.ringSeq,
     members: view.members,
     isCounted: false,
     authoritative: false,

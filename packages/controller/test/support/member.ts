@@ -25,7 +25,14 @@ export function member(members = [ONE, TWO]): ControllerState {
     incarnation: 'haone-1',
   };
   const state = controller(config, { root: emptyCib(), term: 1 });
-  state.view = { kind: 'agreed', id: '1.4', members, isCounted: true, authoritative: true };
+  state.view = {
+    kind: 'agreed',
+    id: '1.4',
+    members,
+    ringSeq: 4,
+    isCounted: true,
+    authoritative: true,
+  };
   state.quorum = { quorate: true, totalVotes: members.length };
   state.replica.seniority = members;
   return state;

@@ -13,7 +13,8 @@ const USAGE = `npm run bench:cib -- [--check] [--only LIST] [--rounds N] [--json
 
 const COMPARISON = {
   measures: CIB_MEASURES,
-  ofOnePair: [['writers', 'load', 'size'], ['running']],
+  ofOnePair: [['load', 'size'], ['running']],
+  sideBySide: ['writers'],
   promises: CIB_PROMISES,
   peers: {
     gcc: '/usr/bin/gcc',

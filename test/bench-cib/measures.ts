@@ -16,8 +16,9 @@ const RUNNING = 1000;
 const START_MS_MAX = 900_000;
 /** After a change, daemons still write files and collect memory. */
 const REST_MS = 2000;
-/** Every writer makes changes for so long. */
-const WRITING_SECONDS = 5;
+/** The products write in turns: a shared host is twice as slow in one minute as in the next. */
+const TURNS = 4;
+const TURN_SECONDS = 3;
 /** Before that all write for so long, uncounted: these daemons were started seconds ago, and others run for months. */
 const UNCOUNTED_SECONDS = 10;
 const WRITERS = 16;
@@ -63,27 +64,46 @@ export const CIB_MEASURES = {
   running: measureRunning,
 };
 
+/** Ends when both products have had the turns that they have asked for. */
+let lastTurn: Promise<unknown> = Promise.resolve();
+
+function inTurn<Result>(act: () => Promise<Result>): Promise<Result> {
+  const turn = lastTurn.then(act);
+  lastTurn = turn.catch(() => undefined);
+  return turn;
+}
+
 /** Each sets an attribute of its own over and over, and waits for every answer. */
-async function measureWriters(pair: BenchmarkedPair): Promise<Figures> {
+async function measureWriters(
+  pair: BenchmarkedPair,
+  whenAllAreReady: () => Promise<void>,
+): Promise<Figures> {
   const writer = installWriter(pair);
   const node = await pair.designatedController();
   const write = async (
     count: number,
-    seconds = WRITING_SECONDS,
+    seconds: number,
+    turns: number,
   ): Promise<{ changes: number; refused: number }> => {
-    await sleep(REST_MS);
-    const said = await pair.run(node, `${writer} ${node} ${count} ${seconds}`);
-    const ends = said
-      .trim()
-      .split('\n')
-      .map((line) => line.split(' ').map(Number));
+    const ends: number[][] = [];
+    for (let turn = 0; turn < turns; turn += 1) {
+      const said = await inTurn(async () => {
+        await sleep(REST_MS);
+        return pair.run(node, `${writer} ${node} ${count} ${seconds}`);
+      });
+      const lines = said.trim().split('\n');
+      ends.push(...lines.map((line) => line.split(' ').map(Number)));
+    }
     const sum = (at: number): number => ends.reduce((total, end) => total + (end[at] ?? NaN), 0);
     return { changes: sum(0), refused: sum(1) };
   };
-  await write(WRITERS, UNCOUNTED_SECONDS);
-  const one = await write(1);
-  const many = await write(WRITERS);
-  const milliseconds = WRITING_SECONDS * 1000;
+  await whenAllAreReady();
+  await write(WRITERS, UNCOUNTED_SECONDS, 1);
+  const one = await write(1, TURN_SECONDS, TURNS);
+  const many = await write(WRITERS, TURN_SECONDS, TURNS);
+  // The end of one pair must not disturb the other's last turn.
+  await lastTurn;
+  const milliseconds = TURNS * TURN_SECONDS * 1000;
   return {
     oneWriter: milliseconds / one.changes,
     writers: milliseconds / many.changes,

@@ -16,7 +16,6 @@ import { dcDampeningDeadline, publishAttributesAsDc } from './attributes/dampeni
 import { decodeClusterCommand } from './command-codec.ts';
 import {
   scheduleTransitionIfNeeded,
-  dcDeadline,
   continueDcTransition,
   onDcTransitionScheduled,
 } from './dc/transition-runner.ts';
@@ -33,6 +32,7 @@ import { answerStoredChanges, beginTermIfAllowed } from './configuration/proposa
 import { undoCommitsInTime, undoDeadline } from './configuration/confirmation.ts';
 import { nodesThatMayRun } from './configuration/known-nodes.ts';
 import type { ControllerEffect, ControllerInput } from './inputs-and-effects.ts';
+import { dcDeadline } from './dc/dc-deadline.ts';
 import { termStorageDeadline, trackTermStorage } from './dc/term-wait.ts';
 import { escalateShutdown, shutdownEscalationAt } from './leaving.ts';
 import { requestShutdown, onOperatorRequest } from './operator-requests.ts';

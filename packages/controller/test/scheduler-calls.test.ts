@@ -2,7 +2,8 @@
 import { type Instant, instant } from '@holdfast/base';
 import type { ControllerEffect, ControllerInput } from '#src/inputs-and-effects.js';
 import t from 'tap';
-import { dcDeadline, scheduleTransitionIfNeeded } from '#src/dc/transition-runner.js';
+import { dcDeadline } from '#src/dc/dc-deadline.js';
+import { scheduleTransitionIfNeeded } from '#src/dc/transition-runner.js';
 import { stepController } from '#src/machine.js';
 import type { ControllerState } from '#src/state.js';
 import { replicatedCibVersion } from '#src/store/cib-store.js';

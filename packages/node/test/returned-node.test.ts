@@ -170,7 +170,9 @@ void t.test('a full disk delays the start after a join, and no failover', (t) =>
   const c = withOlderReplica();
   host(c, 'e').disk.fails = 'ENOSPC';
   form(c, hosts(c, 'ade'));
-  pass(c, 9500);
+  pass(c, 5000);
+  form(c, hosts(c, 'ade'));
+  pass(c, 4500);
   t.same(owners(c), []);
   pass(c, 500);
   t.same(owners(c), ['a']);

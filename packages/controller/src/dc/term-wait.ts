@@ -5,7 +5,13 @@
  * Where a member is new and a node is absent, the DC also waits for the disks. The absent node may hold a replica
  * in which the new member is down, and only the term keeps that from winning over a member that restarts.
  */
-import { formatDuration, type Instant, instantAfter, milliseconds } from '@holdfast/base';
+import {
+  formatDuration,
+  type Instant,
+  instantAfter,
+  milliseconds,
+  type NodeId,
+} from '@holdfast/base';
 import { logControllerEvent } from '../emit-effects.ts';
 import {
   type ControllerState,
@@ -13,6 +19,8 @@ import {
   membersWithoutStoredTerm,
   nodeNameOf,
 } from '../state.ts';
+
+type AgreedView = ControllerState['view'] & { readonly kind: 'agreed' };
 
 /** A full or hanging disk must not keep services down. */
 const DISK_WAIT_MAX = milliseconds(10_000);
@@ -33,16 +41,7 @@ export function termStorageDeadline({ view, termStorage }: ControllerState): Ins
 export function trackTermStorage(state: ControllerState, now: Instant): void {
   const { view, termStorage } = state;
   if (view.kind !== 'agreed' || !view.authoritative) return;
-  const incarnations = (): readonly (string | undefined)[] =>
-    view.members.map((id) => state.replica.incarnations.get(nodeNameOf(state, id)));
-  if (termStorage.view !== view.id) {
-    const isAnyNew = incarnations().some((each) => !termStorage.incarnations.includes(each));
-    const isAnyAbsent = [...state.config.names.keys()].some((id) => !view.members.includes(id));
-    termStorage.view = view.id;
-    const isAwaited = isAnyNew && isAnyAbsent && hasOtherMembers(state);
-    termStorage.until = isAwaited ? instantAfter(now, DISK_WAIT_MAX) : undefined;
-    if (termStorage.until === undefined) termStorage.incarnations = incarnations();
-  }
+  if (termStorage.view !== view.id) beginTermStorage(state, view, now);
   if (termStorage.until === undefined) return;
   const late = membersWithoutStoredTerm(state).map((id) => nodeNameOf(state, id));
   if (late.length > 0) {
@@ -51,5 +50,27 @@ export function trackTermStorage(state: ControllerState, now: Instant): void {
     logControllerEvent(state, 'warning', 'term-not-stored', text);
   }
   termStorage.until = undefined;
-  termStorage.incarnations = incarnations();
+  termStorage.incarnations = incarnationsOf(state, view.members);
+}
+
+function beginTermStorage(state: ControllerState, { id, members }: AgreedView, now: Instant): void {
+  const { termStorage, config } = state;
+  const incarnations = incarnationsOf(state, members);
+  const isAnyNew = incarnations.some((each) => !termStorage.incarnations.includes(each));
+  const isAnyAbsent = [...config.names.keys()].some((node) => !members.includes(node));
+  termStorage.view = id;
+  if (isAnyNew && isAnyAbsent && hasOtherMembers(state)) {
+    // A wait that the last view left unfinished goes on: a node that keeps rejoining must not prolong it.
+    if ((termStorage.until ?? now) <= now) termStorage.until = instantAfter(now, DISK_WAIT_MAX);
+    return;
+  }
+  termStorage.until = undefined;
+  termStorage.incarnations = incarnations;
+}
+
+function incarnationsOf(
+  state: ControllerState,
+  members: readonly NodeId[],
+): readonly (string | undefined)[] {
+  return members.map((id) => state.replica.incarnations.get(nodeNameOf(state, id)));
 }

@@ -44,7 +44,6 @@ import {
   type DcActionInFlight,
   type DcTransitionPhase,
   stepDcWalk,
-  type TransitionRunner,
 } from './runner-state.ts';
 import {
   emitControllerEffect,
@@ -321,20 +320,4 @@ export function abandonDcTransition(state: ControllerState): void {
   deciding.recheckAt = undefined;
   deciding.retryAt = undefined;
   deciding.retryPlanned = undefined;
-}
-
-export function dcDeadline(state: ControllerState): Instant | undefined {
-  const { transitionRunner: deciding } = state;
-  if (!isDc(state)) return undefined;
-  return earliestInstant(deciding.heldChanges?.until, phaseDeadline(deciding));
-}
-
-function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
-  const { phase, recheckAt, retryAt, isConfigurationNew, restsUntil } = deciding;
-  if (phase.kind === 'idle')
-    return earliestInstant(recheckAt, retryAt, isConfigurationNew ? restsUntil : undefined);
-  if (phase.kind === 'delayed') return earliestInstant(phase.until, recheckAt, retryAt);
-  if (phase.kind === 'scheduling') return retryAt;
-  const flights = [...phase.inFlight.values()].map(({ giveUpAt }) => giveUpAt);
-  return earliestInstant(retryAt, ...flights, ...phase.postponed.values());
 }

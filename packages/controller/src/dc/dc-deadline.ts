@@ -1,0 +1,22 @@
+/** When the DC has something to do, if nothing happens before. */
+import { earliestInstant, type Instant } from '@holdfast/base';
+import { type ControllerState, isDc } from '../state.ts';
+import type { TransitionRunner } from './runner-state.ts';
+
+export function dcDeadline(state: ControllerState): Instant | undefined {
+  const { transitionRunner: deciding } = state;
+  if (!isDc(state)) return undefined;
+  return earliestInstant(deciding.heldChanges?.until, phaseDeadline(deciding));
+}
+
+function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
+  const { phase, dirty, recheckAt, retryAt, isConfigurationNew, restsUntil } = deciding;
+  if (phase.kind === 'idle')
+    return earliestInstant(recheckAt, retryAt, isConfigurationNew ? restsUntil : undefined);
+  // A delay does not end while an event waits for the term, or for a fence.
+  if (phase.kind === 'delayed')
+    return earliestInstant(dirty === undefined ? phase.until : undefined, recheckAt, retryAt);
+  if (phase.kind === 'scheduling') return retryAt;
+  const flights = [...phase.inFlight.values()].map(({ giveUpAt }) => giveUpAt);
+  return earliestInstant(retryAt, ...flights, ...phase.postponed.values());
+}

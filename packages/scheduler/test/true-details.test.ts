@@ -150,6 +150,22 @@ proveAnswers([
     ],
   },
   {
+    why: 'a member with two failed stops is fenced for each',
+    about: 'ip',
+    shape: {
+      properties: {},
+      resources: WEB_AND_DB + primitive('ip'),
+      nodes: {
+        haone: has({ db: ['start 0', 'stop 1'], web: ['start 0', 'stop 1'] }),
+        hatwo: online,
+      },
+    },
+    answer: [
+      'ip is stopped; it starts on hatwo',
+      '  not haone: haone must be fenced first: db_stop_0 failed on haone; haone must be fenced first: web_stop_0 failed on haone',
+    ],
+  },
+  {
     why: 'a node that is lost after a failed stop says both',
     about: 'web',
     shape: {

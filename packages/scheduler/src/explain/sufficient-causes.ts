@@ -14,6 +14,8 @@ const ROUNDS_MAX = 8;
 /** Ends a line whose causes are true, and are not all. */
 const MORE = ruleCause('more is in the way than that');
 
+const UNCLEAN_MEMBER = ' must be fenced first: ';
+
 export type ScheduleFinding = {
   readonly isOpen: boolean;
   readonly causes: readonly DecisionCause[];
@@ -124,8 +126,9 @@ function supposed(cause: DecisionCause): DecisionCause {
 function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): DecisionCause {
   const isPresence = (removal: CauseRemoval): boolean =>
     removal.kind === 'presence' && removal.node === cause.id;
-  const text = cause.text.replace(' must be fenced first: ', ' would be fenced: ');
-  if (text === cause.text || !removalsOf(known).some(isPresence)) return cause;
+  const text = cause.text.replace(UNCLEAN_MEMBER, ' would be fenced: ');
+  const absences = known.filter((each) => !each.text.includes(UNCLEAN_MEMBER));
+  if (text === cause.text || !removalsOf(absences).some(isPresence)) return cause;
   return { ...cause, text, removals: (cause.removals ?? []).filter((each) => !isPresence(each)) };
 }
 

@@ -23,12 +23,14 @@ export function startProcessNumbered(pid: number): Promise<NumberedProcess | und
       cwd: '/',
       stdio: ['pipe', 'pipe', 'ignore'],
     });
-    parent.stdout.once('data', () => {
-      resolve({ end: () => parent.stdin.destroy() });
-    });
     for (const event of ['error', 'exit'])
       parent.on(event, () => {
         resolve(undefined);
       });
+    // One that could not be started may have no pipes.
+    if (parent.pid === undefined) return;
+    parent.stdout.once('data', () => {
+      resolve({ end: () => parent.stdin.destroy() });
+    });
   });
 }

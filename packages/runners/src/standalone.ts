@@ -3,7 +3,6 @@
  * runner leaves behind below one folder, and with their exit codes as they are.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
   type AgentName,
@@ -88,11 +87,6 @@ const RUN_FOLDER = '/run';
 const GONE_MS_MAX = 5000;
 const LOOK_EVERY_MS = 10;
 
-/** The unit of a process's start time. */
-const TICK_MS = 10;
-/** The times of files and processes are coarse. */
-const CLOCK_SLACK_MS = 100;
-
 export function createStandaloneRunner(root: string, toolFolder: string): StandaloneRunner {
   const stateFolder = openAgentStateFolder(root);
   // An object of its own: what is made from it is remembered with it.
@@ -102,12 +96,13 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
   const cores = openRunnerCoresFolder(root);
   /** One for each resource: who has not left it was started by its agent. */
   const folderOf = (resource: string): string => join(cores, resource);
+  const owners: PidFileOwners = new Map();
   let runs = 0;
   const processesOf: StandaloneRunner['processesOf'] = (resource) => {
     const folders = [stateFolder, RUN_FOLDER].filter((folder) => existsSync(folder));
     const found = [
       ...findStartedProcesses({ variable: RESOURCE, value: resource, folder: folderOf(resource) }),
-      ...folders.flatMap((folder) => findWrittenProcesses(folder, resource)),
+      ...folders.flatMap((folder) => findWrittenProcesses(folder, resource, owners)),
     ];
     const byPid = new Map(found.map((each) => [each.pid, each]));
     return [...byPid.values()].map((each) => ({
@@ -154,12 +149,18 @@ function isNamedAfter(name: string, resource: string): boolean {
   return new RegExp(`${resource}(?![\\w-])`).test(name);
 }
 
+/** Start times of the processes that pid files named when they were first read; undefined: it was gone. */
+type PidFileOwners = Map<string, string | undefined>;
+
 /**
  * Services that were given another environment, as by `su -`: the agent has written their number into a file named
- * after the resource. What is older than this program is none of its own, nor is what began after the file was
- * written: that has the number of a service that is dead.
+ * after the resource. What is older than this program is none of its own, nor is what has got the number later.
  */
-function findWrittenProcesses(folder: string, resource: string): readonly OwnedProcess[] {
+function findWrittenProcesses(
+  folder: string,
+  resource: string,
+  owners: PidFileOwners,
+): readonly OwnedProcess[] {
   const oldest = Number(readProcess(process.pid)?.startTime);
   const files = readdirSync(folder, { withFileTypes: true }).filter(
     (entry) => entry.isFile() && isNamedAfter(entry.name, resource),
@@ -167,16 +168,13 @@ function findWrittenProcesses(folder: string, resource: string): readonly OwnedP
   return files.flatMap(({ name }) => {
     const path = join(folder, name);
     const [, pid] = /^\s*(\d{1,10})\b/.exec(readQuietly(path) ?? '') ?? [];
-    const found = pid === undefined ? undefined : readProcess(Number(pid));
-    if (found === undefined || Number(found.startTime) < oldest) return [];
-    const writtenAt = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    return startedAt(found) <= writtenAt + CLOCK_SLACK_MS ? [found] : [];
+    if (pid === undefined) return [];
+    const found = readProcess(Number(pid));
+    const key = `${path} ${pid} ${statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0}`;
+    if (!owners.has(key)) owners.set(key, found?.startTime);
+    const isOwner = found !== undefined && found.startTime === owners.get(key);
+    return isOwner && Number(found.startTime) >= oldest ? [found] : [];
   });
-}
-
-/** By the wall clock. */
-function startedAt({ startTime }: ProcessId): number {
-  return wallClockNow() - uptime() * 1000 + Number(startTime) * TICK_MS;
 }
 
 function operationEnvironment(run: StandaloneRun): Readonly<Record<string, string | undefined>> {

@@ -85,13 +85,13 @@ const ANSWERS: Answers = {
       version: formatCibVersion(reading.cib.version),
     });
   },
-  'cib.history': ({ world, access, reading }, { isRead }) => {
+  'cib.history': async ({ world, access, reading }, { isRead }) => {
     if (isRead === true) seeLostConfigurations(world, access);
-    return apiCibHistory(world.parts.disk.versions, reading.root);
+    return apiCibHistory(await world.parts.disk.currentVersions(), reading.root);
   },
-  'cib.version': ({ world, access }, { name, isRead }) => {
+  'cib.version': async ({ world, access }, { name, isRead }) => {
     if (isRead === true) seeLostConfigurations(world, access);
-    return apiCibVersion(world.parts.disk.versions, access, name);
+    return apiCibVersion(await world.parts.disk.currentVersions(), access, name);
   },
   'cib.confirm': (parts, { user }) => requestApiChange(parts, { kind: 'confirm-changes', user }),
   'cib.replace': replaceApiConfiguration,

@@ -115,6 +115,12 @@ export class StateDisk {
     if (!isQueued || this.#trouble !== undefined) void this.#enqueue(() => this.#writeRecords());
   }
 
+  /** The history, once it has what was committed so far: a change is answered before it becomes a version. */
+  async currentVersions(): Promise<CibVersions> {
+    await this.#queue;
+    return this.versions;
+  }
+
   /** Resolves when everything asked for so far was tried; a disk that hangs is not waited for. */
   async close(): Promise<void> {
     clearInterval(this.#timer);

@@ -170,3 +170,14 @@ void t.test('a late rename does not show that a disk takes writes again', async 
   t.match(disk.warning, 'cannot write its state');
   t.notMatch(notes.join('\n'), 'can be written again');
 });
+
+void t.test('the history has a change as soon as it is committed', async (t) => {
+  const folder = stateFolder(t);
+  const ignore = (): void => undefined;
+  const disk = new StateDisk({ state: folder, run: join(folder, '..') }, ignore, ignore);
+  t.teardown(() => disk.close());
+  await disk.carryOut({ kind: 'disk-store', token: 1, text: textOf(0) });
+  await disk.carryOut({ kind: 'disk-prepare', token: 2, text: textOf(1), isKept: true });
+  void disk.carryOut({ kind: 'disk-commit', token: 3 });
+  t.equal((await (await disk.currentVersions()).find('1')).length, 1);
+});

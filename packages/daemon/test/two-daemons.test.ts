@@ -14,6 +14,7 @@ import {
   removePlace,
   rootOf,
   startDaemon,
+  storedCib,
   until,
   writeConf,
 } from './support/daemons.ts';
@@ -55,7 +56,7 @@ void t.test(
     const receipt = await first.call('node.attribute', set);
     t.match(receipt, { ok: true, value: { durable: true, storedOn: ['haone', 'hatwo'] } });
     for (const name of ['haone', 'hatwo'])
-      t.match(cibOnDisk(place, name), /colour/, `${name} has it on disk`);
+      t.match(storedCib(place, name), /colour/, `${name} has it on disk`);
 
     const delay = (value: string): string =>
       value === ''
@@ -72,7 +73,7 @@ void t.test(
     });
     t.match(await change(delay('1ms'), delay('soon')), { fault: { code: 'invalid' } });
     t.match(await change('<configuration', delay('2ms')), { fault: { code: 'invalid' } });
-    t.match(cibOnDisk(place, 'hatwo'), /id="own-d" name="transition-delay" value="1ms"/);
+    t.match(storedCib(place, 'hatwo'), /id="own-d" name="transition-delay" value="1ms"/);
 
     // Longer than the token time: each member asks its ring first, and keeps what came in meanwhile.
     await sleep(1500);

@@ -14,6 +14,7 @@ import {
   rootOf,
   startAndFail,
   startDaemon,
+  storedCib,
   until,
   writeConf,
 } from './support/daemons.ts';
@@ -74,7 +75,7 @@ void t.test('a node whose state disk refuses outlives its peer, and recovers', a
     return answer.ok;
   }, 'changes are taken again');
   await until(async () => !/cannot write/.test(await warningsOf(client)), 'all is well again');
-  t.match(cibOnDisk(place, 'hatwo'), /late/, 'the lost folder has everything again');
+  t.match(storedCib(place, 'hatwo'), /late/, 'the lost folder has everything again');
 });
 
 void t.test('a node does not start on a disk that cannot be written', (t) => {

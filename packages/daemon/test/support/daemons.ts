@@ -79,18 +79,21 @@ export function logOf(place: Place, name: string): string {
   return readOrEmpty(join(rootOf(place, name), 'var/log/holdfast/holdfast.log'));
 }
 
-/** What a daemon would start with. A change is answered before it is renamed, so `cib.xml` is read last. */
-export function cibOnDisk(place: Place, name: string): string {
-  const folder = join(rootOf(place, name), 'var/lib/holdfast');
-  const files = [...PREPARED_CIB_FILES, 'cib.xml'].flatMap((file) => {
-    const text = readOrEmpty(join(folder, file));
-    const decoded = decodeCibFile(text);
-    return decoded.ok ? [{ text, ...decoded.value }] : [];
-  });
-  const [inForce] = files.splice(-1);
-  if (inForce === undefined) return '';
-  return files.reduce((newest, each) => (isNewerCibFile(each, newest) ? each : newest), inForce)
-    .text;
+/** A change is answered before it is renamed to this file: wait for it, or see `storedCib`. */
+export function cibOnDisk(place: Place, name: string, file = 'cib.xml'): string {
+  return readOrEmpty(join(rootOf(place, name), 'var/lib/holdfast', file));
+}
+
+/** What a daemon would start with. The prepared files are read first: they may be renamed at any time. */
+export function storedCib(place: Place, name: string): string {
+  const prepared = PREPARED_CIB_FILES.map((file) => cibOnDisk(place, name, file));
+  return prepared.reduce(
+    (newest, text) => {
+      const [a, b] = [decodeCibFile(text), decodeCibFile(newest)];
+      return a.ok && b.ok && isNewerCibFile(a.value, b.value) ? text : newest;
+    },
+    cibOnDisk(place, name),
+  );
 }
 
 function readOrEmpty(path: string): string {

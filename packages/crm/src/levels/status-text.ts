@@ -36,27 +36,40 @@ export type CrmStatus = {
 
 /** The whole answer, in the format that was asked for. */
 export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
-  if (view.isSimple) return simpleStatusLine(status);
   const { cluster, found, fences, now } = status;
+  if (view.isSimple) return simpleStatusLine(found, cluster.dc !== null, cluster.quorum.quorate);
   const { dc, version } = cluster;
   const facts = liveCrmMonFacts(found, now, { dc, version, fences });
-  switch (view.format) {
-    case 'xml':
-      return crmMonXmlDocument(facts, view.monitor, 'crm status');
-    case 'html':
-      return crmMonPage(statusSections(status, facts, view), HTML_PAGE);
-    case 'json':
-      return jsonText(status);
-    case 'text': {
-      const text = crmMonText(statusSections(status, facts, view));
-      return view.columns === undefined ? text : fitStatusText(text, view.columns);
-    }
-  }
+  if (view.format === 'json') return jsonText(status);
+  return formatStatus(facts, view, () => statusSections(status, facts, view));
+}
+
+const FILE_SUMMARY = ['stack', 'dc', 'times', 'counts'] as const;
+
+/** The status that is written in a file, as `crm_mon` shows it: no daemon is asked. */
+export function cibFileStatusText(found: Cluster, now: Date, view: CrmStatusView): string {
+  if (view.isSimple)
+    return simpleStatusLine(found, found.dc !== undefined, found.options.isQuorate);
+  if (view.format === 'json') return jsonText({ found, now });
+  const facts = { cluster: found, now, live: undefined };
+  const shown = new Set([...view.monitor.shown, ...(view.hasHeaders ? FILE_SUMMARY : [])]);
+  return formatStatus(facts, view, () => crmMonTextSections(facts, { ...view.monitor, shown }));
+}
+
+function formatStatus(
+  facts: CrmMonFacts,
+  view: CrmStatusView,
+  sections: () => readonly CrmMonTextSection[],
+): string {
+  if (view.format === 'xml') return crmMonXmlDocument(facts, view.monitor, 'crm status');
+  if (view.format === 'html') return crmMonPage(sections(), HTML_PAGE);
+  const text = crmMonText(sections());
+  return view.columns === undefined ? text : fitStatusText(text, view.columns);
 }
 
 const HTML_PAGE = { title: 'Cluster Status', stylesheet: undefined, refreshSeconds: undefined };
 
-function jsonText({ found, now, ...rest }: CrmStatus): string {
+function jsonText({ found, now, ...rest }: Pick<CrmStatus, 'found' | 'now'>): string {
   const shown = { now: now.toISOString(), ...rest, view: statusForJson(found) };
   return `${JSON.stringify(shown, undefined, 2)}\n`;
 }
@@ -177,7 +190,7 @@ function plural(count: number, what: string): string {
 }
 
 /** One line for monitoring: what is wrong first, else numbers. */
-function simpleStatusLine({ cluster, found }: CrmStatus): string {
+function simpleStatusLine(found: Cluster, hasDc: boolean, isQuorate: boolean): string {
   const { nodes } = found;
   const offline = nodes.filter(({ isOnline }) => !isOnline);
   const standby = nodes.filter(({ isOnline, isStandby }) => isOnline && isStandby);
@@ -187,8 +200,8 @@ function simpleStatusLine({ cluster, found }: CrmStatus): string {
     ),
   );
   const wrong = [
-    ...(cluster.dc === null ? ['no DC'] : []),
-    ...(cluster.quorum.quorate ? [] : ['no quorum']),
+    ...(hasDc ? [] : ['no DC']),
+    ...(isQuorate ? [] : ['no quorum']),
     ...offline.map(({ name }) => `offline node: ${name}`),
     ...standby.map(({ name }) => `standby node: ${name}`),
     ...failed,

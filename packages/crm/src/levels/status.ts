@@ -10,7 +10,7 @@ import {
 } from '../shell/shell.ts';
 import { readClusterFromXml } from './active-nodes.ts';
 import { watchCrmStatus } from './status-live.ts';
-import { type CrmStatus, crmStatusText } from './status-text.ts';
+import { cibFileStatusText, type CrmStatus, crmStatusText } from './status-text.ts';
 import type { CrmStatusInput } from './status-table.ts';
 import { hasStatusTrouble, showsStatusProblems } from './status-trouble.ts';
 import { type CrmStatusView, crmStatusView } from './status-view.ts';
@@ -36,6 +36,12 @@ async function readStatusText(
   shell: CrmShell,
   view: CrmStatusView,
 ): Promise<Result<string, RpcFault>> {
+  if (shell.cibFile !== undefined) {
+    const read = await fetchCib(shell);
+    if (!read.ok) return fail(read.fault);
+    const now = shell.io.now();
+    return ok(cibFileStatusText(readClusterFromXml(read.value.cib, now), new Date(now), view));
+  }
   const status = await readCrmStatus(shell);
   if (!status.ok) return status;
   if (!showsStatusProblems(view) || !hasStatusTrouble(status.value))

@@ -66,7 +66,7 @@ async function failedMonitor(node: OneNode): Promise<void> {
 async function failedStart(node: OneNode): Promise<void> {
   const { configure, result, root } = node;
   const parameters = { on_start: 'exit 1' };
-  await configure('hard', primitive('hard', parameters));
+  await configure('hard', primitive('hard', parameters, { meta: ONCE }));
   await result('hard', 'last_failure_0', 'start');
   assert.equal(await failureCounted(node, 'hard', 'start_0'), '1');
   const fatal = await callTool(root, 'crm_attribute -n start-failure-is-fatal -v true');

@@ -1,10 +1,26 @@
 // The files of `@holdfast/agent` for those who have no checkout: what it uses of the room `base` lies in a folder beside
 // them, so that it needs no other package.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
+
+/** Writes the declaration files of `@holdfast/agent`, unless they are newer than its sources. */
+export function writeAgentTypes(report = () => {}) {
+  const changedAt = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const entryPoint = join(ROOT, 'packages/agent/dist/index.d.ts');
+  const sources = ['agent', 'base']
+    .map((name) => join(ROOT, 'packages', name, 'src'))
+    .flatMap((path) => readdirSync(path, { recursive: true }).map((name) => join(path, name)));
+  if (changedAt(entryPoint) > Math.max(...sources.map(changedAt))) return;
+  report('writing the type declarations of @holdfast/agent');
+  const tsc = ['node_modules/typescript/bin/tsc', '-b', '--emitDeclarationOnly', 'packages/agent'];
+  execFileSync(process.execPath, tsc, { cwd: ROOT, stdio: ['ignore', 2, 2] });
+  // tsc does not rewrite a file whose content is unchanged.
+  utimesSync(entryPoint, new Date(), new Date());
+}
 
 /** `files`: a pattern of names among the compiled files and their types. */
 export function copyAgentLibrary(to, files = /\.(js|d\.ts)$/) {
@@ -17,7 +33,7 @@ function copyRoom(room, to, base, files) {
   const from = join(ROOT, 'packages', room, 'dist');
   for (const name of readdirSync(from).filter((each) => files.test(each))) {
     const text = readFileSync(join(from, name), 'utf8')
-      .replaceAll("'@holdfast/base'", `'${base}'`)
+      .replace(/(['"])@holdfast\/base\1/g, `'${base}'`)
       .replace(/^\/\/# sourceMappingURL=.*\n?/m, '');
     writeFileSync(join(to, name), text);
   }

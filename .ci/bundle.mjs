@@ -17,7 +17,7 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { copyAgentLibrary } from './agent-library.mjs';
+import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
 import { licensesOf } from './licenses.mjs';
 import { writeValidators } from './validators.mjs';
 
@@ -210,6 +210,7 @@ for (const program of Object.keys(alertPrograms))
 if (existsSync(join(ROOT, 'libexec')))
   cpSync(join(ROOT, 'libexec'), join(FRESH, 'bin'), { recursive: true, verbatimSymlinks: true });
 // For the editors and compilers of agents' authors.
+writeAgentTypes();
 copyAgentLibrary(join(FRESH, 'agents/types'), /\.d\.ts$/);
 writeFileSync(join(FRESH, 'licenses.txt'), licensesOf(sources, ROOT));
 

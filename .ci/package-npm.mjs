@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { copyAgentLibrary } from './agent-library.mjs';
+import { copyAgentLibrary, writeAgentTypes } from './agent-library.mjs';
+import { compile } from './build.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const { values: options } = parseArgs({
@@ -40,10 +41,8 @@ function packAgent(folder) {
 mkdirSync(target, { recursive: true });
 // npm runs .ci/prepare.mjs first.
 pack(ROOT);
-execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', 'packages/agent'], {
-  cwd: ROOT,
-  stdio: 'inherit',
-});
+await compile({ withTests: false });
+writeAgentTypes();
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
 try {
   packAgent(folder);

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { compile } from './build.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const bundle = join(ROOT, 'build/package.json');
@@ -40,9 +41,7 @@ function isNewerThanSources(time) {
 }
 
 if (!existsSync(bundle) || !isNewerThanSources(statSync(bundle).mtimeMs)) {
-  const run = (args) =>
-    execFileSync(process.execPath, args, { cwd: ROOT, stdio: ['ignore', 2, 2] });
-  // The bundle is made from the sources; the build's own programs use these rooms as built.
-  run(['node_modules/typescript/bin/tsc', '-b', 'packages/agent', 'packages/base', 'packages/ipc']);
-  run(['.ci/bundle.mjs']);
+  // The bundle is made from the sources, but the build scripts import the compiled packages.
+  await compile({ withTests: false });
+  execFileSync(process.execPath, ['.ci/bundle.mjs'], { cwd: ROOT, stdio: ['ignore', 2, 2] });
 }

@@ -1,14 +1,20 @@
-// Sets up a checkout: npm packages where they are missing or older than the lock, then the build.
-// Needs nothing but Node itself. `--quiet` says nothing while all is well.
-import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync, statSync } from 'node:fs';
+// Prepares a checkout: installs the npm packages if they are missing or older than the lock file,
+// then compiles what has changed. Requires only Node.js. Options:
+//   --product  compile only the product, not the tests
+//   --quiet    print nothing unless a step fails
+import { execFile } from 'node:child_process';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const isQuiet = process.argv.includes('--quiet') || process.env.HOLDFAST_SETUP_QUIET === '1';
-const say = (text) => {
-  if (!isQuiet) process.stderr.write(`${text}\n`);
+const isProductOnly = process.argv.includes('--product');
+const PROGRESS_INTERVAL_MS = 5000;
+
+const elapsed = () => `${process.uptime().toFixed(0).padStart(3)} s`;
+const report = (text) => {
+  if (!isQuiet) process.stderr.write(`[${elapsed()}] ${text}\n`);
 };
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
@@ -17,31 +23,45 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(1);
 }
 
-function run(what, command, args) {
-  const done = spawnSync(command, args, {
-    cwd: root,
-    stdio: ['ignore', 'pipe', 'pipe'],
-    encoding: 'utf8',
-  });
-  if (done.status === 0) return;
-  process.stderr.write(
-    `${what} failed:\n${done.stdout ?? ''}${done.stderr ?? ''}${done.error?.message ?? ''}\n`,
-  );
+function fail(step, output) {
+  process.stderr.write(`${step} failed:\n${output}\n`);
   process.exit(1);
 }
 
+/** Runs npm, and reports the number of unpacked packages while it runs. */
+function npm(args) {
+  const progress = setInterval(() => {
+    const count = existsSync(modules) ? readdirSync(modules).length : 0;
+    report(`still installing (${count} entries in node_modules)`);
+  }, PROGRESS_INTERVAL_MS);
+  return new Promise((resolve) => {
+    execFile('npm', args, { cwd: root, maxBuffer: 64 * 1024 * 1024 }, (error, stdout) => {
+      clearInterval(progress);
+      if (error !== null) fail(`npm ${args[0]}`, `${stdout}${error.message}`);
+      resolve();
+    });
+  });
+}
+
+const modules = join(root, 'node_modules');
 const lock = join(root, 'package-lock.json');
-const installed = join(root, 'node_modules/.package-lock.json');
+const installed = join(modules, '.package-lock.json');
 const isInstalled = existsSync(installed);
 if (!isInstalled || statSync(installed).mtimeMs < statSync(lock).mtimeMs) {
-  // Later on only what has changed: `npm ci` would begin anew, which takes minutes.
+  // `npm ci` would delete and reinstall everything; `npm install` applies only the difference.
   const command = isInstalled ? ['install', '--no-save'] : ['ci'];
-  say(`installing packages (npm ${command.join(' ')}) …`);
-  // Without its list of what it once installed, npm looks at what is there.
+  report(`installing packages (npm ${command.join(' ')})`);
+  // Without this cache file, npm inspects the packages that are really there.
   rmSync(installed, { force: true });
-  run(`npm ${command[0]}`, 'npm', [...command, '--no-audit', '--no-fund', '--ignore-scripts']);
+  await npm([...command, '--no-audit', '--no-fund', '--ignore-scripts']);
 }
-say('building …');
-run('the build', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
-const { writeValidators } = await import('./validators.mjs');
-await writeValidators();
+
+// These modules import packages that may just have been installed.
+const { compile } = await import('./build.mjs');
+const { writeAgentTypes } = await import('./agent-library.mjs');
+try {
+  await compile({ withTests: !isProductOnly, report });
+  if (!isProductOnly) writeAgentTypes(report);
+} catch (error) {
+  fail('The build', error.message);
+}

@@ -4,13 +4,8 @@ import { accessSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { INSTALLED_PROGRAMS } from '@holdfast/base/installation';
-import {
-  endDaemon,
-  logOf,
-  newPlace,
-  removePlace,
-  until,
-} from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { endDaemon, logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import t, { type Test } from 'tap';
 
 const MAKE = fileURLToPath(new URL('../../.ci/bundle.mjs', import.meta.url));
@@ -125,9 +120,17 @@ void t.test('its daemon runs an agent as a plugin, and its shell shows that', as
     },
   );
   t.teardown(() => endDaemon(daemon, 'SIGKILL'));
-  await until(() => run('sbin/crm', ['status']).includes('Online: [ one ]'), 'the node is online');
+  await eventuallyValue(
+    'the node is online',
+    () => run('sbin/crm', ['status']),
+    (seen) => seen.includes('Online: [ one ]'),
+  );
   run('sbin/crm', [], CONFIGURATION);
-  await until(() => run('sbin/crm', ['status']).includes('Started one'), 'the resource is started');
+  await eventuallyValue(
+    'the resource is started',
+    () => run('sbin/crm', ['status']),
+    (seen) => seen.includes('Started one'),
+  );
   t.equal(run('bin/crm_node', ['-n']).trim(), 'one', 'a command that agents call');
   t.equal(run('sbin/crm', ['ra', 'list', 'ocf', 'example']), 'own\n', 'an agent of somebody else');
   t.notMatch(logOf(place, 'one'), /plugin-broken|plugins-restarted/);

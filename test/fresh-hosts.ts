@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { sshFingerprint } from '@holdfast/remote';
 import { newSshKey, type SshHost, startSshHost } from '@holdfast/remote/test/ssh-host.js';
@@ -48,7 +48,11 @@ export function freshHosts(t: Test): FreshHosts {
     const child = spawn(process.execPath, [CRM, '--root', join(folder, root), ...words.split(' ')]);
     const ended = once(child, 'exit');
     child.stdin.end(input);
-    while (child.exitCode === null && !isFarEnough()) await sleep(10);
+    await eventually(
+      `crm ${words} reaches the point to interrupt`,
+      () => child.exitCode !== null || isFarEnough(),
+      { intervalMs: 10 },
+    );
     child.kill('SIGKILL');
     await ended;
   };

@@ -1,5 +1,6 @@
 /** What every agent's resource goes through: started, failed, recovered, moved, its machine's power cut. */
-import { type MachineName, type Machines, otherMachine, until } from './machines.ts';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { MACHINE_WAIT, type MachineName, type Machines, otherMachine } from './machines.ts';
 
 export type Service = {
   readonly id: string;
@@ -36,7 +37,7 @@ export async function failCount(machines: Machines, id: string, on: MachineName)
 }
 
 async function worksOnlyOn({ works, id }: Service, on: MachineName, when: string): Promise<void> {
-  await until(`${id} works on ${on} ${when}`, () => works(on));
+  await eventually(`${id} works on ${on} ${when}`, () => works(on), MACHINE_WAIT);
   if ((await works(otherMachine(on))) === true)
     throw new Error(`${id} works on both machines ${when}`);
 }
@@ -58,7 +59,11 @@ export async function liveThrough(machines: Machines, service: Service): Promise
   await worksOnlyOn(service, second, 'after the move was cleared');
 
   await machines.cutPower(second);
-  await until(`${id} works on ${first} after a power cut`, () => service.works(first));
+  await eventually(
+    `${id} works on ${first} after a power cut`,
+    () => service.works(first),
+    MACHINE_WAIT,
+  );
   await machines.settled();
   await worksOnlyOn(service, first, 'when the other machine is back');
 }
@@ -71,9 +76,13 @@ export async function failAndRecover(
 ): Promise<void> {
   const { id } = service;
   await service.breakIt(on);
-  await until(`the failure of ${id} is counted`, async () => {
-    return (await failCount(machines, id, on)) === 1;
-  });
+  await eventually(
+    `the failure of ${id} is counted`,
+    async () => {
+      return (await failCount(machines, id, on)) === 1;
+    },
+    MACHINE_WAIT,
+  );
   await machines.settled();
   await worksOnlyOn(service, on, 'after a failure');
   await machines.must(on, `crm resource cleanup ${id}`);

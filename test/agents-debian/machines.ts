@@ -5,8 +5,8 @@
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { enterMachine, type MachineLab, startMachineLab } from './lab.ts';
 import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from './network.ts';
@@ -18,8 +18,8 @@ const PATH = `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`;
 export const MACHINE_NAMES = ['haone', 'hatwo'] as const;
 export type MachineName = (typeof MACHINE_NAMES)[number];
 /** Agents take their time, and hosts are busy. */
-const PATIENCE_MS = 180_000;
-const POLL_MS = 200;
+/** For checks that start a program on a simulated machine. */
+export const MACHINE_WAIT = { timeoutMs: 180_000, intervalMs: 200 } as const;
 const PDU_PORT = 1161;
 
 export type Ended = { readonly code: number | null; readonly said: string };
@@ -49,24 +49,6 @@ export function machineAddress(name: MachineName): string {
 
 export function otherMachine(name: MachineName): MachineName {
   return name === 'haone' ? 'hatwo' : 'haone';
-}
-
-/** Asks again and again; rejects with the last answer where it does not come about. */
-export async function until(
-  what: string,
-  ask: () => boolean | string | Promise<boolean | string>,
-  limitMs = PATIENCE_MS,
-): Promise<void> {
-  const end = performance.now() + limitMs;
-  for (;;) {
-    const answer = await ask();
-    if (answer === true) return;
-    if (performance.now() > end) {
-      const last = answer === false ? '' : `; last answer: ${answer}`;
-      throw new Error(`not within ${limitMs / 1000} s: ${what}${last}`);
-    }
-    await sleep(POLL_MS);
-  }
 }
 
 export type MachineOptions = {
@@ -156,15 +138,19 @@ function machinesOf(
     return said;
   };
   const settled = (): Promise<void> =>
-    until('both machines are members, and nothing is left to do', async () => {
-      for (const name of MACHINE_NAMES) {
-        const { said } = await run(name, 'crm_node -p && crm_resource --wait && echo settled');
-        // Whoever was first in the cluster is named first.
-        if (said.split(/\s+/).sort().join(' ') !== `${MACHINE_NAMES.join(' ')} settled`)
-          return `${name}: ${said}`;
-      }
-      return true;
-    });
+    eventually(
+      'both machines are members, and nothing is left to do',
+      async () => {
+        for (const name of MACHINE_NAMES) {
+          const { said } = await run(name, 'crm_node -p && crm_resource --wait && echo settled');
+          // Whoever was first in the cluster is named first.
+          if (said.split(/\s+/).sort().join(' ') !== `${MACHINE_NAMES.join(' ')} settled`)
+            return `${name}: ${said}`;
+        }
+        return true;
+      },
+      MACHINE_WAIT,
+    );
   return {
     outside: network.outside,
     run,

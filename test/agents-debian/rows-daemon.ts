@@ -2,8 +2,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
-import { type MachineName, type Machines, otherMachine, until, withMachines } from './machines.ts';
+import {
+  MACHINE_WAIT,
+  type MachineName,
+  type Machines,
+  otherMachine,
+  withMachines,
+} from './machines.ts';
 
 const SERVICES = Array.from({ length: 100 }, (_, index) => `service${index}`);
 /** Busy hosts take minutes to start them all. */
@@ -40,7 +47,7 @@ async function startServices(machines: Machines): Promise<readonly string[]> {
   await machines.configure(lines.join('\n'));
   const startedOnce = (): boolean =>
     callsOf(machines).filter(({ action }) => action === 'start').length === SERVICES.length;
-  await until('all are started', startedOnce, START_MS);
+  await eventually('all are started', startedOnce, { ...MACHINE_WAIT, timeoutMs: START_MS });
   await machines.settled();
   const there = callsOf(machines).filter(
     ({ action, machine }) => action === 'start' && machine === VICTIM,
@@ -59,14 +66,18 @@ async function returnsInTime(machines: Machines): Promise<void> {
   const before = callsOf(machines);
   await killDaemon(machines);
   await machines.settled();
-  await until('all monitors go on', () => {
-    const monitored = new Set(
-      callsOf(machines)
-        .slice(before.length)
-        .flatMap(({ action, id }) => (action === 'monitor' ? [id] : [])),
-    );
-    return SERVICES.every((id) => monitored.has(id));
-  });
+  await eventually(
+    'all monitors go on',
+    () => {
+      const monitored = new Set(
+        callsOf(machines)
+          .slice(before.length)
+          .flatMap(({ action, id }) => (action === 'monitor' ? [id] : [])),
+      );
+      return SERVICES.every((id) => monitored.has(id));
+    },
+    MACHINE_WAIT,
+  );
   assert.deepEqual(changes(callsOf(machines)), changes(before), `${there.length} ran there`);
 }
 
@@ -77,18 +88,22 @@ async function returnsLate(machines: Machines): Promise<void> {
   await machines.must(VICTIM, `mv ${conf} ${conf}.away`);
   await killDaemon(machines);
   const other = otherMachine(VICTIM);
-  await until(
+  await eventually(
     'the other machine takes over',
     () => {
       const calls = new Set(changes(callsOf(machines)));
       return there.every((id) => calls.has(`start ${id} on ${other}`));
     },
-    START_MS,
+    { ...MACHINE_WAIT, timeoutMs: START_MS },
   );
-  await until('the victim is on again', async () => {
-    const { code, said } = await machines.run(VICTIM, `mv ${conf}.away ${conf}`);
-    return code === 0 || said;
-  });
+  await eventually(
+    'the victim is on again',
+    async () => {
+      const { code, said } = await machines.run(VICTIM, `mv ${conf}.away ${conf}`);
+      return code === 0 || said;
+    },
+    MACHINE_WAIT,
+  );
   await machines.settled();
   const calls = callsOf(machines).filter(({ action }) => action !== 'monitor');
   assert.deepEqual(

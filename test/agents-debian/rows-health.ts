@@ -1,7 +1,14 @@
 /** Pacemaker's agents that run everywhere and tell of their node, and a service that heeds them. */
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { homeOf } from './life.ts';
-import { type MachineName, type Machines, otherMachine, until, withMachines } from './machines.ts';
+import {
+  MACHINE_WAIT,
+  type MachineName,
+  type Machines,
+  otherMachine,
+  withMachines,
+} from './machines.ts';
 
 const SERVICE = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s';
 
@@ -23,23 +30,35 @@ async function heeds(machines: Machines, trouble: Trouble): Promise<void> {
   const { attribute, good, bad } = trouble;
   // What counts, not what the agent said last: that may wait for its delay.
   const reads = (on: MachineName, value: string): Promise<void> =>
-    until(`${attribute} of ${on} is ${value}`, async () => {
-      const query = `crm_attribute --node ${on} --name '${attribute}' --lifetime reboot --query --quiet`;
-      const { said } = await machines.run(otherMachine(on), query);
-      return said === value || said;
-    });
+    eventually(
+      `${attribute} of ${on} is ${value}`,
+      async () => {
+        const query = `crm_attribute --node ${on} --name '${attribute}' --lifetime reboot --query --quiet`;
+        const { said } = await machines.run(otherMachine(on), query);
+        return said === value || said;
+      },
+      MACHINE_WAIT,
+    );
   const runsOn = (name: MachineName, when: string): Promise<void> =>
-    until(`the service is on ${name} ${when}`, async () => {
-      return (await homeOf(machines, 'web').catch(() => undefined)) === name;
-    });
+    eventually(
+      `the service is on ${name} ${when}`,
+      async () => {
+        return (await homeOf(machines, 'web').catch(() => undefined)) === name;
+      },
+      MACHINE_WAIT,
+    );
 
   for (const name of ['haone', 'hatwo'] as const) await trouble.prepare?.(name);
   await machines.configure(`${SERVICE}\n${trouble.lines}`);
   await reads('haone', good);
   await reads('hatwo', good);
-  await until('the service runs', async () => {
-    return (await homeOf(machines, 'web').catch(() => undefined)) !== undefined;
-  });
+  await eventually(
+    'the service runs',
+    async () => {
+      return (await homeOf(machines, 'web').catch(() => undefined)) !== undefined;
+    },
+    MACHINE_WAIT,
+  );
   const first = await homeOf(machines, 'web');
   const second = otherMachine(first);
 

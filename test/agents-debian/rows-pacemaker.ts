@@ -1,7 +1,14 @@
 /** Pacemaker's own agents that run on one machine at a time. */
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { failCount, liveThrough, placeOf } from './life.ts';
-import { type MachineName, type Machines, otherMachine, until, withMachines } from './machines.ts';
+import {
+  MACHINE_WAIT,
+  type MachineName,
+  type Machines,
+  otherMachine,
+  withMachines,
+} from './machines.ts';
 
 const ADDRESS = '10.78.0.120';
 const STATE = '/run/Stateful-state.state';
@@ -74,9 +81,13 @@ order promote-before-ip inf: states:promote ip:start`);
 
   await machines.must(first, `rm ${STATE}`);
   // The agent also fails to demote what is gone, and that counts too.
-  await until('the failure is counted', async () => {
-    return (await failCount(machines, 'state', first)) >= 1;
-  });
+  await eventually(
+    'the failure is counted',
+    async () => {
+      return (await failCount(machines, 'state', first)) >= 1;
+    },
+    MACHINE_WAIT,
+  );
   await machines.settled();
   await isPromoted(machines, (await placeOf(machines, 'ip', first)).on[0], 'after a failure');
   await machines.must(first, 'crm resource cleanup states');
@@ -85,9 +96,13 @@ order promote-before-ip inf: states:promote ip:start`);
   await isPromoted(machines, second, 'after a move');
   await machines.must(first, 'crm resource clear states');
   await machines.must(first, 'crm resource demote states');
-  await until('nobody is promoted', async () => {
-    return (await placeOf(machines, 'states', first)).promoted.length === 0;
-  });
+  await eventually(
+    'nobody is promoted',
+    async () => {
+      return (await placeOf(machines, 'states', first)).promoted.length === 0;
+    },
+    MACHINE_WAIT,
+  );
   await machines.must(first, 'crm resource promote states');
   await machines.settled();
   const [now] = (await placeOf(machines, 'states', first)).promoted;
@@ -107,10 +122,14 @@ async function isPromoted(
   when: string,
 ): Promise<void> {
   if (name !== 'haone' && name !== 'hatwo') throw new Error(`the address is nowhere ${when}`);
-  await until(`${name} is promoted ${when}`, async () => {
-    const { said } = await machines.run(name, `cat ${STATE}; ip -oneline address show dev eth0`);
-    const { promoted } = await placeOf(machines, 'states', name);
-    const isThere = /^(promoted|master)/i.test(said) && said.includes(ADDRESS);
-    return (isThere && promoted.join() === name) || `${promoted.join()}: ${said}`;
-  });
+  await eventually(
+    `${name} is promoted ${when}`,
+    async () => {
+      const { said } = await machines.run(name, `cat ${STATE}; ip -oneline address show dev eth0`);
+      const { promoted } = await placeOf(machines, 'states', name);
+      const isThere = /^(promoted|master)/i.test(said) && said.includes(ADDRESS);
+      return (isThere && promoted.join() === name) || `${promoted.join()}: ${said}`;
+    },
+    MACHINE_WAIT,
+  );
 }

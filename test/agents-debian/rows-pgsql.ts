@@ -1,12 +1,13 @@
 /** heartbeat:pgsql: one server that moves with its disk, and a primary with a standby. */
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { failCount, liveThrough, placeOf } from './life.ts';
 import {
+  MACHINE_WAIT,
   type MachineName,
   type Machines,
   machineAddress,
   otherMachine,
-  until,
   withMachines,
 } from './machines.ts';
 import { createDatabase, POSTGRES_HOME, postgresParameters, queryPostgres } from './postgres.ts';
@@ -71,10 +72,14 @@ async function replicated(machines: Machines): Promise<void> {
   let rows = 0;
   /** What a client was told is stored must be there ever after. */
   const writes = async (when: string): Promise<void> => {
-    await until(`a client can write ${when}`, async () => {
-      const answer = await numbers(`insert into n values (${rows + 1})`);
-      return answer !== undefined;
-    });
+    await eventually(
+      `a client can write ${when}`,
+      async () => {
+        const answer = await numbers(`insert into n values (${rows + 1})`);
+        return answer !== undefined;
+      },
+      MACHINE_WAIT,
+    );
     rows += 1;
     const count = await numbers('select count(*) from n');
     if (count !== String(rows)) throw new Error(`${count ?? 'no'} of ${rows} rows ${when}`);
@@ -85,9 +90,13 @@ async function replicated(machines: Machines): Promise<void> {
   await makeFolders(machines, 'haone');
   await machines.configure(await replication(machines));
   await primaryIs(machines, 'haone', 'PRI');
-  await until('the primary answers at the address', async () => {
-    return (await numbers('create table n (n int)')) !== undefined;
-  });
+  await eventually(
+    'the primary answers at the address',
+    async () => {
+      return (await numbers('create table n (n int)')) !== undefined;
+    },
+    MACHINE_WAIT,
+  );
   await writes('alone');
 
   await copyFrom(machines, 'hatwo');
@@ -134,9 +143,13 @@ runuser -u postgres -- pg_basebackup --host=${ADDRESS} --username=postgres --pgd
 
 /** The agent leaves a lock where a primary was lost, and refuses to start until somebody has looked. */
 async function comesBack(machines: Machines, name: MachineName): Promise<void> {
-  await until(`pgsql has failed on ${name}`, async () => {
-    return (await failCount(machines, 'pgsql', name)) > 0;
-  });
+  await eventually(
+    `pgsql has failed on ${name}`,
+    async () => {
+      return (await failCount(machines, 'pgsql', name)) > 0;
+    },
+    MACHINE_WAIT,
+  );
   await machines.settled();
   await copyFrom(machines, name);
   await machines.must(name, 'crm resource cleanup ms-pgsql');
@@ -144,22 +157,30 @@ async function comesBack(machines: Machines, name: MachineName): Promise<void> {
 }
 
 async function primaryIs(machines: Machines, name: MachineName, status: string): Promise<void> {
-  await until(`the primary is ${name}, with the address`, async () => {
-    const { promoted } = await placeOf(machines, 'ms-pgsql', name);
-    const { on } = await placeOf(machines, 'vip', name);
-    const said = await statusOf(machines, name, name);
-    return (
-      (promoted.join() === name && on.join() === name && said === status) ||
-      `${promoted.join() || 'nobody'} is promoted, ${on.join() || 'nobody'} has the address, pgsql-status is ${said}`
-    );
-  });
+  await eventually(
+    `the primary is ${name}, with the address`,
+    async () => {
+      const { promoted } = await placeOf(machines, 'ms-pgsql', name);
+      const { on } = await placeOf(machines, 'vip', name);
+      const said = await statusOf(machines, name, name);
+      return (
+        (promoted.join() === name && on.join() === name && said === status) ||
+        `${promoted.join() || 'nobody'} is promoted, ${on.join() || 'nobody'} has the address, pgsql-status is ${said}`
+      );
+    },
+    MACHINE_WAIT,
+  );
 }
 
 async function standbyIs(machines: Machines, name: MachineName): Promise<void> {
-  await until(`${name} is a synchronous standby`, async () => {
-    const said = await statusOf(machines, name, otherMachine(name));
-    return said === 'HS:sync' || `pgsql-status is ${said}`;
-  });
+  await eventually(
+    `${name} is a synchronous standby`,
+    async () => {
+      const said = await statusOf(machines, name, otherMachine(name));
+      return said === 'HS:sync' || `pgsql-status is ${said}`;
+    },
+    MACHINE_WAIT,
+  );
   await machines.settled();
 }
 

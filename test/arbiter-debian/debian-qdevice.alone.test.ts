@@ -18,32 +18,40 @@ for (const tls of ['off', 'required'] as const) {
 
     await pair.startCorosync(1);
     const lonely = { isQuorate: false, total: 1, expected: 2 };
-    t.match(await pair.until(1, lonely), lonely, 'S116: node 1 alone');
+    t.match(await pair.waitForCount(1, lonely), lonely, 'S116: node 1 alone');
     pair.startDevice(1);
     const first = { isQuorate: true, total: 2, expected: 2 };
-    t.match(await pair.until(1, first), first, 'S117: with the vote');
+    t.match(await pair.waitForCount(1, first), first, 'S117: with the vote');
 
     await pair.startCorosync(2);
-    t.match(await pair.until(1, ALL), ALL, 'S118: node 2 without its device');
+    t.match(await pair.waitForCount(1, ALL), ALL, 'S118: node 2 without its device');
     pair.startDevice(2);
-    t.match(await pair.until(2, ALL), ALL, 'S119: both vote');
+    t.match(await pair.waitForCount(2, ALL), ALL, 'S119: both vote');
     const secured = tls === 'off' ? /TLS: +no/ : /TLS: +yes, with a certificate/;
     t.match(pair.arbiterStatus(), secured, 'what the status says');
 
     pair.cutNodes(true);
     const loser = { isQuorate: false, total: 1, expected: 3 };
-    t.match(await pair.until(2, loser), loser, 'S120: split, node 2 has no vote');
-    t.match(await pair.until(1, QUORATE_ALONE), QUORATE_ALONE, 'S120: node 1 has it');
+    t.match(await pair.waitForCount(2, loser), loser, 'S120: split, node 2 has no vote');
+    t.match(await pair.waitForCount(1, QUORATE_ALONE), QUORATE_ALONE, 'S120: node 1 has it');
     pair.cutNodes(false);
-    t.match(await pair.until(2, ALL), ALL, 'S121: healed');
+    t.match(await pair.waitForCount(2, ALL), ALL, 'S121: healed');
 
     const withoutArbiter = { isQuorate: true, total: 2, expected: 3 };
     pair.killArbiter();
-    t.match(await pair.until(1, withoutArbiter), withoutArbiter, 'S122: the arbitrator is dead');
+    t.match(
+      await pair.waitForCount(1, withoutArbiter),
+      withoutArbiter,
+      'S122: the arbitrator is dead',
+    );
     pair.restartArbiter();
-    t.match(await pair.until(1, ALL), ALL, 'it is back');
+    t.match(await pair.waitForCount(1, ALL), ALL, 'it is back');
 
     pair.kill(1);
-    t.match(await pair.until(2, QUORATE_ALONE), QUORATE_ALONE, 'node 1 dies, and node 2 goes on');
+    t.match(
+      await pair.waitForCount(2, QUORATE_ALONE),
+      QUORATE_ALONE,
+      'node 1 dies, and node 2 goes on',
+    );
   });
 }

@@ -32,7 +32,7 @@ type Counts = (node: NodeName, count: Count, step: string) => Promise<void>;
 
 function countsIn(t: Test, pair: HoldfastPair): Counts {
   return async (node, count, step) => {
-    const isSo = t.same(await pair.until(node, count), count, `${step}: ${node}`);
+    const isSo = t.same(await pair.waitForCount(node, count), count, `${step}: ${node}`);
     // Every later step would wait in vain.
     if (!isSo) throw new Error(await pair.hosts.must(node, 'crm corosync status qdevice'));
   };

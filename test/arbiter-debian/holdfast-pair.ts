@@ -2,7 +2,8 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { clientOf, rootOf, until, writeConf } from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { clientOf, rootOf, writeConf } from '@holdfast/daemon/test/support/daemons.js';
 import type { Client } from '@holdfast/ipc';
 import type { ThreeHosts } from '../arbiter/hosts.ts';
 
@@ -71,15 +72,13 @@ export class HoldfastPair {
     rmSync(join(rootOf(this.hosts.place, node), 'var/lib/holdfast'), { recursive: true });
   }
 
-  /** Waits until the node counts like that; what it says last where it never does. */
-  async until(node: NodeName, wanted: Count): Promise<Count | undefined> {
-    let last: Count | undefined;
-    const isSo = async (): Promise<boolean> => {
-      last = await this.#countOf(node);
-      return isDeepStrictEqual(last, wanted);
-    };
-    await until(isSo, 'it counts so').catch(() => undefined);
-    return last;
+  /** Waits until the node reports this vote count, and returns it. */
+  waitForCount(node: NodeName, wanted: Count): Promise<Count | undefined> {
+    return eventuallyValue(
+      `${node} counts ${JSON.stringify(wanted)}`,
+      () => this.#countOf(node),
+      (count) => isDeepStrictEqual(count, wanted),
+    );
   }
 
   close(): void {

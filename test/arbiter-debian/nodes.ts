@@ -3,15 +3,15 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
 import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
 
 const ARBITER = fileURLToPath(new URL('../../../packages/arbiter/dist/main.js', import.meta.url));
 const ARBITER_HOST = 3;
 const CLUSTER = 'debian';
-const WAIT_MS_MAX = 40_000;
+const WAIT = { timeoutMs: 40_000, intervalMs: 200 };
 
 /** As corosync-quorumtool says it. */
 export type QuorumWords = {
@@ -30,7 +30,7 @@ export type DebianPair = {
   readonly killArbiter: () => void;
   readonly arbiterStatus: () => string;
   /** Waits until the node counts like that; what it says last where it never does. */
-  readonly until: (node: number, words: QuorumWords) => Promise<QuorumWords | undefined>;
+  readonly waitForCount: (node: number, words: QuorumWords) => Promise<QuorumWords | undefined>;
   readonly close: () => void;
 };
 
@@ -168,10 +168,12 @@ export function makeDebianPair(tls: 'off' | 'required'): DebianPair {
       const script = [...mounts, 'mkdir /run/corosync-qdevice', daemon].join(' && ');
       const words = ['unshare', '-m', '-i', 'sh', '-c', script];
       start(`corosync ${node}`, [...hosts.enter(node), ...words]);
-      for (let waitedMs = 0; quorumOf(node) === undefined; waitedMs += 200) {
-        if (waitedMs > WAIT_MS_MAX) throw new Error(`corosync of node ${node} does not answer`);
-        await sleep(200);
-      }
+      await eventuallyValue(
+        `corosync of node ${node} answers`,
+        () => quorumOf(node),
+        (seen) => seen !== undefined,
+        WAIT,
+      );
     },
     startDevice: (node) => {
       const nss = database === undefined ? [] : ['-S', `net_nss_db_dir=${database}`];
@@ -202,14 +204,15 @@ export function makeDebianPair(tls: 'off' | 'required'): DebianPair {
       const words = [ARBITER, 'arbiter', 'status', CLUSTER, ...places];
       return spawnSync(process.execPath, words, { encoding: 'utf8' }).stdout;
     },
-    until: async (node, { isQuorate, total, expected }) => {
+    waitForCount: (node, { isQuorate, total, expected }) => {
       const isSame = (now: QuorumWords | undefined): boolean =>
         now?.isQuorate === isQuorate && now.total === total && now.expected === expected;
-      for (let waitedMs = 0; waitedMs < WAIT_MS_MAX; waitedMs += 200) {
-        if (isSame(quorumOf(node))) break;
-        await sleep(200);
-      }
-      return quorumOf(node);
+      return eventuallyValue(
+        `node ${node} counts ${total} of ${expected} votes`,
+        () => quorumOf(node),
+        isSame,
+        WAIT,
+      );
     },
     close,
   };

@@ -1,5 +1,5 @@
 /** A pair set up by the commands of docs/racks-and-sites.md, with heuristics, and then cut in two. */
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { firedAt } from '@holdfast/daemon/test/support/guarded.js';
 import { makeThreeHosts } from './hosts.ts';
 import type { ArbiterVerdict } from './rows.ts';
@@ -10,12 +10,12 @@ const FIRST_PAIR = "init and join; cut while haone's heuristics fail";
 export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> {
   const hosts = await makeThreeHosts();
   const { addressOf, must, run, place } = hosts;
-  const says = (node: 'haone' | 'hatwo', line: string, words: RegExp): Promise<void> => {
-    let said = '';
-    const isSaid = async (): Promise<boolean> => words.test((said = (await run(node, line)).out));
-    return until(isSaid, line).catch(() => {
-      throw new Error(`on ${node}, ${line} does not say "${words.source}", but: ${said}`);
-    });
+  const says = async (node: 'haone' | 'hatwo', line: string, words: RegExp): Promise<void> => {
+    await eventuallyValue(
+      `on ${node}, ${line} prints ${String(words)}`,
+      () => run(node, line),
+      ({ out }) => words.test(out),
+    );
   };
   try {
     if (isQnetd) await hosts.startQnetd('req');
@@ -32,7 +32,11 @@ export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> 
     await says('hatwo', 'crm explain shop', /shop runs on haone/);
     await must('haone', 'crm verify && touch "$HOLDFAST_ROOT/unwell"');
     hosts.cut(['haone', 'hatwo']);
-    await until(() => firedAt(place, 'haone') !== undefined, 'haone is reset');
+    await eventuallyValue(
+      'haone is reset',
+      () => firedAt(place, 'haone'),
+      (seen) => seen !== undefined,
+    );
     const isEarly = /shop runs on hatwo/.test((await run('hatwo', 'crm explain shop')).out);
     await says('hatwo', 'crm explain shop', /shop runs on hatwo/);
     return { name: FIRST_PAIR, goOn: [2], faults: isEarly ? ['shop moved before the reset'] : [] };

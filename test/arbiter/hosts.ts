@@ -6,10 +6,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
-import { newPlace, type Place, removePlace, until } from '@holdfast/daemon/test/support/daemons.js';
+import { newPlace, type Place, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import { newSshKey } from '@holdfast/remote/test/ssh-host.js';
 
 const CHECKOUT = join(import.meta.dirname, '../../..');
@@ -101,7 +102,11 @@ function commandsOn(
   };
   const serve = async (server: string, status: string): Promise<void> => {
     start('third', `echo $$ >/run/pid; exec ${server} >/run/log 2>&1`);
-    await until(async () => (await run('third', status)).code === 0, `${server} runs`);
+    await eventuallyValue(
+      `${server} runs`,
+      () => run('third', status),
+      (seen) => seen.code === 0,
+    );
   };
   return {
     ...{ run, must, start },

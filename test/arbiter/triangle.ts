@@ -4,13 +4,13 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import {
   clientOf,
   newPlace,
   removePlace,
-  until,
   writeConf,
 } from '@holdfast/daemon/test/support/daemons.js';
 import { cutPower, firedAt } from '@holdfast/daemon/test/support/guarded.js';
@@ -115,15 +115,19 @@ export async function makeTriangle(command: ArbiterCommand, isLate = false): Pro
     for (const [index, name] of NODES.entries())
       clients.set(index + 1, await clientOf(place, name));
     if (isLate) {
-      await until(async () => (await statusOf(1))?.quorum.totalVotes === 2, 'the nodes are a pair');
+      await eventuallyValue(
+        'the nodes are a pair',
+        async () => (await statusOf(1))?.quorum.totalVotes,
+        (seen) => seen === 2,
+      );
       for (const name of NODES) writeConf(place, name, confOf(hosts.addressOf));
       const reloaded = await clients.get(1)?.call('corosync.reload', { dry: false, user: 'root' });
       if (reloaded?.ok !== true) throw new Error(JSON.stringify(reloaded));
     }
-    await until(async () => {
+    await eventually('both nodes and the arbitrator vote', async () => {
       const quorum = (await statusOf(1))?.quorum;
-      return quorum?.device?.counted === true && quorum.totalVotes === 3;
-    }, 'both nodes and the arbitrator vote');
+      return (quorum?.device?.counted === true && quorum.totalVotes === 3) || quorum;
+    });
   } catch (cause) {
     close();
     throw cause;

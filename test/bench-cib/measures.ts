@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { until } from '../agents-debian/machines.ts';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import { MACHINE_WAIT } from '../agents-debian/machines.ts';
 import { type BenchmarkedPair, dummyLines } from '../bench-runtime/pair.ts';
 import { median, type PairPromise } from '../bench-runtime/promises.ts';
 
@@ -149,7 +150,10 @@ async function measureRunning(pair: BenchmarkedPair): Promise<Figures> {
     const status = await pair.run(first, 'crm status');
     return status.match(/dummy\d+\t.*Started/g)?.length === RUNNING;
   };
-  await until(`${RUNNING} resources start`, started, START_MS_MAX);
+  await eventually(`${RUNNING} resources start`, started, {
+    ...MACHINE_WAIT,
+    timeoutMs: START_MS_MAX,
+  });
   await pair.settled();
   const medianOf = async (command: (index: number) => string): Promise<number> => {
     const took: number[] = [];

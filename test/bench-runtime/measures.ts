@@ -1,7 +1,8 @@
 /** What is done to a pair, and the figures that come of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { wallClockNow } from '@holdfast/base';
-import { until } from '../agents-debian/machines.ts';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { MACHINE_WAIT } from '../agents-debian/machines.ts';
 import { type BenchmarkedPair, dummyLines } from './pair.ts';
 import type { PairMeasure } from './comparison.ts';
 import type { RuntimeFigure, RuntimeMeasure } from './promises.ts';
@@ -58,7 +59,12 @@ async function serviceStart(
       .starts()
       .find((each) => each.resource === 'service' && each.machine === machine && each.atMs > fromMs)
       ?.atMs;
-  await until(`the service starts on ${machine}`, () => find() !== undefined);
+  await eventuallyValue(
+    `the service starts on ${machine}`,
+    () => find(),
+    (seen) => seen !== undefined,
+    MACHINE_WAIT,
+  );
   return ((find() ?? NaN) - fromMs) / 1000;
 }
 
@@ -143,7 +149,12 @@ async function startDummies(
   const started = (): number[] =>
     pair.starts().flatMap(({ atMs, resource }) => (resource.startsWith('dummy') ? [atMs] : []));
   const what = `${count} resources start`;
-  await until(what, () => started().length >= count, START_MS_MAX);
+  await eventuallyValue(
+    what,
+    () => started(),
+    (seen) => seen.length >= count,
+    { ...MACHINE_WAIT, timeoutMs: START_MS_MAX },
+  );
   const cpuSeconds = machineCpuSeconds(processes) - before;
   return { seconds: (Math.max(...started()) - fromMs) / 1000, cpuSeconds };
 }

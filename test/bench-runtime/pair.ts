@@ -18,9 +18,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { enterMachine, type MachineLab, startMachineLab } from '../agents-debian/lab.ts';
-import { until } from '../agents-debian/machines.ts';
+import { MACHINE_WAIT } from '../agents-debian/machines.ts';
 import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from '../agents-debian/network.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -203,15 +204,19 @@ function pairAt({ product, machines, folder }: Place, lab: MachineLab): Benchmar
       await run(first, 'crm -F configure load update /mnt/lines.crm');
     },
     settled: () =>
-      until('both machines are members, and nothing is left to do', async () => {
-        try {
-          if (!areAllOnline(await monitor(), machines)) return 'not all are online';
-          await run(first, 'crm_resource --wait');
-          return true;
-        } catch (cause) {
-          return String(cause);
-        }
-      }),
+      eventually(
+        'both machines are members, and nothing is left to do',
+        async () => {
+          try {
+            if (!areAllOnline(await monitor(), machines)) return 'not all are online';
+            await run(first, 'crm_resource --wait');
+            return true;
+          } catch (cause) {
+            return String(cause);
+          }
+        },
+        MACHINE_WAIT,
+      ),
     designatedController: async () => {
       const [, name] = /<current_dc present="true"[^>]* name="([^"]+)"/.exec(await monitor()) ?? [];
       if (name === undefined) throw new Error('there is no DC');

@@ -1,14 +1,15 @@
 /** PostgreSQL on two machines with fencing on, as `examples/postgres` configures it. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { placeOf } from '../agents-debian/life.ts';
 import {
+  MACHINE_WAIT,
   type Ended,
   MACHINE_NAMES,
   type MachineName,
   type Machines,
   otherMachine,
-  until,
   withMachines,
 } from '../agents-debian/machines.ts';
 
@@ -74,15 +75,19 @@ export async function findPrimary(machines: Machines): Promise<MachineName> {
 /** Both are members, nothing is left to do, and whatever one commits the other has. */
 export async function untilSynchronous(machines: Machines): Promise<void> {
   await machines.settled();
-  await until('both have every commit', async () => {
-    const states = await Promise.all(
-      MACHINE_NAMES.map(async (name) => {
-        const query = `crm_attribute --node ${name} --name postgres-db-data --lifetime forever --query --quiet`;
-        return (await machines.run('haone', query)).said;
-      }),
-    );
-    return states.every((state) => state === 'complete') || states.join(' and ');
-  });
+  await eventually(
+    'both have every commit',
+    async () => {
+      const states = await Promise.all(
+        MACHINE_NAMES.map(async (name) => {
+          const query = `crm_attribute --node ${name} --name postgres-db-data --lifetime forever --query --quiet`;
+          return (await machines.run('haone', query)).said;
+        }),
+      );
+      return states.every((state) => state === 'complete') || states.join(' and ');
+    },
+    MACHINE_WAIT,
+  );
   await machines.settled();
 }
 

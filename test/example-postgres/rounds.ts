@@ -1,10 +1,11 @@
 /** The leader is killed, cut off and frozen, again and again, while a client writes. */
 import { fileURLToPath } from 'node:url';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
+  MACHINE_WAIT,
   MACHINE_NAMES,
   type MachineName,
   type Machines,
-  until,
 } from '../agents-debian/machines.ts';
 import { type ExampleResult, startMeasuredWrites } from '../examples/measured-writes.ts';
 import {
@@ -46,7 +47,12 @@ export async function runLeaderRounds(
       tell(`${index + 1} of ${faults.length}: ${leader} leads, and is ${fault}`);
       await writes.measure(fault, async () => {
         await FAULTS[fault](machines, leader);
-        await until('a server was promoted', async () => (await readTimeline(machines)) > before);
+        await eventuallyValue(
+          'a server was promoted',
+          () => readTimeline(machines),
+          (seen) => seen > before,
+          MACHINE_WAIT,
+        );
         await removeCutCable(machines, leader);
         await untilSynchronous(machines);
       });

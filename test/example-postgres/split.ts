@@ -1,10 +1,11 @@
 /** Without fencing a cut leaves two primaries. Both write; the one that gives way must lose nothing in silence. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
+  MACHINE_WAIT,
   MACHINE_NAMES,
   type MachineName,
   type Machines,
-  until,
 } from '../agents-debian/machines.ts';
 import {
   askPostgresOn,
@@ -44,15 +45,24 @@ export async function runSplit(
   const cut = await findPrimary(machines);
   tell(`the network is cut between two nodes that do not fence each other; both write`);
   await machines.runOutside(`ip link set ${cut} down`);
-  await until('both take writes', () => {
-    const writable = writableServers(machines);
-    return writable.length === MACHINE_NAMES.length || `only ${writable.join()}`;
-  });
+  await eventually(
+    'both take writes',
+    () => {
+      const writable = writableServers(machines);
+      return writable.length === MACHINE_NAMES.length || `only ${writable.join()}`;
+    },
+    MACHINE_WAIT,
+  );
   const writers = MACHINE_NAMES.map((name) => startWriter(machines, name));
   await sleep(SPLIT_MS);
   tell('the network is whole again');
   await machines.runOutside(`ip link set ${cut} up`);
-  await until('one of them gives way', () => writableServers(machines).length === 1);
+  await eventuallyValue(
+    'one of them gives way',
+    () => writableServers(machines),
+    (seen) => seen.length === 1,
+    MACHINE_WAIT,
+  );
   await untilSynchronous(machines);
   const loser = otherMachine(await findPrimary(machines));
   const written = new Map<MachineName, readonly number[]>();

@@ -3,7 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { monotonicNow } from '@holdfast/base';
-import { until } from '../agents-debian/machines.ts';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { MACHINE_WAIT } from '../agents-debian/machines.ts';
 
 export type MeasuredFault = {
   readonly fault: string;
@@ -38,9 +39,14 @@ export function startMeasuredWrites(client: readonly string[]): MeasuredWrites {
     numbers.push(Number(line));
     timesMs.push(monotonicNow());
   });
-  const nextWrite = (when: string): Promise<void> => {
+  const nextWrite = async (when: string): Promise<void> => {
     const count = numbers.length;
-    return until(`a write is taken ${when}`, () => numbers.length > count);
+    await eventuallyValue(
+      `a write is taken ${when}`,
+      () => numbers,
+      (seen) => seen.length > count,
+      MACHINE_WAIT,
+    );
   };
   const stop = async (): Promise<void> => {
     if (child.exitCode !== null || child.signalCode !== null) return;

@@ -5,8 +5,9 @@ import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { type BenchmarkNamespaceHosts, makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
-import { logOf, newPlace, removePlace, until } from '@holdfast/daemon/test/support/daemons.js';
+import { logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
 
 const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -67,13 +68,11 @@ export class PoweredPair {
       lab.stdin.end();
       return ended;
     };
-    await until(
-      () =>
-        this.#askLab({ do: 'status' }).then(
-          () => true,
-          () => false,
-        ),
-      'the PDU is ready',
+    await eventually('the PDU is ready', () =>
+      this.#askLab({ do: 'status' }).then(
+        () => true,
+        () => false,
+      ),
     );
   }
 

@@ -1,7 +1,7 @@
 /** An operator at the terminals of a pair: what he types and reads is checked, and kept as a transcript. */
 import assert from 'node:assert/strict';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
 import { typeAtTerminal } from '../install/terminal.ts';
 import { PAIR_NODES, type PairNodeName, type PoweredPair } from './pair.ts';
 
@@ -32,12 +32,10 @@ export class OperatorSession {
   }
 
   async waitFor(node: PairNodeName, line: string, wanted: RegExp): Promise<void> {
-    let last = '';
-    await until(async () => {
-      last = (await this.run(node, line)).text;
-      return wanted.test(last);
-    }, '').catch(() =>
-      assert.fail(`"${line}" on ${node} never showed ${String(wanted)}:\n${last}`),
+    await eventuallyValue(
+      `"${line}" on ${node} shows ${String(wanted)}`,
+      () => this.run(node, line),
+      ({ text }) => wanted.test(text),
     );
   }
 

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import {
   clientOf,
@@ -12,7 +13,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from '@holdfast/daemon/test/support/daemons.js';
 import type { Client } from '@holdfast/ipc';
@@ -50,10 +50,10 @@ export async function withPair(
     const one = await clientOf(place, 'haone');
     const two = await clientOf(place, 'hatwo');
     clients.push(one, two);
-    await until(async () => {
+    await eventually('both are members', async () => {
       const { ok: isThere, ...answer } = await one.call('cluster.status', {});
-      return isThere && 'value' in answer && isWhole(answer.value);
-    }, 'both are members');
+      return (isThere && 'value' in answer && isWhole(answer.value)) || answer;
+    });
     await act({
       folder: place.folder,
       clients: [one, two],

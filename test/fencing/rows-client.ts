@@ -1,6 +1,6 @@
 /** Our client and a cluster of real daemons: rows 35 and 36. */
 import assert from 'node:assert/strict';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Client, FenceRecord } from '@holdfast/ipc';
 import { type Pair, withPair } from './pair.ts';
 import type { Row } from '../acceptance/row.ts';
@@ -49,9 +49,10 @@ async function oneByOne(pair: Pair): Promise<void> {
   const target = status.ok ? status.value.targets.find(({ node }) => node === 'hatwo') : undefined;
   assert.deepEqual(target?.levels, [['kill']]);
   const fenced = client.call('fence.request', OFF, 30_000);
-  await until(
-    async () => (await lastFence(other))?.state === 'pending',
+  await eventuallyValue(
     'the other one hears of it',
+    async () => (await lastFence(other))?.state,
+    (seen) => seen === 'pending',
   );
   const answer = await fenced;
   assert.match(answer.ok ? answer.value.outcome : '', /^hatwo is off, proven/);

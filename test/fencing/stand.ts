@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type CallId, milliseconds, monotonicNow, nodeName } from '@holdfast/base';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { OperationResult } from '@holdfast/executor';
 import {
   fencerDeadline,
@@ -168,7 +168,11 @@ export function stand(setup: FencingConfig): Stand {
       return ask((id) => ({ kind: 'request', id, target: nodeName(target), ...order }));
     },
     rest: async () => {
-      for (let tries = 0; tries < 500 && state.jobs.size > 0; tries += 1) await sleep(10);
+      await eventuallyValue(
+        'all fencing jobs end',
+        () => state.jobs,
+        (jobs) => jobs.size === 0,
+      );
     },
     drill: (id, target) =>
       ask((ticket) => ({ kind: 'drill', id: ticket, target: nodeName(target), device: id })),

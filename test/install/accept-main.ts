@@ -2,9 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { enterMachine, type MachineLab, startMachineLab } from '../agents-debian/lab.ts';
 import { makeSwitchNetwork, networkAddress, type SwitchNetwork } from '../agents-debian/network.ts';
-import { until } from '../agents-debian/machines.ts';
+import { MACHINE_WAIT } from '../agents-debian/machines.ts';
 import { runTool } from '../command.ts';
 import { CHECKOUT, runBuildProgram } from '../packages/npm-project.ts';
 import { typeAtTerminal, type TypedAnswer } from './terminal.ts';
@@ -91,11 +92,11 @@ async function runsOn(place: Place, asked: Host): Promise<Host | undefined> {
 
 async function actOut(place: Place): Promise<boolean> {
   const { network } = place;
-  await until(
+  await eventuallyValue(
     'both hosts are up',
-    async () =>
-      (await Promise.all(HOSTS.map((host) => ask(place, host, 'hostname')))).join('') ===
-      'haone\nhatwo\n',
+    async () => (await Promise.all(HOSTS.map((host) => ask(place, host, 'hostname')))).join(''),
+    (seen) => seen === 'haone\nhatwo\n',
+    MACHINE_WAIT,
   );
   const startedAt = performance.now();
   const fence = (outlet: number): readonly TypedAnswer[] => [
@@ -114,7 +115,12 @@ async function actOut(place: Place): Promise<boolean> {
     ]),
     await type(place, 'hatwo', SERVICE, []),
   ];
-  await until('the service runs', async () => (await runsOn(place, 'hatwo')) !== undefined);
+  await eventuallyValue(
+    'the service runs',
+    () => runsOn(place, 'hatwo'),
+    (seen) => seen !== undefined,
+    MACHINE_WAIT,
+  );
   const totalMs = performance.now() - startedAt;
   const ownMs = own.reduce((sum, each) => sum + each, 0);
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
@@ -125,7 +131,12 @@ async function actOut(place: Place): Promise<boolean> {
   const left = lost === 'haone' ? 'hatwo' : 'haone';
   const cutAt = performance.now();
   await place.lab.cutPower(lost);
-  await until(`the service runs on ${left}`, async () => (await runsOn(place, left)) === left);
+  await eventuallyValue(
+    `the service runs on ${left}`,
+    () => runsOn(place, left),
+    (seen) => seen === left,
+    MACHINE_WAIT,
+  );
   tell(
     `${lost} lost its power; ${left} runs the service ${seconds(performance.now() - cutAt)} later`,
   );

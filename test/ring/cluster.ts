@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { BenchmarkNamespaceHosts } from '@holdfast/bench-ring';
 import { checkLogs, type LifeLog } from './check.ts';
 import { readMemberLog } from './log.ts';
@@ -14,7 +15,6 @@ import { type Answer, KEY_FILE, nowMs, type Order } from './orders.ts';
 const MEMBER = fileURLToPath(new URL('./member-main.js', import.meta.url));
 export const PORT = 5405;
 /** What a busy host may need for anything that is to come about in the end. */
-const PATIENCE_MS = 60_000;
 
 type Status = Answer & { readonly kind: 'status' };
 
@@ -128,29 +128,26 @@ export class RingCluster {
     const wanted = nodes.join();
     const isSo = (): boolean =>
       nodes.every((node) => this.member(node).rings.at(-1)?.members === wanted);
-    await this.until(isSo, `nodes ${wanted} are a ring`);
+    await this.waitFor(isSo, `nodes ${wanted} are a ring`);
     const lastAt = Math.max(...nodes.map((node) => this.member(node).rings.at(-1)?.atMs ?? 0));
     return Math.max(0, lastAt - began);
   }
 
-  async until(isSo: () => boolean | Promise<boolean>, what: string): Promise<void> {
-    const end = nowMs() + PATIENCE_MS;
-    while (!(await isSo())) {
+  async waitFor(isSo: () => boolean | Promise<boolean>, what: string): Promise<void> {
+    const check = async (): Promise<unknown> => {
+      if (await isSo()) return true;
       const words = this.lives.map((each) => each.words).join('');
       if (words !== '') throw new Error(`a member has ended: ${words}`);
-      if (nowMs() > end) {
-        const now = this.alive.map(({ node, rings }) => `${node} is in ${rings.at(-1)?.members}`);
-        throw new Error(`it did not come about that ${what}: ${now.join('; ')}`);
-      }
-      await sleep(20);
-    }
+      return this.alive.map(({ node, rings }) => `${node} is in ${rings.at(-1)?.members}`);
+    };
+    await eventually(what, check, { intervalMs: 20 });
   }
 
   /** Everybody falls silent, and what was on its way arrives. */
   async settle(): Promise<void> {
     for (const member of this.alive) member.order({ kind: 'quiet' });
     let before = '';
-    await this.until(async () => {
+    await this.waitFor(async () => {
       const all = await Promise.all(this.alive.map((member) => member.status()));
       const isEmpty = all.every(({ thread }) => thread.ring.depths.queuePayloads === 0);
       const now = all.map(({ heard }) => heard).join();

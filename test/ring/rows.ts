@@ -82,7 +82,7 @@ async function interfaceRemoved(cluster: RingCluster): Promise<Outcome> {
 }
 
 async function secondLink(cluster: RingCluster): Promise<Outcome> {
-  await cluster.until(async () => {
+  await cluster.waitFor(async () => {
     const all = await Promise.all(cluster.alive.map((member) => member.status()));
     return all.every(({ thread }) => thread.links.paths.every(({ state }) => state === 'up'));
   }, 'all links are up');
@@ -105,7 +105,7 @@ async function newKey(cluster: RingCluster): Promise<Outcome> {
     cluster.newKey();
     const began = Date.now();
     for (const member of cluster.alive) member.order({ kind: 'reload' });
-    await cluster.until(async () => {
+    await cluster.waitFor(async () => {
       const now = await keys();
       return now.every((key) => key === now[0] && key !== old && key.startsWith('settled'));
     }, 'the new key is in use everywhere');

@@ -1,6 +1,7 @@
 /** One real daemon on loopback, shared by the rows that run at the same time, and what a row does with it. */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { everyElement, parseXml } from '@holdfast/cib';
 import {
   clientOf,
@@ -10,7 +11,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from '@holdfast/daemon/test/support/daemons.js';
 import type { Client } from '@holdfast/ipc';
@@ -83,10 +83,12 @@ async function start(): Promise<Started> {
   };
   try {
     const client = await clientOf(place, NAME);
-    await until(async () => {
+    await eventually('the node is a cluster', async () => {
       const status = await client.call('cluster.status', {});
-      return status.ok && status.value.dc !== null && status.value.controller === 'idle';
-    }, 'the node is a cluster');
+      return (
+        (status.ok && status.value.dc !== null && status.value.controller === 'idle') || status
+      );
+    });
     const node = nodeOf(client, root, () => logOf(place, NAME));
     await changeClusterCib(client, (xml) =>
       xml.replace(
@@ -149,11 +151,11 @@ function nodeOf(client: Client, root: string, log: () => string): OneNode {
       }),
     result: async (id, entry, operation) => {
       let found: HistoryRecord | undefined;
-      await until(async () => {
+      await eventually(`${id} has a result as ${entry}`, async () => {
         found = (await history(id)).find((each) => each['id'] === `${id}_${entry}`);
         const isWanted = operation === undefined || found?.['operation'] === operation;
         return found !== undefined && found['rc-code'] !== '193' && isWanted;
-      }, `${id} has a result as ${entry}`);
+      });
       return found ?? {};
     },
     calls: (id, action) =>
@@ -168,7 +170,7 @@ export async function changeClusterCib(
   client: Client,
   edit: (xml: string) => string,
 ): Promise<void> {
-  for (;;) {
+  await eventually('the change is based on the current version', async () => {
     const cib = await client.call('cib.query', {});
     if (!cib.ok) throw new Error(cib.fault.message);
     const { version, xml } = cib.value;
@@ -177,9 +179,9 @@ export async function changeClusterCib(
       xml: edit(xml),
       user: 'test',
     });
-    if (answer.ok) return;
-    if (answer.fault.code !== 'stale') throw new Error(answer.fault.message);
-  }
+    if (!answer.ok && answer.fault.code !== 'stale') throw new Error(answer.fault.message);
+    return answer.ok || answer.fault.message;
+  });
 }
 
 type Parameters = Readonly<Record<string, string>>;

@@ -2,6 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import {
   clientOf,
   conf,
@@ -11,7 +12,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from '@holdfast/daemon/test/support/daemons.js';
 import type { Client } from '@holdfast/ipc';
@@ -91,7 +91,7 @@ export async function withRealPair(
     );
   };
   try {
-    await until(isWhole, 'both are members');
+    await eventually('both are members', isWhole);
     await act({
       one,
       two,

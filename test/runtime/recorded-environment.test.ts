@@ -1,8 +1,8 @@
 /** The environment of a promotable clone's agent, name by name as Pacemaker 2.1.5 gave it. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
 import t from 'tap';
 import { type OneNode, primitive, withOwnNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
@@ -43,8 +43,16 @@ async function runPromotableClone({ client, configure, result, calls }: OneNode)
   await result('s', 'last_0', 'start');
   const score = { name: 'master-s', value: '5', lifetime: 'reboot', user: 'test' } as const;
   await client.call('node.attribute', { node: 'haone', ...score });
-  await until(() => calls('s', 'notify').some(told('promote')), 'it is promoted');
-  await until(() => calls('s', 'promote').length > 0, 'it was promoted');
+  await eventuallyValue(
+    'it is promoted',
+    () => calls('s', 'notify'),
+    (seen) => seen.some(told('promote')),
+  );
+  await eventuallyValue(
+    'it was promoted',
+    () => calls('s', 'promote'),
+    (seen) => seen.length > 0,
+  );
 }
 
 void t.test(

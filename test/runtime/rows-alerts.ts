@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
   clientOf,
   endDaemon,
@@ -19,7 +20,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from '@holdfast/daemon/test/support/daemons.js';
 import type { Row } from '../acceptance/row.ts';
@@ -68,14 +68,14 @@ function callsOf(root: string, file: string): readonly Call[] {
 
 /** As people configure it; again where another row has changed something meanwhile. */
 async function crm(root: string, line: string): Promise<void> {
-  await until(async () => {
+  await eventually(`crm configure ${line}`, async () => {
     const shell = spawn(process.execPath, [CRM, 'configure', ...line.split(' ')], {
       env: { ...process.env, HOLDFAST_ROOT: root },
       stdio: 'ignore',
     });
     const [code] = (await once(shell, 'exit')) as [number];
     return code === 0;
-  }, `crm configure ${line}`);
+  });
 }
 
 async function recipients({ root, configure, result }: OneNode): Promise<void> {
@@ -91,9 +91,9 @@ async function recipients({ root, configure, result }: OneNode): Promise<void> {
   writeFileSync(join(root, 'rec/p98.fail'), '');
   const ofMine = (): readonly Call[] => callsOf(root, 'a98').filter(({ rsc }) => rsc === 'p98');
   const failures = (): readonly Call[] => ofMine().filter(({ rc }) => rc === '1');
-  await until(
-    () => ofMine().at(-1)?.['task'] === 'monitor' && failures().length > 0,
+  await eventually(
     'it recovers',
+    () => ofMine().at(-1)?.['task'] === 'monitor' && failures().length > 0,
   );
   assert.equal(failures().length, 1);
   const { recipient, mine, interval, desc, node_sequence: sequence } = failures()[0] ?? {};
@@ -119,7 +119,11 @@ async function attributes({ root, client }: OneNode): Promise<void> {
   await crm(root, `alert one99 ${path} attributes file=one99 select attributes { a99 }`);
   const set = { node: 'haone', lifetime: 'reboot', user: 'test', value: '5' } as const;
   for (const name of ['b99', 'a99']) await client.call('node.attribute', { ...set, name });
-  await until(() => callsOf(root, 'one99').length > 0, 'the change is told');
+  await eventuallyValue(
+    'the change is told',
+    () => callsOf(root, 'one99'),
+    (seen) => seen.length > 0,
+  );
   const told = callsOf(root, 'one99').map(({ kind, node, nodeid, ...call }) => {
     const value = call['attribute_value'];
     return { kind, node, nodeid, name: call['attribute_name'], value };
@@ -138,13 +142,17 @@ async function hangingProgram({ root, configure, result, log }: OneNode): Promis
   await result('p100', 'last_0', 'start');
   const told = (file: string): Call | undefined =>
     callsOf(root, file).find(({ rsc }) => rsc === 'p100');
-  await until(() => ['next100', 'slow100'].every((file) => told(file)), 'both are called');
+  await eventually('both are called', () => ['next100', 'slow100'].every((file) => told(file)));
   const { started, timestamp_epoch: happened } = told('next100') ?? {};
   assert.ok(Number(started) - Number(happened) < 8, 'it did not wait for the other');
   const killed = /alert slow100 \(.*?\) was killed: it took longer than its timeout of 8s/;
-  await until(() => killed.test(log()), 'it is killed');
+  await eventuallyValue(
+    'it is killed',
+    () => log(),
+    (seen) => killed.test(seen),
+  );
   await crm(root, 'delete slow100');
-  await until(() => !isRunning(['sleep', '60.100'].join('\0')), 'nothing of it is left');
+  await eventually('nothing of it is left', () => !isRunning(['sleep', '60.100'].join('\0')));
 }
 
 function isRunning(commandLine: string): boolean {
@@ -166,7 +174,11 @@ async function probes({ root, configure, result }: OneNode): Promise<void> {
   await result('none101', 'last_0');
   const isOfMine = ({ rsc }: Call): boolean => rsc?.endsWith('101') === true;
   const told = (): readonly Call[] => callsOf(root, 'a101').filter(isOfMine);
-  await until(() => told().some(({ task }) => task === 'stop'), 'what was found is stopped');
+  await eventuallyValue(
+    'what was found is stopped',
+    () => told(),
+    (seen) => seen.some(({ task }) => task === 'stop'),
+  );
   const seen = told().map(({ rsc, task, rc, target_rc }) => [rsc, task, rc, target_rc]);
   assert.deepEqual(seen, [
     ['found101', 'monitor', '0', '7'],
@@ -193,10 +205,10 @@ async function lostNode(): Promise<void> {
   });
   try {
     const client = await clientOf(place, 'one');
-    await until(async () => {
+    await eventually('three nodes are a cluster', async () => {
       const status = await client.call('cluster.status', {});
       return status.ok && status.value.dc !== null && status.value.ring.members.length === 3;
-    }, 'three nodes are a cluster');
+    });
     client.close();
     const path = join(place.folder, 'alert-recorder');
     writeFileSync(path, RECORDER, { mode: 0o755 });
@@ -205,7 +217,11 @@ async function lostNode(): Promise<void> {
     if (last !== undefined) await endDaemon(last, 'SIGKILL');
     for (const name of ['one', 'two']) {
       const told = (): readonly Call[] => callsOf(rootOf(place, name), 'a102');
-      await until(() => told().length > 0, `${name} is told`);
+      await eventuallyValue(
+        `${name} is told`,
+        () => told(),
+        (seen) => seen.length > 0,
+      );
       const [{ kind, node, nodeid, desc } = {}, ...more] = told();
       assert.deepEqual(
         { kind, node, nodeid, desc },

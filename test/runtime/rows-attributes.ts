@@ -1,7 +1,7 @@
 /** Node attributes as agents write and read them: rows 54 to 66. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, withNode } from './node.ts';
 import { callTool, type ToolEnd } from './tools.ts';
@@ -113,10 +113,10 @@ async function dampened({ root, client }: OneNode): Promise<void> {
     await look();
     if (value !== '300') await sleep(400);
   }
-  await until(async () => {
+  await eventually('the value counts', async () => {
     await look();
     return seen.length > 1;
-  }, 'the value counts');
+  });
   assert.deepEqual(seen, ['', '300']);
   assert.ok(performance.now() - last > 2900, 'the delay begins anew with each change');
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withOwnNode } from './node.ts';
 import { callTool } from './tools.ts';
@@ -76,7 +76,7 @@ function stored({ root }: OneNode, name: string): Stored {
 async function checkpointed(node: OneNode): Promise<Stored> {
   const [, epoch = 0] = await versionOf(node);
   const isCurrent = (): boolean => stored(node, 'cib.xml').text.includes(` epoch="${epoch}"`);
-  await until(isCurrent, 'cib.xml has the version in force');
+  await eventually('cib.xml has the version in force', isCurrent);
   return stored(node, 'cib.xml');
 }
 

@@ -1,7 +1,7 @@
 /** Failures and history that are forgotten: rows 48 to 53. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode } from './node.ts';
 import { failuresOf } from './rows-failures.ts';
@@ -82,8 +82,16 @@ async function removed({ configure, result, history, calls }: OneNode): Promise<
   await configure('gone', primitive('gone'));
   await result('gone', 'last_0', 'start');
   await configure('gone', '');
-  await until(() => calls('gone', 'stop').length === 1, 'it is stopped');
-  await until(async () => (await history('gone')).length === 0, 'nothing of it is on record');
+  await eventuallyValue(
+    'it is stopped',
+    () => calls('gone', 'stop'),
+    (seen) => seen.length === 1,
+  );
+  await eventuallyValue(
+    'nothing of it is on record',
+    () => history('gone'),
+    (seen) => seen.length === 0,
+  );
 }
 
 async function failCount({ root, configure, result }: OneNode): Promise<void> {

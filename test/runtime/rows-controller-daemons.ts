@@ -1,6 +1,6 @@
 /** Daemons that are ended, and what becomes of the services: rows 78, 79 and 97. */
 import assert from 'node:assert/strict';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { withPair } from '../fencing/pair.ts';
 import { primitive } from './node.ts';
@@ -17,10 +17,18 @@ async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
   await configure(primitive('slow', { on_stop: 'sleep 15' }));
   const doing = (action: string): PairNode | undefined =>
     [one, two].find((node) => node.calls('slow').some((call) => call.action === action));
-  await until(() => doing('start') !== undefined, 'it runs');
+  await eventuallyValue(
+    'it runs',
+    () => doing('start'),
+    (seen) => seen !== undefined,
+  );
   const busy = doing('start') ?? one;
   busy.daemon.kill('SIGTERM');
-  await until(() => doing('stop') === busy, 'it is being stopped');
+  await eventuallyValue(
+    'it is being stopped',
+    () => doing('stop'),
+    (seen) => seen === busy,
+  );
   assert.equal(busy.daemon.exitCode, null);
   const from = performance.now();
   assert.equal(await busy.end('SIGTERM'), 0);
@@ -66,9 +74,9 @@ async function killedDc(pair: RealPair): Promise<void> {
     `${plain.join('')}<clone id="dbs">${promotable}${primitive('db', {}, { ops: monitors })}</clone>`,
   );
   const ids = [...services, 'db'];
-  await until(
-    async () => changesOn(pair, ids).includes(`db promote on ${dc.name}`) && (await isWhole()),
+  await eventually(
     'everything runs',
+    async () => changesOn(pair, ids).includes(`db promote on ${dc.name}`) && (await isWhole()),
   );
   const before = changesOn(pair, ids);
   assert.equal(before.length, services.length + 3, before.join(', '));
@@ -76,11 +84,10 @@ async function killedDc(pair: RealPair): Promise<void> {
   await dc.end('SIGKILL');
   const seen = new Map([...here, 'db'].map((id) => [id, monitorsOf(dc, id)]));
   dc.restart();
-  await until(isWhole, 'it is back');
+  await eventually('it is back', isWhole);
   assert.equal((await dc.status())?.dc, other.name);
-  await until(
-    () => [...seen].every(([id, count]) => monitorsOf(dc, id) > count + 1),
-    'its monitors go on',
+  await eventually('its monitors go on', () =>
+    [...seen].every(([id, count]) => monitorsOf(dc, id) > count + 1),
   );
   assert.deepEqual(changesOn(pair, ids), before, 'nothing was stopped, started or demoted');
 }

@@ -1,6 +1,7 @@
 /** What a transition begins, and what begins another one: rows 85 to 94. */
 import assert from 'node:assert/strict';
 import { nodeName } from '@holdfast/base';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import type { HistoryEntry } from '@holdfast/cib';
 import {
   ask,
@@ -56,7 +57,8 @@ const MANY = Array.from({ length: 10 }, (_, index) => `r${index}`);
 /** Ends what runs, one after the other; what ran at the same time, each time one of them ended. */
 function endAll(c: Cluster): readonly (readonly string[])[] {
   const seen: (readonly string[])[] = [];
-  while (c.running[0] !== undefined) {
+  const withinLimit = loopLimit('all operations end', 10_000);
+  while (withinLimit() && c.running[0] !== undefined) {
     seen.push(c.running.map(({ what, host }) => `${what} on ${host.name}`));
     endSlow(c, c.running[0].what);
   }

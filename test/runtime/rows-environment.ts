@@ -1,6 +1,6 @@
 /** What an OCF agent is given, and in what kind of process it runs: rows 1 to 4, 27. */
 import assert from 'node:assert/strict';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode, withOwnNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
@@ -84,7 +84,11 @@ async function notify({ client, configure, result, calls }: OneNode): Promise<vo
   await result('told', 'monitor_11000');
   const told = (): readonly AgentCall[] =>
     calls('told').filter(({ action }) => action !== 'meta-data');
-  await until(() => told().length >= 7, 'everybody is told of the promotion');
+  await eventuallyValue(
+    'everybody is told of the promotion',
+    () => told(),
+    (seen) => seen.length >= 7,
+  );
   const all = told();
   assert.deepEqual(all.map(describe), [
     'monitor',

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode, withOwnNode } from './node.ts';
 import { callTool } from './tools.ts';
@@ -40,7 +40,10 @@ export async function failuresOf({ client }: OneNode, id: string): Promise<Attri
 
 async function failureCounted(node: OneNode, id: string, operation: string): Promise<string> {
   const name = `fail-count#${operation}`;
-  await until(async () => name in (await failuresOf(node, id)), `a failure of ${id} is counted`);
+  await eventually(
+    `a failure of ${id} is counted`,
+    async () => name in (await failuresOf(node, id)),
+  );
   const found = await failuresOf(node, id);
   assert.match(found[`last-failure#${operation}`] ?? '', /^\d{10}$/, 'with its time');
   assert.equal(Object.keys(found).length, 2);
@@ -58,7 +61,11 @@ async function failedMonitor(node: OneNode): Promise<void> {
   const failure = await result('sick', 'last_failure_0');
   assert.equal(failure['operation_key'], 'sick_monitor_500');
   assert.equal(await failureCounted(node, 'sick', 'monitor_500'), '1');
-  await until(() => calls('sick', 'stop').length === 1, 'it is stopped');
+  await eventuallyValue(
+    'it is stopped',
+    () => calls('sick', 'stop'),
+    (seen) => seen.length === 1,
+  );
   const now = (await history('sick')).find(({ id }) => id === 'sick_monitor_500');
   assert.deepEqual(now, good, 'the success is on record as before');
 }
@@ -156,7 +163,11 @@ async function onDemand(node: OneNode): Promise<void> {
   const failure = await result('victim', 'last_failure_0');
   assert.equal(failure['exit-reason'], 'Simulated failure');
   assert.equal(await failureCounted(node, 'victim', 'asyncmon_0'), '1');
-  await until(() => calls('victim', 'start').length === 2, 'it was started anew');
+  await eventuallyValue(
+    'it was started anew',
+    () => calls('victim', 'start'),
+    (seen) => seen.length === 2,
+  );
   assert.equal(calls('victim', 'stop').length, 1);
   const check = await callTool(root, 'crm_resource -r victim --force-check');
   const words = 'Operation force-check for victim (ocf:test:rec) returned 0 (ok)\n';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { md5 } from '@holdfast/base';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
@@ -66,8 +66,11 @@ async function changed({ configure, result, calls }: OneNode): Promise<void> {
   await configure('moved', primitive('moved', { p1: 'old' }));
   const first = await result('moved', 'last_0', 'start');
   await configure('moved', primitive('moved', { p1: 'new' }));
-  let last = first;
-  while (last['op-digest'] === first['op-digest']) last = await result('moved', 'last_0', 'start');
+  await eventuallyValue(
+    'it starts with the new parameters',
+    () => result('moved', 'last_0', 'start'),
+    (last) => last['op-digest'] !== first['op-digest'],
+  );
   const own = calls('moved').filter(({ action }) => action !== 'monitor');
   assert.deepEqual(
     own.map(({ action, env }) => `${action} ${env['OCF_RESKEY_p1'] ?? ''}`),
@@ -79,10 +82,10 @@ async function reloaded({ configure, result, calls }: OneNode): Promise<void> {
   const configureBoth = async (p1: string, p2: string): Promise<void> => {
     await configure('soft', primitive('soft', { p1, p2 }, { ops: [[MONITOR]] }));
     const digest = md5(` <parameters p1="${p1}" p2="${p2}"/>\n`);
-    await until(async () => {
+    await eventually(`it runs with ${p1} and ${p2}`, async () => {
       const { 'op-digest': known } = await result('soft', 'last_0', 'start');
-      return known === digest;
-    }, `it runs with ${p1} and ${p2}`);
+      return known === digest || known;
+    });
   };
   await configureBoth('a', 'a');
   const start = await result('soft', 'last_0', 'start');
@@ -90,7 +93,11 @@ async function reloaded({ configure, result, calls }: OneNode): Promise<void> {
   await configureBoth('a', 'b');
   const isMonitored = ({ env }: AgentCall): boolean =>
     env['OCF_RESKEY_CRM_meta_interval'] !== undefined && env['OCF_RESKEY_p2'] === 'b';
-  await until(() => calls('soft', 'monitor').some(isMonitored), 'its monitor has the new one, too');
+  await eventuallyValue(
+    'its monitor has the new one, too',
+    () => calls('soft', 'monitor'),
+    (seen) => seen.some(isMonitored),
+  );
   await configureBoth('b', 'b');
   const own = calls('soft').filter(({ action }) => !/^(monitor|meta-data)$/.test(action));
   assert.deepEqual(

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type HistoryRecord, type OneNode, primitive, withNode, withOwnNode } from './node.ts';
 
@@ -63,14 +63,18 @@ async function changes(node: OneNode): Promise<void> {
   tell(1);
   const bad = await failedMonitor(node, 'seesaw');
   const seen = calls('seesaw').length;
-  await until(() => calls('seesaw').length > seen + 5, 'it failed more often');
+  await eventuallyValue(
+    'it failed more often',
+    () => calls('seesaw'),
+    (all) => all.length > seen + 5,
+  );
   const again = (await history('seesaw')).find(({ id }) => id === 'seesaw_last_failure_0');
   assert.deepEqual(again, bad, 'the same failure is no news');
   tell(0);
-  await until(async () => {
+  await eventually('it is well again', async () => {
     const now = await result('seesaw', 'monitor_200');
-    return now['last-rc-change'] !== good['last-rc-change'];
-  }, 'it is well again');
+    return now['last-rc-change'] !== good['last-rc-change'] || now;
+  });
   const last = await result('seesaw', 'monitor_200');
   assert.ok(Number(last['last-rc-change']) >= Number(bad['last-rc-change']));
 }
@@ -78,10 +82,10 @@ async function changes(node: OneNode): Promise<void> {
 /** A probe that found it running is on record there before. */
 async function failedMonitor({ history }: OneNode, id: string): Promise<HistoryRecord> {
   let found: HistoryRecord | undefined;
-  await until(async () => {
+  await eventually(`the monitor of ${id} has failed`, async () => {
     found = (await history(id)).find((each) => each['id'] === `${id}_last_failure_0`);
     return found !== undefined && found['interval'] !== '0';
-  }, `the monitor of ${id} has failed`);
+  });
   return found ?? {};
 }
 
@@ -94,17 +98,17 @@ async function lateMonitor(node: OneNode): Promise<void> {
   const op = { ...MONITOR, 'start-delay': '6min' };
   await node.configure('late', primitive('late', {}, { ops: [[op]] }));
   await node.result('late', 'last_0', 'start');
-  await until(() => isIdle(node), 'the transition is complete');
+  await eventually('the transition is complete', () => isIdle(node));
 }
 
 async function removed({ configure, result, history }: OneNode): Promise<void> {
   await configure('less', primitive('less', {}, { ops: [[MONITOR]] }));
   await result('less', 'monitor_10000');
   await configure('less', primitive('less'));
-  await until(async () => {
+  await eventually('its monitor has left the record', async () => {
     const entries = await history('less');
-    return !entries.some(({ id }) => id === 'less_monitor_10000');
-  }, 'its monitor has left the record');
+    return !entries.some(({ id }) => id === 'less_monitor_10000') || entries;
+  });
 }
 
 async function removedAfterFailure(node: OneNode): Promise<void> {
@@ -114,12 +118,12 @@ async function removedAfterFailure(node: OneNode): Promise<void> {
   const meta = { 'is-managed': 'false' };
   await configure('worse', primitive('worse', parameters, { ops: [[MONITOR]], meta }));
   await failedMonitor(node, 'worse');
-  await until(() => isIdle(node), 'the failure was looked at');
+  await eventually('the failure was looked at', () => isIdle(node));
   await configure('worse', primitive('worse', parameters, { meta }));
   const seen = node.log().length;
   await configure('next', primitive('next'));
   await result('next', 'last_0', 'start');
-  await until(() => isIdle(node), 'the transition is complete');
+  await eventually('the transition is complete', () => isIdle(node));
   assert.doesNotMatch(node.log().slice(seen), /"level":"error"/);
   const ids = (await history('worse')).map(({ id }) => id);
   assert.ok(ids.includes('worse_last_failure_0'));
@@ -133,19 +137,23 @@ async function underWay({ configure, result, history }: OneNode): Promise<void> 
 }
 
 async function seenUnderWay(history: OneNode['history'], id: string): Promise<void> {
-  await until(async () => {
+  await eventually(`the start of ${id} is on record while it runs`, async () => {
     const entry = (await history(id)).find((each) => each['id'] === `${id}_last_0`);
     if (entry?.['operation'] !== 'start') return false;
     const { 'rc-code': rc, 'op-status': status, 'call-id': call } = entry;
     assert.deepEqual([rc, status, call], ['193', '-1', '-1']);
     return true;
-  }, `the start of ${id} is on record while it runs`);
+  });
 }
 
 async function notRecorded({ configure, calls, history, result }: OneNode): Promise<void> {
   const op = { name: 'start', 'record-pending': 'false' };
   await configure('quiet', primitive('quiet', { on_start: 'sleep 2' }, { ops: [[op]] }));
-  await until(() => calls('quiet', 'start').length > 0, 'quiet is being started');
+  await eventuallyValue(
+    'quiet is being started',
+    () => calls('quiet', 'start'),
+    (seen) => seen.length > 0,
+  );
   const shown = (await history('quiet')).map(({ operation }) => operation);
   assert.deepEqual(shown, ['monitor'], 'only the probe is on record');
   await result('quiet', 'last_0', 'start');

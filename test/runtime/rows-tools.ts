@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { until } from '@holdfast/daemon/test/support/daemons.js';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode } from './node.ts';
 
@@ -64,7 +64,11 @@ async function promoted(node: OneNode): Promise<void> {
 async function handler(node: OneNode): Promise<void> {
   const meta = { 'target-role': 'Stopped' };
   await node.configure('disk', clone('disks', primitive('disk', {}, { meta })));
-  await until(() => node.calls('disk', 'monitor').length > 0, 'it was looked for');
+  await eventuallyValue(
+    'it was looked for',
+    () => node.calls('disk', 'monitor'),
+    (seen) => seen.length > 0,
+  );
   const id = 'drbd-fence-by-handler-r0-disks';
   const other = `<expression attribute="#uname" operation="ne" value="haone" id="${id}-e"/>`;
   const rule = `<rule role="Promoted" score="-INFINITY" id="${id}-rule">${other}</rule>`;

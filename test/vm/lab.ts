@@ -18,9 +18,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { SHARED } from '@holdfast/base/test/needs.js';
-import { type Ended, MACHINE_NAMES, type MachineName, until } from '../agents-debian/machines.ts';
+import { type Ended, MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
 
 const SCRIPTS = 'lab/fence';
 /** The scripts' network: the host has the last address of it, and with it the BMCs. */
@@ -57,12 +57,7 @@ export function untilSeen(
   ask: () => Promise<boolean | string>,
   limitMs = PATIENCE_MS,
 ): Promise<void> {
-  const askAndRest = async (): Promise<boolean | string> => {
-    const answer = await ask();
-    if (answer !== true) await sleep(POLL_MS);
-    return answer;
-  };
-  return until(what, askAndRest, limitMs);
+  return eventually(what, ask, { timeoutMs: limitMs, intervalMs: POLL_MS });
 }
 
 export class VirtualLab {

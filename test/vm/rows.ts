@@ -1,7 +1,13 @@
 /** What a pair is for, acted out one after the other: each row leaves a pair that is whole again. */
 import assert from 'node:assert/strict';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
-import { MACHINE_NAMES, type MachineName, otherMachine, until } from '../agents-debian/machines.ts';
+import {
+  MACHINE_WAIT,
+  MACHINE_NAMES,
+  type MachineName,
+  otherMachine,
+} from '../agents-debian/machines.ts';
 import { type GuidePair, MOUNT_POINT } from './pair.ts';
 import { writeSynced } from './writer.ts';
 
@@ -104,7 +110,12 @@ async function watchdogResets(pair: GuidePair): Promise<void> {
   pair.tell(`stops the daemon of ${passive} with SIGSTOP`);
   const from = performance.now();
   await lab.must(passive, 'kill -STOP "$(systemctl show -p MainPID --value holdfast)"');
-  await until(`the watchdog resets ${passive}`, () => lab.watchdogResets(passive) > before);
+  await eventuallyValue(
+    `the watchdog resets ${passive}`,
+    () => lab.watchdogResets(passive),
+    (seen) => seen > before,
+    MACHINE_WAIT,
+  );
   const seconds = (performance.now() - from) / 1000;
   pair.tell(`the watchdog of 30 s has reset ${passive} after ${seconds.toFixed(0)} s`);
   assert.ok(seconds < 45, `it took ${seconds.toFixed(0)} s`);
@@ -147,9 +158,13 @@ async function outdatedStaysBehind(pair: GuidePair): Promise<void> {
   pair.tell("mends DRBD's connection");
   await lab.must(outdated, 'nft delete table inet cut');
   assert.equal(await pair.settled(), active);
-  await until('the constraint is gone after the resynchronisation', async () => {
-    return !(await lab.must(active, 'cibadmin --query --scope constraints')).includes(CONSTRAINT);
-  });
+  await eventually(
+    'the constraint is gone after the resynchronisation',
+    async () => {
+      return !(await lab.must(active, 'cibadmin --query --scope constraints')).includes(CONSTRAINT);
+    },
+    MACHINE_WAIT,
+  );
 }
 
 /** What is in memory alone stays there. */

@@ -1,5 +1,6 @@
 /** A program that writes numbered lines to the replicated disk, each with fsync, until its machine ends. */
-import { type MachineName, until } from '../agents-debian/machines.ts';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { MACHINE_WAIT, type MachineName } from '../agents-debian/machines.ts';
 import { MOUNT_POINT } from './pair.ts';
 import type { VirtualLab } from './lab.ts';
 
@@ -24,7 +25,12 @@ export async function writeSynced(lab: VirtualLab, on: MachineName): Promise<Syn
         Number(n),
       ),
     );
-  await until(`${on} writes to the replicated disk`, () => acknowledged() >= FIRST_LINES);
+  await eventuallyValue(
+    `${on} writes to the replicated disk`,
+    () => acknowledged(),
+    (seen) => seen >= FIRST_LINES,
+    MACHINE_WAIT,
+  );
   return {
     isAllOn: async (name) => {
       const count = acknowledged();

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { type FakeCluster, fakeCluster, type NodeName, RealPair } from './real-pair.js';
@@ -17,18 +18,18 @@ async function untilRecorded(
   cluster: FakeCluster,
   { node, state }: { readonly node: NodeName; readonly state: string },
 ): Promise<void> {
-  const end = performance.now() + LIMIT_MS;
-  for (;;) {
+  const check = async (): Promise<unknown> => {
     const codes = [];
     for (const each of cluster.members)
       codes.push((await pair.ask(cluster, each as NodeName, 'monitor')).reason);
     const found = cluster.host.nodeAttributes.get('postgres-db-data')?.get(node);
-    if (found === state) return;
-    if (performance.now() > end)
-      throw new Error(`${node} is ${found ?? 'not on record'}: ${codes.join('; ')}
-${await pair.diagnostics()}`);
-    await sleep(200);
-  }
+    return found === state || `${found ?? 'no record'}: ${codes.join('; ')}`;
+  };
+  await eventually(`${node} is recorded as ${state}`, check, {
+    timeoutMs: LIMIT_MS,
+    intervalMs: 200,
+    describe: () => pair.diagnostics(),
+  });
 }
 
 function readServerPid(pair: RealPair, node: NodeName): number {

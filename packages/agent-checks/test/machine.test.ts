@@ -8,6 +8,7 @@ import {
   newAgentTest,
   stepAgentTest,
 } from '@holdfast/agent-checks';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 
 const METADATA = `<resource-agent name="web"><parameters/><actions>
@@ -70,7 +71,8 @@ function test(agent: AgentInMemory): AgentTestReport {
     ...{ node: 'here', peers: ['there'] },
   });
   let effects: readonly AgentTestEffect[] = stepAgentTest(state, { kind: 'begin' }, instant(0));
-  for (;;) {
+  const withinLimit = loopLimit('the checks produce a report');
+  for (; ; withinLimit()) {
     const ends: AgentTestCallEnd[] = [];
     for (const effect of effects) {
       if (effect.kind === 'report') return effect.report;

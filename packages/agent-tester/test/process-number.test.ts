@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { createStandaloneRunner } from '@holdfast/runners';
 import t from 'tap';
@@ -31,6 +32,6 @@ void t.test(
     t.ok(existsSync(`/proc/${pid}`), 'another process has it');
     t.same(found(), []);
     other?.end();
-    while (existsSync(`/proc/${pid}`)) await sleep(10);
+    await eventually('the other process exits', () => !existsSync(`/proc/${pid}`));
   },
 );

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Note } from '@holdfast/base';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { findFreePort } from '@holdfast/qdevice/test/support/qnetd-peer.js';
 import { makeClusterCertificate } from '#src/certificate-set.js';
 import { type ArbiterOptions, parseArbiterCommand } from '#src/options.js';
@@ -115,7 +116,11 @@ void t.test('clients that misbehave harm nobody else', async (t) => {
   if (first && !first.socket.destroyed) await happens(first.socket, 'close');
   t.pass('a hundred connections may be silent');
   good.send({ kind: 'echo-request', seq: 7 });
-  while ((await good.receive('echo-reply'))?.seq === 0);
+  await eventuallyValue(
+    'the echo request is answered',
+    () => good.receive('echo-reply'),
+    (reply) => reply?.seq !== 0,
+  );
   t.notOk(good.socket.destroyed, 'the node is still served');
   t.equal(server.status().clusters.length, 1);
   for (const { socket } of [good, long, ...strangers]) socket.destroy();

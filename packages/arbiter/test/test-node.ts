@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
   decodeQdeviceMessage,
   encodeQdeviceMessage,
@@ -53,13 +54,16 @@ export class TestNode {
   async receive<Kind extends QdeviceMessageKind>(
     kind: Kind,
   ): Promise<QdeviceMessageOf<Kind> | undefined> {
-    for (;;) {
-      const index = this.#received.findIndex((message) => message.kind === kind);
-      const [found] = index === -1 ? [] : this.#received.splice(index, 1);
-      if (found) return found as unknown as QdeviceMessageOf<Kind>;
-      if (this.#socket.destroyed) return undefined;
-      await happens(this.#socket, 'news');
-    }
+    const indexOf = (messages: readonly QdeviceMessage[]): number =>
+      messages.findIndex((message) => message.kind === kind);
+    await eventuallyValue(
+      `a message of kind ${kind} arrives`,
+      () => this.#received,
+      (seen) => indexOf(seen) !== -1 || this.#socket.destroyed,
+    );
+    const index = indexOf(this.#received);
+    const [found] = index === -1 ? [] : this.#received.splice(index, 1);
+    return found as unknown as QdeviceMessageOf<Kind> | undefined;
   }
 
   preinit(clusterName: string): Promise<QdeviceMessageOf<'preinit-reply'> | undefined> {
@@ -125,11 +129,14 @@ export class TestNode {
   }
 
   async untilVote(vote: QdeviceVote, ringSeq: number): Promise<void> {
-    for (;;) {
-      const told = await this.receive('vote-info');
-      if (told === undefined) throw new Error('the connection ended before there was a vote');
-      if (told.vote === vote && told.ringId.seq === ringSeq) return;
-    }
+    await eventuallyValue(
+      `the vote for ring ${ringSeq} is ${vote}`,
+      () => this.receive('vote-info'),
+      (info) => {
+        if (info === undefined) throw new Error('the connection ended before there was a vote');
+        return info.vote === vote && info.ringId.seq === ringSeq;
+      },
+    );
   }
 
   #acknowledge(message: QdeviceMessage): void {
@@ -148,10 +155,6 @@ export class TestNode {
         if (this.#isAcknowledging) this.#acknowledge(message.value);
         this.#received.push(message.value);
       }
-      socket.emit('news');
-    });
-    socket.once('close', () => {
-      socket.emit('news');
     });
   }
 }

@@ -4,7 +4,9 @@ import { inspect } from 'node:util';
 
 /** Generous, because a limit only decides how soon a failing test fails. */
 const TIMEOUT_MS = 60_000;
-const INTERVAL_MS = 20;
+/** By default the pause between attempts grows with the time already waited, within these bounds. */
+const INTERVAL_MS_MIN = 5;
+const INTERVAL_MS_MAX = 100;
 const REPORT_LENGTH_MAX = 4000;
 
 export type WaitOptions = {
@@ -34,13 +36,16 @@ export async function eventuallyValue<Value>(
   what: string,
   read: () => Value | Promise<Value>,
   accept: (value: Value) => boolean,
-  { timeoutMs = TIMEOUT_MS, intervalMs = INTERVAL_MS, describe }: WaitOptions = {},
+  { timeoutMs = TIMEOUT_MS, intervalMs, describe }: WaitOptions = {},
 ): Promise<Value> {
-  const deadline = performance.now() + timeoutMs;
+  const startedAt = performance.now();
+  const waitedMs = (): number => performance.now() - startedAt;
+  const pauseMs = (): number =>
+    intervalMs ?? Math.min(INTERVAL_MS_MIN + waitedMs() / 20, INTERVAL_MS_MAX);
   let last: Value | typeof NO_RESULT = NO_RESULT;
-  for (let isFinalAttempt = false; !isFinalAttempt; await sleep(intervalMs)) {
+  for (let isFinalAttempt = false; !isFinalAttempt; await sleep(pauseMs())) {
     // One attempt starts after the deadline, so that a stalled test process does not time out.
-    isFinalAttempt = performance.now() >= deadline;
+    isFinalAttempt = waitedMs() >= timeoutMs;
     const result = await within(timeoutMs, read());
     if (result === NO_RESULT) break;
     if (accept(result)) return result;

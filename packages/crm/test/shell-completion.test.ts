@@ -37,13 +37,13 @@ void t.test('a whole word is followed by a blank, an open one by nothing', { ski
   const environment = { ZDOTDIR: home };
   for (const program of [['bash', '--rcfile', bashrc], ['zsh']] as const) {
     const terminal = openTerminal(t, daemon, { home, program, environment });
-    await terminal.until(/^%/m);
+    await terminal.waitForText(/^%/m);
     for (const [typed, shown] of ROWS) {
       terminal.press(typed, 'Tab', 'x');
       // Blanks at the end of a line say nothing: the x shows where the next word begins.
-      t.match(await terminal.until(/x *$/m), shown, program[0]);
+      t.match(await terminal.waitForText(/x *$/m), shown, program[0]);
       terminal.press('C-u');
-      await terminal.until(/^% *$/m);
+      await terminal.waitForText(/^% *$/m);
     }
   }
 });

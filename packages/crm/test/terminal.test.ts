@@ -23,7 +23,7 @@ void t.test('Tab completes commands, ids, agents and parameters', { skip }, asyn
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], 'primitive web Dummy\nprimitive worker Dummy\n');
   const terminal = openTerminal(t, daemon, { home: home(t), columns: 60 });
-  await terminal.until(`${PROMPT}#`);
+  await terminal.waitForText(`${PROMPT}#`);
   // A person is slower than a paste, in which a Tab is a blank.
   for (const [typed, shown] of [
     ['resou', 'resource'],
@@ -31,40 +31,40 @@ void t.test('Tab completes commands, ids, agents and parameters', { skip }, asyn
     ['we', 'resource stop web'],
   ] as const) {
     terminal.press(typed);
-    await terminal.until(typed);
+    await terminal.waitForText(typed);
     terminal.press('Tab');
-    await terminal.until(`${PROMPT}# ${shown}`);
+    await terminal.waitForText(`${PROMPT}# ${shown}`);
   }
   terminal.press('C-c');
-  await terminal.until('^C');
+  await terminal.waitForText('^C');
   t.equal(daemon.epoch, 2, 'what was typed is dropped');
   terminal.press('configure primitive ip ocf:heartbeat:IPa');
-  await terminal.until('IPa');
+  await terminal.waitForText('IPa');
   terminal.press('Tab');
-  await terminal.until('IPaddr2');
+  await terminal.waitForText('IPaddr2');
   terminal.press('params ');
-  await terminal.until('params');
+  await terminal.waitForText('params');
   terminal.press('Tab');
   terminal.press('Tab');
-  const listed = await terminal.until('ip=');
+  const listed = await terminal.waitForText('ip=');
   t.match(listed, /^ip= +\(required\) about ip$/m, 'parameters come with their help');
   t.match(listed, /^nic= +about nic$/m);
   terminal.press('ip=192.0.2.9 meta is-managed=');
-  await terminal.until('is-managed=');
+  await terminal.waitForText('is-managed=');
   terminal.press('Tab');
   terminal.press('Tab');
-  await terminal.until(/is-managed=false +is-managed=true/);
+  await terminal.waitForText(/is-managed=false +is-managed=true/);
 });
 
 void t.test('a pasted block is one command where it says so', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const terminal = openTerminal(t, daemon, { home: home(t), words: ['configure'] });
-  await terminal.until(`${PROMPT}configure#`);
+  await terminal.waitForText(`${PROMPT}configure#`);
   terminal.paste(
     'primitive ip IPaddr2 \\\n\tparams ip=192.0.2.9 \\\n\tmeta is-managed=false\nprimitive d Dummy\ncommit\n',
   );
   terminal.press('quit', 'Enter');
-  await terminal.until('ended with');
+  await terminal.waitForText('ended with');
   t.match(JSON.stringify(findCrmObject(daemon.cib, 'ip')), /192\.0\.2\.9.*is-managed/);
   t.ok(findCrmObject(daemon.cib, 'd'));
 });
@@ -72,22 +72,22 @@ void t.test('a pasted block is one command where it says so', { skip }, async (t
 void t.test('changes are committed only by who says so', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const terminal = openTerminal(t, daemon, { home: home(t), words: ['configure'] });
-  await terminal.until(`${PROMPT}configure#`);
+  await terminal.waitForText(`${PROMPT}configure#`);
   terminal.press('primitive a Dummy', 'Enter');
-  await terminal.until(/Dummy\s+\S+configure#/);
+  await terminal.waitForText(/Dummy\s+\S+configure#/);
   terminal.press('half a line', 'C-c');
-  await terminal.until('half a line^C');
+  await terminal.waitForText('half a line^C');
   terminal.press('C-d');
-  await terminal.until('Commit the changes?');
+  await terminal.waitForText('Commit the changes?');
   terminal.press('c', 'Enter');
-  await terminal.until(/ancel: c\s+\S+configure#/);
+  await terminal.waitForText(/ancel: c\s+\S+configure#/);
   t.notOk(findCrmObject(daemon.cib, 'a'), 'neither Ctrl-C nor Ctrl-D commits');
   terminal.press('show a', 'Enter');
-  await terminal.until('primitive a ');
+  await terminal.waitForText('primitive a ');
   terminal.press('quit', 'Enter');
-  await terminal.until(/(Commit the changes[^]*){2}/);
+  await terminal.waitForText(/(Commit the changes[^]*){2}/);
   terminal.press('no', 'Enter');
-  await terminal.until('ended with');
+  await terminal.waitForText('ended with');
   t.notOk(findCrmObject(daemon.cib, 'a'));
 });
 
@@ -95,18 +95,18 @@ void t.test('the history outlives the shell, without secrets', { skip }, async (
   const daemon = await fakeDaemon(t);
   const folder = home(t);
   const first = openTerminal(t, daemon, { home: folder });
-  await first.until(`${PROMPT}#`);
+  await first.waitForText(`${PROMPT}#`);
   first.press('help \\', 'Enter', 'cluster', 'Enter');
-  await first.until('Commands:');
+  await first.waitForText('Commands:');
   first.press('resource param f set passwd hidden', 'Enter', 'quit', 'Enter');
-  await first.until('ended with');
+  await first.waitForText('ended with');
   const path = join(folder, 'crm/history');
   t.equal(readFileSync(path, 'utf8'), 'help  cluster\nquit\n');
   t.equal(statSync(path).mode & 0o777, 0o600);
   const second = openTerminal(t, daemon, { home: folder });
-  await second.until(`${PROMPT}#`);
+  await second.waitForText(`${PROMPT}#`);
   second.press('Up', 'Up');
-  await second.until(`${PROMPT}# help  cluster`);
+  await second.waitForText(`${PROMPT}# help  cluster`);
 });
 
 void t.test('colors are for terminals', { skip }, async (t) => {
@@ -117,9 +117,9 @@ void t.test('colors are for terminals', { skip }, async (t) => {
     [[], { NO_COLOR: '1' }, false],
   ] as const) {
     const terminal = openTerminal(t, daemon, { home: home(t), words, environment });
-    await terminal.until(`${PROMPT}#`);
+    await terminal.waitForText(`${PROMPT}#`);
     terminal.press('nothing', 'Enter');
-    await terminal.until('no command');
+    await terminal.waitForText('no command');
     const what = JSON.stringify([words, environment]);
     t.equal(terminal.screen(true).includes('\x1b[31mERROR:'), isColored, what);
   }
@@ -132,7 +132,7 @@ void t.test('a status fits 60 columns, and is as it is in a pipe', { skip }, asy
   const warning = 'no fence device is in use: both nodes may start the same resources at once';
   daemon.status = { ...daemon.status, warnings: [warning] };
   const terminal = openTerminal(t, daemon, { home: home(t), words: ['status'], columns: 60 });
-  const shown = await terminal.until('ended with 0');
+  const shown = await terminal.waitForText('ended with 0');
   t.match(shown, '\n  * no fence device is in use: both nodes may start the same\n    resources');
   t.equal(
     shown.split('\n').find((line) => line.length > 60),
@@ -148,19 +148,19 @@ void t.test(
     const daemon = await fakeDaemon(t);
     await crm(daemon, ['configure'], 'primitive old Dummy meta target-role=Stopped\n');
     const terminal = openTerminal(t, daemon, { home: home(t), columns: 60 });
-    await terminal.until(`${PROMPT}#`);
+    await terminal.waitForText(`${PROMPT}#`);
     terminal.press('status live -i 1', 'Enter');
-    await terminal.until('No active resources');
+    await terminal.waitForText('No active resources');
     terminal.press('r');
-    await terminal.until('Stopped (disabled)');
+    await terminal.waitForText('Stopped (disabled)');
     daemon.status = { ...daemon.status, warnings: [`somebody ${'really '.repeat(7)}has to look`] };
-    await terminal.until(/\n +really has to look/);
+    await terminal.waitForText(/\n +really has to look/);
     terminal.resize(100);
-    await terminal.until(/somebody (really ){7}has to look/);
+    await terminal.waitForText(/somebody (really ){7}has to look/);
     terminal.press('q');
-    const after = await terminal.until(/live -i 1 *\n\S+#\s*$/);
+    const after = await terminal.waitForText(/live -i 1 *\n\S+#\s*$/);
     t.notMatch(after, 'Node List', 'what was there before comes back');
     terminal.press('quit', 'Enter');
-    await terminal.until('ended with 0');
+    await terminal.waitForText('ended with 0');
   },
 );

@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { type Client, connect } from '@holdfast/ipc';
@@ -23,7 +24,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -84,10 +84,10 @@ async function startNode(t: Test, path?: string): Promise<Node> {
   t.teardown(() => {
     client.close();
   });
-  await until(async () => {
+  await eventually('it has a quorum', async () => {
     const answer = await client.call('cluster.status', {});
-    return answer.ok && answer.value.quorum.quorate && answer.value.dc !== null;
-  }, 'it has a quorum');
+    return (answer.ok && answer.value.quorum.quorate && answer.value.dc !== null) || answer;
+  });
   return {
     root,
     client,
@@ -173,7 +173,7 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await crm('configure property enable-acl=true'), { code: 0 });
   const socket = join(root, `run/holdfast/holdfast-${ANN}.sock`);
   // It is there a moment before it is hers.
-  await until(() => existsSync(socket) && statSync(socket).uid === ANN, 'ann has a socket');
+  await eventually('ann has a socket', () => existsSync(socket) && statSync(socket).uid === ANN);
   t.match(statSync(socket), { uid: ANN, mode: 0o140600 });
 
   t.match(await crm('resource start web', ann), { code: 0 });
@@ -186,9 +186,10 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await crm('configure delete db', ann), { code: 77, err: /remove <primitive id="db"/ });
   t.match(await crm('-F fence confirm haone', ann), { code: 77, err: /right to write \/cib/ });
   t.match(await crm('node standby', ann), { code: 77, err: /no access rule/ });
-  await until(
-    async () => (await crm('explain commit', ann)).out.includes('standby'),
+  await eventuallyValue(
     'it is on record',
+    async () => (await crm('explain commit', ann)).out,
+    (seen) => seen.includes('standby'),
   );
   t.match(await crm('explain commit', ann), {
     code: 0,
@@ -223,6 +224,6 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await crm('configure delete ann'), { code: 0 });
   t.match(await crm('status', ann), { code: 77, err: /no rule lets you see anything/ }, 'at once');
   t.match(await crm('configure property enable-acl=false'), { code: 0 });
-  await until(() => !existsSync(socket), 'her socket is gone');
+  await eventually('her socket is gone', () => !existsSync(socket));
   t.match(await crm('status', ann), { code: 0 }, 'she may look as before');
 });

@@ -9,7 +9,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { emptyCib, encodeCibFile, PREPARED_CIB_FILES, withAttributes } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import { CheckpointThrottle } from '#src/checkpoint-throttle.js';
@@ -133,14 +134,19 @@ async function floodedDisk(t: Test) {
   };
   await disk.carryOut({ kind: 'disk-store', token: 0, text: textOf(0) });
   let last = 0;
-  while (cibText(folder) === textOf(last)) await change((last += 1));
+  const withinLimit = loopLimit('a rename is deferred', 1000);
+  while (withinLimit() && cibText(folder) === textOf(last)) await change((last += 1));
   return { folder, disk, notes, last, prepare, change };
 }
 
 void t.test('the last change of a flood becomes cib.xml and a version by itself', async (t) => {
   const { folder, disk, last } = await floodedDisk(t);
   t.equal(last, 101);
-  while ((await disk.versions.find(String(last))).length === 0) await sleep(20);
+  await eventuallyValue(
+    'the last change is a version',
+    () => disk.versions.find(String(last)),
+    (found) => found.length > 0,
+  );
   t.equal(cibText(folder), textOf(last));
   t.same(preparedFiles(folder), []);
 });
@@ -165,7 +171,11 @@ void t.test('a late rename does not show that a disk takes writes again', async 
   const [free = ''] = PREPARED_CIB_FILES.filter((name) => !existsSync(join(folder, name)));
   mkdirSync(join(folder, free));
   t.match(await prepare(last + 1), 'EISDIR');
-  while (cibText(folder) !== textOf(last)) await sleep(20);
+  await eventuallyValue(
+    'the last change is renamed',
+    () => cibText(folder),
+    (text) => text === textOf(last),
+  );
   await disk.close();
   t.match(disk.warning, 'cannot write its state');
   t.notMatch(notes.join('\n'), 'can be written again');

@@ -2,6 +2,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 import {
@@ -13,7 +14,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -43,9 +43,10 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
   });
   const isOnRecord = async (text: string): Promise<boolean> =>
     JSON.stringify(await second.call('cib.refusals', {})).includes(text);
-  await until(
-    async () => JSON.stringify(await first.call('cib.query', {})).includes('uname=\\"hatwo'),
+  await eventuallyValue(
     'both are members',
+    async () => JSON.stringify(await first.call('cib.query', {})),
+    (seen) => seen.includes('uname=\\"hatwo'),
   );
   const script =
     'property stonith-enabled=false\nprimitive web ocf:holdfast:dummy\nlocation l web 50: hatwo\n';
@@ -56,7 +57,7 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
     await crm('haone', 'configure', `${device}\ncolocation c inf: web gone\n`),
     'nothing was committed',
   );
-  await until(() => isOnRecord('gone'), 'the other node knows of the refusal');
+  await eventually('the other node knows of the refusal', () => isOnRecord('gone'));
   const byShell = await crm('hatwo', 'explain commit --all');
   t.match(byShell, /^"configure primitive pdu .*" by \S+ on haone was refused at .*\n.*gone/);
   t.notMatch(`${byShell}${logOf(place, 'haone')}`, SECRET);
@@ -70,7 +71,7 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
     user: 'script',
   });
   t.match(sent, { fault: { code: 'invalid', message: SECRET } }, 'the sender is told everything');
-  await until(() => isOnRecord('script'), 'a refusal of the daemon is known there too');
+  await eventually('a refusal of the daemon is known there too', () => isOnRecord('script'));
   t.notOk(await isOnRecord(SECRET), 'a secret that never came into force is not kept');
   t.notMatch(JSON.stringify(await second.call('attribute.query', {})), 'holdfast-report');
 
@@ -78,7 +79,7 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
   renameSync(state, `${state}.away`);
   writeFileSync(state, 'no folder');
   await crm('haone', 'resource stop web');
-  await until(() => isOnRecord('could not store'), 'the node with the bad disk knows');
+  await eventually('the node with the bad disk knows', () => isOnRecord('could not store'));
   t.match(
     await crm('hatwo', 'explain commit'),
     /^"resource stop web" .*\n {2}hatwo could not store .*\n {2}it would be refused again: on hatwo, /,
@@ -89,9 +90,17 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
   );
   rmSync(state);
 
-  await until(() => logOf(place, 'haone').includes('web start on hatwo'), 'web runs on hatwo');
+  await eventuallyValue(
+    'web runs on hatwo',
+    () => logOf(place, 'haone'),
+    (log) => log.includes('web start on hatwo'),
+  );
   await endDaemon(two, 'SIGKILL');
-  await until(() => logOf(place, 'haone').includes('web start on haone'), 'web is recovered');
+  await eventuallyValue(
+    'web is recovered',
+    () => logOf(place, 'haone'),
+    (log) => log.includes('web start on haone'),
+  );
   const { answer, steps } = JSON.parse(await crm('haone', 'explain failover --json')) as {
     answer: string[];
     steps: { name: string; ms: number }[];

@@ -1,6 +1,7 @@
 /** Attributes of a node outlive a daemon that is killed, and neither a goodbye nor the machine. */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import {
   clientOf,
@@ -10,7 +11,6 @@ import {
   removePlace,
   rootOf,
   startDaemon,
-  until,
   writeConf,
 } from './support/daemons.js';
 
@@ -35,7 +35,7 @@ void t.test('a killed daemon leaves its attributes to the next', async (t) => {
   const client = await clientOf(place, 'haone');
   const set = async (name: string, value: string, isPrivate = false): Promise<boolean> =>
     (await client.call('attribute.update', { name, node: 'haone', value, isPrivate, user })).ok;
-  await until(() => set('master-db', '10'), 'it is in a membership');
+  await eventually('it is in a membership', () => set('master-db', '10'));
   t.ok(await set('key', 'hidden', true));
   t.match(await client.call('attribute.update', { pattern: '(', value: '1', user }), {
     ...{ ok: false, fault: { code: 'invalid', message: /no extended regular expression/ } },
@@ -44,19 +44,23 @@ void t.test('a killed daemon leaves its attributes to the next', async (t) => {
   await endDaemon(daemon, 'SIGKILL');
   daemon = startDaemon(place, 'haone');
   const before = { 'master-db': { haone: '10' }, key: { haone: 'hidden' } };
-  await until(async () => JSON.stringify(await values()).includes('hidden'), 'they are back');
+  await eventuallyValue(
+    'they are back',
+    async () => JSON.stringify(await values()),
+    (seen) => seen.includes('hidden'),
+  );
   t.match(await values(), before);
   await endDaemon(daemon, 'SIGKILL');
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace(/"boot":"./, '"boot":"x'));
   daemon = startDaemon(place, 'haone');
   const again = await clientOf(place, 'haone');
-  await until(
-    async () =>
-      (await again.call('attribute.update', { name: 'new', node: 'haone', value: '1', user })).ok,
+  await eventuallyValue(
     'it is in a membership',
+    () => again.call('attribute.update', { name: 'new', node: 'haone', value: '1', user }),
+    (seen) => seen.ok,
   );
   t.same(await values(), { new: { haone: '1' } }, 'the machine was started anew');
   t.match(await again.call('cluster.stop', { user }), { ok: true });
-  await until(() => !existsSync(file), 'it takes them along when it leaves');
+  await eventually('it takes them along when it leaves', () => !existsSync(file));
 });

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t, { type Test } from 'tap';
 import {
   conf,
@@ -11,7 +12,6 @@ import {
   type Place,
   removePlace,
   rootOf,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -37,14 +37,19 @@ void t.test(
       removePlace(place);
     });
     const wanted = `${place.net}.1`;
-    await until(
-      () => logOf(place, 'haone').includes(`has the address ${wanted}: holdfastd waits for it`),
+    await eventuallyValue(
       'it says what it waits for',
+      () => logOf(place, 'haone'),
+      (log) => log.includes(`has the address ${wanted}: holdfastd waits for it`),
     );
     t.equal(child.exitCode, null);
     t.notMatch(logOf(place, 'haone'), /"event":"start"/);
     rmSync(signal);
-    await until(() => logOf(place, 'haone').includes('"event":"start"'), 'it goes on');
+    await eventuallyValue(
+      'it goes on',
+      () => logOf(place, 'haone'),
+      (log) => log.includes('"event":"start"'),
+    );
   },
 );
 
@@ -90,19 +95,28 @@ const LATE = [
 for (const { why, ...host } of LATE) {
   void t.test(`${why}: the daemon waits, says so, and goes on`, { skip }, async (t) => {
     const { child, place, hosts } = startNamed(t, host);
-    await until(
-      () => /holdfast\.test\\" cannot be looked up.*waits for it/.test(logOf(place, 'haone')),
+    await eventuallyValue(
       'it says what it waits for',
+      () => logOf(place, 'haone'),
+      (log) => /holdfast\.test\\" cannot be looked up.*waits for it/.test(log),
     );
     t.equal(child.exitCode, null);
     writeFileSync(hosts, `${place.net}.1 ${NAME}\n`);
-    await until(() => logOf(place, 'haone').includes('"event":"start"'), 'it goes on');
+    await eventuallyValue(
+      'it goes on',
+      () => logOf(place, 'haone'),
+      (log) => log.includes('"event":"start"'),
+    );
     t.equal(logOf(place, 'haone').match(/cannot be looked up/g)?.length, 1, 'said once');
   });
 }
 
 void t.test('a name that does not exist is refused at once', { skip }, async (t) => {
   const { child } = startNamed(t, { network: NETWORK, sources: 'files' });
-  await until(() => child.exitCode !== null, 'it ends');
+  await eventuallyValue(
+    'it ends',
+    () => child.exitCode,
+    (seen) => seen !== null,
+  );
   t.equal(child.exitCode, 78);
 });

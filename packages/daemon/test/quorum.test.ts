@@ -1,4 +1,5 @@
 /** Two real daemons and their votes: an operator's word, another file, and a reload. */
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { type Client } from '@holdfast/ipc';
 import {
@@ -9,7 +10,6 @@ import {
   newPlace,
   removePlace,
   startDaemon,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -32,10 +32,15 @@ void t.test(
       removePlace(place);
     });
     const first = await clientOf(place, 'haone');
-    await until(async () => (await quorumOf(first)).members === 1, 'haone is alone in a ring');
-    await until(
-      async () => (await first.call('quorum.unblock', { user: 'test' })).ok,
+    await eventuallyValue(
+      'haone is alone in a ring',
+      () => quorumOf(first),
+      (seen) => seen.members === 1,
+    );
+    await eventuallyValue(
       'haone takes the word',
+      () => first.call('quorum.unblock', { user: 'test' }),
+      (seen) => seen.ok,
     );
     t.match(await quorumOf(first), { quorate: true, waitingFor: [] });
     const status = await first.call('cluster.status', {});
@@ -48,7 +53,11 @@ void t.test(
     const two = startDaemon(place, 'hatwo');
     t.teardown(() => endDaemon(two, 'SIGKILL'));
     const second = await clientOf(place, 'hatwo');
-    await until(async () => (await quorumOf(second)).quorate, 'hatwo joins the quorate one');
+    await eventuallyValue(
+      'hatwo joins the quorate one',
+      () => quorumOf(second),
+      (seen) => seen.quorate,
+    );
     t.same((await quorumOf(first)).strangers, [{ node: 'hatwo', sections: ['totem'] }]);
     t.same((await quorumOf(second)).strangers, [{ node: 'haone', sections: ['totem'] }]);
 
@@ -91,7 +100,11 @@ void t.test(
     t.match(await second.call('quorum.expect', { votes: 3, user: 'test' }), { ok: true });
     t.match(await quorumOf(first), { expectedVotes: 3, needed: 2, quorate: true });
     await endDaemon(two, 'SIGKILL');
-    await until(async () => !(await quorumOf(first)).quorate, 'a majority is needed now');
+    await eventuallyValue(
+      'a majority is needed now',
+      () => quorumOf(first),
+      (seen) => !seen.quorate,
+    );
     first.close();
     second.close();
   },

@@ -1,4 +1,5 @@
 /** Nodes that come and go, and other times, while the daemons run: one reload, taken by all or by none. */
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import type { Client } from '@holdfast/ipc';
 import {
@@ -10,7 +11,6 @@ import {
   type Place,
   removePlace,
   startDaemon,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -19,6 +19,19 @@ const PAIR = ['haone', 'hatwo'];
 async function members(client: Client): Promise<string> {
   const answer = await client.call('cluster.status', {});
   return answer.ok ? answer.value.ring.members.join() : answer.fault.message;
+}
+
+/** Votes are counted after the ring has formed, and each member applies a reload in its own time. */
+function settledStatus(client: Client, expectedVotes: number): Promise<unknown> {
+  return eventuallyValue(
+    `the votes are counted, ${expectedVotes} expected`,
+    () => client.call('cluster.status', {}),
+    (answer) =>
+      answer.ok &&
+      answer.value.quorum.quorate &&
+      answer.value.quorum.expectedVotes === expectedVotes &&
+      answer.value.quorum.totalVotes === expectedVotes,
+  );
 }
 
 /** The pair's file with a third node, and a longer token time. */
@@ -39,18 +52,24 @@ void t.test('a third node is let in and out again by a reload, without a restart
     removePlace(place);
   });
   const first = await clientOf(place, 'haone');
-  await until(async () => (await members(first)) === 'haone,hatwo', 'the pair is together');
+  await eventuallyValue(
+    'the pair is together',
+    () => members(first),
+    (seen) => seen === 'haone,hatwo',
+  );
+
+  await settledStatus(first, 2);
 
   writeConf(place, 'hathree', withThird(place));
   const third = startDaemon(place, 'hathree');
   t.teardown(() => endDaemon(third, 'SIGKILL'));
   writeConf(place, 'haone', withThird(place));
-  const reload = async (): Promise<unknown> => {
-    for (;;) {
-      const answer = await first.call('corosync.reload', { dry: false, user: 'test' });
-      if (answer.ok || answer.fault.code !== 'not-ready') return answer;
-    }
-  };
+  const reload = (): Promise<unknown> =>
+    eventuallyValue(
+      'the daemon is ready to reload',
+      () => first.call('corosync.reload', { dry: false, user: 'test' }),
+      (answer) => answer.ok || answer.fault.code !== 'not-ready',
+    );
   t.match(await reload(), { ok: false, fault: { message: /hatwo has another totem/ } });
   t.equal(await members(first), 'haone,hatwo', 'none took it over');
 
@@ -66,8 +85,12 @@ void t.test('a third node is let in and out again by a reload, without a restart
       ],
     },
   });
-  await until(async () => (await members(first)) === 'haone,hatwo,hathree', 'the third is let in');
-  t.match(await first.call('cluster.status', {}), {
+  await eventuallyValue(
+    'the third is let in',
+    () => members(first),
+    (seen) => seen === 'haone,hatwo,hathree',
+  );
+  t.match(await settledStatus(first, 3), {
     value: { quorum: { expectedVotes: 3, needed: 2, quorate: true, strangers: [] } },
   });
 
@@ -77,13 +100,18 @@ void t.test('a third node is let in and out again by a reload, without a restart
     fault: { message: /hathree: .* does not list hathree \(nodeid 3\) any more/ },
   });
   await endDaemon(third, 'SIGTERM');
-  await until(async () => (await members(first)) === 'haone,hatwo', 'it has left');
-  pair[0]?.kill('SIGHUP');
-  await until(
-    () => logOf(place, 'hatwo').includes('nodeid 3, ' + place.net + '.3 → (none) is in force'),
-    'SIGHUP asks for the same',
+  await eventuallyValue(
+    'it has left',
+    () => members(first),
+    (seen) => seen === 'haone,hatwo',
   );
-  t.match(await first.call('cluster.status', {}), {
+  pair[0]?.kill('SIGHUP');
+  await eventuallyValue(
+    'SIGHUP asks for the same',
+    () => logOf(place, 'hatwo'),
+    (log) => log.includes('nodeid 3, ' + place.net + '.3 → (none) is in force'),
+  );
+  t.match(await settledStatus(first, 2), {
     value: { quorum: { expectedVotes: 2, flags: ['2Node', 'Quorate', 'WaitForAll'] } },
   });
   first.close();

@@ -3,8 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t, { type Test } from 'tap';
-import { logOf, newPlace, type Place, removePlace, until } from './support/daemons.ts';
+import { logOf, newPlace, type Place, removePlace } from './support/daemons.ts';
 import { cutPower, firedAt, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
 
 const HOLDFAST = fileURLToPath(new URL('../dist/holdfast-main.js', import.meta.url));
@@ -67,7 +68,11 @@ void t.test(
       said: /^0\tha(one|two)\tclear\t\n1\tha(one|two)\tclear\t\n$/,
     });
     t.match(await sbd(disk, 'message', 'hatwo', 'test'), { code: 0 });
-    await until(() => logOf(place, 'hatwo').includes('sbd-test'), 'the test has come');
+    await eventuallyValue(
+      'the test has come',
+      () => logOf(place, 'hatwo'),
+      (log) => log.includes('sbd-test'),
+    );
 
     const since = Date.now();
     const sent = await sbd(disk, 'message', 'haone', 'reset', '--force');
@@ -84,7 +89,11 @@ void t.test(
     t.equal(firedAt(place, 'hatwo'), undefined, 'who can be fenced needs no quorum to live');
     const lostAt = Date.now();
     truncateSync(disk);
-    await until(() => firedAt(place, 'hatwo') !== undefined, 'the other cannot read its slot');
+    await eventuallyValue(
+      'the other cannot read its slot',
+      () => firedAt(place, 'hatwo'),
+      (seen) => seen !== undefined,
+    );
     const late = (firedAt(place, 'hatwo') ?? Infinity) - lostAt;
     t.ok(late <= WATCHDOG_MS + LATE_MS, `reset ${late} ms after its disk was lost`);
   },
@@ -96,12 +105,24 @@ void t.test(
   async (t) => {
     const { place, disk, daemons } = await sharing(t, ['haone']);
     truncateSync(disk, 1024);
-    await until(() => logOf(place, 'haone').includes('slot cannot be read'), 'it notices');
+    await eventuallyValue(
+      'it notices',
+      () => logOf(place, 'haone'),
+      (log) => log.includes('slot cannot be read'),
+    );
     truncateSync(disk, 1024 * 1024);
-    await until(() => logOf(place, 'haone').includes('disk 1 can be read again'), 'and again');
+    await eventuallyValue(
+      'and again',
+      () => logOf(place, 'haone'),
+      (log) => log.includes('disk 1 can be read again'),
+    );
     t.match(await sbd(disk, 'message', 'haone', 'exit'), { code: 0 });
     const [daemon] = daemons;
-    await until(() => daemon?.exitCode === 0, 'it leaves the cluster');
+    await eventuallyValue(
+      'it leaves the cluster',
+      () => daemon?.exitCode,
+      (seen) => seen === 0,
+    );
     t.equal(firedAt(place, 'haone'), undefined);
   },
 );

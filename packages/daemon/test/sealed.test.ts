@@ -2,6 +2,7 @@
 import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomBytes } from 'node:crypto';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import type { Client } from '@holdfast/ipc';
 import {
@@ -15,7 +16,6 @@ import {
   rootOf,
   startAndFail,
   startDaemon,
-  until,
   writeConf,
 } from './support/daemons.js';
 
@@ -66,7 +66,11 @@ void t.test('two sealed daemons are together; one with another key is not let in
     removePlace(place);
   });
   const first = await clientOf(place, 'haone');
-  await until(async () => (await members(first)) === 2, 'two sealed nodes are together');
+  await eventuallyValue(
+    'two sealed nodes are together',
+    () => members(first),
+    (seen) => seen === 2,
+  );
   const status = await first.call('cluster.status', {});
   const warnings = status.ok ? status.value.warnings.join('\n') : '';
   t.match(
@@ -95,20 +99,33 @@ void t.test('two sealed daemons are together; one with another key is not let in
     t.notMatch(logOf(place, name), /key-active/);
     writeKey(place, name, next);
     child.kill('SIGHUP');
-    await until(() => logOf(place, name).includes('"event":"key-loaded"'), `${name} has both keys`);
+    await eventuallyValue(
+      `${name} has both keys`,
+      () => logOf(place, name),
+      (log) => log.includes('"event":"key-loaded"'),
+    );
   }
   for (const name of ['haone', 'hatwo'])
-    await until(() => logOf(place, name).includes('"event":"key-retired"'), `${name} has moved on`);
+    await eventuallyValue(
+      `${name} has moved on`,
+      () => logOf(place, name),
+      (log) => log.includes('"event":"key-retired"'),
+    );
   t.equal(await members(first), 2, 'the keys changed, and nobody left');
   writeConf(place, 'haone', text.replace('nodeid: 2', 'nodeid: 3'));
   one.kill('SIGHUP');
-  await until(
-    () => logOf(place, 'haone').includes('nothing is changed'),
+  await eventuallyValue(
     'a bad reload is refused',
+    () => logOf(place, 'haone'),
+    (log) => log.includes('nothing is changed'),
   );
 
   await endDaemon(two, 'SIGKILL');
-  await until(async () => (await members(first)) === 1, 'the dead one is missed');
+  await eventuallyValue(
+    'the dead one is missed',
+    () => members(first),
+    (seen) => seen === 1,
+  );
   writeKey(place, 'hatwo', randomBytes(256));
   two = startDaemon(place, 'hatwo');
   const counted = async (): Promise<number> => {
@@ -116,7 +133,11 @@ void t.test('two sealed daemons are together; one with another key is not let in
     const counters = now.ok ? now.value.counters : {};
     return (counters['sealing.otherKey'] ?? 0) + (counters['sealing.forged'] ?? 0);
   };
-  await until(async () => (await counted()) > 5, 'its datagrams are dropped and counted');
+  await eventuallyValue(
+    'its datagrams are dropped and counted',
+    () => counted(),
+    (seen) => seen > 5,
+  );
   t.equal(await members(first), 1);
   const second = await clientOf(place, 'hatwo');
   t.equal(await members(second), 1);

@@ -2,6 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 import {
   clientOf,
@@ -41,7 +42,8 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
   await untilItRuns(place, 'haone');
   const client = await clientOf(place, 'haone');
   const commitWait = async (seconds: number): Promise<unknown> => {
-    for (;;) {
+    const withinLimit = loopLimit('the change is based on the current version', 100);
+    for (; ; withinLimit()) {
       const query = await client.call('cib.query', {});
       const { xml, version: base } = query.ok ? query.value : { xml: '', version: '' };
       const wait = `<nvpair id="o-wait" name="stonith-watchdog-timeout" value="${seconds}s"/>`;

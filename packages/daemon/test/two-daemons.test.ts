@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import {
   cibOnDisk,
@@ -15,7 +16,6 @@ import {
   rootOf,
   startDaemon,
   storedCib,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -37,14 +37,15 @@ void t.test(
       const { ring, quorum, dc } = answer.value;
       return { members: ring.members.length, quorate: quorum.quorate, dc };
     };
-    await until(
-      async () => (await status()).quorate && (await status()).dc !== null,
+    await eventually(
       'two nodes are quorate',
+      async () => (await status()).quorate && (await status()).dc !== null,
     );
 
-    await until(
-      () => cibOnDisk(place, 'hatwo').includes('uname="hatwo"'),
+    await eventuallyValue(
       'both are in the configuration',
+      () => cibOnDisk(place, 'hatwo'),
+      (seen) => seen.includes('uname="hatwo"'),
     );
     const set = {
       node: 'haone',
@@ -120,12 +121,20 @@ void t.test(
     const garbage = createSocket('udp4');
     for (let count = 0; count < 200; count += 1)
       garbage.send(Buffer.alloc(count, count), 5405, `${place.net}.1`);
-    await until(async () => (await dropped()) > before + 100, 'garbage is counted');
+    await eventuallyValue(
+      'garbage is counted',
+      () => dropped(),
+      (seen) => seen > before + 100,
+    );
     garbage.close();
     t.equal((await status()).members, 2, 'and costs nothing');
 
     t.equal(await endDaemon(two, 'SIGTERM'), 0, 'a polite end');
-    await until(async () => (await status()).members === 1, 'the other is alone');
+    await eventuallyValue(
+      'the other is alone',
+      () => status(),
+      (seen) => seen.members === 1,
+    );
     t.match(logOf(place, 'haone'), /"event":"goodbye"/);
     t.notMatch(logOf(place, 'haone'), /fence-started/, 'nobody is shot');
 
@@ -133,15 +142,20 @@ void t.test(
     const good = readFileSync(join(folder, 'cib.xml'), 'utf8');
     writeFileSync(join(folder, 'cib.xml'), good.replace('green', 'grown'));
     two = startDaemon(place, 'hatwo');
-    await until(async () => (await status()).members === 2, 'it is back');
+    await eventuallyValue(
+      'it is back',
+      () => status(),
+      (seen) => seen.members === 2,
+    );
     t.ok(
       readdirSync(folder).some((name) => name.startsWith('cib.xml.damaged-')),
       'the damaged file is kept aside',
     );
     t.match(logOf(place, 'hatwo'), /cib\.xml is damaged: its checksum/);
-    await until(
-      () => cibOnDisk(place, 'hatwo').includes('green'),
+    await eventuallyValue(
       'it has the configuration in force again',
+      () => cibOnDisk(place, 'hatwo'),
+      (seen) => seen.includes('green'),
     );
     first.close();
   },

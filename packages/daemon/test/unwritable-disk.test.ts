@@ -1,6 +1,7 @@
 /** Real daemons whose state folder or log cannot be written: they go on, say so, and recover. */
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Client } from '@holdfast/ipc';
 import t from 'tap';
 import {
@@ -15,7 +16,6 @@ import {
   startAndFail,
   startDaemon,
   storedCib,
-  until,
   writeConf,
 } from './support/daemons.ts';
 
@@ -26,12 +26,18 @@ async function warningsOf(client: Client): Promise<string> {
   return answer.ok ? answer.value.warnings.join('\n') : '';
 }
 
-function isQuorateWith(client: Client, members: readonly string[]): () => Promise<boolean> {
+function isQuorateWith(client: Client, members: readonly string[]): () => Promise<unknown> {
   return async () => {
     const answer = await client.call('cluster.status', {});
-    if (!answer.ok) return false;
+    if (!answer.ok) return answer;
     const { ring, quorum, dc } = answer.value;
-    return quorum.quorate && dc !== null && ring.members.join() === members.join();
+    return (
+      (quorum.quorate && dc !== null && ring.members.join() === members.join()) || {
+        ring,
+        quorum,
+        dc,
+      }
+    );
   };
 }
 
@@ -46,8 +52,12 @@ void t.test('a node whose state disk refuses outlives its peer, and recovers', a
   });
   const client = await clientOf(place, 'hatwo');
   const peer = await clientOf(place, 'haone');
-  await until(isQuorateWith(client, ['haone', 'hatwo']), 'both are together');
-  await until(() => cibOnDisk(place, 'hatwo').includes('uname="hatwo"'), 'hatwo has the CIB');
+  await eventually('both are together', isQuorateWith(client, ['haone', 'hatwo']));
+  await eventuallyValue(
+    'hatwo has the CIB',
+    () => cibOnDisk(place, 'hatwo'),
+    (seen) => seen.includes('uname="hatwo"'),
+  );
 
   const state = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
   renameSync(state, `${state}.away`);
@@ -56,25 +66,37 @@ void t.test('a node whose state disk refuses outlives its peer, and recovers', a
   t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
   t.match(await warningsOf(client), /this node cannot write its state/);
   const said = /^hatwo cannot write its state \(.+\): it goes on/m;
-  await until(async () => said.test(await warningsOf(peer)), 'its peer shows it too');
+  await eventuallyValue(
+    'its peer shows it too',
+    () => warningsOf(peer),
+    (seen) => said.test(seen),
+  );
   t.notMatch(await warningsOf(client), said, 'and it says it once');
   rmSync(state);
-  await until(async () => !said.test(await warningsOf(peer)), 'and shows when it is over');
+  await eventuallyValue(
+    'and shows when it is over',
+    () => warningsOf(peer),
+    (seen) => !said.test(seen),
+  );
   renameSync(state, `${state}.second`);
   writeFileSync(state, 'no folder');
   t.match(await client.call('node.attribute', { ...CHANGE, name: 'again' }), { ok: false });
 
   await endDaemon(one, 'SIGKILL');
-  await until(isQuorateWith(client, ['hatwo']), 'hatwo goes on alone');
+  await eventually('hatwo goes on alone', isQuorateWith(client, ['hatwo']));
   t.equal(two.exitCode, null, 'its daemon lives');
   t.match(await client.call('node.attribute', { ...CHANGE, name: 'alone' }), { ok: false });
 
   rmSync(state);
-  await until(async () => {
+  await eventually('changes are taken again', async () => {
     const answer = await client.call('node.attribute', { ...CHANGE, name: 'late' });
-    return answer.ok;
-  }, 'changes are taken again');
-  await until(async () => !/cannot write/.test(await warningsOf(client)), 'all is well again');
+    return answer.ok || answer;
+  });
+  await eventuallyValue(
+    'all is well again',
+    () => warningsOf(client),
+    (seen) => !/cannot write/.test(seen),
+  );
   t.match(storedCib(place, 'hatwo'), /late/, 'the lost folder has everything again');
 });
 
@@ -121,13 +143,21 @@ void t.test('a full log disk loses lines and no node; SIGHUP begins a new file',
   rmSync(log);
   one.kill('SIGHUP');
   const newsIn = (text: string): number => text.split('is unchanged; the key').length - 1;
-  await until(() => newsIn(logOf(place, 'haone')) === 1, 'it writes into a new file');
+  await eventuallyValue(
+    'it writes into a new file',
+    () => newsIn(logOf(place, 'haone')),
+    (seen) => seen === 1,
+  );
   t.match(logOf(place, 'haone'), /"event":"log-lost","msg":"\d+ lines are lost here: ENOSPC/);
   t.notMatch(await warningsOf(client), /the log/);
 
   renameSync(log, `${log}.1`);
   one.kill('SIGHUP');
-  await until(() => newsIn(logOf(place, 'haone')) === 1, 'a new file is begun');
+  await eventuallyValue(
+    'a new file is begun',
+    () => newsIn(logOf(place, 'haone')),
+    (seen) => seen === 1,
+  );
   t.equal(newsIn(readFileSync(`${log}.1`, 'utf8')), 1, 'the one that was moved away is left alone');
   t.equal(one.exitCode, null);
 });

@@ -4,12 +4,13 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fail, instant } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { boot, cluster } from '@holdfast/node/test/support/cluster.js';
 import t, { type Test } from 'tap';
 import { daemonPathsUnder } from '#src/paths.js';
 import type { NodeDriver } from '#src/node-driver.js';
 import { UserSockets } from '#src/user-sockets.js';
-import { until } from './support/daemons.ts';
 
 type Bench = {
   readonly sockets: UserSockets;
@@ -71,7 +72,7 @@ void t.test('a directory of users that hangs keeps no node from starting', async
   const reading = join(run, 'holdfast-read.sock');
   t.notOk(existsSync(reading), 'nobody has answered yet');
   answer();
-  await until(() => existsSync(reading), 'the group has its socket');
+  await eventually('the group has its socket', () => existsSync(reading));
 });
 
 void t.test('a socket that could not be opened is tried again', async (t) => {
@@ -80,19 +81,24 @@ void t.test('a socket that could not be opened is tried again', async (t) => {
   const taken = join(run, 'tools-read.sock');
   mkdirSync(taken);
   answer();
-  await until(() => said.length > 0, 'the failure is in the log');
+  await eventuallyValue(
+    'the failure is in the log',
+    () => said,
+    (seen) => seen.length > 0,
+  );
   t.match(said[0], /^haclient has no socket: /);
   t.notOk(existsSync(join(run, 'holdfast-read.sock')), 'both, or none');
   rmSync(taken, { recursive: true });
   pass(60_000);
-  await until(() => existsSync(taken), 'the group has its socket');
+  await eventually('the group has its socket', () => existsSync(taken));
 });
 
 void t.test('a socket that is just being opened is closed with the others', async (t) => {
   const { sockets, run, answer } = bench(t);
   await sockets.begin();
   answer();
-  while (!existsSync(join(run, 'holdfast-read.sock'))) await nextTurn();
+  const withinLimit = loopLimit('the read-only socket is created');
+  while (withinLimit() && !existsSync(join(run, 'holdfast-read.sock'))) await nextTurn();
   await sockets.close();
   await sleep(200);
   t.notOk(existsSync(join(run, 'tools-read.sock')));

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t, { type Test } from 'tap';
 import {
   clientOf,
@@ -12,7 +13,6 @@ import {
   removePlace,
   rootOf,
   startAndFail,
-  until,
 } from './support/daemons.ts';
 import {
   cutPower,
@@ -55,8 +55,15 @@ async function resetAfter(t: Test, cause: (daemon: ChildProcess) => void): Promi
   t.equal(firedAt(place, 'haone'), undefined, 'fed until then');
   const since = Date.now();
   cause(daemon);
-  await until(() => firedAt(place, 'haone') !== undefined, 'the watchdog fires');
-  await until(() => daemon.exitCode !== null || daemon.signalCode !== null, 'all of it is gone');
+  await eventuallyValue(
+    'the watchdog fires',
+    () => firedAt(place, 'haone'),
+    (seen) => seen !== undefined,
+  );
+  await eventually(
+    'all of it is gone',
+    () => daemon.exitCode !== null || daemon.signalCode !== null,
+  );
   return (firedAt(place, 'haone') ?? 0) - since;
 }
 
@@ -89,12 +96,20 @@ void t.test(
     if (one === undefined || two === undefined) throw new Error('there are three');
     cutPower(one);
     const pair = /members: hatwo, hathree/;
-    await until(() => pair.test(logOf(place, 'hathree')), 'two are left');
+    await eventuallyValue(
+      'two are left',
+      () => logOf(place, 'hathree'),
+      (log) => pair.test(log),
+    );
     await sleep(TIMEOUT_MS);
     t.equal(firedAt(place, 'hathree'), undefined, 'two of three go on');
     cutPower(two);
     const lostAt = Date.now();
-    await until(() => firedAt(place, 'hathree') !== undefined, 'the last one is reset');
+    await eventuallyValue(
+      'the last one is reset',
+      () => firedAt(place, 'hathree'),
+      (seen) => seen !== undefined,
+    );
     const tookMs = (firedAt(place, 'hathree') ?? 0) - lostAt;
     t.ok(tookMs <= RING_MS + TIMEOUT_MS + LATE_MS, `reset after ${tookMs} ms`);
     t.match(logOf(place, 'hathree'), /watchdog-starved.*this partition has no quorum/);
@@ -113,15 +128,19 @@ void t.test('a clean stop never fires; a stand-in is named', { buffered: true },
   const client = await clientOf(place, 'haone');
   const status = await client.call('cluster.status', {});
   // The daemon itself may just be writing its node into the configuration.
-  const replaceWait = async (seconds: number): Promise<unknown> => {
-    for (;;) {
+  const replaceWait = (seconds: number): Promise<unknown> => {
+    const replace = async () => {
       const query = await client.call('cib.query', {});
       const { xml, version } = query.ok ? query.value : { xml: '', version: '' };
       const wait = `<nvpair id="o-wait" name="stonith-watchdog-timeout" value="${seconds}s"/>`;
       const change = xml.replace(/<nvpair id="o-stonith".*?\/>/, wait);
-      const answer = await client.call('cib.replace', { base: version, xml: change, user: 'test' });
-      if (answer.ok || answer.fault.code !== 'stale') return answer;
-    }
+      return client.call('cib.replace', { base: version, xml: change, user: 'test' });
+    };
+    return eventuallyValue(
+      'the change is based on the current version',
+      replace,
+      (answer) => answer.ok || answer.fault.code !== 'stale',
+    );
   };
   t.match(await replaceWait(5), {
     fault: { message: /^stonith-watchdog-timeout is 5s and the watchdog's timeout 3s: .*least 6s/ },

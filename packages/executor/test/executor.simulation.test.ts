@@ -17,6 +17,7 @@ import {
   prng,
   resourceId,
 } from '@holdfast/base';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import type { ExecutorEffect, ExecutorInput, Operation } from '@holdfast/executor';
 import { executorDeadline, executor, stepExecutor } from '@holdfast/executor';
 import t from 'tap';
@@ -83,7 +84,8 @@ function simulate(seed: number): World {
     const input = { kind: 'cancel', intervalMs: milliseconds(intervalMs), ...cancel } as const;
     world.pending.push({ at: ACTIVE_MS + 1, input });
   }
-  for (;;) {
+  const withinLimit = loopLimit('the executor becomes idle');
+  for (; ; withinLimit()) {
     const next = takeNext(world.pending, executorDeadline(state));
     if (next === undefined) break;
     assert(next.at < LIMIT_MS, 'it comes to rest');

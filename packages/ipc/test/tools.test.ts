@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { serveToolSocket, type ToolSocketHandler } from '@holdfast/ipc';
 import t, { type Test } from 'tap';
 
@@ -158,14 +159,14 @@ for (const client of CLIENTS) {
         // It has ended, as it should.
       }
     });
-    const until = async (isDone: () => boolean): Promise<void> => {
-      for (let tries = 0; tries < 200 && !isDone(); tries += 1)
-        await new Promise((resolve) => setTimeout(resolve, 50));
-    };
-    await until(() => calls >= 3);
+    await eventuallyValue(
+      'the tool is called three times',
+      () => calls,
+      (seen) => seen >= 3,
+    );
     t.ok(calls >= 3, 'it was called again');
     process.kill(pid, 'SIGTERM');
-    await until(() => !existsSync(join(root, 'pid')));
+    await eventually('the PID file is removed', () => !existsSync(join(root, 'pid')));
     t.notOk(existsSync(join(root, 'pid')), 'its file is gone with it');
   });
 }

@@ -3,11 +3,12 @@ import { spawn } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { findLabProcesses } from '@holdfast/lab';
 import t from 'tap';
 import { runAgent, SBIN } from './bench.ts';
 import { type BmcBench, bmcBench, PORT, story } from './bmc-bench.ts';
-import { COMPUTER, until } from './lab.ts';
+import { COMPUTER } from './lab.ts';
 import type { Ran } from './peers.ts';
 
 type Act = (given: Readonly<Record<string, string>>) => Promise<Ran>;
@@ -32,7 +33,11 @@ void t.test('fences a machine: off is off', async (t) => {
   t.teardown(made.close);
   const act = actOn(made);
   const alive = (): number => findLabProcesses(made.lab.machine('haone').mark).length;
-  await until('it runs', () => alive() === 2);
+  await eventuallyValue(
+    'it runs',
+    () => alive(),
+    (seen) => seen === 2,
+  );
   t.same(await act({ action: 'status' }), { code: 0, out: 'Status: ON\n' });
   t.same(await act({ action: 'off' }), { code: 0, out: 'Success: it is off\n' });
   t.equal(alive(), 0, 'nobody of it is left when success is said');
@@ -136,7 +141,11 @@ void t.test('what is wrong is told apart, and is never "off"', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   for (const { why, given, out } of WRONG) {
     t.match(await act({ action: 'off', ...given }), { code: 1, out }, why);
     t.equal(made.power(), 'on', `${why}: nothing is switched`);
@@ -149,7 +158,11 @@ void t.test('what the BMC does wrong is no "off"', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   const off = { action: 'off', power_timeout: '700ms' };
   const rows: readonly [string, Record<string, unknown>, RegExp][] = [
     ['acknowledges and does nothing', { lie: true }, /machine is not proven off .* says it is on/],
@@ -177,7 +190,11 @@ void t.test('a lost answer is decided by the question that follows', async (t) =
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   made.bank.plant({ loseAnswers: 1, duplicate: true });
   const lost = await act({ action: 'off', ipmi_repeat: '5s', shell_timeout: '300ms' });
   t.match(lost, { code: 0, out: /may have been carried out; its status will tell/ });
@@ -198,7 +215,11 @@ void t.test('a BMC that died with its machine proves nothing', async (t) => {
   const made = await bmcBench({}, {}, [pdu]);
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   await made.lab.bank('pdu').switch(1, 'off');
   for (const action of ['off', 'status', 'monitor', 'reboot']) {
     t.match(await act({ action }), { code: 1, out: /no answer from BMC/ }, action);
@@ -209,7 +230,11 @@ void t.test('one session only: two agents at once both come to their answer', as
   const made = await bmcBench({ sessions: 1 });
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   const patient = { login_timeout: '10s' };
   const both = await Promise.all([
     act({ action: 'off', ...patient }),
@@ -260,7 +285,11 @@ void t.test(
       `action=off\nip=${made.address}\nipport=${PORT}\npassword=${password}\nkg=${kg}\n`,
     );
     const said = Promise.all([text(child.stdout), text(child.stderr)]);
-    await until('it has asked', () => /main\.js/.test(commandLine(String(child.pid))));
+    await eventuallyValue(
+      'it has asked',
+      () => commandLine(String(child.pid)),
+      (seen) => /main\.js/.test(seen),
+    );
     await new Promise((resolve) => setTimeout(resolve, 300));
     const seen = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
     t.ok(seen.includes(String(child.pid)), 'it runs');
@@ -294,7 +323,11 @@ void t.test('a BMC that is busy is asked again', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   made.bank.plant({ nodeBusy: 1 });
   t.match(await act({ action: 'status' }), { code: 0 }, 'busy for the privilege');
   made.bank.plant({ nodeBusy: 3 });
@@ -309,7 +342,11 @@ void t.test('a wrong checksum below a right signature is no reason not to listen
   const made = await bmcBench({ badChecksum: true });
   t.teardown(made.close);
   const act = actOn(made);
-  await until('it runs', () => made.power() === 'on');
+  await eventuallyValue(
+    'it runs',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
   for (const cipher of ['3', '17']) {
     t.match(await act({ action: 'off', cipher }), { code: 0 }, `suite ${cipher}`);
     t.match(await act({ action: 'on', cipher }), { code: 0 }, `suite ${cipher}`);

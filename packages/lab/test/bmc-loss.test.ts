@@ -2,6 +2,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { type Prng, prng } from '@holdfast/base';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
   chassisPowerCommand,
   readChassisStatus,
@@ -11,7 +12,6 @@ import {
 } from '@holdfast/ipmi';
 import t from 'tap';
 import { type BmcBench, bmcBench, PORT } from './bmc-bench.ts';
-import { until } from './lab.ts';
 
 type Weather = {
   /** Of a hundred datagrams, so many … */
@@ -102,7 +102,11 @@ for (const suite of [3, 17]) {
   void t.test(`lost, doubled and late datagrams only take time, with suite ${suite}`, async (t) => {
     const made = await bmcBench({ sessions: 64 });
     t.teardown(made.close);
-    await until('it runs', () => made.power() === 'on');
+    await eventuallyValue(
+      'it runs',
+      () => made.power(),
+      (seen) => seen === 'on',
+    );
     const dice = prng(suite);
     const weather = { lost: 25, doubled: 20, late: 30, spoilt: 0 };
     for (let round = 0; round < ROUNDS; round += 1) {
@@ -119,7 +123,11 @@ for (const suite of [3, 17]) {
     async (t) => {
       const made = await bmcBench({ sessions: 64 });
       t.teardown(made.close);
-      await until('it runs', () => made.power() === 'on');
+      await eventuallyValue(
+        'it runs',
+        () => made.power(),
+        (seen) => seen === 'on',
+      );
       const dice = prng(100 + suite);
       const outcomes = new Set<string>();
       for (let round = 0; round < 2 * ROUNDS; round += 1) {

@@ -1,8 +1,8 @@
 /** Other people's clients against our BMC: ipmitool, fence_ipmilan, FreeIPMI's ipmipower. */
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { type BmcBench, bmcBench, PORT, story } from './bmc-bench.ts';
-import { until } from './lab.ts';
 import { type Ran, run } from './peers.ts';
 
 const PATHS = {
@@ -34,7 +34,7 @@ function ipmitool(
 
 async function reaches(made: BmcBench, power: string): Promise<void> {
   const isPending = (): boolean => made.bank.shown()[0]?.isPending === true;
-  await until(`the machine is ${power}`, () => made.power() === power && !isPending());
+  await eventually(`the machine is ${power}`, () => made.power() === power && !isPending());
 }
 
 for (const suite of [3, 17]) {

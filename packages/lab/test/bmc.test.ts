@@ -1,5 +1,6 @@
 /** The simulated BMC, asked by our own sessions: who may do what, how many at once, and every fault. */
 import { ok } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
   IPMI_COMMAND,
   chassisPowerCommand,
@@ -10,7 +11,7 @@ import { findLabProcesses } from '@holdfast/lab';
 import t from 'tap';
 import { bench } from './bench.ts';
 import { type BmcBench, bmcBench, PORT, status, story, talk, USERS } from './bmc-bench.ts';
-import { COMPUTER, until } from './lab.ts';
+import { COMPUTER } from './lab.ts';
 
 function order(made: BmcBench, verb: ChassisPowerVerb, words = {}): Promise<unknown> {
   return talk(made, words, (session) => session.ask(chassisPowerCommand(verb), true));
@@ -20,10 +21,14 @@ void t.test('a machine is switched, and off is said when nobody of it is left', 
   const made = await bmcBench({}, { command: COMPUTER });
   t.teardown(made.close);
   const alive = (): number => findLabProcesses(made.lab.machine('haone').mark).length;
-  await until('it runs', () => alive() === 2);
+  await eventuallyValue(
+    'it runs',
+    () => alive(),
+    (seen) => seen === 2,
+  );
   t.equal(await status(made), 'on');
   t.not(typeof (await order(made, 'off')), 'string', 'acknowledged');
-  await until('the status says off', async () => {
+  await eventually('the status says off', async () => {
     const isOff = (await status(made)) === 'off';
     if (isOff) t.equal(alive(), 0, 'nobody is left');
     return isOff;
@@ -31,11 +36,15 @@ void t.test('a machine is switched, and off is said when nobody of it is left', 
   t.match(await order(made, 'cycle'), /0xd5 \(not in this state\)/, 'nothing to cycle');
   t.match(await order(made, 'reset'), /0xd5/);
   await order(made, 'on');
-  await until('on again', () => alive() === 2);
+  await eventuallyValue(
+    'on again',
+    () => alive(),
+    (seen) => seen === 2,
+  );
   for (const verb of ['cycle', 'reset'] as const) {
     const before = made.lab.machine('haone').pid;
     await order(made, verb);
-    await until('another computer', () => {
+    await eventually('another computer', () => {
       const { pid } = made.lab.machine('haone');
       return pid !== undefined && pid !== before;
     });
@@ -145,7 +154,11 @@ void t.test(
       await new Promise((resolve) => setTimeout(resolve, 300));
       return session.ask(chassisPowerCommand('on'), true);
     });
-    await until('the first is in', () => made.lab.status().devices[0]?.sessions === 1);
+    await eventuallyValue(
+      'the first is in',
+      () => made.lab.status().devices[0]?.sessions,
+      (seen) => seen === 1,
+    );
     t.equal(await status(made, { loginMs: 5000 }), 'on');
     await leaves;
 
@@ -197,7 +210,11 @@ void t.test('faults', async (t) => {
   t.equal(made.power(), 'on');
   plant({ loseAnswers: 1 });
   t.not(typeof (await order(made, 'off')), 'string', 'the lost answer comes when asked again');
-  await until('off', () => made.power() === 'off');
+  await eventuallyValue(
+    'off',
+    () => made.power(),
+    (seen) => seen === 'off',
+  );
   const done = story(made).filter((line) => line === 'off taken');
   t.equal(done.length, 1, 'a repeated order is carried out once');
 });
@@ -218,7 +235,11 @@ void t.test(
     const pdu = { name: 'pdu', kind: 'snmp', port: 1610, feeds: ['haone'] };
     const made = await bmcBench({}, {}, [pdu]);
     t.teardown(made.close);
-    await until('it has power', () => made.power() === 'on');
+    await eventuallyValue(
+      'it has power',
+      () => made.power(),
+      (seen) => seen === 'on',
+    );
     const answer = await talk(made, {}, async (session) => {
       await made.lab.bank('pdu').switch(1, 'off');
       t.match(await status(made), /^no answer from bmc within/);
@@ -252,7 +273,11 @@ void t.test('what nobody may send is not answered, and harms nobody', async (t) 
   send('0600ff07000000000000000000082000e081000200' + '7d');
   send('0600ff07060000000000000000000800' + '2000e0810002007d');
   send('0600ff06000011be80050000');
-  await until('the ping is answered', () => heard.length > 0);
+  await eventuallyValue(
+    'the ping is answered',
+    () => heard,
+    (seen) => seen.length > 0,
+  );
   t.match(heard, [/^0600ff06000011be40050010/]);
   t.equal(await status(made), 'on');
 });

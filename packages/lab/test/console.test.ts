@@ -1,8 +1,8 @@
 /** The console of the lab, used by our own agent and by OpenSSH's client: one login at a time. */
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { type Bench, bench, drawAddress, runAgent, SBIN } from './bench.ts';
-import { until } from './lab.ts';
 import { sitDown } from './openssh.ts';
 import type { Ran } from './peers.ts';
 
@@ -94,9 +94,17 @@ void t.test(
     t.teardown(made.close);
     const person = { address: made.address, port: 2222, password: 'apc' };
     const first = sitDown(made.folder, person);
-    await until('OpenSSH is let in', () => first.seen().includes('apc>'));
+    await eventuallyValue(
+      'OpenSSH is let in',
+      () => first.seen(),
+      (seen) => seen.includes('apc>'),
+    );
     first.type('olStatus all\r');
-    await until('it answers', () => first.seen().includes('2: hatwo: On'));
+    await eventuallyValue(
+      'it answers',
+      () => first.seen(),
+      (seen) => seen.includes('2: hatwo: On'),
+    );
 
     const second = sitDown(made.folder, person);
     await second.gone;
@@ -106,7 +114,11 @@ void t.test(
     t.equal(power(), 'on on');
 
     const patient = act({ action: 'off', plug: '1' });
-    await until('the agent is turned away', () => sessions(made, 'busy') >= 3);
+    await eventuallyValue(
+      'the agent is turned away',
+      () => sessions(made, 'busy'),
+      (seen) => seen >= 3,
+    );
     first.type('exit\r');
     await first.gone;
     t.match(await patient, { code: 0 }, 'tried again within its budget');
@@ -151,8 +163,16 @@ void t.test(
       );
       const alive = (): string[] =>
         ['haone', 'hatwo'].filter((name) => made.machine(name)?.power === 'on');
-      await until('one is off', () => alive().length < 2);
-      await until('the winner has left the console', () => sessions(made, 'closed') > 0);
+      await eventuallyValue(
+        'one is off',
+        () => alive(),
+        (seen) => seen.length < 2,
+      );
+      await eventuallyValue(
+        'the winner has left the console',
+        () => sessions(made, 'closed'),
+        (seen) => seen > 0,
+      );
       t.equal(alive().length, 1, 'the second one was kept out until it was dead');
       t.ok(sessions(made, 'busy') <= 20, 'and did not storm the door');
       await made.close();

@@ -1,5 +1,4 @@
 /** Computers for the lab, and the waiting that tests of real processes need. */
-import { setTimeout as sleep } from 'node:timers/promises';
 
 export const NODE = process.execPath;
 
@@ -11,16 +10,3 @@ export const COMPUTER: readonly string[] = [
      { detached: true, stdio: 'ignore' }).unref();
    setInterval(() => {}, 1000);`,
 ];
-
-/** Polls until `question` is true; throws `what` where it is not within `limitMs`. */
-export async function until(
-  what: string,
-  question: () => boolean | Promise<boolean>,
-  limitMs = 10_000,
-): Promise<void> {
-  const end = performance.now() + limitMs;
-  while (!(await question())) {
-    if (performance.now() > end) throw new Error(`${what}: not within ${limitMs} ms`);
-    await sleep(5);
-  }
-}

@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import {
   askLabControl,
@@ -15,7 +16,7 @@ import {
   pduPowerCutOrders,
 } from '@holdfast/lab';
 import { type Bench, bench, drawAddress } from './bench.ts';
-import { COMPUTER, NODE, until } from './lab.ts';
+import { COMPUTER, NODE } from './lab.ts';
 
 const RPDU = '1.3.6.1.4.1.318.1.1.12';
 const STATE = `${RPDU}.3.5.1.1.4`;
@@ -84,7 +85,11 @@ void t.test('an outlet switches a whole computer on and off', async (t) => {
 
   t.equal(await rw.get(`${STATE}.1`), '2', 'off at first');
   t.equal(await rw.set(`${COMMAND}.1`, 1), 'ok');
-  await until('the computer and the child that left its group run', () => alive() === 2);
+  await eventuallyValue(
+    'the computer and the child that left its group run',
+    () => alive(),
+    (seen) => seen === 2,
+  );
   t.equal(await rw.get(`${STATE}.1`), '1');
   t.equal(await rw.get(`${STATE}.2`), '2', 'the other outlet is untouched');
   const before = pdu.views()[0];
@@ -94,16 +99,20 @@ void t.test('an outlet switches a whole computer on and off', async (t) => {
   );
 
   t.equal(await rw.set(`${COMMAND}.1`, 2), 'ok');
-  await until('the status says off', async () => {
+  await eventually('the status says off', async () => {
     const state = await rw.get(`${STATE}.1`);
     if (state === '2') t.equal(alive(), 0, 'off is said only when nobody is left');
     return state === '2';
   });
   t.equal(await rw.set(`${COMMAND}.1`, 3), 'ok', 'a reboot of an outlet that is off puts it on');
-  await until('it runs again', () => alive() === 2);
+  await eventuallyValue(
+    'it runs again',
+    () => alive(),
+    (seen) => seen === 2,
+  );
   const first = pdu.views()[0]?.pid;
   t.equal(await rw.set(`${COMMAND}.1`, 3), 'ok');
-  await until('another computer runs', () => alive() === 2 && pdu.views()[0]?.pid !== first);
+  await eventually('another computer runs', () => alive() === 2 && pdu.views()[0]?.pid !== first);
 });
 
 void t.test('what is wrong is refused, and nothing is switched', async (t) => {
@@ -167,7 +176,11 @@ void t.test(
     t.ok(performance.now() - begun >= 145, 'slow');
     await askLabControl(control, { do: 'fault', device: 'pdu', slowMs: 0 });
     t.equal(await rw.set(`${COMMAND}.1`, 2), 'ok');
-    await until('off', () => pdu.views()[0]?.power === 'off');
+    await eventuallyValue(
+      'off',
+      () => pdu.views()[0]?.power,
+      (seen) => seen === 'off',
+    );
     await askLabControl(control, { do: 'switch', device: 'pdu', outlet: 2, command: 'on' });
     await askLabControl(control, { do: 'switch', device: 'pdu', outlet: 2, command: 'off' });
     const { events } = (await askLabControl(control, { do: 'events', after: 0 })) as {
@@ -226,7 +239,11 @@ void t.test(
       const args = [main, file, '--ends-with-parent'];
       const child = spawn(NODE, args, { stdio: ['pipe', 'pipe', 'inherit'] });
       await once(child.stdout, 'data');
-      await until('all run', () => findLabProcesses(mark).length === 4);
+      await eventuallyValue(
+        'all run',
+        () => findLabProcesses(mark),
+        (seen) => seen.length === 4,
+      );
       const status = await askLabControl(join(folder, 'one.lab/control.sock'), { do: 'status' });
       t.equal((status as LabStatus).machines.length, 2);
       if (how === 'SIGTERM') child.kill('SIGTERM');

@@ -1,8 +1,9 @@
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { findLabProcesses } from '@holdfast/lab';
 import { bench } from './bench.ts';
-import { COMPUTER, until } from './lab.ts';
+import { COMPUTER } from './lab.ts';
 import { runPeer } from './peers.ts';
 
 const COMMAND = '1.3.6.1.4.1.318.1.1.12.3.3.1.1.4';
@@ -26,7 +27,11 @@ void t.test(
       runPeer('snmpset', [`-v${version}`, '-c', 'private', agent, oid, 'i', value]);
 
     t.equal((await set('2c', `${COMMAND}.1`, '1')).code, 0);
-    await until('on', () => power() === 'on');
+    await eventuallyValue(
+      'on',
+      () => power(),
+      (seen) => seen === 'on',
+    );
     const refused = await set('2c', `${COMMAND}.9`, '2');
     t.not(refused.code, 0);
     t.match(refused.out, /noCreation/);

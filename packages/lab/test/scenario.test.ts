@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { askLabControl, type LabStatus, readLabScenario } from '@holdfast/lab';
 import {
@@ -12,7 +13,7 @@ import {
   reportedPower,
 } from '#src/faults.js';
 import { bench, drawAddress, runAgent } from './bench.ts';
-import { COMPUTER, NODE, until } from './lab.ts';
+import { COMPUTER, NODE } from './lab.ts';
 import { run } from './peers.ts';
 
 const GOOD = {
@@ -174,7 +175,11 @@ void t.test(
     const child = spawn(NODE, [main, 'lab', file], { stdio: ['ignore', 'pipe', 'inherit'] });
     await once(child.stdout, 'data');
     const power = (): string => readFileSync(join(made.folder, 'haone.power'), 'utf8');
-    await until('the script has switched it off', () => power() === 'off\n');
+    await eventuallyValue(
+      'the script has switched it off',
+      () => power(),
+      (seen) => seen === 'off\n',
+    );
     const holdfast = (...words: string[]): ReturnType<typeof run> =>
       run(NODE, [main, 'lab', file, ...words]);
     t.match(await holdfast('status'), { code: 0, out: /haone +off[^]*pdu +snmp.*lie=true/ });

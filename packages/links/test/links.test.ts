@@ -1,4 +1,5 @@
 /** Links come up, go down and share the traffic, on a simulated network. */
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
 import { linksStatus } from '@holdfast/links';
@@ -72,7 +73,8 @@ void t.test('a link that flaps must prove itself for longer each time', (t) => {
     net.passes = () => true;
     const from = net.now;
     const before = net.node(1).story.length;
-    while (net.node(1).story.length === before) net.run(10);
+    const withinLimit = loopLimit('the link comes up again', 10_000);
+    while (withinLimit() && net.node(1).story.length === before) net.run(10);
     return net.now - from;
   };
   net.run(20_000);

@@ -1,4 +1,5 @@
 /** Whoever restarts a resource and goes away leaves it to the cluster, and not stopped. */
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { formatXml } from '@holdfast/cib';
 import { runTool } from '#src/index.js';
 import t from 'tap';
@@ -27,7 +28,8 @@ void t.test('the role is put back when the caller has gone', (t) => {
   const isStopped = (): boolean => formatXml(cluster.cib).includes('value="Stopped"');
   let step = steps.next();
   let wasStopped = false;
-  while (step.done !== true) {
+  const withinLimit = loopLimit('the tool exits', 10_000);
+  while (withinLimit() && step.done !== true) {
     const { name, params } = step.value;
     if (name === 'time.wait') {
       wasStopped = isStopped();

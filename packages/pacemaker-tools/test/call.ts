@@ -1,4 +1,5 @@
 /** Runs a tool as the daemon does, with answers from a table; what it asked is kept. */
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
   runTool,
   type ToolCall,
@@ -36,7 +37,9 @@ export function callTool(
   const asked: ToolRequest[] = [];
   const steps = runTool(call);
   let step = steps.next();
+  const withinLimit = loopLimit('the tool exits', 100_000);
   while (step.done !== true) {
+    withinLimit();
     asked.push(step.value);
     const answer = answers[step.value.name] as ((params: unknown) => unknown) | undefined;
     if (answer === undefined) throw new Error(`the test has no answer to ${step.value.name}`);

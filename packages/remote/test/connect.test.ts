@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
   connectOverSsh,
   type SshConnection,
@@ -156,7 +156,11 @@ void t.test('a lost connection is told in a sentence, during a command and after
   const { run, readFile, writeFile } = await connect(t, place, { questions: person([true]) });
   const lost = { ok: false, fault: /^the connection to 127\.0\.0\.1 was lost: is it still on/ };
   const during = run(['sleep', '20'], { onOutput: () => undefined });
-  while (place.host.commands.length === 0) await sleep(10);
+  await eventuallyValue(
+    'the host receives the command',
+    () => place.host.commands,
+    (seen) => seen.length > 0,
+  );
   place.host.close();
   t.match(await during, lost);
   t.match(await run(['true']), lost);

@@ -1,5 +1,6 @@
 import { instant, monotonicNow } from '@holdfast/base';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { RingThreadTimer } from '#src/deadline-timer.js';
 
@@ -24,7 +25,7 @@ void t.test('what is put off again and again fires early rather than late', asyn
   });
   const now = monotonicNow();
   for (let wait = 10; wait < 5000; wait += 10) timer.set(instant(now + wait), now);
-  while (fired === 0) await sleep(5);
+  await eventually('the timer fires', () => fired > 0);
   t.ok(monotonicNow() - now < 4000);
   timer.clear();
 });

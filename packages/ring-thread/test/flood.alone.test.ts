@@ -6,15 +6,9 @@ import { createSocket } from 'node:dgram';
 import { randomBytes } from 'node:crypto';
 import { Worker } from 'node:worker_threads';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
-import {
-  areTogether,
-  newPlace,
-  optionsOf,
-  removePlace,
-  startMember,
-  until,
-} from './support/rings.js';
+import { areTogether, newPlace, optionsOf, removePlace, startMember } from './support/rings.js';
 
 const FLOOD_MS = 5000;
 /** Below, the host was too busy to flood anybody. */
@@ -69,7 +63,7 @@ void t.test(
     const header = await overhear(address1, place.port);
     const one = await startMember({ ...optionsOf(place, 1, choice), wantsPriority: true });
     const members = [one, two];
-    await until(() => areTogether(members), 'both are together');
+    await eventually('both are together', () => areTogether(members));
     const before = members.map(({ memberships }) => memberships.length);
     const workerData = { from: address2, to: address1, port: place.port, forMs: FLOOD_MS, header };
     const flooder = new Worker(FLOODER, { eval: true, workerData });
@@ -82,9 +76,10 @@ void t.test(
       await sleep(10);
     }
     const datagrams = await sent;
-    await until(
-      () => members.every(({ delivered }) => delivered.length === 2 * count),
+    await eventuallyValue(
       'all arrived',
+      () => members.map(({ delivered }) => delivered.length),
+      (counts) => counts.every((each) => each === 2 * count),
     );
     t.equal(one.delivered.join() === two.delivered.join(), true, 'one order');
     t.same(

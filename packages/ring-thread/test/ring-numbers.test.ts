@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Note } from '@holdfast/base';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { beginRingIncarnation, readNumberFile } from '#src/number-files.js';
 import { RingNumbers } from '#src/ring-numbers.js';
@@ -14,10 +15,6 @@ function newFolder(): { folder: string; path: string; copy: string; notes: Note[
   return { folder, path: join(folder, 'state/ring-seq'), copy: join(folder, 'ring-seq'), notes };
 }
 
-async function until(holds: () => boolean): Promise<void> {
-  for (let tries = 0; tries < 500 && !holds(); tries += 1) await sleep(10);
-}
-
 void t.test('a restart begins above every number that was used', async (t) => {
   const { folder, path, copy, notes } = newFolder();
   writeFileSync(path, '42\n');
@@ -26,7 +23,11 @@ void t.test('a restart begins above every number that was used', async (t) => {
     numbers.use(seq);
     t.ok(readNumberFile(copy) > seq, 'the copy is ahead at once');
   }
-  await until(() => readNumberFile(path) > 99_043);
+  await eventuallyValue(
+    'the reserved number is stored',
+    () => readNumberFile(path),
+    (seen) => seen > 99_043,
+  );
   t.ok(readNumberFile(path) > 99_043, 'and the disk soon');
   t.equal(readFileSync(path, 'utf8').length, 17, 'the file never grows');
   t.same(notes, []);

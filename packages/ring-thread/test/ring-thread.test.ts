@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import {
   areTogether,
@@ -13,13 +14,12 @@ import {
   removePlace,
   type RingChoice,
   startMember,
-  until,
 } from './support/rings.js';
 
 async function startAll(place: Place, choice: RingChoice): Promise<Member[]> {
   const ids = Array.from({ length: choice.nodes }, (_, index) => index + 1);
   const members = await Promise.all(ids.map((id) => startMember(optionsOf(place, id, choice))));
-  await until(() => areTogether(members), 'all are together');
+  await eventually('all are together', () => areTogether(members));
   return members;
 }
 
@@ -37,7 +37,11 @@ void t.test('three sealed nodes deliver the same messages in the same order', as
   for (let count = 0; count < 300; count += 1)
     for (const { id, thread } of members) thread.multicast(bytes(`${id}/${count}`));
   members[0]?.thread.multicast(bytes(large));
-  await until(() => members.every(({ delivered }) => delivered.length === 901), 'all is delivered');
+  await eventuallyValue(
+    'all is delivered',
+    () => members.map(({ delivered }) => delivered.length),
+    (counts) => counts.every((count) => count === 901),
+  );
   const [first, ...others] = members.map(({ delivered }) => delivered);
   for (const other of others)
     t.ok(
@@ -68,7 +72,7 @@ void t.test('a node with another key is nobody, and harms nobody', async (t) => 
   const choice = { nodes: 3, key };
   const stranger = await startMember(optionsOf(place, 3, { ...choice, key: randomBytes(256) }));
   const members = await Promise.all([1, 2].map((id) => startMember(optionsOf(place, id, choice))));
-  await until(() => areTogether(members), 'the two with the key are together');
+  await eventually('the two with the key are together', () => areTogether(members));
   await sleep(500);
   t.ok(areTogether(members));
   t.equal(stranger.memberships.at(-1)?.members.join(), '3', 'the stranger is alone');
@@ -102,14 +106,18 @@ void t.test('keys change under load; nothing is lost and no membership changes',
   let keys: readonly string[] = [];
   const isSettled = (): boolean =>
     keys.every((each) => each === keys[0] && each.startsWith('settled'));
-  for (let tries = 0; tries < 100 && !(keys.length === 3 && isSettled()); tries += 1) {
-    await sleep(50);
+  await eventually('all members use the same key', async () => {
     keys = await keysOf();
-  }
+    return (keys.length === 3 && isSettled()) || keys;
+  });
   t.ok(isSettled(), keys.join(', '));
   t.not(keys[0], old, 'the new key is in use everywhere');
   clearInterval(load);
-  await until(() => members.every(({ delivered }) => delivered.length === 3 * sent), 'all arrived');
+  await eventuallyValue(
+    'all arrived',
+    () => members.map(({ delivered }) => delivered.length),
+    (counts) => counts.every((count) => count === 3 * sent),
+  );
   const [first, ...others] = members.map(({ delivered }) => delivered.join());
   for (const other of others) t.equal(other === first, true, 'one order');
   t.same(
@@ -126,7 +134,9 @@ void t.test('a second link takes over without a membership change', async (t) =>
   const place = newPlace();
   const choice = { nodes: 2, links: 2, key: randomBytes(64) };
   const members = await startAll(place, choice);
-  await until(() => members.every(({ links }) => links.includes('link-up 1')), 'both links are up');
+  await eventually('both links are up', () =>
+    members.every(({ links }) => links.includes('link-up 1')),
+  );
   const before = members.map(({ memberships }) => memberships.length);
   let sent = 0;
   const load = setInterval(() => {
@@ -138,10 +148,18 @@ void t.test('a second link takes over without a membership change', async (t) =>
   const { ring, links, addresses } = optionsOf(place, 1, choice);
   // Node 1 listens on link 0 no more: to node 2 the cable is out.
   await one?.thread.reload({ ring, links, addresses: addresses.slice(1), key: undefined });
-  await until(() => members[1]?.links.includes('link-down 0') === true, 'the other end notices');
+  await eventuallyValue(
+    'the other end notices',
+    () => members[1]?.links.includes('link-down 0'),
+    (seen) => seen === true,
+  );
   await sleep(200);
   clearInterval(load);
-  await until(() => members.every(({ delivered }) => delivered.length === 2 * sent), 'all arrived');
+  await eventuallyValue(
+    'all arrived',
+    () => members.map(({ delivered }) => delivered.length),
+    (counts) => counts.every((count) => count === 2 * sent),
+  );
   t.equal(members[0]?.delivered.join() === members[1]?.delivered.join(), true, 'one order');
   t.same(
     members.map(({ memberships }) => memberships.length),
@@ -160,14 +178,18 @@ void t.test('a node that lost its disk and a wrong clock is taken back', async (
     options.map((each) => startMember({ ...each, incarnation: each.incarnation + ahead })),
   );
   if (one === undefined || two === undefined) throw new Error('no members');
-  await until(() => areTogether([one, two]), 'they are together');
+  await eventually('they are together', () => areTogether([one, two]));
   await two.thread.close();
   rmSync(join(place.folder, 'life-2'));
   rmSync(join(place.folder, 'seq-2'));
   const again = await startMember(optionsOf(place, 2, choice));
-  await until(() => areTogether([one, again]), 'it is back');
+  await eventually('it is back', () => areTogether([one, again]));
   again.thread.multicast(bytes('here'));
-  await until(() => one.delivered.includes('2:here'), 'it is heard');
+  await eventuallyValue(
+    'it is heard',
+    () => one.delivered,
+    (seen) => seen.includes('2:here'),
+  );
   t.pass();
   await end(place, [one, again]);
 });
@@ -181,9 +203,9 @@ void t.test('a goodbye is heard, and a new life is taken back', async (t) => {
   if (one === undefined || two === undefined) throw new Error('no members');
   await two.thread.leave();
   await two.thread.close();
-  await until(() => areTogether([one]), 'the other is alone', 6000);
+  await eventually('the other is alone', () => areTogether([one]), { timeoutMs: 6000 });
   const again = await startMember(optionsOf(place, 2, choice));
-  await until(() => areTogether([one, again]), 'it is back');
+  await eventually('it is back', () => areTogether([one, again]));
   t.pass();
   await end(place, [one, again]);
 });

@@ -1,7 +1,9 @@
 /** The program that starts agents: users, many at a time, and what happens when somebody ends it. */
 import { existsSync, readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callId } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
@@ -42,7 +44,7 @@ void t.test('an agent whose launcher is killed is run again, and its service liv
   t.not(launcher, process.pid, 'this process starts no agent');
   const file = join(h.root, 'runs');
   const end = h.run(h.op('ocf:test:slow', 'monitor', { parameters: { file } }));
-  while (!existsSync(file)) await new Promise((resolve) => setTimeout(resolve, 10));
+  await eventually(`the agent creates ${file}`, () => existsSync(file));
   process.kill(launcher, 'SIGKILL');
   t.match(await end, { rc: 0, status: 'done' });
   t.equal(readFileSync(file, 'utf8').trim().split('\n').length, 2);
@@ -59,7 +61,7 @@ echo $! > "$OCF_RESKEY_file.new"; mv "$OCF_RESKEY_file.new" "$OCF_RESKEY_file"; 
   });
   const file = join(h.root, 'pid');
   const end = h.run(h.op('ocf:test:slow', 'monitor', { parameters: { file } }));
-  while (!existsSync(file)) await new Promise((resolve) => setTimeout(resolve, 10));
+  await eventually(`the agent creates ${file}`, () => existsSync(file));
   h.runners.kill(callId(1), true);
   t.match(await end, { rc: 1, reason: /killed/ });
   const [pid = 0] = pidsIn(file);
@@ -72,10 +74,11 @@ void t.test('the launcher ends with its daemon', async (t) => {
   const h = harness({ ocf: { 'test/parent': PARENT } });
   const launcher = await launcherOf(h);
   await h.close();
-  while (
-    existsSync(`/proc/${launcher}/cmdline`) &&
-    readFileSync(`/proc/${launcher}/cmdline`).length > 0
-  )
-    await new Promise((resolve) => setTimeout(resolve, 10));
+  const cmdline = `/proc/${launcher}/cmdline`;
+  await eventuallyValue(
+    'the launcher exits',
+    () => readFile(cmdline, 'utf8').catch(() => ''),
+    (text) => text === '',
+  );
   t.pass('it is gone');
 });

@@ -1,8 +1,8 @@
 /** The commands of a quorum device: their result, their time, and what is left of them. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { milliseconds } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
@@ -49,9 +49,13 @@ void t.test('a command is killed with its children: late, replaced, or at the en
     const line = `setsid sleep 600 & echo $$ $! >${file}.new; mv ${file}.new ${file}; wait`;
     const results: unknown[] = [];
     void run(h, [sh(line)], name === 'late' ? 2000 : 60_000).then((each) => results.push(each));
-    while (!existsSync(file)) await sleep(10);
+    await eventually(`the command creates ${file}`, () => existsSync(file));
     await end();
-    while (pidsIn(file).some((pid) => groupOf(pid) !== undefined)) await sleep(10);
+    await eventuallyValue(
+      'its processes exit',
+      () => pidsIn(file).filter((pid) => groupOf(pid) !== undefined),
+      (alive) => alive.length === 0,
+    );
     t.same(results, name === 'late' ? ['exec_0 did not end within 2s'] : [], name);
   }
 });

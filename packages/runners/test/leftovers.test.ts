@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Note } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { endLeftoverProcesses } from '@holdfast/runners';
 import t from 'tap';
 import { agentName, groupOf, pidsIn, script, TEST_PLUGIN } from './support.ts';
@@ -42,11 +43,6 @@ function begin(root: string, { agent, ...asked }: Asked, limit = ''): ChildProce
   });
 }
 
-async function until(isSo: () => boolean): Promise<void> {
-  for (let left = 1000; !isSo() && left > 0; left -= 1)
-    await new Promise((resolve) => setTimeout(resolve, 20));
-}
-
 async function kill(child: ChildProcess): Promise<void> {
   const ended = new Promise((resolve) => child.once('exit', resolve));
   child.kill('SIGKILL');
@@ -81,7 +77,10 @@ void t.test('what a dead daemon was running is ended by the next, however it is 
     const file =
       asked.plugins === undefined ? join(root, 'pid') : `/tmp/holdfast-test-${process.pid}`;
     const daemon = begin(root, asked);
-    await until(() => existsSync(file) && readFileSync(file, 'utf8') !== '');
+    await eventually(
+      'the file is written',
+      () => existsSync(file) && readFileSync(file, 'utf8') !== '',
+    );
     await kill(daemon);
     const [pid = 0] = pidsIn(file);
     t.type(groupOf(pid), 'number', `${why} outlives the daemon`);
@@ -123,7 +122,7 @@ void t.test(
   async (t) => {
     const root = nodeFolder();
     const daemon = begin(root, { agent: 'ocf:test:slow', task: 'start' });
-    await until(() => existsSync(join(root, 'pid')));
+    await eventually('the agent writes its PID', () => existsSync(join(root, 'pid')));
     const [pid = 0] = pidsIn(join(root, 'pid'));
     t.same(await endLeftoverProcesses({ root, log: (told) => t.fail(told.text) }), {
       livingDaemon: daemon.pid,
@@ -155,22 +154,34 @@ void t.test(
   async (t) => {
     const root = nodeFolder();
     const daemon = begin(root, { agent: 'ocf:test:quiet', task: 'start' });
-    await until(() => existsSync(join(root, 'pid')));
+    await eventually('the agent writes its PID', () => existsSync(join(root, 'pid')));
     const [pid = 0] = pidsIn(join(root, 'pid'));
     // Only root finds it by its environment, so its process id has to be on record.
     const records = join(root, 'run/holdfast/operations');
-    await until(() => readFileSync(records, 'utf8').includes(`"pid":${pid},`));
+    await eventuallyValue(
+      'the PID is recorded',
+      () => readFileSync(records, 'utf8'),
+      (seen) => seen.includes(`"pid":${pid},`),
+    );
     await kill(daemon);
     for (const folder of ['', 'run', 'run/holdfast', 'run/holdfast/operations'])
       chownSync(join(root, folder), NOBODY, NOBODY);
     const powerless = spawn(process.execPath, [NEXT_DAEMON, root], { uid: NOBODY, gid: NOBODY });
     let said = '';
     powerless.stdout.on('data', (text: Buffer) => (said += text.toString()));
-    await until(() => said !== '');
+    await eventuallyValue(
+      'the daemon logs something',
+      () => said,
+      (seen) => seen !== '',
+    );
     t.match(said, new RegExp(`"critical".*does not join the cluster.*: ${pid} \\(sleep 60\\)`));
     t.notMatch(said, /"resource":"web"/, 'it has not come back yet');
     process.kill(pid, 'SIGKILL');
-    await until(() => said.includes('"resource":"web"'));
+    await eventuallyValue(
+      'the log names the resource',
+      () => said,
+      (seen) => seen.includes('"resource":"web"'),
+    );
     t.match(said, /"resource":"web"/, 'the rest is as always');
     rmSync(root, { recursive: true });
   },
@@ -184,10 +195,14 @@ void t.test('a daemon that ends by itself leaves no agent behind', async (t) => 
     parameters: { exits: 'yes' },
   });
   const ended = new Promise((resolve) => daemon.once('exit', resolve));
-  await until(() => existsSync(join(root, 'pid')));
+  await eventually('the agent writes its PID', () => existsSync(join(root, 'pid')));
   const [pid = 0] = pidsIn(join(root, 'pid'));
   await ended;
-  await until(() => groupOf(pid) === undefined);
+  await eventuallyValue(
+    'the process group exits',
+    () => groupOf(pid),
+    (seen) => seen === undefined,
+  );
   t.equal(groupOf(pid), undefined);
   t.match(await endLeftoverProcesses({ root, log: () => undefined }), [
     { resource: 'web', task: 'start' },
@@ -213,7 +228,11 @@ void t.test('what cannot be recorded is not started; looks and stops go on', asy
     const daemon = begin(root, { agent: 'ocf:test:well', task }, 'ulimit -f 0;');
     let said = '';
     daemon.stdout?.on('data', (text: Buffer) => (said += text.toString()));
-    await until(() => said.trim().split('\n').length > 1);
+    await eventuallyValue(
+      'the daemon logs a second line',
+      () => said.trim().split('\n'),
+      (seen) => seen.length > 1,
+    );
     const [told, result] = said
       .trim()
       .split('\n')

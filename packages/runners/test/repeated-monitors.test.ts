@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { milliseconds, type Note } from '@holdfast/base';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Operation } from '@holdfast/executor';
 import t from 'tap';
 import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher } from '#src/agent-launcher.js';
@@ -34,14 +35,14 @@ async function monitored(): Promise<Monitored> {
   return { h, monitor, say, runs };
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await sleep(5);
-}
-
 void t.test('it runs again until its result changes, and that is told whole', async (t) => {
   const { h, monitor, say, runs } = await monitored();
   const { call, end } = h.repeat(monitor);
-  await until(() => runs().length >= 4);
+  await eventuallyValue(
+    'the monitor runs four times',
+    () => runs(),
+    (seen) => seen.length >= 4,
+  );
   t.same(h.repeatEnds, []);
   say('sleep 0.1; echo ocf-exit-reason:gone >&2; exit 7\n');
   const result = await end;
@@ -58,14 +59,22 @@ void t.test('one between two turns ends at once, one that runs is waited for', a
   const { h, monitor, say, runs } = await monitored();
   const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
   h.runners.endRepeat(idle.call);
-  await until(() => h.repeatEnds.length === 1);
+  await eventuallyValue(
+    'the repetition ends',
+    () => h.repeatEnds,
+    (seen) => seen.length === 1,
+  );
   const [ended] = h.repeatEnds;
   t.ok(ended !== undefined && 'dueInMs' in ended && ended.dueInMs > 50_000);
   t.equal(runs().length, 1);
 
   say('sleep 0.2; exit 0\n');
   const { call, end } = h.repeat(monitor);
-  await until(() => runs().length === 2);
+  await eventuallyValue(
+    'the monitor runs twice',
+    () => runs(),
+    (seen) => seen.length === 2,
+  );
   h.runners.endRepeat(call);
   t.match(await end, { rc: 0, status: 'done' });
   t.match(h.repeatEnds[1], { call, runningForMs: Number });
@@ -78,9 +87,9 @@ void t.test('what is killed is gone with all it started, and earlier runs left',
   const left = join(h.root, 'left');
   say(`sleep 30 </dev/null >/dev/null 2>&1 & echo $! >> ${left}; exit 0\n`);
   const { call, end } = h.repeat(monitor);
-  await until(() => existsSync(left));
+  await eventually('the monitor leaves a process behind', () => existsSync(left));
   say(`echo $$ > ${h.root}/slow; sleep 30; exit 0\n`);
-  await until(() => existsSync(join(h.root, 'slow')));
+  await eventually('the slow monitor starts', () => existsSync(join(h.root, 'slow')));
   h.runners.kill(call);
   t.match(await end, { rc: 1, reason: /killed/ });
   t.equal(groupOf(runs().at(-1) ?? 0), undefined);
@@ -90,7 +99,11 @@ void t.test('what is killed is gone with all it started, and earlier runs left',
   }
   const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
   h.runners.kill(idle.call);
-  await until(() => h.repeatEnds.length === 2);
+  await eventuallyValue(
+    'the second repetition ends',
+    () => h.repeatEnds,
+    (seen) => seen.length === 2,
+  );
   t.match(h.repeatEnds[1], { dueInMs: Number }, 'there was nothing to kill');
   await h.close();
 });
@@ -99,7 +112,11 @@ void t.test('a monitor that takes long is told of while it runs', async (t) => {
   const { h, monitor, say } = await monitored();
   say('sleep 0.6; exit 0\n');
   const { call, end } = h.repeat({ ...monitor, timeoutMs: milliseconds(400) });
-  await until(() => h.repeatEnds.length === 1);
+  await eventuallyValue(
+    'the repetition ends',
+    () => h.repeatEnds,
+    (seen) => seen.length === 1,
+  );
   const [ended] = h.repeatEnds;
   const runningForMs = ended !== undefined && 'runningForMs' in ended ? ended.runningForMs : 0;
   t.ok(runningForMs >= 200 && runningForMs < 600, `${runningForMs} ms`);
@@ -124,10 +141,14 @@ void t.test('when somebody kills the launcher, monitors are due at once', async 
   const { h, monitor, say } = await monitored();
   say(`echo $PPID > ${h.root}/launcher; echo $$ > ${h.root}/slow; sleep 30\n`);
   const { call } = h.repeat(monitor);
-  await until(() => existsSync(join(h.root, 'slow')));
+  await eventually('the slow monitor starts', () => existsSync(join(h.root, 'slow')));
   const [launcher = 0] = pidsIn(join(h.root, 'launcher'));
   process.kill(launcher, 'SIGKILL');
-  await until(() => h.repeatEnds.length === 1);
+  await eventuallyValue(
+    'the repetition ends',
+    () => h.repeatEnds,
+    (seen) => seen.length === 1,
+  );
   t.same(h.repeatEnds, [{ kind: 'repeat-ended', call, dueInMs: 0 }]);
   t.equal(groupOf(pidsIn(join(h.root, 'slow'))[0] ?? 0), undefined, 'and no two run at once');
   await h.close();
@@ -169,7 +190,11 @@ void t.test('a launcher that hangs is found out', async (t) => {
   await sleep(500);
   t.same(ends, [], 'it answers');
   process.kill(pid, 'SIGSTOP');
-  await until(() => ends.length > 0);
+  await eventuallyValue(
+    'the repetition ends',
+    () => ends,
+    (seen) => seen.length > 0,
+  );
   process.kill(pid, 'SIGCONT');
   await sleep(100);
   t.same(ends, [undefined]);
@@ -188,7 +213,11 @@ void t.test('a monitor every three months does not end the launcher', async (t) 
   const run = launcher.repeat(agent, repetition, { onEnd: tell, onRepeatEnd: tell });
   t.equal((await launched(launcher, 'echo on')).output, 'on\n');
   launcher.endRepeat(run);
-  await until(() => ends.length > 0);
+  await eventuallyValue(
+    'the repetition ends',
+    () => ends,
+    (seen) => seen.length > 0,
+  );
   t.same(ends, [{ dueInMs: 2 ** 32 - 1 }]);
   launcher.close();
 });

@@ -1,4 +1,5 @@
 /** Process groups: views and messages in the same order at every member, through splits and merges. */
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 import { type Instant, instant } from '@holdfast/base';
 import {
@@ -54,7 +55,8 @@ function open(n: Net, self: number): TotemMember {
 
 function run(n: Net, ms: number): void {
   const until = n.now + ms;
-  for (;;) {
+  const withinLimit = loopLimit('virtual time advances');
+  for (; ; withinLimit()) {
     const due = n.timers.filter(({ isOff }) => !isOff).sort((a, b) => a.at - b.at)[0];
     if (due === undefined || due.at > until) break;
     n.timers.splice(0, n.timers.length, ...n.timers.filter((each) => each !== due && !each.isOff));

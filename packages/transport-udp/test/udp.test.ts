@@ -2,6 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
 import {
@@ -61,10 +62,6 @@ async function open(
   return { transport: opened.value, heard };
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  for (let tries = 0; tries < 400 && !isDone(); tries += 1) await sleep(5);
-}
-
 type Row = {
   readonly why: string;
   readonly bind: UdpAddress;
@@ -88,8 +85,15 @@ void t.test('three nodes on two links hear what is sent to them, and on which li
   a.transport.send(TWO, 1, bytes('second'));
   a.transport.send(nodeId(3), 1, bytes('to three'));
   c.transport.send(ONE, 0, bytes('to one'));
-  await until(() => b.heard.datagrams.length === 2 && c.heard.datagrams.length === 1);
-  await until(() => a.heard.datagrams.length === 1);
+  await eventually(
+    'both peers receive their datagrams',
+    () => b.heard.datagrams.length === 2 && c.heard.datagrams.length === 1,
+  );
+  await eventuallyValue(
+    'the reply arrives',
+    () => a.heard.datagrams,
+    (seen) => seen.length === 1,
+  );
   t.same(a.heard.datagrams, ['0: to one'], 'nobody hears itself');
   t.same([...b.heard.datagrams].sort(), ['0: first', '1: second']);
   t.same(c.heard.datagrams, ['1: to three']);
@@ -107,7 +111,11 @@ void t.test('IPv6 on one link and IPv4 on another work side by side', async (t) 
   const b = await open(linksOf(rows, 2), { blocksUnlisted: true });
   a.transport.send(TWO, 0, bytes('six'));
   a.transport.send(TWO, 1, bytes('four'));
-  await until(() => b.heard.datagrams.length === 2);
+  await eventuallyValue(
+    'both datagrams arrive',
+    () => b.heard.datagrams,
+    (seen) => seen.length === 2,
+  );
   t.same([...b.heard.datagrams].sort(), ['0: six', '1: four']);
   await Promise.all([a.transport.close(), b.transport.close()]);
 });
@@ -120,9 +128,17 @@ void t.test('strangers are not heard where they are blocked', async (t) => {
   const stranger = await open(linksOf([row], 3));
   stranger.transport.send(ONE, 0, bytes('let me in'));
   stranger.transport.send(TWO, 0, bytes('let me in'));
-  await until(() => b.heard.datagrams.length === 1);
+  await eventuallyValue(
+    'the first datagram arrives',
+    () => b.heard.datagrams,
+    (seen) => seen.length === 1,
+  );
   b.transport.send(ONE, 0, bytes('a friend'));
-  await until(() => a.heard.datagrams.length > 0);
+  await eventuallyValue(
+    'the reply arrives',
+    () => a.heard.datagrams,
+    (seen) => seen.length > 0,
+  );
   t.same(a.heard.datagrams, ['0: a friend']);
   t.equal(a.transport.strangers(), 1);
   t.equal(b.transport.strangers(), 0);
@@ -154,12 +170,20 @@ void t.test('links come and go while others carry on', async (t) => {
   const b = await open(linksOf(rows, 2));
   t.ok((await a.transport.configure(linksOf(rows, 1))).ok);
   a.transport.send(TWO, 1, bytes('on the new one'));
-  await until(() => b.heard.datagrams.length === 1);
+  await eventuallyValue(
+    'the first datagram arrives',
+    () => b.heard.datagrams,
+    (seen) => seen.length === 1,
+  );
   t.ok((await a.transport.configure(linksOf(rows, 1).slice(1))).ok);
   t.equal(a.heard.interfaces.get(0), undefined, 'the old one is told to be gone');
   a.transport.send(TWO, 0, bytes('nowhere'));
   a.transport.send(TWO, 1, bytes('still here'));
-  await until(() => b.heard.datagrams.length === 2);
+  await eventuallyValue(
+    'the second datagram arrives',
+    () => b.heard.datagrams,
+    (seen) => seen.length === 2,
+  );
   t.same(b.heard.datagrams, ['1: on the new one', '1: still here']);
   await Promise.all([a.transport.close(), b.transport.close()]);
 });
@@ -231,7 +255,11 @@ void t.test('sends that fail are told once a second, not once a datagram', async
   const tooLong = new Uint8Array(70_000);
   for (let count = 0; count < 20; count += 1) a.transport.send(TWO, 0, tooLong);
   a.transport.send(nodeId(7), 0, bytes('whoever that is'));
-  await until(() => a.heard.troubles.length > 0);
+  await eventuallyValue(
+    'the error is reported',
+    () => a.heard.troubles,
+    (seen) => seen.length > 0,
+  );
   await sleep(20);
   t.equal(a.heard.troubles.length, 1);
   t.match(a.heard.troubles[0], /EMSGSIZE|node 7 has no address/);

@@ -3,20 +3,18 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Test } from 'tap';
 import type { FakeDaemon } from './fake-daemon.js';
 
 const MAIN = join(import.meta.dirname, '../../dist/main.js');
-const LOOK_EVERY_MS = 100;
-const LOOKS_MAX = 300;
 
 export type Terminal = {
   /** Keys by the names of tmux (`Tab`, `C-c`); other words are typed as they are. */
   readonly press: (...keys: readonly string[]) => void;
   readonly paste: (text: string) => void;
   /** What is on the screen, as soon as it has `text`. A line that does not fit counts as one. */
-  readonly until: (text: string | RegExp) => Promise<string>;
+  readonly waitForText: (text: string | RegExp) => Promise<string>;
   readonly screen: (isColored?: boolean) => string;
   readonly resize: (columns: number) => void;
 };
@@ -70,13 +68,9 @@ export function openTerminal(
     },
     screen,
     resize: (columns) => tmux('resize-window', '-x', String(columns), '-y', '40'),
-    until: async (text) => {
-      for (let look = 0; look < LOOKS_MAX; look += 1) {
-        const seen = screen();
-        if (typeof text === 'string' ? seen.includes(text) : text.test(seen)) return seen;
-        await setTimeout(LOOK_EVERY_MS);
-      }
-      throw new Error(`"${String(text)}" did not come:\n${screen()}`);
-    },
+    waitForText: (text) =>
+      eventuallyValue(`the screen shows ${String(text)}`, screen, (seen) =>
+        typeof text === 'string' ? seen.includes(text) : text.test(seen),
+      ),
   };
 }

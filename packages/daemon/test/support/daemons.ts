@@ -4,8 +4,8 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { type Client, connect } from '@holdfast/ipc';
 
@@ -55,24 +55,18 @@ export function startDaemon(place: Place, name: string): ChildProcess {
 export async function clientOf(place: Place, name: string): Promise<Client> {
   const path = join(rootOf(place, name), 'run/holdfast/holdfast.sock');
   const clients: Client[] = [];
-  await until(async () => {
-    const client = await connect(path, 5000).catch(() => undefined);
-    if (client !== undefined) clients.push(client);
-    return client !== undefined;
-  }, `${name} answers on its socket`);
+  await eventually(
+    `${name} answers on its socket`,
+    async () => {
+      const client = await connect(path, 5000).catch(() => undefined);
+      if (client !== undefined) clients.push(client);
+      return client !== undefined;
+    },
+    { describe: () => logOf(place, name) },
+  );
   const [client] = clients;
   if (client === undefined) throw new Error(`${name} does not answer`);
   return client;
-}
-
-/** Asks again and again until it holds; fails with `what` after half a minute. */
-export async function until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const end = Date.now() + 30_000;
-  while (Date.now() < end) {
-    if (await holds()) return;
-    await sleep(50);
-  }
-  throw new Error(`it did not come about that ${what}`);
 }
 
 export function logOf(place: Place, name: string): string {

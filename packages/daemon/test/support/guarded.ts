@@ -3,8 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { eventually } from '@holdfast/base/test/eventually.js';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
-import { logOf, type Place, rootOf, until, writeConf } from './daemons.ts';
+import { logOf, type Place, rootOf, writeConf } from './daemons.ts';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 /** A main loop that a signal blocks for good. */
@@ -54,7 +55,9 @@ export function startGuarded(
 /** It has run an agent: from here on only a clean goodbye keeps its machine from a reset. */
 export async function untilItRuns(place: Place, name: string): Promise<void> {
   const marker = join(rootOf(place, name), 'run/holdfast/watchdog-armed');
-  await until(() => existsSync(marker), `${name} runs something: ${logOf(place, name)}`);
+  await eventually(`${name} runs something: ${logOf(place, name)}`, () => existsSync(marker), {
+    describe: () => logOf(place, name),
+  });
 }
 
 /** When the stand-in fired, in ms since 1970; undefined: it has not. */

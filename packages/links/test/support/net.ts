@@ -1,5 +1,6 @@
 /** A simulated network of link machines: delays, cuts, sizes that pass, lives that end. */
 import { instant, milliseconds, type NodeId, nodeId, prng } from '@holdfast/base';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
   linksDeadline,
   links,
@@ -119,7 +120,8 @@ export class Net {
   /** Lets time pass. */
   run(forMs: number): void {
     const end = this.now + forMs;
-    for (;;) {
+    const withinLimit = loopLimit('the simulated network advances');
+    for (; ; withinLimit()) {
       const next = Math.min(this.#nextArrival(), this.#nextTick());
       if (next > end) break;
       this.now = Math.max(this.now, next);
@@ -141,7 +143,8 @@ export class Net {
   }
 
   #arrive(): void {
-    for (;;) {
+    const withinLimit = loopLimit('the simulated network advances');
+    for (; ; withinLimit()) {
       const index = this.#inFlight.findIndex(
         ({ at, to }) => at <= this.now && this.node(to).isRunning,
       );

@@ -3,6 +3,7 @@
  * so, disks and agents answer at once. For what nodes decide together; the simulator does the rest.
  */
 import { type CallId, epochMs, type Instant, instant, milliseconds } from '@holdfast/base';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { parseXml, replaceChild, firstChild } from '@holdfast/cib';
 import { type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
 import { type NodeEffect, type NodeInput, stepNode } from '@holdfast/node';
@@ -89,6 +90,7 @@ export function settle(c: Cluster): void {
 
 /** The next message, to all members; false: there is none. */
 export function deliverNext(c: Cluster): boolean {
+  deliveryLimitOf(c)();
   for (let ask = c.questions.shift(); ask !== undefined; ask = c.questions.shift()) ask();
   const message = c.stream.shift();
   if (message === undefined) {
@@ -101,6 +103,15 @@ export function deliverNext(c: Cluster): boolean {
   for (const host of c.view)
     if (host.isUp) feed(c, host, { kind: 'ring', event: { kind: 'delivered', from, payload } });
   return true;
+}
+
+const deliveryLimits = new WeakMap<Cluster, () => true>();
+
+/** Bounds every loop around `deliverNext`, including one that waits for a message in vain. */
+function deliveryLimitOf(c: Cluster): () => true {
+  const limit = deliveryLimits.get(c) ?? loopLimit('the cluster reaches the expected state');
+  deliveryLimits.set(c, limit);
+  return limit;
 }
 
 /** The next batch of changes waits for others: so much time passes by itself. */

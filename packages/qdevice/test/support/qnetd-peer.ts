@@ -5,7 +5,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@holdfast/base/test/eventually.js';
 
 export type QnetdPeer = {
   readonly port: number;
@@ -41,7 +41,7 @@ export async function findFreePort(): Promise<number> {
 }
 
 async function untilListening(server: ChildProcess, port: number): Promise<void> {
-  for (let attempt = 0; attempt < 100; attempt++) {
+  await eventually(`corosync-qnetd listens on port ${port}`, async () => {
     if (server.exitCode !== null) throw new Error('corosync-qnetd ended at once');
     const socket = connect(port, '127.0.0.1');
     const isOpen = await Promise.race([
@@ -49,8 +49,6 @@ async function untilListening(server: ChildProcess, port: number): Promise<void>
       once(socket, 'error').then(() => false),
     ]).catch(() => false);
     socket.destroy();
-    if (isOpen) return;
-    await sleep(50);
-  }
-  throw new Error('corosync-qnetd does not listen');
+    return isOpen;
+  });
 }

@@ -3,7 +3,6 @@ import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { milliseconds, type NodeId } from '@holdfast/base';
 import {
   defaultRingThreadOptions,
@@ -78,19 +77,13 @@ export async function startMember(options: RingThreadOptions): Promise<Member> {
 }
 
 /** All of them, and only them, are in the last regular membership of each. */
-export function areTogether(members: readonly Member[]): boolean {
+/** Returns true if the members form one ring, and otherwise the last membership of each. */
+export function areTogether(members: readonly Member[]): unknown {
   const ids = members.map(({ id }) => id).join();
-  return members.every(
-    ({ memberships }) =>
-      memberships.at(-1)?.kind === 'regular' && memberships.at(-1)?.members.join() === ids,
+  return (
+    members.every(
+      ({ memberships }) =>
+        memberships.at(-1)?.kind === 'regular' && memberships.at(-1)?.members.join() === ids,
+    ) || members.map(({ memberships }) => memberships.at(-1))
   );
-}
-
-export async function until(holds: () => boolean, what: string, ms = 20_000): Promise<void> {
-  const end = Date.now() + ms;
-  while (Date.now() < end) {
-    if (holds()) return;
-    await sleep(5);
-  }
-  throw new Error(`it did not come about that ${what}`);
 }

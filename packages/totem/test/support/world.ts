@@ -3,6 +3,7 @@
  * freeze and come back. Virtual time; the seed decides everything.
  */
 import { type Instant, instant, type NodeId, nodeId, type Prng, prng } from '@holdfast/base';
+import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
   ringDeadline,
   ring,
@@ -167,7 +168,8 @@ function post(w: World, from: NodeId, to: NodeId, bytes: Uint8Array): void {
 
 /** Runs until `until`, event by event. */
 export function run(w: World, until: number): void {
-  for (;;) {
+  const withinLimit = loopLimit('virtual time advances');
+  for (; ; withinLimit()) {
     const due = nextDue(w);
     if (due === undefined || due > until) break;
     w.time = Math.max(w.time, due);

@@ -1,7 +1,7 @@
 /** Runs in a network namespace of its own: an interface loses its address, its size, and gets them back. */
 import { spawnSync } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeId } from '@holdfast/base';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { openUdp } from '@holdfast/transport-udp';
 
 const told: string[] = [];
@@ -11,8 +11,12 @@ function ip(words: string): void {
   if (done.status !== 0) throw new Error(`ip ${words}: ${done.stderr}`);
 }
 
-async function until(count: number): Promise<void> {
-  for (let tries = 0; tries < 400 && told.length < count; tries += 1) await sleep(5);
+async function waitForEvents(count: number): Promise<void> {
+  await eventuallyValue(
+    `${count} events are reported`,
+    () => told,
+    (seen) => seen.length >= count,
+  );
 }
 
 ip('link set lo up');
@@ -35,15 +39,15 @@ const opened = await openUdp({
   },
 });
 if (!opened.ok) throw new Error(opened.fault.kind);
-await until(2);
+await waitForEvents(2);
 ip('addr del 10.9.9.1/24 dev v0');
-await until(3);
+await waitForEvents(3);
 opened.value.send(nodeId(2), 0, new Uint8Array(10));
 ip('addr add 10.9.9.1/24 dev v0');
-await until(4);
+await waitForEvents(4);
 ip('link set v0 mtu 1400');
-await until(5);
+await waitForEvents(5);
 ip('link del v0');
-await until(6);
+await waitForEvents(6);
 await opened.value.close();
 process.stdout.write(JSON.stringify(told));

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { emptyCib, formatXml } from '@holdfast/cib';
 import t from 'tap';
 import { completeShellLine } from '#src/completion/complete-line.js';
-import { crm, shellFor } from './support/crm.js';
+import { crm, crmProcess, shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
 void t.test('each place has its words', async (t) => {
@@ -69,7 +69,7 @@ void t.test('words are those of the cluster or copy that is worked on', async (t
     [{}, '-c nothing', ''],
   ] as const) {
     const line = `${before} node maintenance `;
-    const found = await crm(daemon, ['--complete', line], '', {
+    const found = await crmProcess(daemon, ['--complete', line], '', {
       CIB_shadow_dir: folder,
       ...environment,
     });

@@ -5,12 +5,8 @@ import { SHELL_EXIT_OK, type CrmShell, type ShellExitCode } from '../shell/shell
 import { completeShellLine } from './complete-line.ts';
 import type { ShellCandidate } from './completion-sources.ts';
 
-/** Somebody has pressed Tab: a daemon that takes longer is not worth waiting for. */
-const ANSWER_MS_MAX = 2000;
-
 /** `line`: what stands behind `crm`. */
 export async function printCompletions(shell: CrmShell, line: string): Promise<ShellExitCode> {
-  setTimeout(() => process.exit(), ANSWER_MS_MAX).unref();
   const { rest } = readProgramOptionsOfLine(line);
   const { typed, candidates } = await completeShellLine(shell, await loadRootLevel(), rest);
   const isFirst = rest === typed;

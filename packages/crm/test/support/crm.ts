@@ -1,13 +1,34 @@
-/** Runs the real `crm` as a process, and the shell inside this one. */
+/** Runs `crm` in this process or as a child process, and opens shells on simulated files. */
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
+import { runCrm } from '#src/run-crm.js';
 import { openShellSession, runLine, runSingleCommand, type ShellSession } from '#src/shell/run.js';
 import { openShell, type ShellIo } from '#src/shell/shell.js';
 import type { FakeDaemon } from './fake-daemon.js';
 
 export const CRM_MAIN = join(import.meta.dirname, '../../dist/main.js');
 
-export function crm(
+/** Runs a command line in this process. Only the streams differ from those of the real program. */
+export async function crm(
+  daemon: Pick<FakeDaemon, 'path'>,
+  args: readonly string[],
+  input = '',
+): Promise<EndedProgram> {
+  const out: Buffer[] = [];
+  const err: Buffer[] = [];
+  const code = await runCrm(args, {
+    stdin: Readable.from([Buffer.from(input)]),
+    stdout: { write: (data) => out.push(Buffer.from(data)) },
+    stderr: { write: (data) => err.push(Buffer.from(data)) },
+    env: { ...process.env, HOLDFAST_SOCKET: daemon.path },
+    exitAfter: () => undefined,
+  });
+  return { code, out: Buffer.concat(out).toString(), err: Buffer.concat(err).toString() };
+}
+
+/** Runs `crm` as a child process, for tests of pipes, exit codes and environment variables. */
+export function crmProcess(
   daemon: Pick<FakeDaemon, 'path'>,
   words: readonly string[],
   input = '',

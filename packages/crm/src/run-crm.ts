@@ -1,0 +1,152 @@
+/** One invocation of `crm`: options, then a command, a script, or the interactive shell. */
+import { userInfo } from 'node:os';
+import { errorStack } from '@holdfast/base';
+import { socketPath } from '@holdfast/ipc';
+import { CommanderError } from 'commander';
+import type { ShellLevel } from './levels/level.ts';
+import { loadShellLevel } from './shell/levels.ts';
+import { loadShellPreferences } from './shell/preferences.ts';
+import { type CrmProcess, openProcessIo, setDialogueTerminal } from './shell/process-io.ts';
+import {
+  createCrmProgram,
+  type CrmProgramOptions,
+  readProgramOptionsOfLine,
+} from './shell/program.ts';
+import { openShellSession, runCrmScript, runSingleCommand } from './shell/run.ts';
+import {
+  closeShell,
+  type CrmShell,
+  openShell,
+  readShellFile,
+  SHELL_EXIT_FAILED,
+  SHELL_EXIT_OK,
+  type ShellExitCode,
+} from './shell/shell.ts';
+
+/** The user has pressed Tab, and would rather have no completions than wait for a slow daemon. */
+const COMPLETION_MS_MAX = 2000;
+
+/** Runs `crm` with these arguments and returns its exit code. Errors are printed, not thrown. */
+export async function runCrm(args: readonly string[], host: CrmProcess): Promise<number> {
+  try {
+    return await runCommandLine(args, host);
+  } catch (error) {
+    // Commander has already printed the help, the version or the usage error.
+    if (error instanceof CommanderError) return error.exitCode;
+    const { describeHostFault } = await import('./host/host-fault.ts');
+    host.stderr.write(`ERROR: ${describeHostFault(error) ?? errorStack(error)}\n`);
+    return SHELL_EXIT_FAILED;
+  }
+}
+
+async function runCommandLine(args: readonly string[], host: CrmProcess): Promise<ShellExitCode> {
+  const program = createCrmProgram()
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => host.stdout.write(text),
+      writeErr: (text) => host.stderr.write(text),
+    })
+    .parse(args, { from: 'user' });
+  const given = program.opts<CrmProgramOptions>();
+  // Which cluster and which copy are meant is said in the line that is completed.
+  const options =
+    given.complete === undefined
+      ? given
+      : { ...given, ...readProgramOptionsOfLine(given.complete).options };
+  const root = options.root ?? host.env['HOLDFAST_ROOT'] ?? '/';
+  const shell = openShell(openProcessIo(host, options.display), {
+    socket: socketPath(host.env, { root: options.root, socket: options.socket }),
+    root,
+    user: userName(),
+    isForced: options.force === true,
+    isJson: options.json === true,
+    keepsGoodLines: options.keepGood === true,
+  });
+  loadShellPreferences(shell);
+  if (options.wait === true) shell.waits = true;
+  if (options.complete !== undefined) host.exitAfter(COMPLETION_MS_MAX);
+  try {
+    return await runShell(shell, options, program.args, host.stdin.isTTY === true);
+  } finally {
+    closeShell(shell);
+  }
+}
+
+async function runShell(
+  shell: CrmShell,
+  options: CrmProgramOptions,
+  words: readonly string[],
+  isInteractive: boolean,
+): Promise<ShellExitCode> {
+  if (options.complete !== undefined)
+    return completeFromShell(shell, options.complete, options.cib);
+  const chosen = await prepareShell(shell, options);
+  if (chosen !== SHELL_EXIT_OK) return chosen;
+  const place = await openShellSession(shell);
+  const [first = ''] = words;
+  const below = words.length === 1 ? await loadShellLevel(first) : undefined;
+  const command = singleCommandOf(words, below);
+  if (command !== undefined) return runSingleCommand(place, command);
+  const start = below ?? place.root;
+  const script = options.file ?? (isInteractive ? undefined : '-');
+  if (script !== undefined) {
+    const text = await readShellFile(shell, script);
+    return text === undefined ? SHELL_EXIT_FAILED : runCrmScript(place, text, start);
+  }
+  place.level = start;
+  const { runShellDialogue } = await import('./shell/dialogue.ts');
+  return runShellDialogue(place, setDialogueTerminal);
+}
+
+/** Undefined: a level is opened, or the shell. */
+function singleCommandOf(
+  words: readonly string[],
+  below: ShellLevel | undefined,
+): readonly string[] | undefined {
+  if (below?.overview !== undefined) return [...words, below.overview];
+  return words.length > 0 && below === undefined ? words : undefined;
+}
+
+/** What `-o` and `-c` say. */
+async function prepareShell(
+  shell: CrmShell,
+  { opt, cib }: CrmProgramOptions,
+): Promise<ShellExitCode> {
+  return (await setOptions(shell, opt)) || chooseCib(shell, cib);
+}
+
+/** `-o wait=yes` */
+async function setOptions(shell: CrmShell, pairs: readonly string[] = []): Promise<ShellExitCode> {
+  if (pairs.length === 0) return SHELL_EXIT_OK;
+  const { setOption } = await import('./levels/options.ts');
+  const codes = pairs.map((pair) => setOption(shell, pair.split(/=(.*)/s, 2)));
+  return codes.find((code) => code !== SHELL_EXIT_OK) ?? SHELL_EXIT_OK;
+}
+
+/** `-c NAME`, or what the environment says: CIB_shadow and CIB_file are those of Pacemaker's commands. */
+async function chooseCib(shell: CrmShell, name: string | undefined): Promise<ShellExitCode> {
+  if (name !== undefined) return (await import('./levels/cib.ts')).useCibCopy(shell, name);
+  if (process.env['CIB_shadow'] !== undefined || process.env['CIB_file'] !== undefined)
+    shell.cibFile = (await import('./shell/cib-copies.ts')).cibFileOfShell(shell);
+  return SHELL_EXIT_OK;
+}
+
+async function completeFromShell(
+  shell: CrmShell,
+  line: string,
+  cib: string | undefined,
+): Promise<ShellExitCode> {
+  const chosen = await chooseCib(shell, cib);
+  if (chosen !== SHELL_EXIT_OK) return chosen;
+  const { printCompletions } = await import('./completion/print-completions.ts');
+  return printCompletions(shell, line);
+}
+
+/** In a container the user may have no name. */
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return `uid ${process.getuid?.() ?? 0}`;
+  }
+}

@@ -1,140 +1,76 @@
-// Runs every compiled test file (each is a tap program of its own) two at a time, shows what failed,
-// and ends with one plain line: `N passed, N failed, N skipped`. Files called *.alone.test.js measure
-// time: they run by themselves, after the others. Arguments, if any, choose files by a part of their path.
-// A test that needs what is not installed is skipped, and listed with what it needs; NO_SKIPS=1 makes
-// that a failure, except for recorded cases of ../shared, which nobody can install.
-import { spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+// Runs the compiled tests. See USAGE, and "Tests" in CONTRIBUTING.md.
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { findTestFiles, ROOT, SUITES } from './testing/files.mjs';
+import { printProblems, printResult, printSlowest, printTotals } from './testing/report.mjs';
+import { recordDurations, runTests } from './testing/schedule.mjs';
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
-const AT_ONCE = 2;
-/** A file that takes longer hangs. */
-const FILE_MS_MAX = 600_000;
+const USAGE = `Usage: node .ci/test.mjs [OPTION …] [PATTERN …]
 
-const wanted = process.argv.slice(2);
-const files = ['packages', 'agents']
-  .flatMap((floor) => readdirSync(join(ROOT, floor)).map((room) => `${floor}/${room}/dist-test`))
-  .concat('test/dist-test')
-  .flatMap(testsBelow)
-  .filter((file) => wanted.length === 0 || wanted.some((part) => file.includes(part)))
-  .sort();
-const alone = files.filter((file) => file.endsWith('.alone.test.js'));
-const together = files.filter((file) => !alone.includes(file));
+Run the test files whose path contains one of the patterns, or all of them.
 
-let passed = 0;
-let failed = 0;
-/** One line for each skipped test: its file, its name, what it needs. */
-const skipped = [];
+  --suite NAME    Run this suite: ${SUITES.join(', ')}. May be repeated. Default: unit and system.
+  --slowest       Print the ten slowest files.
+  --json FILE     Write the result of each test file to FILE.
+  --record        Store the durations, by which later runs are scheduled.
+`;
 
-function testsBelow(folder) {
+function refuse(problem) {
+  process.stderr.write(`${problem}\n`);
+  process.exit(2);
+}
+
+function readArguments() {
   try {
-    return readdirSync(join(ROOT, folder), { recursive: true })
-      .filter((name) => name.endsWith('.test.js') && hasSource(folder, name))
-      .map((name) => `${folder}/${name}`);
-  } catch {
-    return [];
+    return parseArgs({
+      allowPositionals: true,
+      options: {
+        suite: { type: 'string', multiple: true, default: ['unit', 'system'] },
+        slowest: { type: 'boolean' },
+        json: { type: 'string' },
+        record: { type: 'boolean' },
+        help: { type: 'boolean', short: 'h' },
+      },
+    });
+  } catch (error) {
+    return refuse(`${error.message}\n\n${USAGE}`);
   }
 }
 
-/** A test that was deleted leaves its compiled file behind. */
-function hasSource(folder, name) {
-  const sources = folder === 'test/dist-test' ? 'test' : folder.replace(/dist-test$/, 'test');
-  return existsSync(join(ROOT, sources, name.replace(/\.js$/, '.ts')));
+const { values: options, positionals: patterns } = readArguments();
+if (options.help) {
+  process.stdout.write(USAGE);
+  process.exit(0);
 }
+const unknownSuite = options.suite.find((name) => !SUITES.includes(name));
+if (unknownSuite !== undefined)
+  refuse(`"${unknownSuite}" is not a test suite. Use one of: ${SUITES.join(', ')}.`);
 
-function draws(file) {
-  const isDrawing = readFileSync(join(ROOT, file), 'utf8').includes("from 'fast-check'");
-  return isDrawing ? ['--import', join(ROOT, '.ci/draws.mjs')] : [];
+const allFiles = findTestFiles();
+const matching = (pattern) => allFiles.filter(({ source }) => source.includes(pattern));
+const isSelected = ({ suite }) => options.suite.includes(suite);
+for (const pattern of patterns.filter((each) => !matching(each).some(isSelected))) {
+  const [other] = matching(pattern);
+  const hint = other === undefined ? '' : ` For ${other.source}, add --suite ${other.suite}.`;
+  refuse(`No ${options.suite.join(' or ')} test has "${pattern}" in its path.${hint}`);
 }
+const files = [...new Set(patterns.length === 0 ? allFiles : patterns.flatMap(matching))].filter(
+  isSelected,
+);
 
-function runFile(file) {
-  const startedAt = Date.now();
-  return new Promise((resolve) => {
-    const child = spawn(
-      process.execPath,
-      ['--enable-source-maps', ...draws(file), join(ROOT, file)],
-      {
-        cwd: ROOT,
-        stdio: ['ignore', 'pipe', 'pipe'],
-        env: {
-          ...process.env,
-          TAP: '1',
-          FORCE_COLOR: '0',
-          TAP_TIMEOUT: String(FILE_MS_MAX / 1000),
-        },
-      },
-    );
-    let out = '';
-    const keep = (text) => {
-      out += text;
-    };
-    child.stdout.setEncoding('utf8').on('data', keep);
-    child.stderr.setEncoding('utf8').on('data', keep);
-    const timer = setTimeout(() => {
-      keep(`\n# hangs: no end after ${FILE_MS_MAX / 1000} s\n`);
-      child.kill('SIGKILL');
-    }, FILE_MS_MAX);
-    child.on('close', (code, signal) => {
-      clearTimeout(timer);
-      report(file, out, code === 0 && signal === null, Date.now() - startedAt);
-      resolve();
-    });
-  });
-}
+// These suites run the bundled programs, which start faster and are what users install.
+if (files.some(({ suite }) => suite !== 'unit'))
+  execFileSync(process.execPath, ['.ci/prepare.mjs'], { cwd: ROOT, stdio: 'inherit' });
 
-// Assertions are the points that are no sub-test's summary; a skipped test is a point marked SKIP.
-function report(file, out, isGood, ms) {
-  const points = out.match(/^ *(?:not )?ok \d+(?! - .*# time=).*$/gm) ?? [];
-  const skips = points.filter((point) => / # SKIP\b/.test(point));
-  const bad = points.filter((point) => point.trimStart().startsWith('not ok')).length;
-  const good = points.length - bad - skips.length;
-  const isFine = isGood && bad === 0 && points.length > 0;
-  passed += good;
-  failed += isFine ? 0 : Math.max(1, bad);
-  skipped.push(...skips.map((point) => `${file}: ${skipText(point)}`));
-  const counts = `${good + bad} points${skips.length === 0 ? '' : `, ${skips.length} skipped`}`;
-  process.stdout.write(
-    `${isFine ? 'ok    ' : 'FAILED'} ${file} (${counts}, ${(ms / 1000).toFixed(1)} s)\n`,
-  );
-  if (isFine) return;
-  const lines = out.split('\n').filter((line) => !/^ *ok \d/.test(line));
-  process.stdout.write(`${lines.slice(0, 200).join('\n')}\n`);
-}
+const results = [];
+await runTests(files, (result) => {
+  results.push(result);
+  printResult(result, results.length, files.length);
+});
 
-/** `ok 1 - name # SKIP needs snmpd` as `name (needs snmpd)`. */
-function skipText(point) {
-  const [, name = point, why = ''] = /ok \d+ - (.*) # SKIP ?(.*)$/.exec(point) ?? [];
-  return `${name.replaceAll('\\#', '#')} (${why || 'no reason given'})`;
-}
-
-async function runAll(list, atOnce) {
-  const queue = [...list];
-  const lane = async () => {
-    for (let file = queue.shift(); file !== undefined; file = queue.shift()) await runFile(file);
-  };
-  await Promise.all(Array.from({ length: atOnce }, lane));
-}
-
-await runAll(together, AT_ONCE);
-await runAll(alone, 1);
-/** Nothing but given cases was missing. */
-function isAllowedSkip(line) {
-  const [, needs = ''] = /\(needs (.*)\)$/.exec(line) ?? [];
-  return needs !== '' && needs.split('; ').every((need) => need.startsWith('../shared/'));
-}
-
-const forbidden =
-  process.env.NO_SKIPS === '1' ? skipped.filter((line) => !isAllowedSkip(line)) : [];
-const allowed = skipped.filter((line) => !forbidden.includes(line));
-for (const [title, lines] of [
-  ['skipped', allowed],
-  ['skipped, which NO_SKIPS=1 forbids', forbidden],
-]) {
-  if (lines.length === 0) continue;
-  process.stdout.write(`\n${title}:\n${lines.map((line) => `  ${line}\n`).join('')}\n`);
-}
-process.stdout.write(`${passed} passed, ${failed} failed, ${skipped.length} skipped\n`);
-const isGood = failed === 0 && passed > 0 && forbidden.length === 0;
-process.exitCode = isGood ? 0 : 1;
+if (options.json !== undefined) writeFileSync(options.json, JSON.stringify(results));
+if (options.record) recordDurations(results, allFiles);
+if (options.slowest) printSlowest(results);
+printProblems(results);
+process.exitCode = printTotals(results) ? 0 : 1;

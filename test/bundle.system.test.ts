@@ -72,7 +72,13 @@ function compareConfigure(t: Test): void {
     }
   }
   const show = ['configure', 'show', 'service'];
-  t.match(run('bin/crm-configure', show), /^primitive service/, 'the daemon itself says it');
+  // The daemon runs `crm configure` only for root, and leaves every other user to the shell.
+  const isRoot = process.getuid?.() === 0;
+  t.match(
+    run('bin/crm-configure', show),
+    isRoot ? /^primitive service/ : /^$/,
+    'the daemon answers root only',
+  );
   const erased = spawnSync(join(bundle, 'bin/crm-configure'), ['configure', 'erase'], {
     env: { ...process.env, HOLDFAST_ROOT: root },
   });

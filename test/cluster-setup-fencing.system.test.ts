@@ -7,9 +7,6 @@ import { Lab, readLabScenario } from '@holdfast/lab';
 import t from 'tap';
 import { freshHosts, succeeds } from './fresh-hosts.js';
 
-// Each command starts a program, and several start a daemon.
-t.setTimeout(600_000);
-
 const HOLDFAST = join(import.meta.dirname, '../../bin/holdfast');
 const BMC_PORT = 623;
 

@@ -4,9 +4,6 @@ import { join } from 'node:path';
 import t from 'tap';
 import { freshHosts, succeeds } from './fresh-hosts.js';
 
-// Each command starts a program, and several start a daemon.
-t.setTimeout(600_000);
-
 void t.test(
   'without a terminal nothing is asked, and wrong answers are told together',
   async (t) => {

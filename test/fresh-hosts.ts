@@ -5,13 +5,14 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { sshFingerprint } from '@holdfast/remote';
 import { newSshKey, type SshHost, startSshHost } from '@holdfast/remote/test/ssh-host.js';
 import type { Test } from 'tap';
 
 const CHECKOUT = join(import.meta.dirname, '../..');
-const CRM = join(CHECKOUT, 'packages/crm/dist/main.js');
+const CRM = programPath('crm');
 const NAMES = ['one', 'two', 'three'] as const;
 
 type FreshHostName = (typeof NAMES)[number];

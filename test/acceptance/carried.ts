@@ -3,6 +3,7 @@
  * word about the named test counts. A test that is skipped, or is not there, is a row not passed.
  */
 import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
@@ -11,7 +12,8 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 /** `packages/node/fencing`: the compiled file of that room's test. */
 export function fileOf(name: string): string {
   const [floor = '', room = '', ...rest] = name.split('/');
-  return `${ROOT}${floor}/${room}/dist-test/${rest.join('/')}.test.js`;
+  const path = `${ROOT}${floor}/${room}/dist-test/${rest.join('/')}`;
+  return existsSync(`${path}.system.test.js`) ? `${path}.system.test.js` : `${path}.test.js`;
 }
 
 const outputs = new Map<string, Promise<string>>();

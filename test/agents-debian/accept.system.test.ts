@@ -7,8 +7,6 @@ import { ROWS, ROWS_COUNT } from './rows.ts';
 
 const IN_THE_GATE: readonly number[] = [1, 3];
 
-t.setTimeout(300_000);
-
 void t.test('the list is whole', (t) => {
   const numbers = Array.from({ length: ROWS_COUNT }, (_, at) => at + 1);
   t.same(

@@ -2,11 +2,11 @@
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { askLabControl, type LabStatus } from '@holdfast/lab';
 import { networkAddress, type SwitchNetwork } from './network.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../../packages/lab/dist/lab-main.js', import.meta.url));
+const PROGRAM = programPath('lab');
 /** Network, processes, host name and mounts of its own. */
 const UNSHARE = 'unshare --mount --uts --ipc --net --pid --fork --kill-child --mount-proc';
 const SWITCH_MS_MAX = 20_000;

@@ -17,7 +17,6 @@ const LOSER: Count = { isQuorate: false, total: 1, expected: 3, word: 'no' };
 
 // They mostly wait for timers.
 t.jobs = 3;
-t.setTimeout(400_000);
 
 async function pairBesideQnetd(t: Test, tls: 'off' | 'req'): Promise<HoldfastPair> {
   const pair = new HoldfastPair(await makeThreeHosts());

@@ -3,12 +3,12 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { PEERS } from '@holdfast/base/test/needs.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
 
-const ARBITER = fileURLToPath(new URL('../../../packages/arbiter/dist/main.js', import.meta.url));
+const ARBITER = programPath('arbiter');
 const ARBITER_HOST = 3;
 const CLUSTER = 'debian';
 const WAIT = { timeoutMs: 40_000, intervalMs: 200 };

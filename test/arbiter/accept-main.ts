@@ -2,8 +2,8 @@
  * `npm run accept:arbiter`: two real nodes and their arbitrator, with every combination of cut links, and
  * who goes on. Exit code 1 where both do, or nobody where one could.
  */
-import { fileURLToPath } from 'node:url';
 import type { ProgramOptions } from '@holdfast/base';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
 import { runTool } from '../command.ts';
 import { judgeFirstPair } from './first-pair.ts';
@@ -21,7 +21,7 @@ const USAGE = `npm run accept:arbiter -- [--row N]
 
 const KINDS = { '--row': { from: 1, to: ROWS }, '--qnetd': 'text' } as const;
 
-const ARBITER = fileURLToPath(new URL('../../../packages/arbiter/dist/main.js', import.meta.url));
+const ARBITER = programPath('arbiter');
 
 const holdfast: ArbiterCommand = (folder) => [
   ...[process.execPath, ARBITER, 'arbiter', '--tls', 'off', '--port', String(PORT)],

@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import {
@@ -16,7 +16,7 @@ import {
 import { cutPower, firedAt } from '@holdfast/daemon/test/support/guarded.js';
 import type { Client, ClusterStatus } from '@holdfast/ipc';
 
-const HOLDFASTD = fileURLToPath(new URL('../../../packages/daemon/dist/main.js', import.meta.url));
+const HOLDFASTD = programPath('holdfastd');
 const NODES = ['haone', 'hatwo'] as const;
 /** The third host. */
 const ARBITRATOR = 3;

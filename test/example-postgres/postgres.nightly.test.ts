@@ -5,8 +5,6 @@ import { withPostgresPair } from './pair.ts';
 import { LEADER_FAULTS, runLeaderRounds } from './rounds.ts';
 import { runSplit } from './split.ts';
 
-t.setTimeout(600_000);
-
 const skip = missing({ root: true, packages: ['iproute2', 'postgresql'] });
 
 void t.test('PostgreSQL loses no acknowledged commit', { skip }, async (t) => {

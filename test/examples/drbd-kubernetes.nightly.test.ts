@@ -2,8 +2,6 @@
 import t from 'tap';
 import { DRBD_KUBERNETES } from './drbd-kubernetes.ts';
 
-t.setTimeout(300_000);
-
 void t.test(DRBD_KUBERNETES.about, { skip: DRBD_KUBERNETES.missing }, async (t) => {
   const { faults, acknowledged, lost } = await DRBD_KUBERNETES.run(() => undefined);
   t.same(lost, []);

@@ -2,8 +2,6 @@
 import t from 'tap';
 import { KINE } from './kine.ts';
 
-t.setTimeout(600_000);
-
 void t.test(KINE.about, { skip: KINE.missing }, async (t) => {
   const { faults, acknowledged, lost } = await KINE.run(() => undefined);
   t.same(lost, []);

@@ -2,8 +2,6 @@
 import t from 'tap';
 import { OWN_AGENT } from './own-agent.ts';
 
-t.setTimeout(300_000);
-
 void t.test(OWN_AGENT.about, { skip: OWN_AGENT.missing }, async (t) => {
   const { faults, acknowledged, lost } = await OWN_AGENT.run(() => undefined);
   t.same(lost, []);

@@ -6,12 +6,13 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { type BenchmarkNamespaceHosts, makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
 import { logOf, newPlace, removePlace } from '@holdfast/daemon/test/support/daemons.js';
 import { askLabControl, OUTLET_PROCESS_MARK } from '@holdfast/lab';
 
 const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
-const LAB_MAIN = join(PROJECT, 'packages/lab/dist/lab-main.js');
+const LAB_MAIN = programPath('lab');
 const PDU_HOST = 3;
 const LOG_LINES_SHOWN = 6;
 const SWITCH_MS_MAX = 20_000;

@@ -8,8 +8,6 @@ import { judgeAll } from '../acceptance/judge.ts';
 import { fileOf } from '../acceptance/carried.ts';
 import { NEEDS_MAX, ROWS, ROWS_COUNT } from './rows.ts';
 
-t.setTimeout(300_000);
-
 void t.test('the list is whole', (t) => {
   const numbers = ROWS.map(({ number }) => number);
   t.same(

@@ -2,8 +2,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import {
   clientOf,
@@ -18,7 +18,7 @@ import {
 import type { Client } from '@holdfast/ipc';
 import { FAKE_AGENTS } from './fake-agent.ts';
 
-const CRM = fileURLToPath(new URL('../../../packages/crm/dist/main.js', import.meta.url));
+const CRM = programPath('crm');
 const NAMES = ['haone', 'hatwo'] as const;
 
 export type Pair = {

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { bench, type Bench } from '@holdfast/lab/test/bench.js';
 import { type Pair, withPair } from './pair.ts';
 
@@ -168,7 +169,7 @@ function watchProcesses(): { stop: () => { leaks: readonly string[]; isLoudSeen:
       looks.set(pid, before + 1);
       const command = read(`/proc/${pid}/cmdline`);
       if (command.includes('fence_loud')) isLoudSeen = true;
-      if (command.includes('crm/dist/main.js')) continue;
+      if (command.includes(programPath('crm'))) continue;
       const shown = `${command}\0${read(`/proc/${pid}/environ`)}`;
       if (/Zq\d-/.test(shown) || shown.includes(HEX_KG)) leaks.add(command.replaceAll('\0', ' '));
     }

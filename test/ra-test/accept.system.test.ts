@@ -9,8 +9,6 @@ import { ROWS } from './rows.ts';
 const OWN = fileURLToPath(new URL('../../../agents/ocf/holdfast', import.meta.url));
 const IN_THE_GATE = /^ocf:(holdfast:|pacemaker:Stateful |heartbeat:anything )/;
 
-t.setTimeout(300_000);
-
 void t.test('each of our agents has a row', (t) => {
   for (const name of readdirSync(OWN))
     t.ok(

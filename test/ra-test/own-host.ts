@@ -1,11 +1,12 @@
 /** Runs `crm ra test` on a host that is made for one agent, and ends with it. */
 import { fileURLToPath } from 'node:url';
 import type { AgentTestReport } from '@holdfast/agent-checks';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 
 /** From dist-test. */
 const HOST = fileURLToPath(new URL('../../ra-test/host.sh', import.meta.url));
-const CRM = fileURLToPath(new URL('../../../packages/crm/dist/main.js', import.meta.url));
+const CRM = programPath('crm');
 const UNSHARE = 'unshare --mount --net --pid --fork --kill-child --mount-proc';
 
 export type AgentParameters = Readonly<Record<string, string>>;

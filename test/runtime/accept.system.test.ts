@@ -8,8 +8,6 @@ import { fileOf } from '../acceptance/carried.ts';
 import { judgeAll } from '../acceptance/judge.ts';
 import { ROWS, ROWS_COUNT } from './rows.ts';
 
-t.setTimeout(600_000);
-
 void t.test('each row stands once, and what carries it is there', (t) => {
   const numbers = ROWS.map(({ number }) => number);
   t.same(numbers, [...new Set(numbers)]);

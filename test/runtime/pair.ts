@@ -7,6 +7,7 @@ import {
   clientOf,
   conf,
   endDaemon,
+  logOf,
   newPlace,
   type Place,
   removePlace,
@@ -56,6 +57,10 @@ export class PairNode {
   async status(): Promise<ClusterStatus | undefined> {
     const answer = await statusOf(await this.client());
     return answer.ok ? answer.value : undefined;
+  }
+
+  log(): string {
+    return logOf(this.#place, this.name);
   }
 
   /** What the recording agent wrote down here of a resource's calls. */

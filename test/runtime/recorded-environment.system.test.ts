@@ -7,8 +7,6 @@ import t from 'tap';
 import { type OneNode, primitive, withOwnNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
 
-t.setTimeout(120_000);
-
 const RECORDED = 'cases/runtime';
 /** An accident of that version. */
 const NOT_OURS = 'OCF_OUTPUT_FORMAT';

@@ -11,8 +11,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import {
   clientOf,
   endDaemon,
@@ -25,7 +25,7 @@ import {
 import type { Row } from '../acceptance/row.ts';
 import { type OneNode, primitive, withNode } from './node.ts';
 
-const CRM = fileURLToPath(import.meta.resolve('../../../packages/crm/dist/main.js'));
+const CRM = programPath('crm');
 
 /** Rows with alerts would hear of the resources of all others. */
 const GROUP = 'alerts';

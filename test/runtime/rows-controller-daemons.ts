@@ -14,7 +14,7 @@ export const ROWS: readonly Row[] = [
 
 /** The first has its resources stopped, which takes a while here. */
 async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
-  await configure(primitive('slow', { on_stop: 'sleep 15' }));
+  await configure(primitive('slow', { on_stop: 'sleep 600' }));
   const doing = (action: string): PairNode | undefined =>
     [one, two].find((node) => node.calls('slow').some((call) => call.action === action));
   await eventuallyValue(
@@ -30,9 +30,8 @@ async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
     (seen) => seen === busy,
   );
   assert.equal(busy.daemon.exitCode, null);
-  const from = performance.now();
   assert.equal(await busy.end('SIGTERM'), 0);
-  assert.ok(performance.now() - from < 5000);
+  assert.doesNotMatch(busy.log(), /operation-timed-out/, 'it has not waited for the stop');
 }
 
 const CHANGES = /^(start|stop|promote|demote)$/;

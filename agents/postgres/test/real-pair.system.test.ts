@@ -7,7 +7,6 @@ import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { type FakeCluster, fakeCluster, type NodeName, RealPair } from './real-pair.js';
 
-t.setTimeout(300_000);
 const skip = missing({ root: true, packages: ['postgresql'] });
 
 const LIMIT_MS = 30_000;

@@ -67,8 +67,6 @@ const PARAMETERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 // They wait more than they work.
 t.jobs = 4;
-// Where init collects the dead slowly, a stop that waits for them takes seconds.
-t.setTimeout(1_200_000);
 
 for (const [name, expected] of Object.entries(FAULTS)) {
   const title = `the fault of the agent ${name} is named, and no other`;

@@ -17,9 +17,6 @@ import t from 'tap';
 
 const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
 
-// Each call of a module starts a Node of its own.
-t.setTimeout(300_000);
-
 /** It fails where a cluster would have answered otherwise. */
 const ASKING = `#!/bin/sh
 state="$HA_RSCTMP/$OCF_RESOURCE_INSTANCE"

@@ -70,7 +70,7 @@ void t.test('a wall clock that is set moves nothing', (t) => {
 });
 
 void t.test("this machine's clock counts from its start, for every process alike", (t) => {
-  const difference = Math.abs(monotonicNow() - uptime() * 1000);
-  t.ok(difference < 1000, `${difference} ms`);
+  const [beforeMs, nowMs, afterMs] = [uptime() * 1000, monotonicNow(), uptime() * 1000];
+  t.ok(nowMs > beforeMs - 1000 && nowMs < afterMs + 1000, `${beforeMs}, ${nowMs}, ${afterMs} ms`);
   t.end();
 });

@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import {
   firstNodeConf,
@@ -32,7 +33,7 @@ import type { CrmShell } from '#src/shell/shell.js';
 import t, { type Test } from 'tap';
 import { shellFor } from './support/crm.js';
 
-const MAIN = join(import.meta.dirname, '../dist/main.js');
+const MAIN = programPath('crm');
 const CONF = 'etc/holdfast/corosync.conf';
 const KEY = 'etc/holdfast/authkey';
 const NOTHING: SetupRecord = { command: 'init', node: 'haone', isComplete: false, completed: [] };

@@ -79,11 +79,10 @@ void t.test('after a member has hung up, the next request is answered at once', 
   const host = await callInvitingHost(take);
   if (!host.ok) throw new Error(host.fault);
   t.match(await host.value.ask({ kind: 'look' }), { ok: true, value: { cluster: 'ha' } });
-  const startedAt = performance.now();
   for (let again = 0; again < 2; again += 1) {
     const answer = await host.value.ask({ kind: 'look' });
     t.match(answer, { ok: false, fault: /has ended the call; get a new code there/ });
+    t.notMatch(answer, { fault: /did not answer/ }, 'the request has not run into its timeout');
   }
-  t.ok(performance.now() - startedAt < 5000);
   host.value.end();
 });

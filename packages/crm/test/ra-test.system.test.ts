@@ -25,9 +25,6 @@ function commandOf(pid: string): string {
   }
 }
 
-// Each call starts a program.
-t.setTimeout(120_000);
-
 void t.test('a reader who has seen enough leaves nothing running behind', async (t) => {
   // Short: a socket lies below it.
   const place = mkdtempSync(join(tmpdir(), 'crm-'));

@@ -1,10 +1,10 @@
 /** `CIB_file=FILE crm status` on a host without a daemon. */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 
-const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const MAIN = programPath('crm');
 
 const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
 <configuration><crm_config/><nodes><node id="1" uname="haone"/></nodes>

@@ -1,11 +1,11 @@
 /** Some consoles and recorders do not tell how wide they are. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-const MAIN = join(import.meta.dirname, '../dist/main.js');
+const MAIN = programPath('crm');
 
 const skip = !existsSync('/usr/bin/script') && 'needs Debian packages: bsdutils';
 

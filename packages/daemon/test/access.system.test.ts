@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { type Client, connect } from '@holdfast/ipc';
 import t, { type Test } from 'tap';
@@ -28,7 +29,7 @@ import {
 } from './support/daemons.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
-const CRM = join(CHECKOUT, 'packages/crm/dist/main.js');
+const CRM = programPath('crm');
 const NOBODY = 65534;
 
 function confOfOne({ net }: Place): string {

@@ -1,8 +1,8 @@
 /** `crm explain` on two real daemons: refused changes from any node, without secrets, and the time of a failover. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 import {
@@ -17,7 +17,7 @@ import {
   writeConf,
 } from './support/daemons.ts';
 
-const CRM = fileURLToPath(new URL('../../crm/dist/main.js', import.meta.url));
+const CRM = programPath('crm');
 const SECRET = 'open-sesame';
 
 void t.test('a pair explains refused changes and a failover', async (t) => {

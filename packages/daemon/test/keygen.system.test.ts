@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '@holdfast/base/test/programs.js';
 import t from 'tap';
 
-const MAIN = fileURLToPath(new URL('../dist/holdfast-main.js', import.meta.url));
+const MAIN = programPath('holdfast');
 
 function holdfast(...args: readonly string[]): {
   readonly code: number | null;

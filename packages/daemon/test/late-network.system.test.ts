@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import t, { type Test } from 'tap';
 import {
   conf,
@@ -15,7 +15,7 @@ import {
   writeConf,
 } from './support/daemons.ts';
 
-const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const MAIN = programPath('holdfastd');
 const NAMESPACE = ['--user', '--map-root-user', '--net'];
 const canUnshare = spawnSync('unshare', [...NAMESPACE, 'ip', 'link']).status === 0;
 

@@ -2,19 +2,18 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import t, { type Test } from 'tap';
 import { logOf, newPlace, type Place, removePlace } from './support/daemons.ts';
 import { cutPower, firedAt, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
 
-const HOLDFAST = fileURLToPath(new URL('../dist/holdfast-main.js', import.meta.url));
+const HOLDFAST = programPath('holdfast');
 const WATCHDOG_MS = 3000;
 const MSGWAIT_MS = 6000;
 /** A round of readings, and a process that has to wait for a processor on a busy machine. */
 const LATE_MS = 1000 + 2000;
 
-t.setTimeout(120_000);
 t.jobs = 2;
 
 type Ran = { readonly code: number | null; readonly said: string; readonly tookMs: number };

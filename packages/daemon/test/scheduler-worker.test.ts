@@ -1,3 +1,4 @@
+import { mock } from 'node:test';
 import { readCib } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import {
@@ -64,16 +65,17 @@ void t.test('a calculation that takes too much memory ends nothing but itself', 
 
 void t.test('a calculation that takes too long ends nothing but itself', async (t) => {
   const { ask, close } = scheduler(t, SCHEDULER_MEMORY, 500);
-  const large = await ask(1, 20_000);
+  // The clock is simulated: it passes the limit before the thread can reply, and then stands still.
+  mock.timers.enable({ apis: ['setTimeout'] });
+  const late = ask(1, 2);
+  for (let elapsedMs = 0; elapsedMs < 600; elapsedMs += 1) mock.timers.tick(1);
+  const next = late.then(() => ask(2, 2));
+  const [large, again] = await Promise.all([late, next]).finally(() => {
+    mock.timers.reset();
+  });
   t.match(large, { seq: 1, graph: { actions: [] }, recheckInMs: 60_000 });
   t.match(large?.notes[0]?.text, /did not finish within 500ms/);
-  // On a busy machine a thread may take longer than that to begin.
-  let seq = 1;
-  for (let count = 0; count === 0;) {
-    seq += 1;
-    count = (await ask(seq, 2))?.graph.actions.length ?? 0;
-  }
-  t.ok(seq > 1, 'the next one is decided');
+  t.equal(again?.graph.actions.length, 6, 'the next one is decided');
   await close();
 });
 

@@ -16,6 +16,7 @@ import {
   rootOf,
   startAndFail,
   startDaemon,
+  waitForMembers,
   writeConf,
 } from './support/daemons.js';
 
@@ -66,11 +67,7 @@ void t.test('two sealed daemons are together; one with another key is not let in
     removePlace(place);
   });
   const first = await clientOf(place, 'haone');
-  await eventuallyValue(
-    'two sealed nodes are together',
-    () => members(first),
-    (seen) => seen === 2,
-  );
+  await waitForMembers(first, ['haone', 'hatwo']);
   const status = await first.call('cluster.status', {});
   const warnings = status.ok ? status.value.warnings.join('\n') : '';
   t.match(

@@ -15,8 +15,6 @@ import {
 } from './support/daemons.ts';
 import { cutPower, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
 
-t.setTimeout(120_000);
-
 void t.test('by a commit, by a reload, and at the start', async (t) => {
   const place = newPlace();
   const guard = (seconds: number): string =>

@@ -31,7 +31,6 @@ const LATE_MS = 2000;
 /** With three nodes the ring misses its token after 1.65 s and waits 1.98 s for the silent. */
 const RING_MS = 3630;
 
-t.setTimeout(120_000);
 t.jobs = 2;
 
 const FAULTS: readonly { why: string; cause: (daemon: ChildProcess) => void }[] = [

@@ -25,7 +25,8 @@ void t.test('what is put off again and again fires early rather than late', asyn
   });
   const now = monotonicNow();
   for (let wait = 10; wait < 5000; wait += 10) timer.set(instant(now + wait), now);
+  timer.set(instant(now + 3_600_000), now);
   await eventually('the timer fires', () => fired > 0);
-  t.ok(monotonicNow() - now < 4000);
+  t.equal(fired, 1, 'it has fired before the last deadline, which is an hour away');
   timer.clear();
 });

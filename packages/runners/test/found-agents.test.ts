@@ -128,12 +128,13 @@ void t.test('an agent that hangs while it is imported holds up no other', async 
   await runners.listAgents('ocf');
   const path = put(h, 'waits.js', `await new Promise(() => undefined);\n${agentText('waits', 0)}`);
   const asked = runners.listAgents('ocf');
-  const from = performance.now();
+  let isListed = false;
+  void asked.then(() => (isListed = true));
   t.match(await h.run(h.op('ocf:test:ok', 'monitor')), { rc: 0 });
   const parameters = { how: 'well', for_ms: '0' };
   t.match(await h.run(h.op('ocf:test:naughty', 'start', { parameters })), { rc: 0 });
   t.match(await h.fence({}), { code: 0 });
-  t.ok(performance.now() - from < 3000, 'nobody has waited for it');
+  t.notOk(isListed, 'the other agents have run while the import was still pending');
   t.match(await h.run(h.op('ocf:acme:waits', 'monitor')), { rc: 5 }, 'it is given up');
   t.match(await runners.brokenAgents(), [{ path, reason: /not imported within 10 s/ }]);
   t.ok((await asked).includes('ocf:test:ok'));

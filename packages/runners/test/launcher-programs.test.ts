@@ -100,9 +100,8 @@ for (const program of AGENT_LAUNCHER_PROGRAMS) {
     });
 
     await t.test('who inherits its outputs is not waited for', async (t) => {
-      const from = performance.now();
-      const { end } = await shell('sleep 20 & echo $!');
-      t.ok(performance.now() - from < 10_000);
+      const { end } = await shell('sleep 3600 & echo $!');
+      t.match(end, { how: { kind: 'exited', code: 0 } });
       const pid = Number(end?.stdout);
       t.type(groupOf(pid), 'number', 'it runs on');
       process.kill(pid, 'SIGKILL');

@@ -92,7 +92,7 @@ void t.test('output is kept up to a limit, and a pipe held open delays nothing',
     ocf: {
       'test/loud': 'head -c 15000000 /dev/zero | tr "\\0" x',
       'test/daemon':
-        '[ "$1" = start ] || exit 0; sleep 30 & echo $! > "$OCF_RESKEY_pid"; echo begun',
+        '[ "$1" = start ] || exit 0; sleep 3600 & echo $! > "$OCF_RESKEY_pid"; echo begun',
     },
   });
   const loud = await h.run(h.op('ocf:test:loud', 'monitor'));
@@ -102,11 +102,10 @@ void t.test('output is kept up to a limit, and a pipe held open delays nothing',
     h.notes.map(({ event }) => event),
     ['output-truncated'],
   );
-  const from = performance.now();
   const pidFile = join(h.root, 'pid');
   const begun = await h.run(h.op('ocf:test:daemon', 'start', { parameters: { pid: pidFile } }));
   t.match(begun, { rc: 0, output: 'begun\n' });
-  t.ok(performance.now() - from < 10_000, 'not the 30 s of what it left behind');
+  t.equal(begun.status, 'done', 'it has not timed out waiting for the process it left behind');
   const [pid = 0] = pidsIn(pidFile);
   t.type(groupOf(pid), 'number', 'which lives on');
   process.kill(pid, 'SIGKILL');

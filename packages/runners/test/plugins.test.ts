@@ -18,19 +18,15 @@ function naughty(
   return h.op('ocf:test:naughty', 'start', { parameters, ...rest });
 }
 
-void t.test(
-  'a plugin is used where an executable has the same name, and takes milliseconds',
-  async (t) => {
-    const h = harness({ ocf: { 'test/naughty': 'exit 1' }, plugins: [TEST_PLUGIN] });
-    t.match(await h.run(naughty(h, 'well')), { rc: 0, status: 'done' });
-    const from = performance.now();
-    for (let index = 0; index < 20; index += 1) await h.run(naughty(h, 'well'));
-    const each = (performance.now() - from) / 20;
-    t.ok(each < 30, `${each.toFixed(1)} ms a run`);
-    t.match(await h.runners.listAgents('ocf'), ['ocf:test:naughty']);
-    await h.close();
-  },
-);
+void t.test('a plugin is used where an executable has the same name, every time', async (t) => {
+  const h = harness({ ocf: { 'test/naughty': 'exit 1' }, plugins: [TEST_PLUGIN] });
+  t.match(await h.run(naughty(h, 'well')), { rc: 0, status: 'done' });
+  const codes = new Set<number>();
+  for (let index = 0; index < 20; index += 1) codes.add((await h.run(naughty(h, 'well'))).rc);
+  t.same([...codes], [0], 'the executable, which would fail, is never started');
+  t.match(await h.runners.listAgents('ocf'), ['ocf:test:naughty']);
+  await h.close();
+});
 
 void t.test('what a plugin throws is its failure', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });

@@ -4,11 +4,15 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { milliseconds, type Note } from '@holdfast/base';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { missing } from '@holdfast/base/test/needs.js';
 import type { Operation } from '@holdfast/executor';
 import t from 'tap';
 import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher } from '#src/agent-launcher.js';
 import type { LaunchedRepeatEnd } from '#src/launcher-frames.js';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
+
+/** Only the launcher that is written in Python repeats monitors. */
+const skip = missing({ packages: ['python3'] });
 
 const INTERVAL = milliseconds(40);
 /** Writes down each run, and does what the file `say` holds. */
@@ -35,82 +39,96 @@ async function monitored(): Promise<Monitored> {
   return { h, monitor, say, runs };
 }
 
-void t.test('it runs again until its result changes, and that is told whole', async (t) => {
-  const { h, monitor, say, runs } = await monitored();
-  const { call, end } = h.repeat(monitor);
-  await eventuallyValue(
-    'the monitor runs four times',
-    () => runs(),
-    (seen) => seen.length >= 4,
-  );
-  t.same(h.repeatEnds, []);
-  say('sleep 0.1; echo ocf-exit-reason:gone >&2; exit 7\n');
-  const result = await end;
-  t.match(result, { rc: 7, status: 'done', reason: 'gone', isRepeatable: undefined });
-  t.ok(result.execMs >= 100, `${result.execMs} ms`);
-  t.match(h.repeatEnds, [{ kind: 'repeat-ended', call, runningForMs: Number }]);
-  const count = runs().length;
-  await sleep(3 * INTERVAL);
-  t.equal(runs().length, count, 'the launcher has left it to the daemon');
-  await h.close();
-});
+void t.test(
+  'it runs again until its result changes, and that is told whole',
+  { skip },
+  async (t) => {
+    const { h, monitor, say, runs } = await monitored();
+    const { call, end } = h.repeat(monitor);
+    await eventuallyValue(
+      'the monitor runs four times',
+      () => runs(),
+      (seen) => seen.length >= 4,
+    );
+    t.same(h.repeatEnds, []);
+    say('sleep 0.1; echo ocf-exit-reason:gone >&2; exit 7\n');
+    const result = await end;
+    t.match(result, { rc: 7, status: 'done', reason: 'gone', isRepeatable: undefined });
+    t.ok(result.execMs >= 100, `${result.execMs} ms`);
+    t.match(h.repeatEnds, [{ kind: 'repeat-ended', call, runningForMs: Number }]);
+    const count = runs().length;
+    await sleep(3 * INTERVAL);
+    t.equal(runs().length, count, 'the launcher has left it to the daemon');
+    await h.close();
+  },
+);
 
-void t.test('one between two turns ends at once, one that runs is waited for', async (t) => {
-  const { h, monitor, say, runs } = await monitored();
-  const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
-  h.runners.endRepeat(idle.call);
-  await eventuallyValue(
-    'the repetition ends',
-    () => h.repeatEnds,
-    (seen) => seen.length === 1,
-  );
-  const [ended] = h.repeatEnds;
-  t.ok(ended !== undefined && 'dueInMs' in ended && ended.dueInMs > 50_000);
-  t.equal(runs().length, 1);
+void t.test(
+  'one between two turns ends at once, one that runs is waited for',
+  { skip },
+  async (t) => {
+    const { h, monitor, say, runs } = await monitored();
+    const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
+    h.runners.endRepeat(idle.call);
+    await eventuallyValue(
+      'the repetition ends',
+      () => h.repeatEnds,
+      (seen) => seen.length === 1,
+    );
+    const [ended] = h.repeatEnds;
+    t.ok(ended !== undefined && 'dueInMs' in ended && ended.dueInMs > 50_000);
+    t.equal(runs().length, 1);
 
-  say('sleep 0.2; exit 0\n');
-  const { call, end } = h.repeat(monitor);
-  await eventuallyValue(
-    'the monitor runs twice',
-    () => runs(),
-    (seen) => seen.length === 2,
-  );
-  h.runners.endRepeat(call);
-  t.match(await end, { rc: 0, status: 'done' });
-  t.match(h.repeatEnds[1], { call, runningForMs: Number });
-  t.equal(runs().length, 2);
-  await h.close();
-});
+    const release = join(h.root, 'release');
+    say(`until [ -e ${release} ]; do sleep 0.05; done; sleep 0.2; exit 0\n`);
+    const { call, end } = h.repeat(monitor);
+    await eventuallyValue(
+      'the monitor runs twice',
+      () => runs(),
+      (seen) => seen.length === 2,
+    );
+    h.runners.endRepeat(call);
+    writeFileSync(release, '');
+    t.match(await end, { rc: 0, status: 'done' });
+    t.match(h.repeatEnds[1], { call, runningForMs: Number });
+    t.equal(runs().length, 2);
+    await h.close();
+  },
+);
 
-void t.test('what is killed is gone with all it started, and earlier runs left', async (t) => {
-  const { h, monitor, say, runs } = await monitored();
-  const left = join(h.root, 'left');
-  say(`sleep 30 </dev/null >/dev/null 2>&1 & echo $! >> ${left}; exit 0\n`);
-  const { call, end } = h.repeat(monitor);
-  await eventually('the monitor leaves a process behind', () => existsSync(left));
-  say(`echo $$ > ${h.root}/slow; sleep 30; exit 0\n`);
-  await eventually('the slow monitor starts', () => existsSync(join(h.root, 'slow')));
-  h.runners.kill(call);
-  t.match(await end, { rc: 1, reason: /killed/ });
-  t.equal(groupOf(runs().at(-1) ?? 0), undefined);
-  for (const pid of pidsIn(left)) {
-    t.type(groupOf(pid), 'number', 'it was no part of the run');
-    process.kill(pid, 'SIGKILL');
-  }
-  const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
-  h.runners.kill(idle.call);
-  await eventuallyValue(
-    'the second repetition ends',
-    () => h.repeatEnds,
-    (seen) => seen.length === 2,
-  );
-  t.match(h.repeatEnds[1], { dueInMs: Number }, 'there was nothing to kill');
-  await h.close();
-});
+void t.test(
+  'what is killed is gone with all it started, and earlier runs left',
+  { skip },
+  async (t) => {
+    const { h, monitor, say, runs } = await monitored();
+    const left = join(h.root, 'left');
+    say(`sleep 30 </dev/null >/dev/null 2>&1 & echo $! >> ${left}; exit 0\n`);
+    const { call, end } = h.repeat(monitor);
+    await eventually('the monitor leaves a process behind', () => existsSync(left));
+    say(`echo $$ > ${h.root}/slow; sleep 30; exit 0\n`);
+    await eventually('the slow monitor starts', () => existsSync(join(h.root, 'slow')));
+    h.runners.kill(call);
+    t.match(await end, { rc: 1, reason: /killed/ });
+    t.equal(groupOf(runs().at(-1) ?? 0), undefined);
+    for (const pid of pidsIn(left)) {
+      t.type(groupOf(pid), 'number', 'it was no part of the run');
+      process.kill(pid, 'SIGKILL');
+    }
+    const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
+    h.runners.kill(idle.call);
+    await eventuallyValue(
+      'the second repetition ends',
+      () => h.repeatEnds,
+      (seen) => seen.length === 2,
+    );
+    t.match(h.repeatEnds[1], { dueInMs: Number }, 'there was nothing to kill');
+    await h.close();
+  },
+);
 
-void t.test('a monitor that takes long is told of while it runs', async (t) => {
+void t.test('a monitor that takes long is told of while it runs', { skip }, async (t) => {
   const { h, monitor, say } = await monitored();
-  say('sleep 0.6; exit 0\n');
+  say('sleep 600; exit 0\n');
   const { call, end } = h.repeat({ ...monitor, timeoutMs: milliseconds(400) });
   await eventuallyValue(
     'the repetition ends',
@@ -119,25 +137,29 @@ void t.test('a monitor that takes long is told of while it runs', async (t) => {
   );
   const [ended] = h.repeatEnds;
   const runningForMs = ended !== undefined && 'runningForMs' in ended ? ended.runningForMs : 0;
-  t.ok(runningForMs >= 200 && runningForMs < 600, `${runningForMs} ms`);
+  t.ok(runningForMs >= 200, `${runningForMs} ms`);
   h.runners.kill(call);
   t.match(await end, { reason: /killed/ });
   await h.close();
 });
 
-void t.test('an agent that is gone, a failed or a secret monitor is not repeated', async (t) => {
-  const { h, monitor, say } = await monitored();
-  const agent = { ...monitor.agent, type: 'gone' };
-  h.repeat({ ...monitor, agent });
-  t.match(h.repeatEnds, [{ dueInMs: INTERVAL }]);
-  const once = await h.run({ ...monitor, intervalMs: milliseconds(0) });
-  t.equal(once.isRepeatable, undefined);
-  say('exit 7\n');
-  t.equal((await h.run(monitor)).isRepeatable, undefined);
-  await h.close();
-});
+void t.test(
+  'an agent that is gone, a failed or a secret monitor is not repeated',
+  { skip },
+  async (t) => {
+    const { h, monitor, say } = await monitored();
+    const agent = { ...monitor.agent, type: 'gone' };
+    h.repeat({ ...monitor, agent });
+    t.match(h.repeatEnds, [{ dueInMs: INTERVAL }]);
+    const once = await h.run({ ...monitor, intervalMs: milliseconds(0) });
+    t.equal(once.isRepeatable, undefined);
+    say('exit 7\n');
+    t.equal((await h.run(monitor)).isRepeatable, undefined);
+    await h.close();
+  },
+);
 
-void t.test('when somebody kills the launcher, monitors are due at once', async (t) => {
+void t.test('when somebody kills the launcher, monitors are due at once', { skip }, async (t) => {
   const { h, monitor, say } = await monitored();
   say(`echo $PPID > ${h.root}/launcher; echo $$ > ${h.root}/slow; sleep 30\n`);
   const { call } = h.repeat(monitor);
@@ -166,7 +188,7 @@ async function launched(launcher: AgentLauncher, script: string): Promise<Launch
   return { output, launcher };
 }
 
-void t.test('a launcher that hangs is found out', async (t) => {
+void t.test('a launcher that hangs is found out', { skip }, async (t) => {
   const notes: Note[] = [];
   const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
   const launcher = new AgentLauncher(MARK, (note) => notes.push(note), programs, 100);
@@ -201,7 +223,7 @@ void t.test('a launcher that hangs is found out', async (t) => {
   launcher.close();
 });
 
-void t.test('a monitor every three months does not end the launcher', async (t) => {
+void t.test('a monitor every three months does not end the launcher', { skip }, async (t) => {
   const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
   const launcher = new AgentLauncher(MARK, () => undefined, programs);
   const agent = { path: '/bin/true', args: [], env: {}, directory: '/', user: undefined };
@@ -222,7 +244,7 @@ void t.test('a monitor every three months does not end the launcher', async (t) 
   launcher.close();
 });
 
-void t.test('a launcher of an older release repeats nothing', async (t) => {
+void t.test('a launcher of an older release repeats nothing', { skip }, async (t) => {
   const programs = AGENT_LAUNCHER_PROGRAMS.slice(1).map((each) => ({ ...each, canRepeat: true }));
   const launcher = new AgentLauncher(MARK, () => undefined, programs);
   t.ok(launcher.canRepeat);

@@ -6,8 +6,6 @@ import { drawPlan, type PlantedBug } from '#src/plan.js';
 import { simulateCluster } from '#src/simulate.js';
 
 const WORKERS = 2;
-/** Whole clusters take their time, on a busy machine above all. */
-t.setTimeout(300_000);
 
 async function firstViolation(
   count: number,
@@ -31,7 +29,6 @@ function story(outcome: SeedOutcome | undefined): string {
 }
 
 void t.test('60 worlds keep every promise', async (t) => {
-  t.setTimeout(300_000);
   const { seen, outcome } = await firstViolation(60, undefined);
   t.equal(outcome, undefined, story(outcome));
   t.equal(seen, 60);
@@ -40,7 +37,6 @@ void t.test('60 worlds keep every promise', async (t) => {
 void t.test(
   'every planted fault is found within 400 seeds, by the checker it is for',
   async (t) => {
-    t.setTimeout(300_000);
     const rows: readonly { plant: PlantedBug; checkers: readonly string[]; why: string }[] = [
       {
         plant: 'no-wait-for-all',

@@ -1,13 +1,13 @@
 /** Runs `crm` in this process or as a child process, and opens shells on simulated files. */
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { runCrm } from '#src/run-crm.js';
 import { openShellSession, runLine, runSingleCommand, type ShellSession } from '#src/shell/run.js';
 import { openShell, type ShellIo } from '#src/shell/shell.js';
 import type { FakeDaemon } from './fake-daemon.js';
 
-export const CRM_MAIN = join(import.meta.dirname, '../../dist/main.js');
+export const CRM_MAIN = programPath('crm');
 
 /** Runs a command line in this process. Only the streams differ from those of the real program. */
 export async function crm(

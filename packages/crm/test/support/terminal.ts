@@ -4,10 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import type { Test } from 'tap';
 import type { FakeDaemon } from './fake-daemon.js';
 
-const MAIN = join(import.meta.dirname, '../../dist/main.js');
+const MAIN = programPath('crm');
 
 export type Terminal = {
   /** Keys by the names of tmux (`Tab`, `C-c`); other words are typed as they are. */

@@ -4,12 +4,12 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { eventually } from '@holdfast/base/test/eventually.js';
+import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { decodeCibFile, isNewerCibFile, PREPARED_CIB_FILES } from '@holdfast/cib';
 import { type Client, connect } from '@holdfast/ipc';
 
-const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+const MAIN = programPath('holdfastd');
 
 export type Place = { readonly folder: string; readonly net: string };
 
@@ -67,6 +67,19 @@ export async function clientOf(place: Place, name: string): Promise<Client> {
   const [client] = clients;
   if (client === undefined) throw new Error(`${name} does not answer`);
   return client;
+}
+
+/** Waits until these members are quorate and have nothing left to do. A ring alone takes no changes yet. */
+export async function waitForMembers(client: Client, members: readonly string[]): Promise<void> {
+  await eventuallyValue(
+    `${members.join(' and ')} form an idle cluster`,
+    () => client.call('cluster.status', {}),
+    (answer) =>
+      answer.ok &&
+      answer.value.ring.members.join() === members.join() &&
+      answer.value.quorum.quorate &&
+      answer.value.controller === 'idle',
+  );
 }
 
 export function logOf(place: Place, name: string): string {

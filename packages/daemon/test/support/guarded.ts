@@ -2,12 +2,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
+import { programPath } from '@holdfast/base/test/programs.js';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import { logOf, type Place, rootOf, writeConf } from './daemons.ts';
 
-const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+const MAIN = programPath('holdfastd');
 /** A main loop that a signal blocks for good. */
 const BLOCKED_BY_USR2 = "data:text/javascript,process.on('SIGUSR2',()=>{for(;;);})";
 
@@ -80,7 +80,7 @@ export function keeperOf({ pid = 0 }: ChildProcess): number {
     try {
       const parent = /^PPid:\s+(\d+)$/m.exec(readFileSync(`/proc/${name}/status`, 'utf8'))?.[1];
       const command = readFileSync(`/proc/${name}/cmdline`, 'utf8');
-      return parent === String(pid) && command.includes('keeper/dist/main.js');
+      return parent === String(pid) && command.includes('watchdog-keeper');
     } catch {
       return false;
     }

@@ -6,7 +6,13 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const BUILT = join(dirname(dirname(fileURLToPath(import.meta.url))), 'packages/ipc/dist');
-const SOURCES = ['schemas.js', 'schema-parts.js', 'status-schemas.js', 'validators.js'];
+const SOURCES = [
+  'schemas.js',
+  'schema-parts.js',
+  'status-schemas.js',
+  'result-shape.js',
+  'validators.js',
+];
 const USES = ['params', 'result', 'answer'];
 const fileOf = (use) => join(BUILT, `validators/${use}.cjs`);
 const changedAt = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);

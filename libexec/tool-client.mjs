@@ -83,6 +83,7 @@ async function call() {
     Buffer.concat([
       message('P', program),
       message('U', String(process.geteuid())),
+      message('V', '1'),
       ...variables.map(([name, value]) => message('E', `${name}=${value}`)),
       ...process.argv.slice(2).map((word) => message('A', word)),
       message('G', ''),
@@ -98,7 +99,10 @@ async function call() {
     else if (kind === 'S') socket.write(attempt(() => saveSecret(bytes)));
     else if (kind === 'U') socket.write(attempt(() => rmSync(bytes.toString(), { force: true })));
     else if (kind === 'L') repeat = bytes.toString().split('\0');
-    else return { code: Number(bytes), repeat };
+    else if (kind === 'X') return { code: Number(bytes), repeat };
+    // From a newer daemon: an upper-case message is a request, any other is ignored.
+    else if (/[A-Z]/.test(kind))
+      socket.write(message('F', 'this client does not support the request'));
   }
   throw new Error('holdfastd ended before it had answered');
 }

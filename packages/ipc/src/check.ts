@@ -2,7 +2,8 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import type { Methods } from './methods.ts';
-import type { MethodName } from './schemas.ts';
+import { reduceToShape, shapeOfSchema } from './result-shape.ts';
+import { type MethodName, RPC_METHOD_SCHEMAS } from './schemas.ts';
 import { answerValidator, paramsValidator, resultValidator } from './validators.ts';
 
 /** `value` as parameters of `method`, or what is wrong with it. */
@@ -23,13 +24,15 @@ export function checkResult<Name extends MethodName>(
   return wrong === undefined ? ok(value as Methods[Name]['result']) : fail(wrong);
 }
 
-/** The same for a client, whose daemon may be newer: fields it does not know are left out. */
+/** Reads a result from a daemon that may be newer: drops unknown fields, replaces unknown enum values. */
 export function readRpcResult<Name extends MethodName>(
   method: Name,
   value: unknown,
 ): Result<Methods[Name]['result'], string> {
   const wrong = faultOf(answerValidator(method), value);
-  return wrong === undefined ? ok(value as Methods[Name]['result']) : fail(wrong);
+  if (wrong !== undefined) return fail(wrong);
+  const shape = shapeOfSchema(RPC_METHOD_SCHEMAS[method].result);
+  return ok(reduceToShape(shape, value) as Methods[Name]['result']);
 }
 
 function faultOf(validate: ValidateFunction, value: unknown): string | undefined {

@@ -1,6 +1,7 @@
 /** The asking side of the socket: calls with a time limit, answers checked before anybody sees them. */
 import { createConnection, type Socket } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
+import { installedVersion } from '@holdfast/base/installation';
 import { readRpcResult } from './check.ts';
 import { IpcError, type RpcFault } from './faults.ts';
 import { newRpcLineFraming, splitRpcLines } from './framing.ts';
@@ -23,11 +24,15 @@ export type Client = {
 
 type Waiting = Map<RpcRequestId, (outcome: Result<unknown, RpcFault>) => void>;
 
+/** Read once, because an upgrade may replace the files of a running client. */
+let ownVersion: string | undefined;
+
 /**
  * Connects to the daemon's socket. `timeoutMs` limits the connecting and, unless it says otherwise,
  * every call. Rejects with an `IpcError` where no daemon answers.
  */
 export async function connect(path: string, timeoutMs: number): Promise<Client> {
+  const clientVersion = (ownVersion ??= installedVersion());
   const socket = await open(path, timeoutMs);
   const waiting: Waiting = new Map();
   let nextId = 1;
@@ -53,7 +58,7 @@ export async function connect(path: string, timeoutMs: number): Promise<Client> 
       const message = `The daemon did not answer ${method} within ${limitMs / 1000} s.`;
       const timer = setTimeout(settle, limitMs, fail({ code: 'timeout', message }));
       waiting.set(id, settle);
-      socket.write(writeRpcRequest(id, method, params));
+      socket.write(writeRpcRequest({ id, method, params, clientVersion }));
     });
   return {
     call: async (method, params, limitMs = timeoutMs) => {
@@ -135,6 +140,7 @@ function receive(socket: Socket, waiting: Waiting, lose: (fault: RpcFault) => vo
         garbled(response.fault);
         return;
       }
+      if (response.value === undefined) continue;
       const { id, outcome } = response.value;
       if (id === null && !outcome.ok) lose(outcome.fault);
       else if (id !== null) waiting.get(id)?.(outcome);

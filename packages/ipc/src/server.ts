@@ -1,7 +1,7 @@
 /** The daemon's side of the socket: many clients, each with its own limits, none able to hurt another. */
 import { chmod } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
-import { fail, nearestWord, type Result } from '@holdfast/base';
+import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import {
   bindIpcSocket,
   closeServer,
@@ -22,6 +22,7 @@ import type { Methods } from './methods.ts';
 import { READING_METHODS } from './reading-methods.ts';
 import { isMethodName, METHOD_NAMES, type MethodName } from './schemas.ts';
 import { freeSocketPath } from './socket-file.ts';
+import { unversionedResult } from './unversioned-results.ts';
 import { readRpcRequest, type RpcRequest, writeRpcResponse } from './wire.ts';
 
 /** Requests of one client that wait for their answer at once. */
@@ -148,7 +149,10 @@ async function respond(request: RpcRequest, handler: Handler, caller: Caller): P
   const outcome = await handler(method, params.value, caller);
   if (!outcome.ok) return writeRpcResponse(id, outcome);
   const result = checkResult(method, outcome.value);
-  if (result.ok) return writeRpcResponse(id, outcome);
+  if (result.ok) {
+    const isVersioned = request.clientVersion !== undefined;
+    return writeRpcResponse(id, isVersioned ? result : ok(unversionedResult(method, result.value)));
+  }
   const message = `The daemon's own answer to ${method} is malformed: ${result.fault}.`;
   return writeRpcResponse(id, fail({ code: 'failed', message }));
 }

@@ -9,10 +9,14 @@ const TOOL_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 const HEAD_BYTES = 5;
 
 /**
- * From the client: the call's `P`rogram, `A`rguments, `E`nvironment (`NAME=value`), `U`ser id, and `G`o;
+ * From the client: the call's `P`rogram, `A`rguments, `E`nvironment (`NAME=value`), `U`ser id, `V`ersion, and `G`o;
  * then for each request `D`ata or `F`ault.
  * From the daemon: `R`ead a file, read `I`nput, `W`rite a file (its name before the first NUL) or
  * a `S`ecret one, `U`nlink one, `L`oop (`seconds NUL d NUL file`); at the end text for `O`utput and `E`rrors, and e`X`it with a code.
+ *
+ * The daemon ignores unknown messages in a call. A client that sends `V` ignores unknown lower-case
+ * messages and responds to unknown upper-case ones with `F`. The 0.2.0 client sends no `V` and takes
+ * any unknown message for the exit code, so it must receive only the messages listed above.
  */
 export type ToolSocketMessage = { readonly kind: string; readonly bytes: Buffer };
 

@@ -5,6 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import type { Ajv, Options, ValidateFunction } from 'ajv';
+import { openSchema } from './result-shape.ts';
 import { type MethodName, RPC_METHOD_SCHEMAS } from './schemas.ts';
 
 /** `answer`: a result as a client reads it, whose daemon may be newer. */
@@ -13,8 +14,7 @@ export type SchemaUse = 'params' | 'result' | 'answer';
 export const VALIDATOR_OPTIONS: Readonly<Record<SchemaUse, Options>> = {
   params: { strict: true },
   result: { strict: true },
-  // Takes away what a schema does not name.
-  answer: { strict: true, removeAdditional: true },
+  answer: { strict: true },
 };
 
 type Validators = Readonly<Record<string, ValidateFunction>>;
@@ -44,7 +44,8 @@ function validatorOf(use: SchemaUse, method: MethodName): ValidateFunction {
 }
 
 export function schemaFor(use: SchemaUse, method: MethodName): object {
-  return RPC_METHOD_SCHEMAS[method][use === 'params' ? 'params' : 'result'];
+  const schemas = RPC_METHOD_SCHEMAS[method];
+  return use === 'answer' ? openSchema(schemas.result) : schemas[use];
 }
 
 function written(use: SchemaUse, method: MethodName): ValidateFunction | undefined {

@@ -8,6 +8,8 @@ export type RpcRequest = {
   readonly id: RpcRequestId;
   readonly method: string;
   readonly params: unknown;
+  /** A client that announces its version tolerates new fields, enum values and notifications. */
+  readonly clientVersion: string | undefined;
 };
 
 type WireResponse = {
@@ -15,8 +17,9 @@ type WireResponse = {
   readonly outcome: Result<unknown, RpcFault>;
 };
 
-export function writeRpcRequest(id: RpcRequestId, method: string, params: unknown): string {
-  return `${JSON.stringify({ jsonrpc: '2.0', id, method, params })}\n`;
+/** `clientVersion` is not a parameter, because daemons reject unknown parameters but no other member. */
+export function writeRpcRequest({ id, method, params, clientVersion }: RpcRequest): string {
+  return `${JSON.stringify({ jsonrpc: '2.0', id, method, params, clientVersion })}\n`;
 }
 
 export function writeRpcResponse(
@@ -38,14 +41,18 @@ export function readRpcRequest(line: string): Result<RpcRequest, string> {
   if (document['jsonrpc'] !== '2.0') return fail('the request does not say "jsonrpc": "2.0"');
   if (typeof id !== 'number' && typeof id !== 'string') return fail('the request has no id');
   if (typeof method !== 'string') return fail('the request names no method');
-  return ok({ id, method, params: document['params'] ?? {} });
+  const clientVersion = document['clientVersion'];
+  if (clientVersion !== undefined && (typeof clientVersion !== 'string' || clientVersion === ''))
+    return fail('"clientVersion" in the request must be a non-empty string, such as "0.3.0"');
+  return ok({ id, method, params: document['params'] ?? {}, clientVersion });
 }
 
-/** A response as read from the wire; the result is not checked yet. */
-export function readRpcResponse(line: string): Result<WireResponse, string> {
+/** Returns a response with its result unchecked, or undefined if the message is a notification. */
+export function readRpcResponse(line: string): Result<WireResponse | undefined, string> {
   const document = parse(line);
   if (document?.['jsonrpc'] !== '2.0') return fail('the answer is not a JSON-RPC 2.0 object');
   const id = document['id'];
+  if (id === undefined && typeof document['method'] === 'string') return ok(undefined);
   if (typeof id !== 'number' && typeof id !== 'string' && id !== null) {
     return fail('the answer has no id');
   }

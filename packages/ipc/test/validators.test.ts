@@ -1,26 +1,43 @@
-import { createRequire } from 'node:module';
+import { execFileSync } from 'node:child_process';
 import t from 'tap';
-import { METHOD_NAMES, RPC_METHOD_SCHEMAS } from '#src/schemas.js';
-import * as validators from '#src/validators.js';
+
+/** Runs the code in a new process, because it inspects and changes loaded modules. */
+function evaluate(code: string): unknown {
+  const script = `
+    import { createRequire } from 'node:module';
+    import { METHOD_NAMES, RPC_METHOD_SCHEMAS } from '${import.meta.resolve('#src/schemas.js')}';
+    const url = '${import.meta.resolve('#src/validators.js')}';
+    const validators = await import(url);
+    ${code}`;
+  const args = ['--input-type=module', '--eval', script];
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
+}
 
 void t.test('the build has written every schema as code; none is compiled', (t) => {
-  for (const method of METHOD_NAMES) {
-    validators.paramsValidator(method);
-    validators.resultValidator(method);
-    validators.answerValidator(method);
-  }
-  const compiler = createRequire(import.meta.resolve('#src/index.js')).resolve('ajv');
-  const loaded = Object.keys(createRequire(import.meta.url).cache);
-  t.ok(loaded.some((path) => path.endsWith('answer.cjs')));
-  t.notOk(loaded.includes(compiler), 'ajv is not even loaded');
+  const [isWritten, isCompilerLoaded] = evaluate(`
+    for (const method of METHOD_NAMES) {
+      validators.paramsValidator(method);
+      validators.resultValidator(method);
+      validators.answerValidator(method);
+    }
+    const require = createRequire(url);
+    const loaded = Object.keys(require.cache);
+    const isWritten = loaded.some((path) => path.endsWith('answer.cjs'));
+    console.log(JSON.stringify([isWritten, loaded.includes(require.resolve('ajv'))]));
+  `) as readonly boolean[];
+  t.equal(isWritten, true);
+  t.equal(isCompilerLoaded, false, 'ajv is not even loaded');
   t.end();
 });
 
-void t.test('a schema that was changed since is compiled', async (t) => {
-  const schemas = RPC_METHOD_SCHEMAS as Record<string, unknown>;
-  schemas['explain'] = { params: { type: 'string' }, result: { type: 'string' } };
-  const again = `${import.meta.resolve('#src/validators.js')}?again`;
-  const { paramsValidator } = (await import(again)) as typeof validators;
-  t.ok(paramsValidator('explain')('text'));
-  t.notOk(validators.paramsValidator('explain')('text'), 'as the build has written it');
+void t.test('a schema that was changed since is compiled', (t) => {
+  const [changed, written] = evaluate(`
+    const written = validators.paramsValidator('explain')('text');
+    RPC_METHOD_SCHEMAS.explain = { params: { type: 'string' }, result: { type: 'string' } };
+    const again = await import(url + '?again');
+    console.log(JSON.stringify([again.paramsValidator('explain')('text'), written]));
+  `) as readonly boolean[];
+  t.equal(changed, true);
+  t.equal(written, false, 'as the build has written it');
+  t.end();
 });

@@ -1,0 +1,163 @@
+/** Runs the programs of every release, built from git, together with today's. */
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installedVersion } from '@holdfast/base/installation';
+import { eventually } from '@holdfast/base/test/eventually.js';
+import t, { type Test } from 'tap';
+import { builtRelease, missingRelease, RELEASES } from './build-release.ts';
+import {
+  ask,
+  CHECKOUT,
+  endOf,
+  fenceSecond,
+  NODES,
+  type Pair,
+  preparePair,
+  removePair,
+  runCheckoutProgram,
+  startNode,
+  tellState,
+  untilSettled,
+} from './pair.ts';
+
+const CRM = 'packages/crm/dist/main.js';
+
+/** An OCF agent that appends every start and stop to a file shared by both nodes. */
+const journalAgent = (root: string): string => `#!/bin/sh
+state="${root}/$OCF_RESOURCE_INSTANCE.running"
+case "$1" in
+  meta-data) echo '<resource-agent name="journal"><version>1.0</version><parameters/><actions>
+    <action name="start" timeout="60s"/><action name="stop" timeout="60s"/>
+    <action name="monitor" timeout="60s" interval="2s"/></actions></resource-agent>' ;;
+  start) echo "start $OCF_RESOURCE_INSTANCE" >>"${root}/../journal"; : >"$state" ;;
+  stop) echo "stop $OCF_RESOURCE_INSTANCE" >>"${root}/../journal"; rm -f "$state" ;;
+  monitor) [ -e "$state" ] || exit 7 ;;
+esac
+`;
+
+const CONFIGURATION = `primitive power stonith:fence_folder params pcmk_host_map="haone:1;hatwo:2"
+primitive web ocf:test:journal op monitor interval=2s
+primitive db ocf:test:journal op monitor interval=2s
+location web-home web 100: haone
+location db-home db 100: hatwo
+rsc_defaults resource-stickiness=1000
+commit
+`;
+
+const QUERIES = [
+  ...['status', '--json status', 'cluster status', 'quorum status', 'corosync status'],
+  ...['fence history', 'fence status', 'configure show', 'node show', 'resource status'],
+  ...['ra list ocf', 'ra info ocf:holdfast:dummy', 'explain web'],
+];
+const CHANGES = [
+  ...['configure property cluster-recheck-interval=7min', 'node attribute haone set rack left'],
+  ...['resource cleanup web', 'fence drill hatwo', 'corosync reload'],
+];
+
+/** Runs the shell of a checkout. The first line of `call` has the arguments, the rest is input. */
+async function crm(t: Test, pair: Pair, shell: string, call: string): Promise<string> {
+  const [line = '', ...rest] = call.split('\n');
+  const words = [CRM, ...line.split(' ')];
+  const input = rest.join('\n');
+  const { code, out, err } = await runCheckoutProgram({ ...pair, checkout: shell }, words, input);
+  t.equal(code, 0, `crm ${line} ${err}`);
+  return out;
+}
+
+function journal({ folder }: Pair): readonly string[] {
+  const path = join(folder, 'journal');
+  return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n').sort() : [];
+}
+
+/** Starts two daemons of a release and configures them with its own shell. */
+async function startRelease(t: Test, release: string): Promise<Pair> {
+  const pair = preparePair(release, false);
+  t.teardown(() => removePair(pair));
+  for (const name of NODES) {
+    const root = join(pair.folder, name);
+    const provider = join(root, 'usr/lib/ocf/resource.d/test');
+    mkdirSync(provider, { recursive: true });
+    writeFileSync(join(provider, 'journal'), journalAgent(root), { mode: 0o755 });
+    // A busy host must not cause a membership change.
+    const conf = join(root, 'etc/corosync/corosync.conf');
+    writeFileSync(conf, readFileSync(conf, 'utf8').replace('token: 1000', 'token: 5000'));
+    startNode(pair, name);
+  }
+  await untilSettled(pair);
+  await crm(t, pair, release, `configure\n${CONFIGURATION}`);
+  await eventually('both resources start', () => journal(pair).length === 2 || journal(pair));
+  await untilSettled(pair);
+  return pair;
+}
+
+async function untilIdle(pair: Pair): Promise<void> {
+  for (const name of NODES) {
+    await eventually(`${name} is an idle member`, async () => {
+      const text = JSON.stringify(await ask(pair, name, 'cluster.status').catch(String));
+      return /"members":\["haone","hatwo"\].*"controller":"idle"/.test(text) || text;
+    });
+  }
+}
+
+/** Replaces one daemon as docs/upgrading.md describes. */
+async function replaceDaemon(t: Test, pair: Pair, name: string, checkout: string): Promise<void> {
+  await crm(t, pair, CHECKOUT, 'configure property maintenance-mode=true');
+  await untilIdle(pair);
+  t.equal(await endOf(pair, name, 'SIGTERM'), 0, `${name} stops cleanly`);
+  startNode({ ...pair, checkout }, name);
+  await untilIdle(pair);
+  await crm(t, pair, CHECKOUT, 'configure property maintenance-mode=false');
+  await untilIdle(pair);
+  const { result } = await ask(pair, name, 'cluster.status');
+  t.equal(result?.['version'] === installedVersion(), checkout === CHECKOUT, `${name} is replaced`);
+  const status = await crm(t, pair, CHECKOUT, 'status');
+  t.match(status, /web\s.*Started haone/);
+  t.match(status, /db\s.*Started hatwo/);
+  t.strictSame(journal(pair), ['start db', 'start web'], 'no resource was restarted');
+  t.strictSame((await ask(pair, name, 'fence.history')).result, { entries: [] }, 'no fencing');
+}
+
+for (const release of RELEASES) {
+  const { version } = release;
+  const options = { skip: missingRelease(release), timeout: 900_000 };
+
+  void t.test(`${version}: shells and a rolling upgrade`, options, async (t) => {
+    const old = await builtRelease(release);
+    const pair = await startRelease(t, old);
+    t.comment('the current shell with the released daemon');
+    for (const line of [...QUERIES, ...CHANGES]) await crm(t, pair, CHECKOUT, line);
+
+    t.comment('upgrade, downgrade, and upgrade of both nodes');
+    await replaceDaemon(t, pair, 'hatwo', CHECKOUT);
+    await replaceDaemon(t, pair, 'hatwo', old);
+    for (const name of NODES) await replaceDaemon(t, pair, name, CHECKOUT);
+
+    t.comment('the released shell with the current daemon, before and after fencing');
+    for (const line of [...QUERIES, ...CHANGES]) await crm(t, pair, old, line);
+    await fenceSecond(pair);
+    for (const line of ['status', 'quorum status', 'fence status']) await crm(t, pair, old, line);
+    t.match(await crm(t, pair, old, 'fence history'), /hatwo/);
+    const status: unknown = JSON.parse(await crm(t, pair, CHECKOUT, 'cluster status --json'));
+    t.match(status, { lost: [{ node: 'hatwo' }], quorumSinceMs: Number, disks: Array });
+  });
+
+  void t.test(`${version}: state directories`, options, async (t) => {
+    const old = await builtRelease(release);
+    const pair = await startRelease(t, old);
+    await crm(t, pair, old, 'fence drill hatwo');
+    await fenceSecond(pair);
+    const before = await tellState(pair);
+    t.match(before, { configuration: /id="web"/, fences: [{ target: 'hatwo', state: 'done' }] });
+    t.equal(await endOf(pair, 'haone', 'SIGTERM'), 0);
+    rmSync(join(pair.folder, 'plug-2.off'));
+    rmSync(join(pair.folder, 'hatwo/db.running'));
+    for (const name of NODES) rmSync(join(pair.folder, name, 'run'), { recursive: true });
+    for (const name of NODES) startNode({ ...pair, checkout: CHECKOUT }, name);
+    await untilIdle(pair);
+    // The 0.2.0 daemon also reports the reason for fencing, which unversioned clients no longer get.
+    const expected: unknown = JSON.parse(JSON.stringify(before), (key, value: unknown) =>
+      key === 'reason' ? undefined : value,
+    );
+    t.strictSame(await tellState(pair), expected);
+  });
+}

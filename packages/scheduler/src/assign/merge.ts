@@ -10,7 +10,6 @@ import {
   hasAvailableNodeStatus,
   newAllowedNode,
   recordScoreChange,
-  type ScoreCause,
 } from '@holdfast/status';
 import type { Colocation, PlacementPreference, SchedulerWork } from '../work/work.ts';
 import { colocationsAsPrimary, hasInfluence, colocationsAsDependent } from './colocation-lists.ts';
@@ -88,7 +87,8 @@ function mergeInto(work: SchedulerWork, table: GatheredScores, merge: Merge): vo
   }
 }
 
-function begin({ work, table, steps, before }: Walk, merge: Merge): void {
+function begin(walk: Walk, merge: Merge): void {
+  const { work, table, steps, before } = walk;
   const { source, via, factor, isActive = false, followsPrimaries = false } = merge;
   const speaker = speakerOf(merge);
   if (speaker === undefined || source.isMerging || speaker.isMerging) return;
@@ -99,10 +99,7 @@ function begin({ work, table, steps, before }: Walk, merge: Merge): void {
     restore(table, before);
     return;
   }
-  if (work.cluster.isExplained && isActive && via !== undefined) {
-    const through = steps.flatMap((step) => step.merge.via ?? []);
-    recordLikings(table, before, { via, through, speaker });
-  }
+  if (work.cluster.isExplained && isActive && via !== undefined) recordLikings(walk, via, speaker);
   source.isMerging = true;
   speaker.isMerging = true;
   // What is liked by so little changes no score, and neither does anything behind it.
@@ -112,16 +109,12 @@ function begin({ work, table, steps, before }: Walk, merge: Merge): void {
 }
 
 function recordLikings(
-  table: GatheredScores,
-  before: readonly number[],
-  liked: Pick<
-    Extract<ScoreCause, { readonly kind: 'preference' }>,
-    'via' | 'through' | 'speaker'
-  > & {
-    readonly via: Colocation;
-  },
+  { table, steps, before }: Walk,
+  via: Colocation,
+  speaker: ClusterResource,
 ): void {
-  const { speaker, via } = liked;
+  // The path is as long as the chain, so it is built only if a score has changed.
+  let through: readonly Colocation[] | undefined;
   let index = 0;
   for (const entry of table.values()) {
     const change = {
@@ -132,7 +125,14 @@ function recordLikings(
     // A ban upon a ban changes no score, and is still one more thing in the way.
     const isBan = via.score >= INFINITE && own !== undefined && own.score <= -INFINITE;
     if (change.after !== change.before || isBan) {
-      recordScoreChange(entry, change, { kind: 'preference', ...liked, terms: own?.terms });
+      through ??= steps.flatMap((step) => step.merge.via ?? []);
+      recordScoreChange(entry, change, {
+        kind: 'preference',
+        via,
+        through,
+        speaker,
+        terms: own?.terms,
+      });
     }
     index += 1;
   }

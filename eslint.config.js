@@ -25,6 +25,7 @@ export default defineConfig(
       'build/',
       'build.new/',
       '.tap/',
+      'coverage/',
       '.demo*/',
       'node_modules/',
       '**/*.d.ts',

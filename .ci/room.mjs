@@ -44,9 +44,11 @@ const others = [...dependants].filter((each) => each !== wanted);
 const projects = [...dependants]
   .flatMap(({ folder }) => [folder, `${folder}/test`])
   .filter((project) => existsSync(join(ROOT, project, 'tsconfig.json')));
-run(`building ${[...dependants].map(({ room }) => room).join(', ')} …`, [
+run('compiling …', ['.ci/setup.mjs']);
+run(`type-checking ${[...dependants].map(({ room }) => room).join(', ')} …`, [
   'node_modules/typescript/bin/tsc',
   '-b',
+  '--emitDeclarationOnly',
   ...projects,
 ]);
 run(`linting ${name} …`, ['node_modules/eslint/bin/eslint.js', wanted.folder]);

@@ -4,6 +4,7 @@
 # ours: Corosync with its library and a C compiler, Pacemaker's simulator. For `npm run accept:agents` Debian's
 # resource agents, with what they manage.
 # Needs root; `npm run setup:peers` calls it, and so does .ci/run on a new machine.
+# With --nightly it also installs what `npm run test:nightly` needs: crmsh, debootstrap and QEMU.
 set -eu
 # The arbitrator's peers are unpacked, not installed: that would add users and services to this host.
 unpack_peers() {
@@ -36,6 +37,7 @@ command -v ssh >/dev/null 2>&1 || missing="$missing openssh-client"
 [ -x /usr/sbin/sbd ] || missing="$missing sbd"
 command -v crm_simulate >/dev/null 2>&1 || missing="$missing pacemaker-cli-utils"
 [ -e /usr/share/pacemaker/pacemaker-3.9.rng ] || missing="$missing pacemaker-common"
+[ -x /usr/bin/python3 ] || missing="$missing python3"
 command -v xmllint >/dev/null 2>&1 || missing="$missing libxml2-utils"
 [ -x /usr/bin/time ] || missing="$missing time"
 [ -x /usr/lib/ocf/resource.d/heartbeat/IPaddr2 ] || missing="$missing resource-agents"
@@ -52,6 +54,14 @@ command -v tmux >/dev/null 2>&1 || missing="$missing tmux"
 command -v zsh >/dev/null 2>&1 || missing="$missing zsh"
 command -v curl >/dev/null 2>&1 || missing="$missing curl"
 [ -x /sbin/mkfs.ext4 ] || missing="$missing e2fsprogs"
+if [ "${1:-}" = --nightly ]; then
+  [ -x /usr/sbin/pacemakerd ] || missing="$missing pacemaker"
+  [ -x /usr/sbin/crm ] || missing="$missing crmsh"
+  [ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
+  command -v cpio >/dev/null 2>&1 || missing="$missing cpio"
+  command -v qemu-system-x86_64 >/dev/null 2>&1 || missing="$missing qemu-system-x86"
+  command -v qemu-img >/dev/null 2>&1 || missing="$missing qemu-utils"
+fi
 if [ -z "$missing" ]; then
   unpack_peers
   echo "peers are installed"

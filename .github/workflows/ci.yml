@@ -48,5 +48,5 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm run setup:peers
+      - run: npm run setup:peers -- --nightly
       - run: npm run test:nightly

@@ -3,6 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Note } from '@holdfast/base';
+import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher, type LaunchedAgent } from '#src/agent-launcher.js';
 import type { LaunchedAgentEnd } from '#src/launcher-frames.js';
@@ -29,105 +30,114 @@ async function launch(
 }
 
 for (const program of AGENT_LAUNCHER_PROGRAMS) {
-  void t.test(program.file, { skip: !existsSync(program.interpreter) }, async (t) => {
-    const notes: Note[] = [];
-    const launcher = new AgentLauncher(MARK, (note) => notes.push(note), [program]);
-    t.teardown(() => {
-      launcher.close();
-    });
-    const shell = (script: string, more?: Partial<LaunchedAgent>): Promise<Launched> =>
-      launch(launcher, '/bin/sh', ['-c', script, 'name', 'first', ''], more);
-
-    await t.test('environment, words, folder, input and both outputs', async (t) => {
-      const script =
-        'pwd; echo "$word" "$#" "$1" "$(env | grep -c ^HOLDFAST)"; cat; echo bad >&2; exit 7';
-      const { end } = await shell(script);
-      const how = { kind: 'exited', code: 7 };
-      const stdout = '/usr\na=b\n\u00e4 2 first 0\n';
-      t.same(end, { how, stdout, stderr: 'bad\n', isTruncated: false });
-      const elsewhere = await shell('pwd', { directory: '/not/there' });
-      t.equal(elsewhere.end?.stdout, '/\n', 'a folder that is gone');
-    });
-
-    await t.test('what many have in common, and what one has for itself', async (t) => {
-      const commonEnv = { word: 'common', other: 'also' };
-      for (const word of ['one', 'two']) {
-        const env = { word, '': 'nameless' };
-        const { end } = await shell('echo "$word $other"', { commonEnv, env });
-        t.equal(end?.stdout, `${word} also\n`);
-      }
-      const { end } = await shell('echo "$word $other"', { commonEnv: {}, env: { word: 'three' } });
-      t.equal(end?.stdout, 'three \n');
-    });
-
-    await t.test('it leads a group, and has the usual files and signals', async (t) => {
-      const script =
-        "cat /proc/$$/stat; ls /proc/$$/fd | grep -c '^.$'; grep SigIgn /proc/$$/status";
-      const { pid, end } = await shell(`sleep 0.1; ${script}`);
-      const [stat = '', files, ignored = ''] = (end?.stdout ?? '').split('\n');
-      const group = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
-      t.equal(group, pid);
-      t.equal(files, '3');
-      // Above these are signals that belong to the C library.
-      t.match(ignored, /^SigIgn:\t0{7}[01][08]0{7}$/);
-    });
-
-    await t.test('what it cannot start has a reason', async (t) => {
-      const missing = await launch(launcher, '/not/there', []);
-      t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
-      const forbidden = await launch(launcher, '/etc/passwd', []);
-      t.same(forbidden.end?.how, { kind: 'not-started', errno: 'EACCES' });
-    });
-
-    await t.test('a script without a line "#!" is run by the shell', async (t) => {
-      const folder = mkdtempSync(join(tmpdir(), 'holdfast-launcher-'));
+  void t.test(
+    program.file,
+    { skip: !existsSync(program.interpreter) && `needs ${program.interpreter}` },
+    async (t) => {
+      const notes: Note[] = [];
+      const launcher = new AgentLauncher(MARK, (note) => notes.push(note), [program]);
       t.teardown(() => {
-        rmSync(folder, { recursive: true });
+        launcher.close();
       });
-      const path = join(folder, 'script');
-      writeFileSync(path, 'echo "$0 $*"; exit 3\n');
-      for (const each of [folder, path]) chmodSync(each, 0o755);
-      const users = process.getuid?.() === 0 ? [undefined, NOBODY] : [undefined];
-      for (const user of users) {
-        const { end } = await launch(launcher, path, ['one', 'two'], { user });
-        t.match(end, { how: { kind: 'exited', code: 3 }, stdout: `${path} one two\n` });
-      }
-    });
+      const shell = (script: string, more?: Partial<LaunchedAgent>): Promise<Launched> =>
+        launch(launcher, '/bin/sh', ['-c', script, 'name', 'first', ''], more);
 
-    await t.test('a signal ends it', async (t) => {
-      const { end } = await shell('kill -TERM $$; sleep 9');
-      t.same(end?.how, { kind: 'signalled', signal: 'SIGTERM' });
-    });
+      await t.test('environment, words, folder, input and both outputs', async (t) => {
+        const script =
+          'pwd; echo "$word" "$#" "$1" "$(env | grep -c ^HOLDFAST)"; cat; echo bad >&2; exit 7';
+        const { end } = await shell(script);
+        const how = { kind: 'exited', code: 7 };
+        const stdout = '/usr\na=b\n\u00e4 2 first 0\n';
+        t.same(end, { how, stdout, stderr: 'bad\n', isTruncated: false });
+        const elsewhere = await shell('pwd', { directory: '/not/there' });
+        t.equal(elsewhere.end?.stdout, '/\n', 'a folder that is gone');
+      });
 
-    await t.test('who inherits its outputs is not waited for', async (t) => {
-      const { end } = await shell('sleep 3600 & echo $!');
-      t.match(end, { how: { kind: 'exited', code: 0 } });
-      const pid = Number(end?.stdout);
-      t.type(groupOf(pid), 'number', 'it runs on');
-      process.kill(pid, 'SIGKILL');
-    });
+      await t.test('what many have in common, and what one has for itself', async (t) => {
+        const commonEnv = { word: 'common', other: 'also' };
+        for (const word of ['one', 'two']) {
+          const env = { word, '': 'nameless' };
+          const { end } = await shell('echo "$word $other"', { commonEnv, env });
+          t.equal(end?.stdout, `${word} also\n`);
+        }
+        const { end } = await shell('echo "$word $other"', {
+          commonEnv: {},
+          env: { word: 'three' },
+        });
+        t.equal(end?.stdout, 'three \n');
+      });
 
-    await t.test('of much output the beginning is kept', async (t) => {
-      const { end } = await shell('head -c 11000000 /dev/zero; echo end >&2');
-      t.equal(end?.stdout.length, 10 * 1024 * 1024);
-      t.match(end, { isTruncated: true, stderr: 'end\n' });
-    });
+      await t.test('it leads a group, and has the usual files and signals', async (t) => {
+        const script =
+          "cat /proc/$$/stat; ls /proc/$$/fd | grep -c '^.$'; grep SigIgn /proc/$$/status";
+        const { pid, end } = await shell(`sleep 0.1; ${script}`);
+        const [stat = '', files, ignored = ''] = (end?.stdout ?? '').split('\n');
+        const group = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
+        t.equal(group, pid);
+        t.equal(files, '3');
+        // Above these are signals that belong to the C library.
+        t.match(ignored, /^SigIgn:\t0{7}[01][08]0{7}$/);
+      });
 
-    await t.test('XML in the encoding that it names', async (t) => {
-      const xml = '<?xml version="1.0" encoding="ISO-8859-1"?><name>';
-      const { end } = await shell(`printf '%s\\344' '${xml}'`);
-      t.equal(end?.stdout, `${xml}\u00e4`);
-    });
+      await t.test('what it cannot start has a reason', async (t) => {
+        const missing = await launch(launcher, '/not/there', []);
+        t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
+        const forbidden = await launch(launcher, '/etc/passwd', []);
+        t.same(forbidden.end?.how, { kind: 'not-started', errno: 'EACCES' });
+      });
 
-    await t.test('as another user', { skip: process.getuid?.() !== 0 }, async (t) => {
-      const { end } = await shell('id -u; id -g; id -G; ps -o ruid=,suid= -p $$', { user: NOBODY });
-      const text = '65534\n65534\n65534\n65534 65534\n';
-      t.equal(end?.stdout.replaceAll(/ +/g, ' '), text);
-      const missing = await launch(launcher, '/not/there', [], { user: NOBODY });
-      t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
-    });
-    t.same(notes, []);
-  });
+      await t.test('a script without a line "#!" is run by the shell', async (t) => {
+        const folder = mkdtempSync(join(tmpdir(), 'holdfast-launcher-'));
+        t.teardown(() => {
+          rmSync(folder, { recursive: true });
+        });
+        const path = join(folder, 'script');
+        writeFileSync(path, 'echo "$0 $*"; exit 3\n');
+        for (const each of [folder, path]) chmodSync(each, 0o755);
+        const users = process.getuid?.() === 0 ? [undefined, NOBODY] : [undefined];
+        for (const user of users) {
+          const { end } = await launch(launcher, path, ['one', 'two'], { user });
+          t.match(end, { how: { kind: 'exited', code: 3 }, stdout: `${path} one two\n` });
+        }
+      });
+
+      await t.test('a signal ends it', async (t) => {
+        const { end } = await shell('kill -TERM $$; sleep 9');
+        t.same(end?.how, { kind: 'signalled', signal: 'SIGTERM' });
+      });
+
+      await t.test('who inherits its outputs is not waited for', async (t) => {
+        const { end } = await shell('sleep 3600 & echo $!');
+        t.match(end, { how: { kind: 'exited', code: 0 } });
+        const pid = Number(end?.stdout);
+        t.type(groupOf(pid), 'number', 'it runs on');
+        process.kill(pid, 'SIGKILL');
+      });
+
+      await t.test('of much output the beginning is kept', async (t) => {
+        const { end } = await shell('head -c 11000000 /dev/zero; echo end >&2');
+        t.equal(end?.stdout.length, 10 * 1024 * 1024);
+        t.match(end, { isTruncated: true, stderr: 'end\n' });
+      });
+
+      await t.test('XML in the encoding that it names', async (t) => {
+        const xml = '<?xml version="1.0" encoding="ISO-8859-1"?><name>';
+        const { end } = await shell(`printf '%s\\344' '${xml}'`);
+        t.equal(end?.stdout, `${xml}\u00e4`);
+      });
+
+      await t.test('as another user', { skip: missing({ root: true }) }, async (t) => {
+        const { end } = await shell('id -u; id -g; id -G; ps -o ruid=,suid= -p $$', {
+          user: NOBODY,
+        });
+        const text = '65534\n65534\n65534\n65534 65534\n';
+        t.equal(end?.stdout.replaceAll(/ +/g, ' '), text);
+        const missing = await launch(launcher, '/not/there', [], { user: NOBODY });
+        t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
+      });
+      t.same(notes, []);
+    },
+  );
 }
 
 void t.test('where the first program does not work, the next one is taken', async (t) => {

@@ -1,0 +1,103 @@
+// `npm run test:nightly`: the checks that take too long for the gate, one after the other.
+// Usage: npm run test:nightly -- [--list] [PATTERN …]
+import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { missingBenchmarkFilterTools } from '../packages/bench-ring/dist/index.js';
+import { missing } from '../packages/base/dist-test/needs.js';
+import { missingForMachines } from '../test/dist-test/vm/missing.js';
+import { ROOT } from './testing/files.mjs';
+import { printTotals } from './testing/report.mjs';
+import { describeStep, runStep } from './testing/steps.mjs';
+
+const LOG_DIRECTORY = '.nightly';
+const STEP_LIMIT = '120m';
+const LOG_LINES_SHOWN = 30;
+
+// Each of these returns the reason why a step cannot run on this host, or a false value.
+const nothing = () => false;
+const peers = () =>
+  missing({ root: true, packages: ['corosync', 'pacemaker-cli-utils'] }) ||
+  missingBenchmarkFilterTools();
+const sharedCases = () => missing({ shared: ['cases'] });
+const peersAndCases = () => peers() || sharedCases();
+const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });
+const debootstrap = () =>
+  peers() || (!existsSync('/usr/sbin/debootstrap') && 'needs Debian packages: debootstrap');
+
+/** An npm script with its arguments, and what it needs. A new random seed is used every night. */
+const seed = Math.floor(Date.now() / 86_400_000);
+const STEPS = [
+  ['sim -- --seeds 2000', nothing],
+  ['sim:ring -- --seeds 2000', nothing],
+  ['fuzz:ring', nothing],
+  [`fuzz:shell -- --seed ${seed}`, nothing],
+  ['fuzz:scheduler -- --runs 10000', sharedCases],
+  ['check:explain', sharedCases],
+  ['compare:scheduler', peersAndCases],
+  ['accept:ring', peers],
+  ['accept:arbiter', peers],
+  ['accept:agents', peers],
+  ['accept:ra-test', peers],
+  ['accept:explain', peers],
+  ['accept:npm', peers],
+  ['accept:deb', debootstrap],
+  ['accept:install', debootstrap],
+  ['example:postgres', peers],
+  ['example:nfs', missingForMachines],
+  ['accept:vm', missingForMachines],
+  ['accept:volume', missingForMachines],
+  ['accept:package', missingForMachines],
+  ['bench:start -- --check', nothing],
+  ['bench:scheduler -- --check', peersAndCases],
+  ['bench:arbiter -- --check', peers],
+  ['bench:ring -- --check', peers],
+  ['bench:runtime -- --check', pacemaker],
+  ['bench:cib -- --check', pacemaker],
+].map(([name, needs]) => ({
+  name,
+  needs,
+  command: ['npm', 'run', '--silent', ...name.split(' ')],
+}));
+STEPS.unshift({
+  name: 'tests (*.nightly.test.ts)',
+  needs: nothing,
+  command: [process.execPath, '.ci/test.mjs', '--suite', 'nightly'],
+});
+
+const print = (text) => process.stdout.write(`${text}\n`);
+const args = process.argv.slice(2);
+const patterns = args.filter((arg) => arg !== '--list');
+for (const pattern of patterns.filter((each) => !STEPS.some(({ name }) => name.includes(each)))) {
+  process.stderr.write(
+    `No step has "${pattern}" in its name. To list the steps: npm run test:nightly -- --list\n`,
+  );
+  process.exit(2);
+}
+const steps = STEPS.filter(
+  ({ name }) => patterns.length === 0 || patterns.some((each) => name.includes(each)),
+);
+if (args.includes('--list')) {
+  for (const { name, needs } of steps) print(`${name.padEnd(32)}${needs() || ''}`.trimEnd());
+  process.exit(0);
+}
+
+mkdirSync(join(ROOT, LOG_DIRECTORY), { recursive: true });
+const results = [];
+for (const [index, { name, needs, command }] of steps.entries()) {
+  const position = `[${index + 1}/${steps.length}]`;
+  const reason = needs();
+  if (reason) {
+    print(`${position} skipped ${name}: ${reason}`);
+    results.push({ passed: 0, failed: 0, skipped: [{ name, reason }] });
+    continue;
+  }
+  const log = join(LOG_DIRECTORY, `${name.split(' ')[0].replace(':', '-')}.log`);
+  print(`${position} running ${name} (log: ${log})`);
+  const limited = ['timeout', '--kill-after=1m', STEP_LIMIT, ...command];
+  const step = await runStep(name, limited, openSync(join(ROOT, log), 'w'));
+  print(`${position} ${describeStep(step)}`);
+  if (!step.isPassed)
+    print(readFileSync(join(ROOT, log), 'utf8').split('\n').slice(-LOG_LINES_SHOWN).join('\n'));
+  results.push({ passed: Number(step.isPassed), failed: Number(!step.isPassed), skipped: [] });
+}
+process.exitCode = printTotals(results) ? 0 : 1;

@@ -15,6 +15,30 @@ const WALL_CLOCK = [
     message: 'Take monotonicNow() for a length of time, wallClockNow() for the time of day.',
   },
 ];
+const RESTRICTED_SYNTAX = [
+  { selector: 'ExportDefaultDeclaration', message: 'Export by name.' },
+  { selector: 'TSEnumDeclaration', message: 'Use a union of string literals.' },
+  {
+    selector: "CallExpression[callee.name='instant'] MemberExpression[object.name='performance']",
+    message: 'Take monotonicNow(): it counts the time for which a machine was suspended.',
+  },
+];
+const RESTRICTED_IN_TESTS = [
+  {
+    selector:
+      ':matches(WhileStatement, DoWhileStatement, ForStatement[test=null]) CallExpression[callee.name=/^(sleep|setTimeout)$/]',
+    message: 'Wait with eventually(), which has a limit and reports what it last saw.',
+  },
+  {
+    selector: "CallExpression[callee.object.name='t'][callee.property.name='setTimeout']",
+    message: 'The test runner limits the time of each file.',
+  },
+  {
+    selector:
+      "Program > ExpressionStatement > AwaitExpression CallExpression[callee.property.name='test']",
+    message: 'Use `void t.test(…)`: tests start only after their file has been loaded.',
+  },
+];
 const IMPURE_GLOBALS = ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'process'];
 
 export default defineConfig(
@@ -58,16 +82,7 @@ export default defineConfig(
       '@typescript-eslint/consistent-type-imports': 'error',
       '@typescript-eslint/explicit-module-boundary-types': 'error',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
-      'no-restricted-syntax': [
-        'error',
-        { selector: 'ExportDefaultDeclaration', message: 'Export by name.' },
-        { selector: 'TSEnumDeclaration', message: 'Use a union of string literals.' },
-        {
-          selector:
-            "CallExpression[callee.name='instant'] MemberExpression[object.name='performance']",
-          message: 'Take monotonicNow(): it counts the time for which a machine was suspended.',
-        },
-      ],
+      'no-restricted-syntax': ['error', ...RESTRICTED_SYNTAX],
       eqeqeq: 'error',
       // A switch over a union is one decision, however many cases it names.
       complexity: ['error', { max: 12, variant: 'modified' }],
@@ -140,5 +155,9 @@ export default defineConfig(
   {
     files: ['**/test/**/*.ts'],
     rules: { 'max-lines-per-function': 'off', complexity: 'off' },
+  },
+  {
+    files: ['**/*.test.ts'],
+    rules: { 'no-restricted-syntax': ['error', ...RESTRICTED_SYNTAX, ...RESTRICTED_IN_TESTS] },
   },
 );

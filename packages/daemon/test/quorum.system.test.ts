@@ -10,6 +10,7 @@ import {
   newPlace,
   removePlace,
   startDaemon,
+  waitForMembers,
   writeConf,
 } from './support/daemons.ts';
 
@@ -58,6 +59,8 @@ void t.test(
       () => quorumOf(second),
       (seen) => seen.quorate,
     );
+    // Each member applies a message in its own time: a response from one says nothing of the other.
+    await waitForMembers(first, ['haone', 'hatwo']);
     t.same((await quorumOf(first)).strangers, [{ node: 'hatwo', sections: ['totem'] }]);
     t.same((await quorumOf(second)).strangers, [{ node: 'haone', sections: ['totem'] }]);
 
@@ -90,15 +93,30 @@ void t.test(
       value: { outcome: 'reloaded on haone, hatwo', changes },
     });
     for (const client of [first, second]) {
-      const quorum = await quorumOf(client);
+      const quorum = await eventuallyValue(
+        'the reload is applied',
+        () => quorumOf(client),
+        ({ needed }) => needed === 2,
+      );
       t.match(quorum, { quorate: true, needed: 2 });
       t.notOk(quorum.flags.includes('2Node'));
     }
     t.same((await quorumOf(first)).strangers, [], 'nothing waits for a restart');
-    t.match(logOf(place, 'hatwo'), /quorum\.two_node: 1 → 0 is in force/);
-    t.match(logOf(place, 'haone'), /totem\.join: 50 → 60 is in force/);
+    const logWith = (name: string, key: string): Promise<string> =>
+      eventuallyValue(
+        `${name} logs ${key}`,
+        () => logOf(place, name),
+        (log) => log.includes(key),
+      );
+    t.match(await logWith('hatwo', 'quorum.two_node: 1'), /quorum\.two_node: 1 → 0 is in force/);
+    t.match(await logWith('haone', 'totem.join: 50'), /totem\.join: 50 → 60 is in force/);
     t.match(await second.call('quorum.expect', { votes: 3, user: 'test' }), { ok: true });
-    t.match(await quorumOf(first), { expectedVotes: 3, needed: 2, quorate: true });
+    const raised = await eventuallyValue(
+      'haone expects three votes',
+      () => quorumOf(first),
+      ({ expectedVotes }) => expectedVotes === 3,
+    );
+    t.match(raised, { expectedVotes: 3, needed: 2, quorate: true });
     await endDaemon(two, 'SIGKILL');
     await eventuallyValue(
       'a majority is needed now',

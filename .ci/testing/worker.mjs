@@ -2,8 +2,13 @@
 // writes a line with the file's CPU time into the TAP output, so that the runner can split it.
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import t from 'tap';
 import { END_OF_FILE } from './tap-output.mjs';
+
+// tap derives the names of temporary directories from the arguments that it sees when it is loaded.
+// The first file makes those names unique among the workers; the whole list would be too long.
+const files = process.argv.slice(2);
+process.argv.splice(1, Infinity, files[0]);
+const { default: t } = await import('tap');
 
 /** The runner limits each file. A limit on the root test would apply to all files together. */
 t.setTimeout(0);
@@ -29,8 +34,6 @@ function nextTurn() {
   });
 }
 
-// Programs that a test imports must not take the list of files for their own arguments.
-const files = process.argv.splice(2);
 const environment = { ...process.env };
 // tap ends an idle root test that has a teardown, so one subtest stays open while a file is loaded.
 let turn = await nextTurn();

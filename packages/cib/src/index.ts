@@ -138,7 +138,6 @@ export { expandSubmatches, ruleMatches, nextRuleChange, type RuleContext } from 
 export {
   type HistoryEntry,
   type CibNodeState,
-  isCibNodeDown,
   newCibNodeState,
   type ResourceHistory,
   type CibStatus,
@@ -199,3 +198,4 @@ export {
 export type { XmlElement, XmlNode } from './xml.ts';
 export { selectXml, type XmlMatch, type XmlPlace, type XPathProblem } from './xpath/select.ts';
 export * from './released.ts';
+export { isCibNodeDaemonStopped, isCibNodeDown, mayResourceBeActive } from './node-presence.ts';

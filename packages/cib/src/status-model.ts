@@ -108,10 +108,3 @@ export type CibStatus = {
   readonly nodes: readonly CibNodeState[];
   readonly tickets: readonly TicketState[];
 };
-
-/** Nothing runs there: it was shut down, fenced, or somebody confirmed that it is off, and has not been seen since. */
-export function isCibNodeDown(
-  state: Pick<CibNodeState, 'inCluster' | 'expected'> | undefined,
-): boolean {
-  return state !== undefined && state.inCluster !== true && state.expected === 'down';
-}

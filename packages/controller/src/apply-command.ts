@@ -3,7 +3,6 @@ import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { settleAcceptedChange } from './attributes/accepted-changes.ts';
 import { applyAttributeCommand } from './attributes/apply-attributes.ts';
 import type { ClusterCommand, ClusterCommandEnvelope } from './commands.ts';
-import { completeDcTransitionAction } from './dc/transition-runner.ts';
 import { onFenceDrillRequest, onFenceDrillEnd } from './fencing/fence-drills.ts';
 import { onFenceRecords, onFenceProgress, onFenceReleased } from './fencing/fences-across-views.ts';
 import { onFenceConfirm } from './fencing/fence-confirm.ts';
@@ -26,12 +25,10 @@ import {
   operatorRequestRefusal,
 } from './configuration/proposals.ts';
 import { applySecretFile } from './secret-files.ts';
-import { markNodeLeaving } from './view/replica.ts';
-import { type ControllerState, isViewMember, nodeNameOf, localNodeName } from './state.ts';
+import { applyLeaveCommand } from './goodbye.ts';
+import { type ControllerState, nodeNameOf } from './state.ts';
 import {
   emitControllerEffect,
-  multicastClusterCommand,
-  logControllerEvent,
 } from './emit-effects.ts';
 
 /** A command in its place in the stream. One that was made in another view is void. */
@@ -133,8 +130,9 @@ function apply(
       applyCarried(state, from, command);
       return;
     case 'shutdown-go':
+    case 'watchdog-promise':
     case 'goodbye':
-      applyLeaving(state, from, command, tag);
+      applyLeaveCommand(state, from, command, tag);
       return;
   }
 }
@@ -257,36 +255,4 @@ function applyFenceConfirm(
   if (from !== state.config.self || tag === undefined) return;
   const text = `${command.target} counts as off`;
   answerOperatorRequest(state, tag, { kind: 'outcome', text });
-}
-
-function applyLeaving(
-  state: ControllerState,
-  from: NodeId,
-  command: ClusterCommand & { kind: 'shutdown-go' | 'goodbye' },
-  tag: string | undefined,
-): void {
-  const isHere = command.node === localNodeName(state);
-  if (command.kind === 'shutdown-go') {
-    if (tag !== undefined) completeDcTransitionAction(state, tag, true);
-    if (isHere && state.leavingSince !== undefined)
-      multicastClusterCommand(state, { kind: 'goodbye', node: command.node });
-    return;
-  }
-  emitControllerEffect(state, { kind: 'leaving', id: from });
-  if (isViewMember(state, command.node)) markNodeLeaving(state.replica, command.node);
-  logControllerEvent(
-    state,
-    'notice',
-    'goodbye',
-    `${command.node} left the cluster; all its resources have stopped`,
-  );
-  if (!isHere) return;
-  for (const [id, waiting] of state.waiting) {
-    if (waiting.kind === 'stopping')
-      answerOperatorRequest(state, id, {
-        kind: 'outcome',
-        text: `${command.node} has left the cluster`,
-      });
-  }
-  emitControllerEffect(state, { kind: 'leave' });
 }

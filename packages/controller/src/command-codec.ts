@@ -25,6 +25,9 @@ export const FENCE_ORIGIN_PROTOCOL = 7;
 /** Since then, of two replicas with the same term that of the later ring wins. */
 export const TERM_RING_PROTOCOL = 8;
 
+/** From this version on, offers carry testimony about absent nodes (`view/witness.ts`) and watchdog promises. */
+export const WITNESS_PROTOCOL = 9;
+
 /** Since then, what is too large for the ring travels in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 
@@ -77,6 +80,7 @@ const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
   'secret-file-end': BATCH_PROTOCOL,
   discarded: ONE_FLUSH_PROTOCOL,
   'next-batch': GATHERING_PROTOCOL,
+  'watchdog-promise': WITNESS_PROTOCOL,
 };
 
 export function isCommandSupported(protocol: number, { kind }: ClusterCommand): boolean {

@@ -21,6 +21,7 @@ import type { OperationResult } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import type { AgentSecretFile, CarriedQuorumOrder, JoinOfferQuorum } from './inputs-and-effects.ts';
 import type { FenceAction, ProvenBy } from '@holdfast/fencing';
+import type { Testimony, WatchdogPromise } from './view/witness-state.ts';
 
 /** `<representative>.<seq>`: one view of the cluster, as a word. */
 export type ViewId = string;
@@ -57,8 +58,11 @@ export type ViewOffer = {
   readonly running?: readonly JoinOfferOperation[];
   /** Processors it may use. */
   readonly cores?: number;
-  /** The ring in which its term was begun. Said only where all members count it. */
+  /** The ring in which its term began. Sent only in rings of protocol version 8. */
   readonly termRingSeq?: number;
+  /** What it knows about the nodes outside this ring. */
+  readonly testimony?: Testimony;
+  readonly watchdogPromise?: WatchdogPromise;
 };
 
 /** The whole replica, from the member whose lineage wins, for those who are not in step with it. */
@@ -236,6 +240,8 @@ export type ClusterCommand =
       readonly detail: string;
       /** Nobody has a device for it: another try is pointless until something changes. */
       readonly isHopeless: boolean;
+      /** The view in which the proof counts for all members; absent if it is only the sender's belief. */
+      readonly provenIn?: ViewId;
       readonly tookMs: number;
       readonly atMs: number;
     }
@@ -305,7 +311,14 @@ export type ClusterCommand =
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
   | { readonly kind: 'shutdown-go'; readonly node: NodeName }
-  | { readonly kind: 'goodbye'; readonly node: NodeName };
+  /** The sender gives or withdraws its promise. `isLeaving`: its goodbye follows. */
+  | { readonly kind: 'watchdog-promise'; readonly isGiven: boolean; readonly isLeaving?: boolean }
+  /** `active`: the resources that may still be active on the node. Older members omit it. */
+  | {
+      readonly kind: 'goodbye';
+      readonly node: NodeName;
+      readonly active?: readonly ResourceHistory[];
+    };
 
 /** A command in the stream. `tag` is its sender's own word for it, to know it again. */
 export type ClusterCommandEnvelope = {

@@ -1,10 +1,12 @@
 /** Sends commands into the agreed stream, and collects the effects for the driver. */
 import { note, type LogSeverity } from '@holdfast/base';
-import type { ClusterCommand } from './commands.ts';
+import { clusterOption } from '@holdfast/cib';
+import type { ClusterCommand, ViewOffer } from './commands.ts';
 import { encodeClusterCommand, isCommandSupported, PARTS_PROTOCOL } from './command-codec.ts';
 import type { ControllerEffect } from './inputs-and-effects.ts';
 import { splitPayload } from './payload-parts.ts';
 import { type ControllerState, hasOtherMembers } from './state.ts';
+import { isSafeForOlderMembers } from './view/older-members.ts';
 
 export function emitControllerEffect(state: ControllerState, effect: ControllerEffect): void {
   state.effects.push(effect);
@@ -41,12 +43,18 @@ export function multicastClusterCommand(
 }
 
 /**
- * What must not be acted on by one member and be unknown to another: what changes the vote count; the snapshot,
- * without which a member still takes a returned node for off; and the term, without which its replica may lose
- * against an older one that does.
+ * Returns true for a command that no member may act on while another has not received it: a change of the vote count,
+ * and the withdrawal of a watchdog promise.
  */
-function isSafe(state: ControllerState, { kind }: ClusterCommand): boolean {
-  if (kind === 'offer') return state.config.hasSafeOffers === true;
-  if (kind === 'begin-term') return hasOtherMembers(state);
-  return kind === 'order' || kind === 'snapshot';
+function isSafe(state: ControllerState, command: ClusterCommand): boolean {
+  if (command.kind === 'offer')
+    return state.config.hasSafeOffers === true || mayWithdrawPromise(state, command);
+  if (command.kind === 'watchdog-promise') return !command.isGiven && hasOtherMembers(state);
+  return command.kind === 'order' || isSafeForOlderMembers(state, command);
+}
+
+/** Members may still hold a promise of this node, or of its previous daemon. */
+function mayWithdrawPromise(state: ControllerState, { watchdogPromise }: ViewOffer): boolean {
+  if (watchdogPromise !== 'refused' || !hasOtherMembers(state)) return false;
+  return clusterOption(state.store.configuration, 'stonith-watchdog-timeout') !== 0;
 }

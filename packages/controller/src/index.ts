@@ -25,3 +25,5 @@ export type {
   ReplicatedFenceProof,
 } from './commands.ts';
 export { clientVisibleCib } from './operations/operations-under-way.ts';
+export { leftActiveWarnings } from './view/left-active.ts';
+export type { StoppedNodes } from './view/witness-state.ts';

@@ -9,6 +9,7 @@ import type { Operation, OperationResult } from '@holdfast/executor';
 import type { FenceAction, FenceOrder, FencerResult } from '@holdfast/fencing';
 import type { FencingRingTimes } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
+import type { StoppedNodes } from './view/witness-state.ts';
 
 export type ControllerConfig = {
   readonly self: NodeId;
@@ -29,6 +30,7 @@ export type ControllerConfig = {
    * who may count later (tie-breaks, expected votes that shrink). It costs two rotations of the token.
    */
   readonly hasSafeOffers?: boolean;
+  readonly partitionRules: ControllerPartitionRules;
   /** A voter outside the nodes, which stores nothing; undefined: there is none. */
   readonly quorumDevice?:
     | {
@@ -38,11 +40,20 @@ export type ControllerConfig = {
     | undefined;
 };
 
+/** What the voting rules allow the nodes outside a partition to do; see `PartitionRules` in `quorum`. */
+export type ControllerPartitionRules = {
+  readonly isExclusive: boolean;
+  readonly allowsMinority: boolean;
+  readonly coldStartVotes: number;
+};
+
 /** What the controller needs of a vote count. */
 export type ControllerQuorumReading = {
   readonly quorate: boolean;
   /** Of the members; a device's are not among them. */
   readonly totalVotes: number;
+  /** The rules including an operator's changes; undefined before the first count. */
+  readonly rules?: ControllerPartitionRules;
 };
 
 /** What a member brings of its vote count into a new view; the controller only carries it. */
@@ -159,6 +170,8 @@ export type ViewMembership = {
   readonly kind: 'regular';
   readonly ringId: { readonly representative: NodeId; readonly seq: number };
   readonly members: readonly NodeId[];
+  /** The members that came directly from this node's previous ring, and so have not restarted. */
+  readonly stayed?: readonly NodeId[];
   /** The version of the protocol that all members speak; absent: the first. */
   readonly protocol?: number;
 };
@@ -193,7 +206,7 @@ export type ControllerInput =
   | { readonly kind: 'refused'; readonly op: Operation }
   /** The nodelist has changed, for all members at this place in the stream. */
   | ({ readonly kind: 'nodes' } & Required<
-      Pick<ControllerConfig, 'names' | 'votes' | 'hasSafeOffers'>
+      Pick<ControllerConfig, 'names' | 'votes' | 'hasSafeOffers' | 'partitionRules'>
     > &
       Pick<ControllerConfig, 'quorumDevice'>)
   | FencerResult
@@ -262,9 +275,11 @@ export type ControllerEffect =
   /** In its place in the stream: this member has stopped everything and goes. */
   | { readonly kind: 'leaving'; readonly id: NodeId }
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
+  /** Stop feeding the watchdog without quorum from now on. Carry it out before any later effect. */
+  | { readonly kind: 'engage-watchdog' }
   /**
-   * Say goodbye to the ring and end: everything here has stopped. `isForced`: not everything has, and there
-   * is no goodbye; the others take this node for lost.
+   * Leave the ring, disarm the watchdog and exit. `isForced`: exit without a goodbye, so that the other nodes treat
+   * this one as lost. `stopped` may be handed to the next daemon, once, if the host is not rebooted.
    */
-  | { readonly kind: 'leave'; readonly isForced?: boolean }
+  | { readonly kind: 'leave'; readonly isForced?: boolean; readonly stopped?: StoppedNodes }
   | Note;

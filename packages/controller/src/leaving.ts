@@ -6,6 +6,7 @@ import { answerOperatorRequest } from './configuration/proposals.ts';
 import { cibSnapshot } from './dc/cib-snapshot.ts';
 import { emitControllerEffect, logControllerEvent } from './emit-effects.ts';
 import { pendingFences } from './fencing/fence-history.ts';
+import { watchdogReleaseWait } from './goodbye.ts';
 import { operationsUnderWay } from './operations/operations-under-way.ts';
 import {
   type ControllerState,
@@ -32,6 +33,8 @@ export function shutdownWaits(state: ControllerState, now: Instant): readonly Sh
   const operations = operationsUnderWay(state).map((each) => timedWait(each, now));
   const found = [...fences, ...operations];
   if (found.length > 0) return found;
+  const release = watchdogReleaseWait(state);
+  if (release !== undefined) return [untimed(release)];
   const here = localNodeName(state);
   return activeHere(state, now)
     .filter(({ isBlocked }) => isBlocked)

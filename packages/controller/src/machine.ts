@@ -23,7 +23,9 @@ import { answerFences } from './fencing/fence-answers.ts';
 import { onFencerDrillResult } from './fencing/fence-drills.ts';
 import { onFencerProgress, withdrawFencesWithoutQuorum } from './fencing/fences-across-views.ts';
 import { formatFenceHistory } from './fencing/fence-history.ts';
-import { onFencerResult } from './fencing/fence-lifecycle.ts';
+import { onFencerResult } from './fencing/fence-results.ts';
+import { dropAbsentPromises, trackWatchdogPromises } from './fencing/watchdog-promises.ts';
+import { trackMinorityRules } from './view/witness.ts';
 import { onViewMembership } from './view/view-agreement.ts';
 import { collectPayload } from './payload-parts.ts';
 import { onExecutorRefusal, onExecutorReport } from './operations/local-operations.ts';
@@ -53,6 +55,8 @@ export function stepController(
 ): ControllerEffect[] {
   state.effects = [];
   dispatch(state, input, now);
+  trackMinorityRules(state);
+  trackWatchdogPromises(state);
   continueDcTransition(state, now);
   retryCibStore(state, now);
   endCibGatheringInTime(state, now);
@@ -137,18 +141,25 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
     case 'clock':
       state.wallOffsetMs = input.wall - now;
       return;
-    case 'nodes': {
-      const { names, votes, hasSafeOffers, quorumDevice } = input;
-      state.config = { ...state.config, names, votes, hasSafeOffers, quorumDevice };
-      state.transitionRunner.dirty ??= 'the nodelist changed';
+    case 'nodes':
+      onNodelist(state, input);
       return;
-    }
     case 'ring-times':
       state.config = { ...state.config, ringTimes: input.ringTimes };
       return;
     case 'tick':
       return;
   }
+}
+
+function onNodelist(state: ControllerState, input: ControllerInput & { kind: 'nodes' }): void {
+  const { names, votes, hasSafeOffers, quorumDevice, partitionRules } = input;
+  const votingOf = ({ config }: ControllerState): string =>
+    JSON.stringify([[...config.votes], config.quorumDevice !== undefined]);
+  const before = votingOf(state);
+  state.config = { ...state.config, names, votes, hasSafeOffers, quorumDevice, partitionRules };
+  if (votingOf(state) !== before) dropAbsentPromises(state);
+  state.transitionRunner.dirty ??= 'the nodelist changed';
 }
 
 function onDelivered(

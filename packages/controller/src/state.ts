@@ -27,6 +27,7 @@ import { interruptedOperationHistory } from './operations/interrupted-operations
 import type { AcceptedAttributeChange, RejoinAttributes } from './attributes/attribute-state.ts';
 import type { CollectedParts } from './payload-parts.ts';
 import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
+import { newWitnessState, type StoppedNodes, type WitnessState } from './view/witness-state.ts';
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
 
 /** Where this member stands with regard to the view. */
@@ -96,6 +97,8 @@ type LocalState = {
   own: TransientNodeAttributes & Pick<CibNodeState, 'history'>;
   /** In the order they were taken. */
   readonly accepted: AcceptedAttributeChange[];
+  /** Active resources whose history a cleanup erased while this node was leaving. */
+  erased: readonly ResourceHistory[];
   /** What its last daemon had, until the members have seen it. */
   restored: RejoinAttributes | undefined;
   /** What the next daemon would find. */
@@ -202,6 +205,7 @@ export type ControllerState = {
   config: ControllerConfig;
   readonly store: ReplicatedCibStoreState;
   readonly replica: ReplicatedState;
+  readonly witness: WitnessState;
   view: View;
   readonly parts: CollectedParts;
   /** The version of the ring's protocol that all members of the view speak. */
@@ -257,6 +261,7 @@ type RestoredState = {
   readonly fences?: string | undefined;
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   readonly attributes?: RejoinAttributes | undefined;
+  readonly stopped?: StoppedNodes | undefined;
 };
 
 export function controller(config: ControllerConfig, disk: RestoredState): ControllerState {
@@ -267,6 +272,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     config,
     store: newReplicatedCibStore(disk.root, disk.term),
     replica: { ...newReplicatedState(), ...record },
+    witness: newWitnessState(disk.stopped),
     view: { kind: 'none' },
     parts: new Map(),
     protocol: FIRST_COMMAND_PROTOCOL,
@@ -277,6 +283,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
       accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
         ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
       })),
+      erased: [],
       restored: disk.attributes,
       kept: [],
       running: new Map(),

@@ -3,7 +3,7 @@ import { milliseconds, nodeId, nodeName } from '@holdfast/base';
 import { emptyCib, setCibClusterProperty } from '@holdfast/cib';
 import { newReplicatedCibStore } from '#src/store/cib-store.js';
 import t from 'tap';
-import { lostMemberResetMs } from '#src/fencing/fence-executor.js';
+import { lostMemberResetMs } from '#src/fencing/watchdog-promises.js';
 import type { ControllerState } from '#src/state.js';
 import { HATWO, member, ONE } from './support/member.ts';
 
@@ -17,9 +17,10 @@ function lost({ nodes = 3, policy = 'stop', isQuorate = true, isArmed = true }):
   );
   const names = new Map(state.config.names);
   for (let id = 3; id <= nodes; id += 1) names.set(nodeId(id), nodeName(`n${id}`));
-  state.config = { ...state.config, names };
+  const partitionRules = { ...state.config.partitionRules, isExclusive: nodes > 2 };
+  state.config = { ...state.config, names, partitionRules };
   state.quorum = { quorate: isQuorate, totalVotes: 2 };
-  if (isArmed) state.replica.watchdogs.set(HATWO, 5000);
+  if (isArmed) state.witness.watchdogs.set(HATWO, 5000);
   return state;
 }
 

@@ -176,6 +176,13 @@ export class DaemonWatchdogGuard {
     this.#carryOut(endIdleLease(this.#lease, task));
   }
 
+  /** Ends the idle lease without waiting for the next check, because this node has just gained quorum. */
+  engage(confFile: DaemonConfFile): void {
+    const times = ringTimeoutsFromConf(confFile.running);
+    const look = { isAgreed: true, rights: 'allowed', times } as const;
+    this.#carryOut(renewLease(this.#lease, look, monotonicNow()));
+  }
+
   /** Everything here has stopped. */
   async disarm(): Promise<void> {
     clearInterval(this.#timer);

@@ -1,11 +1,14 @@
 /**
  * This node's attributes below `run/`, for the next daemon if this one dies. What was written before the
  * machine was started again counts for nothing, and a node that has left takes its attributes along.
+ *
+ * After a clean stop, the file holds the nodes that the daemon knew to be stopped instead. Every release overwrites
+ * this file when it joins a cluster, so the list cannot survive a daemon that may have seen one of them return.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, note } from '@holdfast/base';
-import type { RejoinAttributes } from '@holdfast/controller';
+import type { RejoinAttributes, StoppedNodes } from '@holdfast/controller';
 import { bootId } from './boot-id.ts';
 import type { DaemonLog } from './log.ts';
 
@@ -49,6 +52,27 @@ export class KeptAttributesFile {
     }
   }
 
+  keepStoppedNodes(stopped: StoppedNodes): void {
+    try {
+      writeFileSync(this.#path, JSON.stringify({ boot: bootId(), stopped }), { mode: 0o600 });
+    } catch {
+      // Forgetting is safe: at worst, a node that is already down is fenced.
+    }
+  }
+
+  /** Returns the list and removes it, or returns undefined if it is missing, invalid or cannot be removed. */
+  takeStoppedNodes(): StoppedNodes | undefined {
+    try {
+      const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Record<string, unknown>;
+      const { boot, stopped } = read;
+      if (boot !== bootId() || !isStoppedNodes(stopped)) return undefined;
+      this.remove();
+      return stopped;
+    } catch {
+      return undefined;
+    }
+  }
+
   remove(): void {
     rmSync(this.#path, { force: true });
   }
@@ -66,4 +90,13 @@ function isWhole(
     typeof attributes.settings === 'object' &&
     typeof attributes.values?.transientAttributes === 'object'
   );
+}
+
+function isStoppedNodes(value: unknown): value is StoppedNodes {
+  if (typeof value !== 'object' || value === null) return false;
+  const { down, left } = value as Readonly<Record<string, unknown>>;
+  if (!Array.isArray(down) || typeof left !== 'object' || left === null) return false;
+  const names: readonly unknown[] = [...(down as unknown[]), ...Object.keys(left)];
+  const values: readonly unknown[] = Object.values(left);
+  return [...names, ...values].every((each) => typeof each === 'string' && each !== '');
 }

@@ -241,7 +241,7 @@ function openWorld(
   { life, drivers }: WorldDrivers,
 ): NodeDriver {
   const attributes = new KeptAttributesFile(paths.run, life.log);
-  const left = { ...disk, attributes: attributes.read() };
+  const left = { ...disk, attributes: attributes.read(), stopped: attributes.takeStoppedNodes() };
   let onLeft = (): void => undefined;
   const hasLeft = new Promise<void>((resolve) => {
     onLeft = resolve;

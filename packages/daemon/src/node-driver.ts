@@ -209,7 +209,10 @@ export class NodeDriver {
         this.#qdevice.carryOut(effect.effect);
         return;
       case 'leave':
-        this.#leave(effect.isForced === true);
+        this.#leave(effect);
+        return;
+      case 'engage-watchdog':
+        this.parts.guard?.engage(this.parts.confFile);
         return;
       case 'note':
         log.write(effect);
@@ -289,7 +292,7 @@ export class NodeDriver {
     else this.parts.onEndAtOnce(code);
   }
 
-  #leave(isForced: boolean): void {
+  #leave({ isForced = false, stopped }: NodeEffect & { kind: 'leave' }): void {
     if (isForced) {
       this.#endAtOnce('ok');
       return;
@@ -297,6 +300,7 @@ export class NodeDriver {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.parts.attributes.remove();
+    if (stopped !== undefined) this.parts.attributes.keepStoppedNodes(stopped);
     this.parts.ring.leave().then(this.parts.onLeft, this.parts.onBroken);
   }
 

@@ -109,10 +109,12 @@ function onRing(state: NodeMachine, event: RingEvent, now: Instant, out: NodeEff
       toController(state, event, now, out);
       return;
     case 'transitional':
+      state.stayed = event.members;
       return;
     case 'regular': {
       state.ringSeq = event.ringId.seq;
-      const membership = { ...event, kind: 'regular' } as const;
+      const membership = { ...event, kind: 'regular', stayed: state.stayed } as const;
+      state.stayed = [];
       toController(
         state,
         { kind: 'membership', membership, quorumOffer: quorumInfo(state.quorum) },
@@ -146,7 +148,7 @@ function fromQuorum(
   switch (effect.kind) {
     case 'quorum': {
       noteWaitForAll(state, effect.view, out);
-      toController(state, { kind: 'quorum', reading: controllerReading(effect.view) }, now, out);
+      toController(state, { kind: 'quorum', reading: controllerReading(state.quorum, effect.view) }, now, out);
       toQdevice(state, nodeQdeviceQuorum(state, effect.view), now, out);
       return;
     }
@@ -258,6 +260,7 @@ function fromController(
     case 'persist-attributes':
     case 'secret-file':
     case 'fenced-alive':
+    case 'engage-watchdog':
     case 'alert':
     case 'schedule':
     case 'answer':

@@ -4,6 +4,8 @@ import type { CallId, EpochMs, Milliseconds, NodeId, NodeName, Note } from '@hol
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type {
   AgentSecretFile,
+  ControllerEffect,
+  StoppedNodes,
   ReplicatedCibDiskEffect,
   RejoinAttributes,
   OperatorAnswer,
@@ -66,6 +68,8 @@ export type NodeDisk = {
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   /** What the last `persist-attributes` wrote, if the host has not been started since. */
   readonly attributes?: RejoinAttributes | undefined;
+  /** From the `leave` effect of the previous daemon, if no other daemon has run since. */
+  readonly stopped?: StoppedNodes | undefined;
 };
 
 type QdeviceConnectionInput = Extract<
@@ -150,7 +154,5 @@ export type NodeEffect =
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
   /** Ask the ring, which sees for itself whether it was frozen; answer with `view-checked`. */
   | { readonly kind: 'check-view' }
-  /** Leave the ring politely and end. */
-  /** `isForced`: at once, and without a goodbye; something may still run here. */
-  | { readonly kind: 'leave'; readonly isForced?: boolean }
+  | Extract<ControllerEffect, { kind: 'engage-watchdog' | 'leave' }>
   | Note;

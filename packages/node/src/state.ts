@@ -1,9 +1,12 @@
 /** What a whole node consists of: the state of its four machines, and what ties them. */
+import type { NodeId } from '@holdfast/base';
 import { controller, type ControllerInput, type ControllerState } from '@holdfast/controller';
 import { executor, type ExecutorState } from '@holdfast/executor';
 import { fencer, type FencerState } from '@holdfast/fencer';
 import { newQdeviceClient, type QdeviceClientState } from '@holdfast/qdevice';
 import {
+  configuredPartitionRules,
+  currentPartitionRules,
   dependsOnQuorateMemberships,
   quorum,
   type QuorumConfig,
@@ -27,6 +30,8 @@ export type NodeMachine = ViewTrust & {
   readonly fencer: FencerState;
   /** What was last told about the nodes wait_for_all waits for. */
   lastWaitingFor: string;
+  /** The members of the transitional membership that precedes the next ring. */
+  stayed: readonly NodeId[];
 };
 
 /** What the controller needs to know of the rules that votes are counted by. */
@@ -36,18 +41,19 @@ export function controllerVoting(
   const { device, votes, waitForAll } = config;
   return {
     votes,
+    partitionRules: configuredPartitionRules(config),
     hasSafeOffers: dependsOnQuorateMemberships(config),
     quorumDevice: device && { letsStartAlone: !waitForAll },
   };
 }
 
 /** A count as the controller reads it: votes of a device store nothing. */
-export function controllerReading({
-  quorate,
-  totalVotes,
-  device,
-}: QuorumView): ControllerState['quorum'] {
+export function controllerReading(
+  state: QuorumState,
+  { quorate, totalVotes, device }: QuorumView,
+): ControllerState['quorum'] {
   return {
+    rules: currentPartitionRules(state),
     quorate,
     totalVotes: device?.isCounted === true ? totalVotes - device.votes : totalVotes,
   };
@@ -76,6 +82,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     executor: executor(),
     fencer: fencer(readFencingConfig(control.store.configuration), config.seed),
     lastWaitingFor: '',
+    stayed: [],
     trust: { kind: 'sure' },
     lastStepAt: undefined,
     ringSeq: 0,

@@ -11,3 +11,4 @@ export type {
 export { isQuorumAwaitingDevice, quorumInfo, quorum, type QuorumState } from './state.ts';
 export { quorumView } from './view.ts';
 export { dependsOnQuorateMemberships, votesNeeded } from './votes.ts';
+export { configuredPartitionRules, currentPartitionRules } from './partition-rules.ts';

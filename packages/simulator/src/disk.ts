@@ -4,7 +4,7 @@
  */
 import { assert } from '@holdfast/base';
 import { type CibFile, decodeCibFile, emptyCib, isNewerCibFile } from '@holdfast/cib';
-import type { RejoinAttributes } from '@holdfast/controller';
+import type { StoppedNodes, RejoinAttributes } from '@holdfast/controller';
 import type { NodeDisk } from '@holdfast/node';
 import type { QuorumRecord } from '@holdfast/quorum';
 import type { SimulatedHostSetup } from './host-setup.ts';
@@ -49,6 +49,8 @@ export class SimulatedDisk {
   fences: string | undefined = undefined;
   /** In memory, not on the platter: lost when the power is. */
   attributes: RejoinAttributes | undefined = undefined;
+  /** What a daemon that left cleanly hands to the next one; lost with the power. */
+  stopped: StoppedNodes | undefined = undefined;
 
   constructor(
     stage: SimulationContext,
@@ -94,6 +96,7 @@ export class SimulatedDisk {
     this.#era += 1;
     const isLost = isPowerLost ? this.#neglect !== 'stale' : this.#neglect === 'lost';
     if (isLost) this.attributes = undefined;
+    this.stopped = undefined;
     this.#busyUntil = 0;
     const survives =
       isPowerLost && this.#lagMs !== undefined
@@ -117,6 +120,12 @@ export class SimulatedDisk {
     takePrepared(files);
     const { quorum, fences, attributes } = this;
     return { ...readFile(files.cib), quorum, fences, attributes };
+  }
+
+  takeStopped(): StoppedNodes | undefined {
+    const { stopped } = this;
+    this.stopped = undefined;
+    return stopped;
   }
 
   #settle(): void {

@@ -93,7 +93,13 @@ export function simulateNodeEffect(host: Host, daemon: SimulatedDaemon, effect: 
       return;
     case 'leave':
       if (effect.isForced === true) host.crashDaemon(true);
-      else leave(host, daemon);
+      else {
+        leave(host, daemon);
+        host.disk.stopped = effect.stopped;
+      }
+      return;
+    case 'engage-watchdog':
+      host.watchdog?.engage();
       return;
     case 'check-view':
       checkView(host, daemon);

@@ -64,6 +64,12 @@ export class SimulatedWatchdog {
     if (this.#duty !== undefined) this.#give(endIdleLease(this.#duty.lease, task));
   }
 
+  engage(): void {
+    if (this.#duty === undefined) return;
+    const look = { isAgreed: true, rights: 'allowed', times: this.#host.setup.ringConfig } as const;
+    this.#give(renewLease(this.#duty.lease, look, this.#host.now()));
+  }
+
   daemonLost(): void {
     this.#tell({ kind: 'daemon-lost' });
     if (!this.#isDead) return;

@@ -17,7 +17,7 @@ export const FIRST_PROTOCOL_VERSION = 2;
  */
 export const RING_PROTOCOL_VERSIONS: RingProtocolRange = {
   oldest: FIRST_PROTOCOL_VERSION,
-  newest: 8,
+  newest: 9,
 };
 
 /** A version takes half a byte of a join. */

@@ -32,5 +32,5 @@ export function forgottenNodeRefusal(state: ControllerState, root: XmlElement): 
   );
   if (forgotten === undefined) return undefined;
   const { name } = forgotten;
-  return `${name} may still run its services: it was neither shut down nor fenced, and a node that is forgotten is never fenced. Fence it (crm node fence ${name}), or look whether it is off and say so (crm fence confirm ${name}); then try again`;
+  return `${name} may still run its services: it has neither stopped them nor been fenced, and a node that is forgotten is never fenced. Fence it (crm node fence ${name}), or look whether it is off and say so (crm fence confirm ${name}); then try again`;
 }

@@ -1,11 +1,10 @@
 /** What is promised to those who asked for something, and the terms that make a promise hold. */
 import type { Instant, NodeName } from '@holdfast/base';
-import { compareCibVersions, formatCibVersion } from '@holdfast/cib';
+import { compareCibVersions, formatCibVersion, isCibNodeDaemonStopped } from '@holdfast/cib';
 import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorAnswer, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, isDc, nodeNameOf } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
-import { isNodeProvenDown } from '../view/replica.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 
 /** Answers every request whose change is on the disk of every member. */
@@ -44,7 +43,7 @@ function unprovenNames(state: ControllerState): readonly string[] {
   const members = state.view.kind === 'none' ? [] : state.view.members;
   // Who is down now may boot when this partition is gone, and go on alone with the device's vote.
   const isProofEnough = state.config.quorumDevice?.letsStartAlone !== true;
-  const isOut = (name: NodeName): boolean => isProofEnough && isNodeProvenDown(state.replica, name);
+  const isOut = (name: NodeName): boolean => isProofEnough && isCibNodeDaemonStopped(state.replica.nodes.get(name));
   return [...state.config.names]
     .filter(([id, name]) => !members.includes(id) && !isOut(name))
     .map(([, name]) => name);

@@ -3,6 +3,7 @@ import { score } from '@holdfast/base';
 import type { Cib, Configuration, NodeEntry, NvSet, CibStatus } from '@holdfast/cib';
 import { nodesThatMayRun } from '../configuration/known-nodes.ts';
 import { replicatedCibVersion } from '../store/cib-store.ts';
+import { absentNodeForScheduler } from '../view/left-active.ts';
 import { replicatedCibStatus } from '../view/replica.ts';
 import { type ControllerState, dcOf, nodeNameOf } from '../state.ts';
 
@@ -16,10 +17,15 @@ export function cibSnapshot(state: ControllerState): Cib {
         : { ...state.store.root.attributes, 'dc-uuid': String(dc) },
     version: replicatedCibVersion(state.store),
     configuration: withWatchdog(state, withMembers(state)),
-    status: withHeld(state, replicatedCibStatus(state.replica)),
+    status: withHeld(state, withAbsent(state, replicatedCibStatus(state.replica))),
     quorate: state.quorum.quorate,
     dc: dc === undefined ? undefined : nodeNameOf(state, dc),
   };
+}
+
+function withAbsent({ store }: ControllerState, status: CibStatus): CibStatus {
+  const nodes = status.nodes.map((node) => absentNodeForScheduler(node, store.configuration));
+  return { ...status, nodes };
 }
 
 /**

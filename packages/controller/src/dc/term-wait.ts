@@ -1,4 +1,6 @@
 /**
+ * Only in rings with older members (`view/older-members.ts`).
+ *
  * A DC that has asked for a term decides nothing until it is delivered. An order sent right behind it could be
  * carried out while the ring breaks, although a member has received neither.
  *
@@ -19,6 +21,7 @@ import {
   membersWithoutStoredTerm,
   nodeNameOf,
 } from '../state.ts';
+import { hasOlderMembers } from '../view/older-members.ts';
 
 type AgreedView = ControllerState['view'] & { readonly kind: 'agreed' };
 
@@ -27,7 +30,7 @@ const DISK_WAIT_MAX = milliseconds(10_000);
 
 export function isTermAwaited(state: ControllerState): boolean {
   const { view, transitionRunner } = state;
-  if (view.kind !== 'agreed' || !hasOtherMembers(state)) return false;
+  if (view.kind !== 'agreed' || !hasOtherMembers(state) || !hasOlderMembers(state)) return false;
   if (view.authoritative) return termStorageDeadline(state) !== undefined;
   return transitionRunner.termAsked === view.id;
 }
@@ -59,7 +62,7 @@ function beginTermStorage(state: ControllerState, { id, members }: AgreedView, n
   const isAnyNew = incarnations.some((each) => !termStorage.incarnations.includes(each));
   const isAnyAbsent = [...config.names.keys()].some((node) => !members.includes(node));
   termStorage.view = id;
-  if (isAnyNew && isAnyAbsent && hasOtherMembers(state)) {
+  if (isAnyNew && isAnyAbsent && hasOtherMembers(state) && hasOlderMembers(state)) {
     // A wait that the last view left unfinished goes on: a node that keeps rejoining must not prolong it.
     if ((termStorage.until ?? now) <= now) termStorage.until = instantAfter(now, DISK_WAIT_MAX);
     return;

@@ -4,6 +4,7 @@ import type { ClusterCommand } from '../commands.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { recordFenceBegin, recordFenceEnds, pendingFences } from './fence-history.ts';
 import { markNodeDown } from '../view/replica.ts';
+import { witnessNodeDown } from '../view/witness.ts';
 import { cibNodeRef, type ControllerState, isViewMember, localNodeName } from '../state.ts';
 import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
 
@@ -23,6 +24,7 @@ export function onFenceConfirm(
   emitFenceAlert(state, entry, 'fenced', end.detail);
   state.replica.attempts.delete(target);
   markNodeDown(state.replica, cibNodeRef(state, target));
+  witnessNodeDown(state, target);
   logControllerEvent(
     state,
     'warning',

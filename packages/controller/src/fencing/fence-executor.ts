@@ -1,5 +1,5 @@
-/** Who carries out a fence, after which delay, and whether the target's watchdog may be waited for. */
-import { epochMs, type Instant, milliseconds, type NodeName } from '@holdfast/base';
+/** Which member carries out a fence, and after which delay. */
+import { epochMs, type Instant, type NodeName } from '@holdfast/base';
 import { clusterOption, type CibNodeState } from '@holdfast/cib';
 import { readClusterStatus as readStanding } from '@holdfast/status';
 import { cibSnapshot } from '../dc/cib-snapshot.ts';
@@ -17,8 +17,8 @@ import {
   type FenceOrder,
   fencePlanFor,
   readFencingConfig,
-  watchdogFencingWaitMs,
 } from '@holdfast/fencing';
+import { lostMemberResetMs } from './watchdog-promises.ts';
 
 type PlannedFence = {
   readonly id: string;
@@ -134,18 +134,4 @@ export function priorityFencingDelayMs(
 function carriedBy(state: ControllerState, atMs: number): ReadonlyMap<NodeName, number> {
   const { nodes } = readStanding(cibSnapshot(state), epochMs(atMs));
   return new Map(nodes.map(({ name, priority }) => [name, priority]));
-}
-
-/**
- * How long a lost node is given to be reset by its own watchdog; null: its silence proves nothing. It
- * counts only where the target reported an armed one in time, and where losing its quorum ends it: not in a
- * cluster of two without a quorum device, both halves of which go on, and not where quorum is ignored.
- */
-export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
-  const own = state.replica.watchdogs.get(target);
-  const { names, quorumDevice, ringTimes } = state.config;
-  const doBothHalvesGoOn = names.size < 3 && quorumDevice === undefined;
-  if (own === undefined || isViewMember(state, target) || doBothHalvesGoOn) return null;
-  if (!state.quorum.quorate) return null;
-  return watchdogFencingWaitMs(state.store.configuration, milliseconds(own), ringTimes) ?? null;
 }

@@ -17,18 +17,18 @@ import {
   pendingFences,
   recordFenceCycle,
 } from './fence-history.ts';
-import type { ControllerInput } from '../inputs-and-effects.ts';
-import { markNodeDown } from '../view/replica.ts';
+import { hasOlderMembers } from '../view/older-members.ts';
+import { witnessNodeDown } from '../view/witness.ts';
+import { isNodeProvenDown, markNodeDown } from '../view/replica.ts';
 import {
   type ControllerState,
   cibNodeRef,
   isViewMember,
   localNodeName,
-  controllerWallClockMs,
+  hasOtherMembers,
 } from '../state.ts';
 import {
   emitControllerEffect,
-  multicastClusterCommand,
   logControllerEvent,
 } from '../emit-effects.ts';
 
@@ -144,63 +144,6 @@ export function onFenceAsk(
   multicastFenceOrder(state, wish, now);
 }
 
-/** The fencer has ended a request of ours: tell everybody, again in a later view if need be. */
-export function onFencerResult(
-  state: ControllerState,
-  input: ControllerInput & { kind: 'fenced' | 'fence-failed' | 'fence-withdrawn' },
-  now: Instant,
-): void {
-  const command: ClusterCommand & { kind: 'fence-end' } = {
-    kind: 'fence-end',
-    ids: input.ids,
-    target: input.target,
-    ...endOf(input),
-    life: provenIncarnation(state, input),
-    atMs: controllerWallClockMs(state, now),
-  };
-  state.local.fenceEnds.push(command);
-  multicastClusterCommand(state, command);
-}
-
-/** The incarnation that a device's "off" ended: the one known since before the device was asked. */
-function provenIncarnation(
-  { local, replica }: ControllerState,
-  input: ControllerInput & { kind: 'fenced' | 'fence-failed' | 'fence-withdrawn' },
-): string | null {
-  if (input.kind !== 'fenced' || input.provingSince === undefined) return null;
-  return input.provingSince > local.incarnationsSince
-    ? (replica.incarnations.get(input.target) ?? null)
-    : null;
-}
-
-type End = Pick<
-  ClusterCommand & { kind: 'fence-end' },
-  'outcome' | 'by' | 'devices' | 'detail' | 'isHopeless' | 'tookMs'
->;
-
-function endOf(
-  input: ControllerInput & { kind: 'fenced' | 'fence-failed' | 'fence-withdrawn' },
-): End {
-  const none = { by: 'device', devices: [], isHopeless: false, tookMs: 0 } as const;
-  switch (input.kind) {
-    case 'fenced': {
-      const { by, devices, tookMs, target, action } = input;
-      const took = Math.round(tookMs);
-      const detail =
-        by === 'watchdog'
-          ? `${target} counts as reset by its watchdog, after waiting ${took} ms`
-          : action === 'on'
-            ? `${target} is switched on, in ${took} ms`
-            : `${target} is off, proven in ${took} ms`;
-      return { ...none, outcome: 'fenced', by, devices, tookMs: took, detail };
-    }
-    case 'fence-failed':
-      return { ...none, outcome: 'failed', detail: input.reason, isHopeless: input.isHopeless };
-    case 'fence-withdrawn':
-      return { ...none, outcome: 'withdrawn', detail: input.why };
-  }
-}
-
 export function onFenceEnd(
   state: ControllerState,
   from: NodeName,
@@ -290,7 +233,7 @@ function rememberTold(
 
 function proven(
   state: ControllerState,
-  { target, detail, life: ended }: ClusterCommand & { kind: 'fence-end' },
+  { target, detail, life: ended, provenIn }: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
 ): void {
   const { replica } = state;
@@ -310,10 +253,29 @@ function proven(
     return;
   }
   replica.attempts.delete(target);
+  if (!isProofShared(state, target, provenIn)) {
+    const text = `fencing of ${target} ended (${detail}) before the current membership formed; ${target} may have returned since, and is fenced again if necessary`;
+    logControllerEvent(state, 'notice', 'fence-stale', text);
+    return;
+  }
+  witnessNodeDown(state, target);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markNodeDown(replica, cibNodeRef(state, target));
   logControllerEvent(state, 'notice', 'fence-confirmed', `${target} is fenced: ${detail}`);
   if (target === localNodeName(state)) onOwnFence(state);
+}
+
+/** A proof from an earlier view is only its executor's belief, which the witness rule has already weighed. */
+function isProofShared(
+  state: ControllerState,
+  target: NodeName,
+  provenIn: string | undefined,
+): boolean {
+  const { view, witness, replica } = state;
+  if (hasOlderMembers(state) || (view.kind === 'agreed' && view.id === provenIn)) return true;
+  // The proof names the incarnation of a member, so that it cannot be out of date.
+  if (isViewMember(state, target)) return true;
+  return isNodeProvenDown(replica, target) || (!hasOtherMembers(state) && witness.down.has(target));
 }
 
 /** All members take this node to be off; it is not, and must stop. */

@@ -8,7 +8,7 @@ import { multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
 import { resetRetryPauses } from '../retries.ts';
 import { type ControllerState, localNodeName } from '../state.ts';
-import { cleanUpReplicaResource } from '../view/replica.ts';
+import { cleanUpReplicaResource, isNodeProvenDown } from '../view/replica.ts';
 import { clearLocalHistory, mirrorAttributes } from './local-operations.ts';
 import { isFailedOperation, resourceBaseName } from './operation-history.ts';
 
@@ -61,11 +61,19 @@ export function applyCleanup(
   if (what !== 'history') resetRetryPauses(state, resource, node);
   const isMeant = (name: NodeName): boolean => node === null || node === name;
   for (const name of [...state.replica.nodes.keys()].filter(isMeant)) {
-    cleanUpReplicaResource(state.replica, name, command);
+    if (canBeProbed(state, name)) cleanUpReplicaResource(state.replica, name, command);
+    else if (what !== 'history')
+      cleanUpReplicaResource(state.replica, name, { ...command, what: 'failures' });
     if (name === localNodeName(state) && what !== 'failures') clearLocalHistory(state, resource);
   }
   mirrorAttributes(state);
   if (tag !== undefined && completeDcTransitionAction(state, tag, true)) return;
   state.replica.attempts.clear();
   state.transitionRunner.dirty ??= 'failures were forgotten';
+}
+
+/** The history of any other node is the only record of what may be active there, so no cleanup erases it. */
+function canBeProbed({ replica }: ControllerState, name: NodeName): boolean {
+  const node = replica.nodes.get(name);
+  return (node?.inCluster === true && node.expected === 'member') || isNodeProvenDown(replica, name);
 }

@@ -1,6 +1,7 @@
 /** Operations on this node: ordered in the stream, run by the executor, their results sent to the stream. */
 import { transientNodeAttributesOf } from '@holdfast/attributes';
 import { type NodeName, resourceId } from '@holdfast/base';
+import { mayResourceBeActive } from '@holdfast/cib';
 import type { Operation } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import { emitOperationAlert } from '../alert-events.ts';
@@ -193,8 +194,16 @@ export function onOperationRefused(
 }
 
 /** An agreed cleanup of this node's own record. */
-export function clearLocalHistory({ local }: ControllerState, resource: string | null): void {
-  local.own = { ...local.own, history: dropResourceHistory(local.own.history, resource) };
+export function clearLocalHistory(state: ControllerState, resource: string | null): void {
+  const { local } = state;
+  const history = dropResourceHistory(local.own.history, resource);
+  if (state.leavingSince !== undefined) {
+    // The DC's consent to leave may already be on its way, and must not overtake the new probes.
+    const dropped = local.own.history.filter((each) => !history.includes(each));
+    const earlier = local.erased.filter((old) => dropped.every((each) => each.resource !== old.resource));
+    local.erased = [...earlier, ...dropped.filter(mayResourceBeActive)];
+  }
+  local.own = { ...local.own, history };
 }
 
 /** Attributes are kept in step with what the stream says of this node. */

@@ -28,6 +28,8 @@ export function requestSimulatedFailure(
   const record = state.replica.nodes.get(node)?.history.find((each) => each.resource === resource);
   if (record === undefined)
     refuse(`nothing is on record of ${resource} on ${node}: name a node where it runs`);
+  else if (state.replica.nodes.get(node)?.inCluster !== true)
+    refuse(`${node} is not a member of the cluster: name an online node where ${resource} runs`);
   else if (!isCommandSupported(state.protocol, command))
     refuse('a member does not know failures on demand: upgrade Holdfast on every node');
   else multicastClusterCommand(state, command, id);

@@ -38,6 +38,8 @@ type PreparedBatch = {
   readonly token: number;
   /** A daemon that starts would find it: it is stored as soon as it is in force. */
   readonly isKept: boolean;
+  /** The parsed form of `root`, once it has been needed. */
+  configuration?: Configuration;
 };
 
 export type ReplicatedCibStoreState = {
@@ -193,7 +195,7 @@ function commit(
   if (prepared?.id !== id) return;
   state.prepared = undefined;
   state.root = prepared.root;
-  state.configuration = readConfiguration(prepared.root).configuration;
+  state.configuration = prepared.configuration ?? readConfiguration(prepared.root).configuration;
   // What lost against it goes to the disk before: the file in force there may be its only copy.
   const isOnlyThis = state.replaced.length === 0 && !state.isReplacedSeen;
   if (prepared.isKept && prepared.token === state.lastToken && isOnlyThis) {

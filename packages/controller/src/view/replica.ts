@@ -50,9 +50,9 @@ export type ReplicatedState = {
   attempts: Map<NodeName, ReplicatedFenceFailures>;
   /** The last known of each way to fence a node, in order of the key. */
   proofs: readonly ReplicatedFenceProof[];
-  /** Armed watchdogs, by node, as it said when it was seen last; in ms. */
+  /** The timeouts of armed watchdogs in ms, by node. Fencing relies on `WitnessState.watchdogs` instead. */
   watchdogs: Map<NodeName, number>;
-  /** The sequence number of the ring in which the term was begun; 0: not known. */
+  /** The ring in which the term began, or 0 if unknown. Only rings with older members use it. */
   termRingSeq: number;
 };
 
@@ -121,7 +121,7 @@ export function markNodeAbsent(state: ReplicatedState, name: NodeName): void {
   }));
 }
 
-/** It said goodbye after everything on it had stopped: proof enough. */
+/** Records a goodbye. The node counts as down only if its history shows no active resource. */
 export function markNodeLeaving(state: ReplicatedState, name: NodeName): void {
   update(state, name, (before) => ({ ...before, join: 'down', expected: 'down' }));
 }
@@ -149,7 +149,7 @@ export function wasFenced(state: ReplicatedState, name: NodeName): boolean {
   return life !== undefined && state.fenced.get(name) === life;
 }
 
-/** Down beyond doubt: it left cleanly or was fenced, and has not been seen since. */
+/** Returns true if the node was fenced or left with no active resources, and has not been seen since. */
 export function isNodeProvenDown(state: ReplicatedState, name: NodeName): boolean {
   return isCibNodeDown(state.nodes.get(name));
 }

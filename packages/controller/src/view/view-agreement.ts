@@ -5,12 +5,10 @@
  *   holds → if somebody is not in step with it, the winner multicasts its `snapshot` → agreed
  */
 import { mergeAttributeSettings, transientNodeAttributesOf } from '@holdfast/attributes';
-import { type Instant, type NodeId, type NodeName, nodeName } from '@holdfast/base';
+import { type Instant, type NodeId } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
 import {
   isCibStored,
-  replicatedCibText,
-  stepReplicatedCibStore as stepStore,
   replicatedCibVersion,
 } from '../store/cib-store.ts';
 import {
@@ -19,34 +17,37 @@ import {
   type ReplicaSnapshot,
   type ViewId,
 } from '../commands.ts';
-import { FIRST_COMMAND_PROTOCOL, RESTARTS_PROTOCOL, TERM_RING_PROTOCOL } from '../command-codec.ts';
+import { FIRST_COMMAND_PROTOCOL, RESTARTS_PROTOCOL } from '../command-codec.ts';
 import { repeatAcceptedChanges } from '../attributes/accepted-changes.ts';
 import { joinOfferAttributes } from '../attributes/kept-attributes.ts';
 import { mirrorAttributes } from '../operations/local-operations.ts';
 import { abandonDcTransition } from '../dc/transition-runner.ts';
 import { takeOverOperations, joinOfferOperations } from '../operations/operations-under-way.ts';
 import { restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
-import { missingFenceRecords } from '../fencing/fence-history.ts';
 import { recordAbsentNode } from './lost-node.ts';
 import { markMember, markNodeDown, wasFenced } from './replica.ts';
 import { discardProposals } from '../configuration/proposal-batches.ts';
-import { answerReplacedChanges, answerLostRequests } from '../configuration/proposals.ts';
+import { answerLostRequests } from '../configuration/proposals.ts';
 import type { ViewMembership, JoinOfferQuorum } from '../inputs-and-effects.ts';
 import {
   type ControllerState,
   nodeNameOf,
-  localNodeName,
   controllerWallClockMs,
 } from '../state.ts';
-import { changesLostIn, reportLostChanges } from '../configuration/lost-changes.ts';
-import { tellLostConfiguration } from '../configuration/lost-configurations.ts';
-import { handleReplicatedCibEffects } from '../configuration/store-effects.ts';
 import {
   emitControllerEffect,
   multicastClusterCommand,
   logControllerEvent,
 } from '../emit-effects.ts';
+import {
+  judgeAbsentPromises,
+  offerWatchdogPromise,
+  onOfferedPromise,
+} from '../fencing/watchdog-promises.ts';
+import { termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
+import { installSnapshot, snapshotOf } from './snapshots.ts';
+import { forgetRingMembers, judgeAbsentNodes, testimonyOf } from './witness.ts';
 
 function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
@@ -59,6 +60,7 @@ export function onViewMembership(
   news: JoinOfferQuorum,
   now: Instant,
 ): void {
+  forgetRingMembers(state, membership, now);
   state.previous = previousOf(state);
   state.protocol = membership.protocol ?? FIRST_COMMAND_PROTOCOL;
   discardProposals(state);
@@ -100,7 +102,9 @@ export function onViewMembership(
     ...(state.local.restored === undefined ? {} : { restored: state.local.restored }),
     running: joinOfferOperations(state, now),
     ...(state.config.cores === undefined ? {} : { cores: state.config.cores }),
-    ...(state.protocol < TERM_RING_PROTOCOL ? {} : { termRingSeq: state.replica.termRingSeq }),
+    ...termRingOffer(state),
+    testimony: testimonyOf(state),
+    watchdogPromise: offerWatchdogPromise(state),
   });
   answerLostRequests(state, now);
   state.transitionRunner.dampened.clear();
@@ -134,6 +138,7 @@ export function onJoinOffer(state: ControllerState, from: NodeId, offer: ViewOff
   const { view } = state;
   if (view.kind !== 'joining') return false;
   view.offers.set(from, offer);
+  onOfferedPromise(state, from, offer);
   if (view.offers.size < view.members.length) return false;
   if (inStep([...view.offers.values()])) return true;
   if (chooseSnapshotSender(view.offers) === state.config.self)
@@ -146,25 +151,6 @@ function inStep(offers: readonly ViewOffer[]): boolean {
   const first = offers[0]?.previous ?? '';
   if (offers.length === 1) return true;
   return first !== '' && offers.every(({ previous }) => previous === first);
-}
-
-function snapshotOf(state: ControllerState): ReplicaSnapshot {
-  const { replica, store } = state;
-  return {
-    kind: 'snapshot',
-    term: store.term,
-    root: store.root,
-    nodes: [...replica.nodes.values()],
-    tickets: replica.tickets,
-    seniority: replica.seniority,
-    incarnations: Object.fromEntries(replica.incarnations),
-    shot: Object.fromEntries(replica.fenced),
-    fences: replica.fences,
-    attempts: Object.fromEntries(replica.attempts),
-    proofs: replica.proofs,
-    watchdogs: Object.fromEntries(replica.watchdogs),
-    termRingSeq: replica.termRingSeq,
-  };
 }
 
 /** The winner's replica; members that already hold it only take note. */
@@ -182,51 +168,8 @@ export function onReplicaSnapshot(
     own !== undefined &&
     winner.previous === own.previous &&
     own.previous !== '';
-  if (from !== state.config.self && !alike) {
-    installSnapshot(state, from, snapshot);
-    state.replica.attempts = namedMap(snapshot.attempts);
-  }
+  if (from !== state.config.self && !alike) installSnapshot(state, from, snapshot);
   return true;
-}
-
-function installSnapshot(state: ControllerState, from: NodeId, snapshot: ReplicaSnapshot): void {
-  const { replica } = state;
-  const mine = formatCibVersion(replicatedCibVersion(state.store));
-  const differs =
-    snapshot.term !== state.store.term ||
-    JSON.stringify(snapshot.root) !== JSON.stringify(state.store.root);
-  replica.nodes = new Map(snapshot.nodes.map((node) => [node.name, node]));
-  replica.tickets = snapshot.tickets;
-  replica.seniority = snapshot.seniority;
-  replica.incarnations = namedMap(snapshot.incarnations);
-  replica.fenced = namedMap(snapshot.shot);
-  state.local.unsharedFenceRecords = missingFenceRecords(snapshot, replica, localNodeName(state));
-  replica.fences = snapshot.fences;
-  replica.proofs = snapshot.proofs;
-  replica.watchdogs = namedMap(snapshot.watchdogs);
-  replica.termRingSeq = snapshot.termRingSeq ?? 0;
-  if (!differs) return;
-  answerReplacedChanges(state);
-  const root = snapshot.root;
-  const lost = changesLostIn(state, root);
-  const isOursKept = lost.length > 0;
-  if (isOursKept) tellLostConfiguration(state, replicatedCibText(state.store));
-  handleReplicatedCibEffects(
-    state,
-    stepStore(state.store, { kind: 'install', term: snapshot.term, root, isOursKept }),
-  );
-  const theirs = formatCibVersion(replicatedCibVersion(state.store));
-  logControllerEvent(
-    state,
-    'notice',
-    'cib-installed',
-    `configuration ${theirs} taken over from ${nodeNameOf(state, from)} (was ${mine})`,
-  );
-  reportLostChanges(state, nodeNameOf(state, from), lost);
-}
-
-function namedMap<Value>(record: Readonly<Record<string, Value>>): Map<NodeName, Value> {
-  return new Map(Object.entries(record).map(([name, value]) => [nodeName(name), value]));
 }
 
 /** Everybody is in step: members are admitted with what they said of themselves, others are absent. */
@@ -239,6 +182,8 @@ export function agreeOnView(
   const kept = replica.seniority.filter((id) => hasStayed(state, id, view.offers.get(id)));
   replica.seniority = [...kept, ...view.members.filter((id) => !kept.includes(id))];
   admitMembers(state, view.offers);
+  judgeAbsentNodes(state, view.offers);
+  judgeAbsentPromises(state, view.offers);
   takeOverOperations(state, view.offers, now);
   state.view = {
     kind: 'agreed',

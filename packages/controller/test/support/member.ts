@@ -21,6 +21,7 @@ export function member(members = [ONE, TWO]): ControllerState {
       [ONE, 1],
       [TWO, 1],
     ]),
+    partitionRules: { isExclusive: false, allowsMinority: false, coldStartVotes: 2 },
     clusterName: 'ha',
     incarnation: 'haone-1',
   };

@@ -45,7 +45,7 @@ async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<Shel
     return SHELL_EXIT_OK;
   printShellWarning(
     shell,
-    `${name} was neither shut down nor fenced, and may still run its services; "crm node fence ${name}" makes sure that it does not`,
+    `${name} has neither stopped its resources nor been fenced, and may still run its services; "crm node fence ${name}" makes sure that it does not`,
   );
   return confirmNodeOffFromShell(shell, name);
 }

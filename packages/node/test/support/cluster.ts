@@ -15,10 +15,17 @@ export { cluster, type Cluster, type Host } from './hosts.ts';
 
 /** Powers a host on: a new life, with what its disk holds. */
 export function boot(c: Cluster, host: Host): void {
-  host.life += 1;
-  host.isUp = true;
   host.runs.clear();
   host.promoted.clear();
+  host.disk.stopped = undefined;
+  restart(c, host);
+}
+
+/** Starts a new daemon on a host that has stayed up, so that its services keep running. */
+export function restart(c: Cluster, host: Host): void {
+  host.life += 1;
+  host.ringSeq = 0;
+  host.isUp = true;
   takePreparedCib(host.disk);
   const twoNode = host.machine.config.quorum.twoNode;
   const names = c.hosts.map(({ name }) => name);
@@ -26,6 +33,7 @@ export function boot(c: Cluster, host: Host): void {
     { self: host.id, names, twoNode, life: host.life, watchdogMs: c.watchdogMs },
     host.disk,
   );
+  host.disk.stopped = undefined;
   feed(c, host, { kind: 'clock', wall: epochMs(1_700_000_000_000 + c.time) });
 }
 
@@ -47,7 +55,13 @@ export function beginView(c: Cluster, members: readonly Host[]): void {
     members: members.map(({ id }) => id),
     protocol: c.protocol,
   } as const;
-  for (const host of members) feed(c, host, { kind: 'ring', event });
+  for (const host of members) {
+    const stayed = members.filter((each) => each === host || (each.ringSeq === host.ringSeq && host.ringSeq > 0));
+    const transitional = { ...event, kind: 'transitional', members: stayed.map(({ id }) => id) } as const;
+    feed(c, host, { kind: 'ring', event: transitional });
+    feed(c, host, { kind: 'ring', event });
+  }
+  for (const host of members) host.ringSeq = c.ringSeq;
 }
 
 export function ask(
@@ -225,8 +239,10 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       return;
     case 'leave':
       host.isUp = false;
+      host.disk.stopped = effect.stopped;
       c.log.push(`${host.name} leaves`);
       return;
+    case 'engage-watchdog':
     case 'kill':
     case 'kill-device':
     case 'qdevice':

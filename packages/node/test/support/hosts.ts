@@ -3,7 +3,7 @@ import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import type { AlertEvent } from '@holdfast/alerts';
 import { milliseconds, type NodeId, nodeId, type NodeName, nodeName } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
-import type { RejoinAttributes, OperatorAnswer } from '@holdfast/controller';
+import type { RejoinAttributes, OperatorAnswer, StoppedNodes } from '@holdfast/controller';
 import { newNodeMachine, type NodeInput, type NodeMachine } from '@holdfast/node';
 import type { QuorumRecord } from '@holdfast/quorum';
 
@@ -13,6 +13,8 @@ export type Host = {
   machine: NodeMachine;
   isUp: boolean;
   life: number;
+  /** The sequence number of its last ring; 0 after a start. */
+  ringSeq: number;
   /** What the disk holds; `fails` makes it refuse. */
   disk: {
     text: string | undefined;
@@ -28,6 +30,8 @@ export type Host = {
     isReplacedSeen?: boolean | undefined;
     fences?: string | undefined;
     attributes?: RejoinAttributes | undefined;
+    /** What a daemon that left cleanly has kept for `restart`. */
+    stopped?: StoppedNodes | undefined;
   };
   quorum: QuorumRecord | undefined;
   /** Resources that run here. */
@@ -98,6 +102,7 @@ export function cluster(names: readonly string[], twoNode: boolean, watchdogMs?:
       name: nodeName(name),
       isUp: false,
       life: 0,
+      ringSeq: 0,
       quorum: undefined,
       runs: new Set<string>(),
       promoted: new Set<string>(),

@@ -1,0 +1,91 @@
+/** Results of the local fencer: what they prove, and their multicast to the members. */
+import type { Instant, NodeName } from '@holdfast/base';
+import type { FencerResult } from '@holdfast/fencing';
+import type { ClusterCommand } from '../commands.ts';
+import { multicastClusterCommand } from '../emit-effects.ts';
+import { type ControllerState, controllerWallClockMs, nodeNameOf } from '../state.ts';
+import { witnessNodeDown } from '../view/witness.ts';
+
+type FenceResult = FencerResult & { kind: 'fenced' | 'fence-failed' | 'fence-withdrawn' };
+type FenceEnd = ClusterCommand & { kind: 'fence-end' };
+
+/** Multicasts the end of a local fence. It is repeated in later views until it has been delivered. */
+export function onFencerResult(state: ControllerState, result: FenceResult, now: Instant): void {
+  const input = withoutInterruptedWait(state, result);
+  const command: FenceEnd = {
+    kind: 'fence-end',
+    ids: input.ids,
+    target: input.target,
+    ...endOf(input),
+    ...(input.kind === 'fenced' ? witnessProof(state, input, now) : {}),
+    life: provenIncarnation(state, input),
+    atMs: controllerWallClockMs(state, now),
+  };
+  state.local.fenceEnds.push(command);
+  multicastClusterCommand(state, command);
+}
+
+function withoutInterruptedWait({ witness }: ControllerState, result: FenceResult): FenceResult {
+  if (result.kind !== 'fenced' || result.by !== 'watchdog') return result;
+  const { ids, target, action } = result;
+  if (!witness.interruptedWaits.has(target)) return result;
+  const reason = `the watchdog wait does not prove that ${target} was reset: quorum, the membership or the rules changed meanwhile`;
+  return { kind: 'fence-failed', ids, target, action, reason, isHopeless: false };
+}
+
+/**
+ * A proof counts for this daemon if the target has not joined its ring since. It counts for the other members only
+ * if none of them has joined since either: one that did may have seen the target return.
+ */
+function witnessProof(
+  state: ControllerState,
+  { target, action, provingSince }: FenceResult & { kind: 'fenced' },
+  now: Instant,
+): Pick<FenceEnd, 'provenIn'> {
+  const { view, witness } = state;
+  const since = provingSince ?? now;
+  const hasJoinedSince = (name: NodeName): boolean => (witness.joinedAt.get(name) ?? since) > since;
+  if (action === 'on' || view.kind === 'none' || hasJoinedSince(target)) return {};
+  witnessNodeDown(state, target);
+  return view.members.some((id) => hasJoinedSince(nodeNameOf(state, id))) ? {} : { provenIn: view.id };
+}
+
+/** The incarnation that a device's "off" ended: the one known since before the device was asked. */
+function provenIncarnation(
+  { local, replica }: ControllerState,
+  input: FenceResult,
+): string | null {
+  if (input.kind !== 'fenced' || input.provingSince === undefined) return null;
+  return input.provingSince > local.incarnationsSince
+    ? (replica.incarnations.get(input.target) ?? null)
+    : null;
+}
+
+type End = Pick<
+  FenceEnd,
+  'outcome' | 'by' | 'devices' | 'detail' | 'isHopeless' | 'tookMs'
+>;
+
+function endOf(
+  input: FenceResult,
+): End {
+  const none = { by: 'device', devices: [], isHopeless: false, tookMs: 0 } as const;
+  switch (input.kind) {
+    case 'fenced': {
+      const { by, devices, tookMs, target, action } = input;
+      const took = Math.round(tookMs);
+      const detail =
+        by === 'watchdog'
+          ? `${target} counts as reset by its watchdog, after waiting ${took} ms`
+          : action === 'on'
+            ? `${target} is switched on, in ${took} ms`
+            : `${target} is off, proven in ${took} ms`;
+      return { ...none, outcome: 'fenced', by, devices, tookMs: took, detail };
+    }
+    case 'fence-failed':
+      return { ...none, outcome: 'failed', detail: input.reason, isHopeless: input.isHopeless };
+    case 'fence-withdrawn':
+      return { ...none, outcome: 'withdrawn', detail: input.why };
+  }
+}
+

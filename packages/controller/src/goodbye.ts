@@ -1,0 +1,139 @@
+/**
+ * The last steps of a node that leaves: the DC's consent, the release of the watchdog, and the goodbye.
+ *
+ * A node that leaves unmanaged resources running also disarms its watchdog, so no node may rely on that watchdog
+ * afterwards. The node first withdraws its promise in a safe message, and says goodbye in response to its delivery.
+ * If the ring breaks in between, the response is void and the node stays, with its watchdog armed.
+ */
+import type { NodeId, NodeName } from '@holdfast/base';
+import { isCibNodeDaemonStopped, mayResourceBeActive, type ResourceHistory } from '@holdfast/cib';
+import type { ClusterCommand } from './commands.ts';
+import { answerOperatorRequest } from './configuration/proposals.ts';
+import { completeDcTransitionAction } from './dc/transition-runner.ts';
+import {
+  emitControllerEffect,
+  logControllerEvent,
+  multicastClusterCommand,
+} from './emit-effects.ts';
+import { onWatchdogPromise, resetsWithoutQuorum } from './fencing/watchdog-promises.ts';
+import {
+  type ControllerState,
+  hasOtherMembers,
+  isViewMember,
+  localNodeName,
+  nodeNameOf,
+} from './state.ts';
+import { activeResourceNames } from './view/left-active.ts';
+import { hasOlderMembers } from './view/older-members.ts';
+import { markNodeLeaving, restoreReplicaHistory } from './view/replica.ts';
+import {
+  absentNodeNames,
+  absentNodeVotes,
+  configuredNodeVotes,
+  partitionRulesOf,
+} from './view/votes.ts';
+import { stoppedNodesOf, witnessNodeDown, witnessNodeLeftActive } from './view/witness.ts';
+
+export function applyLeaveCommand(
+  state: ControllerState,
+  from: NodeId,
+  command: ClusterCommand & { kind: 'shutdown-go' | 'watchdog-promise' | 'goodbye' },
+  tag: string | undefined,
+): void {
+  switch (command.kind) {
+    case 'shutdown-go':
+      if (tag !== undefined) completeDcTransitionAction(state, tag, true);
+      if (command.node === localNodeName(state) && state.leavingSince !== undefined)
+        onShutdownAllowed(state);
+      return;
+    case 'watchdog-promise':
+      onWatchdogPromise(state, nodeNameOf(state, from), command);
+      if (from === state.config.self && command.isLeaving === true) sayGoodbye(state);
+      return;
+    case 'goodbye':
+      emitControllerEffect(state, { kind: 'leaving', id: from });
+      onGoodbye(state, command.node, command.active ?? []);
+      return;
+  }
+}
+
+function onShutdownAllowed(state: ControllerState): void {
+  const wait = watchdogReleaseWait(state);
+  if (wait !== undefined) {
+    const text = `${localNodeName(state)} cannot leave yet and waits for ${wait}`;
+    logControllerEvent(state, 'warning', 'shutdown-waits', text);
+    return;
+  }
+  const mustRelease = state.config.watchdogMs !== undefined && ownActiveResources(state).length > 0;
+  if (!mustRelease || !hasOtherMembers(state) || hasOlderMembers(state)) {
+    sayGoodbye(state);
+    return;
+  }
+  state.witness.isDisarming = true;
+  state.witness.announced = 'refused';
+  multicastClusterCommand(state, { kind: 'watchdog-promise', isGiven: false, isLeaving: true });
+}
+
+/** Describes the absent nodes that could still rely on this node's watchdog, or returns undefined if none can. */
+export function watchdogReleaseWait(state: ControllerState): string | undefined {
+  if (!state.witness.isEngaged || !resetsWithoutQuorum(state)) return undefined;
+  const active = activeResourceNames(ownActiveResources(state));
+  // Every later quorum then includes a member that has received the withdrawal.
+  const isMajority =
+    2 * absentNodeVotes(state) < configuredNodeVotes(state) &&
+    (state.quorum.quorate || !partitionRulesOf(state).allowsMinority);
+  if (active.length === 0 || isMajority) return undefined;
+  const absent = absentNodeNames(state).filter(
+    (name) => !isCibNodeDaemonStopped(state.replica.nodes.get(name)),
+  );
+  const [first] = absent;
+  if (first === undefined) return undefined;
+  return `${absent.join(', ')}, which may rely on this node's watchdog to stop ${active.join(', ')}: fence it (crm node fence ${first}), or check that it is off and run crm fence confirm ${first}`;
+}
+
+/** A resource whose history was erased counts as active until it has been probed again. */
+function ownActiveResources({ local }: ControllerState): readonly ResourceHistory[] {
+  const { history } = local.own;
+  const unprobed = local.erased.filter(
+    ({ resource }) => !history.some((each) => each.resource === resource),
+  );
+  return [...history.filter(mayResourceBeActive), ...unprobed];
+}
+
+function sayGoodbye(state: ControllerState): void {
+  const active = ownActiveResources(state);
+  multicastClusterCommand(state, { kind: 'goodbye', node: localNodeName(state), active });
+}
+
+/** The history adds the resources of an older member, whose goodbye lists none. */
+function onGoodbye(
+  state: ControllerState,
+  node: NodeName,
+  listed: readonly ResourceHistory[],
+): void {
+  const { replica, witness } = state;
+  for (const each of listed) restoreReplicaHistory(replica, node, each.resource, each);
+  const active = activeResourceNames(replica.nodes.get(node)?.history ?? []).join(', ');
+  if (isViewMember(state, node)) markNodeLeaving(replica, node);
+  witness.departing.add(node);
+  if (active === '') witnessNodeDown(state, node);
+  else {
+    witnessNodeLeftActive(state, node);
+    witness.watchdogs.delete(node);
+    replica.watchdogs.delete(node);
+  }
+  const text =
+    active === ''
+      ? `${node} left the cluster; all its resources have stopped`
+      : `${node} left the cluster and is not down; still active there: ${active}`;
+  logControllerEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', text);
+  if (node === localNodeName(state)) leave(state, active);
+}
+
+function leave(state: ControllerState, active: string): void {
+  const rest = active === '' ? '' : `; still active there: ${active}`;
+  const text = `${localNodeName(state)} has left the cluster${rest}`;
+  for (const [id, waiting] of state.waiting)
+    if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });
+  emitControllerEffect(state, { kind: 'leave', stopped: stoppedNodesOf(state) });
+}

@@ -1,0 +1,60 @@
+/** What one daemon knows first-hand about other nodes. It is never copied from a snapshot. */
+import { type Instant, type NodeName, nodeName } from '@holdfast/base';
+
+/** The nodes whose daemon is known to have stopped. */
+export type StoppedNodes = {
+  /** Nodes on which nothing runs. */
+  readonly down: readonly NodeName[];
+  /** Nodes that left with active resources, and the incarnation that left. */
+  readonly left: Readonly<Record<string, string>>;
+};
+
+/** The part of an offer that concerns the nodes outside the ring. */
+export type Testimony = StoppedNodes & {
+  /** Nodes that promised to reset when they lose quorum, and their watchdog timeout in ms. */
+  readonly watchdogs: Readonly<Record<string, number>>;
+  /** The sum of the node votes in the sender's corosync.conf. */
+  readonly configuredVotes: number;
+  /** A minority may have run resources since the sender last saw all nodes. */
+  readonly allowsMinority: boolean;
+};
+
+/**
+ * Whether a node resets when it loses quorum. `pending`: it will, but it has not had quorum since it started.
+ * It has started nothing so far, so the promise of its previous daemon remains valid.
+ */
+export type WatchdogPromise = 'given' | 'pending' | 'refused';
+
+export type WitnessState = {
+  readonly down: Set<NodeName>;
+  readonly left: Map<NodeName, string>;
+  /** Nodes whose goodbye was delivered, and which have been in every ring since. */
+  readonly departing: Set<NodeName>;
+  readonly watchdogs: Map<NodeName, number>;
+  allowsMinority: boolean;
+  /** When each node last joined this daemon's ring. */
+  readonly joinedAt: Map<NodeName, Instant>;
+  /** Targets of local fence jobs for which the watchdog wait was interrupted and proves nothing. */
+  readonly interruptedWaits: Set<NodeName>;
+  /** This node's own promise, as last announced. */
+  announced: WatchdogPromise;
+  /** This node has had quorum, so its watchdog is no longer fed without it. */
+  isEngaged: boolean;
+  /** This node is about to leave with active resources and to disarm its watchdog. */
+  isDisarming: boolean;
+};
+
+export function newWitnessState(kept: StoppedNodes | undefined): WitnessState {
+  return {
+    down: new Set(kept?.down),
+    left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
+    departing: new Set(),
+    watchdogs: new Map(),
+    allowsMinority: false,
+    joinedAt: new Map(),
+    interruptedWaits: new Set(),
+    announced: 'pending',
+    isEngaged: false,
+    isDisarming: false,
+  };
+}

@@ -1,0 +1,127 @@
+/**
+ * The witness rule: which absent nodes a new view may treat as down (`docs/decisions/0010-witness-rule.md`).
+ *
+ * Invariant: a view treats X as down only if X has run nothing since it was fenced or left. X can run something
+ * again only after every member of some ring has sent an offer, and each member removes X from its own list before
+ * it does so. A later view therefore cannot find X on the lists of all its members, or of a majority of the votes.
+ * Forgetting is always safe: it costs one more fence. Copying a list without this test is never safe.
+ */
+import type { Instant, NodeId, NodeName } from '@holdfast/base';
+import { clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
+import { WITNESS_PROTOCOL } from '../command-codec.ts';
+import type { ViewOffer } from '../commands.ts';
+import { logControllerEvent } from '../emit-effects.ts';
+import type { ViewMembership } from '../inputs-and-effects.ts';
+import { cibNodeRef, type ControllerState, nodeNameOf } from '../state.ts';
+import { isNodeProvenDown, markNodeDown } from './replica.ts';
+import { configuredNodeVotes, partitionRulesOf } from './votes.ts';
+import type { StoppedNodes, Testimony } from './witness-state.ts';
+
+type Offers = ReadonlyMap<NodeId, ViewOffer>;
+
+/**
+ * Removes the members of a new ring from the lists. It must be called before the offer is sent.
+ * A daemon that has said goodbye and is merely still in the ring stays listed: it starts nothing any more.
+ */
+export function forgetRingMembers(
+  state: ControllerState,
+  { members, stayed = [] }: ViewMembership,
+  now: Instant,
+): void {
+  const { witness } = state;
+  const staying = stayed.map((id) => nodeNameOf(state, id));
+  for (const name of witness.departing) if (!staying.includes(name)) witness.departing.delete(name);
+  for (const name of members.map((id) => nodeNameOf(state, id)))
+    if (!witness.departing.has(name)) forgetStoppedNode(state, name);
+  for (const id of members) if (!stayed.includes(id)) witness.joinedAt.set(nodeNameOf(state, id), now);
+}
+
+function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {
+  witness.down.delete(name);
+  witness.left.delete(name);
+}
+
+/** Adds a node to this daemon's list. The caller must have proof that is newer than that node's last join. */
+export function witnessNodeDown({ witness }: ControllerState, name: NodeName): void {
+  witness.left.delete(name);
+  witness.down.add(name);
+}
+
+export function witnessNodeLeftActive({ witness, replica }: ControllerState, name: NodeName): void {
+  witness.down.delete(name);
+  witness.left.set(name, replica.incarnations.get(name) ?? '');
+}
+
+export function stoppedNodesOf({ witness }: ControllerState): StoppedNodes {
+  return { down: [...witness.down], left: Object.fromEntries(witness.left) };
+}
+
+export function testimonyOf(state: ControllerState): Testimony {
+  return {
+    ...stoppedNodesOf(state),
+    watchdogs: Object.fromEntries(state.witness.watchdogs),
+    configuredVotes: configuredNodeVotes(state),
+    allowsMinority: state.witness.allowsMinority || mayMinorityAct(state),
+  };
+}
+
+/** Remembers that a minority could act, until all nodes have been seen together under stricter rules. */
+export function trackMinorityRules(state: ControllerState): void {
+  const { view, witness, config } = state;
+  const isComplete = view.kind === 'agreed' && view.members.length >= config.names.size;
+  witness.allowsMinority = mayMinorityAct(state) || (witness.allowsMinority && !isComplete);
+}
+
+function mayMinorityAct(state: ControllerState): boolean {
+  const policy = clusterOption(state.store.configuration, 'no-quorum-policy');
+  return policy === 'ignore' || partitionRulesOf(state).allowsMinority;
+}
+
+/** Returns true if all members attest it, or members with a majority of the votes if no minority can act. */
+export function isWitnessed(offers: Offers, attests: (testimony: Testimony) => boolean): boolean {
+  const all = [...offers.values()];
+  const witnesses = all.filter(({ testimony }) => testimony !== undefined && attests(testimony));
+  if (witnesses.length === all.length) return true;
+  if (all.some(({ testimony }) => testimony?.allowsMinority !== false)) return false;
+  const votes = witnesses.reduce((sum, { quorum }) => sum + quorum.votes, 0);
+  return all.every(({ testimony }) => 2 * votes > (testimony?.configuredVotes ?? Infinity));
+}
+
+/** Applies the rule to the replica of a newly agreed view. Every member reaches the same result. */
+export function judgeAbsentNodes(state: ControllerState, offers: Offers): void {
+  for (const [id, name] of state.config.names) {
+    if (offers.has(id)) {
+      state.witness.departing.delete(name);
+      forgetStoppedNode(state, name);
+    } else if (state.protocol < WITNESS_PROTOCOL) adoptReplicaRecord(state, name);
+    else judgeAbsentNode(state, offers, name);
+  }
+}
+
+function judgeAbsentNode(state: ControllerState, offers: Offers, name: NodeName): void {
+  const { replica } = state;
+  const isDown = isNodeProvenDown(replica, name);
+  if (isWitnessed(offers, ({ down }) => down.includes(name))) {
+    if (!isDown) markNodeDown(replica, cibNodeRef(state, name));
+    witnessNodeDown(state, name);
+    return;
+  }
+  if (!isCibNodeDaemonStopped(replica.nodes.get(name))) return;
+  const incarnation = replica.incarnations.get(name) ?? '';
+  if (!isDown && isWitnessed(offers, ({ left }) => left[name] === incarnation)) {
+    witnessNodeLeftActive(state, name);
+    return;
+  }
+  replica.nodes.delete(name);
+  replica.fenced.delete(name);
+  const text = `${name} is no longer considered down: too few members can confirm that it has not returned; it is treated as at cluster startup`;
+  logControllerEvent(state, 'notice', 'node-unconfirmed', text);
+}
+
+/** Older members send no testimony, so their ring relies on the winning replica (`older-members.ts`). */
+function adoptReplicaRecord(state: ControllerState, name: NodeName): void {
+  const { replica } = state;
+  if (isNodeProvenDown(replica, name)) witnessNodeDown(state, name);
+  else if (isCibNodeDaemonStopped(replica.nodes.get(name))) witnessNodeLeftActive(state, name);
+  else forgetStoppedNode(state, name);
+}

@@ -34,6 +34,7 @@ export {
   ok,
   type Result,
 } from '@holdfast/base';
+export { hasNodeStartedAlone } from './node-attributes.ts';
 export type { NodeAttributeOptions, NodeAttributes, PromotionScore } from './node-attributes.ts';
 export type {
   AgentMigration,

@@ -65,6 +65,14 @@ export function agentNodeAttributes(caller: Caller): NodeAttributes {
   };
 }
 
+/**
+ * Returns true if this node may run resources although it has met no other node since its daemon started, for example
+ * after `crm quorum unblock`. Its data may then be stale. Always false under Pacemaker and Holdfast 0.2.0 or older.
+ */
+export async function hasNodeStartedAlone(attributes: NodeAttributes): Promise<boolean> {
+  return (await attributes.get('holdfast-started-alone')) === 'true';
+}
+
 export function agentPromotionScore(caller: Caller): PromotionScore {
   const words = (node: string | undefined): readonly string[] => [
     `--promotion=${caller.resource}`,

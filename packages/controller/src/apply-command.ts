@@ -27,9 +27,7 @@ import {
 import { applySecretFile } from './secret-files.ts';
 import { applyLeaveCommand } from './goodbye.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
-import {
-  emitControllerEffect,
-} from './emit-effects.ts';
+import { emitControllerEffect } from './emit-effects.ts';
 
 /** A command in its place in the stream. One that was made in another view is void. */
 export function applyClusterCommand(

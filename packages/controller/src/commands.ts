@@ -60,6 +60,8 @@ export type ViewOffer = {
   readonly cores?: number;
   /** The ring in which its term began. Sent only in rings of protocol version 8. */
   readonly termRingSeq?: number;
+  /** A change was made in the view that began its term. Omitted in rings with older members. */
+  readonly hasChangeInTerm?: boolean;
   /** What it knows about the nodes outside this ring. */
   readonly testimony?: Testimony;
   readonly watchdogPromise?: WatchdogPromise;

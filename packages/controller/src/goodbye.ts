@@ -23,7 +23,7 @@ import {
   localNodeName,
   nodeNameOf,
 } from './state.ts';
-import { activeResourceNames } from './view/left-active.ts';
+import { activeResourceNames, isBeingProbed } from './view/left-active.ts';
 import { hasOlderMembers } from './view/older-members.ts';
 import { markNodeLeaving, restoreReplicaHistory } from './view/replica.ts';
 import {
@@ -52,12 +52,14 @@ export function applyLeaveCommand(
       return;
     case 'goodbye':
       emitControllerEffect(state, { kind: 'leaving', id: from });
-      onGoodbye(state, command.node, command.active ?? []);
+      onGoodbye(state, command.node, command.active);
       return;
   }
 }
 
 function onShutdownAllowed(state: ControllerState): void {
+  // The DC consents again when it has the result.
+  if (state.local.own.history.some(isBeingProbed)) return;
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {
     const text = `${localNodeName(state)} cannot leave yet and waits for ${wait}`;
@@ -105,14 +107,18 @@ function sayGoodbye(state: ControllerState): void {
   multicastClusterCommand(state, { kind: 'goodbye', node: localNodeName(state), active });
 }
 
-/** The history adds the resources of an older member, whose goodbye lists none. */
+/** The list overrides what was ordered or erased while it was on its way. For an older member, the history counts. */
 function onGoodbye(
   state: ControllerState,
   node: NodeName,
-  listed: readonly ResourceHistory[],
+  listed: readonly ResourceHistory[] | undefined,
 ): void {
   const { replica, witness } = state;
-  for (const each of listed) restoreReplicaHistory(replica, node, each.resource, each);
+  if (listed !== undefined) {
+    for (const { resource } of replica.nodes.get(node)?.history.filter(mayResourceBeActive) ?? [])
+      restoreReplicaHistory(replica, node, resource, null);
+    for (const each of listed) restoreReplicaHistory(replica, node, each.resource, each);
+  }
   const active = activeResourceNames(replica.nodes.get(node)?.history ?? []).join(', ');
   if (isViewMember(state, node)) markNodeLeaving(replica, node);
   witness.departing.add(node);

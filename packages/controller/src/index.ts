@@ -27,3 +27,5 @@ export type {
 export { clientVisibleCib } from './operations/operations-under-way.ts';
 export { leftActiveWarnings } from './view/left-active.ts';
 export type { StoppedNodes } from './view/witness-state.ts';
+export { startedAloneWarnings } from './view/started-alone.ts';
+export { areChangesDurable } from './configuration/proposals.ts';

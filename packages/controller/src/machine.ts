@@ -25,6 +25,7 @@ import { onFencerProgress, withdrawFencesWithoutQuorum } from './fencing/fences-
 import { formatFenceHistory } from './fencing/fence-history.ts';
 import { onFencerResult } from './fencing/fence-results.ts';
 import { dropAbsentPromises, trackWatchdogPromises } from './fencing/watchdog-promises.ts';
+import { trackStartedAlone } from './view/started-alone.ts';
 import { trackMinorityRules } from './view/witness.ts';
 import { onViewMembership } from './view/view-agreement.ts';
 import { collectPayload } from './payload-parts.ts';
@@ -57,6 +58,7 @@ export function stepController(
   dispatch(state, input, now);
   trackMinorityRules(state);
   trackWatchdogPromises(state);
+  trackStartedAlone(state);
   continueDcTransition(state, now);
   retryCibStore(state, now);
   endCibGatheringInTime(state, now);

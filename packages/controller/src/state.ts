@@ -97,6 +97,10 @@ type LocalState = {
   own: TransientNodeAttributes & Pick<CibNodeState, 'history'>;
   /** In the order they were taken. */
   readonly accepted: AcceptedAttributeChange[];
+  /** Whether this daemon has met another node, or may run resources without having met one. */
+  start: 'waiting' | 'alone' | 'met-peer';
+  /** The view in which a change of that was multicast, until it has been delivered. */
+  startSentIn: ViewId | undefined;
   /** Active resources whose history a cleanup erased while this node was leaving. */
   erased: readonly ResourceHistory[];
   /** What its last daemon had, until the members have seen it. */
@@ -283,6 +287,8 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
       accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
         ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
       })),
+      start: 'waiting',
+      startSentIn: undefined,
       erased: [],
       restored: disk.attributes,
       kept: [],

@@ -6,7 +6,7 @@ import {
   unreadableOptionValues,
   type XmlElement,
 } from '@holdfast/cib';
-import { leftActiveWarnings } from '@holdfast/controller';
+import { leftActiveWarnings, startedAloneWarnings } from '@holdfast/controller';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
@@ -64,6 +64,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),
       ...leftActiveWarnings(world.parts.node.controller),
+      ...startedAloneWarnings(world.parts.node.controller),
       ...guardWarnings(world, reading.cib.configuration),
       ...sealingWarnings(conf, sealing),
       ...diskWarnings(world),

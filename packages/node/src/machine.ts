@@ -148,7 +148,12 @@ function fromQuorum(
   switch (effect.kind) {
     case 'quorum': {
       noteWaitForAll(state, effect.view, out);
-      toController(state, { kind: 'quorum', reading: controllerReading(state.quorum, effect.view) }, now, out);
+      toController(
+        state,
+        { kind: 'quorum', reading: controllerReading(state.quorum, effect.view) },
+        now,
+        out,
+      );
       toQdevice(state, nodeQdeviceQuorum(state, effect.view), now, out);
       return;
     }

@@ -2,6 +2,7 @@
 import { formatDuration, milliseconds, type Instant } from '@holdfast/base';
 import { type Cib, clusterOption, type XmlElement } from '@holdfast/cib';
 import {
+  areChangesDurable,
   type FenceHistoryEntry,
   pausedRetries,
   cibSnapshot,
@@ -33,7 +34,7 @@ export function readNodeMachine(state: NodeMachine): NodeReading {
     root: controller.store.root,
     quorum: quorumView(state.quorum),
     activity: activityOf(state),
-    isDurable: controller.view.kind === 'agreed' && controller.view.authoritative,
+    isDurable: areChangesDurable(controller),
     fences: controller.replica.fences,
   };
 }

@@ -1,6 +1,8 @@
 /**
  * A node that was proven down returns, and the ring breaks before all members have heard what follows from it.
  * Whoever goes on must not take it for off while it runs something. It is `a` here, which `web` prefers.
+ *
+ * These rings speak the protocol of 0.2.0. See `witness.test.ts` for the current one.
  */
 import { assert } from '@holdfast/base';
 import t from 'tap';
@@ -13,13 +15,13 @@ import {
   type Cluster,
   configure,
   deliverNext,
-  feed,
   form,
   type Host,
   pass,
   settle,
 } from './support/cluster.ts';
 import { configuration, shots, two } from './support/fencing.ts';
+import { formAndBreak } from './support/scenario.ts';
 
 /** Hosts by their names, which are letters. */
 function hosts(c: Cluster, names: string): readonly Host[] {
@@ -42,6 +44,7 @@ type Options = {
 function configured(names: readonly string[], options: Options = {}): Cluster {
   const { start = boot, isProbed = true, properties = '' } = options;
   const c = cluster(names, false);
+  c.protocol = 8;
   for (const each of c.hosts) start(c, each);
   form(c, c.hosts);
   const inside = configuration(names, { properties })
@@ -50,24 +53,6 @@ function configured(names: readonly string[], options: Options = {}): Cluster {
   configure(c, host(c, 'a'), inside);
   assert(host(c, 'a').runs.has('web'), 'web runs on a');
   return c;
-}
-
-/**
- * A new ring. From the first command of this kind on, only `hearing` receive anything, until the ring breaks.
- * A safe message holds up all that follows it. What was sent until then is delivered in the transitional
- * membership of `hearing`, and what they say in answer belongs to a ring that is over.
- */
-function formAndBreak(c: Cluster, members: string, kind: string, hearing: string): void {
-  const isNext = (): boolean =>
-    new TextDecoder().decode(c.stream[0]?.payload).includes(`"command":{"kind":"${kind}"`);
-  beginView(c, hosts(c, members));
-  while (!isNext()) assert(deliverNext(c), `somebody says ${kind}`);
-  c.view = hosts(c, hearing);
-  while (c.stream[0]?.isSafe === false) deliverNext(c);
-  for (const { from, payload } of c.stream.splice(0))
-    for (const each of c.view)
-      feed(c, each, { kind: 'ring', event: { kind: 'delivered', from, payload } });
-  c.stream.length = 0;
 }
 
 /** Those who are cut off find that they have no quorum; their services take time to stop. */

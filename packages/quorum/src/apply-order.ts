@@ -102,7 +102,7 @@ function onOperator(
   const by = `ordered on ${quorumMemberName(state, from)}`;
   const text =
     order.kind === 'unblock'
-      ? `no longer waiting for absent nodes: ${by}, who confirmed that they run no resources`
+      ? `no longer waiting for absent nodes: ${by}, who confirmed that they run no resources; the configuration and data here may be stale if those nodes ran more recently`
       : `expected votes go from ${state.expectedVotes} to ${order.votes}: ${by}`;
   if (order.kind === 'unblock') state.isWaiting = false;
   else {

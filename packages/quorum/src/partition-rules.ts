@@ -16,13 +16,14 @@ export type PartitionRules = {
 export function configuredPartitionRules(config: QuorumConfig): PartitionRules {
   const total = totalNodeVotes(config);
   const least = leastNodeVotes(config, config.expectedVotes);
-  const coldStartVotes = config.waitForAll ? total : least;
+  const coldStartVotes = config.waitForAll ? Math.max(1, total) : least;
   const shrunk = leastVotesAfterShrinking(config) ?? least;
   // An arbitrator votes for one partition only, so the other one needs a quorum of node votes.
   const withoutDevice = votesNeeded(config, expectedWithDevice(config, config.expectedVotes), 0);
   const isOddTiePossible = config.autoTieBreaker !== undefined && total % 2 === 1;
   return {
-    isExclusive: least + withoutDevice > total && (shrunk >= least || shrunk + coldStartVotes > total),
+    isExclusive:
+      least + withoutDevice > total && (shrunk >= least || shrunk + coldStartVotes > total),
     allowsMinority: canShrink(config) || isOddTiePossible || 2 * least < total,
     coldStartVotes,
   };

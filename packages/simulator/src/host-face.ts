@@ -37,7 +37,8 @@ export type SimulatedHostFace = {
   readonly services: SimulatedServices;
   readonly agents: SimulatedAgents;
   /** Hears of an agent before it is run; undefined: this host has none. */
-  readonly watchdog: { readonly beforeRunning: (task: string) => void; readonly engage: () => void } | undefined;
+  readonly watchdog:
+    { readonly beforeRunning: (task: string) => void; readonly engage: () => void } | undefined;
   readonly daemon: SimulatedDaemon | undefined;
   now(): Instant;
   wallMs(): number;

@@ -2,10 +2,18 @@
  * Changes that were made while absent members might go on without them. Where they do, whoever made such a
  * change is told what has become of it (C8.6.3).
  */
-import { changedCibObjects, everyElement, formatXml, type XmlElement } from '@holdfast/cib';
+import {
+  changedCibObjects,
+  cibConfigurationElement,
+  everyElement,
+  formatXml,
+  sameXml,
+  type XmlElement,
+} from '@holdfast/cib';
 import { logControllerEvent } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import { CHANGES_AT_RISK_MAX } from '../store/changes-at-risk.ts';
+import { cibDescendsFrom } from '../store/lineage.ts';
 
 /** `before`: the configuration that a change has just replaced. */
 export function noteChangesAtRisk(state: ControllerState, before: XmlElement): void {
@@ -16,19 +24,30 @@ export function noteChangesAtRisk(state: ControllerState, before: XmlElement): v
     if (changesAtRisk.size < CHANGES_AT_RISK_MAX) changesAtRisk.add(id);
 }
 
-/** Ids of what was changed here and is another thing in `next`, which takes the place of ours. */
-export function changesLostIn(state: ControllerState, next: XmlElement): readonly string[] {
+export type LostChanges = {
+  readonly ids: readonly string[];
+  /** True if `ids` are the objects changed here; false if they are all that differ from the winner's. */
+  readonly isExact: boolean;
+};
+
+/** Returns what is lost when `next` replaces this member's configuration, or undefined if nothing is. */
+export function changesLostIn(state: ControllerState, next: XmlElement): LostChanges | undefined {
   const { root, changesAtRisk } = state.store;
-  return [...changesAtRisk].filter((id) => textOf(root, id) !== textOf(next, id));
+  const ids = [...changesAtRisk].filter((id) => textOf(root, id) !== textOf(next, id));
+  if (ids.length > 0) return { ids, isExact: true };
+  if (cibDescendsFrom(next, root)) return undefined;
+  if (sameXml(cibConfigurationElement(root), cibConfigurationElement(next))) return undefined;
+  return { ids: [...changedCibObjects(next, root)].slice(0, CHANGES_AT_RISK_MAX), isExact: false };
 }
 
 export function reportLostChanges(
   state: ControllerState,
   from: string,
-  lost: readonly string[],
+  { ids, isExact }: LostChanges,
 ): void {
-  if (lost.length === 0) return;
-  const text = `changes that were made here while ${from} was away are lost, because its configuration is the newer one: ${lost.join(', ')}; look at them, and make them again where they are still wanted`;
+  const text = isExact
+    ? `changes that were made here while ${from} was away are lost, because its configuration is the newer one: ${ids.join(', ')}; look at them, and make them again where they are still wanted`
+    : `the configuration of ${from} replaces this node's configuration but does not descend from it, so acknowledged changes may be lost; differences: ${ids.join(', ')}; a copy is kept (see crm status): repeat the changes that are still needed`;
   logControllerEvent(state, 'warning', 'changes-lost', text);
 }
 

@@ -14,6 +14,8 @@ import {
   type PendingProposal,
 } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
+import type { CibBranch } from '../store/lineage.ts';
+import { hasOlderMembers } from '../view/older-members.ts';
 import type { CibProposal } from '../store/store-inputs-and-effects.ts';
 import { noteConfirmationTime } from './confirmation-time.ts';
 import { gatherProposals, PROPOSALS_MAX, releaseHeldProposals } from './gathering.ts';
@@ -58,7 +60,12 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
     const about = { id, proposals: proposals.map(({ proposal }) => proposal) };
     // Older members do not say when what was refused is gone.
     const isKept = state.protocol >= ONE_FLUSH_PROTOCOL && hasEveryDiskTerm(state);
-    const effects = stepStore(state.store, { kind: 'propose', isKept, ...about });
+    const effects = stepStore(state.store, {
+      kind: 'propose',
+      isKept,
+      branch: branchOf(state),
+      ...about,
+    });
     handleReplicatedCibEffects(state, effects);
     const refused = effects.filter((effect) => effect.kind === 'refused');
     if (isBatched) {
@@ -70,6 +77,14 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
         multicastClusterCommand(state, { kind: 'prepared', id, fault });
     }
   }
+}
+
+/** The time keeps the id unique if a node has lost its disk and reuses ring numbers. */
+function branchOf(state: ControllerState): CibBranch | undefined {
+  const { view, store, agreedAtMs } = state;
+  if (view.kind !== 'agreed' || hasOlderMembers(state)) return undefined;
+  const term = view.authoritative ? store.term : undefined;
+  return { id: `${view.id}-${agreedAtMs.toString(36)}`, term };
 }
 
 /** Whoever begins another term after all have lost their power then begins a later one. */

@@ -5,6 +5,7 @@ import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.t
 import type { OperatorAnswer, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, isDc, nodeNameOf } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
+import { absentNodeNames, absentNodeVotes, partitionRulesOf } from '../view/votes.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 
 /** Answers every request whose change is on the disk of every member. */
@@ -25,25 +26,36 @@ export function answerStoredChanges(state: ControllerState): void {
   }
 }
 
+/** Returns true if no absent node can make the cluster continue without a change that is stored now. */
+export function areChangesDurable(state: ControllerState): boolean {
+  const { view } = state;
+  if (view.kind !== 'agreed' || !view.authoritative) return false;
+  return absentNodeVotes(state) < partitionRulesOf(state).coldStartVotes;
+}
+
 function receipt(state: ControllerState): OperatorAnswer {
   const members = state.view.kind === 'none' ? [] : state.view.members;
-  const durable = state.view.kind === 'agreed' && state.view.authoritative;
+  const durable = areChangesDurable(state);
   const version = formatCibVersion(replicatedCibVersion(state.store));
   const storedOn = members.map((id) => nodeNameOf(state, id));
-  const unproven = unprovenNames(state);
-  const warnings = durable
-    ? []
-    : [
-        `stored on ${storedOn.join(', ')} only: ${unproven.join(', ')} is not proven down, and if it goes on instead, this change is lost`,
-      ];
+  const warnings = durable ? [] : [`stored on ${storedOn.join(', ')} only: ${riskOf(state)}`];
   return { kind: 'receipt', receipt: { version, storedOn, durable, warnings } };
+}
+
+function riskOf(state: ControllerState): string {
+  const unproven = unprovenNames(state);
+  const isInTerm = state.view.kind === 'agreed' && state.view.authoritative;
+  return isInTerm
+    ? `${absentNodeNames(state).join(', ')} can start without this partition, and this change may then be lost; set wait_for_all: 1 in corosync.conf to prevent that`
+    : `${unproven.join(', ')} is not proven down, and if it goes on instead, this change is lost`;
 }
 
 function unprovenNames(state: ControllerState): readonly string[] {
   const members = state.view.kind === 'none' ? [] : state.view.members;
   // Who is down now may boot when this partition is gone, and go on alone with the device's vote.
   const isProofEnough = state.config.quorumDevice?.letsStartAlone !== true;
-  const isOut = (name: NodeName): boolean => isProofEnough && isCibNodeDaemonStopped(state.replica.nodes.get(name));
+  const isOut = (name: NodeName): boolean =>
+    isProofEnough && isCibNodeDaemonStopped(state.replica.nodes.get(name));
   return [...state.config.names]
     .filter(([id, name]) => !members.includes(id) && !isOut(name))
     .map(([, name]) => name);

@@ -27,10 +27,7 @@ import {
   localNodeName,
   hasOtherMembers,
 } from '../state.ts';
-import {
-  emitControllerEffect,
-  logControllerEvent,
-} from '../emit-effects.ts';
+import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
 
 export function onFenceBegin(
   state: ControllerState,

@@ -47,28 +47,22 @@ function witnessProof(
   const hasJoinedSince = (name: NodeName): boolean => (witness.joinedAt.get(name) ?? since) > since;
   if (action === 'on' || view.kind === 'none' || hasJoinedSince(target)) return {};
   witnessNodeDown(state, target);
-  return view.members.some((id) => hasJoinedSince(nodeNameOf(state, id))) ? {} : { provenIn: view.id };
+  return view.members.some((id) => hasJoinedSince(nodeNameOf(state, id)))
+    ? {}
+    : { provenIn: view.id };
 }
 
 /** The incarnation that a device's "off" ended: the one known since before the device was asked. */
-function provenIncarnation(
-  { local, replica }: ControllerState,
-  input: FenceResult,
-): string | null {
+function provenIncarnation({ local, replica }: ControllerState, input: FenceResult): string | null {
   if (input.kind !== 'fenced' || input.provingSince === undefined) return null;
   return input.provingSince > local.incarnationsSince
     ? (replica.incarnations.get(input.target) ?? null)
     : null;
 }
 
-type End = Pick<
-  FenceEnd,
-  'outcome' | 'by' | 'devices' | 'detail' | 'isHopeless' | 'tookMs'
->;
+type End = Pick<FenceEnd, 'outcome' | 'by' | 'devices' | 'detail' | 'isHopeless' | 'tookMs'>;
 
-function endOf(
-  input: FenceResult,
-): End {
+function endOf(input: FenceResult): End {
   const none = { by: 'device', devices: [], isHopeless: false, tookMs: 0 } as const;
   switch (input.kind) {
     case 'fenced': {
@@ -88,4 +82,3 @@ function endOf(
       return { ...none, outcome: 'withdrawn', detail: input.why };
   }
 }
-

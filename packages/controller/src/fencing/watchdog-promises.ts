@@ -22,7 +22,11 @@ export function lostMemberResetMs(state: ControllerState, target: NodeName): num
   if (timeoutMs === undefined || !absentNodeNames(state).includes(target)) return null;
   if (!state.quorum.quorate || !partitionRulesOf(state).isExclusive) return null;
   const { store, config } = state;
-  const waitMs = watchdogFencingWaitMs(store.configuration, milliseconds(timeoutMs), config.ringTimes);
+  const waitMs = watchdogFencingWaitMs(
+    store.configuration,
+    milliseconds(timeoutMs),
+    config.ringTimes,
+  );
   return waitMs ?? null;
 }
 

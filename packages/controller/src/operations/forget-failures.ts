@@ -75,5 +75,7 @@ export function applyCleanup(
 /** The history of any other node is the only record of what may be active there, so no cleanup erases it. */
 function canBeProbed({ replica }: ControllerState, name: NodeName): boolean {
   const node = replica.nodes.get(name);
-  return (node?.inCluster === true && node.expected === 'member') || isNodeProvenDown(replica, name);
+  return (
+    (node?.inCluster === true && node.expected === 'member') || isNodeProvenDown(replica, name)
+  );
 }

@@ -200,7 +200,9 @@ export function clearLocalHistory(state: ControllerState, resource: string | nul
   if (state.leavingSince !== undefined) {
     // The DC's consent to leave may already be on its way, and must not overtake the new probes.
     const dropped = local.own.history.filter((each) => !history.includes(each));
-    const earlier = local.erased.filter((old) => dropped.every((each) => each.resource !== old.resource));
+    const earlier = local.erased.filter((old) =>
+      dropped.every((each) => each.resource !== old.resource),
+    );
     local.erased = [...earlier, ...dropped.filter(mayResourceBeActive)];
   }
   local.own = { ...local.own, history };

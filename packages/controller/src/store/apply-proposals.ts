@@ -20,6 +20,7 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { markCibChangesAtRisk } from './changes-at-risk.ts';
+import { type CibBranch, extendCibLineage } from './lineage.ts';
 import type { CibProposal, ProposedCibOperation } from './store-inputs-and-effects.ts';
 import {
   markUnconfirmedCommit,
@@ -38,6 +39,7 @@ export type RefusedCibProposal = { readonly id: string; readonly fault: string }
 export function applyCibProposals(
   root: XmlElement,
   proposals: readonly CibProposal[],
+  branch?: CibBranch,
 ): AppliedCibProposals {
   const refused: RefusedCibProposal[] = [];
   let changed = root;
@@ -46,7 +48,8 @@ export function applyCibProposals(
     if (next.ok) changed = next.value;
     else refused.push({ id: proposal.id, fault: next.fault });
   }
-  return { root: changed, refused };
+  if (branch === undefined || changed === root) return { root: changed, refused };
+  return { root: extendCibLineage(root, changed, branch), refused };
 }
 
 function applyProposal(root: XmlElement, proposal: CibProposal): Result<XmlElement, string> {

@@ -173,10 +173,10 @@ function install(
 /** Where all are refused, there is nothing to write. */
 function propose(
   state: ReplicatedCibStoreState,
-  { id, proposals, isKept }: ReplicatedCibStoreInput & { kind: 'propose' },
+  { id, proposals, isKept, branch }: ReplicatedCibStoreInput & { kind: 'propose' },
   effects: ReplicatedCibStoreEffect[],
 ): void {
-  const { root, refused } = applyCibProposals(state.root, proposals);
+  const { root, refused } = applyCibProposals(state.root, proposals, branch);
   for (const each of refused) effects.push({ kind: 'refused', ...each });
   if (refused.length === proposals.length) return;
   state.lastToken += 1;

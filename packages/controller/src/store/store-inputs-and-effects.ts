@@ -1,6 +1,7 @@
 /** Everything that goes into the CIB store and comes out of it. */
 import type { NodeName, Note } from '@holdfast/base';
 import type { CibChange, CibPatch, Configuration, CibVersion, XmlElement } from '@holdfast/cib';
+import type { CibBranch } from './lineage.ts';
 
 /** What is to be done to whatever is in force when its turn comes; everybody does it himself. */
 export type ProposedCibOperation =
@@ -70,6 +71,8 @@ export type ReplicatedCibStoreInput =
       /** The next daemon is to find it: every member has the term on its disk, and removes what is refused. */
       readonly isKept: boolean;
       readonly proposals: readonly CibProposal[];
+      /** Undefined in rings with older members, which would not write the same lineage. */
+      readonly branch?: CibBranch | undefined;
     }
   /** All members have prepared the batch: it is in force from here on. */
   | { readonly kind: 'commit'; readonly id: string }

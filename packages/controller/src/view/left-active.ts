@@ -1,4 +1,5 @@
 /** Nodes whose daemon left the cluster while unmanaged resources kept running. */
+import { OCF_OPERATION_STATUS } from '@holdfast/base';
 import {
   type CibNodeState,
   type Configuration,
@@ -11,8 +12,16 @@ import { resourceBaseName } from '../operations/operation-history.ts';
 import type { ControllerState } from '../state.ts';
 
 export function activeResourceNames(history: readonly ResourceHistory[]): readonly string[] {
-  const names = history.filter(mayResourceBeActive).map(({ resource }) => resourceBaseName(resource));
+  const names = history
+    .filter(mayResourceBeActive)
+    .map(({ resource }) => resourceBaseName(resource));
   return [...new Set(names)].sort();
+}
+
+export function isBeingProbed({ ops }: ResourceHistory): boolean {
+  return ops.some(
+    ({ task, opStatus }) => task === 'monitor' && opStatus === OCF_OPERATION_STATUS.pending,
+  );
 }
 
 /** Returns one message for each node that left with active resources. */
@@ -28,7 +37,9 @@ export function leftActiveWarnings({ replica }: ControllerState): readonly strin
  * Returns the state of an absent node as the scheduler must see it.
  *
  * The scheduler fences a node that left with active resources as soon as one of them is managed again. That fails
- * if the resource was deleted or renamed, because its successor cannot be probed there: the node is then unclean.
+ * if the resource was deleted or renamed, because its successor cannot be probed there, or if a probe never ended.
+ * The node is then unclean.
+ *
  * A `shutdown` attribute, which an operator can set, must not make a lost node look as if it had left.
  */
 export function absentNodeForScheduler(
@@ -41,7 +52,10 @@ export function absentNodeForScheduler(
   const active = node.expected === 'down' ? activeResourceNames(node.history) : [];
   if (active.length === 0) return shown;
   const configured = new Set(configuration.resources.flatMap(primitiveIds));
-  return active.every((id) => configured.has(id)) ? shown : { ...shown, expected: 'member' };
+  const isKnown =
+    active.every((id) => configured.has(id)) &&
+    !node.history.filter(mayResourceBeActive).some(isBeingProbed);
+  return isKnown ? shown : { ...shown, expected: 'member' };
 }
 
 function primitiveIds(resource: Resource): readonly string[] {

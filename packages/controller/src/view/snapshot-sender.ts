@@ -1,10 +1,9 @@
 /**
- * Whose replica a view goes on with: the highest term, then whoever is quorate, then the highest version, then
- * whoever came from a view (and is not just started), then whose term was begun in the later ring, then the lowest id.
+ * Chooses the replica that a view continues with. In order: the highest term, a change made in that term, quorum,
+ * the highest version, having come from a view rather than from a restart, and the lowest id.
  *
- * A term is begun only by a partition that may acknowledge changes, and every member of that partition has them on
- * disk, so no acknowledged change can lose. A quorate member knows who was lost and who is being fenced; one that has
- * been alone since its start knows nothing of it, and must not win by its id.
+ * Only a partition that may acknowledge changes begins a term, and all its members store them. The same term can
+ * begin twice, if it reached only some members or if a node started alone; the replica with changes then wins.
  */
 import type { NodeId } from '@holdfast/base';
 import { compareCibVersions } from '@holdfast/cib';
@@ -25,11 +24,13 @@ export function chooseSnapshotSender(offers: ReadonlyMap<NodeId, ViewOffer>): No
 
 function compareOffers(a: ViewOffer, b: ViewOffer): number {
   if (a.term !== b.term) return a.term - b.term;
+  const changed = Number(a.hasChangeInTerm === true) - Number(b.hasChangeInTerm === true);
+  if (changed !== 0) return changed;
   if (a.quorum.isQuorate !== b.quorum.isQuorate)
     return Number(a.quorum.isQuorate) - Number(b.quorum.isQuorate);
   const version = compareCibVersions(readCibVersionText(a.version), readCibVersionText(b.version));
   if (version !== 0) return version;
   const company = Number(a.previous !== '') - Number(b.previous !== '');
-  // A term that reached only some members while their ring broke is begun again by the others.
+  // Only offers in rings with older members have this field (`older-members.ts`).
   return company || (a.termRingSeq ?? 0) - (b.termRingSeq ?? 0);
 }

@@ -34,7 +34,11 @@ export function snapshotOf(state: ControllerState): ReplicaSnapshot {
   };
 }
 
-export function installSnapshot(state: ControllerState, from: NodeId, snapshot: ReplicaSnapshot): void {
+export function installSnapshot(
+  state: ControllerState,
+  from: NodeId,
+  snapshot: ReplicaSnapshot,
+): void {
   const { replica } = state;
   const differs =
     snapshot.term !== state.store.term ||
@@ -53,12 +57,16 @@ export function installSnapshot(state: ControllerState, from: NodeId, snapshot: 
   replica.attempts = namedMap(snapshot.attempts);
 }
 
-function installConfiguration(state: ControllerState, from: NodeId, snapshot: ReplicaSnapshot): void {
+function installConfiguration(
+  state: ControllerState,
+  from: NodeId,
+  snapshot: ReplicaSnapshot,
+): void {
   const mine = formatCibVersion(replicatedCibVersion(state.store));
   answerReplacedChanges(state);
   const root = snapshot.root;
   const lost = changesLostIn(state, root);
-  const isOursKept = lost.length > 0;
+  const isOursKept = lost !== undefined;
   if (isOursKept) tellLostConfiguration(state, replicatedCibText(state.store));
   handleReplicatedCibEffects(
     state,
@@ -71,10 +79,9 @@ function installConfiguration(state: ControllerState, from: NodeId, snapshot: Re
     'cib-installed',
     `configuration ${theirs} taken over from ${nodeNameOf(state, from)} (was ${mine})`,
   );
-  reportLostChanges(state, nodeNameOf(state, from), lost);
+  if (isOursKept) reportLostChanges(state, nodeNameOf(state, from), lost);
 }
 
 function namedMap<Value>(record: Readonly<Record<string, Value>>): Map<NodeName, Value> {
   return new Map(Object.entries(record).map(([name, value]) => [nodeName(name), value]));
 }
-

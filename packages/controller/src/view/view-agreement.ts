@@ -7,10 +7,7 @@
 import { mergeAttributeSettings, transientNodeAttributesOf } from '@holdfast/attributes';
 import { type Instant, type NodeId } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
-import {
-  isCibStored,
-  replicatedCibVersion,
-} from '../store/cib-store.ts';
+import { isCibStored, replicatedCibVersion } from '../store/cib-store.ts';
 import {
   type ClusterCommandEnvelope,
   type ViewOffer,
@@ -29,11 +26,7 @@ import { markMember, markNodeDown, wasFenced } from './replica.ts';
 import { discardProposals } from '../configuration/proposal-batches.ts';
 import { answerLostRequests } from '../configuration/proposals.ts';
 import type { ViewMembership, JoinOfferQuorum } from '../inputs-and-effects.ts';
-import {
-  type ControllerState,
-  nodeNameOf,
-  controllerWallClockMs,
-} from '../state.ts';
+import { type ControllerState, nodeNameOf, controllerWallClockMs } from '../state.ts';
 import {
   emitControllerEffect,
   multicastClusterCommand,
@@ -44,7 +37,8 @@ import {
   offerWatchdogPromise,
   onOfferedPromise,
 } from '../fencing/watchdog-promises.ts';
-import { termRingOffer } from './older-members.ts';
+import { termOfLastChange } from '../store/lineage.ts';
+import { hasOlderMembers, termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
 import { installSnapshot, snapshotOf } from './snapshots.ts';
 import { forgetRingMembers, judgeAbsentNodes, testimonyOf } from './witness.ts';
@@ -103,6 +97,9 @@ export function onViewMembership(
     running: joinOfferOperations(state, now),
     ...(state.config.cores === undefined ? {} : { cores: state.config.cores }),
     ...termRingOffer(state),
+    ...(hasOlderMembers(state)
+      ? {}
+      : { hasChangeInTerm: termOfLastChange(state.store.root) === state.store.term }),
     testimony: testimonyOf(state),
     watchdogPromise: offerWatchdogPromise(state),
   });

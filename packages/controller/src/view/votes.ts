@@ -13,7 +13,10 @@ export function configuredNodeVotes({ config }: ControllerState): number {
 
 export function absentNodeVotes({ config, view }: ControllerState): number {
   const members = view.kind === 'none' ? [] : view.members;
-  return [...config.votes].reduce((sum, [id, votes]) => sum + (members.includes(id) ? 0 : votes), 0);
+  return [...config.votes].reduce(
+    (sum, [id, votes]) => sum + (members.includes(id) ? 0 : votes),
+    0,
+  );
 }
 
 export function absentNodeNames({ config, view }: ControllerState): readonly NodeName[] {

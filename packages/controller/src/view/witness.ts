@@ -33,7 +33,8 @@ export function forgetRingMembers(
   for (const name of witness.departing) if (!staying.includes(name)) witness.departing.delete(name);
   for (const name of members.map((id) => nodeNameOf(state, id)))
     if (!witness.departing.has(name)) forgetStoppedNode(state, name);
-  for (const id of members) if (!stayed.includes(id)) witness.joinedAt.set(nodeNameOf(state, id), now);
+  for (const id of members)
+    if (!stayed.includes(id)) witness.joinedAt.set(nodeNameOf(state, id), now);
 }
 
 function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {

@@ -112,7 +112,7 @@ export const nodeLevel: ShellLevel = {
       names: 'delete',
       help: 'Forgets a node that is gone.',
       details:
-        'One that was neither shut down nor fenced may still run its services: somebody has to confirm that it is off, or crm needs --force.',
+        'A node that was lost, or that left with active resources, may still run them. Confirm that it is off, or use --force.',
       arguments: [NODE],
       run: (shell, { node }) => deleteNodeFromShell(shell, node),
     }),

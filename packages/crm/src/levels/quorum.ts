@@ -53,7 +53,7 @@ async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const { waitingFor } = before.value.quorum;
   const absent = waitingFor.length === 0 ? 'the absent nodes' : waitingFor.join(' and ');
-  const question = `You confirm that ${absent} run no resources of this cluster, and will not until they have joined it. If they do, data will be destroyed. Wait for them no longer?`;
+  const question = `You confirm that ${absent} run no resources of this cluster, and will not until they have joined it. If they do, data will be destroyed. If they ran more recently than this node, its configuration and data are stale, and their changes may be lost. Wait for them no longer?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,

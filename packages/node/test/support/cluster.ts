@@ -56,8 +56,14 @@ export function beginView(c: Cluster, members: readonly Host[]): void {
     protocol: c.protocol,
   } as const;
   for (const host of members) {
-    const stayed = members.filter((each) => each === host || (each.ringSeq === host.ringSeq && host.ringSeq > 0));
-    const transitional = { ...event, kind: 'transitional', members: stayed.map(({ id }) => id) } as const;
+    const stayed = members.filter(
+      (each) => each === host || (each.ringSeq === host.ringSeq && host.ringSeq > 0),
+    );
+    const transitional = {
+      ...event,
+      kind: 'transitional',
+      members: stayed.map(({ id }) => id),
+    } as const;
     feed(c, host, { kind: 'ring', event: transitional });
     feed(c, host, { kind: 'ring', event });
   }
@@ -273,8 +279,10 @@ function runDevice(c: Cluster, host: Host, effect: NodeEffect & { kind: 'run-dev
   if (action === 'off') c.log.push(`${host.name} shoots ${target}`);
   if (action === 'status') c.log.push(`${host.name} asks ${device} about ${target}`);
   const victim = c.hosts.find(({ name }) => name === target);
-  if (action === 'off' && c.device.status === 2 && !isCutOff && victim !== undefined)
+  if (action === 'off' && c.device.status === 2 && !isCutOff && victim !== undefined) {
     victim.isUp = false;
+    victim.runs.clear();
+  }
   feed(c, host, { kind: 'device-result', call: effect.call, code, output, timedOut: false });
 }
 

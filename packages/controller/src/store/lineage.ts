@@ -1,0 +1,71 @@
+/**
+ * The ancestry of a configuration, kept in an attribute of `<cib>` so that it survives restarts.
+ *
+ * Versions and terms cannot show that one configuration descends from another, because two partitions count both
+ * independently. Within one view, however, changes form a single sequence. The lineage therefore lists the views
+ * in which changes were made, each with the last version made there.
+ */
+import {
+  type CibVersion,
+  compareCibVersions,
+  formatCibVersion,
+  readCibVersion,
+  withAttributes,
+  type XmlElement,
+} from '@holdfast/cib';
+import { readCibVersionText } from '../configuration/version-text.ts';
+
+/** The format is `TERM BRANCH:VERSION ...`, oldest first. TERM is the last one in which a change was made. */
+const LINEAGE = 'lineage';
+
+/** A configuration older than this many branches is treated as unrelated, so a copy of it is kept. */
+const BRANCHES_MAX = 32;
+
+/** The view in which a change is made. */
+export type CibBranch = {
+  readonly id: string;
+  /** The term that began in this view, or undefined if none has. */
+  readonly term: number | undefined;
+};
+
+type Step = { readonly id: string; readonly version: CibVersion };
+
+/** Returns `after` with the lineage of `before`, extended by this change. */
+export function extendCibLineage(
+  before: XmlElement,
+  after: XmlElement,
+  { id, term = termOfLastChange(before) }: CibBranch,
+): XmlElement {
+  const earlier = stepsOf(before).filter((step) => step.id !== id);
+  const steps = [...earlier, { id, version: readCibVersion(after) }].slice(-BRANCHES_MAX);
+  const texts = steps.map((step) => `${step.id}:${formatCibVersion(step.version)}`);
+  return withAttributes(after, { [LINEAGE]: [term, ...texts].join(' ') });
+}
+
+/** Returns the last term in whose own view a change was made, or 0 if it is unknown. */
+export function termOfLastChange({ attributes }: XmlElement): number {
+  return Number.parseInt(attributes[LINEAGE] ?? '', 10) || 0;
+}
+
+/** Returns true if every change that led to `ancestor` also led to `root`. */
+export function cibDescendsFrom(root: XmlElement, ancestor: XmlElement): boolean {
+  const version = readCibVersion(ancestor);
+  const last = stepsOf(ancestor).at(-1);
+  // An older release made the last change, and the version is the only evidence.
+  if (last === undefined || compareCibVersions(last.version, version) !== 0)
+    return compareCibVersions(readCibVersion(root), version) > 0;
+  return stepsOf(root).some(
+    (step) => step.id === last.id && compareCibVersions(step.version, version) >= 0,
+  );
+}
+
+export function withoutCibLineage(root: XmlElement): XmlElement {
+  const { [LINEAGE]: lineage, ...attributes } = root.attributes;
+  return lineage === undefined ? root : { ...root, attributes };
+}
+
+function stepsOf({ attributes }: XmlElement): readonly Step[] {
+  return [...(attributes[LINEAGE] ?? '').matchAll(/ ([^ :]+):([\d.]+)/g)].map(
+    ([, id = '', version = '']) => ({ id, version: readCibVersionText(version) }),
+  );
+}

@@ -1,0 +1,34 @@
+/**
+ * A node that may run resources without having met another node since its daemon started.
+ *
+ * The other nodes may have continued without it, so its configuration and its resources' data may be stale. The
+ * node publishes this as a transient attribute, which agents and rules can read, until it meets another node.
+ */
+import { mayChangeConfiguration } from '../configuration/change-requests.ts';
+import { multicastClusterCommand } from '../emit-effects.ts';
+import { type ControllerState, hasOtherMembers, localNodeName } from '../state.ts';
+
+const ATTRIBUTE = 'holdfast-started-alone';
+
+/** Called at the end of every step. The attribute precedes the first operation in the agreed stream. */
+export function trackStartedAlone(state: ControllerState): void {
+  const { view, local, config } = state;
+  if (view.kind !== 'agreed') return;
+  if (hasOtherMembers(state)) local.start = 'met-peer';
+  else if (local.start === 'waiting' && view.isCounted && mayChangeConfiguration(state))
+    local.start = config.names.size > 1 ? 'alone' : 'met-peer';
+  const value = local.start === 'alone' ? 'true' : null;
+  if ((local.own.transientAttributes[ATTRIBUTE] ?? null) === value) local.startSentIn = undefined;
+  else if (local.startSentIn !== view.id) {
+    local.startSentIn = view.id;
+    const node = localNodeName(state);
+    multicastClusterCommand(state, { kind: 'attribute', node, name: ATTRIBUTE, value });
+  }
+}
+
+export function startedAloneWarnings(state: ControllerState): readonly string[] {
+  if (state.local.start !== 'alone') return [];
+  return [
+    `${localNodeName(state)} has not met another node since it started: its configuration and data may be stale; start the other nodes as soon as possible`,
+  ];
+}

@@ -1,0 +1,228 @@
+/** The witness rule on whole nodes: a node that has returned never counts as down again without a new proof. */
+import { nodeName } from '@holdfast/base';
+import { leftActiveWarnings } from '@holdfast/controller';
+import t from 'tap';
+import { bootWithArbitrator, connectArbitrator, vote } from './support/arbitrator.ts';
+import { answerDevices, ask, deliverNext, pass } from './support/cluster.ts';
+import { shots } from './support/fencing.ts';
+import {
+  beginRing,
+  deliverUntil,
+  formAndBreak,
+  isolate,
+  logged,
+  MAINTENANCE,
+  node,
+  owners,
+  PAIR,
+  powerOff,
+  powerOn,
+  reconfigure,
+  restartDaemon,
+  ring,
+  type Scenario,
+  scenario,
+  stopDaemon,
+} from './support/scenario.ts';
+
+function shotsAt(s: Scenario, target: string): number {
+  return shots(s.c).filter((line) => line.endsWith(target)).length;
+}
+
+/** `b` is cut off with a replica in which `a` is down, and `d` knows that `b` and `c` are down. */
+function withOlderReplica(): Scenario {
+  const s = scenario('abcde');
+  ring(s, 'bcde', 'cde');
+  stopDaemon(s, 'c');
+  ring(s, 'de', 'd', 'be', 'b');
+  return s;
+}
+
+void t.test('five nodes: a member whose disk never took the term meets an older replica', (t) => {
+  const s = withOlderReplica();
+  node(s, 'e').disk.fails = 'ENOSPC';
+  ring(s, 'ade');
+  t.equal(owners(s), 'a', 'the start does not wait for the disk');
+  node(s, 'e').disk.fails = undefined;
+  isolate(s, 'ad');
+  powerOn(s, 'ce');
+  ring(s, 'bce');
+  t.equal(owners(s), 'b');
+  t.end();
+});
+
+void t.test('three nodes: two disks refuse a term at different times', (t) => {
+  const s = scenario('abc');
+  node(s, 'a').disk.fails = 'ENOSPC';
+  ring(s, 'ab', 'b');
+  node(s, 'a').disk.fails = undefined;
+  powerOn(s, 'ac');
+  s.c.cutOff.add('a').add('c');
+  ring(s, 'c', 'ac');
+  stopDaemon(s, 'a');
+  ring(s, 'c');
+  s.c.cutOff.clear();
+  node(s, 'b').disk.fails = 'ENOSPC';
+  ring(s, 'ab');
+  pass(s.c, 11_000);
+  t.equal(owners(s), 'a');
+  node(s, 'b').disk.fails = undefined;
+  powerOn(s, 'b');
+  isolate(s, 'a');
+  ring(s, 'bc');
+  t.equal(owners(s), 'b');
+  t.end();
+});
+
+void t.test('four nodes and an arbitrator: a half begins no term', (t) => {
+  const s = scenario('abcd', { start: bootWithArbitrator });
+  const half = (letters: string, first: string): void => {
+    ring(s, letters);
+    connectArbitrator(s.c, node(s, first));
+    vote(s.c, node(s, first), 'ack');
+  };
+  ring(s, 'a', 'c', 'bd');
+  stopDaemon(s, 'd');
+  ring(s, 'b');
+  powerOn(s, 'a');
+  ring(s, 'd', 'ad');
+  stopDaemon(s, 'a');
+  ring(s, 'd');
+  half('ab', 'a');
+  t.equal(owners(s), 'a');
+  s.c.slow.add('web stop');
+  vote(s.c, node(s, 'a'), 'nack');
+  s.c.slow.clear();
+  powerOn(s, 'c');
+  half('cd', 'c');
+  t.equal(owners(s), 'c');
+  t.end();
+});
+
+for (const kind of ['offer', 'snapshot', 'begin-term', 'execute'])
+  void t.test(`five nodes: three miss everything from the first ${kind} on`, (t) => {
+    const s = scenario('abcde');
+    ring(s, 'bcde');
+    powerOn(s, 'a');
+    formAndBreak(s.c, 'abcde', kind, 'ab');
+    isolate(s, 'ab');
+    ring(s, 'cde');
+    t.same([owners(s), shotsAt(s, 'a')], ['c', 2]);
+    t.end();
+  });
+
+void t.test('a majority of witnesses keeps a node down when another member reboots', (t) => {
+  const s = scenario('abcde');
+  ring(s, 'bcde');
+  powerOn(s, 'e');
+  ring(s, 'bcde');
+  t.equal(shotsAt(s, 'a'), 1);
+  ring(s, 'bce');
+  t.equal(shotsAt(s, 'a'), 1, 'and that member is a witness from then on');
+  t.end();
+});
+
+void t.test('if a minority may act, all members must be witnesses', (t) => {
+  const s = scenario('abcde');
+  reconfigure(s, 'a', { 'no-quorum-policy': 'ignore' });
+  ring(s, 'bcde');
+  powerOn(s, 'e');
+  ring(s, 'bcde');
+  t.equal(shotsAt(s, 'a'), 2);
+  t.match(logged(s, 'b', 'node-unconfirmed'), [/a is no longer considered down/]);
+  t.end();
+});
+
+void t.test('a clean restart keeps the list, and a crash forgets it', (t) => {
+  for (const isClean of [true, false]) {
+    const s = scenario('abc');
+    ring(s, 'bc');
+    if (isClean) stopDaemon(s, 'c');
+    restartDaemon(s, 'c');
+    ring(s, 'bc');
+    t.equal(shotsAt(s, 'a'), isClean ? 1 : 2);
+  }
+  t.end();
+});
+
+void t.test('a node that is still in the next ring after its goodbye is not fenced', (t) => {
+  const s = scenario('abc');
+  stopDaemon(s, 'a');
+  beginRing(s, 'abc');
+  ring(s, 'bc');
+  t.same([owners(s), shots(s.c)], ['b', []]);
+  t.end();
+});
+
+void t.test('an outdated record of what a node left running is not believed', (t) => {
+  const s = scenario('abc');
+  reconfigure(s, 'b', MAINTENANCE);
+  stopDaemon(s, 'a');
+  ring(s, 'b');
+  restartDaemon(s, 'a');
+  node(s, 'c').disk.fails = 'ENOSPC';
+  ring(s, 'ac');
+  node(s, 'c').disk.fails = undefined;
+  powerOn(s, 'c');
+  ring(s, 'bc');
+  t.same(leftActiveWarnings(node(s, 'b').machine.controller), []);
+  t.match(logged(s, 'b', 'node-unconfirmed'), [/^node-unconfirmed: a /]);
+  t.end();
+});
+
+void t.test(
+  "a fence result that is repeated in a later view is only its executor's belief",
+  (t) => {
+    const s = scenario('abc');
+    beginRing(s, 'bc');
+    deliverUntil(s.c, 'fence-end');
+    // The result is lost with the ring. Then a returns to c, and its history shows web as active.
+    s.c.stream.length = 0;
+    node(s, 'c').disk.fails = 'ENOSPC';
+    s.c.cutOff.add('a').add('c');
+    ring(s, 'ac');
+    node(s, 'a').runs.add('web');
+    node(s, 'c').disk.fails = undefined;
+    s.c.cutOff.clear();
+    powerOn(s, 'c');
+    ring(s, 'bc');
+    t.match(logged(s, 'b', 'fence-stale'), [/before the current membership formed/]);
+    t.equal(owners(s), 'b');
+    t.end();
+  },
+);
+
+void t.test('a member that is fenced while the ring loses it is fenced once', (t) => {
+  const s = scenario('abc');
+  s.c.isSlow = true;
+  ask(s.c, node(s, 'b'), { kind: 'fence', node: nodeName('a'), action: 'reboot' });
+  s.c.unanswered.shift()?.();
+  pass(s.c, 500);
+  ring(s, 'bc');
+  answerDevices(s.c);
+  t.same([owners(s), shotsAt(s, 'a')], ['b', 1]);
+  t.end();
+});
+
+void t.test("a pair's failover takes the same messages and disk writes as with 0.2.0", (t) => {
+  const [before, now] = [8, 9].map((protocol) => {
+    const s = scenario('ab', { ...PAIR, protocol });
+    const { c } = s;
+    const b = node(s, 'b');
+    const steps: string[] = [];
+    c.slowDisks.add(b);
+    powerOff(s, 'a');
+    beginRing(s, 'b');
+    do {
+      const [next] = c.stream;
+      const kind = /"command":\{"kind":"([^"]+)/.exec(new TextDecoder().decode(next?.payload));
+      steps.push(
+        next === undefined ? `${c.writes.length} writes` : `${kind?.[1] ?? ''} ${next.isSafe}`,
+      );
+    } while (deliverNext(c));
+    return { steps, owners: owners(s) };
+  });
+  t.equal(now?.owners, 'b');
+  t.same(now, before);
+  t.end();
+});

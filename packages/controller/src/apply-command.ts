@@ -102,10 +102,9 @@ function apply(
     case 'fence-news':
     case 'drill-ask':
     case 'drill-end':
-      applyFence(state, nodeNameOf(state, from), command, now);
-      return;
     case 'fence-confirm':
-      applyFenceConfirm(state, from, command, tag);
+      if (command.kind === 'fence-confirm') applyFenceConfirm(state, from, command, tag);
+      else applyFence(state, nodeNameOf(state, from), command, now);
       return;
     case 'execute':
     case 'cancel':

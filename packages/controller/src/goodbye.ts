@@ -114,11 +114,7 @@ function onGoodbye(
   listed: readonly ResourceHistory[] | undefined,
 ): void {
   const { replica, witness } = state;
-  if (listed !== undefined) {
-    for (const { resource } of replica.nodes.get(node)?.history.filter(mayResourceBeActive) ?? [])
-      restoreReplicaHistory(replica, node, resource, null);
-    for (const each of listed) restoreReplicaHistory(replica, node, each.resource, each);
-  }
+  if (listed !== undefined) recordActiveResources(state, node, listed);
   const active = activeResourceNames(replica.nodes.get(node)?.history ?? []).join(', ');
   if (isViewMember(state, node)) markNodeLeaving(replica, node);
   witness.departing.add(node);
@@ -134,6 +130,16 @@ function onGoodbye(
       : `${node} left the cluster and is not down; still active there: ${active}`;
   logControllerEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', text);
   if (node === localNodeName(state)) leave(state, active);
+}
+
+function recordActiveResources(
+  { replica }: ControllerState,
+  node: NodeName,
+  listed: readonly ResourceHistory[],
+): void {
+  for (const { resource } of replica.nodes.get(node)?.history.filter(mayResourceBeActive) ?? [])
+    restoreReplicaHistory(replica, node, resource, null);
+  for (const each of listed) restoreReplicaHistory(replica, node, each.resource, each);
 }
 
 function leave(state: ControllerState, active: string): void {

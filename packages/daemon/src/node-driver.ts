@@ -189,6 +189,7 @@ export class NodeDriver {
       case 'end-repeat':
       case 'run-device':
       case 'kill-device':
+      case 'engage-watchdog':
       case 'alert':
         this.#toRunners(effect);
         return;
@@ -201,9 +202,7 @@ export class NodeDriver {
         this.#onConfFile(effect);
         return;
       case 'check-view':
-        void ring.status().then(({ ring: { voidUpTo } }) => {
-          this.nodeInput({ kind: 'view-checked', voidUpTo });
-        });
+        this.#checkView();
         return;
       case 'qdevice':
         this.#qdevice.carryOut(effect.effect);
@@ -211,13 +210,16 @@ export class NodeDriver {
       case 'leave':
         this.#leave(effect);
         return;
-      case 'engage-watchdog':
-        this.parts.guard?.engage(this.parts.confFile);
-        return;
       case 'note':
         log.write(effect);
         return;
     }
+  }
+
+  #checkView(): void {
+    void this.parts.ring.status().then(({ ring: { voidUpTo } }) => {
+      this.nodeInput({ kind: 'view-checked', voidUpTo });
+    });
   }
 
   #askScheduler(effect: NodeEffect & { kind: 'schedule' }): void {
@@ -234,11 +236,24 @@ export class NodeDriver {
   #toRunners(
     effect: Extract<
       NodeEffect,
-      { kind: 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device' | 'alert' }
+      {
+        kind:
+          | 'run'
+          | 'kill'
+          | 'repeat'
+          | 'end-repeat'
+          | 'run-device'
+          | 'kill-device'
+          | 'alert'
+          | 'engage-watchdog';
+      }
     >,
   ): void {
     const { alerts, guard, node, runners } = this.parts;
     switch (effect.kind) {
+      case 'engage-watchdog':
+        guard?.engage(this.parts.confFile);
+        return;
       case 'run':
         guard?.beforeRunning(effect.op.task);
         runners.run(effect.call, effect.op);

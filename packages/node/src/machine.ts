@@ -6,9 +6,8 @@ import { type Instant, nodeName } from '@holdfast/base';
 import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
 import { type ExecutorEffect, type ExecutorInput, stepExecutor } from '@holdfast/executor';
 import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fencer';
-import { quorumInfo, type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
+import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
 import type { QdeviceClientInput } from '@holdfast/qdevice';
-import type { RingEvent } from '@holdfast/totem';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
 import {
@@ -17,6 +16,7 @@ import {
   replaceNodeQdevice,
   stepNodeQdevice,
 } from './quorum-device.ts';
+import { controllerInputFor } from './ring-events.ts';
 import { nodeRingTimesAfterReload } from './ring-times.ts';
 import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
@@ -37,9 +37,11 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
   // Before anything that is decided with it.
   if (hasNodeQdeviceVoteEnded(state, now)) toQdevice(state, { kind: 'tick' }, now, effects);
   switch (input.kind) {
-    case 'ring':
-      onRing(state, input.event, now, effects);
+    case 'ring': {
+      const next = controllerInputFor(state, input.event);
+      if (next !== undefined) toController(state, next, now, effects);
       break;
+    }
     case 'exited':
     case 'postponed':
     case 'repeat-ended':
@@ -100,30 +102,6 @@ function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   state.trust = { kind: 'sure' };
   toExecutor(state, { kind: 'tick' }, now, out);
   toFencer(state, { kind: 'tick' }, now, out);
-}
-
-/** A transitional membership changes nothing above: what is agreed on starts with the regular one. */
-function onRing(state: NodeMachine, event: RingEvent, now: Instant, out: NodeEffect[]): void {
-  switch (event.kind) {
-    case 'delivered':
-      toController(state, event, now, out);
-      return;
-    case 'transitional':
-      state.stayed = event.members;
-      return;
-    case 'regular': {
-      state.ringSeq = event.ringId.seq;
-      const membership = { ...event, kind: 'regular', stayed: state.stayed } as const;
-      state.stayed = [];
-      toController(
-        state,
-        { kind: 'membership', membership, quorumOffer: quorumInfo(state.quorum) },
-        now,
-        out,
-      );
-      return;
-    }
-  }
 }
 
 function toQuorum(state: NodeMachine, input: QuorumInput, now: Instant, out: NodeEffect[]): void {

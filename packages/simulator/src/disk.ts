@@ -122,10 +122,11 @@ export class SimulatedDisk {
     return { ...readFile(files.cib), quorum, fences, attributes };
   }
 
-  takeStopped(): StoppedNodes | undefined {
+  /** Also consumes the list of stopped nodes, which only one daemon may use. */
+  readAtStart(): NodeDisk {
     const { stopped } = this;
     this.stopped = undefined;
-    return stopped;
+    return { ...this.read(), stopped };
   }
 
   #settle(): void {

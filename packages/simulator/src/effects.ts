@@ -93,10 +93,7 @@ export function simulateNodeEffect(host: Host, daemon: SimulatedDaemon, effect: 
       return;
     case 'leave':
       if (effect.isForced === true) host.crashDaemon(true);
-      else {
-        leave(host, daemon);
-        host.disk.stopped = effect.stopped;
-      }
+      else leave(host, daemon, effect);
       return;
     case 'engage-watchdog':
       host.watchdog?.engage();
@@ -135,7 +132,8 @@ function endAttributes(host: Host): void {
   host.watch.left(host);
 }
 
-function leave(host: Host, daemon: SimulatedDaemon): void {
+function leave(host: Host, daemon: SimulatedDaemon, { stopped }: Kind<'leave'>): void {
+  host.disk.stopped = stopped;
   endAttributes(host);
   for (const last of stepRing(daemon.ring, { kind: 'leave' }, host.now())) {
     if (last.kind === 'send') host.setup.network.send(host.id, last.to, last.bytes);

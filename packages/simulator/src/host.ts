@@ -143,11 +143,7 @@ export class SimulatedHost implements SimulatedHostFace {
       life,
       startedAt: this.setup.stage.agenda.now(),
       ring: ring(this.setup.ringConfig, this.disk.ringSeq, life, this.now()),
-      node: newNodeMachine(config, {
-        ...this.disk.read(),
-        interrupted,
-        stopped: this.disk.takeStopped(),
-      }),
+      node: newNodeMachine(config, { ...this.disk.readAtStart(), interrupted }),
       calls: new Map(),
       deviceCalls: new Set(),
       requests: new Set(),

@@ -107,14 +107,17 @@ export function trackWatchdogPromises(state: ControllerState): void {
   const { view, witness, config, quorum } = state;
   if (config.watchdogMs === undefined && state.replica.watchdogs.size === 0) return;
   const isCounted = view.kind === 'agreed' && view.isCounted;
-  if (isCounted && quorum.quorate && !witness.isEngaged && config.watchdogMs !== undefined) {
-    witness.isEngaged = true;
-    emitControllerEffect(state, { kind: 'engage-watchdog' });
-  }
+  if (isCounted && quorum.quorate) engageWatchdog(state);
   if (isQuorumIgnored(state) || isIgnoringPrepared(state)) witness.watchdogs.clear();
   else if (isCounted && hasOlderMembers(state)) assumeMemberPromises(state);
   if (view.kind === 'agreed' && !hasOlderMembers(state)) announceOwnPromise(state);
   trackWatchdogWaits(state);
+}
+
+function engageWatchdog(state: ControllerState): void {
+  if (state.witness.isEngaged || state.config.watchdogMs === undefined) return;
+  state.witness.isEngaged = true;
+  emitControllerEffect(state, { kind: 'engage-watchdog' });
 }
 
 /** Older members announce no promise. They share this node's rules for as long as they are members. */

@@ -8,6 +8,7 @@ import { parseXml, replaceChild, firstChild } from '@holdfast/cib';
 import { type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
 import { type NodeEffect, type NodeInput, stepNode } from '@holdfast/node';
 import { schedule } from '@holdfast/scheduler';
+import { endRun, runDevice } from './agents.ts';
 import { type HostDiskEffect, takePreparedCib, writeHostDisk } from './host-disk.ts';
 import { type Cluster, type Host, machineOf } from './hosts.ts';
 
@@ -230,9 +231,9 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
     case 'run-device':
       if (c.isSlow)
         c.unanswered.push(() => {
-          runDevice(c, host, effect);
+          feed(c, host, runDevice(c, host, effect));
         });
-      else runDevice(c, host, effect);
+      else feed(c, host, runDevice(c, host, effect));
       return;
     case 'answer':
       host.answers.set(effect.id, effect.answer);
@@ -270,22 +271,6 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
   }
 }
 
-function runDevice(c: Cluster, host: Host, effect: NodeEffect & { kind: 'run-device' }): void {
-  const { action, target, device } = effect.run;
-  const isCutOff = c.cutOff.has(host.name);
-  const told = action === 'off' ? c.device.off : action === 'status' ? c.device.status : 0;
-  const code = isCutOff ? 1 : told;
-  const output = action === 'list' ? c.hosts.map(({ name }) => name).join('\n') : '';
-  if (action === 'off') c.log.push(`${host.name} shoots ${target}`);
-  if (action === 'status') c.log.push(`${host.name} asks ${device} about ${target}`);
-  const victim = c.hosts.find(({ name }) => name === target);
-  if (action === 'off' && c.device.status === 2 && !isCutOff && victim !== undefined) {
-    victim.isUp = false;
-    victim.runs.clear();
-  }
-  feed(c, host, { kind: 'device-result', call: effect.call, code, output, timedOut: false });
-}
-
 /** Slow devices have done what they were asked, one after the other. */
 export function answerDevices(c: Cluster): void {
   for (let next = c.unanswered.shift(); next !== undefined; next = c.unanswered.shift()) {
@@ -317,12 +302,12 @@ function onRun(
     c.log.push(`${what} begins on ${host.name}`);
     const { life } = host;
     const end = (): void => {
-      if (host.isUp && host.life === life) endRun(c, host, call, op);
+      if (host.isUp && host.life === life) feed(c, host, endRun(c, host, call, op));
     };
     c.running.push({ host, what, end });
     return;
   }
-  endRun(c, host, call, op);
+  feed(c, host, endRun(c, host, call, op));
 }
 
 /** What took its time has ended everywhere. */
@@ -334,34 +319,4 @@ export function endSlow(c: Cluster, what: string): void {
     each.end();
   }
   settle(c);
-}
-
-function endRun(
-  c: Cluster,
-  host: Host,
-  call: CallId,
-  op: (NodeEffect & { readonly kind: 'run' })['op'],
-): void {
-  const { resource, task } = op;
-  host.told.set(`${resource} ${task}`, op.parameters);
-  const isBroken = c.broken.has(`${resource} ${task}`);
-  if (task === 'start') host.runs.add(resource);
-  if (task === 'stop' && !isBroken) host.runs.delete(resource);
-  if (task === 'promote' && !isBroken) host.promoted.add(resource);
-  if (task === 'demote' || task === 'stop') host.promoted.delete(resource);
-  if (task !== 'monitor') c.log.push(`${resource} ${task} on ${host.name}`);
-  const found = !host.runs.has(resource) ? 7 : host.promoted.has(resource) ? 8 : 0;
-  const rc = isBroken ? 1 : task === 'monitor' ? found : 0;
-  feed(c, host, {
-    kind: 'exited',
-    call,
-    result: {
-      rc,
-      status: 'done',
-      reason: '',
-      output: '',
-      startedAt: epochMs(1_700_000_000_000 + c.time),
-      execMs: milliseconds(1),
-    },
-  });
 }

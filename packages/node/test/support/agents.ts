@@ -1,0 +1,54 @@
+/** What the resource agents and fence devices of a test cluster do, and the input that reports it. */
+import { type CallId, epochMs, milliseconds } from '@holdfast/base';
+import type { NodeEffect, NodeInput } from '@holdfast/node';
+import type { Cluster, Host } from './hosts.ts';
+
+export function runDevice(
+  c: Cluster,
+  host: Host,
+  effect: NodeEffect & { kind: 'run-device' },
+): NodeInput {
+  const { action, target, device } = effect.run;
+  const isCutOff = c.cutOff.has(host.name);
+  const told = action === 'off' ? c.device.off : action === 'status' ? c.device.status : 0;
+  const code = isCutOff ? 1 : told;
+  const output = action === 'list' ? c.hosts.map(({ name }) => name).join('\n') : '';
+  if (action === 'off') c.log.push(`${host.name} shoots ${target}`);
+  if (action === 'status') c.log.push(`${host.name} asks ${device} about ${target}`);
+  const victim = c.hosts.find(({ name }) => name === target);
+  if (action === 'off' && c.device.status === 2 && !isCutOff && victim !== undefined) {
+    victim.isUp = false;
+    victim.runs.clear();
+  }
+  return { kind: 'device-result', call: effect.call, code, output, timedOut: false };
+}
+
+export function endRun(
+  c: Cluster,
+  host: Host,
+  call: CallId,
+  op: (NodeEffect & { readonly kind: 'run' })['op'],
+): NodeInput {
+  const { resource, task } = op;
+  host.told.set(`${resource} ${task}`, op.parameters);
+  const isBroken = c.broken.has(`${resource} ${task}`);
+  if (task === 'start') host.runs.add(resource);
+  if (task === 'stop' && !isBroken) host.runs.delete(resource);
+  if (task === 'promote' && !isBroken) host.promoted.add(resource);
+  if (task === 'demote' || task === 'stop') host.promoted.delete(resource);
+  if (task !== 'monitor') c.log.push(`${resource} ${task} on ${host.name}`);
+  const found = !host.runs.has(resource) ? 7 : host.promoted.has(resource) ? 8 : 0;
+  const rc = isBroken ? 1 : task === 'monitor' ? found : 0;
+  return {
+    kind: 'exited',
+    call,
+    result: {
+      rc,
+      status: 'done',
+      reason: '',
+      output: '',
+      startedAt: epochMs(1_700_000_000_000 + c.time),
+      execMs: milliseconds(1),
+    },
+  };
+}

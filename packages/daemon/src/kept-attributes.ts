@@ -52,7 +52,9 @@ export class KeptAttributesFile {
     }
   }
 
-  keepStoppedNodes(stopped: StoppedNodes): void {
+  replaceWithStoppedNodes(stopped: StoppedNodes | undefined): void {
+    this.remove();
+    if (stopped === undefined) return;
     try {
       writeFileSync(this.#path, JSON.stringify({ boot: bootId(), stopped }), { mode: 0o600 });
     } catch {

@@ -40,6 +40,9 @@ import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { SchedulerWorker } from './scheduler-worker.ts';
 import type { StateDisk } from './state-disk.ts';
 
+type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
+type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
+
 /** How often the node gets the time of the wall clock. */
 const CLOCK_EVERY_MS = 30_000;
 
@@ -202,7 +205,9 @@ export class NodeDriver {
         this.#onConfFile(effect);
         return;
       case 'check-view':
-        this.#checkView();
+        void ring.status().then(({ ring: { voidUpTo } }) => {
+          this.nodeInput({ kind: 'view-checked', voidUpTo });
+        });
         return;
       case 'qdevice':
         this.#qdevice.carryOut(effect.effect);
@@ -216,12 +221,6 @@ export class NodeDriver {
     }
   }
 
-  #checkView(): void {
-    void this.parts.ring.status().then(({ ring: { voidUpTo } }) => {
-      this.nodeInput({ kind: 'view-checked', voidUpTo });
-    });
-  }
-
   #askScheduler(effect: NodeEffect & { kind: 'schedule' }): void {
     const { scheduler, decisions, node } = this.parts;
     scheduler.schedule(effect.seq, effect.cib);
@@ -233,22 +232,7 @@ export class NodeDriver {
     this.nodeInput({ kind: 'secret-file-end', id: effect.id, fault });
   }
 
-  #toRunners(
-    effect: Extract<
-      NodeEffect,
-      {
-        kind:
-          | 'run'
-          | 'kill'
-          | 'repeat'
-          | 'end-repeat'
-          | 'run-device'
-          | 'kill-device'
-          | 'alert'
-          | 'engage-watchdog';
-      }
-    >,
-  ): void {
+  #toRunners(effect: RunnerEffect): void {
     const { alerts, guard, node, runners } = this.parts;
     switch (effect.kind) {
       case 'engage-watchdog':
@@ -314,8 +298,7 @@ export class NodeDriver {
     }
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.parts.attributes.remove();
-    if (stopped !== undefined) this.parts.attributes.keepStoppedNodes(stopped);
+    this.parts.attributes.replaceWithStoppedNodes(stopped);
     this.parts.ring.leave().then(this.parts.onLeft, this.parts.onBroken);
   }
 

@@ -1,8 +1,9 @@
 /** Results of the local fencer: what they prove, and their multicast to the members. */
 import type { Instant, NodeName } from '@holdfast/base';
 import type { FencerResult } from '@holdfast/fencing';
-import type { ClusterCommand } from '../commands.ts';
+import type { ClusterCommand, ViewId } from '../commands.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
+import type { ViewMembership } from '../inputs-and-effects.ts';
 import { type ControllerState, controllerWallClockMs, nodeNameOf } from '../state.ts';
 import { witnessNodeDown } from '../view/witness.ts';
 
@@ -23,6 +24,21 @@ export function onFencerResult(state: ControllerState, result: FenceResult, now:
   };
   state.local.fenceEnds.push(command);
   multicastClusterCommand(state, command);
+}
+
+/**
+ * Keeps undelivered proofs valid in a ring that has only lost members. All of them come directly from the ring in
+ * which the proof counted, so none can have seen the target return. It must be called before the view is replaced.
+ */
+export function carryProofsOver(
+  { local, view }: ControllerState,
+  { members, stayed = [] }: ViewMembership,
+  next: ViewId,
+): void {
+  if (view.kind === 'none' || members.some((id) => !stayed.includes(id))) return;
+  local.fenceEnds = local.fenceEnds.map((end) =>
+    end.provenIn === view.id ? { ...end, provenIn: next } : end,
+  );
 }
 
 function withoutInterruptedWait({ witness }: ControllerState, result: FenceResult): FenceResult {

@@ -38,6 +38,7 @@ import {
   onOfferedPromise,
 } from '../fencing/watchdog-promises.ts';
 import { termOfLastChange } from '../store/lineage.ts';
+import { carryProofsOver } from '../fencing/fence-results.ts';
 import { hasOlderMembers, termRingOffer } from './older-members.ts';
 import { chooseSnapshotSender } from './snapshot-sender.ts';
 import { installSnapshot, snapshotOf } from './snapshots.ts';
@@ -55,6 +56,7 @@ export function onViewMembership(
   now: Instant,
 ): void {
   forgetRingMembers(state, membership, now);
+  carryProofsOver(state, membership, viewId(membership.ringId));
   state.previous = previousOf(state);
   state.protocol = membership.protocol ?? FIRST_COMMAND_PROTOCOL;
   discardProposals(state);

@@ -177,7 +177,6 @@ export class NodeDriver {
         persistNodeRecord(this.parts, effect);
         return;
       case 'fenced-alive':
-        this.parts.attributes.remove();
         this.#endAtOnce(effect.reaction === 'panic' ? 'panic' : 'fenced');
         return;
       case 'schedule':
@@ -286,6 +285,7 @@ export class NodeDriver {
   #endAtOnce(code: 'ok' | 'fenced' | 'panic'): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    if (code !== 'ok') this.parts.attributes.remove();
     // Those who asked this node to leave are answered first.
     if (code === 'ok') setTimeout(this.parts.onEndAtOnce, LAST_ANSWERS_MS, code);
     else this.parts.onEndAtOnce(code);

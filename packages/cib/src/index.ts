@@ -180,6 +180,7 @@ export {
 export { uniqueCibId } from './read-context.ts';
 export { unreadableOptionValues, verifyConfiguration } from './verify.ts';
 export { verifyCibBootUnits } from './verify-boot.ts';
+export { verifyCibCorosyncClients } from './verify-corosync-clients.ts';
 export { cibNodeAttributeFault } from './verify-option-values.ts';
 export { verifyXmlText } from './verify-text.ts';
 export { findNonXmlCharacter, formatCib, formatXml, xmlTextOf } from './xml-format.ts';

@@ -7,6 +7,7 @@ import { verifyCibAccessRules } from './verify-access.ts';
 import { verifyCibInstanceCounts } from './verify-amounts.ts';
 import { verifyCibClones } from './verify-clones.ts';
 import { verifyCibConstraints } from './verify-constraints.ts';
+import { verifyCibCorosyncClients } from './verify-corosync-clients.ts';
 import { verifyDangerousCibSettings } from './verify-dangers.ts';
 import { verifyCibElements } from './verify-elements.ts';
 import { verifyCibOptionEffects } from './verify-effects.ts';
@@ -41,6 +42,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...verifyCibClones(configuration),
     ...verifyCibPlacement(configuration),
     ...verifyCibIsCarriedOut(configuration),
+    ...verifyCibCorosyncClients(configuration),
   ];
 }
 

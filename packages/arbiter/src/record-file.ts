@@ -39,9 +39,19 @@ function parseRecords(text: string): readonly QnetdClusterRecord[] | undefined {
 
 function isRecord(value: unknown): value is QnetdClusterRecord {
   if (typeof value !== 'object' || value === null) return false;
-  const { name, partition, heartbeatMs } = value as Partial<Record<string, unknown>>;
-  const isList = Array.isArray(partition) && partition.every((id) => Number.isInteger(id));
-  return typeof name === 'string' && isList && typeof heartbeatMs === 'number';
+  const { name, partition, heartbeatMs, identity } = value as Partial<Record<string, unknown>>;
+  if (identity !== undefined && !isIdentity(identity)) return false;
+  return typeof name === 'string' && isIdList(partition) && typeof heartbeatMs === 'number';
+}
+
+function isIdentity(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  const { members, nodeIds } = value as Partial<Record<string, unknown>>;
+  return typeof members === 'string' && isIdList(nodeIds);
+}
+
+function isIdList(value: unknown): boolean {
+  return Array.isArray(value) && value.every((id) => Number.isInteger(id));
 }
 
 export async function writeRecordFile(

@@ -1,4 +1,5 @@
 /** The arbitrator in corosync.conf, as its client wants it. */
+import { createHash } from 'node:crypto';
 import { nodeId } from '@holdfast/base';
 import {
   confArbitratorDevice,
@@ -21,6 +22,7 @@ export function daemonQdeviceConfig(
   return {
     server: `${net.host ?? ''} ${net.port}`,
     clusterName: totem.clusterName ?? '',
+    identity: clusterIdentity(nodes),
     self: self.id,
     nodes: nodes.map(({ id }) => id),
     algorithm: net.algorithm,
@@ -36,6 +38,18 @@ export function daemonQdeviceConfig(
       syncTimeoutMs: heuristics.syncTimeoutMs,
     },
   };
+}
+
+/** Keeps INIT well below the server's message limit. */
+const IDENTITY_ENTRIES_MAX = 256;
+
+function clusterIdentity(nodes: readonly ConfNode[]): string {
+  const digest = (text: string): string =>
+    createHash('sha256').update(text.toLowerCase()).digest('hex').slice(0, 12);
+  return nodes
+    .flatMap(({ id, addresses }) => addresses.map((address) => digest(`${id} ${address}`)))
+    .slice(0, IDENTITY_ENTRIES_MAX)
+    .join(',');
 }
 
 function tieBreakerOf({ tieBreaker }: QuorumDeviceNetConf): QdeviceClientConfig['tieBreaker'] {

@@ -3,7 +3,7 @@ export { stepNode } from './machine.ts';
 export { newNodeMachine, type NodeMachine } from './state.ts';
 export type { NodeConfig, NodeDisk, NodeEffect, NodeInput } from './protocol.ts';
 export { readNodeFencing } from './fencing-status.ts';
-export { readNodeQdevice } from './quorum-device.ts';
+export { hasNodeQdeviceGraceEnded, readNodeQdevice } from './quorum-device.ts';
 export { readNodeFenceRace } from './race.ts';
 export {
   readNodeFencerActivity,

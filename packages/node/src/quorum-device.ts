@@ -1,24 +1,27 @@
 /** The client of the arbitrator inside a node: what quorum and server tell each other through it. */
 import type { Instant } from '@holdfast/base';
+import { clusterOption } from '@holdfast/cib';
 import {
   newQdeviceClient,
   type QdeviceCast,
   type QdeviceClientInput,
+  qdeviceGraceEnd,
   qdeviceVoteEnd,
   stepQdeviceClient,
 } from '@holdfast/qdevice';
-import type { QuorumInput, QuorumView } from '@holdfast/quorum';
+import { doesDeviceDecide, type QuorumInput, type QuorumView } from '@holdfast/quorum';
 import type { NodeEffect } from './protocol.ts';
 import type { NodeMachine } from './state.ts';
 
 /** Gives it one input; answers with what quorum is to hear of it. */
 export function stepNodeQdevice(
-  { qdevice }: NodeMachine,
+  { qdevice, controller }: NodeMachine,
   input: QdeviceClientInput,
   now: Instant,
   out: NodeEffect[],
 ): readonly QuorumInput[] {
   if (qdevice === undefined) return [];
+  qdevice.hasFencing = clusterOption(controller.store.configuration, 'stonith-enabled');
   const heard: QuorumInput[] = [];
   for (const effect of stepQdeviceClient(qdevice, input, now)) {
     if (effect.kind === 'vote') heard.push({ ...effect, kind: 'device' });
@@ -32,6 +35,17 @@ export function stepNodeQdevice(
 export function hasNodeQdeviceVoteEnded({ qdevice }: NodeMachine, now: Instant): boolean {
   const end = qdevice && qdeviceVoteEnd(qdevice);
   return end !== undefined && end <= now;
+}
+
+/** Returns true if quorum depends on the arbitrator's vote and the grace period for its outage is over. */
+export function hasNodeQdeviceGraceEnded({ qdevice, quorum }: NodeMachine, now: Instant): boolean {
+  if (qdevice === undefined || !quorum.isQuorate) return false;
+  if (!doesDeviceDecide(quorum, quorum.expectedVotes)) return false;
+  return (
+    qdevice.hasFencing &&
+    qdeviceVoteEnd(qdevice) === undefined &&
+    qdeviceGraceEnd(qdevice, now) === undefined
+  );
 }
 
 /** What the server wants to know of a count (T7.21). */

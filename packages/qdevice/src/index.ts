@@ -51,3 +51,4 @@ export type {
 } from './server/protocol.ts';
 export type { QnetdState } from './server/state.ts';
 export { type QnetdClusterView, type QnetdNodeView, qnetdView } from './server/view.ts';
+export { qdeviceGraceEnd } from './client/grace.ts';

@@ -8,7 +8,13 @@ export type {
   QuorumRecord,
   QuorumView,
 } from './protocol.ts';
-export { isQuorumAwaitingDevice, quorumInfo, quorum, type QuorumState } from './state.ts';
+export {
+  doesDeviceDecide,
+  isQuorumAwaitingDevice,
+  quorumInfo,
+  quorum,
+  type QuorumState,
+} from './state.ts';
 export { quorumView } from './view.ts';
 export { dependsOnQuorateMemberships, votesNeeded } from './votes.ts';
 export { configuredPartitionRules, currentPartitionRules } from './partition-rules.ts';

@@ -3,7 +3,7 @@
  * fed, and hardware that knows no freeze resets the host when it is not.
  */
 import { instant, type Milliseconds } from '@holdfast/base';
-import { nodePartitionRights } from '@holdfast/node';
+import { hasNodeQdeviceGraceEnded, nodePartitionRights } from '@holdfast/node';
 import { ringStatus } from '@holdfast/totem';
 import {
   endIdleLease,
@@ -102,7 +102,8 @@ export class SimulatedWatchdog {
       const rights = nodePartitionRights(daemon.node);
       const isAgreed = ringStatus(daemon.ring).state === 'operational' && rights !== undefined;
       const times = this.#host.setup.ringConfig;
-      const look = { isAgreed, rights: rights ?? 'lost', times } as const;
+      const hasVoteExpired = hasNodeQdeviceGraceEnded(daemon.node, this.#host.now());
+      const look = { isAgreed, rights: rights ?? 'lost', hasVoteExpired, times } as const;
       this.#give(renewLease(this.#duty.lease, look, this.#host.now()));
       this.#lookIn(daemon);
     });

@@ -26,6 +26,8 @@ export type LeaseInput = {
   readonly isAgreed: boolean;
   /** Of that view. */
   readonly rights: WatchdogPartitionRights;
+  /** The arbitrator's vote, on which those rights depended, may have moved to another partition. */
+  readonly hasVoteExpired?: boolean;
   /** As they are now: a reload may change them. */
   readonly times: LeaseTimes;
 };
@@ -66,7 +68,9 @@ export function renewLease(state: LeaseState, look: LeaseInput, now: Instant): L
     state.agreedAt = now;
     state.matters ||= look.rights !== 'lost';
   }
-  const isStale = now - state.agreedAt > look.times.consensusMs;
+  const isStale =
+    now - state.agreedAt > look.times.consensusMs ||
+    (!look.isAgreed && look.hasVoteExpired === true);
   return give(state, isStale ? 'lost' : state.rights, isStale);
 }
 

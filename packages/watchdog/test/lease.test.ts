@@ -85,3 +85,11 @@ void t.test('a node that waits for the others after its start is not reset', (t)
   t.same(endIdleLease(state, 'start'), [], 'and only the first');
   t.end();
 });
+
+void t.test("a ring that is forming does not prolong an arbitrator's expired vote", (t) => {
+  const state = newLeaseState();
+  renewLease(state, { isAgreed: true, rights: 'allowed', times: TIMES }, instant(0));
+  const forming = { isAgreed: false, rights: 'lost', times: TIMES, hasVoteExpired: true } as const;
+  t.same(renewLease(state, forming, instant(100)), [{ kind: 'lease', lease: 'lost' }]);
+  t.end();
+});

@@ -10,8 +10,8 @@ import {
   type QdeviceTlsSupport,
   type QdeviceVote,
 } from '../wire/values.ts';
-import { REMEMBERS_VOTES_OPTION } from '../server/introduction.ts';
-import { loseQdeviceConnection } from './connection.ts';
+import { HOLDS_HALVES_OPTION, REMEMBERS_VOTES_OPTION } from '../server/introduction.ts';
+import { abandonQdeviceAttempt, loseQdeviceConnection } from './connection.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect } from './protocol.ts';
 import { beginQdeviceReport } from './report.ts';
 import {
@@ -91,10 +91,18 @@ function onInitReply(
   now: Instant,
   out: QdeviceClientEffect[],
 ): string | undefined {
-  if (message.error !== QDEVICE_ERROR.none) return describeQdeviceError(message.error);
+  if (message.error !== QDEVICE_ERROR.none) {
+    abandonQdeviceAttempt(state, describeRefusal(state.config, message.error), now, out);
+    return undefined;
+  }
   const options = message.supportedOptions ?? [];
   state.doesServerRemember = options.includes(REMEMBERS_VOTES_OPTION);
+  state.doesServerHoldHalves = options.includes(HOLDS_HALVES_OPTION);
   if (state.doesServerRemember) state.trustedFrom = instant(0);
+  const heldUntil = state.doesServerRemember ? state.grace?.heldUntil : undefined;
+  state.isVoteCarriedOver = heldUntil !== undefined && now < heldUntil;
+  if (!state.doesServerRemember && state.grace !== undefined)
+    state.grace = { ...state.grace, vote: undefined };
   beginQdeviceSession(state, now, out);
   if (options.includes(KEEP_ACTIVE_OPTION)) {
     const { keepsActivePartition } = state.config;
@@ -102,6 +110,16 @@ function onInitReply(
   }
   beginQdeviceReport(state, { isFirst: true }, out);
   return undefined;
+}
+
+function describeRefusal({ clusterName }: QdeviceClientConfig, error: number): string {
+  const fix = 'rename one of them (crm cluster rename)';
+  if (error === QDEVICE_ERROR.clusterNameInUse)
+    return `another cluster named "${clusterName}" uses this arbitrator; ${fix}`;
+  const text = describeQdeviceError(error);
+  return error === QDEVICE_ERROR.duplicateNodeId
+    ? `${text}; if this persists, another cluster named "${clusterName}" uses this arbitrator: ${fix}`
+    : text;
 }
 
 function onReadyMessage(
@@ -149,13 +167,17 @@ function takeVote(
 ): void {
   const { ring, report } = state;
   if (vote === 'ack' || vote === 'nack') state.wasGranted = vote === 'ack';
+  if (vote === 'nack') {
+    // The server may move its vote as soon as this is acknowledged, whichever ring it names.
+    state.grace = undefined;
+    state.isVoteCarriedOver = false;
+  }
   if (report !== undefined || ringId.seq !== ring?.id.seq || ringId.nodeId !== ring.id.nodeId)
     return;
   switch (vote) {
     case 'ack':
     case 'nack':
       state.vote = vote;
-      state.kept = undefined;
       return;
     case 'ask-later':
     case 'wait-for-reply':

@@ -1,15 +1,14 @@
 /** How a connection to the arbitrator begins and ends, and when the next one is tried. */
 import { type Instant, instantAfter, milliseconds, note } from '@holdfast/base';
+import { qdeviceGraceEnd } from './grace.ts';
 import type { QdeviceClientEffect } from './protocol.ts';
-import {
-  mayQdeviceVoteCount,
-  type QdeviceClientState,
-  qdeviceWordAt,
-  resetQdeviceConnection,
-} from './state.ts';
+import { mayQdeviceVoteCount, type QdeviceClientState, resetQdeviceConnection } from './state.ts';
 
 /** The longest random pause between two attempts, in heartbeats (T7.14). */
 const PAUSE = 0.25;
+/** The same during the grace period, and the time that a TCP connection may then take. */
+const GRACE_PAUSE = 1 / 32;
+const GRACE_CONNECT = 0.25;
 
 export function openQdeviceConnection(
   state: QdeviceClientState,
@@ -18,7 +17,11 @@ export function openQdeviceConnection(
 ): void {
   resetQdeviceConnection(state);
   state.connection += 1;
-  const until = instantAfter(now, state.config.connectTimeoutMs);
+  const { connectTimeoutMs, heartbeatMs } = state.config;
+  // The kernel repeats a lost SYN at growing intervals; a new attempt gets through sooner.
+  const isUrgent = qdeviceGraceEnd(state, now) !== undefined;
+  const limitMs = Math.min(connectTimeoutMs, isUrgent ? heartbeatMs * GRACE_CONNECT : Infinity);
+  const until = instantAfter(now, milliseconds(limitMs));
   state.phase = { kind: 'opening', step: 'connect', until };
   out.push({ kind: 'connect', connection: state.connection });
 }
@@ -32,12 +35,24 @@ export function loseQdeviceConnection(
 ): void {
   tellTrouble(state, why, out);
   resetQdeviceConnection(state);
-  state.kept = undefined;
+  state.grace = undefined;
   if (!mayQdeviceVoteCount(state)) {
     closeQdeviceConnection(state, now, out);
     return;
   }
   state.phase = { kind: 'closing', until: instantAfter(now, state.config.heartbeatMs) };
+}
+
+/** Ends an attempt that the server has not accepted. The server still holds this node's earlier vote. */
+export function abandonQdeviceAttempt(
+  state: QdeviceClientState,
+  why: string,
+  now: Instant,
+  out: QdeviceClientEffect[],
+): void {
+  tellTrouble(state, why, out);
+  resetQdeviceConnection(state);
+  closeQdeviceConnection(state, now, out);
 }
 
 export function closeQdeviceConnection(
@@ -57,22 +72,14 @@ export function dropQdeviceConnection(
   out: QdeviceClientEffect[],
 ): void {
   if (state.phase.kind !== 'closing') tellTrouble(state, why, out);
-  keepVote(state, now);
   resetQdeviceConnection(state);
   pause(state, now);
 }
 
-/** So that a restart of the arbitrator costs nothing, where it remembers its votes. */
-function keepVote(state: QdeviceClientState, now: Instant): void {
-  const { phase, ring, vote, doesServerRemember } = state;
-  if (phase.kind !== 'ready' || !doesServerRemember || vote !== 'ack' || ring === undefined) return;
-  const { cast, until } = qdeviceWordAt(state, now);
-  state.kept = cast === 'yes' ? { ringSeq: ring.id.seq, until } : undefined;
-}
-
 /** Of random length: after its restart, the server is not asked by everybody at once. */
 function pause(state: QdeviceClientState, now: Instant): void {
-  const pauseMs = state.dice.below(Math.ceil(state.config.heartbeatMs * PAUSE));
+  const share = qdeviceGraceEnd(state, now) === undefined ? PAUSE : GRACE_PAUSE;
+  const pauseMs = state.dice.below(Math.ceil(state.config.heartbeatMs * share));
   state.phase = { kind: 'away', retryAt: instantAfter(now, milliseconds(pauseMs)) };
 }
 

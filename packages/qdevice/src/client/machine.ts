@@ -6,11 +6,13 @@
 import { type Instant, instant, instantAfter, milliseconds } from '@holdfast/base';
 import { askForQdeviceVote, onQdeviceMessage } from './answers.ts';
 import {
+  abandonQdeviceAttempt,
   closeQdeviceConnection,
   dropQdeviceConnection,
   loseQdeviceConnection,
   openQdeviceConnection,
 } from './connection.ts';
+import { qdeviceGraceEnd, renewQdeviceGrace } from './grace.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
 import {
   beginQdeviceReport,
@@ -33,6 +35,7 @@ import {
   qdeviceWordAt,
 } from './state.ts';
 import { readQdeviceFrames } from '../wire/frames.ts';
+import { isSameQdeviceCluster } from '../wire/values.ts';
 
 export function stepQdeviceClient(
   state: QdeviceClientState,
@@ -41,6 +44,7 @@ export function stepQdeviceClient(
 ): QdeviceClientEffect[] {
   const out: QdeviceClientEffect[] = [];
   take(state, input, now, out);
+  renewQdeviceGrace(state);
   // The vote is given up before the connection is.
   const last = out.filter(({ kind }) => kind === 'disconnect');
   return [...out.filter(({ kind }) => kind !== 'disconnect'), ...tellVote(state, now), ...last];
@@ -98,11 +102,18 @@ function onConfigure(
   state.config = config;
   const differ = (part: (each: QdeviceClientConfig) => unknown): boolean =>
     JSON.stringify(part(before)) !== JSON.stringify(part(config));
-  if (differ((each) => ({ ...each, nodes: [], heuristics: undefined })))
+  const isRenumbered = hasOtherIdentity(state);
+  if (isRenumbered) state.sentIdentity = undefined;
+  if (isRenumbered || differ((each) => ({ ...each, nodes: [], heuristics: 0, identity: 0 })))
     loseQdeviceConnection(state, 'corosync.conf has changed', now, out);
   else if (phase.kind === 'ready' && report?.isFirst !== true && differ(({ nodes }) => nodes))
     sendQdeviceConfiguration(state, 'changed-config', out);
   if (differ(({ heuristics }) => heuristics)) onQdeviceHeuristicsChanged(state, out);
+}
+
+/** Returns true if no address is left by which the server would recognize this cluster. */
+function hasOtherIdentity({ sentIdentity, config }: QdeviceClientState): boolean {
+  return sentIdentity !== undefined && !isSameQdeviceCluster(sentIdentity, config.identity ?? '');
 }
 
 /** A vote for the ring before is void: whatever was to be counted of it, is (T7.20). */
@@ -147,7 +158,8 @@ function onConnection(
   switch (input.kind) {
     case 'connected': {
       if (phase.kind !== 'opening' || phase.step !== 'connect') return;
-      state.phase = { ...phase, step: 'preinit' };
+      const until = instantAfter(now, config.connectTimeoutMs);
+      state.phase = { ...phase, step: 'preinit', until };
       state.trustedFrom = instantAfter(now, qdeviceServerPatienceMs(config));
       const { clusterName } = config;
       sendQdeviceRequest(state, (seq) => ({ kind: 'preinit', seq, clusterName }), out);
@@ -186,12 +198,9 @@ function onTick(state: QdeviceClientState, now: Instant, out: QdeviceClientEffec
     case 'away':
       if (phase.retryAt <= now) openQdeviceConnection(state, now, out);
       return;
-    case 'opening': {
-      if (phase.until > now) return;
-      const why = phase.step === 'connect' ? 'nobody answers there' : 'it has stopped answering';
-      loseQdeviceConnection(state, why, now, out);
+    case 'opening':
+      if (phase.until <= now) onOpeningTimeout(state, phase, now, out);
       return;
-    }
     case 'closing':
       if (phase.until <= now) closeQdeviceConnection(state, now, out);
       return;
@@ -201,6 +210,20 @@ function onTick(state: QdeviceClientState, now: Instant, out: QdeviceClientEffec
         runQdeviceHeuristics(state, out);
       return;
   }
+}
+
+function onOpeningTimeout(
+  state: QdeviceClientState,
+  phase: QdeviceClientState['phase'] & { kind: 'opening' },
+  now: Instant,
+  out: QdeviceClientEffect[],
+): void {
+  const graceEnd = qdeviceGraceEnd(state, now);
+  const why = phase.step === 'connect' ? 'nobody answers there' : 'it has stopped answering';
+  if (graceEnd === undefined) loseQdeviceConnection(state, why, now, out);
+  else if (phase.step !== 'init') abandonQdeviceAttempt(state, why, now, out);
+  // The server may have accepted INIT, and would take a close as the return of the vote.
+  else state.phase = { ...phase, until: graceEnd };
 }
 
 /** Twice in a heartbeat interval; the server is lost when one is not answered at the next (T7.49). */
@@ -213,7 +236,9 @@ function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[
     return;
   }
   if (echo !== undefined) {
-    loseQdeviceConnection(state, 'it has stopped answering', now, out);
+    // The server would take a close as the return of the vote.
+    if (qdeviceGraceEnd(state, now) !== undefined) state.echoAt = instantAfter(now, soonMs);
+    else loseQdeviceConnection(state, 'it has stopped answering', now, out);
     return;
   }
   state.echoSeq += 1;

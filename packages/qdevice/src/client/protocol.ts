@@ -6,6 +6,8 @@ export type QdeviceClientConfig = {
   /** Host and port. Another arbitrator knows nothing of the votes that this one gave. */
   readonly server: string;
   readonly clusterName: string;
+  /** Distinguishes this cluster from others of the same name; see `isSameQdeviceCluster`. */
+  readonly identity?: string;
   readonly self: NodeId;
   /** Every configured node. */
   readonly nodes: readonly NodeId[];

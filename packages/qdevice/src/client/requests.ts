@@ -33,6 +33,7 @@ export function sendQdeviceInit(
   if (ring === undefined || phase.kind !== 'opening') return;
   state.phase = { ...phase, step: 'init' };
   state.initSentAt = now;
+  state.sentIdentity = config.identity;
   sendQdeviceRequest(
     state,
     (seq) => ({
@@ -45,6 +46,7 @@ export function sendQdeviceInit(
       heartbeatMs: config.heartbeatMs,
       tieBreaker: config.tieBreaker,
       ringId: ring.id,
+      ...(config.identity !== undefined && { identity: config.identity }),
     }),
     out,
   );

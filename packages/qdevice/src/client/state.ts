@@ -12,6 +12,7 @@ import {
 } from '@holdfast/base';
 import { makeQdeviceFrameReader, type QdeviceFrameReader } from '../wire/frames.ts';
 import type { QdeviceHeuristics, QdeviceNodeInfo, QdeviceRingId } from '../wire/values.ts';
+import { type QdeviceGrace, qdeviceGraceEnd } from './grace.ts';
 import type { QdeviceCast, QdeviceClientConfig } from './protocol.ts';
 
 /** More than this, the server does not announce (T7.5). */
@@ -55,8 +56,16 @@ export type QdeviceClientState = {
   report: { readonly isFirst: boolean } | undefined;
   /** The server remembers across its restarts who may believe a vote. */
   doesServerRemember: boolean;
-  /** From a connection that was lost: the server gives it to nobody else before it ends. */
-  kept: { readonly ringSeq: number; readonly until: Instant } | undefined;
+  /** The server holds the vote of a half longer than other votes. */
+  doesServerHoldHalves: boolean;
+  /** `stonith-enabled`: a partition that gains the vote fences this node before it starts anything. */
+  hasFencing: boolean;
+  /** Outlives the connection on which the vote was granted. */
+  grace: QdeviceGrace | undefined;
+  /** This connection was accepted while the server still held the vote from the previous one. */
+  isVoteCarriedOver: boolean;
+  /** The cluster identity that was sent on this connection. */
+  sentIdentity: string | undefined;
   /** What the server has said for the ring that is. */
   vote: 'ack' | 'nack' | undefined;
   /** The last yes or no on this connection was a yes, for whichever ring. */
@@ -95,7 +104,11 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
     quorum: undefined,
     report: undefined,
     doesServerRemember: false,
-    kept: undefined,
+    doesServerHoldHalves: false,
+    hasFencing: false,
+    grace: undefined,
+    isVoteCarriedOver: false,
+    sentIdentity: undefined,
     vote: undefined,
     wasGranted: false,
     counted: 'none',
@@ -117,6 +130,7 @@ export function resetQdeviceConnection(state: QdeviceClientState): void {
   state.provenAt = undefined;
   state.vote = undefined;
   state.wasGranted = false;
+  state.isVoteCarriedOver = false;
   state.refusalSeq = undefined;
   state.report = undefined;
 }
@@ -142,18 +156,24 @@ export function qdeviceWordAt(
 ): { readonly cast: QdeviceCast; readonly until: Instant } {
   const until = qdeviceContactEnd(state);
   if (state.phase.kind !== 'ready' || until === undefined || until <= now)
-    return keptVote(state, now) ?? NO_WORD;
+    return keptVote(state, now) ?? waitingUntil(qdeviceGraceEnd(state, now));
   if (state.vote === 'nack') return { cast: 'no', until };
   const isBelieved = isWholeCluster(state) || state.trustedFrom <= now;
   if (state.vote === 'ack' && isBelieved) return { cast: 'yes', until };
   // A node that waits keeps its watchdog fed, which it must not while others may have the vote.
-  return keptVote(state, now) ?? (state.wasGranted ? { cast: 'waiting', until } : NO_WORD);
+  const isProtected = state.wasGranted || state.isVoteCarriedOver;
+  return keptVote(state, now) ?? waitingUntil(isProtected ? until : qdeviceGraceEnd(state, now));
+}
+
+function waitingUntil(until: Instant | undefined): ReturnType<typeof qdeviceWordAt> {
+  return until === undefined ? NO_WORD : { cast: 'waiting', until };
 }
 
 function keptVote(
-  { kept, ring }: QdeviceClientState,
+  { grace, ring }: QdeviceClientState,
   now: Instant,
 ): { readonly cast: 'yes'; readonly until: Instant } | undefined {
+  const kept = grace?.vote;
   if (kept === undefined || kept.ringSeq !== ring?.id.seq || kept.until <= now) return undefined;
   return { cast: 'yes', until: kept.until };
 }
@@ -183,7 +203,7 @@ export function qdeviceClientDeadline(state: QdeviceClientState): Instant | unde
     case 'closing':
       return earliestInstant(phase.until, qdeviceVoteEnd(state));
     case 'ready': {
-      const isHeld = vote === 'ack' && told?.cast === 'waiting';
+      const isHeld = !state.doesServerRemember && vote === 'ack' && told?.cast === 'waiting';
       return earliestInstant(
         state.echoAt,
         qdeviceVoteEnd(state),

@@ -41,7 +41,11 @@ export function grantFfsplit(
   cluster.chosen = undefined;
   const { effects, afterVersion } = recordGrant(state, cluster, chosen);
   const winners = cluster.nodes.filter((node) => !isOutside(node));
-  for (const { nodeId } of winners) cluster.oldVotes.delete(nodeId);
+  for (const node of winners) {
+    cluster.oldVotes.delete(node.nodeId);
+    const hasIdentity = cluster.identity?.nodeIds.includes(node.nodeId) === true;
+    node.holdsVoteOfHalf = hasIdentity && chosen.length * 2 === node.configured?.length;
+  }
   return [...effects, ...winners.map((node) => sendVoteInfo(node, 'ack', afterVersion))];
 }
 

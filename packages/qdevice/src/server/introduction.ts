@@ -4,6 +4,7 @@ import { QDEVICE_MESSAGE_TYPES } from '../wire/codec.ts';
 import type { QdeviceMessage, QdeviceMessageOf } from '../wire/messages.ts';
 import { QDEVICE_OPTION_TYPES } from '../wire/options.ts';
 import { describeQdeviceError, QDEVICE_ERROR, type QdeviceAlgorithm } from '../wire/values.ts';
+import { isOfOtherCluster, recordClusterIdentity } from './cluster-identity.ts';
 import type { QnetdEffect } from './protocol.ts';
 import { sameTieBreaker } from './rings.ts';
 import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
@@ -15,6 +16,9 @@ export const QNETD_MAX_MESSAGE_BYTES = 32768;
  * to others before that ends. Corosync passes over numbers that it does not know.
  */
 export const REMEMBERS_VOTES_OPTION = 61000;
+
+/** Among the supported options: see `oldVoteEnd`. */
+export const HOLDS_HALVES_OPTION = 61002;
 
 const ALGORITHMS: readonly QdeviceAlgorithm[] = ['ffsplit', '2nodelms', 'lms'];
 const HEARTBEAT_MS = { min: 1000, max: 120000 };
@@ -96,6 +100,7 @@ function onInit(
 ): readonly QnetdEffect[] {
   const { clusterName, client } = connection;
   const error = initError(state, connection, message);
+  const stores: QnetdEffect[] = [];
   if (error === QDEVICE_ERROR.none && clusterName !== undefined) {
     const cluster = openCluster(state, clusterName, message);
     const node = {
@@ -112,12 +117,19 @@ function onInit(
       lastVote: undefined,
       lastDecision: undefined,
       retryAt: undefined,
+      holdsVoteOfHalf: false,
     };
     connection.node = node;
     cluster.nodes = [...cluster.nodes, node];
+    if (recordClusterIdentity(cluster, message) && cluster.partition.length > 0) {
+      state.version += 1;
+      stores.push({ kind: 'store', version: state.version });
+    }
   }
   const reply = initReply(connection, message, error);
-  return error === QDEVICE_ERROR.none ? [reply] : [refusalNote(connection, message, error), reply];
+  return error === QDEVICE_ERROR.none
+    ? [...stores, reply]
+    : [refusalNote(connection, message, error), reply];
 }
 
 function refusalNote(
@@ -144,7 +156,7 @@ export function initReply(
     error,
     ...(supportedMessages ? { supportedMessages: QDEVICE_MESSAGE_TYPES } : {}),
     ...(supportedOptions
-      ? { supportedOptions: [...QDEVICE_OPTION_TYPES, REMEMBERS_VOTES_OPTION] }
+      ? { supportedOptions: [...QDEVICE_OPTION_TYPES, REMEMBERS_VOTES_OPTION, HOLDS_HALVES_OPTION] }
       : {}),
     ...(seq === undefined ? {} : { seq }),
     maxRequestBytes: QNETD_MAX_MESSAGE_BYTES,
@@ -157,14 +169,23 @@ export function initReply(
 function initError(
   { config, clusters }: QnetdState,
   { clusterName, tls }: QnetdConnection,
-  { algorithm, heartbeatMs, nodeId, tieBreaker }: QdeviceMessageOf<'init'>,
+  init: QdeviceMessageOf<'init'>,
 ): number {
+  const { algorithm, heartbeatMs } = init;
   if (clusterName === undefined) return QDEVICE_ERROR.preinitRequired;
   if (config.tls === 'required' && tls !== 'on') return QDEVICE_ERROR.tlsRequired;
   if (!ALGORITHMS.includes(algorithm)) return QDEVICE_ERROR.unsupportedAlgorithm;
   if (!isHeartbeatValid(heartbeatMs)) return QDEVICE_ERROR.invalidHeartbeatInterval;
   const cluster = clusters.get(clusterName);
-  if (cluster === undefined || cluster.nodes.length === 0) return QDEVICE_ERROR.none;
+  return cluster === undefined ? QDEVICE_ERROR.none : admissionError(cluster, init);
+}
+
+function admissionError(cluster: QnetdCluster, init: QdeviceMessageOf<'init'>): number {
+  const { algorithm, nodeId, tieBreaker, identity } = init;
+  // Corosync knows only the second code, and tries again after it.
+  if (isOfOtherCluster(cluster, init))
+    return identity === undefined ? QDEVICE_ERROR.duplicateNodeId : QDEVICE_ERROR.clusterNameInUse;
+  if (cluster.nodes.length === 0) return QDEVICE_ERROR.none;
   if (!sameTieBreaker(cluster.tieBreaker, tieBreaker)) return QDEVICE_ERROR.tieBreakerDiffers;
   if (cluster.algorithm !== algorithm) return QDEVICE_ERROR.algorithmDiffers;
   const isTwice = cluster.nodes.some((node) => node.nodeId === nodeId);
@@ -184,6 +205,7 @@ function openCluster(
   }
   const cluster: QnetdCluster = {
     name,
+    identity: undefined,
     algorithm,
     tieBreaker,
     nodes: [],

@@ -6,6 +6,7 @@ import {
   assert,
   earliestInstant,
   type Instant,
+  instant,
   instantAfter,
   milliseconds,
   note,
@@ -14,7 +15,7 @@ import type { QdeviceDecodeFault } from '../wire/codec.ts';
 import type { QdeviceMessage } from '../wire/messages.ts';
 import { decideAgain, retryVote } from './algorithms.ts';
 import { answerIntroduction, initReply, onSecured } from './introduction.ts';
-import { deadPeerAt, forgottenVoteEnd } from './old-votes.ts';
+import { deadPeerAt, forgottenVoteEnd, oldVoteEnd } from './old-votes.ts';
 import type { QnetdClusterRecord, QnetdConfig, QnetdEffect, QnetdInput } from './protocol.ts';
 import { answerQnetdRequest } from './requests.ts';
 import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
@@ -28,10 +29,12 @@ export function qnetd(
   records: readonly QnetdClusterRecord[] | undefined,
   now: Instant,
 ): QnetdState {
-  const clusters = (records ?? []).map(({ name, partition, heartbeatMs }): QnetdCluster => {
+  const clusters = (records ?? []).map((record): QnetdCluster => {
+    const { name, partition, heartbeatMs, identity } = record;
     const end = forgottenVoteEnd(now, heartbeatMs);
     return {
       name,
+      identity,
       algorithm: 'unknown',
       tieBreaker: { mode: 'lowest' },
       nodes: [],
@@ -153,7 +156,7 @@ function endConnection(
   if (node === undefined) return [];
   const cluster = clusterOf(state, connection);
   cluster.nodes = cluster.nodes.filter((each) => each !== node);
-  const end = deadPeerAt(heardAt, node);
+  const end = instant(Math.max(oldVoteEnd(heardAt, node), cluster.oldVotes.get(node.nodeId) ?? 0));
   if (isClean) cluster.oldVotes.delete(node.nodeId);
   const mayCountVote = node.lastDecision === 'ack' || node.unansweredNack !== undefined;
   if (!isClean && mayCountVote && now < end) cluster.oldVotes.set(node.nodeId, end);

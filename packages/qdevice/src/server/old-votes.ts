@@ -16,8 +16,17 @@ const DEAD_PEER_HEARTBEATS = 1.5;
 /** After the last answer to a node: corosync-qdevice has noticed that it gets none (T7.49). */
 const FORGOTTEN_HEARTBEATS = 2;
 
+/** The client counts the vote of a half for 1.875 heartbeats, which must be less than this and the above. */
+const HALF_HEARTBEATS = 2.25;
+
 export function deadPeerAt(heardAt: Instant, node: QnetdNode): Instant {
   return instantAfter(heardAt, milliseconds(DEAD_PEER_HEARTBEATS * node.heartbeatMs));
+}
+
+/** Returns when the vote of a node whose connection was lost may be given to another partition. */
+export function oldVoteEnd(heardAt: Instant, node: QnetdNode): Instant {
+  if (!node.holdsVoteOfHalf) return deadPeerAt(heardAt, node);
+  return instantAfter(heardAt, milliseconds(HALF_HEARTBEATS * node.heartbeatMs));
 }
 
 /** Until when a node may count a vote that a process before this one gave. */
@@ -84,6 +93,11 @@ export function qnetdRecords(state: QnetdState): {
 } {
   const clusters = [...state.clusters.values()]
     .filter(({ partition }) => partition.length > 0)
-    .map(({ name, partition, heartbeatMs }) => ({ name, partition, heartbeatMs }));
+    .map(({ name, partition, heartbeatMs, identity }) => ({
+      name,
+      partition,
+      heartbeatMs,
+      ...(identity && { identity }),
+    }));
   return { version: state.version, clusters };
 }

@@ -10,12 +10,20 @@ export type QnetdConfig = {
   readonly isClientCertRequired: boolean;
 };
 
+export type QnetdClusterIdentity = {
+  /** The identity that the last admitted node sent. */
+  readonly members: string;
+  /** The nodes that sent an identity when they last connected. */
+  readonly nodeIds: readonly number[];
+};
+
 /** What is kept on disk of a cluster: who may believe in a vote, should this process end now. */
 export type QnetdClusterRecord = {
   readonly name: string;
   /** The nodes of the partition that was given the vote. */
   readonly partition: readonly number[];
   readonly heartbeatMs: number;
+  readonly identity?: QnetdClusterIdentity;
 };
 
 export type QnetdInput =

@@ -7,7 +7,7 @@ import type {
   QdeviceTieBreaker,
   QdeviceVote,
 } from '../wire/values.ts';
-import type { QnetdConfig } from './protocol.ts';
+import type { QnetdClusterIdentity, QnetdConfig } from './protocol.ts';
 
 export type QnetdConnection = {
   readonly client: number;
@@ -41,12 +41,16 @@ export type QnetdNode = {
   lastVote: QdeviceVote | undefined;
   /** The last yes or no among them. */
   lastDecision: 'ack' | 'nack' | undefined;
+  /** The node has an identity, and was granted the vote for its current ring, which is a half. */
+  holdsVoteOfHalf: boolean;
   /** When an undecided vote is looked at again; only some algorithms do. */
   retryAt: Instant | undefined;
 };
 
 export type QnetdCluster = {
   readonly name: string;
+  /** Undefined if no node has sent one. */
+  identity: QnetdClusterIdentity | undefined;
   algorithm: QdeviceAlgorithm;
   tieBreaker: QdeviceTieBreaker;
   /** In the order in which they came. */

@@ -37,6 +37,8 @@ export type QdeviceOptions = {
   readonly heuristics: QdeviceHeuristics;
   /** Of two equal halves, the one that was quorate before goes on. */
   readonly keepsActivePartition: boolean;
+  /** Holdfast's extension, which other servers ignore; see `isSameQdeviceCluster`. */
+  readonly identity: string;
 };
 
 type MessageLayout = {
@@ -66,8 +68,9 @@ export const MESSAGE_LAYOUTS = {
       'heartbeatMs',
       'tieBreaker',
       'ringId',
+      'identity',
     ],
-    optional: ['supportedMessages', 'supportedOptions'],
+    optional: ['supportedMessages', 'supportedOptions', 'identity'],
   },
   /** Without an error, all options are there (T7.10). */
   'init-reply': {

@@ -29,6 +29,9 @@ type OptionName = keyof QdeviceOptions;
 
 type SingleOptions = Omit<QdeviceOptions, 'nodes'>;
 
+/** Holdfast's extensions start here. They are optional, so they are not announced. */
+const FIRST_EXTENSION = 61_000;
+
 const OPTIONS: {
   readonly [Name in keyof SingleOptions]: {
     readonly type: number;
@@ -56,6 +59,7 @@ const OPTIONS: {
   tieBreaker: { type: 21, codec: tieBreaker },
   heuristics: { type: 22, codec: word(HEURISTICS_CODES) },
   keepsActivePartition: { type: 23, codec: flag },
+  identity: { type: 61_001, codec: text },
 };
 
 /** The only one that comes several times: one for each node. */
@@ -66,12 +70,9 @@ const SINGLE_NAMES = Object.keys(OPTIONS) as (keyof SingleOptions)[];
 const NAMES_BY_TYPE = new Map(SINGLE_NAMES.map((name) => [OPTIONS[name].type, name]));
 
 /** Numbers of all options that this side knows, for `supportedOptions`. */
-export const QDEVICE_OPTION_TYPES: readonly number[] = [
-  ...NAMES_BY_TYPE.keys(),
-  15,
-  16,
-  NODE_INFO,
-].sort((a, b) => a - b);
+export const QDEVICE_OPTION_TYPES: readonly number[] = [...NAMES_BY_TYPE.keys(), 15, 16, NODE_INFO]
+  .filter((type) => type < FIRST_EXTENSION)
+  .sort((a, b) => a - b);
 
 export function writeQdeviceOption(name: OptionName, options: Partial<QdeviceOptions>): Uint8Array {
   if (name === 'nodes') {

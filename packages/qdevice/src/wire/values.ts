@@ -70,6 +70,15 @@ export type QdeviceNodeInfo = {
   readonly state?: QdeviceNodeState;
 };
 
+/**
+ * An identity is a comma-separated list with one digest for each address of each node. Two identities
+ * belong to the same cluster if they share an entry, so nodes and links can be added and removed.
+ */
+export function isSameQdeviceCluster(one: string, other: string): boolean {
+  const entries = new Set(one.split(','));
+  return other.split(',').some((entry) => entries.has(entry));
+}
+
 /** Why the server refused something. Numbers, because newer servers have others too. */
 export const QDEVICE_ERROR = {
   none: 0,
@@ -92,6 +101,8 @@ export const QDEVICE_ERROR = {
   duplicateNodeId: 17,
   invalidConfigNodeList: 18,
   invalidMembershipNodeList: 19,
+  /** Holdfast's extension; sent only to a node that has sent an identity. */
+  clusterNameInUse: 61_000,
 } as const;
 
 const ERROR_TEXTS: Readonly<Record<number, string>> = {
@@ -115,6 +126,7 @@ const ERROR_TEXTS: Readonly<Record<number, string>> = {
   17: 'a node with the same id is connected',
   18: 'the list of configured nodes is not valid',
   19: 'the list of members is not valid',
+  61_000: 'another cluster has the same name',
 };
 
 export function describeQdeviceError(code: number): string {

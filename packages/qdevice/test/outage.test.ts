@@ -1,0 +1,149 @@
+/** An outage of the arbitrator that is shorter than `quorum.device.timeout` costs nothing. */
+import { prng } from '@holdfast/base';
+import type { QdeviceClientConfig } from '@holdfast/qdevice';
+import t from 'tap';
+import { castsSince, type WiredNode, WiredPair } from './support/wired-pair.ts';
+
+const TIMEOUT_MS = 10_000;
+/** Start times relative to a heartbeat; the last is just before the next request. */
+const PHASES_MS = [0, 2000, 3900];
+
+type Pair = { readonly net: WiredPair; readonly one: WiredNode; readonly two: WiredNode };
+
+function wholePair(phaseMs: number, changes: Partial<QdeviceClientConfig> = {}): Pair {
+  const net = new WiredPair();
+  const config = { identity: 'a1,a2', ...changes };
+  const [one, two] = [net.add(1, config), net.add(2, config)];
+  for (const node of net.nodes) net.ring(node, 4, [1, 2]);
+  net.run(4100 + phaseMs);
+  return { net, one, two };
+}
+
+function setOutage({ net }: Pair, kind: string, isOut: boolean): void {
+  if (kind === 'network') for (const node of net.nodes) node.isCut = isOut;
+  else if (isOut) net.stopServer();
+  else net.startServer();
+}
+
+void t.test('a split during a short outage leaves one node with the vote', (t) => {
+  const rows = [
+    ['restart', 'ffsplit', 2000],
+    ['restart', 'ffsplit', 9900],
+    ['network', 'ffsplit', 9900],
+    ['restart', 'lms', 2000],
+  ] as const;
+  for (const [kind, algorithm, outageMs] of rows)
+    for (const phaseMs of PHASES_MS) {
+      const pair = wholePair(phaseMs, { algorithm });
+      const { net, one, two } = pair;
+      const since = net.nowMs;
+      setOutage(pair, kind, true);
+      net.run(1000);
+      net.ring(one, 8, [1]);
+      net.ring(two, 8, [2]);
+      net.run(outageMs - 1000);
+      setOutage(pair, kind, false);
+      net.run(8000);
+      const winners = [one, two].filter((node) => node.casts.at(-1)?.cast === 'yes');
+      t.same(
+        winners.map((node) => castsSince(node, since)),
+        [['yes', 'waiting', 'yes']],
+        `${kind} of ${outageMs} ms with ${algorithm}, ${phaseMs} ms after a heartbeat`,
+      );
+    }
+  t.end();
+});
+
+void t.test('the survivor of a pair keeps its vote through a short outage', (t) => {
+  for (const kind of ['restart', 'network'])
+    for (const phaseMs of PHASES_MS) {
+      const pair = wholePair(phaseMs);
+      const { net, one, two } = pair;
+      net.ring(one, 8, [1]);
+      net.ring(two, 8, [2]);
+      net.run(4000);
+      const since = net.nowMs;
+      setOutage(pair, kind, true);
+      net.run(9900);
+      setOutage(pair, kind, false);
+      net.run(20_000);
+      t.same(castsSince(one, since), ['yes'], `${kind}, ${phaseMs} ms after a heartbeat`);
+    }
+  t.end();
+});
+
+void t.test('the survivor waits while a restarted server holds the vote of a dead peer', (t) => {
+  const { net, one, two } = wholePair(3900);
+  const since = net.nowMs;
+  two.isCut = true;
+  net.stopServer();
+  net.ring(one, 8, [1]);
+  net.run(7000);
+  net.startServer();
+  net.run(17_000);
+  t.same(castsSince(one, since).slice(-2), ['waiting', 'yes']);
+  t.notOk(castsSince(one, since).includes('none'));
+  t.end();
+});
+
+void t.test('without fencing, a node stops waiting before the server can move the vote', (t) => {
+  const { net, one, two } = wholePair(0);
+  one.state.hasFencing = false;
+  one.isCut = true;
+  net.ring(one, 8, [1]);
+  net.ring(two, 8, [2]);
+  net.run(20_000);
+  t.match([one.casts.at(-1), two.casts.at(-1)], [{ cast: 'none' }, { cast: 'yes' }]);
+  t.ok((one.casts.at(-1)?.atMs ?? 0) < (two.casts.at(-1)?.atMs ?? 0));
+  t.end();
+});
+
+/** Returns true if both nodes ever counted the vote for their own half at the same time. */
+function haveBothCounted({ one, two }: Pair, sinceMs: number): boolean {
+  const castAt = ({ casts }: WiredNode, ms: number): string | undefined =>
+    casts.findLast(({ atMs }) => atMs <= ms)?.cast;
+  return [...one.casts, ...two.casts].some(
+    ({ atMs }) => atMs > sinceMs && castAt(one, atMs) === 'yes' && castAt(two, atMs) === 'yes',
+  );
+}
+
+/** Returns how long the node went on feeding its watchdog after the other one had the vote. */
+function longestOverlapMs(loser: WiredNode, winner: WiredNode, endMs: number): number {
+  const spans = ({ casts }: WiredNode, wanted: readonly string[]): [number, number][] => {
+    const lostAt = casts.find(({ atMs, cast }) => atMs > 1000 && /^no/.test(cast))?.atMs ?? endMs;
+    return casts
+      .map(({ atMs, cast }, index) => ({ atMs, cast, to: casts[index + 1]?.atMs ?? endMs }))
+      .filter(({ atMs, cast }) => wanted.includes(cast) && atMs > 1000 && atMs < lostAt)
+      .map(({ atMs, to }) => [atMs, to]);
+  };
+  const fedUntil = Math.max(0, ...spans(loser, ['yes', 'waiting']).map(([, to]) => to));
+  const overlaps = spans(winner, ['yes']).map(([from, to]) => Math.min(to, fedUntil) - from);
+  return Math.max(0, ...overlaps);
+}
+
+void t.test('under random outages a node stops feeding in time for the winner', (t) => {
+  let worstMs = 0;
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const dice = prng(seed);
+    const pair = wholePair(dice.below(40) * 100);
+    const { net, one, two } = pair;
+    const since = net.nowMs;
+    net.ring(one, 8, [1]);
+    net.ring(two, 8, [2]);
+    let isUp = true;
+    for (let fault = 0; fault < 8; fault += 1) {
+      const node = [one, two][dice.below(3)];
+      if (node !== undefined) node.isCut = !node.isCut;
+      else if (isUp) net.stopServer();
+      else net.startServer();
+      if (node === undefined) isUp = !isUp;
+      net.run(dice.below(70) * 100);
+    }
+    if (haveBothCounted(pair, since)) t.fail(`seed ${seed}: both halves have the vote`);
+    const overlaps = [longestOverlapMs(one, two, net.nowMs), longestOverlapMs(two, one, net.nowMs)];
+    if (Math.max(...overlaps) >= TIMEOUT_MS) t.fail(`seed ${seed}: ${overlaps.join(', ')} ms`);
+    worstMs = Math.max(worstMs, ...overlaps);
+  }
+  t.ok(worstMs > 0 && worstMs <= 6100, `the longest overlap is ${worstMs} ms`);
+  t.end();
+});

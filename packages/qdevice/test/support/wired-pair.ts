@@ -1,0 +1,143 @@
+/** Two clients and a server in virtual time, with a network that can delay or reset connections. */
+import { instant, type NodeId, nodeId } from '@holdfast/base';
+import {
+  encodeQdeviceMessage,
+  newQdeviceClient,
+  type QdeviceCast,
+  type QdeviceClientConfig,
+  type QdeviceClientInput,
+  type QdeviceClientState,
+  qnetd,
+  type QnetdClusterRecord,
+  type QnetdInput,
+  qnetdRecords,
+  type QnetdState,
+  stepQdeviceClient,
+  stepQnetd,
+} from '@holdfast/qdevice';
+import { CLIENT_CONFIG, messagesIn } from './client.ts';
+
+const STEP_MS = 100;
+const SERVER_CONFIG = { tls: 'unsupported', isClientCertRequired: false } as const;
+
+export type WiredNode = {
+  readonly state: QdeviceClientState;
+  /** While true, all traffic in both directions is delayed, as TCP does. */
+  isCut: boolean;
+  /** Every change of the vote, with its time. */
+  readonly casts: { readonly atMs: number; readonly cast: QdeviceCast }[];
+  inFlight: (() => void)[];
+};
+
+export class WiredPair {
+  nowMs = 0;
+  readonly nodes: WiredNode[] = [];
+  #server: QnetdState | undefined = qnetd(SERVER_CONFIG, [], instant(0));
+  #records: readonly QnetdClusterRecord[] = [];
+  readonly #links = new Map<number, { node: WiredNode; connection: number }>();
+  #lastClient = 0;
+
+  add(self: number, changes: Partial<QdeviceClientConfig> = {}): WiredNode {
+    const state = newQdeviceClient({ ...CLIENT_CONFIG, self: nodeId(self), ...changes }, self);
+    state.hasFencing = true;
+    const node: WiredNode = { state, isCut: false, casts: [], inFlight: [] };
+    this.nodes.push(node);
+    return node;
+  }
+
+  ring(node: WiredNode, ringSeq: number, ids: readonly number[]): void {
+    const members: NodeId[] = ids.map(nodeId);
+    this.#toClient(node, { kind: 'membership', ringSeq, members });
+  }
+
+  /** Stops the server process; its connections are closed. */
+  stopServer(): void {
+    if (this.#server !== undefined) this.#records = qnetdRecords(this.#server).clusters;
+    this.#server = undefined;
+    for (const client of [...this.#links.keys()]) this.#close(client);
+  }
+
+  startServer(): void {
+    this.#server = qnetd(SERVER_CONFIG, this.#records, instant(this.nowMs));
+  }
+
+  run(ms: number): void {
+    for (const end = this.nowMs + ms; this.nowMs < end;) {
+      this.nowMs += STEP_MS;
+      this.#toServer({ kind: 'tick' });
+      for (const node of this.nodes) {
+        if (node.state.ring !== undefined) this.#toClient(node, { kind: 'tick' });
+        for (let hop = 0; hop < 100 && !node.isCut; hop += 1) node.inFlight.shift()?.();
+      }
+    }
+  }
+
+  #toClient(node: WiredNode, input: QdeviceClientInput): void {
+    for (const effect of stepQdeviceClient(node.state, input, instant(this.nowMs))) {
+      if (effect.kind === 'vote') this.#count(node, effect.ringSeq, effect.cast);
+      if (effect.kind === 'connect')
+        node.inFlight.push(() => {
+          this.#accept(node, effect.connection);
+        });
+      if (effect.kind !== 'send' && effect.kind !== 'disconnect') continue;
+      const client = [...this.#links].find(
+        ([, link]) => link.node === node && link.connection === effect.connection,
+      )?.[0];
+      if (client === undefined) continue;
+      const inputs: QnetdInput[] =
+        effect.kind === 'send'
+          ? messagesIn(effect.bytes).map((message) => ({ kind: 'message', client, message }))
+          : [{ kind: 'closed', client, isClean: true }];
+      node.inFlight.push(() => {
+        for (const each of inputs) this.#toServer(each);
+      });
+    }
+  }
+
+  #count(node: WiredNode, ringSeq: number, cast: QdeviceCast): void {
+    if (node.casts.at(-1)?.cast !== cast) node.casts.push({ atMs: this.nowMs, cast });
+    const counted = cast === 'waiting' ? 'none' : cast;
+    if (counted !== node.state.counted)
+      this.#toClient(node, { kind: 'counted', ringSeq, cast: counted });
+  }
+
+  #accept(node: WiredNode, connection: number): void {
+    if (connection !== node.state.connection) return;
+    if (this.#server === undefined) {
+      this.#toClient(node, { kind: 'closed', connection, why: 'connection refused' });
+      return;
+    }
+    this.#lastClient += 1;
+    this.#links.set(this.#lastClient, { node, connection });
+    this.#toServer({ kind: 'connected', client: this.#lastClient });
+    this.#toClient(node, { kind: 'connected', connection });
+  }
+
+  #toServer(input: QnetdInput): void {
+    if (this.#server === undefined) return;
+    for (const effect of stepQnetd(this.#server, input, instant(this.nowMs))) {
+      if (effect.kind === 'close') this.#close(effect.client);
+      if (effect.kind === 'store') this.#toServer({ kind: 'stored', version: effect.version });
+      if (effect.kind !== 'send') continue;
+      const link = this.#links.get(effect.client);
+      const bytes = encodeQdeviceMessage(effect.message);
+      link?.node.inFlight.push(() => {
+        this.#toClient(link.node, { kind: 'received', connection: link.connection, bytes });
+      });
+    }
+  }
+
+  #close(client: number): void {
+    const link = this.#links.get(client);
+    this.#links.delete(client);
+    link?.node.inFlight.push(() => {
+      this.#toClient(link.node, { kind: 'closed', connection: link.connection, why: 'closed' });
+    });
+  }
+}
+
+/** Returns the votes that the node has had since that time, in order. */
+export function castsSince({ casts }: WiredNode, sinceMs: number): readonly QdeviceCast[] {
+  const first = casts.findLastIndex(({ atMs }) => atMs <= sinceMs);
+  return casts.slice(Math.max(0, first)).map(({ cast }) => cast);
+}

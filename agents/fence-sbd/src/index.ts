@@ -1,1 +1,1 @@
-export { agent } from './agent.ts';
+export { agent, externalAgent } from './agent.ts';

@@ -140,7 +140,7 @@ const SBD: FenceKind = {
   questions: (_node, known) => [
     {
       option: 'fence-disk',
-      text: 'The shared disk, or three with commas, as every host names them (/dev/disk/by-id/…)',
+      text: 'The shared disk, or up to three with commas, as every host names them (/dev/disk/by-id/…)',
       proposal: known['fence-disk'],
       isSettled: known['fence-disk'] !== undefined,
       check: (answer) => faultOfDisks(answer, known['fence-disk']),
@@ -197,7 +197,15 @@ export function answersFromFenceDevice(
   agent: string,
   parameters: Readonly<Record<string, string>>,
 ): SetupAnswers {
-  const { ip, ipaddr, community, username, login, devices } = parameters;
+  const {
+    ip,
+    ipaddr,
+    community,
+    username,
+    login,
+    sbd_device: legacy,
+    devices = legacy,
+  } = parameters;
   const address = ip ?? ipaddr;
   const user = username ?? login;
   // Our agents answer to the names of their executables, too.
@@ -211,6 +219,7 @@ export function answersFromFenceDevice(
     case 'fence-ipmi':
       return { fence: 'ipmi', ...(user === undefined ? {} : { 'fence-user': user }) };
     case 'fence-sbd':
+    case 'external/sbd':
       return {
         fence: 'sbd',
         ...(devices === undefined ? {} : { 'fence-disk': splitWatchdogDisks(devices).join(',') }),
@@ -237,9 +246,9 @@ export function sharedFenceDisks(answers: SetupAnswers): readonly string[] {
 /** The device is one for all nodes, and so are the names of its disks. */
 function faultOfDisks(answer: string, known: string | undefined): string | undefined {
   const disks = splitWatchdogDisks(answer);
-  const isMajorityPossible = [1, 3].includes(disks.length) && new Set(disks).size === disks.length;
-  if (!isMajorityPossible || disks.some((each) => !each.startsWith('/')))
-    return 'write the path of one disk, or of three different ones with commas; of two, none would be a majority';
+  const isUsable = [1, 2, 3].includes(disks.length) && new Set(disks).size === disks.length;
+  if (!isUsable || disks.some((each) => !each.startsWith('/')))
+    return 'write the absolute paths of one to three different disks, separated by commas';
   return known === undefined || disks.join(',') === known
     ? undefined
     : `the cluster fences through ${known}, and every host needs it under that name`;

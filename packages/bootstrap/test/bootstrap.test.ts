@@ -237,10 +237,10 @@ void t.test('a wrong answer is told with the option, the value and the way out',
   t.match(fault('fence', 'apc'), /choose one of pdu, ipmi/);
   t.match(fault('fence-plug', '1 2', { fence: 'pdu' }), /write 5, or 5,6/);
   t.match(fault('fence-plug', '', { fence: 'pdu' }), /an answer is needed/);
-  for (const disks of ['/dev/a', '/dev/a,/dev/b,/dev/c'])
+  for (const disks of ['/dev/a', '/dev/a,/dev/b', '/dev/a,/dev/b,/dev/c'])
     t.equal(fault('fence-disk', disks, { fence: 'sbd' }), undefined);
-  for (const disks of ['sda', '/dev/a,/dev/b', '/dev/a,/dev/a,/dev/a'])
-    t.match(fault('fence-disk', disks, { fence: 'sbd' }), /write the path of one disk/);
+  for (const disks of ['sda', '/a,/b,/c,/d', '/dev/a,/dev/a,/dev/a'])
+    t.match(fault('fence-disk', disks, { fence: 'sbd' }), /one to three different disks/);
   t.end();
 });
 

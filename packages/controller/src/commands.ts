@@ -20,7 +20,7 @@ import type { CibOperationProposal, CibPatchProposal } from './store/store-input
 import type { OperationResult } from '@holdfast/executor';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import type { AgentSecretFile, CarriedQuorumOrder, JoinOfferQuorum } from './inputs-and-effects.ts';
-import type { FenceAction, ProvenBy } from '@holdfast/fencing';
+import type { FenceAction, ProvenBy, SbdAnnouncement } from '@holdfast/fencing';
 import type { Testimony, WatchdogPromise } from './view/witness-state.ts';
 
 /** `<representative>.<seq>`: one view of the cluster, as a word. */
@@ -56,6 +56,8 @@ export type ViewOffer = {
   readonly restored?: RejoinAttributes;
   /** Operations that it was ordered, and that have not ended; recurring ones not. */
   readonly running?: readonly JoinOfferOperation[];
+  /** The shared disks that it watches. */
+  readonly sbd?: SbdAnnouncement;
   /** Processors it may use. */
   readonly cores?: number;
   /** The ring in which its term began. Sent only in rings of protocol version 8. */
@@ -81,8 +83,12 @@ export type ReplicaSnapshot = {
   readonly attempts: Readonly<Record<string, ReplicatedFenceFailures>>;
   readonly proofs: readonly ReplicatedFenceProof[];
   readonly watchdogs: Readonly<Record<string, number>>;
+  /** Absent if the sender is an older member. */
+  readonly sbd?: Readonly<Record<string, ReplicatedSbdAnnouncement>>;
   readonly termRingSeq?: number;
 };
+
+export type ReplicatedSbdAnnouncement = SbdAnnouncement & { readonly incarnation: string };
 
 /** A fence as all members know it. */
 export type FenceHistoryEntry = {

@@ -29,3 +29,8 @@ export { leftActiveWarnings } from './view/left-active.ts';
 export type { StoppedNodes } from './view/witness-state.ts';
 export { startedAloneWarnings } from './view/started-alone.ts';
 export { areChangesDurable } from './configuration/proposals.ts';
+export {
+  isSbdFencePointless,
+  sbdAnnouncementOf,
+  sbdWatchFindings,
+} from './fencing/sbd-announcements.ts';

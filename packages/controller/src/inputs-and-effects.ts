@@ -7,7 +7,7 @@ import type { RejoinAttributes } from './attributes/attribute-state.ts';
 import type { ReplicatedCibStoreEffect } from './store/store-inputs-and-effects.ts';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import type { FenceAction, FenceOrder, FencerResult } from '@holdfast/fencing';
-import type { FencingRingTimes } from '@holdfast/fencing';
+import type { FencingRingTimes, SbdAnnouncement } from '@holdfast/fencing';
 import type { TransitionGraph } from '@holdfast/transition';
 import type { StoppedNodes } from './view/witness-state.ts';
 
@@ -23,6 +23,8 @@ export type ControllerConfig = {
   readonly watchdogMs?: Milliseconds | undefined;
   /** A lost node is given time to notice that it is lost. */
   readonly ringTimes?: FencingRingTimes;
+  /** The shared disks that this node watches. */
+  readonly sbd?: SbdAnnouncement | undefined;
   /** Processors that this node may use. */
   readonly cores?: number | undefined;
   /**

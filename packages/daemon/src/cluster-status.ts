@@ -25,6 +25,8 @@ import {
 } from './quorum-answers.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import type { NodeDriver } from './node-driver.ts';
+import { daemonArbitratorPlacementWarnings } from './arbitrator-placement.ts';
+import { sbdWatchWarnings } from './sbd-watch.ts';
 import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
 
 type StatusParts = {
@@ -73,6 +75,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...protocolWarnings(ring.protocol, nameOf),
       ...confMismatchWarnings(quorum),
       ...daemonArbitratorWarnings(apiQuorumDevice(world, reading.quorum)),
+      ...daemonArbitratorPlacementWarnings(world, reading.cib.configuration),
       ...daemonTwoNodeFencingWarning(reading.quorum, reading.cib.configuration),
       ...valueWarnings(reading.root),
       ...unreadableSettings(reading.cib.configuration),
@@ -142,7 +145,7 @@ function guardWarnings({ parts }: NodeDriver, configuration: Configuration): rea
   const { guard, confFile } = parts;
   const missing = watchdogFencingWarnings(guard?.promisedMs, configuration);
   const conflicts = daemonTimeConflicts(parts, configuration, confFile.running);
-  return [...(guard?.warnings ?? []), ...conflicts, ...missing];
+  return [...(guard?.warnings ?? []), ...conflicts, ...missing, ...sbdWatchWarnings(parts.node)];
 }
 
 /** Weak or off is allowed, and never in silence. */

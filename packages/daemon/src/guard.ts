@@ -17,7 +17,7 @@ import {
 import type { Configuration } from '@holdfast/cib';
 import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type Keeper, startKeeper } from '@holdfast/watchdog-keeper';
-import { type NodeMachine, nodePartitionRights } from '@holdfast/node';
+import { hasNodeQdeviceGraceEnded, type NodeMachine, nodePartitionRights } from '@holdfast/node';
 import type { RingThread } from '@holdfast/ring-thread';
 import {
   endIdleLease,
@@ -33,7 +33,7 @@ import type { DaemonLog } from './log.ts';
 import type { DaemonPaths } from './paths.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import { readDaemonWatchdogFile } from './watchdog-file.ts';
-import { watchdogFencingTimeConflicts } from '@holdfast/fencing';
+import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 
 /** Looks in one timeout of the watchdog: some may be late, and nothing happens. */
 const LOOKS = 10;
@@ -75,7 +75,12 @@ export async function openDaemonWatchdogGuard(
   };
   const keeper = await startKeeper(options, { onNote: log.write, onLeave });
   if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
-  const guard = new DaemonWatchdogGuard(keeper.value, parts, { marker, boot });
+  const guard = new DaemonWatchdogGuard(
+    keeper.value,
+    parts,
+    { marker, boot },
+    settings.value.warnings,
+  );
   const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
   if (clash !== undefined) {
     await guard.disarm();
@@ -88,6 +93,10 @@ export async function openDaemonWatchdogGuard(
   );
   for (const sentence of [...guard.warnings, ...tooShort])
     log.write(note('warning', 'watchdog', sentence));
+  if (guard.timeoutMs !== settings.value.timeoutMs) {
+    const text = `the watchdog timeout is ${formatDuration(guard.timeoutMs)}, from the header of the shared disk; SBD_WATCHDOG_TIMEOUT applies only without disks`;
+    log.write(note('notice', 'watchdog', text));
+  }
   return ok(guard);
 }
 
@@ -110,11 +119,13 @@ export class DaemonWatchdogGuard {
   readonly #parts: GuardParts;
   readonly #mark: Mark;
   readonly #lease: LeaseState;
+  readonly #ignoredSettings: readonly string[];
   #timer: NodeJS.Timeout | undefined;
   #isLooking = false;
   #isMarked = false;
 
-  constructor(keeper: Keeper, parts: GuardParts, mark: Mark) {
+  constructor(keeper: Keeper, parts: GuardParts, mark: Mark, ignored: readonly string[]) {
+    this.#ignoredSettings = ignored;
     this.#keeper = keeper;
     this.#parts = parts;
     this.#mark = mark;
@@ -123,6 +134,10 @@ export class DaemonWatchdogGuard {
 
   get timeoutMs(): Milliseconds {
     return milliseconds(this.#keeper.armed.timeoutMs);
+  }
+
+  get disks(): readonly SbdDiskId[] {
+    return this.#keeper.armed.disks;
   }
 
   /** Undefined: there are no disks. */
@@ -142,7 +157,7 @@ export class DaemonWatchdogGuard {
   /** What an operator should know, each a sentence. */
   get warnings(): readonly string[] {
     const { name, isStandIn } = this.#keeper.armed;
-    const warnings: string[] = [];
+    const warnings = [...this.#ignoredSettings];
     if (isStandIn)
       warnings.push(
         `the watchdog of ${this.#parts.node} is a test watchdog, which kills processes instead of resetting the machine: it does not protect data`,
@@ -162,7 +177,8 @@ export class DaemonWatchdogGuard {
       const isAgreed = state === 'operational' && rights !== undefined;
       const now = monotonicNow();
       const times = ringTimeoutsFromConf(confFile.running);
-      const look = { isAgreed, rights: rights ?? 'lost', times };
+      const hasVoteExpired = hasNodeQdeviceGraceEnded(node, now);
+      const look = { isAgreed, rights: rights ?? 'lost', hasVoteExpired, times };
       this.#carryOut(renewLease(this.#lease, look, now));
     };
     this.#timer = setInterval(

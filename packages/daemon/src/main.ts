@@ -15,6 +15,7 @@ import {
 } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import { readConfiguration } from '@holdfast/cib';
+import type { SbdAnnouncement } from '@holdfast/fencing';
 import { freeSocketPath, IpcError, type Server } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
 import { createRunners, type Runners } from '@holdfast/runners';
@@ -38,6 +39,8 @@ import { daemonTimeConflicts } from './time-conflicts.ts';
 import { openNodeMachine } from './open-node.ts';
 import { onHangup, reloadDaemonRing } from './reload.ts';
 import { daemonRingOptions } from './ring-options.ts';
+import { ownSbdAnnouncement } from './sbd-watch.ts';
+import { checkDaemonStart } from './start-check.ts';
 import { takeSchedulerReply } from './scheduler-reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler-worker.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
@@ -61,6 +64,9 @@ async function main(): Promise<void> {
       return;
     case 'version':
       process.stdout.write(`holdfastd ${installedVersion()}\n`);
+      return;
+    case 'check':
+      await checkDaemonStart(invocation.value.options);
       return;
     case 'run': {
       const started = await start(invocation.value.options);
@@ -116,7 +122,11 @@ type Drivers = {
   readonly scheduler: SchedulerWorker;
 };
 
-type WorldDrivers = { readonly life: Life; readonly drivers: Drivers };
+type WorldDrivers = {
+  readonly life: Life;
+  readonly drivers: Drivers;
+  readonly sbd: SbdAnnouncement;
+};
 
 async function run(
   options: HoldfastdOptions,
@@ -137,27 +147,25 @@ async function run(
       endBroken(paths, log, cause);
     },
   };
+  const { configuration } = readConfiguration(disk.root);
   const guard = await openDaemonWatchdogGuard({
     paths,
     node: self.name,
     log,
-    configuration: readConfiguration(disk.root).configuration,
-    conf: configured.conf,
+    configuration,
+    conf,
     onLeave: () => void life.world?.request({ kind: 'stop' }),
   });
   if (!guard.ok) return guard;
+  const sbd = await ownSbdAnnouncement(guard.value?.disks ?? [], configuration);
   const opened = await openRing({ paths, configured, disk }, life);
   if (!opened.ok) {
     await guard.value?.disarm();
     return opened;
   }
-  const drivers: Drivers = {
-    guard: guard.value,
-    ring: opened.value.ring,
-    ...openDrivers(paths, life),
-  };
-  const left = { ...disk, interrupted: opened.value.interrupted };
-  const world = openWorld(paths, configured, left, { life, drivers });
+  const { ring, interrupted } = opened.value;
+  const drivers: Drivers = { guard: guard.value, ring, ...openDrivers(paths, life, sbd) };
+  const world = openWorld(paths, configured, { ...disk, interrupted }, { life, drivers, sbd });
   const parts = { world, runners: drivers.runners, version: installedVersion() };
   // Whoever finds a socket may send signals.
   attendSignals(world, life);
@@ -213,7 +221,11 @@ async function openRing(
   return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [sentence] });
 }
 
-function openDrivers(paths: DaemonPaths, life: Life): Omit<Drivers, 'ring' | 'guard'> {
+function openDrivers(
+  paths: DaemonPaths,
+  life: Life,
+  sbd: SbdAnnouncement,
+): Omit<Drivers, 'ring' | 'guard'> {
   const places = daemonAgentPaths(paths);
   const runners = createRunners({
     root: paths.root,
@@ -222,6 +234,7 @@ function openDrivers(paths: DaemonPaths, life: Life): Omit<Drivers, 'ring' | 'gu
     plugins: places.plugins,
     toolFolder: places.tools,
     alertFolder: places.alerts,
+    sbdDisks: sbd.watched,
     log: life.log.write,
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
@@ -238,7 +251,7 @@ function openWorld(
   paths: DaemonPaths,
   configured: DaemonConfiguration,
   disk: NodeDisk,
-  { life, drivers }: WorldDrivers,
+  { life, drivers, sbd }: WorldDrivers,
 ): NodeDriver {
   const attributes = new KeptAttributesFile(paths.run, life.log);
   const left = { ...disk, attributes: attributes.read(), stopped: attributes.takeStoppedNodes() };
@@ -251,7 +264,7 @@ function openWorld(
     life.log.write,
     reportDaemonDiskFaults(paths.state, () => life.world),
   );
-  const node = openNodeMachine(configured, left, drivers.guard?.promisedMs);
+  const node = openNodeMachine(configured, left, { watchdogMs: drivers.guard?.promisedMs, sbd });
   const world = new NodeDriver({
     root: paths.root,
     node,

@@ -31,6 +31,7 @@ import { ChangeTimes } from './change-times.ts';
 import type { DaemonConfFile } from './conf-file.ts';
 import type { DecisionRecorder } from './decision-recorder.ts';
 import type { DaemonWatchdogGuard } from './guard.ts';
+import { withWatchedSbdDisks } from './sbd-watch.ts';
 import type { KeptAttributesFile } from './kept-attributes.ts';
 import type { DaemonLog } from './log.ts';
 import { LostNodes } from './lost-nodes.ts';
@@ -83,7 +84,7 @@ export class NodeDriver {
   readonly changeTimes = new ChangeTimes(wallClockNow());
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
-  readonly #qdevice: DaemonQdeviceConnection;
+  readonly qdevice: DaemonQdeviceConnection;
   #timer: NodeJS.Timeout | undefined;
   /** When it goes off. */
   #timerDue: Instant | undefined;
@@ -93,7 +94,7 @@ export class NodeDriver {
 
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
-    this.#qdevice = new DaemonQdeviceConnection(parts, (input) => {
+    this.qdevice = new DaemonQdeviceConnection(parts, (input) => {
       this.nodeInput({ kind: 'qdevice', input });
     });
   }
@@ -133,7 +134,7 @@ export class NodeDriver {
 
   close(): void {
     this.#isClosed = true;
-    this.#qdevice.close();
+    this.qdevice.close();
     clearTimeout(this.#timer);
   }
 
@@ -209,7 +210,7 @@ export class NodeDriver {
         });
         return;
       case 'qdevice':
-        this.#qdevice.carryOut(effect.effect);
+        this.qdevice.carryOut(effect.effect);
         return;
       case 'leave':
         this.#leave(effect);
@@ -251,7 +252,7 @@ export class NodeDriver {
         runners.endRepeat(effect.call);
         return;
       case 'run-device':
-        runners.runFence(effect.call, effect.run);
+        runners.runFence(effect.call, withWatchedSbdDisks(node, effect.run));
         return;
       case 'kill-device':
         runners.killFence(effect.call);

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { type Milliseconds, wallClockNow } from '@holdfast/base';
+import type { SbdAnnouncement } from '@holdfast/fencing';
 import { newNodeMachine, type NodeDisk, type NodeMachine } from '@holdfast/node';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import { daemonQdeviceConfig } from './qdevice-config.ts';
@@ -10,7 +11,7 @@ import { ringTimeoutsFromConf } from './ring-options.ts';
 export function openNodeMachine(
   { conf, self, quorum }: DaemonConfiguration,
   disk: NodeDisk,
-  watchdogMs: Milliseconds | undefined,
+  { watchdogMs, sbd }: { watchdogMs: Milliseconds | undefined; sbd: SbdAnnouncement },
 ): NodeMachine {
   const config = {
     self: self.id,
@@ -22,6 +23,7 @@ export function openNodeMachine(
     seed: wallClockNow() % 2 ** 31,
     frozenAfterMs: ringTimeoutsFromConf(conf).tokenMs,
     watchdogMs,
+    sbd,
     cores: availableParallelism(),
   };
   return newNodeMachine(config, disk);

@@ -16,7 +16,9 @@ export type HoldfastdOptions = {
 export const HOLDFASTD_HELP: ProgramHelp = {
   name: 'holdfastd',
   summary: 'one node of a Holdfast cluster',
-  uses: ['holdfastd [--root DIR] [--node NAME] [--bind ADDRESS] [--config FILE] [--quiet]'],
+  uses: [
+    'holdfastd [--root DIR] [--node NAME] [--bind ADDRESS] [--config FILE] [--quiet] [--check]',
+  ],
   rows: [
     ['--root DIR', 'keep /etc, /var and /run under DIR (many nodes on one machine)'],
     ['--node NAME', 'which node of the nodelist this is (default: the one whose address is here)'],
@@ -29,13 +31,14 @@ export const HOLDFASTD_HELP: ProgramHelp = {
       'read FILE instead of /etc/holdfast/corosync.conf or /etc/corosync/corosync.conf',
     ],
     ['--quiet', 'say nothing on the terminal; everything is in /var/log/holdfast/holdfast.log'],
+    ['--check', 'check the configuration, the key, the watchdog and the shared disks, then exit'],
     ['-h, --help', 'this text'],
     ['-v, --version', 'the version'],
   ],
 };
 
 type Invocation =
-  | { readonly kind: 'run'; readonly options: HoldfastdOptions }
+  | { readonly kind: 'run' | 'check'; readonly options: HoldfastdOptions }
   | { readonly kind: 'help' }
   | { readonly kind: 'version' };
 
@@ -50,6 +53,7 @@ export function parseHoldfastdOptions(argv: readonly string[]): Result<Invocatio
         bind: { type: 'string', default: '' },
         config: { type: 'string' },
         quiet: { type: 'boolean' },
+        check: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
         version: { type: 'boolean', short: 'v' },
       },
@@ -65,7 +69,7 @@ export function parseHoldfastdOptions(argv: readonly string[]): Result<Invocatio
   if (values.help === true) return ok({ kind: 'help' });
   if (values.version === true) return ok({ kind: 'version' });
   return ok({
-    kind: 'run',
+    kind: values.check === true ? 'check' : 'run',
     options: {
       root: values.root ?? process.env['HOLDFAST_ROOT'] ?? '/',
       node: values.node,

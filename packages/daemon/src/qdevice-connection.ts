@@ -24,6 +24,8 @@ export class DaemonQdeviceConnection {
   readonly #onInput: (input: QdeviceInput) => void;
   readonly #certificates: QdeviceCertificates;
   #socket: Socket | undefined;
+  /** The addresses of the last connection. */
+  ends: { readonly local?: string | undefined; readonly remote?: string | undefined } = {};
 
   constructor(parts: Parts, onInput: (input: QdeviceInput) => void) {
     this.#onInput = onInput;
@@ -68,7 +70,9 @@ export class DaemonQdeviceConnection {
     if (net?.host === undefined) return;
     const { host, port, forceIpVersion: family } = net;
     const socket = connectTcp({ host, port, family, noDelay: true });
+    this.ends = {};
     socket.once('connect', () => {
+      this.ends = { local: socket.localAddress, remote: socket.remoteAddress };
       this.#tell(socket, { kind: 'connected', connection });
     });
     this.#attend(socket, connection);

@@ -14,6 +14,7 @@ import type { FencerDrill, FencerStepContext } from './state.ts';
 import {
   type FenceDevice,
   supportsFenceStatus,
+  isSbdFenceDevice,
   isWatchdogFenceDevice,
   deviceKnowsTarget,
   fenceDeviceTimeoutMs,
@@ -64,6 +65,7 @@ export function runFencerDrills(turn: FencerStepContext): void {
       action,
       target: drill.target,
       killAt,
+      isDrill: true,
     });
     drill.run = { call, killAt };
   }
@@ -77,14 +79,23 @@ export function onFencerDrillResult(turn: FencerStepContext, ended: DeviceRunEnd
   const device = find(turn, drill);
   const output = redactSecrets(ended.output, device?.parameters ?? {});
   const words = output.trim().split('\n').at(-1) ?? '';
-  const said = words === '' ? '' : ` (${words})`;
   if (ended.failure !== undefined) end(turn, drill, false, ended.failure);
-  else if (ended.code === 0) {
-    const isAsked = device === undefined || supportsFenceStatus(device);
-    end(turn, drill, true, isAsked ? `status: on${said}` : `it answers${said}`);
-  } else if (ended.code === 2) end(turn, drill, true, `status: off${said}`);
-  else end(turn, drill, false, `its status cannot be read: exit code ${ended.code}${said}`);
+  else end(turn, drill, ...verdictOf(device, ended.code, words));
   return true;
+}
+
+function verdictOf(
+  device: FenceDevice | undefined,
+  code: number,
+  words: string,
+): [isGood: boolean, words: string] {
+  // The runner has sent a test message, and reports its result.
+  if (device !== undefined && isSbdFenceDevice(device) && words !== '') return [code === 0, words];
+  const said = words === '' ? '' : ` (${words})`;
+  if (code === 2) return [true, `status: off${said}`];
+  if (code !== 0) return [false, `its status cannot be read: exit code ${code}${said}`];
+  const isAsked = device === undefined || supportsFenceStatus(device);
+  return [true, isAsked ? `status: on${said}` : `it answers${said}`];
 }
 
 export function expireFencerDrills(turn: FencerStepContext): void {

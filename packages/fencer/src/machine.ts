@@ -88,8 +88,8 @@ function take(turn: FencerStepContext, input: FencerInput): void {
 }
 
 function orderOf(input: FencerInput & { kind: 'request' }): FenceOrder {
-  const { target, action, delayMs, device, watchdogMs } = input;
-  return { target, action, delayMs, device, watchdogMs };
+  const { target, action, delayMs, device, watchdogMs, isSbdLast } = input;
+  return { target, action, delayMs, device, watchdogMs, isSbdLast };
 }
 
 export function fencerDeadline(state: FencerState): Instant | undefined {

@@ -104,6 +104,7 @@ export function startDeviceRun(
     readonly action: string;
     readonly target: FenceJob['target'];
     readonly killAt: Instant;
+    readonly isDrill?: true;
   },
 ): CallId {
   const { device, step, action, target, killAt } = what;
@@ -122,6 +123,7 @@ export function startDeviceRun(
       action: device.parameters[`pcmk_${action}_action`] ?? action,
       target,
       ...told,
+      ...(what.isDrill && { isDrill: true }),
       timeoutMs: milliseconds(Math.round(killAt - turn.now)),
     },
   });

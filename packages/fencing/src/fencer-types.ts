@@ -46,6 +46,8 @@ export type FenceOrder = {
    * is not known to have an armed one, and silence proves nothing.
    */
   readonly watchdogMs?: Milliseconds | undefined;
+  /** The target is not known to watch a shared disk, so SBD devices are tried after all others. */
+  readonly isSbdLast?: boolean | undefined;
 };
 
 /** One run of a fence agent: `action` is what goes to stdin, after pcmk_<action>_action. */
@@ -58,7 +60,15 @@ export type FenceAgentRun = {
   readonly plug: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly timeoutMs: Milliseconds;
+  readonly isDrill?: true;
+  /** The shared disks that the target has announced; absent if it has made no announcement. */
+  readonly sbdWatched?: readonly SbdDiskId[];
+  /** An SBD agent must not fence the target, for this reason. */
+  readonly sbdRefusal?: string;
 };
+
+/** `uuid` is null if the disk could not be read, or its header has none. */
+export type SbdDiskId = { readonly path: string; readonly uuid: string | null };
 
 /** Who proved that the target is off. */
 export type ProvenBy = 'device' | 'human' | 'watchdog';

@@ -1,4 +1,5 @@
-export { readFencingConfig } from './configuration.ts';
+export { arbitratorPlacementWarnings } from './arbitrator-placement.ts';
+export { everyFenceDevice, readFencingConfig } from './configuration.ts';
 export { randomFenceDelay } from './delays.ts';
 export {
   isRetryableFencingFailure,
@@ -23,10 +24,12 @@ export type {
   FencerResult,
   FencerProgress,
   ProvenBy,
+  SbdDiskId,
 } from './fencer-types.ts';
 export { fenceHeadStartMs } from './level-wait.ts';
 export {
   supportsFenceStatus,
+  isSbdFenceDevice,
   isWatchdogFenceDevice,
   fenceDeviceLeavesTargetOff,
   fenceDeviceOffCommand,
@@ -49,3 +52,10 @@ export {
 } from './verify.ts';
 export type { FencingRingTimes } from './watchdog.ts';
 export type { FencingSurroundings } from './verify-live-cluster.ts';
+export {
+  checkSbdWatch,
+  type SbdAnnouncement,
+  sbdDeliveryProblem,
+  sbdDevicePaths,
+  type SbdWatchFinding,
+} from './sbd-watch.ts';

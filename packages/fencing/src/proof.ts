@@ -27,7 +27,7 @@ const KNOWN_AGENTS: readonly KnownAgent[] = [
   { name: /^fence_kdump$/, worth: 'exit-code' },
   // The message "reset" is over when the disk's message wait is: the node has read it, or its watchdog
   // has fired. It comes back by itself, and clears the message, so that a later status would say "on".
-  { name: /^fence_sbd$/, worth: 'status', reboot: 'exit-code' },
+  { name: /^(fence_|external\/)sbd$/, worth: 'status', reboot: 'exit-code' },
   { name: /^fence_watchdog$/, worth: 'watchdog' },
 ];
 

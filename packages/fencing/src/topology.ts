@@ -4,7 +4,12 @@ import { delayBounds } from './delays.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import { deviceKnowsTarget } from './hosts.ts';
 import type { FenceDevice, FenceLevel, FenceOrder, FencingConfig } from './fencer-types.ts';
-import { supportsFenceStatus, levelProvesOff, fenceDeviceOffCommand } from './proof.ts';
+import {
+  isSbdFenceDevice,
+  supportsFenceStatus,
+  levelProvesOff,
+  fenceDeviceOffCommand,
+} from './proof.ts';
 
 export type DeviceLevel = readonly FenceDevice[];
 
@@ -17,10 +22,16 @@ const IMPLIED_WATCHDOG: FenceDevice = { id: 'watchdog', agent: 'fence_watchdog',
  */
 export function fencePlanFor(config: FencingConfig, order: FenceOrder): readonly DeviceLevel[] {
   const levels = candidates(config, order);
-  if (order.action !== 'on') return levels.filter(levelProvesOff);
+  if (order.action !== 'on') return inOrderOfTrust(levels.filter(levelProvesOff), order);
   return levels
     .map((level) => level.filter(supportsFenceStatus))
     .filter((level) => level.length > 0);
+}
+
+function inOrderOfTrust(levels: readonly DeviceLevel[], order: FenceOrder): readonly DeviceLevel[] {
+  if (order.isSbdLast !== true) return levels;
+  const onDisk = levels.filter((level) => level.some(isSbdFenceDevice));
+  return [...levels.filter((level) => !onDisk.includes(level)), ...onDisk];
 }
 
 function candidates(config: FencingConfig, order: FenceOrder): readonly DeviceLevel[] {

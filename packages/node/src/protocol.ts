@@ -33,6 +33,7 @@ import type {
 } from '@holdfast/qdevice';
 import type { RingEvent } from '@holdfast/totem';
 import type { TransitionGraph } from '@holdfast/transition';
+import type { SbdAnnouncement } from '@holdfast/fencing';
 
 export type NodeConfig = {
   readonly self: NodeId;
@@ -55,6 +56,8 @@ export type NodeConfig = {
   readonly cores?: number | undefined;
   /** The time of this node's own armed watchdog; undefined: nobody keeps one. */
   readonly watchdogMs?: Milliseconds | undefined;
+  /** The shared disks that this node watches. */
+  readonly sbd?: SbdAnnouncement | undefined;
 };
 
 /** What the disk of this node held when it started. */

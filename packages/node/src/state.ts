@@ -69,6 +69,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
       watchdogMs: config.watchdogMs,
       ringTimes: nodeRingTimes(config),
       cores: config.cores,
+      sbd: config.sbd,
       ...controllerVoting(config.quorum),
     },
     disk,

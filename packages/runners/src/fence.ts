@@ -12,16 +12,15 @@ import {
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
 } from './results.ts';
+import { withDefaultSbdDisks } from './sbd-fence.ts';
 import { hideSecrets, resolveSecrets } from './secrets.ts';
-import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from './work.ts';
+import {
+  ENDED_AGENT_RUN,
+  type AgentRun,
+  type AgentRunnerTools,
+  type FenceAgentRunnerExit,
+} from './work.ts';
 import { type FenceAgentRun, isRetryableFencingFailure, fenceDeviceTries } from '@holdfast/fencing';
-
-/** As fence agents exit: 0 done or on, 2 off, everything else failed. */
-export type FenceAgentRunnerExit = {
-  readonly code: number;
-  readonly output: string;
-  readonly timedOut: boolean;
-};
 
 const DONE = 0;
 const FAILED = 1;
@@ -54,7 +53,7 @@ export function runFenceAgent(
 ): AgentRun {
   const { agent, timeoutMs, device = '' } = asked;
   const resolved = resolveSecrets(tools.root, device, asked.given);
-  const request = { ...asked, given: resolved.parameters };
+  const request = { ...asked, given: withDefaultSbdDisks(tools, agent, resolved.parameters) };
   let timedOut = false;
   let timer: NodeJS.Timeout | undefined;
   const end = (code: number, output: string): void => {

@@ -1,5 +1,5 @@
 export { unitsAtBoot } from './boot-units.ts';
-export type { FenceAgentRunnerExit } from './fence.ts';
+export type { FenceAgentRunnerExit } from './work.ts';
 export { endLeftoverProcesses } from './leftovers.ts';
 export { createRunners, type Runners } from './runners.ts';
 export { writeAgentSecret } from './secrets.ts';

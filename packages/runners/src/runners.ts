@@ -18,12 +18,7 @@ import {
 } from './agent-questions.ts';
 import { AgentReloads } from './agent-reloads.ts';
 import { agentVersion, readAgentMetadata } from './catalogue.ts';
-import {
-  type FenceAgentRunnerExit,
-  fenceAgentRequest,
-  runFenceAgent,
-  runFenceAgentAsResource,
-} from './fence.ts';
+import { fenceAgentRequest, runFenceAgent, runFenceAgentAsResource } from './fence.ts';
 import { runAgentDirectly } from './direct-run.ts';
 import type { AgentRunnerChildOptions } from './child.ts';
 import { agentRunnerEnvironment, readHostEnvironment } from './environment.ts';
@@ -38,6 +33,7 @@ import {
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
 } from './results.ts';
+import { runSbdFenceAgent } from './sbd-fence.ts';
 import { runLsb, runService } from './services.ts';
 import { openAgentStateFolder, openRunnerCoresFolder } from './state-folder.ts';
 import { runSystemd } from './systemd.ts';
@@ -46,8 +42,9 @@ import {
   type AgentRunnerOptions,
   type AgentRun,
   type AgentRunnerTools,
+  type FenceAgentRunnerExit,
 } from './work.ts';
-import type { FenceAgentRun } from '@holdfast/fencing';
+import { type FenceAgentRun, isSbdFenceDevice } from '@holdfast/fencing';
 
 export type RunnersOptions = AgentRunnerOptions & {
   /** Comes once for every `run`, never from inside it; after a kill, when everything is gone. */
@@ -274,11 +271,14 @@ function fenceRecorded(
   mark: string,
   onEnd: (end: FenceAgentRunnerExit) => void,
 ): AgentRun {
-  tools.book.beginRun(mark, run.agent, run.action);
-  return runFenceAgent(tools, fenceAgentRequest(run, mark), (end) => {
-    tools.book.endRun(mark);
-    onEnd(end);
-  });
+  const begin = (onAgentEnd: typeof onEnd): AgentRun => {
+    tools.book.beginRun(mark, run.agent, run.action);
+    return runFenceAgent(tools, fenceAgentRequest(run, mark), (end) => {
+      tools.book.endRun(mark);
+      onAgentEnd(end);
+    });
+  };
+  return isSbdFenceDevice(run) ? runSbdFenceAgent(tools, run, begin, onEnd) : begin(onEnd);
 }
 
 function start(

@@ -1,5 +1,6 @@
 /** What every way of running an agent needs to know, and what it gives back. */
 import type { Note } from '@holdfast/base';
+import type { SbdDiskId } from '@holdfast/fencing';
 import type { AgentRunnerChildOptions } from './child.ts';
 import type { AgentRunLauncher } from './launched-child.ts';
 import type { PluginHost } from './plugin-host.ts';
@@ -17,6 +18,8 @@ export type AgentRunnerOptions = {
   readonly toolFolder?: string | undefined;
   /** Alert programs that are called by their name alone. */
   readonly alertFolder?: string | undefined;
+  /** The shared disks that this node watches. */
+  readonly sbdDisks?: readonly SbdDiskId[];
   readonly log: (note: Note) => void;
   /** Where systemd reads what holds until the next boot; default /run/systemd/system. */
   readonly unitFolder?: string | undefined;
@@ -44,3 +47,10 @@ export type AgentRun = {
 
 /** It ended at once: there is nothing to kill. */
 export const ENDED_AGENT_RUN: AgentRun = { kill: () => undefined };
+
+/** As fence agents exit: 0 done or on, 2 off, everything else failed. */
+export type FenceAgentRunnerExit = {
+  readonly code: number;
+  readonly output: string;
+  readonly timedOut: boolean;
+};

@@ -13,7 +13,7 @@ import {
   resourceId,
 } from '@holdfast/base';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
-import type { FenceAgentRun } from '@holdfast/fencing';
+import type { FenceAgentRun, SbdDiskId } from '@holdfast/fencing';
 import { createRunners, type FenceAgentRunnerExit, type Runners } from '@holdfast/runners';
 
 /** The project's folder, from dist-test. */
@@ -54,6 +54,7 @@ export type Agents = {
   readonly ocfPaths?: readonly string[];
   readonly unitFolder?: string;
   readonly toolFolder?: string;
+  readonly sbdDisks?: readonly SbdDiskId[];
   /** As with `--root .demo/haone`. */
   readonly hasRelativeRoot?: boolean;
   /** Beside the folder with `fence`. */
@@ -81,6 +82,7 @@ export function harness(agents: Agents = {}): Harness {
     plugins: agents.plugins ?? [],
     unitFolder: agents.unitFolder,
     toolFolder: agents.toolFolder,
+    sbdDisks: agents.sbdDisks ?? [],
     log: (note) => notes.push(note),
     onExit: (call, result) => {
       take(ends, call)(result);

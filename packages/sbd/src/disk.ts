@@ -124,6 +124,17 @@ export class SbdDisk {
     }
   }
 
+  /** Fails if the disk was initialized again, or the slot now belongs to another node. */
+  verifySlot({ index, name }: SbdSlot): Promise<Result<void, string>> {
+    return inWords(this.path, async () => {
+      const header = decodeSbdHeader(await this.#read(0));
+      if (!header.ok) return fail(`${this.path}: ${header.fault}`);
+      const isSame = Buffer.from(header.value.uuid).equals(this.header.uuid);
+      if (isSame && decodeSlot(await this.#read(slotSector(index))) === name) return ok(undefined);
+      return fail(`${this.path}: slot ${index} no longer belongs to ${name}`);
+    });
+  }
+
   /** What stands in a mailbox; undefined: a word that nobody knows. */
   read(index: number): Promise<Result<SbdMail | undefined, string>> {
     return inWords(this.path, async () => ok(await this.#mail(index)));

@@ -4,6 +4,8 @@ import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { openSbdDisk, type SbdDisk, type SbdSlot } from './disk.ts';
 import { isSbdFencingMessage, type SbdMail } from './format.ts';
 
+const WRITES_MAX = 2;
+
 export type NodeSbdSlot = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
 /**
@@ -16,13 +18,34 @@ export async function writeSlotMessage(
   mail: SbdMail,
 ): Promise<Result<void, string>> {
   return withMajority(paths, node, async (found) => {
-    const written = await Promise.all(found.map(({ disk, slot }) => disk.write(slot.index, mail)));
-    const lost = written.flatMap((each) => (each.ok ? [] : [each.fault]));
-    if ((found.length - lost.length) * 2 <= paths.length) return fail(lost.join('; '));
-    if (isSbdFencingMessage(mail.word))
-      await sleep(Math.max(...found.map(({ disk }) => disk.header.msgwaitMs)));
-    return ok(undefined);
+    for (let attempt = 0; attempt < WRITES_MAX; attempt += 1) {
+      const writes = await Promise.all(found.map(({ disk, slot }) => disk.write(slot.index, mail)));
+      const lost = writes.flatMap((each) => (each.ok ? [] : [each.fault]));
+      if ((found.length - lost.length) * 2 <= paths.length) return fail(lost.join('; '));
+      if (!isSbdFencingMessage(mail.word)) return ok(undefined);
+      const written = found.filter((_, index) => writes[index]?.ok === true);
+      if (await staysForMsgwait(written)) return ok(undefined);
+    }
+    return fail(
+      `the message for ${node} was overwritten ${WRITES_MAX} times before it was delivered`,
+    );
   });
+}
+
+/**
+ * Returns true after msgwait, or false if the message was overwritten soon after it was written. A slot
+ * has room for one message: a drill may write `test` at the same moment, and the node clears a `test`
+ * that it has just read. Later changes do not count, because a node that was reset clears its slot.
+ */
+async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean> {
+  const msgwaitMs = Math.max(...written.map(({ disk }) => disk.header.msgwaitMs));
+  const checkMs = Math.min(msgwaitMs, ...written.map(({ disk }) => disk.header.watchdogMs));
+  await sleep(checkMs);
+  const [mails] = await Promise.all([
+    Promise.all(written.map(({ disk, slot }) => disk.read(slot.index))),
+    sleep(msgwaitMs - checkMs),
+  ]);
+  return mails.every((mail) => !mail.ok || isSbdFencingMessage(mail.value?.word ?? 'clear'));
 }
 
 /** What stands in the node's slots, on most of the disks. */
@@ -33,7 +56,7 @@ export async function readNodeSlots(
   return withMajority(paths, node, (found) => Promise.resolve(ok(found)));
 }
 
-async function withMajority<Value>(
+export async function withMajority<Value>(
   paths: readonly string[],
   node: string,
   work: (found: readonly NodeSbdSlot[]) => Promise<Result<Value, string>>,

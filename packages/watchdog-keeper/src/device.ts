@@ -77,7 +77,8 @@ export function endMachineBySysrq(how: WatchdogGuardEnding): void {
   writeFileSync('/proc/sysrq-trigger', SYSRQ[how]);
 }
 
-function notAWatchdog(path: string): string | undefined {
+/** Returns why the path is not a watchdog device, without opening it, or undefined if it is one. */
+export function notAWatchdog(path: string): string | undefined {
   let found;
   try {
     found = statSync(path);

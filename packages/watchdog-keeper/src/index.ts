@@ -1,1 +1,3 @@
 export { type Keeper, startKeeper } from './start.ts';
+export { notAWatchdog } from './device.ts';
+export { inspectWatchdogKeeperSlots } from './sbd-slots.ts';

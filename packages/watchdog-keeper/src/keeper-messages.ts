@@ -28,6 +28,8 @@ export type ArmedWatchdog = {
   readonly timeoutMs: number;
   /** After it a message on the disks counts as delivered; null: there are no disks. */
   readonly msgwaitMs: number | null;
+  /** The disks that are watched, with the UUID in their header if it could be read. */
+  readonly disks: readonly { readonly path: string; readonly uuid: string | null }[];
 };
 
 export type FromKeeper =

@@ -21,7 +21,12 @@ import {
   type WatchdogGuardState,
   stepWatchdogGuard,
 } from '@holdfast/watchdog';
-import { type FromKeeper, type KeeperOptions, type ToKeeper } from './keeper-messages.ts';
+import {
+  type ArmedWatchdog,
+  type FromKeeper,
+  type KeeperOptions,
+  type ToKeeper,
+} from './keeper-messages.ts';
 import { type WatchdogDevice, openWatchdog } from './device.ts';
 import { type WatchdogKeeperSlots, claimWatchdogKeeperSlots } from './sbd-slots.ts';
 import { openWatchdogStandIn } from './stand-in.ts';
@@ -80,10 +85,15 @@ async function begin(options: KeeperOptions): Promise<void> {
   const state = newWatchdogGuard(timeoutMs, settings.disks.length, now);
   post = { options, device, disks: disks?.value, state };
   const { name, isStandIn } = device;
-  const msgwaitMs = disks?.value.header.msgwaitMs ?? null;
-  say({ kind: 'armed', name, isStandIn, timeoutMs, msgwaitMs });
+  say({ kind: 'armed', name, isStandIn, timeoutMs, ...describeDisks(post.disks) });
   if (disks !== undefined) watchDisks(disks.value);
   setTimer(post);
+}
+
+function describeDisks(
+  slots: WatchdogKeeperSlots | undefined,
+): Pick<ArmedWatchdog, 'msgwaitMs' | 'disks'> {
+  return { msgwaitMs: slots?.header.msgwaitMs ?? null, disks: slots?.disks ?? [] };
 }
 
 function openDevice(

@@ -7,15 +7,22 @@ import {
   milliseconds,
   ok,
   type Result,
+  sameNodeName,
 } from '@holdfast/base';
 import {
   isSbdFencingMessage,
   openSbdDisk,
   type SbdDisk,
   type SbdHeader,
+  sbdHeaderUuid,
   type SbdSlot,
 } from '@holdfast/sbd';
-import { type WatchdogSettings, impossibleTimes, type WatchdogSlotState } from '@holdfast/watchdog';
+import {
+  type WatchdogSettings,
+  impossibleTimes,
+  sbdDisksToWrite,
+  type WatchdogSlotState,
+} from '@holdfast/watchdog';
 
 /** A disk that has not answered for so long counts as unreadable. */
 const READ_MS_MAX = milliseconds(3000);
@@ -24,6 +31,8 @@ type Place = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
 type Seat = {
   readonly path: string;
+  /** As announced to the other members; null if the disk could not be read at startup. */
+  readonly uuid: string | null;
   place: Place | undefined;
   /** A disk that hangs is not asked again before it has answered. */
   isReading: boolean;
@@ -31,6 +40,7 @@ type Seat = {
 
 export type WatchdogKeeperSlots = {
   readonly header: SbdHeader;
+  readonly disks: readonly Pick<Seat, 'path' | 'uuid'>[];
   /** Reads all disks once; `onReading` is called for each as it answers or fails to. */
   readonly readRound: (onReading: (disk: number, reading: WatchdogSlotState) => void) => void;
   readonly clear: (disk: number) => void;
@@ -41,29 +51,22 @@ export type WatchdogKeeperSlots = {
  * fenced waits until those who did it have seen its message in its place, and then clears it.
  */
 export async function claimWatchdogKeeperSlots(
-  { disks, startsOnlyClean }: WatchdogSettings,
+  settings: WatchdogSettings,
   node: string,
   say: (sentence: string) => void,
 ): Promise<Result<WatchdogKeeperSlots, string>> {
+  const { disks } = settings;
   const taken = await Promise.all(disks.map((path) => takeSlot(path, node)));
   const lost = taken.flatMap((each) => (each.ok ? [] : [each.fault]));
   const places = taken.flatMap((each) => (each.ok ? [each.value] : []));
+  const killers = fencingMessages(places.map(({ slot }) => slot));
+  const usable = places.map(({ disk }) => disk);
+  const trouble = startTrouble(settings, node, { usable, lost, killers });
   const [first] = places;
-  if (first === undefined || places.length * 2 <= disks.length)
-    return fail(`too few of this node's SBD disks can be used: ${lost.join('; ')}`);
+  if (trouble !== undefined || first === undefined) return fail(trouble ?? lost.join('; '));
   for (const sentence of lost) say(sentence);
   const { header } = first.disk;
-  const trouble = timesTrouble(places);
-  if (trouble !== undefined) return fail(trouble);
-  const killers = places.flatMap(({ slot }) => {
-    const { word = 'clear', from = '' } = slot.mail ?? {};
-    return isSbdFencingMessage(word) ? [`${word} from ${from}`] : [];
-  });
   if (killers.length > 0) {
-    if (startsOnlyClean)
-      return fail(
-        `this node was fenced (${killers[0] ?? ''}) and SBD_STARTMODE is clean: see why, then holdfast sbd message ${node} clear`,
-      );
     const wait = formatDuration(header.msgwaitMs);
     say(`this node was fenced (${killers[0] ?? ''}): it waits ${wait} until that has been seen`);
     await untilSeen(first, header.msgwaitMs);
@@ -71,10 +74,53 @@ export async function claimWatchdogKeeperSlots(
   for (const { disk, slot } of places) await disk.write(slot.index, { word: 'clear', from: node });
   const seats = taken.map((each, index): Seat => ({
     path: disks[index] ?? '',
+    uuid: each.ok ? sbdHeaderUuid(each.value.disk.header) : null,
     place: each.ok ? each.value : undefined,
     isReading: false,
   }));
   return ok(watchOf(header, seats, node));
+}
+
+/** Makes the checks of `claimWatchdogKeeperSlots` without writing to a disk. */
+export async function inspectWatchdogKeeperSlots(
+  settings: WatchdogSettings,
+  node: string,
+): Promise<Result<{ readonly header: SbdHeader; readonly lost: readonly string[] }, string>> {
+  const opened = await Promise.all(settings.disks.map(openSbdDisk));
+  const usable = opened.flatMap((each) => (each.ok ? [each.value] : []));
+  const lost = opened.flatMap((each) => (each.ok ? [] : [each.fault]));
+  const listed = await Promise.all(usable.map((disk) => disk.slots()));
+  await Promise.all(usable.map((disk) => disk.close()));
+  const slots = listed.flatMap((each) => (each.ok ? each.value : []));
+  const killers = fencingMessages(slots.filter(({ name }) => sameNodeName(name, node)));
+  const trouble = startTrouble(settings, node, { usable, lost, killers });
+  const [first] = usable;
+  if (trouble !== undefined || first === undefined) return fail(trouble ?? lost.join('; '));
+  return ok({ header: first.header, lost });
+}
+
+function fencingMessages(slots: readonly SbdSlot[]): readonly string[] {
+  return slots.flatMap(({ mail }) =>
+    mail !== undefined && isSbdFencingMessage(mail.word) ? [`${mail.word} from ${mail.from}`] : [],
+  );
+}
+
+type FoundDisks = {
+  readonly usable: readonly SbdDisk[];
+  readonly lost: readonly string[];
+  readonly killers: readonly string[];
+};
+
+/** A node starts only if it could be fenced: that takes one disk of one, both of two, or two of three. */
+function startTrouble(
+  { disks, startsOnlyClean }: WatchdogSettings,
+  node: string,
+  { usable, lost, killers: [killer] }: FoundDisks,
+): string | undefined {
+  if (usable.length < sbdDisksToWrite(disks.length))
+    return `too few of this node's SBD disks can be used: ${lost.join('; ')}`;
+  if (killer === undefined || !startsOnlyClean) return timesTrouble(usable);
+  return `this node was fenced (${killer}) and SBD_STARTMODE is clean: see why, then holdfast sbd message ${node} clear`;
 }
 
 /** The node that fenced this one clears its slot once it has the proof, or takes it as fenced after msgwait. */
@@ -86,17 +132,25 @@ async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promis
   }
 }
 
-async function takeSlot(path: string, node: string): Promise<Result<Place, string>> {
+/** `uuid`: the other members rely on this disk being watched, so no other disk can take its place. */
+async function takeSlot(
+  path: string,
+  node: string,
+  uuid: string | null = null,
+): Promise<Result<Place, string>> {
   const disk = await openSbdDisk(path);
   if (!disk.ok) return disk;
+  if (uuid !== null && sbdHeaderUuid(disk.value.header) !== uuid) {
+    await disk.value.close();
+    return fail(`${path} was replaced or initialized again; restart Holdfast on this node`);
+  }
   const slot = await disk.value.allocate(node);
   if (slot.ok) return ok({ disk: disk.value, slot: slot.value });
   await disk.value.close();
   return slot;
 }
 
-function timesTrouble(places: readonly Place[]): string | undefined {
-  const [first, ...others] = places.map(({ disk }) => disk);
+function timesTrouble([first, ...others]: readonly SbdDisk[]): string | undefined {
   if (first === undefined) return undefined;
   const { watchdogMs, msgwaitMs } = first.header;
   const [impossible] = impossibleTimes({ watchdogMs, msgwaitMs });
@@ -113,6 +167,7 @@ function timesTrouble(places: readonly Place[]): string | undefined {
 function watchOf(header: SbdHeader, seats: readonly Seat[], node: string): WatchdogKeeperSlots {
   return {
     header,
+    disks: seats.map(({ path, uuid }) => ({ path, uuid })),
     readRound: (onReading) => {
       for (const [index, seat] of seats.entries()) {
         if (seat.isReading) {
@@ -127,9 +182,16 @@ function watchOf(header: SbdHeader, seats: readonly Seat[], node: string): Watch
     },
     clear: (index) => {
       const place = seats[index]?.place;
-      void place?.disk.write(place.slot.index, { word: 'clear', from: node });
+      if (place !== undefined) void clearConsumed(place, node);
     },
   };
+}
+
+/** Reads the slot again first: a fencing message may have replaced the one that was consumed. */
+async function clearConsumed({ disk, slot }: Place, node: string): Promise<void> {
+  const mail = await disk.read(slot.index);
+  if (!mail.ok || isSbdFencingMessage(mail.value?.word ?? 'clear')) return;
+  await disk.write(slot.index, { word: 'clear', from: node });
 }
 
 /** One reading, in `limitMs` at most; the disk is opened anew after a failure. */
@@ -151,12 +213,13 @@ async function readSeat(
 
 async function readOnce(seat: Seat, node: string): Promise<WatchdogSlotState> {
   if (seat.place === undefined) {
-    const taken = await takeSlot(seat.path, node);
+    const taken = await takeSlot(seat.path, node, seat.uuid);
     if (!taken.ok) return { kind: 'failed', why: taken.fault };
     seat.place = taken.value;
   }
   const { disk, slot } = seat.place;
-  const mail = await disk.read(slot.index);
+  const owned = await disk.verifySlot(slot);
+  const mail = owned.ok ? await disk.read(slot.index) : owned;
   if (mail.ok) return { kind: 'read', word: 'clear', from: '', ...mail.value };
   seat.place = undefined;
   await disk.close().catch(() => undefined);

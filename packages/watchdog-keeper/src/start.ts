@@ -87,8 +87,8 @@ function hear(
 ): void {
   switch (message.kind) {
     case 'armed': {
-      const { name, isStandIn, timeoutMs, msgwaitMs } = message;
-      onFirst(ok({ name, isStandIn, timeoutMs, msgwaitMs }));
+      const { name, isStandIn, timeoutMs, msgwaitMs, disks } = message;
+      onFirst(ok({ name, isStandIn, timeoutMs, msgwaitMs, disks }));
       return;
     }
     case 'refused':

@@ -24,3 +24,4 @@ export {
   leastWatchdogWaitMs,
   WATCHDOG_FACTOR,
 } from './times.ts';
+export { sbdDisksToRead, sbdDisksToWrite } from './disk-counts.ts';

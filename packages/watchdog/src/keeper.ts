@@ -1,6 +1,6 @@
 /**
  * When the watchdog is fed. Every feed stands on a proof of its own: a fresh lease of the daemon, and
- * where there are disks, a fresh reading of this node's slot on most of them, unless the cluster
+ * where there are disks, a fresh reading of this node's slot on enough of them, unless the cluster
  * vouches for it. Nothing feeds by the clock, so that silence of anything ends in a reset; but for the
  * time in which the daemon is idle: a slow start must not reset the machine again and again.
  */
@@ -13,6 +13,7 @@ import {
   note,
   type Note,
 } from '@holdfast/base';
+import { sbdDisksToRead } from './disk-counts.ts';
 import type { Lease } from './lease.ts';
 
 /** What a peer may write into a node's slot. */
@@ -179,9 +180,9 @@ function onSlot(
   }
   if (round < state.round) return effects;
   state.seen.add(disk);
-  // Only the reading that completes a majority feeds: the rest of the round proves nothing new.
-  const isMajority = state.seen.size === Math.floor(state.diskCount / 2) + 1;
-  if (isMajority && isFresh(state, now)) effects.push(...feed(state, now));
+  // Only the reading that reaches the required count feeds: the rest of the round proves nothing new.
+  const isEnough = state.seen.size === sbdDisksToRead(state.diskCount);
+  if (isEnough && isFresh(state, now)) effects.push(...feed(state, now));
   return effects;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The file that says which watchdog guards a node, and which disks: `KEY=value` lines with the names
- * that SBD's own file has, so that a copy of that file is understood.
+ * The file that names a node's watchdog and shared disks. It has the syntax and the keys of SBD's own
+ * file. Every setting takes effect, is refused, or produces a warning.
  */
 import {
   fail,
@@ -10,16 +10,20 @@ import {
   ok,
   type Result,
 } from '@holdfast/base';
+import { readSbdOptions } from './sbd-options.ts';
+import { readShellAssignments, type ShellAssignment } from './shell-assignments.ts';
 
 export type WatchdogSettings = {
   /** A device's path, or the stand-in that ends processes instead of machines. */
   readonly device:
     { readonly kind: 'device'; readonly path: string } | { readonly kind: 'stand-in' };
   readonly timeoutMs: Milliseconds;
-  /** None, one or three shared disks. */
+  /** Up to three shared disks. */
   readonly disks: readonly string[];
-  /** A node that was fenced stays down until somebody clears its slot. */
+  /** A node that was fenced stays down until its slot is cleared. */
   readonly startsOnlyClean: boolean;
+  /** One message, with file and line, for each setting that has no effect. */
+  readonly warnings: readonly string[];
 };
 
 const DEFAULTS: WatchdogSettings = {
@@ -27,84 +31,159 @@ const DEFAULTS: WatchdogSettings = {
   timeoutMs: milliseconds(5000),
   disks: [],
   startsOnlyClean: false,
+  warnings: [],
 };
 
-/** What stands in `SBD_WATCHDOG_DEV` instead of a path. */
+/** The value of `SBD_WATCHDOG_DEV` that selects the test watchdog. */
 const STAND_IN = 'stand-in';
 
-/** Below it an ordinary pause of a program would reset the machine; above it nobody waits so long. */
+/** With less, an ordinary pause of a program would reset the machine. */
 const TIMEOUT_S_MIN = 2;
 const TIMEOUT_S_MAX = 600;
+const DISKS_MAX = 3;
 
-type Reader = (settings: WatchdogSettings, value: string) => WatchdogSettings | string;
+/** Returns the changed settings, or what was expected instead of the value. */
+type Reader = (value: string) => Partial<WatchdogSettings> | string;
 
-const READERS: Readonly<Record<string, Reader>> = {
-  SBD_WATCHDOG_DEV: (settings, value) => {
-    if (value === STAND_IN) return { ...settings, device: { kind: 'stand-in' } };
-    return value.startsWith('/')
-      ? { ...settings, device: { kind: 'device', path: value } }
-      : `expected the path of a watchdog, as /dev/watchdog, or ${STAND_IN} for tests`;
-  },
-  SBD_WATCHDOG_TIMEOUT: (settings, value) => {
-    const seconds = /^\d{1,5}$/.test(value) ? Number(value) : 0;
-    return seconds >= TIMEOUT_S_MIN && seconds <= TIMEOUT_S_MAX
-      ? { ...settings, timeoutMs: milliseconds(seconds * 1000) }
-      : `expected whole seconds from ${TIMEOUT_S_MIN} to ${TIMEOUT_S_MAX}`;
-  },
-  SBD_DEVICE: (settings, value) => {
-    const disks = splitWatchdogDisks(value);
-    return disks.length === 2 || disks.length > 3 || new Set(disks).size < disks.length
-      ? 'expected one disk or three different ones, with semicolons between them: of two, none would be a majority'
-      : { ...settings, disks };
-  },
-  SBD_STARTMODE: (settings, value) =>
-    value === 'always' || value === 'clean'
-      ? { ...settings, startsOnlyClean: value === 'clean' }
-      : 'expected always or clean',
-};
-
-/** Keys of SBD's file that mean nothing here: Holdfast always looks after the cluster's state itself. */
-const IGNORED: ReadonlySet<string> = new Set([
-  'SBD_PACEMAKER',
-  'SBD_DELAY_START',
-  'SBD_TIMEOUT_ACTION',
-  'SBD_MOVE_TO_ROOT_CGROUP',
-  'SBD_SYNC_RESOURCE_STARTUP',
-  'SBD_OPTS',
+const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
+  ['SBD_WATCHDOG_DEV', readDevice],
+  ['SBD_WATCHDOG_TIMEOUT', readTimeout],
+  ['SBD_DEVICE', (value) => readDisks(splitWatchdogDisks(value))],
+  ['SBD_STARTMODE', readStartMode],
 ]);
 
-/** `a;b;c` as SBD writes lists of disks. */
+const YES = /^(yes|y|true|on|1)$/i;
+const NO = /^(no|n|false|off|0)$/i;
+
+/** Behavior that cannot be configured: the values that describe it, and the reason for a warning. */
+const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
+  ['SBD_WATCHDOG', [YES, 'the watchdog is always used']],
+  ['SBD_PACEMAKER', [YES, "the cluster's state is always taken into account"]],
+  ['SBD_SYNC_RESOURCE_STARTUP', [YES, 'resources never start before the watchdog is armed']],
+  ['SBD_DELAY_START', [NO, 'a node waits only if it was fenced, and for msgwait at most']],
+  [
+    'SBD_TIMEOUT_ACTION',
+    [/^(,?((no)?flush|reboot))+$/, 'on a timeout the watchdog resets the machine'],
+  ],
+  [
+    'SBD_MOVE_TO_ROOT_CGROUP',
+    [/^(auto|no|n|false|off|0)$/i, "the keeper stays in the daemon's control group"],
+  ],
+]);
+
+const OPTIONS_KEY = 'SBD_OPTS';
+const KEYS = [...READERS.keys(), ...FIXED.keys(), OPTIONS_KEY];
+
+/** Splits a list of disks such as `a;b;c`. */
 export function splitWatchdogDisks(text: string): readonly string[] {
-  return text
-    .split(/[;,\s]+/)
-    .map((each) => each.trim())
-    .filter((each) => each !== '');
+  return text.split(/[;,\s]+/).filter((each) => each !== '');
 }
 
-/** The settings in `text`; or a sentence with file, line, value and way out. */
+/** Returns the settings, or a message with file, line, value and fix. */
 export function readWatchdogSettings(text: string, file: string): Result<WatchdogSettings, string> {
+  const read = readShellAssignments(text);
+  if (!read.ok) return fail(`${file}:${read.fault.line}: ${read.fault.message}`);
+  const { assignments, referenced } = read.value;
+  const last = new Map(assignments.map((each) => [each.name, each]));
   let settings = DEFAULTS;
-  for (const [index, line] of text.split('\n').entries()) {
-    const words = line.trim();
-    if (words === '' || words.startsWith('#')) continue;
-    const read = readLine(settings, words);
-    if (typeof read === 'string') return fail(`${file}:${index + 1}: ${read}`);
-    settings = read;
+  for (const each of assignments) {
+    const place = `${file}:${each.line}`;
+    if (!KEYS.includes(each.name) && referenced.has(each.name)) continue;
+    const final = last.get(each.name) ?? each;
+    const next = final === each ? applySetting(each, place) : ok(overridden(each, final, place));
+    if (!next.ok) return fail(`${place}: ${next.fault}`);
+    settings = merge(settings, referenced.has(each.name) && final !== each ? {} : next.value);
   }
-  return ok(settings);
+  const options = last.get(OPTIONS_KEY);
+  if (options !== undefined) settings = applyOptions(settings, options, `${file}:${options.line}`);
+  return ok(merge(settings, { warnings: startModeWarnings(settings, file) }));
 }
 
-function readLine(settings: WatchdogSettings, line: string): WatchdogSettings | string {
-  const found = /^(?:export\s+)?(\w+)\s*=\s*(.*)$/.exec(line);
-  if (found === null) return `"${line}" is no setting; expected KEY=value`;
-  const [, key = '', quoted = ''] = found;
-  const value = quoted.replace(/^(["'])(.*)\1$/, '$2').trim();
-  if (IGNORED.has(key)) return settings;
-  const reader = READERS[key];
-  if (reader === undefined) {
-    const near = nearestWord(key, Object.keys(READERS));
-    return `there is no setting ${key}${near === undefined ? '' : `; did you mean ${near}?`}`;
+function startModeWarnings({ startsOnlyClean, disks }: WatchdogSettings, file: string): string[] {
+  if (!startsOnlyClean || disks.length > 0) return [];
+  return [`${file}: SBD_STARTMODE=clean has no effect without SBD_DEVICE`];
+}
+
+function merge(settings: WatchdogSettings, change: Partial<WatchdogSettings>): WatchdogSettings {
+  return { ...settings, ...change, warnings: [...settings.warnings, ...(change.warnings ?? [])] };
+}
+
+function overridden(
+  { name, value }: ShellAssignment,
+  final: ShellAssignment,
+  place: string,
+): Partial<WatchdogSettings> {
+  if (value === '' || value === final.value) return {};
+  return { warnings: [`${place}: ${name}=${value} is ignored: line ${final.line} sets it again`] };
+}
+
+/** An empty value leaves the default. */
+function applySetting(
+  { name, value }: Pick<ShellAssignment, 'name' | 'value'>,
+  place: string,
+): Result<Partial<WatchdogSettings>, string> {
+  if (!KEYS.includes(name)) {
+    const near = nearestWord(name, KEYS);
+    return fail(
+      `there is no setting ${name}${near === undefined ? '' : `; did you mean ${near}?`}`,
+    );
   }
-  const next = reader(settings, value);
-  return typeof next === 'string' ? `${key}=${value}: ${next}` : next;
+  if (value === '') return ok({});
+  const fixed = FIXED.get(name);
+  if (fixed !== undefined && !fixed[0].test(value))
+    return ok({ warnings: [`${place}: ${name}=${value} is ignored: ${fixed[1]}`] });
+  const change = READERS.get(name)?.(value) ?? {};
+  return typeof change === 'string' ? fail(`${name}=${value}: ${change}`) : ok(change);
+}
+
+/** An option that cannot be used is a warning, because earlier releases started with any SBD_OPTS. */
+function applyOptions(
+  before: WatchdogSettings,
+  { value }: ShellAssignment,
+  line: string,
+): WatchdogSettings {
+  const options = readSbdOptions(value);
+  const place = `${line}: ${OPTIONS_KEY}`;
+  const disks = [...new Set([...before.disks, ...options.disks])].join(';');
+  const given = [...options.settings, { name: 'SBD_DEVICE', value: disks }];
+  let settings = before;
+  for (const each of given) {
+    const change = applySetting(each, place);
+    const unusable = change.ok ? [] : [`${place}: ${change.fault}; the option is ignored`];
+    settings = merge(settings, change.ok ? change.value : { warnings: unusable });
+  }
+  if (options.ignored.length === 0) return settings;
+  const warning = `${place}: these options have no effect in Holdfast: ${options.ignored.join(' ')}`;
+  return merge(settings, { warnings: [warning] });
+}
+
+function readDevice(value: string): ReturnType<Reader> {
+  if (value === STAND_IN) return { device: { kind: 'stand-in' } };
+  if (value === '/dev/null')
+    return 'SBD is not safe without a watchdog; name one, such as /dev/watchdog (modprobe softdog)';
+  return /^\/\S*$/.test(value)
+    ? { device: { kind: 'device', path: value } }
+    : `expected the path of a watchdog, as /dev/watchdog, or ${STAND_IN} for tests`;
+}
+
+function readTimeout(value: string): ReturnType<Reader> {
+  const seconds = /^\d{1,5}$/.test(value) ? Number(value) : 0;
+  return seconds >= TIMEOUT_S_MIN && seconds <= TIMEOUT_S_MAX
+    ? { timeoutMs: milliseconds(seconds * 1000) }
+    : `expected whole seconds from ${TIMEOUT_S_MIN} to ${TIMEOUT_S_MAX}`;
+}
+
+function readDisks(disks: readonly string[]): ReturnType<Reader> {
+  const relative = disks.find((path) => !path.startsWith('/'));
+  if (relative !== undefined)
+    return `"${relative}" is not an absolute path; expected disks such as /dev/disk/by-id/a, separated by semicolons`;
+  return disks.length > DISKS_MAX || new Set(disks).size < disks.length
+    ? 'expected one, two or three different disks, separated by semicolons'
+    : { disks };
+}
+
+function readStartMode(value: string): ReturnType<Reader> {
+  return value === 'always' || value === 'clean'
+    ? { startsOnlyClean: value === 'clean' }
+    : 'expected always or clean';
 }

@@ -149,3 +149,13 @@ void t.test('it tells why before it fires, since nobody can afterwards', (t) => 
   }
   t.end();
 });
+
+void t.test('one of two disks keeps a node alive', (t) => {
+  const state = newWatchdogGuard(TIMEOUT, 2, instant(0));
+  give(state, 'lost', 100);
+  t.equal(read(state, [0, 1], 200, 'dead'), '');
+  t.equal(read(state, [1, 1], 200), 'feed');
+  t.equal(read(state, [1, 2], 300, 'dead'), '');
+  t.equal(read(state, [1, 3], 400, 'reset'), 'reset');
+  t.end();
+});

@@ -23,6 +23,7 @@ SBD_OPTS=
       timeoutMs: 15_000,
       disks: ['/dev/disk/by-id/a', '/dev/disk/by-id/b', '/dev/disk/by-id/c'],
       startsOnlyClean: true,
+      warnings: [],
     },
   });
   t.match(readWatchdogSettings('', 'f'), {
@@ -33,16 +34,13 @@ SBD_OPTS=
 
 void t.test('what cannot be is refused with its line, its value and the way out', (t) => {
   const rows: readonly [string, RegExp][] = [
-    [
-      '\nSBD_DEVICE=/dev/a;/dev/b',
-      /^f:2: SBD_DEVICE=\/dev\/a;\/dev\/b: expected one disk or three/,
-    ],
-    ['SBD_DEVICE=/dev/a;/dev/a;/dev/b', /three different ones/],
+    ['\nSBD_DEVICE=/a;/b;/c;/d', /^f:2: SBD_DEVICE=\/a;\/b;\/c;\/d: expected one, two or three/],
+    ['SBD_DEVICE=/dev/a;/dev/a;/dev/b', /three different disks/],
     ['SBD_WATCHDOG_DEV=watchdog', /expected the path of a watchdog/],
     ['SBD_STARTMODE=never', /expected always or clean/],
     ['SBD_WATCHDOG_TIMEOUT=5s', /expected whole seconds from 2 to 600/],
     ['SBD_DEVISE=/dev/a', /did you mean SBD_DEVICE\?/],
-    ['hello', /"hello" is no setting; expected KEY=value/],
+    ['hello', /"hello" is not a setting; expected KEY=value/],
   ];
   for (const [text, words] of rows) {
     const read = readWatchdogSettings(text, 'f');

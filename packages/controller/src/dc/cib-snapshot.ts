@@ -2,6 +2,7 @@
 import { score } from '@holdfast/base';
 import type { Cib, Configuration, NodeEntry, NvSet, CibStatus } from '@holdfast/cib';
 import { nodesThatMayRun } from '../configuration/known-nodes.ts';
+import { withUnfenceableInStandby } from '../fencing/sbd-announcements.ts';
 import { replicatedCibVersion } from '../store/cib-store.ts';
 import { absentNodeForScheduler } from '../view/left-active.ts';
 import { replicatedCibStatus } from '../view/replica.ts';
@@ -17,7 +18,10 @@ export function cibSnapshot(state: ControllerState): Cib {
         : { ...state.store.root.attributes, 'dc-uuid': String(dc) },
     version: replicatedCibVersion(state.store),
     configuration: withWatchdog(state, withMembers(state)),
-    status: withHeld(state, withAbsent(state, replicatedCibStatus(state.replica))),
+    status: withUnfenceableInStandby(
+      state,
+      withHeld(state, withAbsent(state, replicatedCibStatus(state.replica))),
+    ),
     quorate: state.quorum.quorate,
     dc: dc === undefined ? undefined : nodeNameOf(state, dc),
   };

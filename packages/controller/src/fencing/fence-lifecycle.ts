@@ -28,6 +28,7 @@ import {
   hasOtherMembers,
 } from '../state.ts';
 import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
+import { sbdAnnouncementOf } from './sbd-announcements.ts';
 
 export function onFenceBegin(
   state: ControllerState,
@@ -98,6 +99,7 @@ function requestHere(state: ControllerState, id: string, delayMs = 0): void {
     delayMs: milliseconds(delayMs),
     device: device ?? undefined,
     watchdogMs: watchdogMs === null ? undefined : milliseconds(watchdogMs),
+    isSbdLast: (sbdAnnouncementOf(state, target)?.watched.length ?? 0) === 0,
   });
 }
 

@@ -25,6 +25,7 @@ import type {
   ReplicatedFenceFailures,
   FenceHistoryEntry,
   ReplicatedFenceProof,
+  ReplicatedSbdAnnouncement,
 } from '../commands.ts';
 import {
   isCountedFailure,
@@ -52,6 +53,8 @@ export type ReplicatedState = {
   proofs: readonly ReplicatedFenceProof[];
   /** The timeouts of armed watchdogs in ms, by node. Fencing relies on `WitnessState.watchdogs` instead. */
   watchdogs: Map<NodeName, number>;
+  /** The shared disks that each node watched when it was seen last. */
+  readonly sbd: Map<NodeName, ReplicatedSbdAnnouncement>;
   /** The ring in which the term began, or 0 if unknown. Only rings with older members use it. */
   termRingSeq: number;
 };
@@ -68,6 +71,7 @@ export function newReplicatedState(): ReplicatedState {
     attempts: new Map(),
     proofs: [],
     watchdogs: new Map(),
+    sbd: new Map(),
     termRingSeq: 0,
   };
 }

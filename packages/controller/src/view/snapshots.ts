@@ -8,6 +8,7 @@ import { answerReplacedChanges } from '../configuration/proposals.ts';
 import { handleReplicatedCibEffects } from '../configuration/store-effects.ts';
 import { logControllerEvent } from '../emit-effects.ts';
 import { missingFenceRecords } from '../fencing/fence-history.ts';
+import { mergeSbdAnnouncements } from '../fencing/sbd-announcements.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
 import {
   replicatedCibText,
@@ -30,6 +31,7 @@ export function snapshotOf(state: ControllerState): ReplicaSnapshot {
     attempts: Object.fromEntries(replica.attempts),
     proofs: replica.proofs,
     watchdogs: Object.fromEntries(replica.watchdogs),
+    sbd: Object.fromEntries(replica.sbd),
     termRingSeq: replica.termRingSeq,
   };
 }
@@ -52,6 +54,7 @@ export function installSnapshot(
   replica.fences = snapshot.fences;
   replica.proofs = snapshot.proofs;
   replica.watchdogs = namedMap(snapshot.watchdogs);
+  mergeSbdAnnouncements(replica, snapshot.sbd);
   replica.termRingSeq = snapshot.termRingSeq ?? 0;
   if (differs) installConfiguration(state, from, snapshot);
   replica.attempts = namedMap(snapshot.attempts);

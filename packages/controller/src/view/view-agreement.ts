@@ -21,6 +21,7 @@ import { mirrorAttributes } from '../operations/local-operations.ts';
 import { abandonDcTransition } from '../dc/transition-runner.ts';
 import { takeOverOperations, joinOfferOperations } from '../operations/operations-under-way.ts';
 import { restoreFences, targetsBeingFenced } from '../fencing/fences-across-views.ts';
+import { recordSbdAnnouncements } from '../fencing/sbd-announcements.ts';
 import { recordAbsentNode } from './lost-node.ts';
 import { markMember, markNodeDown, wasFenced } from './replica.ts';
 import { discardProposals } from '../configuration/proposal-batches.ts';
@@ -97,6 +98,7 @@ export function onViewMembership(
     },
     ...(state.local.restored === undefined ? {} : { restored: state.local.restored }),
     running: joinOfferOperations(state, now),
+    ...(state.config.sbd && { sbd: state.config.sbd }),
     ...(state.config.cores === undefined ? {} : { cores: state.config.cores }),
     ...termRingOffer(state),
     ...(hasOlderMembers(state)
@@ -245,6 +247,7 @@ function updateFencingState(state: ControllerState, offers: ReadonlyMap<NodeId, 
     if (watchdogMs === null) replica.watchdogs.delete(name);
     else replica.watchdogs.set(name, watchdogMs);
   }
+  recordSbdAnnouncements(replica, named);
   const { fences, proofs } = local.unsharedFenceRecords;
   if (fences.length + proofs.length > 0)
     multicastClusterCommand(state, { kind: 'fence-news', fences, proofs });

@@ -42,7 +42,6 @@ const SUCCESSORS: Readonly<Record<string, GlueSuccessor>> = {
       ilo_password: 'password',
     },
   },
-  'external/sbd': { agent: 'fence-sbd', renamed: { sbd_device: 'devices' } },
   'external/ssh': { agent: 'fence-ssh', renamed: HOST_LIST },
   'external/vcenter': { agent: 'fence_vmware_soap' },
 };

@@ -1,0 +1,103 @@
+/** The shared disks that each node watches, as announced in its offer, and what follows for its resources. */
+import { type NodeName, nodeName } from '@holdfast/base';
+import { type CibStatus, clusterOption } from '@holdfast/cib';
+import {
+  checkSbdWatch,
+  type FencingConfig,
+  isSbdFenceDevice,
+  readFencingConfig,
+  type SbdAnnouncement,
+  type SbdWatchFinding,
+} from '@holdfast/fencing';
+import type { ReplicatedSbdAnnouncement, ViewOffer } from '../commands.ts';
+import { type ControllerState, nodeNameOf } from '../state.ts';
+import type { ReplicatedState } from '../view/replica.ts';
+
+const NO_DISKS: SbdAnnouncement = { watched: [], named: [] };
+
+/** Older members announce nothing, but they report a watchdog timeout only if they have no disks. */
+export function recordSbdAnnouncements(
+  replica: ReplicatedState,
+  offers: ReadonlyMap<NodeName, ViewOffer>,
+): void {
+  for (const [name, { sbd, watchdogMs, incarnation }] of offers) {
+    const announced = sbd ?? (watchdogMs === null ? undefined : NO_DISKS);
+    if (announced === undefined) replica.sbd.delete(name);
+    else replica.sbd.set(name, { ...announced, incarnation });
+  }
+}
+
+/** Keeps what this member knows of other nodes, because an older member's snapshot has no announcements. */
+export function mergeSbdAnnouncements(
+  replica: ReplicatedState,
+  snapshot: Readonly<Record<string, ReplicatedSbdAnnouncement>> = {},
+): void {
+  for (const [name, announced] of Object.entries(snapshot))
+    if (replica.incarnations.get(nodeName(name)) === announced.incarnation)
+      replica.sbd.set(nodeName(name), announced);
+}
+
+/** Returns the announcement of the node's last known daemon, or undefined if that made none. */
+export function sbdAnnouncementOf(
+  { replica }: ControllerState,
+  name: NodeName,
+): SbdAnnouncement | undefined {
+  const announced = replica.sbd.get(name);
+  const incarnation = replica.incarnations.get(name) ?? announced?.incarnation;
+  return announced?.incarnation === incarnation ? announced : undefined;
+}
+
+/** The status is read often, and the configuration rarely changes. */
+const sbdConfigs = new WeakMap<object, FencingConfig | undefined>();
+
+function configWithSbd({ store: { configuration } }: ControllerState): FencingConfig | undefined {
+  if (!sbdConfigs.has(configuration)) {
+    const config = readFencingConfig(configuration);
+    const isUsed =
+      clusterOption(configuration, 'stonith-enabled') && config.devices.some(isSbdFenceDevice);
+    sbdConfigs.set(configuration, isUsed ? config : undefined);
+  }
+  return sbdConfigs.get(configuration);
+}
+
+/** Returns the nodes, present or absent, that an SBD device is configured for and cannot fence. */
+export function sbdWatchFindings(state: ControllerState): ReadonlyMap<NodeName, SbdWatchFinding> {
+  const findings = new Map<NodeName, SbdWatchFinding>();
+  const config = state.replica.sbd.size === 0 ? undefined : configWithSbd(state);
+  if (config === undefined) return findings;
+  const members = state.replica.seniority.flatMap(
+    (id) => sbdAnnouncementOf(state, nodeNameOf(state, id)) ?? [],
+  );
+  for (const name of state.config.names.values()) {
+    const watched = sbdAnnouncementOf(state, name)?.watched;
+    if (watched === undefined) continue;
+    const hasWatchdog = state.replica.watchdogs.has(name);
+    const finding = checkSbdWatch(config, { name, watched, hasWatchdog }, members);
+    if (finding.problems.length > 0) findings.set(name, finding);
+  }
+  return findings;
+}
+
+/**
+ * Returns true if every member is unfenceable and no operator has asked to fence the target. Such a
+ * partition cannot take anything over, and would only reset a node that still provides the service.
+ */
+export function isSbdFencePointless(state: ControllerState, target: NodeName): boolean {
+  const { fences, seniority } = state.replica;
+  if (fences.some((each) => each.target === target && each.state === 'pending' && each.byHand))
+    return false;
+  const findings = sbdWatchFindings(state);
+  return seniority.every((id) => findings.get(nodeNameOf(state, id))?.isUnfenceable === true);
+}
+
+/** Shows members that cannot be fenced as in standby. Nothing is stored, so no command can undo it. */
+export function withUnfenceableInStandby(state: ControllerState, status: CibStatus): CibStatus {
+  const findings = sbdWatchFindings(state);
+  if (findings.size === 0) return status;
+  const nodes = status.nodes.map((node) =>
+    node.inCluster === true && findings.get(node.name)?.isUnfenceable === true
+      ? { ...node, transientAttributes: { ...node.transientAttributes, standby: 'on' } }
+      : node,
+  );
+  return { ...status, nodes };
+}

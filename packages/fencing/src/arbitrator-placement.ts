@@ -1,0 +1,64 @@
+/** An arbitrator helps only if it survives the failure of any node and does not depend on the cluster. */
+import { type Configuration, everyResource } from '@holdfast/cib';
+
+export type ArbitratorPlacement = {
+  /** As written in corosync.conf. */
+  readonly host: string;
+  /** The addresses that `host` resolves to, as far as they are known. */
+  readonly addresses: readonly string[];
+  /** Each node with every address that is known to be its own. */
+  readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
+};
+
+const FIX = 'run it on a third host that does not depend on this cluster';
+
+/** Returns a warning for each way in which the arbitrator would fail together with a node. */
+export function arbitratorPlacementWarnings(
+  { host, addresses, nodes }: ArbitratorPlacement,
+  configuration?: Configuration,
+): readonly string[] {
+  const own = new Set([host, ...addresses].map((each) => each.toLowerCase()));
+  const isOwn = (name: string): boolean => own.has(name.toLowerCase());
+  const node = nodes.find((each) => isOwn(each.name) || each.addresses.some(isOwn));
+  const resource = configuration && resourceOfArbitrator(configuration, host, isOwn);
+  if (resource !== undefined)
+    return [
+      `the arbitrator ${host} depends on the resource ${resource}, which stops when the arbitrator is needed; ${FIX}`,
+    ];
+  if (node !== undefined)
+    return [
+      `the arbitrator ${host} runs on the node ${node.name}: if that node fails, its vote is lost too and the others lose quorum; ${FIX}`,
+    ];
+  // Nodes on loopback addresses share one machine for a test.
+  const isTest = nodes.every((each) => isLoopback(each.addresses[0] ?? ''));
+  return !isTest && [...own].some(isLoopback)
+    ? [
+        `the arbitrator ${host} is a loopback address: each node asks its own, and both halves of a split can get a vote; ${FIX}`,
+      ]
+    : [];
+}
+
+function isLoopback(address: string): boolean {
+  return /^(127\.|::1$|::ffff:127\.|localhost$)/.test(address);
+}
+
+/** Finds a floating address, a service or a virtual machine that is the arbitrator. */
+function resourceOfArbitrator(
+  { resources }: Configuration,
+  host: string,
+  isOwn: (address: string) => boolean,
+): string | undefined {
+  const [shortName] = host.toLowerCase().split('.');
+  return [...everyResource(resources)].find((each) => {
+    if (each.kind !== 'primitive' || each.agent.class === 'stonith') return false;
+    const { id, agent, instance } = each;
+    if (/^(VirtualDomain|Xen)$/.test(agent.type)) return id.toLowerCase() === shortName;
+    if (!/^(IPaddr2?|IPv6addr|address)$/.test(agent.type)) return false;
+    return instance.some(({ pairs }) =>
+      pairs.some(
+        ({ name, value }) =>
+          /^(ip|ipv6addr|address)$/.test(name) && isOwn(value.split('/')[0] ?? ''),
+      ),
+    );
+  })?.id;
+}

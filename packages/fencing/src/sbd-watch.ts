@@ -1,0 +1,121 @@
+/**
+ * Decides whether a message on shared disks reaches a node.
+ *
+ * An SBD agent reports success when msgwait has passed, whether or not anything reads the slot. That is
+ * proof only if the target cannot keep its watchdog fed without seeing the message. So every member
+ * announces the disks it watches, and a device is used only if each set of disks that keeps the target
+ * alive contains one that the agent has written. Disks are identified by the UUID in their header,
+ * because the same path can lead to different disks on two hosts, and different paths to the same disk.
+ */
+import { type NodeName, sameNodeName } from '@holdfast/base';
+import { sbdDisksToRead, sbdDisksToWrite, splitWatchdogDisks } from '@holdfast/watchdog';
+import { fenceDeviceParametersFor } from './device.ts';
+import type { FenceDevice, FencingConfig, SbdDiskId } from './fencer-types.ts';
+import { isSbdFenceDevice, isWatchdogFenceDevice } from './proof.ts';
+import { fencePlanFor } from './topology.ts';
+
+/** The shared disks as one node found them when its daemon started. */
+export type SbdAnnouncement = {
+  readonly watched: readonly SbdDiskId[];
+  /** Other paths that its fence devices named. */
+  readonly named: readonly SbdDiskId[];
+};
+
+/** Returns the disks that the parameters name; an empty list stands for the executing node's own. */
+export function sbdDevicePaths(parameters: Readonly<Record<string, string>>): readonly string[] {
+  const { devices, device, sbd_device: legacy } = parameters;
+  return splitWatchdogDisks(devices ?? device ?? legacy ?? '');
+}
+
+export type SbdDelivery = {
+  readonly target: NodeName;
+  /** The name of the slot that the agent writes. */
+  readonly plug: string;
+  readonly written: readonly SbdDiskId[];
+  readonly watched: readonly SbdDiskId[];
+};
+
+/** Returns why the target could miss the message, with the fix, or undefined if it cannot. */
+export function sbdDeliveryProblem(delivery: SbdDelivery): string | undefined {
+  const { target, plug, written, watched } = delivery;
+  const fix = `set SBD_DEVICE in /etc/holdfast/sbd on ${target} to the disks of the fence device, then restart Holdfast there`;
+  if (watched.length === 0) return `${target} watches no shared disk; ${fix}`;
+  if (!plug.split(',').some((slot) => sameNodeName(slot.trim(), target)))
+    return `${target} watches the slot with its own name, but the device writes to the slot ${plug}; remove plug, port or pcmk_host_map from the device`;
+  const unwritten = [...watched];
+  for (const disk of written) {
+    const index = unwritten.findIndex((each) => isSameDisk(each, disk));
+    if (index >= 0) unwritten.splice(index, 1);
+  }
+  const foreign = written.length - (watched.length - unwritten.length);
+  const reached = Math.max(0, sbdDisksToWrite(written.length) - foreign);
+  if (watched.length - reached < sbdDisksToRead(watched.length)) return undefined;
+  return `${target} watches ${listOf(watched)}, but the device writes to ${listOf(written)}; ${fix}`;
+}
+
+function isSameDisk(one: SbdDiskId, other: SbdDiskId): boolean {
+  return one.uuid === null || other.uuid === null
+    ? one.path === other.path
+    : one.uuid === other.uuid;
+}
+
+function listOf(disks: readonly SbdDiskId[]): string {
+  return disks
+    .map(({ path, uuid }) => (uuid === null ? path : `${path} (UUID ${uuid.slice(0, 8)})`))
+    .join(', ');
+}
+
+export type SbdWatchFinding = {
+  /** One message for each SBD device that cannot fence the node. */
+  readonly problems: readonly string[];
+  /** No fencing path is left, so the node must not run resources. */
+  readonly isUnfenceable: boolean;
+};
+
+type SbdTarget = {
+  readonly name: NodeName;
+  readonly watched: readonly SbdDiskId[];
+  /** Its watchdog resets it when it loses quorum. */
+  readonly hasWatchdog: boolean;
+};
+
+/**
+ * Checks a node's SBD devices without reading a disk. A path means what it does on the first of
+ * `members` that knows it, so a node that joins with a wrong disk does not discredit the others. A path
+ * that no member knows is not judged here; it is when the device is used.
+ */
+export function checkSbdWatch(
+  config: FencingConfig,
+  target: SbdTarget,
+  members: readonly SbdAnnouncement[],
+): SbdWatchFinding {
+  const levels = fencePlanFor(config, { target: target.name, action: 'off' });
+  const problems = new Map<FenceDevice, string>();
+  for (const device of levels.flat().filter(isSbdFenceDevice)) {
+    const problem = deviceProblem(device, target, members);
+    if (problem !== undefined)
+      problems.set(device, `${device.id} cannot fence ${target.name}: ${problem}`);
+  }
+  const isUseless = (device: FenceDevice): boolean =>
+    problems.has(device) || (isWatchdogFenceDevice(device) && !target.hasWatchdog);
+  return {
+    problems: [...problems.values()],
+    isUnfenceable: problems.size > 0 && levels.every((level) => level.some(isUseless)),
+  };
+}
+
+function deviceProblem(
+  device: FenceDevice,
+  { name: target, watched }: SbdTarget,
+  members: readonly SbdAnnouncement[],
+): string | undefined {
+  const known = members.flatMap((each) => [...each.watched, ...each.named]);
+  const resolve = (path: string): SbdDiskId | undefined =>
+    known.find((disk) => disk.path === path && disk.uuid !== null);
+  const paths = sbdDevicePaths(device.parameters);
+  const implied = members.find((each) => each.watched.length > 0)?.watched ?? watched;
+  const written = paths.length === 0 ? implied : paths.flatMap((path) => resolve(path) ?? []);
+  const { plug } = fenceDeviceParametersFor(device, target);
+  const isJudged = written.length >= paths.length;
+  return sbdDeliveryProblem({ target, plug, written: isJudged ? written : watched, watched });
+}

@@ -1,0 +1,12 @@
+/**
+ * How many shared disks a fencing message must reach, and how many a node must read to stay alive. The
+ * two sets always overlap. With two disks, as in sbd(8), a node survives on one and fencing needs both.
+ */
+
+export function sbdDisksToWrite(diskCount: number): number {
+  return Math.floor(diskCount / 2) + 1;
+}
+
+export function sbdDisksToRead(diskCount: number): number {
+  return diskCount - sbdDisksToWrite(diskCount) + 1;
+}

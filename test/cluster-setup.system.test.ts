@@ -28,7 +28,10 @@ void t.test('two commands make a cluster, and a service runs through the second'
   const key = join(folder, 'one/etc/holdfast/authkey');
   t.equal(statSync(key).mode & 0o777, 0o400);
   const secret = readFileSync(key);
-  t.match(await crm('one', init), { code: 0, err: /haone is in the cluster ha already/ });
+  t.match(await crm('one', init), {
+    code: 0,
+    err: /haone is in the cluster ha-[0-9a-f]{8} already/,
+  });
   t.ok(readFileSync(key).equals(secret), 'the key stays');
   const service = 'configure primitive shop ocf:holdfast:dummy op monitor interval=10s';
   succeeds(t, await crm('one', service));

@@ -47,6 +47,14 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   process.env['PATH'] = `${programs}:${PATH}`;
   t.equal(await init(port), 1);
   t.match(shell.said.err, 'has given no certificate (its answer is none)');
+  const taken = `#!/bin/sh\necho "  Node 1"; echo "    Address:   192.0.2.7 port 4711"\n`;
+  writeFileSync(join(programs, 'holdfast'), taken);
+  t.equal(await init(port), 1, 'the name is in use');
+  t.match(
+    shell.said.err,
+    'another cluster named "ha" uses the arbitrator 127.0.0.1 (from 192.0.2.7)',
+  );
+  t.equal(readFileSync(at('hatwo', path), 'utf8'), CONF);
   const { key, cert } = makeCertificate({ commonName: 'ha', days: 1 }, 0);
   const maker = `#!/bin/sh\n[ "$*" = "arbiter certificate ha" ] && printf %s '${key}${cert}'\n`;
   writeFileSync(join(programs, 'holdfast'), maker);

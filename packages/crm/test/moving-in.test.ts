@@ -1,21 +1,14 @@
 /** A host of Debian's Pacemaker becomes one of Holdfast, and is taken back. */
 import {
-  cpSync,
   existsSync,
   lstatSync,
-  mkdirSync,
   readdirSync,
   readFileSync,
   readlinkSync,
-  rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
-import type { EndedProgram } from '@holdfast/base/test/run-program.js';
 import {
   cibFileDigest,
   decodeCibFile,
@@ -28,62 +21,10 @@ import {
   withAttributes,
   type XmlElement,
 } from '@holdfast/cib';
-import t, { type Test } from 'tap';
-import { shellFor } from './support/crm.js';
+import t from 'tap';
+import { PACEMAKER_CIB, pacemakerHost, put, RECORDED, WANTS } from './support/pacemaker-host.js';
 
-/** What Debian's Corosync 3.1.7 and Pacemaker 2.1.5 left on the disk of a pair that was stopped. */
-const RECORDED = join(import.meta.dirname, '../test/pacemaker-host');
-const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
 const SWITCHED = ['etc/holdfast/corosync.conf', 'etc/holdfast/authkey', 'var/lib/holdfast/cib.xml'];
-
-const WANTS = 'etc/systemd/system/multi-user.target.wants';
-const UNIT = '[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n';
-/** Runs where a file of its name is in the host's root. */
-const AGENT = `#!/bin/sh
-case "$1" in
-monitor) [ -e "$HOLDFAST_ROOT/$OCF_RESOURCE_INSTANCE.runs" ] || exit 7 ;;
-*) exit 0 ;;
-esac
-`;
-
-type Host = {
-  readonly root: string;
-  readonly crm: (...words: readonly string[]) => Promise<EndedProgram>;
-};
-
-function put(root: string, path: string, content: string, mode = 0o644): void {
-  mkdirSync(dirname(join(root, path)), { recursive: true });
-  writeFileSync(join(root, path), content, { mode });
-}
-
-/** A root folder with everything that a stopped Pacemaker leaves. */
-async function pacemakerHost(t: Test): Promise<Host> {
-  const root = await mkdtemp(join(tmpdir(), 'holdfast-host-'));
-  t.teardown(() => {
-    rmSync(root, { recursive: true, force: true });
-  });
-  mkdirSync(join(root, 'var/lib/pacemaker/cib'), { recursive: true });
-  for (const name of ['cib.xml', 'cib.xml.sig'])
-    cpSync(join(RECORDED, name), join(root, 'var/lib/pacemaker/cib', name));
-  // A node without a name has its host's in the CIB.
-  const conf = readFileSync(join(RECORDED, 'corosync.conf'), 'utf8');
-  put(root, 'etc/corosync/corosync.conf', conf.replace('    name: node2\n', ''));
-  put(root, 'etc/corosync/authkey', 'k'.repeat(256), 0o400);
-  for (const unit of ['corosync', 'pacemaker', 'sbd', 'holdfast'])
-    put(root, `usr/lib/systemd/system/${unit}.service`, UNIT);
-  mkdirSync(join(root, WANTS), { recursive: true });
-  for (const unit of ['corosync', 'pacemaker'])
-    symlinkSync(`/usr/lib/systemd/system/${unit}.service`, join(root, WANTS, `${unit}.service`));
-  for (const agent of ['heartbeat/Dummy', 'pacemaker/Stateful'])
-    put(root, `usr/lib/ocf/resource.d/${agent}`, AGENT, 0o755);
-  const crm = async (...words: readonly string[]): Promise<EndedProgram> => {
-    const isForced = words[0] === '--force';
-    const shell = await shellFor({ path: join(root, 'no.sock') }, isForced, root);
-    const code = await shell.runCommand(...words.slice(isForced ? 1 : 0));
-    return { code, ...shell.said };
-  };
-  return { root, crm };
-}
 
 /** Every file that people or Pacemaker have a say in, with its mode. */
 function filesOf(root: string): Readonly<Record<string, string>> {

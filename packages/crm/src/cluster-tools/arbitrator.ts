@@ -25,6 +25,7 @@ import {
   type ShellExitCode,
 } from '../shell/shell.ts';
 import { fetchArbitratorCertificate } from './arbitrator-certificate.ts';
+import { clusterNameConflict, warnAboutArbitratorPlacement } from './arbitrator-checks.ts';
 import { readSameConf, writeConfOnNodes } from './conf-on-nodes.ts';
 import { reportHostAnswers } from './everywhere.ts';
 
@@ -59,12 +60,23 @@ export async function setUpArbitrator(
     reportHostAnswers(shell, unready, '');
     return reportShellError(shell, 'nothing was changed');
   }
+  const conflict = await nameConflictOf(shell, conf.value);
+  if (conflict !== undefined) return reportShellError(shell, `nothing was changed: ${conflict}`);
+  await warnAboutArbitratorPlacement(shell, conf.value);
   const given = await shareCertificate(shell, hosts.value, conf.value);
   if (given !== SHELL_EXIT_OK) return given;
   const written = await corosyncConfWriteCommand(shell, own.value, text.value, '');
   if (written !== SHELL_EXIT_OK) return written;
   const shared = await writeConfOnNodes(shell, hosts.value, changed, '');
   return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
+}
+
+/** If this cluster is connected to an arbitrator, the nodes listed there may be its own. */
+async function nameConflictOf(shell: CrmShell, conf: CorosyncConf): Promise<string | undefined> {
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
+  const device = status.ok ? status.value.quorum.device : null;
+  if (device !== null) return undefined;
+  return clusterNameConflict(shell, conf, 'rename this cluster first (crm cluster rename NAME)');
 }
 
 /** Of nodes that are down; undefined: all are members. */

@@ -1,6 +1,6 @@
 /** The agents of this host, asked where no daemon does it. */
 import { join } from 'node:path';
-import { installedFolder } from '@holdfast/base/installation';
+import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { Methods } from '@holdfast/ipc';
 import { createRunners, type Runners } from '@holdfast/runners';
 
@@ -17,7 +17,8 @@ export async function withLocalAgents<Answer>(
       installedFolder('agents/ocf'),
     ],
     fencePaths: [join(root, 'usr/sbin'), '/usr/sbin', installedFolder('agents/sbin')],
-    plugins: [],
+    // external/sbd has no executable.
+    plugins: [installedAgentModule('fence-sbd')],
     log: () => undefined,
     onExit: () => undefined,
     onFenceExit: () => undefined,

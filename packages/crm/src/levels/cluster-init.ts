@@ -92,7 +92,11 @@ With --qnetd-hostname the cluster begins with an arbitrator (docs/arbiter.md); w
 --back-to-pacemaker takes all of that back. What was changed in the CIB since is written into Pacemaker's, or left, as --changes says.`,
   arguments: [STAGE],
   options: [
-    { name: '--name', value: { name: 'NAME', kind: 'text' }, help: 'of the cluster (ha)' },
+    {
+      name: '--name',
+      value: { name: 'NAME', kind: 'text' },
+      help: 'name the cluster (default: ha- and eight random characters)',
+    },
     ...NODE_OPTIONS,
     { name: '--force', help: 'replaces the files of another cluster, and keeps them beside it' },
     { name: '--undo', help: 'takes back what init or join has done on this host' },

@@ -22,6 +22,7 @@ import { type PacemakerCluster, readPacemakerCluster } from './pacemaker-files.t
 import { comparePlacement, type PlacementComparison } from './placement.ts';
 import { readPacemakerMoveRecord } from './record.ts';
 import { probeConfiguredResources } from './resource-probes.ts';
+import { checkStartAfterSwitch } from './start-check.ts';
 import { switchToHoldfast } from './switch-over.ts';
 import { compareCibsOfMove, switchBackToPacemaker, writeBackCib } from './way-back.ts';
 
@@ -56,21 +57,35 @@ export async function moveInFromPacemaker(
   if (copy !== undefined) return reportShellError(shell, copy, SHELL_EXIT_UNSAFE);
   const { root } = shell.options;
   const read = await readPacemakerCluster(root);
-  if (!read.ok) {
-    for (const fault of read.fault) reportShellError(shell, fault);
-    return reportShellError(shell, 'nothing was changed');
-  }
+  if (!read.ok) return refuseSwitch(shell, read.fault);
   if (await isHoldfastRunning(shell))
     return reportShellError(shell, DAEMON_RUNS, SHELL_EXIT_UNSAFE);
   const cluster = read.value;
   const running = hostProcessesNamed(root, PACEMAKER_DAEMONS);
-  const self = await ownName(shell, cluster);
+  const local = await localNodeName(shell, cluster);
+  const self = local ?? hostname();
+  const checked = await checkStartAfterSwitch(root, cluster, local);
+  if (!checked.ok) return refuseSwitch(shell, checked.fault);
   const probes = await probeConfiguredResources(root, cluster.cib, self);
-  tellDifferences(shell, [...pacemakerDifferences(cluster), ...probes.missing]);
+  tellDifferences(shell, [...pacemakerDifferences(cluster), ...checked.value, ...probes.missing]);
   tellPlacement(shell, await placementOf(cluster, running));
   if (isDryRun) return SHELL_EXIT_OK;
   const obstacle = obstacleOf(running, probes.running);
   if (obstacle !== undefined) return reportShellError(shell, obstacle, SHELL_EXIT_UNSAFE);
+  return confirmAndSwitch(shell, cluster, self);
+}
+
+function refuseSwitch(shell: CrmShell, errors: readonly string[]): ShellExitCode {
+  for (const error of errors) reportShellError(shell, error);
+  return reportShellError(shell, 'nothing was changed');
+}
+
+async function confirmAndSwitch(
+  shell: CrmShell,
+  cluster: PacemakerCluster,
+  self: string,
+): Promise<ShellExitCode> {
+  const { root } = shell.options;
   const others = cluster.conf.nodes.map(({ name }) => name).filter((name) => name !== self);
   const stopped = others.length === 0 ? '' : ` Is Pacemaker stopped on ${others.join(', ')}, too?`;
   if (!(await askConfirmation(shell, `Switch ${self} over to Holdfast?${stopped}`)))
@@ -89,10 +104,13 @@ export async function moveInFromPacemaker(
   return SHELL_EXIT_OK;
 }
 
-async function ownName(shell: CrmShell, { conf }: PacemakerCluster): Promise<string> {
+async function localNodeName(
+  shell: CrmShell,
+  { conf }: PacemakerCluster,
+): Promise<string | undefined> {
   const host = await shell.io.host?.([]);
   const local = host === undefined ? undefined : findLocalConfNode(conf, host);
-  return local?.ok === true ? local.value.name : hostname();
+  return local?.ok === true ? local.value.name : undefined;
 }
 
 function tellDifferences(shell: CrmShell, differences: readonly string[]): void {

@@ -5,8 +5,10 @@ import { fail, ok, type Result } from '@holdfast/base';
 import {
   cibFileDigest,
   decodeCibFile,
+  describeCibFault,
   describeCibFileFault,
   readConfiguration,
+  verifyCibCorosyncClients,
   type XmlElement,
 } from '@holdfast/cib';
 import {
@@ -15,12 +17,12 @@ import {
   parseCorosyncConf,
   setConfValue,
 } from '@holdfast/corosync-conf';
+import { type PacemakerSbdFile, readPacemakerSbdFile } from './sbd-file.ts';
 
 export const PACEMAKER_CONF = 'etc/corosync/corosync.conf';
 export const PACEMAKER_KEY = 'etc/corosync/authkey';
 export const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
 export const PACEMAKER_SECRETS = 'var/lib/pacemaker/lrm/secrets';
-export const SBD_DEFAULTS = 'etc/default/sbd';
 
 export type PacemakerCluster = {
   /** What Holdfast gets as corosync.conf: Pacemaker's, with the names of its nodes filled in. */
@@ -29,6 +31,8 @@ export type PacemakerCluster = {
   readonly cib: XmlElement;
   /** The key that seals datagrams; undefined where there is none. */
   readonly key: Uint8Array | undefined;
+  /** Undefined if the cluster does not use SBD. */
+  readonly sbd: PacemakerSbdFile | undefined;
 };
 
 /** Everything of a host's Pacemaker, or every reason why it cannot be taken over. */
@@ -42,7 +46,12 @@ export async function readPacemakerCluster(
   if (!cib.ok) return fail([cib.fault]);
   const key = await readFile(join(root, PACEMAKER_KEY)).catch(() => undefined);
   const conf = takeOverConf(text, path, cib.value);
-  return conf.ok ? ok({ ...conf.value, cib: cib.value, key }) : conf;
+  const { configuration } = readConfiguration(cib.value);
+  const sbd = await readPacemakerSbdFile(root, configuration);
+  const unsupported = verifyCibCorosyncClients(configuration).map(describeCibFault);
+  if (conf.ok && sbd.ok && unsupported.length === 0)
+    return ok({ ...conf.value, cib: cib.value, key, sbd: sbd.value });
+  return fail([...unsupported, ...(conf.ok ? [] : conf.fault), ...(sbd.ok ? [] : [sbd.fault])]);
 }
 
 /** The CIB on the disk, if its signature is right: Pacemaker itself would not start with another one. */

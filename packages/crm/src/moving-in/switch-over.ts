@@ -3,15 +3,14 @@
  * be done twice: a move that was interrupted goes on when the command is repeated.
  */
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
-import { clusterOption, encodeCibFile, readConfiguration } from '@holdfast/cib';
+import { encodeCibFile } from '@holdfast/cib';
 import { changeBootUnit, enabledBootUnits } from '../host/boot-units.ts';
 import { corosyncConfMode } from '../host/cluster-key.ts';
 import { writeHostFile } from '../host/replace-file.ts';
 import { runHostProgram } from '../host/run-program.ts';
-import { type PacemakerCluster, SBD_DEFAULTS } from './pacemaker-files.ts';
+import type { PacemakerCluster } from './pacemaker-files.ts';
 import {
   hostFileDigest,
   type PacemakerMoveRecord,
@@ -37,13 +36,9 @@ type NewFile = {
 };
 
 /** What a Holdfast reads when it starts, made from what Pacemaker has. */
-async function filesFor(root: string, cluster: PacemakerCluster): Promise<readonly NewFile[]> {
+export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] {
   const { confText, conf, cib, key } = cluster;
-  const { configuration } = readConfiguration(cib);
-  // Pacemaker says so while SBD runs beside it.
-  const sbd = clusterOption(configuration, 'have-watchdog')
-    ? await readFile(join(root, SBD_DEFAULTS), 'utf8').catch(() => undefined)
-    : undefined;
+  const sbd = cluster.sbd?.content;
   return [
     { path: 'etc/holdfast/corosync.conf', content: confText, mode: corosyncConfMode(conf) },
     ...(key === undefined ? [] : [{ path: 'etc/holdfast/authkey', content: key, mode: 0o400 }]),
@@ -65,7 +60,7 @@ export async function switchToHoldfast(
   const before = await readPacemakerMoveRecord(root);
   if (before?.isDone === true)
     return fail(`this host was switched over already, at ${before.at}; start Holdfast`);
-  const files = await filesFor(root, cluster);
+  const files = holdfastFilesFor(cluster);
   const ours = new Set(before?.files.map(({ path }) => path));
   const foreign = files.find(({ path }) => !ours.has(path) && existsSync(join(root, path)));
   if (foreign !== undefined) {

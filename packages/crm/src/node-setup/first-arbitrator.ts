@@ -9,6 +9,10 @@ import {
 } from '@holdfast/bootstrap';
 import { type ConfArbitrator, setConfArbitrator } from '@holdfast/corosync-conf';
 import { certificateForArbitrator, checkHostForArbitrator } from '../cluster-tools/arbitrator.ts';
+import {
+  clusterNameConflict,
+  warnAboutArbitratorPlacement,
+} from '../cluster-tools/arbitrator-checks.ts';
 import { THIS_HOST } from '../host/cluster-hosts.ts';
 import { readStartableConf } from '../levels/corosync-file.ts';
 import type { CrmShell } from '../shell/shell.ts';
@@ -20,7 +24,7 @@ export function withArbitratorAnswer(given: SetupAnswers, host: string | undefin
 /** The first node's files with it, once it has answered; nothing is written here. */
 export async function planFirstArbitrator(
   shell: CrmShell,
-  conf: string,
+  { conf, isRepeated }: { readonly conf: string; readonly isRepeated: boolean },
   answers: SetupAnswers,
   options: Omit<ConfArbitrator, 'host'>,
 ): Promise<Result<Pick<NewNodeInput, 'conf' | 'certificates'>, readonly string[]>> {
@@ -31,7 +35,13 @@ export async function planFirstArbitrator(
   const read = await readStartableConf(shell, { path: CLUSTER_CONF_PATH, text: text.value });
   if (!read.ok) return read;
   const ready = await checkHostForArbitrator(THIS_HOST, read.value);
-  const pem = ready.ok ? await certificateForArbitrator(shell, read.value) : ready;
+  if (!ready.ok) return fail([ready.fault]);
+  // After an interrupted setup, this node itself may be connected.
+  const fix = 'choose another --name, or leave it out to get a unique one';
+  const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
+  if (conflict !== undefined) return fail([conflict]);
+  await warnAboutArbitratorPlacement(shell, read.value);
+  const pem = await certificateForArbitrator(shell, read.value);
   if (!pem.ok) return fail([pem.fault]);
   const path = ARBITRATOR_CERTIFICATE_PATH;
   const certificates = pem.value === undefined ? [] : [{ path, content: Buffer.from(pem.value) }];

@@ -1,4 +1,5 @@
 /** `crm cluster init`: from a host to a cluster of one. */
+import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
 import {
@@ -131,7 +132,12 @@ async function planFirstNode(
   if (!watchdog.ok) return fail([watchdog.fault]);
   const conf = confOfFirstNode(shell, { name: input.name, record, node, answers });
   const files = conf.ok
-    ? await planFirstArbitrator(shell, conf.value, answers, input.arbitrator)
+    ? await planFirstArbitrator(
+        shell,
+        { conf: conf.value, isRepeated: record !== undefined },
+        answers,
+        input.arbitrator,
+      )
     : fail([conf.fault]);
   if (!files.ok) return files;
   const steps = newNodeSteps({ key: 'new', ...files.value, watchdog: watchdog.value });
@@ -160,12 +166,17 @@ function confOfFirstNode(
   { name: given, record, node, answers }: FirstNode,
 ): Result<string, string> {
   const begunAs = record === undefined ? undefined : readSetupConf(shell)?.totem.clusterName;
-  const name = given ?? begunAs ?? 'ha';
+  const name = given ?? begunAs ?? uniqueClusterName();
   const conf = firstNodeConf(name, node, ringAddresses(answers));
   const read = parseCorosyncConf(conf, CLUSTER_CONF_PATH);
   return read.ok && read.value.totem.clusterName === name
     ? ok(conf)
     : fail(`--name "${name}" cannot stand in corosync.conf: write letters, digits and dashes`);
+}
+
+/** An arbitrator tells clusters apart by name. */
+function uniqueClusterName(): string {
+  return `ha-${randomBytes(4).toString('hex')}`;
 }
 
 async function carryOutFirstNode(

@@ -36,7 +36,7 @@ export const NODE_OPTIONS = [
     name: '--fence-disk',
     value: { name: 'DISK', kind: 'file' },
     isRepeated: true,
-    help: 'shared by all hosts, with SBD on it; one, or three',
+    help: 'shared by all hosts, with SBD on it; one to three',
   },
   {
     name: '--password-file',

@@ -15,6 +15,7 @@ import {
   logControllerEvent,
   multicastClusterCommand,
 } from './emit-effects.ts';
+import { withdrawSbdAnnouncement } from './fencing/sbd-announcements.ts';
 import { onWatchdogPromise, resetsWithoutQuorum } from './fencing/watchdog-promises.ts';
 import {
   type ControllerState,
@@ -123,6 +124,7 @@ function onGoodbye(
     witnessNodeLeftActive(state, node);
     witness.watchdogs.delete(node);
     replica.watchdogs.delete(node);
+    withdrawSbdAnnouncement(replica, node);
   }
   const text =
     active === ''

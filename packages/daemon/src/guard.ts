@@ -10,11 +10,12 @@ import {
   milliseconds,
   type Milliseconds,
   monotonicNow,
+  nodeName,
   note,
   ok,
   type Result,
 } from '@holdfast/base';
-import type { Configuration } from '@holdfast/cib';
+import { type Configuration, mayResourceBeActive } from '@holdfast/cib';
 import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type Keeper, startKeeper } from '@holdfast/watchdog-keeper';
 import { hasNodeQdeviceGraceEnded, type NodeMachine, nodePartitionRights } from '@holdfast/node';
@@ -121,6 +122,7 @@ export class DaemonWatchdogGuard {
   readonly #lease: LeaseState;
   readonly #ignoredSettings: readonly string[];
   #timer: NodeJS.Timeout | undefined;
+  #node: NodeMachine | undefined;
   #isLooking = false;
   #isMarked = false;
 
@@ -168,6 +170,7 @@ export class DaemonWatchdogGuard {
   }
 
   begin({ node, ring, confFile }: Guarded): void {
+    this.#node = node;
     const look = async (): Promise<void> => {
       if (this.#isLooking) return;
       this.#isLooking = true;
@@ -199,12 +202,17 @@ export class DaemonWatchdogGuard {
     this.#carryOut(renewLease(this.#lease, look, monotonicNow()));
   }
 
-  /** Everything here has stopped. */
+  /** Switches the watchdog off when the daemon exits cleanly. */
   async disarm(): Promise<void> {
     clearInterval(this.#timer);
     if (!this.#keeper.isAlive()) return;
-    await this.#keeper.disarm();
+    await this.#keeper.disarm(this.#hasActiveResources());
     rmSync(this.#mark.marker, { force: true });
+  }
+
+  #hasActiveResources(): boolean {
+    const own = this.#node?.controller.replica.nodes.get(nodeName(this.#parts.node));
+    return own?.history.some(mayResourceBeActive) === true;
   }
 
   #carryOut(effects: readonly LeaseEffect[]): void {

@@ -1,10 +1,8 @@
 #!/usr/bin/env node
 /** holdfastd: the daemon of one cluster node. The composition root. */
 import { writeFileSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
-  errorMessage,
   errorStack,
   fail,
   formatProgramHelp,
@@ -16,7 +14,7 @@ import {
 import { installedVersion } from '@holdfast/base/installation';
 import { readConfiguration } from '@holdfast/cib';
 import type { SbdAnnouncement } from '@holdfast/fencing';
-import { freeSocketPath, IpcError, type Server } from '@holdfast/ipc';
+import type { Server } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
 import { createRunners, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
@@ -25,7 +23,7 @@ import { DaemonAlertCaller } from './alert-caller.ts';
 import { daemonAgentPaths } from './agent-paths.ts';
 import { DaemonConfFile } from './conf-file.ts';
 import { DecisionRecorder } from './decision-recorder.ts';
-import { type LoadedState, loadStateFolder } from './load-state.ts';
+import type { LoadedState } from './load-state.ts';
 import { reportDaemonDiskFaults } from './disk-news.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './exit.ts';
 import { type DaemonWatchdogGuard, openDaemonWatchdogGuard } from './guard.ts';
@@ -37,6 +35,7 @@ import { type HoldfastdOptions, parseHoldfastdOptions, HOLDFASTD_HELP } from './
 import { type DaemonPaths, daemonPathsUnder } from './paths.ts';
 import { daemonTimeConflicts } from './time-conflicts.ts';
 import { openNodeMachine } from './open-node.ts';
+import { prepareDaemonDirectories } from './prepare-directories.ts';
 import { onHangup, reloadDaemonRing } from './reload.ts';
 import { daemonRingOptions } from './ring-options.ts';
 import { ownSbdAnnouncement } from './sbd-watch.ts';
@@ -45,7 +44,7 @@ import { takeSchedulerReply } from './scheduler-reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler-worker.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import { resetDaemonProcess } from './process-state.ts';
-import { stateFolderBytesNeeded, StateDisk, probeStateDisk } from './state-disk.ts';
+import { StateDisk } from './state-disk.ts';
 import { openDaemonSockets } from './sockets.ts';
 import { NodeDriver } from './node-driver.ts';
 
@@ -79,33 +78,9 @@ async function start(options: HoldfastdOptions): Promise<Result<undefined, Start
   const paths = daemonPathsUnder(options.root, options.configuration);
   const configured = await configureDaemonInTime(paths, options);
   if (!configured.ok) return configured;
-  const prepared = await prepare(paths);
+  const prepared = await prepareDaemonDirectories(paths);
   if (!prepared.ok) return prepared;
   return run(options, paths, configured.value, prepared.value);
-}
-
-async function prepare(paths: DaemonPaths): Promise<Result<LoadedState, StartFault>> {
-  try {
-    await mkdir(paths.run, { recursive: true, mode: 0o755 });
-    // While another daemon runs here, nothing of this node is touched.
-    await freeSocketPath(paths.socket);
-    const loaded = loadStateFolder(paths.state, paths.run, String(wallClockNow()));
-    await probeStateDisk(paths.state, stateFolderBytesNeeded(0));
-    return ok(loaded);
-  } catch (cause) {
-    if (cause instanceof IpcError) return taken(cause);
-    const words = errorMessage(cause);
-    return fail({
-      code: HOLDFASTD_EXIT.io,
-      sentences: [
-        `${paths.state}: cannot be used: ${words}; free or mount the disk, or give another --root.`,
-      ],
-    });
-  }
-}
-
-function taken({ message }: IpcError): Result<never, StartFault> {
-  return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [message] });
 }
 
 /** One running daemon: what its drivers call back into, and how it ends. */

@@ -3,6 +3,15 @@ import { isSbdFencePointless, sbdAnnouncementOf, sbdWatchFindings } from '@holdf
 import t from 'tap';
 import { boot, cluster, type Cluster, configure, form, type Host } from './support/cluster.ts';
 import { configuration, device } from './support/fencing.ts';
+import {
+  MAINTENANCE,
+  node,
+  PAIR,
+  reconfigure,
+  ring,
+  scenario,
+  stopDaemon,
+} from './support/scenario.ts';
 
 function sbdDevice(agent = 'fence-sbd', parameter = 'devices'): string {
   return `<primitive id="pill" class="stonith" type="${agent}"><instance_attributes id="pill-i"><nvpair id="pill-d" name="${parameter}" value="/shared"/></instance_attributes></primitive>`;
@@ -71,5 +80,19 @@ void t.test('the announcement of a lost node is remembered until its next start'
   bootWatching(c, a, { '/shared': 'one' });
   form(c, c.hosts);
   t.equal(sbdWatchFindings(controller).size, 0);
+  t.end();
+});
+
+void t.test('a node that leaves with active resources no longer watches its disks', (t) => {
+  const s = scenario('ab', PAIR);
+  const [a, b] = [node(s, 'a'), node(s, 'b')];
+  const sbd = { watched: [{ path: '/shared', uuid: 'one' }], named: [] };
+  a.machine.controller.config = { ...a.machine.controller.config, sbd };
+  ring(s, 'ab');
+  t.same(sbdAnnouncementOf(b.machine.controller, a.name)?.watched, sbd.watched);
+  reconfigure(s, 'b', MAINTENANCE);
+  stopDaemon(s, 'a');
+  ring(s, 'b');
+  t.same(sbdAnnouncementOf(b.machine.controller, a.name)?.watched, []);
   t.end();
 });

@@ -24,6 +24,8 @@ export type SbdSlot = {
   readonly name: string;
   /** Undefined: a word that nobody knows. */
   readonly mail: SbdMail | undefined;
+  /** Set by `allocate` if the node had no slot before. */
+  readonly isNew?: true;
 };
 
 /** Overwrites the beginning of the disk: a new header, and every slot free. */
@@ -102,11 +104,11 @@ export class SbdDisk {
   async allocate(name: string): Promise<Result<SbdSlot, string>> {
     const trouble = slotNameTrouble(name);
     if (trouble !== undefined) return fail(trouble);
-    for (;;) {
+    for (let isNew = false; ; isNew = true) {
       const slots = await this.slots();
       if (!slots.ok) return slots;
       const own = slots.value.find((slot) => sameNodeName(slot.name, name));
-      if (own !== undefined) return ok(own);
+      if (own !== undefined) return ok(isNew ? { ...own, isNew } : own);
       const taken = new Set(slots.value.map(({ index }) => index));
       const free = Array.from({ length: this.header.slots }, (_, index) => index).find(
         (index) => !taken.has(index),
@@ -132,6 +134,14 @@ export class SbdDisk {
       const isSame = Buffer.from(header.value.uuid).equals(this.header.uuid);
       if (isSame && decodeSlot(await this.#read(slotSector(index))) === name) return ok(undefined);
       return fail(`${this.path}: slot ${index} no longer belongs to ${name}`);
+    });
+  }
+
+  /** Frees a slot, so that no message can be sent to its node. */
+  release(index: number): Promise<Result<void, string>> {
+    return inWords(this.path, async () => {
+      await this.#write(slotSector(index), new Uint8Array(this.header.sectorBytes));
+      return ok(undefined);
     });
   }
 

@@ -27,7 +27,7 @@ export async function writeSlotMessage(
       if (await staysForMsgwait(written)) return ok(undefined);
     }
     return fail(
-      `the message for ${node} was overwritten ${WRITES_MAX} times before it was delivered`,
+      `the message for ${node} was overwritten, or its slot was released, before it was delivered`,
     );
   });
 }
@@ -35,17 +35,24 @@ export async function writeSlotMessage(
 /**
  * Returns true after msgwait, or false if the message was overwritten soon after it was written. A slot
  * has room for one message: a drill may write `test` at the same moment, and the node clears a `test`
- * that it has just read. Later changes do not count, because a node that was reset clears its slot.
+ * that it has just read. The node may also have released its slot. Later changes do not count, because a node that was reset clears its slot.
  */
 async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean> {
   const msgwaitMs = Math.max(...written.map(({ disk }) => disk.header.msgwaitMs));
   const checkMs = Math.min(msgwaitMs, ...written.map(({ disk }) => disk.header.watchdogMs));
   await sleep(checkMs);
-  const [mails] = await Promise.all([
-    Promise.all(written.map(({ disk, slot }) => disk.read(slot.index))),
+  const [kept] = await Promise.all([
+    Promise.all(written.map(holdsFencingMessage)),
     sleep(msgwaitMs - checkMs),
   ]);
-  return mails.every((mail) => !mail.ok || isSbdFencingMessage(mail.value?.word ?? 'clear'));
+  return kept.every(Boolean);
+}
+
+/** A disk that can no longer be read counts, because the message was written to it. */
+async function holdsFencingMessage({ disk, slot }: NodeSbdSlot): Promise<boolean> {
+  const mail = await disk.read(slot.index);
+  if (!mail.ok) return true;
+  return isSbdFencingMessage(mail.value?.word ?? 'clear') && (await disk.verifySlot(slot)).ok;
 }
 
 /** What stands in the node's slots, on most of the disks. */
@@ -81,6 +88,6 @@ async function find(path: string, node: string): Promise<Result<NodeSbdSlot, str
   if (!slots.ok) return slots;
   const names = slots.value.map(({ name }) => name).join(', ');
   return fail(
-    `${path}: ${node} has no slot there (there are ${names === '' ? 'none' : names}); it gets one when its daemon starts with this disk`,
+    `${path}: ${node} has no slot there (there are ${names === '' ? 'none' : names}); it gets one when its daemon starts with this disk, and releases it if the daemon stops while resources are active`,
   );
 }

@@ -18,7 +18,8 @@ export type ToKeeper =
   | { readonly kind: 'begin'; readonly options: KeeperOptions }
   /** `atMs`: when the daemon looked, on the host's monotonic clock. */
   | { readonly kind: 'lease'; readonly lease: Lease; readonly atMs: number }
-  | { readonly kind: 'goodbye' };
+  /** `hasActiveResources`: unmanaged resources keep running after the daemon has gone. */
+  | { readonly kind: 'goodbye'; readonly hasActiveResources: boolean };
 
 /** What is known of an armed watchdog. */
 export type ArmedWatchdog = {

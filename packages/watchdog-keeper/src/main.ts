@@ -40,6 +40,7 @@ type Post = {
 };
 
 let post: Post | undefined;
+let hasActiveResources = false;
 let timer: NodeJS.Timeout | undefined;
 
 function say(message: FromKeeper): void {
@@ -129,13 +130,14 @@ function take(input: WatchdogGuardInput): void {
   setTimer(post);
 }
 
-function carryOut({ options, device, disks }: Post, effect: WatchdogGuardEffect): void {
+function carryOut(current: Post, effect: WatchdogGuardEffect): void {
+  const { options, device, disks } = current;
   switch (effect.kind) {
     case 'feed':
       device.feed();
       return;
     case 'disarm':
-      device.disarm(() => process.exit(0));
+      void disarm(current);
       return;
     case 'end-machine':
       device.endMachine(effect.how);
@@ -150,6 +152,25 @@ function carryOut({ options, device, disks }: Post, effect: WatchdogGuardEffect)
       tell(options.log, effect);
       return;
   }
+}
+
+/**
+ * A node that keeps resources running gives up its slot first. Otherwise any SBD agent, on any node,
+ * would report it as fenced although nothing reads the slot. A daemon that started without a slot and
+ * never joined a partition may have inherited such resources, so it leaves no slot either.
+ */
+async function disarm({ options, device, disks, state }: Post): Promise<void> {
+  const hasJoined = state.lease !== undefined && state.lease.lease !== 'idle';
+  const mustRelease = hasActiveResources || (!hasJoined && disks?.isNew === true);
+  if (disks !== undefined && mustRelease) {
+    const released = await disks.release();
+    if (!released.ok && hasActiveResources) {
+      const text = `resources are still active and ${released.fault}: the watchdog stays armed and resets this machine`;
+      tell(options.log, note('critical', 'watchdog', text));
+      return;
+    }
+  }
+  device.disarm(() => process.exit(0));
 }
 
 function setTimer({ state }: Post): void {
@@ -171,6 +192,7 @@ function hear(message: ToKeeper): void {
       take({ kind: 'lease', lease: message.lease, at: instant(message.atMs) });
       return;
     case 'goodbye':
+      ({ hasActiveResources } = message);
       take({ kind: 'goodbye' });
       return;
   }

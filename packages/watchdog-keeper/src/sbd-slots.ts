@@ -20,12 +20,16 @@ import {
 import {
   type WatchdogSettings,
   impossibleTimes,
+  sbdDisksToRead,
   sbdDisksToWrite,
   type WatchdogSlotState,
 } from '@holdfast/watchdog';
 
 /** A disk that has not answered for so long counts as unreadable. */
 const READ_MS_MAX = milliseconds(3000);
+
+/** The watchdog is not fed meanwhile. */
+const RELEASE_MS_MAX = 1500;
 
 type Place = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
@@ -44,6 +48,10 @@ export type WatchdogKeeperSlots = {
   /** Reads all disks once; `onReading` is called for each as it answers or fails to. */
   readonly readRound: (onReading: (disk: number, reading: WatchdogSlotState) => void) => void;
   readonly clear: (disk: number) => void;
+  /** This node had no slot before, on one of the disks at least. */
+  readonly isNew: boolean;
+  /** Stops reading and frees the slots. Fails if the node could still be reported as fenced. */
+  readonly release: () => Promise<Result<void, string>>;
 };
 
 /**
@@ -165,10 +173,17 @@ function timesTrouble([first, ...others]: readonly SbdDisk[]): string | undefine
 }
 
 function watchOf(header: SbdHeader, seats: readonly Seat[], node: string): WatchdogKeeperSlots {
+  let isReleased = false;
   return {
     header,
+    isNew: seats.some(({ place }) => place?.slot.isNew === true),
+    release: () => {
+      isReleased = true;
+      return releaseSeats(seats);
+    },
     disks: seats.map(({ path, uuid }) => ({ path, uuid })),
     readRound: (onReading) => {
+      if (isReleased) return;
       for (const [index, seat] of seats.entries()) {
         if (seat.isReading) {
           onReading(index, { kind: 'failed', why: `${seat.path} does not answer` });
@@ -185,6 +200,27 @@ function watchOf(header: SbdHeader, seats: readonly Seat[], node: string): Watch
       if (place !== undefined) void clearConsumed(place, node);
     },
   };
+}
+
+async function releaseSeats(seats: readonly Seat[]): Promise<Result<void, string>> {
+  const places = seats.flatMap(({ place }) => place ?? []);
+  const messages: string[] = [];
+  const release = async ({ disk, slot }: Place): Promise<boolean> => {
+    if (!(await disk.verifySlot(slot)).ok || !(await disk.release(slot.index)).ok) return false;
+    // Read afterwards, so that a message sent before the release is not missed.
+    const mail = await disk.read(slot.index);
+    if (mail.ok) messages.push(...fencingMessages([{ ...slot, mail: mail.value }]));
+    return mail.ok;
+  };
+  const released = await Promise.all(
+    places.map((place) =>
+      Promise.race([release(place), sleep(RELEASE_MS_MAX, false, { ref: false })]),
+    ),
+  );
+  if (messages.length > 0) return fail(`this node is being fenced (${messages.join(', ')})`);
+  return released.filter(Boolean).length >= sbdDisksToRead(seats.length)
+    ? ok(undefined)
+    : fail('its slot cannot be released on enough disks');
 }
 
 /** Reads the slot again first: a fencing message may have replaced the one that was consumed. */

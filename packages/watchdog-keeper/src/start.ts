@@ -23,8 +23,8 @@ export type Keeper = {
   /** False once it has ended by itself: the machine is about to be reset. */
   readonly isAlive: () => boolean;
   readonly lease: (lease: Lease) => void;
-  /** Everything here has stopped: resolves when the watchdog is switched off. */
-  readonly disarm: () => Promise<void>;
+  /** Resolves when the watchdog is switched off. */
+  readonly disarm: (hasActiveResources: boolean) => Promise<void>;
 };
 
 /** Of the watchdog's timeout: if the machine still runs then, its watchdog has failed. */
@@ -67,9 +67,9 @@ export async function startKeeper(
     lease: (lease) => {
       tell(child, { kind: 'lease', lease, atMs: monotonicNow() });
     },
-    disarm: async () => {
+    disarm: async (hasActiveResources) => {
       isLeaving = true;
-      tell(child, { kind: 'goodbye' });
+      tell(child, { kind: 'goodbye', hasActiveResources });
       await ended;
     },
   });

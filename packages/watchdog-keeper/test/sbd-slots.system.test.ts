@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
-import { createSbdDisk, readSbdDiskUuid } from '@holdfast/sbd';
+import { createSbdDisk, readSbdDiskUuid, writeSlotMessage } from '@holdfast/sbd';
 import { readWatchdogSettings, type WatchdogSlotState } from '@holdfast/watchdog';
 import { claimWatchdogKeeperSlots } from '#src/sbd-slots.js';
 import t from 'tap';
@@ -37,4 +37,18 @@ void t.test('a disk that is initialized again no longer counts as watched', asyn
   await createSbdDisk(path, TIMES);
   t.match(await read(), { kind: 'failed', why: /no longer belongs to haone/ });
   t.match(await read(), { kind: 'failed', why: /initialized again; restart/ });
+});
+
+void t.test('a node that has released its slot cannot be reported as fenced', async (t) => {
+  const path = join(t.testdir(), 'disk');
+  writeFileSync(path, Buffer.alloc(1024 * 1024));
+  await createSbdDisk(path, TIMES);
+  const settings = readWatchdogSettings(`SBD_DEVICE="${path}"`, 'f');
+  if (!settings.ok) throw new Error(settings.fault);
+  const slots = await claimWatchdogKeeperSlots(settings.value, 'haone', () => undefined);
+  if (!slots.ok) throw new Error(slots.fault);
+  t.ok(slots.value.isNew);
+  t.match(await slots.value.release(), { ok: true });
+  const sent = await writeSlotMessage([path], 'haone', { word: 'reset', from: 'hatwo' });
+  t.match(sent, { ok: false, fault: /haone has no slot/ });
 });

@@ -1,6 +1,6 @@
 /** The shared disks that each node watches, as announced in its offer, and what follows for its resources. */
 import { type NodeName, nodeName } from '@holdfast/base';
-import { type CibStatus, clusterOption } from '@holdfast/cib';
+import { type CibStatus, clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
 import {
   checkSbdWatch,
   type FencingConfig,
@@ -27,14 +27,22 @@ export function recordSbdAnnouncements(
   }
 }
 
+/** A node whose daemon has left no longer reads its slot. */
+export function withdrawSbdAnnouncement(replica: ReplicatedState, name: NodeName): void {
+  replica.sbd.set(name, { ...NO_DISKS, incarnation: replica.incarnations.get(name) ?? '' });
+}
+
 /** Keeps what this member knows of other nodes, because an older member's snapshot has no announcements. */
 export function mergeSbdAnnouncements(
   replica: ReplicatedState,
   snapshot: Readonly<Record<string, ReplicatedSbdAnnouncement>> = {},
 ): void {
-  for (const [name, announced] of Object.entries(snapshot))
-    if (replica.incarnations.get(nodeName(name)) === announced.incarnation)
+  for (const [name, announced] of Object.entries(snapshot)) {
+    const own = replica.sbd.get(nodeName(name));
+    const isWithdrawn = own?.incarnation === announced.incarnation && own.watched.length === 0;
+    if (!isWithdrawn && replica.incarnations.get(nodeName(name)) === announced.incarnation)
       replica.sbd.set(nodeName(name), announced);
+  }
 }
 
 /** Returns the announcement of the node's last known daemon, or undefined if that made none. */
@@ -70,7 +78,8 @@ export function sbdWatchFindings(state: ControllerState): ReadonlyMap<NodeName, 
   );
   for (const name of state.config.names.values()) {
     const watched = sbdAnnouncementOf(state, name)?.watched;
-    if (watched === undefined) continue;
+    // A node that has left is reported together with its active resources.
+    if (watched === undefined || isCibNodeDaemonStopped(state.replica.nodes.get(name))) continue;
     const hasWatchdog = state.replica.watchdogs.has(name);
     const finding = checkSbdWatch(config, { name, watched, hasWatchdog }, members);
     if (finding.problems.length > 0) findings.set(name, finding);

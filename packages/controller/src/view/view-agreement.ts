@@ -98,8 +98,7 @@ export function onViewMembership(
     },
     ...(state.local.restored === undefined ? {} : { restored: state.local.restored }),
     running: joinOfferOperations(state, now),
-    ...(state.config.sbd && { sbd: state.config.sbd }),
-    ...(state.config.cores === undefined ? {} : { cores: state.config.cores }),
+    ...hostOffer(state.config),
     ...termRingOffer(state),
     ...(hasOlderMembers(state)
       ? {}
@@ -110,6 +109,10 @@ export function onViewMembership(
   answerLostRequests(state, now);
   state.transitionRunner.dampened.clear();
   repeatAcceptedChanges(state);
+}
+
+function hostOffer({ sbd, cores }: ControllerState['config']): Pick<ViewOffer, 'sbd' | 'cores'> {
+  return { ...(sbd && { sbd }), ...(cores === undefined ? {} : { cores }) };
 }
 
 /** Rings in a row that may fail to agree before their names are no longer all remembered. */

@@ -129,6 +129,20 @@ void t.test('a member that was frozen when the term began does not undo a durabl
   t.end();
 });
 
+void t.test('terms that only one disk has taken do not undo a durable change', (t) => {
+  const s = scenario('abc');
+  s.c.cutOff.add('a').add('b').add('c');
+  node(s, 'b').disk.fails = 'ENOSPC';
+  ring(s, 'ab', 'ab', 'ab');
+  node(s, 'b').disk.fails = undefined;
+  powerOff(s, 'abc');
+  ring(s, 'bc');
+  t.match(reconfigure(s, 'b', CHANGE), { receipt: { durable: true } });
+  ring(s, 'abc');
+  t.ok(hasChange(s, 'a'));
+  t.end();
+});
+
 function startedAlone(s: Scenario, letter: string): string | undefined {
   const { nodes } = node(s, letter).machine.controller.replica;
   return nodes.get(nodeName(letter))?.transientAttributes['holdfast-started-alone'];

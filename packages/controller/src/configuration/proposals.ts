@@ -5,6 +5,7 @@ import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.t
 import type { OperatorAnswer, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, isDc, nodeNameOf } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
+import { hasOlderMembers } from '../view/older-members.ts';
 import { absentNodeNames, absentNodeVotes, partitionRulesOf } from '../view/votes.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 
@@ -77,7 +78,17 @@ export function beginTermIfAllowed(state: ControllerState): void {
   if (state.view.kind !== 'agreed' || state.view.authoritative || !isDc(state)) return;
   if (!mayAcknowledge(state) || state.transitionRunner.termAsked === state.view.id) return;
   state.transitionRunner.termAsked = state.view.id;
-  multicastClusterCommand(state, { kind: 'begin-term', term: state.store.term + 1 });
+  multicastClusterCommand(state, { kind: 'begin-term', term: nextTerm(state, state.view.ringSeq) });
+}
+
+/**
+ * An absent node may have stored several terms that no member's disk has taken, and would then win with an older
+ * configuration. The ring's sequence number exceeds that of every ring in which those terms began. A pair does not
+ * need it, because a node that restarts waits for its peer.
+ */
+function nextTerm(state: ControllerState, ringSeq: number): number {
+  const next = state.store.term + 1;
+  return state.config.names.size > 2 && !hasOlderMembers(state) ? Math.max(next, ringSeq) : next;
 }
 
 export function onBeginTerm(state: ControllerState, term: number): void {

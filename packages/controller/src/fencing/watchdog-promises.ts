@@ -4,6 +4,7 @@
  * The target decides, by its own watchdog, no-quorum-policy and voting rules, and announces the result in its offer
  * and whenever it changes. A withdrawal is a safe message, so no member can miss it while the target acts on it.
  * The promise of an absent node is subject to the witness rule, because it may have been withdrawn elsewhere.
+ * Only a daemon that received a promise from the target attests it, so a node that has restarted holds none.
  */
 import { milliseconds, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
@@ -64,8 +65,9 @@ export function offerWatchdogPromise(state: ControllerState): WatchdogPromise {
 
 /** Takes effect on delivery, because the ring may break before the view is agreed. */
 export function onOfferedPromise(state: ControllerState, from: NodeId, offer: ViewOffer): void {
-  const { watchdogs } = state.witness;
+  const { watchdogs, secondHand } = state.witness;
   const name = nodeNameOf(state, from);
+  if (offer.watchdogPromise === 'given') secondHand.delete(name);
   if (offer.watchdogMs === null || offer.watchdogPromise === 'refused') watchdogs.delete(name);
   else if (offer.watchdogPromise === 'given' || watchdogs.has(name))
     watchdogs.set(name, offer.watchdogMs);
@@ -77,11 +79,15 @@ export function onWatchdogPromise(
   { isGiven }: ClusterCommand & { kind: 'watchdog-promise' },
 ): void {
   const timeoutMs = replica.watchdogs.get(from);
+  witness.secondHand.delete(from);
   if (isGiven && timeoutMs !== undefined) witness.watchdogs.set(from, timeoutMs);
   else witness.watchdogs.delete(from);
 }
 
-/** Keeps the promises of absent nodes that enough members of a newly agreed view attest. */
+/**
+ * Keeps the promises of absent nodes that enough members of a newly agreed view attest. The others must be dropped:
+ * with last_man_standing, the quorum could otherwise shrink to the members that missed a withdrawal.
+ */
 export function judgeAbsentPromises(
   state: ControllerState,
   offers: ReadonlyMap<NodeId, ViewOffer>,
@@ -90,6 +96,7 @@ export function judgeAbsentPromises(
   // Again, because this member may have ignored quorum until it installed the snapshot.
   for (const [id, offer] of offers) onOfferedPromise(state, id, offer);
   for (const name of absentNodeNames(state)) {
+    if (!state.witness.watchdogs.has(name)) state.witness.secondHand.add(name);
     const timeouts = [...offers.values()].map(({ testimony }) => testimony?.watchdogs[name] ?? 0);
     if (isWitnessed(offers, ({ watchdogs }) => watchdogs[name] !== undefined))
       state.witness.watchdogs.set(name, Math.max(...timeouts));
@@ -125,6 +132,7 @@ function assumeMemberPromises(state: ControllerState): void {
   const { replica, witness } = state;
   for (const [name, timeoutMs] of replica.watchdogs) {
     if (replica.nodes.get(name)?.inCluster !== true) continue;
+    witness.secondHand.delete(name);
     if (partitionRulesOf(state).isExclusive) witness.watchdogs.set(name, timeoutMs);
     else witness.watchdogs.delete(name);
   }

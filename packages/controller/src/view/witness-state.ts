@@ -31,6 +31,8 @@ export type WitnessState = {
   /** Nodes whose goodbye was delivered, and which have been in every ring since. */
   readonly departing: Set<NodeName>;
   readonly watchdogs: Map<NodeName, number>;
+  /** Entries of `watchdogs` that other members attested. They count in this view, and are not passed on. */
+  readonly secondHand: Set<NodeName>;
   allowsMinority: boolean;
   /** When each node last joined this daemon's ring. */
   readonly joinedAt: Map<NodeName, Instant>;
@@ -50,6 +52,7 @@ export function newWitnessState(kept: StoppedNodes | undefined): WitnessState {
     left: new Map(Object.entries(kept?.left ?? {}).map(([name, life]) => [nodeName(name), life])),
     departing: new Set(),
     watchdogs: new Map(),
+    secondHand: new Set(),
     allowsMinority: false,
     joinedAt: new Map(),
     interruptedWaits: new Set(),

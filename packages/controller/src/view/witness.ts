@@ -58,9 +58,10 @@ export function stoppedNodesOf({ witness }: ControllerState): StoppedNodes {
 }
 
 export function testimonyOf(state: ControllerState): Testimony {
+  const { watchdogs, secondHand } = state.witness;
   return {
     ...stoppedNodesOf(state),
-    watchdogs: Object.fromEntries(state.witness.watchdogs),
+    watchdogs: Object.fromEntries([...watchdogs].filter(([name]) => !secondHand.has(name))),
     configuredVotes: configuredNodeVotes(state),
     allowsMinority: state.witness.allowsMinority || mayMinorityAct(state),
   };

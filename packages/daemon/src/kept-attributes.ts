@@ -16,10 +16,10 @@ type Content = { readonly boot: string; readonly attributes: RejoinAttributes };
 
 export class KeptAttributesFile {
   readonly #folder: string;
-  readonly #log: DaemonLog;
+  readonly #log: Pick<DaemonLog, 'write'>;
   #isRefused = false;
 
-  constructor(runFolder: string, log: DaemonLog) {
+  constructor(runFolder: string, log: Pick<DaemonLog, 'write'>) {
     this.#folder = runFolder;
     this.#log = log;
   }

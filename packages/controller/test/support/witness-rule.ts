@@ -1,0 +1,33 @@
+/** The production witness rule as a function of node sets, for the exhaustive model. */
+import { nodeId, nodeName } from '@holdfast/base';
+import type { ViewOffer } from '#src/commands.js';
+import { isWitnessed } from '#src/view/witness.js';
+
+const TARGET = nodeName('target');
+
+/** Every node has one vote. `members` holds, for each member of a ring, whether it lists the absent node. */
+export function isWitnessedBy(
+  members: readonly boolean[],
+  nodes: number,
+  allowsMinority: boolean,
+): boolean {
+  const offers = members.map((isWitness, index) => {
+    const down = isWitness ? [TARGET] : [];
+    const offer: ViewOffer = {
+      ...{ kind: 'offer', previous: '', incarnation: '', term: 0, version: '', atMs: 0 },
+      ...{ shooting: [], ended: [], watchdogMs: null, history: [], transientAttributes: {} },
+      quorum: {
+        isQuorate: false,
+        isWaiting: false,
+        expectedVotes: nodes,
+        epoch: undefined,
+        votes: 1,
+        hasDevice: false,
+        digests: {},
+      },
+      testimony: { down, left: {}, watchdogs: {}, configuredVotes: nodes, allowsMinority },
+    };
+    return [nodeId(index + 1), offer] as const;
+  });
+  return isWitnessed(new Map(offers), ({ down }) => down.includes(TARGET));
+}

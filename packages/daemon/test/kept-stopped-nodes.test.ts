@@ -1,0 +1,39 @@
+/** A daemon that stops cleanly hands its list of stopped nodes to the next daemon, and to no later one. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { nodeName } from '@holdfast/base';
+import t from 'tap';
+import { bootId } from '#src/boot-id.js';
+import { KeptAttributesFile } from '#src/kept-attributes.js';
+
+const STOPPED = { down: [nodeName('hathree')], left: { hafour: '4-17' } };
+
+function open(directory: string): KeptAttributesFile {
+  return new KeptAttributesFile(directory, { write: () => undefined });
+}
+
+void t.test('the list is read once', (t) => {
+  const file = open(t.testdir());
+  file.replaceWithStoppedNodes(STOPPED);
+  t.equal(file.read(), undefined);
+  t.same(file.takeStoppedNodes(), STOPPED);
+  t.equal(file.takeStoppedNodes(), undefined);
+  t.end();
+});
+
+void t.test('a list from another boot, or a damaged one, is ignored', (t) => {
+  const directory = t.testdir();
+  const boot = bootId();
+  for (const content of [
+    { boot: 'another', stopped: STOPPED },
+    { boot, stopped: { down: 'hathree', left: {} } },
+    { boot, stopped: { down: [3], left: {} } },
+    { boot, stopped: { down: [], left: null } },
+    { boot },
+    null,
+  ]) {
+    writeFileSync(join(directory, 'attributes.json'), JSON.stringify(content));
+    t.equal(open(directory).takeStoppedNodes(), undefined, JSON.stringify(content));
+  }
+  t.end();
+});

@@ -1,0 +1,284 @@
+/**
+ * An abstract model of who counts as down, searched exhaustively for a second owner of a service.
+ *
+ * Sets of nodes are bit masks. By symmetry only node 0 runs the service, and only its watchdog is modelled; the reset
+ * of any other node is a fence. A step is a whole ring, and any ring may follow any other. A node that is cut off
+ * may take any time to stop. Proofs need no quorum and beliefs are only dropped where the rules require it, which
+ * covers `crm fence confirm`, results repeated in later views, and members that miss the end of an agreement.
+ */
+export type ModelRules = {
+  readonly nodes: number;
+  /**
+   * `half`: any half may be quorate, with two_node both at once. `any`: every ring may act. `last-man`: a
+   * majority of the previous quorate ring, whose expected votes may shrink.
+   */
+  readonly quorum: 'majority' | 'half' | 'two-node' | 'any' | 'last-man' | 'last-man-waits';
+  /** Returns true if a ring believes what `witnesses` among its members attest. */
+  readonly believes: (ring: number, witnesses: number) => boolean;
+  /**
+   * Keeps large models small by assuming the worst about all nodes but the owner: every ring takes them for down.
+   * With last_man_standing the owner's ring does so only if they hold no belief about the owner, as after a fence.
+   */
+  readonly tracksOwnerOnly?: boolean;
+  /** Undefined if waiting for a watchdog proves nothing. */
+  readonly watchdog?:
+    | {
+        /** Returns true if a ring relies on the promise that `witnesses` among its members hold. */
+        readonly believes: (ring: number, witnesses: number) => boolean;
+        /** A wrong rule: the promise may be withdrawn in any ring. */
+        readonly isWithdrawnAnywhere?: boolean;
+        /** A wrong rule: a daemon that has never had quorum promises to reset. */
+        readonly isPromisedWhileIdle?: boolean;
+      }
+    | undefined;
+};
+
+const [REFUSED, PENDING, GIVEN] = [0, 1, 2];
+const OWNER = 1;
+
+type State = {
+  /** The list of each node. */
+  readonly down: number[];
+  /** The nodes that hold the owner's promise. */
+  holders: number;
+  promise: number;
+  isRunning: boolean;
+  /** With last_man_standing: the nodes that still have quorum, and their expected votes. */
+  group: number;
+  expected: number;
+};
+
+type Emit = (next: State) => void;
+
+export type ModelResult = { readonly states: number; readonly hasTwoOwners: boolean };
+
+export function sizeOf(set: number): number {
+  let size = 0;
+  for (let rest = set; rest > 0; rest &= rest - 1) size += 1;
+  return size;
+}
+
+const STATES_MAX = 40_000;
+
+export function searchForTwoOwners(rules: ModelRules): ModelResult {
+  const down = Array.from({ length: rules.nodes }, () => 0);
+  const queue: State[] = [
+    { down, holders: 0, promise: REFUSED, isRunning: false, group: 0, expected: 0 },
+  ];
+  const seen = new Set<number>();
+  const emit: Emit = (next) => {
+    const key = keyOf(next);
+    if (seen.has(key)) return;
+    if (seen.size >= STATES_MAX) throw new Error('the state space is too large');
+    seen.add(key);
+    queue.push(next);
+  };
+  for (const state of queue) {
+    restarts(rules, state, emit);
+    for (let ring = 1; ring < 1 << rules.nodes; ring += 1)
+      if (!formRing(rules, state, ring, emit)) return { states: seen.size, hasTwoOwners: true };
+  }
+  return { states: seen.size, hasTwoOwners: false };
+}
+
+function copy(state: State): State {
+  return { ...state, down: state.down.slice() };
+}
+
+function endDaemon(state: State, node: number): void {
+  state.down[node] = 0;
+  state.holders &= ~(1 << node);
+  state.group &= ~(1 << node);
+  if (node === 0) state.promise = Math.min(state.promise, PENDING);
+}
+
+/** A daemon restarts, with or without a watchdog. The service survives that unless the watchdog is engaged. */
+function restarts(rules: ModelRules, state: State, emit: Emit): void {
+  for (let node = 0; node < rules.nodes; node += 1) {
+    const next = copy(state);
+    endDaemon(next, node);
+    if (node === 0 && state.promise === GIVEN) next.isRunning = false;
+    emit(next);
+    if (node !== 0) continue;
+    emit({ ...next, isRunning: false });
+    if (rules.watchdog !== undefined)
+      emit({ ...next, promise: next.promise === REFUSED ? PENDING : REFUSED });
+  }
+}
+
+function isQuorate({ nodes, quorum }: ModelRules, state: State, ring: number): boolean {
+  const size = sizeOf(ring);
+  const continues = state.group !== 0 && 2 * sizeOf(ring & state.group) > state.expected;
+  switch (quorum) {
+    case 'any':
+      return true;
+    case 'majority':
+      return 2 * size > nodes;
+    case 'half':
+    case 'two-node':
+      return 2 * size >= nodes;
+    case 'last-man':
+      return continues || 2 * size > nodes;
+    case 'last-man-waits':
+      return continues || size === nodes;
+  }
+}
+
+/** Returns false if the ring starts the service while the owner, which is absent, still runs it. */
+function formRing(rules: ModelRules, before: State, ring: number, emit: Emit): boolean {
+  const absent = ((1 << rules.nodes) - 1) & ~ring;
+  const quorate = isQuorate(rules, before, ring);
+  const believed = believedDown(rules, before, ring);
+  const untracked = assumedDown(rules, before, ring);
+  const state = copy(before);
+  for (let node = 0; node < rules.nodes; node += 1)
+    if ((ring >> node) & 1) state.down[node] = ((state.down[node] ?? 0) & ~ring) | believed;
+  if (rules.watchdog !== undefined) exchangePromise(rules, state, ring, quorate);
+  if (rules.quorum.startsWith('last-man')) countVotes(state, ring, quorate, emit);
+  emit(state);
+  fencesAndGoodbyes(rules, state, ring, emit);
+  const formed = {
+    ring,
+    quorate,
+    isClean: (believed | untracked) === absent,
+    hasRival: areOthersQuorate(rules, before, absent),
+  };
+  if (rules.watchdog !== undefined) watchdogSteps(rules, state, formed, emit);
+  if (!quorate || !formed.isClean) return true;
+  if (ring & OWNER) emit({ ...state, isRunning: true });
+  return (ring & OWNER) !== 0 || !state.isRunning;
+}
+
+function assumedDown(rules: ModelRules, { down, holders }: State, ring: number): number {
+  if (rules.tracksOwnerOnly !== true) return 0;
+  const others = ((1 << rules.nodes) - 1) & ~ring & ~OWNER;
+  if (rules.quorum === 'majority' || (ring & OWNER) === 0) return others;
+  const listing = down.reduce((set, list, node) => set | ((list & OWNER) << node), 0);
+  return others & ~listing & ~holders;
+}
+
+function believedDown(rules: ModelRules, { down }: State, ring: number): number {
+  let believed = 0;
+  for (let target = 0; target < rules.nodes; target += 1) {
+    if ((ring >> target) & 1) continue;
+    let witnesses = 0;
+    for (let node = 0; node < rules.nodes; node += 1)
+      witnesses |= (((down[node] ?? 0) >> target) & 1) << node;
+    if (rules.believes(ring, witnesses & ring)) believed |= 1 << target;
+  }
+  return believed;
+}
+
+function countVotes(state: State, ring: number, quorate: boolean, emit: Emit): void {
+  if (!quorate) {
+    state.group &= ~ring;
+    return;
+  }
+  const expected = state.group & ring ? state.expected : state.down.length;
+  state.expected = Math.max(expected, sizeOf(ring));
+  state.group = ring;
+  emit({ ...copy(state), expected: sizeOf(ring) });
+}
+
+function exchangePromise(
+  { watchdog, quorum }: ModelRules,
+  state: State,
+  ring: number,
+  quorate: boolean,
+): void {
+  if ((ring & OWNER) === 0) {
+    // A node joins a shrinking quorum only by agreeing on its view, which drops promises that lack witnesses.
+    const isWitnessed = watchdog?.believes(ring, state.holders & ring) === true;
+    if (quorum.startsWith('last-man') && quorate && !isWitnessed) state.holders &= ~ring;
+    return;
+  }
+  if (state.promise === PENDING && quorate) state.promise = GIVEN;
+  if (state.promise === REFUSED) state.holders &= ~ring;
+  else if (state.promise === GIVEN || watchdog?.isPromisedWhileIdle === true)
+    state.holders |= ring & ~OWNER;
+}
+
+function listedBy(state: State, ring: number, target: number): State {
+  const next = copy(state);
+  for (let node = 0; node < next.down.length; node += 1)
+    if ((ring >> node) & 1 && node !== target)
+      next.down[node] = (next.down[node] ?? 0) | (1 << target);
+  return next;
+}
+
+/** An absent node is fenced, or a member stops its service, leaves and keeps its list for the next daemon. */
+function fencesAndGoodbyes(rules: ModelRules, state: State, ring: number, emit: Emit): void {
+  for (let node = 0; node < rules.nodes; node += 1) {
+    const next = listedBy(state, node > 0 && rules.tracksOwnerOnly === true ? 0 : ring, node);
+    endDaemon(next, node);
+    if ((ring >> node) & 1) next.down[node] = state.down[node] ?? 0;
+    if (node === 0) next.isRunning = false;
+    emit(next);
+  }
+}
+
+type Formed = {
+  readonly ring: number;
+  readonly quorate: boolean;
+  readonly isClean: boolean;
+  readonly hasRival: boolean;
+};
+
+function watchdogSteps(
+  rules: ModelRules,
+  state: State,
+  { ring, quorate, isClean, hasRival }: Formed,
+  emit: Emit,
+): void {
+  const { watchdog, nodes } = rules;
+  if (ring & OWNER) {
+    // It disarms its watchdog and leaves the service running, or starts to ignore quorum.
+    const isMajority =
+      2 * sizeOf(ring) > nodes && (quorate || !rules.quorum.startsWith('last-man'));
+    // The complete models show that nodes which the owner's ring takes for down hold no promise.
+    const areOthersDown = rules.tracksOwnerOnly === true ? (state.holders & ~ring) === 0 : isClean;
+    if (isMajority || areOthersDown || watchdog?.isWithdrawnAnywhere === true)
+      emit({ ...state, promise: REFUSED, holders: state.holders & ~ring });
+    return;
+  }
+  if (!quorate || watchdog?.believes(ring, state.holders & ring) !== true) return;
+  const next = listedBy(state, ring, 0);
+  if (state.promise === GIVEN && !hasRival) {
+    endDaemon(next, 0);
+    next.isRunning = false;
+  }
+  emit(next);
+}
+
+/** Returns true if the absent nodes can be quorate at the same time as the ring. */
+function areOthersQuorate(rules: ModelRules, state: State, absent: number): boolean {
+  // An arbitrator or a tie-breaker chooses one half at a time.
+  return rules.quorum !== 'half' && isQuorate(rules, state, absent);
+}
+
+/** Returns the same number for many states that differ only in the names of nodes 1 and up. */
+function keyOf({ down, holders, promise, isRunning, group, expected }: State): number {
+  const marks = down.map(
+    (list, node) =>
+      ((((holders >> node) & 1) * 2 + ((group >> node) & 1)) * 16 + sizeOf(list) * 2 + (list & 1)) *
+      16,
+  );
+  for (let node = 0; node < down.length; node += 1)
+    for (let target = 1; target < down.length; target += 1)
+      if (((down[node] ?? 0) >> target) & 1)
+        marks[target] = (marks[target] ?? 0) + (node === 0 ? 8 : 1);
+  const order = [0];
+  for (let node = 1; node < down.length; node += 1) {
+    let at = node;
+    for (; at > 1 && (marks[order[at - 1] ?? 0] ?? 0) > (marks[node] ?? 0); at -= 1)
+      order[at] = order[at - 1] ?? 0;
+    order[at] = node;
+  }
+  let key = (promise * 2 + Number(isRunning)) * 8 + (group === 0 ? 0 : expected);
+  for (const node of order) {
+    let bits = ((holders >> node) & 1) * 2 + ((group >> node) & 1);
+    for (const target of order) bits = bits * 2 + (((down[node] ?? 0) >> target) & 1);
+    key = key * 128 + bits;
+  }
+  return key;
+}

@@ -1,6 +1,11 @@
 /** What a user asks for, made into a change that says every name and node. */
 import { fail, type NodeName, ok, type Result } from '@holdfast/base';
-import { compilePosixRegex, searchPattern } from '@holdfast/cib';
+import {
+  compilePosixRegex,
+  namesMatchingPattern,
+  PATTERN_STEPS_MAX,
+  POSIX_REGEX_LIMITS,
+} from '@holdfast/cib';
 import type { AttributeChange, DampeningChange } from './change.ts';
 import {
   attributeSettings,
@@ -63,8 +68,11 @@ function namesFor(
   const known = attributeNames(table);
   if ('pattern' in name) {
     const regex = compilePosixRegex(name.pattern);
-    if (regex === undefined) return fail(`"${name.pattern}" is no extended regular expression`);
-    return ok(known.filter((each) => searchPattern(regex, each) !== undefined));
+    if (regex === undefined)
+      return fail(`"${name.pattern}" is no extended regular expression (${POSIX_REGEX_LIMITS})`);
+    const matching = namesMatchingPattern(regex, known);
+    if (matching !== undefined) return ok(matching);
+    return fail(`the pattern is too expensive (limit: ${PATTERN_STEPS_MAX} steps); simplify it`);
   }
   if (known.includes(name.exact)) return ok([name.exact]);
   if (value === undefined) return fail(`there is no attribute ${name.exact}; give it a value too`);

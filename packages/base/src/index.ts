@@ -33,6 +33,9 @@ export {
 } from './score.ts';
 export {
   isSecretName,
+  maskSecretsInText,
+  maskSecretValue,
+  secretsInValue,
   redactSecrets,
   redactSecretValues,
   SECRET_IN_FILE,

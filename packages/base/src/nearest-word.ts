@@ -8,6 +8,8 @@ export function nearestWord(word: string, known: Iterable<string>): string | und
   let best: string | undefined;
   let bestDistance = Math.min(DISTANCE_MAX, Math.ceil(word.length / 2)) + 1;
   for (const candidate of known) {
+    // The distance is at least the difference in length, and the word may be arbitrarily long.
+    if (Math.abs(word.length - candidate.length) >= bestDistance) continue;
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
     // Of short words, another one may have no letter in common.
     const isSimilar = distance < Math.max(word.length, candidate.length);

@@ -1,13 +1,4 @@
-/** Which parameters hold secrets, and texts with those masked. */
-
-/** `password`, `passwd`, `community`, `snmp_priv_passwd`, `api_token`, `kg` of a BMC; a file with one is none. */
-export function isSecretName(name: string): boolean {
-  if (/^(hexadecimal[_-])?kg$/i.test(name)) return true;
-  return (
-    /passw|passphrase|community|secret|token|api_?key/i.test(name) &&
-    !/_(script|file|path)$/i.test(name)
-  );
-}
+/** The rules for recognizing secrets. Every output that hides secrets uses these functions. */
 
 /** Stands in the configuration for a value that is in a file on every node, for one resource alone. */
 export const SECRET_IN_FILE = 'lrm://';
@@ -15,22 +6,140 @@ export const SECRET_IN_FILE = 'lrm://';
 /** Shown in the place of a secret. */
 export const SECRET_MASK = '******';
 
-/** Shorter values are no secrets worth the name, and would tear holes into words. */
+/** Shorter values are not searched for in other text, where they would match parts of words. */
 const LENGTH_MIN = 3;
+/** Longer values are not searched for embedded secrets, but masked entirely. */
+const VALUE_LENGTH_MAX = 65_536;
 
-/** What an agent printed, without what it was given in confidence: words go into logs and histories. */
-export function redactSecrets(text: string, given: Readonly<Record<string, string>>): string {
-  const secrets = Object.entries(given).filter(([name]) => isSecretName(name));
+/** The names of the parameters that agents declare as private in their metadata. */
+type PrivateNames = readonly string[];
+
+/** Matches `password`, `community`, `api_token`, `MYSQL_PWD`, a BMC's `kg`; not `password_file`. */
+export function isSecretName(name: string, privateNames: PrivateNames = []): boolean {
+  if (privateNames.includes(name) || /^(hexadecimal[_-])?kg$/i.test(name)) return true;
+  return (
+    /passw|passphrase|community|secret|token|api_?key|[_-]pwd$|(^|[_-])pass$/i.test(name) &&
+    !/_(script|file|path)$/i.test(name)
+  );
+}
+
+/** Returns the value of a parameter as it may be shown: masked entirely, in part, or not at all. */
+export function maskSecretValue(
+  name: string,
+  value: string,
+  privateNames: PrivateNames = [],
+): string {
+  return replaceInValue(name, value, { privateNames, replace: () => SECRET_MASK });
+}
+
+/** Returns the parts of a parameter's value that `maskSecretValue` hides. */
+export function secretsInValue(
+  name: string,
+  value: string,
+  privateNames: PrivateNames = [],
+): readonly string[] {
+  const found: string[] = [];
+  const replace = (secret: string): string => {
+    if (secret !== SECRET_MASK) found.push(secret);
+    return SECRET_MASK;
+  };
+  replaceInValue(name, value, { privateNames, replace });
+  return found;
+}
+
+/** Masks what can be recognized as a secret in free text, such as a log or a command line. */
+export function maskSecretsInText(text: string, privateNames: PrivateNames = []): string {
+  return replaceInText(text, { privateNames, replace: () => SECRET_MASK });
+}
+
+/** Masks the secrets among an agent's parameters in its output. */
+export function redactSecrets(
+  text: string,
+  given: Readonly<Record<string, string>>,
+  privateNames: PrivateNames = [],
+): string {
+  if (text === '') return text;
   return redactSecretValues(
     text,
-    secrets.map(([, value]) => value),
+    Object.entries(given).flatMap(([name, value]) => secretsInValue(name, value, privateNames)),
   );
 }
 
 /** `text` with stars in place of these values. */
 export function redactSecretValues(text: string, secrets: readonly string[]): string {
   return secrets
-    .filter((value) => value.length >= LENGTH_MIN)
+    .filter((value) => value.length >= LENGTH_MIN && text.includes(value))
     .sort((a, b) => b.length - a.length)
     .reduce((clean, value) => clean.replaceAll(value, SECRET_MASK), text);
+}
+
+type Replacer = {
+  readonly privateNames: PrivateNames;
+  readonly replace: (secret: string) => string;
+};
+
+/** The path of a webhook is its credential. `recipient` stands for the address of an alert's recipient. */
+const WEBHOOK_NAME = /^recipient$|webhook|hook[_-]?url/i;
+const URL_PATH = /^(https?:\/\/[^/]+\/)(.+)$/s;
+
+function replaceInValue(name: string, value: string, replacer: Replacer): string {
+  if (value === '') return value;
+  if (isSecretName(name, replacer.privateNames) || value.length > VALUE_LENGTH_MAX)
+    return replacer.replace(value);
+  const [, server, path = ''] = (WEBHOOK_NAME.test(name) ? URL_PATH.exec(value) : null) ?? [];
+  if (server !== undefined) return replaceInText(server, replacer) + replacer.replace(path);
+  return /[=:]|--/.test(value) ? replaceInText(value, replacer) : value;
+}
+
+// Repetitions before a required character are bounded, so that the search takes linear time.
+const KEY_BLOCK =
+  /-----BEGIN [A-Z ]{0,32}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,32}PRIVATE KEY-----|$)/g;
+/** Each pattern has two groups: the text before the secret, and the secret. */
+const PREFIXED: readonly RegExp[] = [
+  /(:\/\/[^\s/:@"']{0,256}:)([^\s/"']{1,1024})(?=@)/g,
+  /(\bhttps?:\/\/(?:hooks\.[^\s/"']{1,256}|[^\s"'<>]{1,256}?\/(?:web)?hooks?)\/)([^\s"'<>\\]+)/gi,
+  /(\bauthorization\\*["']?\s*[:=]\s*\\*["']?(?:basic|bearer)\s+)([\w.~+/=-]+)/gi,
+];
+/** The start of `name=x`, `name: x`, `"name":"x"` or `--name x`. */
+const ASSIGNMENT = /(?<![\w.-])(?:([\w.-]+)(?:\\*["'])?\s*[=:]\s*|(--[\w-]+)\s+)/g;
+/** A value ends with its own kind of quote, which is escaped inside JSON. */
+const VALUE = /(\\*["'])((?:(?!\1)(?:\\[\s\S]|[^\\])){0,65536})\1|\\*["']?([^\s"'<>]+)/y;
+/** The ring has a token too, and its timeouts are not secret. */
+const RING_TIME = /^\d{1,6}$/;
+
+function replaceInText(text: string, replacer: Replacer): string {
+  const { replace } = replacer;
+  const clean = PREFIXED.reduce(
+    (rest, pattern) =>
+      rest.replace(pattern, (_, prefix: string, secret: string) => prefix + replace(secret)),
+    text.replace(KEY_BLOCK, (key) => replace(key)),
+  );
+  return replaceAssigned(clean, replacer);
+}
+
+function replaceAssigned(text: string, { privateNames, replace }: Replacer): string {
+  let result = '';
+  let done = 0;
+  for (const { 0: start, 1: assigned, 2: option = '', index } of text.matchAll(ASSIGNMENT)) {
+    const name = (assigned ?? option).split('.').at(-1)?.replace(/^--/, '') ?? '';
+    if (index < done || !isSecretName(name, privateNames)) continue;
+    const value = readAssignedSecret(text, index + start.length, name);
+    if (value === undefined) continue;
+    const { quote, secret, end } = value;
+    result += `${text.slice(done, index)}${start}${quote}${replace(secret)}${quote}`;
+    done = end;
+  }
+  return result + text.slice(done);
+}
+
+function readAssignedSecret(
+  text: string,
+  from: number,
+  name: string,
+): { readonly quote: string; readonly secret: string; readonly end: number } | undefined {
+  VALUE.lastIndex = from;
+  const [whole, quote = '', quoted, bare = ''] = VALUE.exec(text) ?? [];
+  const secret = quoted ?? bare;
+  if (whole === undefined || (name.startsWith('token') && RING_TIME.test(secret))) return undefined;
+  return { quote, secret, end: from + whole.length };
 }

@@ -1,6 +1,7 @@
 /** Small edits of a configuration that the cluster itself makes. Each answers with a new tree. */
 import type { NodeName } from '@holdfast/base';
 import { cibElementId } from './element-id.ts';
+import { unifyOptionName } from './option-names.ts';
 import {
   changeChild,
   childElements,
@@ -102,15 +103,16 @@ export function setCibClusterProperty(
 }
 
 /**
- * One `<nvpair>` in the set `wantedSetId` below `parent`: changed where it is, else appended. That set, which
+ * One `<nvpair>` in the set `wantedSetId` below `owner`: changed where it is, under any of its names, else appended. That set, which
  * this function makes, goes with its last pair.
  */
 export function setNvPair(
-  parent: XmlElement,
+  owner: XmlElement,
   setTag: string,
   wantedSetId: string,
   pair: { readonly name: string; readonly value: string | null },
 ): XmlElement {
+  const parent = unifyOptionName(owner, setTag, pair.name);
   const setId = cibElementId(wantedSetId);
   const sets = childElements(parent, setTag);
   const holders = sets.filter((set) =>

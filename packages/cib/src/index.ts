@@ -12,7 +12,8 @@ export {
   changeCibWithAcl,
   describeAclRefusal,
 } from './access/refusal.ts';
-export { cibSecretValues, isSecretPair, maskCibSecrets } from './access/secrets.ts';
+export { cibAgentParameters, privateAgentParameters } from './access/private-parameters.ts';
+export { cibSecretValues, hasMaskedSecret, maskCibSecrets } from './access/secrets.ts';
 export { aclVisibleCib } from './access/visible.ts';
 export { cibBundleCounts } from './bundle-counts.ts';
 export { parseRuleDate } from './calendar.ts';
@@ -83,6 +84,7 @@ export type {
   CibVersion,
 } from './model.ts';
 export { findOption, type CibOption, type OptionType, type CibOptionValueOf } from './option.ts';
+export { effectiveOptionItems, optionNames, unifyOptionName } from './option-names.ts';
 export { changeCib } from './operations/change.ts';
 export { cibDigest, cibFileDigest } from './operations/digest.ts';
 export { writeCibDiff } from './operations/diff.ts';
@@ -96,8 +98,8 @@ export {
 export { queryCib, queryCibPaths } from './operations/query.ts';
 export { SECTION_NAMES } from './operations/sections.ts';
 export { expectedOptionValue, type OptionValueFault, optionValueFault } from './option-faults.ts';
-export { compilePosixRegex } from './posix-regex.ts';
-export { searchPattern } from './posix-regex-search.ts';
+export { compilePosixRegex, POSIX_REGEX_LIMITS } from './posix-regex.ts';
+export { namesMatchingPattern, PATTERN_STEPS_MAX, searchPattern } from './posix-regex-search.ts';
 export {
   applyPatch,
   type ChildPatch,

@@ -35,7 +35,7 @@ function rename(
   }));
 }
 
-const PROPERTY_NAMES: ReadonlyMap<string, string> = new Map([
+export const LEGACY_PROPERTY_NAMES: ReadonlyMap<string, string> = new Map([
   ['transition_idle_timeout', 'cluster-delay'],
   ['crmd-finalization-timeout', 'join-finalization-timeout'],
   ['crmd-integration-timeout', 'join-integration-timeout'],
@@ -79,7 +79,7 @@ export function upgradeCibProperties(sets: readonly NvSet[]): ModernProperties {
         moved.push({ to, set: impliedCibNvSet(`${pair.id}-moved`, { [name]: value }) });
       return undefined;
     }
-    const name = PROPERTY_NAMES.get(pair.name) ?? pair.name;
+    const name = LEGACY_PROPERTY_NAMES.get(pair.name) ?? pair.name;
     return { ...pair, name };
   });
   const movedTo = (to: 'resource' | 'op'): readonly NvSet[] =>

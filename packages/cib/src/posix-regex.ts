@@ -21,6 +21,9 @@ export type PosixRegex = { readonly program: Piece; readonly groups: number };
 /** Steps of a program; repetitions are written out. */
 const STEPS_MAX = 2000;
 const DEPTH_MAX = 50;
+const LENGTH_MAX = 8192;
+
+export const POSIX_REGEX_LIMITS = `at most ${LENGTH_MAX} characters, and ${STEPS_MAX} items with repetitions expanded`;
 
 type Reader = { readonly text: string; at: number; groups: number; depth: number };
 
@@ -28,6 +31,7 @@ class Unreadable extends Error {}
 
 /** Undefined where the text is no expression, or one that is too long. */
 export function compilePosixRegex(text: string): PosixRegex | undefined {
+  if (text.length > LENGTH_MAX) return undefined;
   const reader: Reader = { text, at: 0, groups: 0, depth: 0 };
   try {
     const piece = alternatives(reader);
@@ -67,11 +71,21 @@ function jump(distance: number): Piece {
 }
 
 function alternatives(reader: Reader): Piece {
-  const one = sequence(reader);
-  if (reader.text[reader.at] !== '|') return one;
-  reader.at += 1;
-  const other = alternatives(reader);
-  return inOrder(fork(1, one.length + 2), one, jump(other.length + 1), other);
+  const pieces: Piece[] = [];
+  let length = 0;
+  let branch = sequence(reader);
+  const ends: number[] = [];
+  while (reader.text[reader.at] === '|') {
+    reader.at += 1;
+    length += branch.length + 2;
+    if (length > STEPS_MAX) throw new Unreadable('too long');
+    pieces.push(inOrder(fork(1, branch.length + 2), branch));
+    ends.push(length);
+    branch = sequence(reader);
+  }
+  const total = length + branch.length;
+  const leading = pieces.flatMap((piece, index) => [piece, jump(total - (ends[index] ?? 0) + 1)]);
+  return inOrder(...leading, branch);
 }
 
 function sequence(reader: Reader): Piece {
@@ -119,15 +133,16 @@ function readAmount(
 
 function times(piece: Piece, least: number, most: number | undefined): Piece {
   if (piece.length * Math.max(least, most ?? 1) > STEPS_MAX) throw new Unreadable('too long');
+  if (piece.length === 0) return piece;
   const needed = Array.from({ length: least }, () => piece);
   if (most === undefined) {
     return inOrder(...needed, inOrder(fork(1, piece.length + 2), piece, jump(-piece.length - 1)));
   }
-  let rest: Piece = [];
-  for (let count = least; count < most; count += 1) {
-    rest = inOrder(fork(1, piece.length + rest.length + 1), piece, rest);
-  }
-  return inOrder(...needed, rest);
+  const optional = Array.from({ length: most - least }, (_, index) => [
+    fork(1, (most - least - index) * (piece.length + 1)),
+    piece,
+  ]);
+  return inOrder(...needed, ...optional.flat());
 }
 
 function single(reader: Reader): Piece {
@@ -217,7 +232,12 @@ function bracket(reader: Reader): Test {
     tests.push(bracketPart(reader));
   }
   reader.at += 1;
-  return (code) => tests.some((test) => test(code)) !== isNegated;
+  const known = new Map<number, boolean>();
+  return (code) => {
+    const isMatch = known.get(code) ?? tests.some((test) => test(code)) !== isNegated;
+    known.set(code, isMatch);
+    return isMatch;
+  };
 }
 
 function bracketPart(reader: Reader): Test {

@@ -1,7 +1,7 @@
 /** Access rules that do not say what they are meant to say. */
 import type { CibFault } from './fault.ts';
-import { selectXml } from './xpath/select.ts';
-import { childElements, firstChild, newXmlElement } from './xml-walk.ts';
+import { newXmlSelector, selectXmlWith, XPATH_TOO_EXPENSIVE } from './xpath/select.ts';
+import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
 const SELECTORS = ['xpath', 'reference', 'object-type'] as const;
@@ -11,9 +11,11 @@ export function verifyCibAccessRules(cib: XmlElement): readonly CibFault[] {
   const acls = firstChild(firstChild(cib, 'configuration'), 'acls');
   if (acls === undefined) return [];
   const roles = childElements(acls, 'acl_role');
+  const rules = roles.flatMap((role) => childElements(role, 'acl_permission'));
   const known = new Set(roles.map(({ attributes }) => attributes['id']));
   return [
-    ...roles.flatMap((role) => childElements(role, 'acl_permission').flatMap(checkPermission)),
+    ...rules.flatMap(checkPermission),
+    ...checkXPaths(cib, rules),
     ...childElements(acls, 'acl_target').flatMap((each) => checkRoles(each, known)),
     ...childElements(acls, 'acl_group').flatMap((each) => checkRoles(each, known)),
     ...childElements(acls, 'acl_user').map(({ attributes: { id = '' } }) =>
@@ -38,9 +40,25 @@ function checkPermission({ attributes }: XmlElement): readonly CibFault[] {
   const given = SELECTORS.filter((name) => attributes[name] !== undefined);
   if (given.length !== 1)
     return [fault('error', id, ['xpath', xpath ?? ''], `expected one of ${SELECTORS.join(', ')}`)];
-  if (xpath === undefined) return [];
-  const found = selectXml(newXmlElement('cib'), xpath);
-  return found.ok ? [] : [fault('error', id, ['xpath', xpath], found.fault.what)];
+  return [];
+}
+
+/** Rules are evaluated for every request of their users, under the same limits as here. */
+function checkXPaths(cib: XmlElement, rules: readonly XmlElement[]): readonly CibFault[] {
+  const withXPath = rules.filter(({ attributes }) => attributes['xpath'] !== undefined);
+  if (withXPath.length === 0) return [];
+  const selector = newXmlSelector(cib);
+  const faults = withXPath.flatMap(({ attributes: { id = 'acl_permission', xpath = '' } }) => {
+    const found = selectXmlWith(selector, xpath);
+    if (found.ok) return [];
+    const { what } = found.fault;
+    const isSharedLimit = what === XPATH_TOO_EXPENSIVE && selector.budget.stepsLeft < 0;
+    return isSharedLimit ? [] : [fault('error', id, ['xpath', xpath], what)];
+  });
+  if (selector.budget.stepsLeft >= 0) return faults;
+  const what =
+    'the XPath rules together exceed the limit for one user; a user who holds all of them loses access';
+  return [...faults, fault('warning', 'acls', ['', ''], what)];
 }
 
 function checkRoles(

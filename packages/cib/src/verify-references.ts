@@ -2,10 +2,11 @@
 import { nearestWord } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
-import { compilePosixRegex } from './posix-regex.ts';
-import { searchPattern } from './posix-regex-search.ts';
+import { compilePosixRegex, POSIX_REGEX_LIMITS } from './posix-regex.ts';
+import { namesMatchingPattern, PATTERN_STEPS_MAX } from './posix-regex-search.ts';
 import { configuredNodeNames } from './node-names.ts';
 import type { Configuration, Constraint, FencingLevel, ResourceSet } from './model.ts';
+import type { WorkBudget } from './work-budget.ts';
 
 type Mention = {
   readonly attribute: string;
@@ -52,31 +53,43 @@ function checkPatterns({
 }: Configuration): readonly CibFault[] {
   const ids = resources.map(({ id }) => id);
   const names = nodes.map(({ name }) => name);
-  return [
+  const budget = { stepsLeft: PATTERN_STEPS_MAX };
+  const faults = [
     ...constraints.flatMap(({ id, what }) => {
       if (what.kind !== 'pattern') return [];
       const pattern = what.pattern.replace(/^!/, '');
-      return checkPattern({ element: id, attribute: 'rsc-pattern', value: pattern }, ids);
+      return checkPattern({ element: id, attribute: 'rsc-pattern', value: pattern }, ids, budget);
     }),
     ...fencingLevels.flatMap(({ id, target }) => {
       if (target.kind !== 'pattern') return [];
       const { pattern } = target;
-      return checkPattern({ element: id, attribute: 'target-pattern', value: pattern }, names);
+      return checkPattern(
+        { element: id, attribute: 'target-pattern', value: pattern },
+        names,
+        budget,
+      );
     }),
   ];
+  if (budget.stepsLeft >= 0) return faults;
+  // Always the same fault, so that a stored configuration above the limit can still be changed.
+  const what = `the patterns of all constraints and fencing levels together are too expensive (limit: ${PATTERN_STEPS_MAX} steps); simplify them, or use tags`;
+  const place = { element: 'constraints', attribute: 'rsc-pattern', value: '' };
+  return [...faults, { ...place, severity: 'error', what }];
 }
 
 function checkPattern(
   place: Pick<CibFault, 'element' | 'attribute' | 'value'>,
   names: readonly string[],
+  budget: WorkBudget,
 ): readonly CibFault[] {
+  if (budget.stepsLeft < 0) return [];
   const pattern = compilePosixRegex(place.value);
   if (pattern === undefined) {
-    const what = 'expected an extended regular expression, such as ^web-[0-9]+$';
+    const what = `expected an extended regular expression, such as ^web-[0-9]+$ (${POSIX_REGEX_LIMITS})`;
     return [{ ...place, severity: 'error', what }];
   }
-  const isFound = names.some((name) => searchPattern(pattern, name) !== undefined);
-  if (isFound || names.length === 0) return [];
+  const matching = namesMatchingPattern(pattern, names, budget);
+  if (matching?.length !== 0 || names.length === 0) return [];
   const kind = place.attribute === 'target-pattern' ? 'node' : 'resource outside of groups';
   const what = `it is found in the name of no ${kind}, and so does nothing`;
   return [{ ...place, severity: 'warning', what }];

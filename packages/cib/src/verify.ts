@@ -17,6 +17,7 @@ import { verifyCibReferences } from './verify-references.ts';
 import { verifyXmlText } from './verify-text.ts';
 import { verifyCibIsCarriedOut } from './verify-not-carried-out.ts';
 import { verifyCibAttributeNames } from './verify-attribute-names.ts';
+import { verifyCibOptionNames } from './verify-option-names.ts';
 import { verifyCibOptionValues } from './verify-option-values.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
@@ -31,6 +32,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...verifyCibElements(cib),
     ...verifyCibAccessRules(cib),
     ...verifyCibOptionValues(configuration),
+    ...verifyCibOptionNames(cib),
     ...verifyMisplacedCibOptions(configuration),
     ...resources.flatMap((resource) => verifyCibInstanceCounts(configuration, resource)),
     ...verifyCibAttributeNames(cib),

@@ -123,12 +123,12 @@ void t.test('what is shown makes the same object again', { skip }, (t) => {
     let cib = emptyCib();
     for (const line of each.prior ?? []) cib = apply(cib, line);
     cib = apply(cib, each.input);
-    const request = { before: cib, cib, isMasked: () => false };
+    const request = { before: cib, cib };
     const text = showCrmObjects(request, must(selectCrmObjects(request, [])));
     let again = emptyCib();
     for (const line of text.replaceAll('\\\n', ' ').split('\n'))
       if (line !== '') again = apply(again, line);
-    const second = { before: again, cib: again, isMasked: () => false };
+    const second = { before: again, cib: again };
     t.equal(showCrmObjects(second, must(selectCrmObjects(second, []))), text, each.input);
   }
   t.end();
@@ -151,7 +151,7 @@ void t.test('objects are shown as the reference shows them', { skip }, (t) => {
     for (const line of each.prior ?? []) cib = apply(cib, line);
     const before = cib;
     cib = apply(cib, each.input);
-    const request = { before, cib, isMasked: () => false };
+    const request = { before, cib };
     const objects = must(selectCrmObjects(request, ['changed'])).filter(
       ({ name, attributes }) =>
         !(each.prior ?? []).some(

@@ -94,10 +94,7 @@ void t.test('a secret is hidden in raw XML, too', (t) => {
   const cib = read(
     `<cib><configuration><resources><primitive id="a" class="ocf" provider="p" type="T" odd="1"><instance_attributes id="i"><nvpair id="n" name="password" value="s3cret"/></instance_attributes></primitive></resources></configuration></cib>`,
   );
-  const shown = showCrmObjects(
-    { before: cib, cib, isMasked: (name) => name === 'password' },
-    everyCrmObject(cib),
-  );
+  const shown = showCrmObjects({ before: cib, cib, privateNames: [] }, everyCrmObject(cib));
   t.match(shown, /^xml <primitive/);
   t.notMatch(shown, 's3cret');
   t.end();

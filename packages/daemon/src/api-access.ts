@@ -12,6 +12,7 @@ import {
   clusterOption,
   describeAclRefusal,
   firstChild,
+  formatXml,
   maskCibSecrets,
   newXmlElement,
   readCibVersion,
@@ -21,22 +22,64 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 import { type Caller, type MethodName, readOnlyRefusal, type RpcFault } from '@holdfast/ipc';
+import type { PrivateParameters } from './private-parameters.ts';
 
 /** Plain data: it goes to the thread of long commands as it is. */
 export type ApiAccess =
   | { readonly kind: 'full' }
   /** Everything but secrets, and no change. */
-  | { readonly kind: 'reading' }
-  | { readonly kind: 'rules'; readonly permissions: readonly AclPermission[] };
+  | ({ readonly kind: 'reading' } & Masking)
+  | ({ readonly kind: 'rules'; readonly permissions: readonly AclPermission[] } & Masking);
+
+/** `privateNames`: the parameters that agents declare as private. */
+type Masking = { readonly privateNames?: readonly string[] };
+
+export function isRestrictedCaller({ readOnly, user }: Caller): boolean {
+  return readOnly || user !== undefined;
+}
 
 export function apiAccessOf(
-  { readOnly, user }: Caller,
+  caller: Caller,
   { cib, root }: Pick<CibDocument, 'cib' | 'root'>,
+  privateParameters: PrivateParameters,
 ): ApiAccess {
-  if (!readOnly && user === undefined) return { kind: 'full' };
-  if (!clusterOption(cib.configuration, 'enable-acl')) return { kind: 'reading' };
+  if (!isRestrictedCaller(caller)) return { kind: 'full' };
+  const { user } = caller;
+  const privateNames = privateParameters.namesIn(root);
+  if (!clusterOption(cib.configuration, 'enable-acl')) return { kind: 'reading', privateNames };
   const permissions = user === undefined ? [] : aclPermissionsFor(root, user);
-  return { kind: 'rules', permissions };
+  return { kind: 'rules', permissions, privateNames };
+}
+
+/** Returns the access for an earlier CIB, whose agents may no longer be in use. */
+export async function apiAccessForCib(
+  access: ApiAccess,
+  cib: XmlElement,
+  privateParameters: PrivateParameters,
+): Promise<ApiAccess> {
+  if (access.kind === 'full') return access;
+  await privateParameters.load(cib);
+  return { ...access, privateNames: privateParameters.namesIn(cib) };
+}
+
+const RESTRICTED_XML_MAX = 1024 * 1024;
+
+/** Refuses XML from a restricted caller that is far larger than the configuration, before it is parsed. */
+export function apiSizeRefusal(
+  access: ApiAccess,
+  root: XmlElement,
+  params: unknown,
+): RpcFault | undefined {
+  if (access.kind === 'full' || typeof params !== 'object' || params === null) return undefined;
+  const length = Object.values(params).reduce<number>(
+    (sum, value) => sum + (typeof value === 'string' ? value.length : 0),
+    0,
+  );
+  if (length <= RESTRICTED_XML_MAX) return undefined;
+  const limit = RESTRICTED_XML_MAX + 2 * formatXml(root).length;
+  if (length <= limit) return undefined;
+  const message = `the request has ${length} characters, and users other than root may send at most ${limit}; split the change`;
+  return { code: 'invalid', message };
 }
 
 /** Undefined: nothing of it may be seen. */
@@ -45,9 +88,9 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
     case 'full':
       return cib;
     case 'reading':
-      return maskCibSecrets(cib);
+      return maskCibSecrets(cib, access.privateNames);
     case 'rules':
-      return aclVisibleCib(cib, access.permissions);
+      return aclVisibleCib(cib, access.permissions, access.privateNames);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Transient node attributes for clients. */
 import { attributeRecords, type AttributeRequest } from '@holdfast/attributes';
-import { fail, isSecretName, nodeName, ok, type Result, SECRET_MASK } from '@holdfast/base';
+import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
 import { cibNodeAttributeFault } from '@holdfast/cib';
 import { attributesHere } from '@holdfast/controller';
 import type { AttributeRecord, RpcAttributeUpdate, RpcFault } from '@holdfast/ipc';
@@ -63,7 +63,8 @@ export function apiAttributes(
 }
 
 function maskSecretAttribute(record: AttributeRecord): AttributeRecord {
-  if (!isSecretName(record.name)) return record;
-  const values = Object.keys(record.values).map((node) => [node, SECRET_MASK] as const);
+  const values = Object.entries(record.values).map(
+    ([node, value]) => [node, maskSecretValue(record.name, value)] as const,
+  );
   return { ...record, values: Object.fromEntries(values) };
 }

@@ -1,5 +1,5 @@
 /** Changes that clients ask for: checked, handed to the node, and recorded where they are refused. */
-import { fail, isSecretName, nodeName, ok, type Result, SECRET_MASK } from '@holdfast/base';
+import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
 import { cibNodeAttributeFault, formatCibVersion, parseXml } from '@holdfast/cib';
 import { attributesHere, type OperatorRequest } from '@holdfast/controller';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
@@ -70,7 +70,7 @@ export async function setApiNodeAttribute(
 /** The shell's words for it: the request does not say what was typed. */
 function attributeCommand({ node, name, value }: Methods['node.attribute']['params']): string {
   if (value === null) return `node attribute ${node} delete ${name}`;
-  return `node attribute ${node} set ${name} ${isSecretName(name) ? SECRET_MASK : JSON.stringify(value).replace(/^"(\w+)"$/, '$1')}`;
+  return `node attribute ${node} set ${name} ${JSON.stringify(maskSecretValue(name, value)).replace(/^"([\w*]+)"$/, '$1')}`;
 }
 
 function nodeAttributeFault(

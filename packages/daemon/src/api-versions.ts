@@ -17,9 +17,10 @@ import {
 } from '@holdfast/controller';
 import type { CibVersionRecord, RpcChangeNote, RpcFault } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';
-import { type ApiAccess, visibleApiCib } from './api-access.ts';
+import { type ApiAccess, apiAccessForCib, visibleApiCib } from './api-access.ts';
 import type { CibVersions } from './cib-versions.ts';
 import type { NodeDriver } from './node-driver.ts';
+import type { PrivateParameters } from './private-parameters.ts';
 
 /** Names that are told where another one was asked for. */
 const NAMES_TOLD = 5;
@@ -78,6 +79,7 @@ export async function apiCibVersion(
   versions: CibVersions,
   access: ApiAccess,
   name: string,
+  privateParameters: PrivateParameters,
 ): Promise<Result<{ readonly name: string; readonly xml: string }, RpcFault>> {
   const found = await versions.find(name);
   const [version] = found;
@@ -93,7 +95,10 @@ export async function apiCibVersion(
   const read = decodeCibFile(version.text);
   if (!read.ok)
     return refused(`version ${version.name} is damaged: ${describeCibFileFault(read.fault)}`);
-  const root = visibleApiCib(access, withoutMemberMarks(read.value.root)) ?? newXmlElement('cib');
+  const cib = withoutMemberMarks(read.value.root);
+  const root =
+    visibleApiCib(await apiAccessForCib(access, cib, privateParameters), cib) ??
+    newXmlElement('cib');
   return ok({ name: version.name, xml: formatXml(root) });
 }
 

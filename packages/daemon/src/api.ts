@@ -26,7 +26,14 @@ import {
 } from '@holdfast/ipc';
 import { readNodeFenceRace, readNodeMachine, readNodeShutdown } from '@holdfast/node';
 import { type Runners, unitsAtBoot } from '@holdfast/runners';
-import { type ApiAccess, apiAccessOf, apiAccessRefusal, visibleApiCib } from './api-access.ts';
+import {
+  type ApiAccess,
+  apiAccessOf,
+  apiAccessRefusal,
+  apiSizeRefusal,
+  isRestrictedCaller,
+  visibleApiCib,
+} from './api-access.ts';
 import { parseApiChange, verifyApiChange } from './api-changes.ts';
 import {
   changeApiConfiguration,
@@ -41,6 +48,7 @@ import { composeDaemonCib, toolCibFor } from './cib-document.ts';
 import { directOperation } from './api-resource-run.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { toApiFault } from './faults.ts';
+import { PrivateParameters } from './private-parameters.ts';
 import { apiQuorumDevice, reloadCorosyncConf } from './quorum-answers.ts';
 import { apiFenceHistory, apiFencingStatus, serveFenceDrill } from './api-fencing.ts';
 import { maskMetadataSecrets, redactApiAnswer } from './secrets.ts';
@@ -57,6 +65,7 @@ type ApiParts = {
 /** The same for one request. */
 type CallParts = ApiParts & {
   readonly access: ApiAccess;
+  readonly privateParameters: PrivateParameters;
   /** The node's state when the request came. */
   readonly reading: ReturnType<typeof readNodeMachine>;
 };
@@ -89,9 +98,9 @@ const ANSWERS: Answers = {
     if (isRead === true) seeLostConfigurations(world, access);
     return apiCibHistory(await world.parts.disk.currentVersions(), reading.root);
   },
-  'cib.version': async ({ world, access }, { name, isRead }) => {
+  'cib.version': async ({ world, access, privateParameters }, { name, isRead }) => {
     if (isRead === true) seeLostConfigurations(world, access);
-    return apiCibVersion(await world.parts.disk.currentVersions(), access, name);
+    return apiCibVersion(await world.parts.disk.currentVersions(), access, name, privateParameters);
   },
   'cib.confirm': (parts, { user }) => requestApiChange(parts, { kind: 'confirm-changes', user }),
   'cib.replace': replaceApiConfiguration,
@@ -180,8 +189,8 @@ const ANSWERS: Answers = {
     });
   },
   'decision.list': async ({ world }) => ok({ decisions: await world.parts.disk.decisions.list() }),
-  'decision.query': ({ world, access }, { number }) =>
-    apiDecision(world.parts.disk.decisions, access, number),
+  'decision.query': ({ world, access, privateParameters }, { number }) =>
+    apiDecision(world.parts.disk.decisions, access, number, privateParameters),
   explain: (parts, { subject }) => ok({ lines: explain(parts, subject) }),
 };
 
@@ -193,18 +202,27 @@ const SECRETS_MASKED: ReadonlySet<MethodName> = new Set<MethodName>([
   'agent.metadata',
 ]);
 
-export function apiHandler(parts: ApiParts): Handler {
+export function apiHandler(
+  parts: ApiParts,
+  privateParameters = new PrivateParameters(parts.runners),
+): Handler {
   return async (method, params, caller) => {
+    if (isRestrictedCaller(caller))
+      await privateParameters.load(readNodeMachine(parts.world.parts.node).root);
     const reading = readNodeMachine(parts.world.parts.node);
-    const access = apiAccessOf(caller, reading);
-    const refusal = apiAccessRefusal(access, method, () => composeDaemonCib(reading));
+    const access = apiAccessOf(caller, reading, privateParameters);
+    const refusal =
+      apiAccessRefusal(access, method, () => composeDaemonCib(reading)) ??
+      apiSizeRefusal(access, reading.root, params);
     if (refusal !== undefined) return fail(refusal);
     const answer = await ANSWERS[method](
-      { ...parts, access, reading },
+      { ...parts, access, reading, privateParameters },
       withCallerName(params, caller),
     );
     if (access.kind === 'full' || SECRETS_MASKED.has(method)) return answer;
-    return answer.ok ? ok(redactApiAnswer(answer.value, reading.root)) : answer;
+    return answer.ok
+      ? ok(redactApiAnswer(answer.value, reading.root, access.privateNames))
+      : answer;
   };
 }
 

@@ -21,7 +21,7 @@ import type {
   ToolSocketClient,
 } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
-import { apiAccessOf } from './api-access.ts';
+import { isRestrictedCaller } from './api-access.ts';
 import { type EditedConfiguration, verifyApiChange } from './api-changes.ts';
 import { changeApiConfiguration } from './api-commits.ts';
 import { composeDaemonCib } from './cib-document.ts';
@@ -47,10 +47,10 @@ export async function answerCrmConfigure(
   const { uid, words, environment } = client.call;
   const readNow = () => {
     const reading = readNodeMachine(world.parts.node);
-    return { world, reading, access: apiAccessOf(caller, reading) };
+    return { world, reading, access: { kind: 'full' } as const };
   };
   // Others may see and change parts alone, which the socket's methods look after.
-  if (uid !== 0 || readNow().access.kind !== 'full') return IN_SHELL;
+  if (uid !== 0 || isRestrictedCaller(caller)) return IN_SHELL;
   const result = await runCrmConfigure(words, {
     user: 'root',
     root: environment['HOLDFAST_ROOT'] ?? '/',

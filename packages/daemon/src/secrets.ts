@@ -1,9 +1,10 @@
 /** Answers other than the CIB, for those who may only read. */
-import { isSecretName, redactSecretValues, SECRET_MASK } from '@holdfast/base';
+import { isSecretName, maskSecretsInText, redactSecretValues, SECRET_MASK } from '@holdfast/base';
 import {
   cibSecretValues,
   formatXml,
   parseXml,
+  privateAgentParameters,
   withAttributes,
   withChildren,
   type XmlElement,
@@ -13,14 +14,21 @@ import {
 export function maskMetadataSecrets(xml: string): string {
   const parsed = parseXml(xml);
   // What is no XML tells nobody which of its words is a default.
-  return parsed.ok ? formatXml(maskDefaults(parsed.value, false)) : xml;
+  return parsed.ok
+    ? formatXml(maskDefaults(parsed.value, privateAgentParameters(xml), false))
+    : xml;
 }
 
-function maskDefaults(element: XmlElement, isSecret: boolean): XmlElement {
+function maskDefaults(
+  element: XmlElement,
+  privateNames: readonly string[],
+  isSecret: boolean,
+): XmlElement {
   const isInside =
-    isSecret || (element.name === 'parameter' && isSecretName(element.attributes['name'] ?? ''));
+    isSecret ||
+    (element.name === 'parameter' && isSecretName(element.attributes['name'] ?? '', privateNames));
   const children = element.children.map((child) =>
-    child.kind === 'element' ? maskDefaults(child, isInside) : child,
+    child.kind === 'element' ? maskDefaults(child, privateNames, isInside) : child,
   );
   const hasDefault = isInside && element.attributes['default'] !== undefined;
   return withChildren(
@@ -30,14 +38,27 @@ function maskDefaults(element: XmlElement, isSecret: boolean): XmlElement {
 }
 
 /** An answer whose sentences hold none of the secrets that are in `cib`. Names and single words stay. */
-export function redactApiAnswer<Value>(answer: Value, cib: XmlElement): Value {
-  const secrets = cibSecretValues(cib);
+export function redactApiAnswer<Value>(
+  answer: Value,
+  cib: XmlElement,
+  privateNames: readonly string[] = [],
+): Value {
+  const secrets = cibSecretValues(cib, privateNames);
+  // A recorded command may contain a secret that is no longer in the configuration.
+  const redactField = (name: string, value: unknown): unknown =>
+    redact(
+      name === 'words' && typeof value === 'string'
+        ? maskSecretsInText(value, privateNames)
+        : value,
+    );
   const redact = (value: unknown): unknown => {
     if (typeof value === 'string')
       return value.includes(' ') ? redactSecretValues(value, secrets) : value;
     if (Array.isArray(value)) return value.map(redact);
     if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, redact(each)]));
+    return Object.fromEntries(
+      Object.entries(value).map(([name, each]) => [name, redactField(name, each)]),
+    );
   };
-  return secrets.length === 0 ? answer : (redact(answer) as Value);
+  return redact(answer) as Value;
 }

@@ -4,6 +4,7 @@ import { IpcError, serve, type Server, serveToolSocket } from '@holdfast/ipc';
 import { apiHandler } from './api.ts';
 import { HOLDFASTD_EXIT, type StartFault } from './exit.ts';
 import type { DaemonPaths } from './paths.ts';
+import { PrivateParameters } from './private-parameters.ts';
 import { DaemonToolWorker } from './tool-worker.ts';
 import { daemonToolHandler } from './tools.ts';
 import { UserSockets } from './user-sockets.ts';
@@ -14,13 +15,14 @@ export async function openDaemonSockets(
   parts: Parameters<typeof apiHandler>[0],
 ): Promise<Result<Server, StartFault>> {
   const servers: Server[] = [];
-  const worker = new DaemonToolWorker();
+  const workers = { full: new DaemonToolWorker(), restricted: new DaemonToolWorker() };
+  const privateParameters = new PrivateParameters(parts.runners);
   const close = async (): Promise<void> => {
-    await Promise.all([...servers, worker].map((each) => each.close()));
+    await Promise.all([...servers, ...Object.values(workers)].map((each) => each.close()));
   };
   try {
-    const api = apiHandler(parts);
-    const handler = daemonToolHandler({ world: parts.world, version: parts.version, api, worker });
+    const api = apiHandler(parts, privateParameters);
+    const handler = daemonToolHandler({ ...parts, api, workers, privateParameters });
     servers.push(await serve({ path: paths.socket, handler: api }));
     servers.push(await serveToolSocket({ path: paths.toolSocket, handler }));
     // Only root can give a socket to others.

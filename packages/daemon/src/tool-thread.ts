@@ -1,7 +1,7 @@
 /** Inside the thread of tools that take long: calls in, requests and results out. */
 import { parentPort } from 'node:worker_threads';
 import { assert, errorStack, ok } from '@holdfast/base';
-import { runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
+import { CRM_EXIT, runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
 import { type DaemonCibReading, toolCibFor } from './cib-document.ts';
 import type { DaemonToolThreadInput, DaemonToolThreadOutput } from './tool-worker.ts';
 
@@ -14,9 +14,12 @@ function say(output: DaemonToolThreadOutput): void {
   port?.postMessage(output);
 }
 
-function continueToolRun(id: number, steps: ToolSteps<ToolResult>, answer: unknown): void {
+function continueToolRun(
+  id: number,
+  advance: () => ReturnType<ToolSteps<ToolResult>['next']>,
+): void {
   try {
-    const step = steps.next(answer);
+    const step = advance();
     if (step.done === true) running.delete(id);
     say(
       step.done === true
@@ -47,21 +50,33 @@ port.on('message', (input: DaemonToolThreadInput) => {
   if (input.kind === 'call') {
     const steps = runTool(input.call);
     running.set(input.id, steps);
-    continueToolRun(input.id, steps, undefined);
+    continueToolRun(input.id, () => steps.next());
     return;
   }
+  // The sender assumes that the document has arrived, even if its call has ended.
+  if (input.kind === 'cib') readingOf(input.reading);
   const steps = running.get(input.id);
-  if (steps === undefined) return;
+  if (steps === undefined) {
+    // The call began in a thread that has since been terminated.
+    const stderr = 'aborted: another command exceeded its time limit; repeat this one\n';
+    const result = { code: CRM_EXIT.timeout, stdout: '', stderr };
+    if (input.kind !== 'gone') say({ kind: 'ended', id: input.id, result });
+    return;
+  }
   switch (input.kind) {
     case 'gone':
       running.delete(input.id);
       return;
     case 'answer':
-      continueToolRun(input.id, steps, input.answer);
+      continueToolRun(input.id, () => steps.next(input.answer));
+      return;
+    case 'abandon':
+      continueToolRun(input.id, () => steps.return({ code: 0, stdout: '', stderr: '' }));
       return;
     case 'cib': {
-      const reading = readingOf(input.reading);
-      continueToolRun(input.id, steps, ok(toolCibFor(input.access, reading)));
+      continueToolRun(input.id, () =>
+        steps.next(ok(toolCibFor(input.access, readingOf(input.reading)))),
+      );
       return;
     }
   }

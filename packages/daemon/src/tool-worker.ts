@@ -4,7 +4,12 @@
  */
 import { Worker } from 'node:worker_threads';
 import { installedProgram } from '@holdfast/base/installation';
-import type { ToolCall, ToolRequest, ToolResult } from '@holdfast/pacemaker-tools';
+import {
+  CRM_EXIT,
+  type ToolCall,
+  type ToolRequest,
+  type ToolResult,
+} from '@holdfast/pacemaker-tools';
 import type { ApiAccess } from './api-access.ts';
 import type { DaemonCibReading } from './cib-document.ts';
 import { SCHEDULER_MEMORY } from './scheduler-worker.ts';
@@ -18,6 +23,8 @@ export type DaemonToolThreadInput =
       readonly reading: Partial<DaemonCibReading> & Pick<DaemonCibReading, 'cib'>;
       readonly access: ApiAccess;
     }
+  /** The client has disconnected: the tool runs its cleanup (`finally`), and ends. */
+  | { readonly kind: 'abandon'; readonly id: number }
   /** Nobody waits for it any more. */
   | { readonly kind: 'gone'; readonly id: number };
 
@@ -35,11 +42,14 @@ export type ToolRun = {
   readonly begin: () => Promise<ToolStep>;
   readonly answer: (answer: unknown) => Promise<ToolStep>;
   readonly answerCib: (reading: DaemonCibReading, access: ApiAccess) => Promise<ToolStep>;
+  readonly abandon: () => Promise<ToolStep>;
   /** To be called at the end, whatever it is. */
   readonly close: () => void;
 };
 
 const IDLE_MS = 60_000;
+/** The longest that the thread may calculate without any output. */
+const BUSY_MS_MAX = 120_000;
 
 type Waiting = {
   readonly resolve: (step: ToolStep) => void;
@@ -49,14 +59,17 @@ type Waiting = {
 /** One thread for all long calls. It has a memory: the document that the thread has. */
 export class DaemonToolWorker {
   readonly #idleMs: number;
+  readonly #busyMsMax: number;
   readonly #waiting = new Map<number, Waiting>();
   readonly #open = new Set<number>();
   #worker: Worker | undefined;
   #sent: DaemonCibReading['root'] | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #busyTimer: NodeJS.Timeout | undefined;
   #last = 0;
 
-  constructor(idleMs = IDLE_MS) {
+  constructor(idleMs = IDLE_MS, busyMsMax = BUSY_MS_MAX) {
+    this.#busyMsMax = busyMsMax;
     this.#idleMs = idleMs;
   }
 
@@ -73,6 +86,7 @@ export class DaemonToolWorker {
         this.#sent = root;
         return this.#say({ kind: 'cib', id, reading, access });
       },
+      abandon: () => this.#say({ kind: 'abandon', id }),
       close: () => {
         this.#end(id);
       },
@@ -82,6 +96,8 @@ export class DaemonToolWorker {
   /** The next call starts it again. */
   async close(): Promise<void> {
     clearTimeout(this.#timer);
+    clearTimeout(this.#busyTimer);
+    this.#busyTimer = undefined;
     const worker = this.#worker;
     this.#worker = undefined;
     this.#sent = undefined;
@@ -93,7 +109,25 @@ export class DaemonToolWorker {
       this.#waiting.set(input.id, { resolve, reject });
       this.#worker ??= this.#start();
       this.#worker.postMessage(input);
+      if (this.#busyTimer === undefined) this.#restartBusyTimer();
     });
+  }
+
+  #restartBusyTimer(): void {
+    clearTimeout(this.#busyTimer);
+    this.#busyTimer = undefined;
+    if (this.#waiting.size === 0) return;
+    this.#busyTimer = setTimeout(() => {
+      this.#abortAll();
+    }, this.#busyMsMax).unref();
+  }
+
+  #abortAll(): void {
+    const stderr = `aborted: this command, or one queued before it, calculated for more than ${this.#busyMsMax / 1000} s\n`;
+    const value = { code: CRM_EXIT.timeout, stdout: '', stderr };
+    for (const { resolve } of this.#waiting.values()) resolve({ done: true, value });
+    this.#waiting.clear();
+    void this.close();
   }
 
   #end(id: number): void {
@@ -124,6 +158,7 @@ export class DaemonToolWorker {
       this.#sent = undefined;
       for (const { reject } of this.#waiting.values()) reject(cause);
       this.#waiting.clear();
+      this.#restartBusyTimer();
     });
     return worker;
   }
@@ -131,6 +166,7 @@ export class DaemonToolWorker {
   #onOutput(output: DaemonToolThreadOutput): void {
     const waiting = this.#waiting.get(output.id);
     this.#waiting.delete(output.id);
+    this.#restartBusyTimer();
     switch (output.kind) {
       case 'asks':
         waiting?.resolve({ done: false, value: output.request });

@@ -16,16 +16,18 @@ import {
 import { readNodeMachine } from '@holdfast/node';
 import {
   CRM_EXIT,
-  isLongTool,
+  isLongToolCall,
+  isTool,
   runTool,
   type ToolCall,
   type ToolRequest,
 } from '@holdfast/pacemaker-tools';
-import { type ApiAccess, apiAccessOf, apiAccessRefusal } from './api-access.ts';
+import { type ApiAccess, apiAccessOf, apiAccessRefusal, isRestrictedCaller } from './api-access.ts';
 import { composeDaemonCib, type DaemonCibReading, toolCibFor } from './cib-document.ts';
 import { answerCrmConfigure, CRM_CONFIGURE_PROGRAM } from './crm-configure.ts';
 import { answerCrmStatus, CRM_STATUS_IN_SHELL, CRM_STATUS_PROGRAM } from './crm-status.ts';
 import type { NodeDriver } from './node-driver.ts';
+import type { PrivateParameters } from './private-parameters.ts';
 import type { DaemonToolWorker } from './tool-worker.ts';
 
 type ToolParts = {
@@ -33,7 +35,9 @@ type ToolParts = {
   readonly version: string;
   /** The daemon's own methods. */
   readonly api: Handler;
-  readonly worker: DaemonToolWorker;
+  /** Users with restricted access have their own thread, so that they cannot delay root or an agent. */
+  readonly workers: Readonly<Record<'full' | 'restricted', DaemonToolWorker>>;
+  readonly privateParameters: PrivateParameters;
 };
 
 type Caller = Parameters<ToolSocketHandler>[1];
@@ -59,7 +63,11 @@ async function runCall(
   caller: Caller,
 ): Promise<ToolSocketAnswer> {
   const call = callOf(client, parts, caller);
-  if (isLongTool(call.program)) return runLongCall(parts, call, client, caller);
+  if (isRestrictedCaller(caller)) {
+    await parts.privateParameters.load(readNodeMachine(parts.world.parts.node).root);
+    if (isTool(call.program)) return runLongCall(parts, call, client, caller);
+  }
+  if (isLongToolCall(call)) return runLongCall(parts, call, client, caller);
   if (call.program === CRM_CONFIGURE_PROGRAM) return answerCrmConfigure(parts, client, caller);
   if (call.program === CRM_STATUS_PROGRAM) {
     const cib = cibFor(parts, caller);
@@ -88,13 +96,18 @@ async function runLongCall(
   client: ToolSocketClient,
   caller: Caller,
 ): Promise<ToolSocketAnswer> {
-  const run = parts.worker.run(call);
+  const run = parts.workers[isRestrictedCaller(caller) ? 'restricted' : 'full'].run(call);
+  let isEnding = false;
   try {
     let step = await caller.rest(run.begin());
     while (!step.done) {
       const cib = step.value.name === 'cib.read' ? cibFor(parts, caller) : undefined;
       const answer = cib === undefined ? await carryOut(parts, step.value, client, caller) : cib;
-      if (client.gone.aborted) return NOBODY_LISTENS;
+      if (client.gone.aborted && !isEnding) {
+        isEnding = true;
+        step = await caller.rest(run.abandon());
+        continue;
+      }
       const next =
         cib?.ok === true ? run.answerCib(cib.value.reading, cib.value.access) : run.answer(answer);
       step = await caller.rest(next);
@@ -158,11 +171,11 @@ function carryOut(
 
 /** The CIB as it is, and what this caller may see of it. */
 function cibFor(
-  { world }: ToolParts,
+  { world, privateParameters }: ToolParts,
   caller: Caller,
 ): Result<{ readonly reading: DaemonCibReading; readonly access: ApiAccess }, RpcFault> {
   const reading = readNodeMachine(world.parts.node);
-  const access = apiAccessOf(caller, reading);
+  const access = apiAccessOf(caller, reading, privateParameters);
   const refusal = apiAccessRefusal(access, 'cib.query', () => composeDaemonCib(reading));
   return refusal === undefined ? ok({ reading, access }) : fail(refusal);
 }

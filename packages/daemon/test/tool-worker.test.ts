@@ -1,6 +1,6 @@
 /** Tools in a thread of their own. */
 import { readCib } from '@holdfast/cib';
-import type { ToolCall } from '@holdfast/pacemaker-tools';
+import { CRM_EXIT, isLongToolCall, type ToolCall } from '@holdfast/pacemaker-tools';
 import t from 'tap';
 import { DaemonToolWorker } from '#src/tool-worker.js';
 
@@ -41,4 +41,32 @@ void t.test('calls side by side, and again after the thread was idle', async (t)
   t.same(await Promise.all([verify(worker), verify(worker), verify(worker)]), [0, 0, 0]);
   await new Promise((resolve) => setTimeout(resolve, 100));
   t.equal(await verify(worker), 0, 'the document is sent to the new thread');
+});
+
+void t.test('a call that exceeds the time limit is aborted', async (t) => {
+  const worker = new DaemonToolWorker(10, 1);
+  t.teardown(() => worker.close());
+  // The worker's own handles do not keep the process alive.
+  const alive = setInterval(() => undefined, 1000);
+  const step = await worker.run(CALL).begin();
+  clearInterval(alive);
+  t.match(step, { done: true, value: { code: CRM_EXIT.timeout, stderr: /^aborted/ } });
+});
+
+void t.test('calls with an expression, a patch or a CIB file run in the thread', (t) => {
+  const isLong = (line: string, environment = {}): boolean => {
+    const [program = '', ...words] = line.split(' ');
+    return isLongToolCall({ ...CALL, program, words, environment });
+  };
+  for (const line of [
+    'cibadmin -Q -A //a',
+    'cibadmin --patch -p',
+    'crm_diff',
+    'crm_attribute -P a',
+  ])
+    t.ok(isLong(line), line);
+  t.ok(isLong('crm_mon -1', { CIB_file: 'cib.xml' }));
+  for (const line of ['cibadmin -Ql', 'crm_attribute -n a', 'crm_mon -1'])
+    t.notOk(isLong(line), line);
+  t.end();
 });

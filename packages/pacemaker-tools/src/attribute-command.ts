@@ -1,6 +1,6 @@
 /** What crm_attribute does, for the commands that are another name of it too (C5.6). */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { XmlElement } from '@holdfast/cib';
+import { effectiveOptionItems, type XmlElement } from '@holdfast/cib';
 import {
   type CrmAttributeOptions,
   crmAttributeSection,
@@ -15,11 +15,12 @@ import { findToolKnownNode, toolTargetNodeName } from './nodes.ts';
 import {
   addCrmAttributePair,
   changeCrmAttributePairs,
-  findCrmAttributePairs,
   type CrmAttributePair,
   type CrmAttributePlace,
   crmAttributePlace,
   type CrmAttributeSection,
+  findCrmAttributePairs,
+  unifyCrmAttributeName,
 } from './nv-places.ts';
 import { showCrmAttributes } from './show-attributes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
@@ -100,8 +101,22 @@ function* query(
   if (!place.ok) return place.fault;
   const found = isLiveStatus(call, subject)
     ? liveValues(read.value, place.value.nodeName, subject)
-    : findCrmAttributePairs(rootOf(read.value, subject), place.value, wantedPair(options, subject));
+    : storedValues(rootOf(read.value, subject), place.value, options, subject);
   return showCrmAttributes(call, options, subject, found);
+}
+
+/** An option with several names is found under any of them, and shown under the requested one. */
+function storedValues(
+  root: XmlElement,
+  place: CrmAttributePlace,
+  options: CrmAttributeOptions,
+  subject: Subject,
+): readonly CrmAttributePair[] {
+  const { name } = subject;
+  if (name === undefined) return findCrmAttributePairs(root, place, wantedPair(options, subject));
+  const all = findCrmAttributePairs(root, place, wantedPair(options, { isWanted: () => true }));
+  const found = effectiveOptionItems(all, { setTag: place.setTag, name }, (pair) => pair.name);
+  return found.map((pair) => ({ ...pair, name }));
 }
 
 /** The document is made only for the status of a file; a configuration is there already. */
@@ -128,7 +143,7 @@ function liveValues(
 
 function wantedPair(
   options: CrmAttributeOptions,
-  { isWanted }: Subject,
+  { isWanted }: Pick<Subject, 'isWanted'>,
 ): (pair: { readonly id: string; readonly name: string }) => boolean {
   const id = options.text('id');
   return (pair) => isWanted(pair.name) && (id === undefined || pair.id === id);
@@ -156,9 +171,10 @@ function* change(
     const isUtilization = options.has('utilization');
     return yield* changeToolTransient(call, isUtilization ? { ...update, isUtilization } : update);
   }
-  const changed = yield* changeToolCib(call, (root, cib) => {
+  const changed = yield* changeToolCib(call, (stored, cib) => {
     const place = placeIn(call, options, subject, cib);
     if (!place.ok) return place;
+    const root = name === undefined ? stored : unifyCrmAttributeName(stored, place.value, name);
     const pairs = findCrmAttributePairs(root, place.value, wantedPair(options, subject));
     if (pairs.length > 1 && name !== undefined) return fail(severalMatch(call, name, pairs));
     if (value === null)

@@ -15,6 +15,6 @@ export { crmMonPage } from './monitor/html.ts';
 export { type CrmMonSectionChange, crmMonShownSections } from './monitor/sections.ts';
 export { crmMonText, type CrmMonTextSection, crmMonTextSections } from './monitor/text.ts';
 export { crmMonXmlDocument } from './monitor/xml.ts';
-export { isLongTool, runTool } from './run-tool.ts';
+export { isLongToolCall, isTool, runTool } from './run-tool.ts';
 export { awaitIdleCluster } from './resource/idle.ts';
 export { awaitCleanupProbes } from './resource/probes.ts';

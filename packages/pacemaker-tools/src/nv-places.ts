@@ -4,6 +4,8 @@ import {
   cibElementId,
   everyElement,
   newXmlElement,
+  replaceChild,
+  unifyOptionName,
   withAttributes,
   withChildren,
   type XmlElement,
@@ -100,6 +102,20 @@ export function findCrmAttributePairs(
         }),
     )
     .filter(isWanted);
+}
+
+/** Renames the option to `name` in all sets of the place: see `unifyOptionName`. */
+export function unifyCrmAttributeName(
+  root: XmlElement,
+  place: CrmAttributePlace,
+  name: string,
+): XmlElement {
+  const [next, ...path] = place.path;
+  if (next === undefined) return unifyOptionName(root, place.setTag, name);
+  const found = childElements(root, next.tag).find((each) => fits(each, next.attributes));
+  if (found === undefined) return root;
+  const unified = unifyCrmAttributeName(found, { ...place, path }, name);
+  return unified === found ? root : replaceChild(root, found, unified);
 }
 
 function fits(element: XmlElement, attributes: XmlElement['attributes']): boolean {

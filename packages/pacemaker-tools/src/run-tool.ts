@@ -1,5 +1,6 @@
 /** From a call to its result: finds the tool, reads its options, and lets it run. */
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
+import { toolCibFileOf } from './cib-source.ts';
 import { TOOLS } from './commands.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolHelp } from './help.ts';
@@ -21,9 +22,19 @@ export function* runTool(call: ToolCall): ToolSteps<ToolResult> {
   return yield* tool.run(call, options.value);
 }
 
-/** True: it is to run in a thread of its own. */
-export function isLongTool(program: string): boolean {
-  return findTool(program)?.isLong === true;
+/** Returns true if the cost of the call depends on an expression or a file that the caller supplies. */
+export function isLongToolCall(call: ToolCall): boolean {
+  const tool = findTool(call.program);
+  if (tool === undefined) return false;
+  if (tool.isLong === true || toolCibFileOf(call) !== undefined) return true;
+  if (tool.isLong === undefined) return false;
+  const table: ToolOptionTable = { ...tool.options, ...commonOptionsFor(tool) };
+  const options = readToolOptions(call.words, table);
+  return options.ok && tool.isLong.some((name) => options.value.has(name));
+}
+
+export function isTool(program: string): boolean {
+  return findTool(program) !== undefined;
 }
 
 function findTool(program: string): Tool | undefined {

@@ -11,8 +11,8 @@ type Definition<Table extends ToolOptionTable> = {
     call: ToolCall,
     options: ToolOptions<keyof Table & string>,
   ) => ToolSteps<ToolResult>;
-  /** It may calculate for longer than the daemon's main thread can wait. */
-  readonly isLong?: boolean;
+  /** The caller chooses how long it calculates: always, or with one of these options. */
+  readonly isLong?: true | readonly string[];
   /** It refuses every call, so that nobody takes silence for success. */
   readonly isMissing?: boolean;
 };

@@ -1,6 +1,13 @@
 /** Which parameters of a resource may change while it runs, as its agent says (C1.9.4). */
-import { type AgentName, formatAgentName } from '@holdfast/base';
-import { childElements, firstChild, parseBoolean, parseXml, type XmlElement } from '@holdfast/cib';
+import { type AgentName, formatAgentName, redactSecrets } from '@holdfast/base';
+import {
+  childElements,
+  firstChild,
+  parseBoolean,
+  parseXml,
+  privateAgentParameters,
+  type XmlElement,
+} from '@holdfast/cib';
 import type { Operation, OperationResult } from '@holdfast/executor';
 
 export type AgentReload = {
@@ -28,6 +35,7 @@ export class AgentReloads {
   readonly #metadata: Metadata;
   readonly #version: Version;
   readonly #asked = new Map<string, Known>();
+  readonly #privateNames = new Map<string, readonly string[]>();
   /** Of those that have answered. */
   readonly #tasks = new Map<string, AgentReload['task']>();
 
@@ -45,7 +53,10 @@ export class AgentReloads {
   attend(op: Operation): (result: OperationResult) => Promise<OperationResult> {
     const early = LEAVES_RUNNING.has(op.task) ? this.#read(op.agent) : undefined;
     const isProbe = op.task === 'monitor' && op.intervalMs === 0;
-    return async (result) => {
+    return async (raw) => {
+      const isKnown = this.#privateNames.has(formatAgentName(op.agent));
+      if (!isKnown && mayQuoteParameters(op, raw)) await inTime(early ?? this.#read(op.agent));
+      const result = this.#withoutPrivateValues(op, raw);
       const isRunning = result.status === 'done' && (result.rc === 0 || result.rc === 8);
       if (!isRunning || (early === undefined && !isProbe)) return result;
       const reload = await inTime(early ?? this.#read(op.agent));
@@ -54,12 +65,23 @@ export class AgentReloads {
     };
   }
 
+  #withoutPrivateValues(
+    { agent, parameters }: Operation,
+    result: OperationResult,
+  ): OperationResult {
+    const names = this.#privateNames.get(formatAgentName(agent)) ?? [];
+    if (names.length === 0) return result;
+    const reason = redactSecrets(result.reason, parameters, names);
+    return { ...result, reason, output: redactSecrets(result.output, parameters, names) };
+  }
+
   #read(agent: AgentName): Promise<AgentReload | undefined> {
     const name = formatAgentName(agent);
     const version = this.#version(agent);
     const known = this.#asked.get(name);
     if (known?.version === version) return known.reload;
     const reload = this.#metadata(name).then((xml) => {
+      this.#privateNames.set(name, privateAgentParameters(xml));
       const read = xml === undefined ? undefined : readReload(xml);
       if (read === undefined) this.#tasks.delete(name);
       else this.#tasks.set(name, read.task);
@@ -68,6 +90,17 @@ export class AgentReloads {
     this.#asked.set(name, { version, reload });
     return reload;
   }
+}
+
+/** The message of a finished operation is logged and stored, and may quote a private parameter. */
+function mayQuoteParameters({ parameters }: Operation, result: OperationResult): boolean {
+  const text = result.reason + result.output;
+  return (
+    result.status === 'done' &&
+    Object.entries(parameters).some(
+      ([name, value]) => !name.startsWith('CRM_meta_') && value.length > 2 && text.includes(value),
+    )
+  );
 }
 
 function inTime<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {

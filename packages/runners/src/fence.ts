@@ -1,4 +1,5 @@
 /** Fence agents: plugins, and executables that get everything on stdin. */
+import { privateAgentParameters } from '@holdfast/cib';
 import { join } from 'node:path';
 import { milliseconds, redactSecrets } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
@@ -58,7 +59,8 @@ export function runFenceAgent(
   let timer: NodeJS.Timeout | undefined;
   const end = (code: number, output: string): void => {
     clearTimeout(timer);
-    onEnd({ code, output: hideSecrets(output, resolved), timedOut });
+    const privateNames = privateAgentParameters(tools.host.metadata(`stonith:${agent}`));
+    onEnd({ code, output: hideSecrets(output, resolved, privateNames), timedOut });
   };
   if (resolved.fault !== undefined) {
     end(FAILED, resolved.fault);

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { errorMessage, md5, redactSecrets, SECRET_IN_FILE } from '@holdfast/base';
+import { errorMessage, md5, redactSecrets, SECRET_IN_FILE, SECRET_MASK } from '@holdfast/base';
 
 const FOLDER = 'var/lib/pacemaker/lrm/secrets';
 
@@ -97,11 +97,15 @@ function readSecret(
 }
 
 /** Without what the agent was given in confidence: words go into histories and logs. */
-export function hideSecrets(text: string, { parameters, secrets }: ResolvedSecrets): string {
+export function hideSecrets(
+  text: string,
+  { parameters, secrets }: ResolvedSecrets,
+  privateNames: readonly string[] = [],
+): string {
   // One of several lines is as secret as the whole.
   const lines = Object.values(secrets).flatMap((value) => [value, ...value.split('\n')]);
   const hidden = [...new Set(lines)].filter((line) => line.trim() !== '');
   hidden.sort((a, b) => b.length - a.length);
-  const clean = hidden.reduce((left, secret) => left.replaceAll(secret, '******'), text);
-  return redactSecrets(clean, parameters);
+  const clean = hidden.reduce((left, secret) => left.replaceAll(secret, SECRET_MASK), text);
+  return redactSecrets(clean, parameters, privateNames);
 }

@@ -41,3 +41,14 @@ void t.test('what runs is on record with them, and a reload has its old name', a
   t.strictSame((await run('start')).restartParameters, ['ip', 'mode'], 'a new agent is asked anew');
   await h.close();
 });
+
+void t.test('the value of a private parameter is removed from the exit reason', async (t) => {
+  const xml = metadata('1.1', 'stop').replace('name="mode"', 'name="mode" private="1"');
+  const script = `case $1 in meta-data) echo '${xml}';; *) echo "ocf-exit-reason:$OCF_RESKEY_mode on $OCF_RESKEY_ip" >&2; exit 1;; esac`;
+  const h = harness({ ocf: { 'test/shop': script } });
+  const parameters = { mode: 'ZehPin', ip: '10.0.0.1' };
+  const result = await h.run({ ...h.op('ocf:test:shop', 'stop'), parameters });
+  t.equal(result.reason, '****** on 10.0.0.1');
+  t.notMatch(result.output, /Zeh/);
+  await h.close();
+});

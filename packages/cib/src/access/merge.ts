@@ -1,9 +1,8 @@
 /** A document that was edited by somebody who saw a part of it, with the rest as it was. */
-import { SECRET_MASK } from '@holdfast/base';
 import { withAttributes, withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
-import { isSecretPair } from './secrets.ts';
+import { isMaskedValueOf } from './secrets.ts';
 import { aclVisibleElement } from './visible.ts';
 
 /** `edited` was made from what these rules show of `cib`. */
@@ -25,7 +24,7 @@ function mergeElement(old: XmlElement, rights: Rights, edited: XmlElement): XmlE
 
 function mergeAttributes(old: XmlElement, right: AclRight, edited: XmlElement): XmlElement {
   if (right === 'deny') return withAttributes(old, edited.attributes);
-  const isMasked = isSecretPair(old) && edited.attributes['value'] === SECRET_MASK;
+  const isMasked = isMaskedValueOf(old, edited.attributes['value'] ?? '');
   const { value } = old.attributes;
   return isMasked && value !== undefined ? withAttributes(edited, { value }) : edited;
 }
@@ -42,8 +41,7 @@ function mergeChildren(
   let anchor = -1;
   old.children.forEach((child, index) => {
     if (kept.has(index)) anchor = index;
-    else if (isHidden(child, marks?.below.get(index), inherited))
-      hidden.set(anchor, [...(hidden.get(anchor) ?? []), child]);
+    else if (isHidden(child, marks?.below.get(index), inherited)) appendTo(hidden, anchor, child);
   });
   const merged = edited.children.flatMap((child): readonly XmlNode[] => {
     const index = partners.get(child);
@@ -60,7 +58,7 @@ function mergeChildren(
 
 function isHidden(child: XmlNode, marks: AclMarks | undefined, inherited: AclRight): boolean {
   return child.kind === 'element'
-    ? aclVisibleElement(child, marks, inherited) === undefined
+    ? aclVisibleElement(child, marks, inherited, (element) => element) === undefined
     : inherited === 'deny';
 }
 
@@ -69,7 +67,7 @@ function partnersOf(old: XmlElement, edited: XmlElement): ReadonlyMap<XmlNode, n
   const places = new Map<string, number[]>();
   old.children.forEach((child, index) => {
     const key = aclIdentityOf(child);
-    places.set(key, [...(places.get(key) ?? []), index]);
+    appendTo(places, key, index);
   });
   const partners = new Map<XmlNode, number>();
   for (const child of edited.children) {
@@ -83,4 +81,10 @@ function partnersOf(old: XmlElement, edited: XmlElement): ReadonlyMap<XmlNode, n
 export function aclIdentityOf(node: XmlNode): string {
   if (node.kind !== 'element') return `${node.kind} ${node.text}`;
   return `${node.name} ${node.attributes['id'] ?? node.attributes['id-ref'] ?? ''}`;
+}
+
+export function appendTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
 }

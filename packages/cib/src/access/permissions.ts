@@ -1,7 +1,7 @@
 /** Which access rules of a CIB hold for a user, and what they select in a document. */
 import { childElements, firstChild } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
-import { selectXml, type XmlPlace } from '../xpath/select.ts';
+import { newXmlSelector, selectXmlWith, type XmlPlace, type XmlSelector } from '../xpath/select.ts';
 
 /** An account of the host, with the names of its groups. */
 export type AclUser = { readonly name: string; readonly groups: readonly string[] };
@@ -55,8 +55,13 @@ const STRENGTH: Readonly<Record<AclRight, number>> = { deny: 3, write: 2, read: 
 
 export function markAclRights(root: XmlElement, permissions: readonly AclPermission[]): AclMarks {
   const marks: AclMarks = { right: undefined, below: new Map() };
+  let selector: XmlSelector | undefined;
+  const select = (): XmlSelector => (selector ??= newXmlSelector(root));
   for (const { right, rule } of permissions) {
-    for (const place of selectedPlaces(root, rule) ?? (right === 'deny' ? [[]] : [])) {
+    const places = selectedPlaces(root, rule, select);
+    // It is unknown what the rule protects, so no other rule may grant anything.
+    if (places === undefined && right === 'deny') return { right, below: new Map() };
+    for (const place of places ?? []) {
       const mark = marksAt(marks, place);
       if (mark.right === undefined || STRENGTH[right] > STRENGTH[mark.right]) mark.right = right;
     }
@@ -74,14 +79,15 @@ function marksAt(marks: AclMarks, place: XmlPlace): AclMarks {
   return found;
 }
 
-/** Undefined: nobody can tell what the rule selects. What it would deny is then denied everywhere. */
+/** Returns undefined if the rule is invalid or exceeds the limits for XPath. */
 function selectedPlaces(
   root: XmlElement,
   { attributes }: XmlElement,
+  selector: () => XmlSelector,
 ): readonly XmlPlace[] | undefined {
   const { xpath, reference, 'object-type': type, attribute } = attributes;
   if (xpath !== undefined) {
-    const found = selectXml(root, xpath);
+    const found = selectXmlWith(selector(), xpath);
     return found.ok ? found.value.map(({ place }) => place) : undefined;
   }
   if (reference !== undefined)

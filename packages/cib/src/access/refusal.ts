@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
-import { aclIdentityOf, mergeAclEdit } from './merge.ts';
+import { aclIdentityOf, appendTo, mergeAclEdit } from './merge.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
 
 export type AclRefusal = {
@@ -86,7 +86,7 @@ function pairsOf(before: Place, after: Place): readonly Pair[] {
   const known = new Map<string, Place[]>();
   for (const place of placesIn(before)) {
     const key = aclIdentityOf(place.element);
-    known.set(key, [...(known.get(key) ?? []), place]);
+    appendTo(known, key, place);
   }
   const pairs = placesIn(after).map((next): Pair => {
     const old = known.get(aclIdentityOf(next.element))?.shift();

@@ -1,34 +1,100 @@
-/** What those who may only read do not see. */
-import { isSecretName, SECRET_MASK } from '@holdfast/base';
+/** Secrets in a CIB. `privateNames` are the parameters that agents declare as private. */
+import {
+  maskSecretsInText,
+  maskSecretValue,
+  redactSecretValues,
+  SECRET_MASK,
+  secretsInValue,
+} from '@holdfast/base';
 import { everyElement, withAttributes, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 
 /** They are made from all parameters: whoever has one can try passwords against it. */
 const DIGESTS: readonly string[] = ['op-digest', 'op-restart-digest'];
 
-/** The same document with stars for every value that opens a door. */
-export function maskCibSecrets(element: XmlElement): XmlElement {
-  const children = element.children.map((child) =>
-    child.kind === 'element' ? maskCibSecrets(child) : child,
-  );
-  return withChildren(maskElementSecret(element), children);
+/** Masks the attributes of one element, and leaves its children unchanged. */
+export type ElementMasker = (element: XmlElement) => XmlElement;
+
+/** Returns a masker for the elements of `root`. */
+export function cibElementMasker(
+  root: XmlElement,
+  privateNames: readonly string[] = [],
+): ElementMasker {
+  let secrets: readonly string[] | undefined;
+  const maskText = (element: XmlElement, attribute: string): XmlElement => {
+    const text = element.attributes[attribute] ?? '';
+    if (text === '') return element;
+    secrets ??= cibSecretValues(root, privateNames);
+    const masked = maskSecretsInText(redactSecretValues(text, secrets), privateNames);
+    return withAttributes(element, { [attribute]: masked });
+  };
+  return (element) => {
+    if (element.name === 'cib') return maskText(element, 'update-client');
+    if (element.name === 'lrm_rsc_op') return maskText(withoutDigests(element), 'exit-reason');
+    const name = valueNameOf(element);
+    const { value } = element.attributes;
+    if (name === undefined || value === undefined) return element;
+    const masked = maskSecretValue(name, value, privateNames);
+    return masked === value ? element : withAttributes(element, { value: masked });
+  };
 }
 
-/** The same for the element alone, whatever is in it. */
-export function maskElementSecret(element: XmlElement): XmlElement {
-  if (isSecretPair(element)) return withAttributes(element, { value: SECRET_MASK });
-  if (element.name !== 'lrm_rsc_op') return element;
+function withoutDigests(element: XmlElement): XmlElement {
   const shown = Object.entries(element.attributes).filter(([name]) => !DIGESTS.includes(name));
   return { ...element, attributes: Object.fromEntries(shown) };
 }
 
-export function isSecretPair({ name, attributes }: XmlElement): boolean {
-  return name === 'nvpair' && isSecretName(attributes['name'] ?? '');
+/** Returns the name by which the element's `value` is judged, or undefined if it cannot hold a secret. */
+function valueNameOf({ name, attributes }: XmlElement): string | undefined {
+  if (name === 'nvpair') return attributes['name'];
+  return name === 'recipient' ? name : undefined;
 }
 
-/** The values of all secret parameters below this element. */
-export function cibSecretValues(root: XmlElement): readonly string[] {
-  return [...everyElement(root)]
-    .filter(isSecretPair)
-    .map(({ attributes }) => attributes['value'] ?? '');
+export function maskXmlTree(element: XmlElement, mask: ElementMasker): XmlElement {
+  const children = element.children.map((child) =>
+    child.kind === 'element' ? maskXmlTree(child, mask) : child,
+  );
+  return withChildren(mask(element), children);
+}
+
+/** Returns the tree with every secret masked. */
+export function maskCibSecrets(root: XmlElement, privateNames: readonly string[] = []): XmlElement {
+  return maskXmlTree(root, cibElementMasker(root, privateNames));
+}
+
+/** Returns true if the element's value is, or contains, the mask in place of a secret. */
+export function hasMaskedSecret(element: XmlElement): boolean {
+  const name = valueNameOf(element);
+  const { value = '' } = element.attributes;
+  if (name === undefined || !value.includes(SECRET_MASK)) return false;
+  return (
+    value === SECRET_MASK || secretsInValue(name, value.replaceAll(SECRET_MASK, 'x')).length > 0
+  );
+}
+
+/** Returns all secrets in the values below `root`. */
+export function cibSecretValues(
+  root: XmlElement,
+  privateNames: readonly string[] = [],
+): readonly string[] {
+  return [...everyElement(root)].flatMap((element) => {
+    const name = valueNameOf(element);
+    const { value = '' } = element.attributes;
+    return name === undefined ? [] : secretsInValue(name, value, privateNames);
+  });
+}
+
+/** Returns true if `shown` is `element`'s value with its secrets masked. */
+export function isMaskedValueOf(element: XmlElement, shown: string): boolean {
+  const name = valueNameOf(element);
+  const { value } = element.attributes;
+  if (name === undefined || value === undefined || !shown.includes(SECRET_MASK)) return false;
+  // Which names were private when the value was shown is not known here: compare the unmasked parts.
+  let from = 0;
+  return shown.split(SECRET_MASK).every((part, index, parts) => {
+    const at = index === parts.length - 1 ? value.length - part.length : value.indexOf(part, from);
+    const fits = at >= from && value.startsWith(part, at) && (index > 0 || at === 0);
+    from = at + part.length;
+    return fits;
+  });
 }

@@ -2,7 +2,7 @@
 import { withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
-import { maskCibSecrets, maskElementSecret } from './secrets.ts';
+import { cibElementMasker, type ElementMasker, maskXmlTree } from './secrets.ts';
 
 /**
  * Without what he may not read. What encloses something that he may read is there with its id alone.
@@ -11,8 +11,14 @@ import { maskCibSecrets, maskElementSecret } from './secrets.ts';
 export function aclVisibleCib(
   cib: XmlElement,
   permissions: readonly AclPermission[],
+  privateNames: readonly string[] = [],
 ): XmlElement | undefined {
-  return aclVisibleElement(cib, markAclRights(cib, permissions), 'deny');
+  return aclVisibleElement(
+    cib,
+    markAclRights(cib, permissions),
+    'deny',
+    cibElementMasker(cib, privateNames),
+  );
 }
 
 /** `inherited`: what holds where no rule is nearer. */
@@ -20,19 +26,19 @@ export function aclVisibleElement(
   element: XmlElement,
   marks: AclMarks | undefined,
   inherited: AclRight,
+  mask: ElementMasker,
 ): XmlElement | undefined {
   const right = marks?.right ?? inherited;
   if (marks === undefined || marks.below.size === 0) {
     if (right === 'deny') return undefined;
-    return right === 'write' ? element : maskCibSecrets(element);
+    return right === 'write' ? element : maskXmlTree(element, mask);
   }
   const children = element.children.flatMap((child, index): readonly XmlNode[] => {
     if (child.kind !== 'element') return right === 'deny' ? [] : [child];
-    const visible = aclVisibleElement(child, marks.below.get(index), right);
+    const visible = aclVisibleElement(child, marks.below.get(index), right, mask);
     return visible === undefined ? [] : [visible];
   });
-  if (right !== 'deny')
-    return withChildren(right === 'write' ? element : maskElementSecret(element), children);
+  if (right !== 'deny') return withChildren(right === 'write' ? element : mask(element), children);
   if (children.length === 0) return undefined;
   const { id } = element.attributes;
   return { ...element, attributes: id === undefined ? {} : { id }, children };

@@ -10,6 +10,8 @@ import { changeCibElementAt, cibElementAt, readPath, cibPathStepOf } from './pla
 
 type Applied = Result<XmlElement, CibOperationFault>;
 
+const CHANGES_MAX = 20_000;
+
 export function applyCibDiff(cib: XmlElement, diff: XmlElement): Applied {
   const fault = checkVersions(cib, diff) ?? checkForm(diff);
   if (fault !== undefined) return fail(fault);
@@ -37,6 +39,10 @@ const is =
 
 function checkForm(diff: XmlElement): CibOperationFault | undefined {
   if (diff.name !== 'diff') return { kind: 'not-a-patch', what: `the element is <${diff.name}>` };
+  if (childElements(diff, 'change').length > CHANGES_MAX) {
+    const what = `it has more than ${CHANGES_MAX} changes; split it, or use cibadmin --replace`;
+    return { kind: 'not-a-patch', what };
+  }
   const { format } = diff.attributes;
   if (format === '2') return undefined;
   return { kind: 'not-a-patch', what: `format ${format ?? '1'} is not read, expected format 2` };

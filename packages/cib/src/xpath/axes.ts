@@ -1,4 +1,5 @@
 /** Which nodes lie on an axis, the nearest first. */
+import { spendSteps } from '../work-budget.ts';
 import type { XmlDocument } from './document.ts';
 import type { XPathAxis, XPathNodeTest } from './expression.ts';
 
@@ -7,7 +8,7 @@ export function xpathNodesOnAxis(
   at: number,
   axis: XPathAxis,
 ): readonly number[] {
-  const node = document[at];
+  const node = document.nodes[at];
   if (node === undefined) return [];
   switch (axis) {
     case 'self':
@@ -27,7 +28,7 @@ export function xpathNodesOnAxis(
     case 'descendant-or-self':
       return [at, ...between(document, at + 1, node.end)];
     case 'following':
-      return between(document, node.end, document.length);
+      return between(document, node.end, document.nodes.length);
     case 'preceding': {
       const around = new Set(ancestorsOf(document, at));
       return between(document, 0, at)
@@ -44,40 +45,48 @@ export function xpathNodesOnAxis(
 }
 
 function between(document: XmlDocument, from: number, end: number): readonly number[] {
+  spendSteps(document.budget, end - from);
   const found: number[] = [];
   for (let at = from; at < end; at += 1) {
-    if (document[at]?.kind !== 'attribute') found.push(at);
+    if (document.nodes[at]?.kind !== 'attribute') found.push(at);
   }
   return found;
 }
 
 function childrenOf(document: XmlDocument, parent: number): readonly number[] {
   const found: number[] = [];
-  const end = document[parent]?.end ?? 0;
-  for (let at = parent + 1; at < end; at = document[at]?.end ?? end) {
-    if (document[at]?.kind !== 'attribute') found.push(at);
+  const end = document.nodes[parent]?.end ?? 0;
+  for (let at = parent + 1; at < end; at = document.nodes[at]?.end ?? end) {
+    spendSteps(document.budget, 1);
+    if (document.nodes[at]?.kind !== 'attribute') found.push(at);
   }
   return found;
 }
 
 function attributesOf(document: XmlDocument, owner: number): readonly number[] {
   const found: number[] = [];
-  for (let at = owner + 1; document[at]?.kind === 'attribute'; at += 1) {
-    if (document[at]?.parent === owner) found.push(at);
+  for (let at = owner + 1; document.nodes[at]?.kind === 'attribute'; at += 1) {
+    spendSteps(document.budget, 1);
+    if (document.nodes[at]?.parent === owner) found.push(at);
   }
   return found;
 }
 
 function ancestorsOf(document: XmlDocument, from: number): readonly number[] {
   const found: number[] = [];
-  for (let at = document[from]?.parent ?? -1; at >= 0; at = document[at]?.parent ?? -1) {
+  for (
+    let at = document.nodes[from]?.parent ?? -1;
+    at >= 0;
+    at = document.nodes[at]?.parent ?? -1
+  ) {
+    spendSteps(document.budget, 1);
     found.push(at);
   }
   return found;
 }
 
 function siblingsOf(document: XmlDocument, at: number): readonly number[] {
-  const node = document[at];
+  const node = document.nodes[at];
   return node === undefined || node.kind === 'attribute' ? [] : childrenOf(document, node.parent);
 }
 
@@ -88,7 +97,7 @@ export function passesXPathNodeTest(
   axis: XPathAxis,
   test: XPathNodeTest,
 ): boolean {
-  const node = document[at];
+  const node = document.nodes[at];
   if (node === undefined) return false;
   switch (test.kind) {
     case 'type':

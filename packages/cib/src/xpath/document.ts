@@ -1,4 +1,5 @@
 /** A tree as a list in document order, so that sets of nodes are sorted lists of numbers. */
+import { spendSteps, type WorkBudget } from '../work-budget.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 
 export type DocumentNode = {
@@ -14,10 +15,19 @@ export type DocumentNode = {
   end: number;
 };
 
-export type XmlDocument = readonly DocumentNode[];
+/** The nodes of a tree, and the budget of the expression that is evaluated on them. */
+export type XmlDocument = { readonly nodes: readonly DocumentNode[]; readonly budget: WorkBudget };
+
+const CHARACTERS_PER_STEP = 4;
+
+/** Charges the processing of `text` to the document's budget, and returns it. */
+export function chargeXPathText({ budget }: XmlDocument, text: string): string {
+  spendSteps(budget, 1 + Math.floor(text.length / CHARACTERS_PER_STEP));
+  return text;
+}
 
 /** The node 0 is the root above `element`; attributes stand before children. */
-export function documentOf(element: XmlElement): XmlDocument {
+export function documentNodesOf(element: XmlElement): readonly DocumentNode[] {
   const nodes: DocumentNode[] = [];
   const root = { kind: 'root', name: '', value: '', parent: -1, place: 0, end: 0 } as const;
   nodes.push({ ...root });
@@ -50,13 +60,14 @@ function closeNode(nodes: DocumentNode[], at: number): void {
 
 /** The text in it; of an attribute its value. */
 export function xpathStringValue(document: XmlDocument, at: number): string {
-  const node = document[at];
+  const node = document.nodes[at];
   if (node === undefined) return '';
-  if (node.kind !== 'root' && node.kind !== 'element') return node.value;
+  if (node.kind !== 'root' && node.kind !== 'element') return chargeXPathText(document, node.value);
+  spendSteps(document.budget, node.end - at);
   let text = '';
   for (let below = at + 1; below < node.end; below += 1) {
-    const each = document[below];
-    if (each?.kind === 'text') text += each.value;
+    const each = document.nodes[below];
+    if (each?.kind === 'text') text += chargeXPathText(document, each.value);
   }
   return text;
 }

@@ -1,7 +1,8 @@
 /** What an expression finds in a document. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { spendSteps } from '../work-budget.ts';
 import { xpathNodesOnAxis, passesXPathNodeTest } from './axes.ts';
-import type { XmlDocument } from './document.ts';
+import { chargeXPathText, type XmlDocument } from './document.ts';
 import type { XPathBinaryOperator, XPathExpression, XPathStep } from './expression.ts';
 import { type XPathCallContext, XPATH_FUNCTIONS } from './functions.ts';
 import {
@@ -28,10 +29,12 @@ export function evaluateXPath(
 }
 
 function valueOf(context: XPathCallContext, expression: XPathExpression): XPathValue {
+  spendSteps(context.document.budget, 1);
   switch (expression.kind) {
     case 'number':
-    case 'string':
       return expression.value;
+    case 'string':
+      return chargeXPathText(context.document, expression.value);
     case 'negate':
       return -xpathValueToNumber(context.document, valueOf(context, expression.of));
     case 'binary':
@@ -66,6 +69,7 @@ function inOrder(nodes: readonly number[]): readonly number[] {
 function take(document: XmlDocument, from: readonly number[], step: XPathStep): readonly number[] {
   const { axis, test, predicates } = step;
   const found: number[] = [];
+  spendSteps(document.budget, (1 + from.length) * (1 + predicates.length));
   for (const each of from) {
     const onAxis = xpathNodesOnAxis(document, each, axis);
     let nodes = onAxis.filter((node) => passesXPathNodeTest(document, node, axis, test));
@@ -81,6 +85,7 @@ function filter(
   nodes: readonly number[],
   predicate: XPathExpression,
 ): number[] {
+  spendSteps(document.budget, 1);
   return nodes.filter((node, index) => {
     const position = index + 1;
     const value = valueOf({ document, node, position, size: nodes.length }, predicate);
@@ -114,7 +119,7 @@ function binary(context: XPathCallContext, { operator, left, right }: Binary): X
         xpathValueToBoolean(valueOf(context, left)) && xpathValueToBoolean(valueOf(context, right))
       );
     case '|':
-      return inOrder([...nodesOf(context, left), ...nodesOf(context, right)]);
+      return union(context, left, right);
     case '+':
     case '-':
     case '*':
@@ -138,6 +143,16 @@ function binary(context: XPathCallContext, { operator, left, right }: Binary): X
         valueOf(context, right),
       );
   }
+}
+
+function union(
+  context: XPathCallContext,
+  left: XPathExpression,
+  right: XPathExpression,
+): readonly number[] {
+  const nodes = [...nodesOf(context, left), ...nodesOf(context, right)];
+  spendSteps(context.document.budget, nodes.length);
+  return inOrder(nodes);
 }
 
 type Arithmetic = Extract<XPathBinaryOperator, '+' | '-' | '*' | 'div' | 'mod'>;

@@ -51,7 +51,7 @@ const nameOf: XPathFunction = {
   most: 1,
   call: (context, value = here(context)) => {
     const [first] = isXPathNodeSet(value) ? value : [];
-    return first === undefined ? '' : (context.document[first]?.name ?? '');
+    return first === undefined ? '' : (context.document.nodes[first]?.name ?? '');
   },
 };
 
@@ -126,12 +126,12 @@ function substring(
 
 /** A character without a counterpart is left out. */
 function translate(text: string, from: string, to: string): string {
-  const sources = Array.from(from);
   const targets = Array.from(to);
+  const replacements = new Map<string, string>();
+  Array.from(from).forEach((source, at) => {
+    if (!replacements.has(source)) replacements.set(source, targets[at] ?? '');
+  });
   return Array.from(text)
-    .map((each) => {
-      const at = sources.indexOf(each);
-      return at < 0 ? each : (targets[at] ?? '');
-    })
+    .map((each) => replacements.get(each) ?? each)
     .join('');
 }

@@ -11,6 +11,9 @@ import {
 import { readXPathTokens, type XPathToken, type XPathFault } from './tokens.ts';
 
 const DEPTH_MAX = 100;
+const LENGTH_MAX = 32_768;
+/** A chain of operators is evaluated recursively. */
+const OPERATORS_MAX = 1000;
 
 type Reader = { readonly tokens: readonly XPathToken[]; next: number; depth: number };
 
@@ -33,8 +36,19 @@ const LEVELS: readonly (readonly XPathBinaryOperator[])[] = [
 ];
 
 export function parseXPath(text: string): Result<XPathExpression, XPathFault> {
+  if (text.length > LENGTH_MAX)
+    return fail({
+      at: LENGTH_MAX,
+      what: `an expression may have at most ${LENGTH_MAX} characters`,
+    });
   const tokens = readXPathTokens(text);
   if (!tokens.ok) return tokens;
+  const surplus = tokens.value.filter(({ kind }) => kind === 'operator')[OPERATORS_MAX];
+  if (surplus !== undefined)
+    return fail({
+      at: surplus.at,
+      what: `an expression may have at most ${OPERATORS_MAX} operators`,
+    });
   const reader: Reader = { tokens: tokens.value, next: 0, depth: 0 };
   try {
     const expression = readBinary(reader, 0);

@@ -1,7 +1,8 @@
 /** Elements and attributes of a tree by XPath. */
 import { fail, ok, type Result } from '@holdfast/base';
+import { withinBudget, type WorkBudget } from '../work-budget.ts';
 import type { XmlElement } from '../xml.ts';
-import { documentOf, type XmlDocument } from './document.ts';
+import { type DocumentNode, documentNodesOf, type XmlDocument } from './document.ts';
 import { evaluateXPath } from './evaluate.ts';
 import { parseXPath } from './parse.ts';
 import { isXPathNodeSet } from './values.ts';
@@ -23,9 +24,36 @@ export type XPathProblem = {
   readonly what: string;
 };
 
+/** One expression may take this many steps, plus `STEPS_PER_NODE` for each node of the document. */
+const STEPS_BASE = 1_000_000;
+const STEPS_PER_NODE = 50;
+/** All expressions of one selector together may take this multiple of the limit for one. */
+const SHARED_FACTOR = 5;
+
+export const XPATH_TOO_EXPENSIVE = `the expression is too expensive (limit: ${STEPS_BASE} steps plus ${STEPS_PER_NODE} per XML node); avoid "//" inside predicates`;
+
+/** Evaluates several expressions on one tree, under a limit for each and one for all together. */
+export type XmlSelector = { readonly nodes: readonly DocumentNode[]; readonly budget: WorkBudget };
+
+export function newXmlSelector(root: XmlElement): XmlSelector {
+  const nodes = documentNodesOf(root);
+  return { nodes, budget: { stepsLeft: SHARED_FACTOR * stepLimit(nodes) } };
+}
+
+function stepLimit(nodes: readonly DocumentNode[]): number {
+  return STEPS_BASE + STEPS_PER_NODE * nodes.length;
+}
+
 /** In document order. An expression that answers with a number or a text is refused. */
 export function selectXml(
   root: XmlElement,
+  text: string,
+): Result<readonly XmlMatch[], XPathProblem> {
+  return selectXmlWith(newXmlSelector(root), text);
+}
+
+export function selectXmlWith(
+  { nodes, budget: shared }: XmlSelector,
   text: string,
 ): Result<readonly XmlMatch[], XPathProblem> {
   const refused = (what: string): Result<never, XPathProblem> =>
@@ -34,8 +62,11 @@ export function selectXml(
   if (!expression.ok) {
     return refused(`character ${expression.fault.at + 1}: ${expression.fault.what}`);
   }
-  const document = documentOf(root);
-  const found = evaluateXPath(document, expression.value);
+  const granted = Math.min(shared.stepsLeft, stepLimit(nodes));
+  const document = { nodes, budget: { stepsLeft: granted } };
+  const found = withinBudget(() => evaluateXPath(document, expression.value));
+  shared.stepsLeft -= granted - document.budget.stepsLeft;
+  if (found === undefined) return refused(XPATH_TOO_EXPENSIVE);
   if (!found.ok) return refused(found.fault);
   if (!isXPathNodeSet(found.value))
     return refused(`answers with ${String(found.value)}, not with elements`);
@@ -43,7 +74,7 @@ export function selectXml(
 }
 
 function matchAt(document: XmlDocument, at: number): readonly XmlMatch[] {
-  const node = document[at];
+  const node = document.nodes[at];
   if (node === undefined) return [];
   // The root above the document means the document.
   if (node.kind === 'root') return [{ place: [], kind: 'element', name: '' }];
@@ -53,11 +84,11 @@ function matchAt(document: XmlDocument, at: number): readonly XmlMatch[] {
 
 function placeOf(document: XmlDocument, at: number): XmlPlace {
   const place: number[] = [];
-  let node = document[at];
+  let node = document.nodes[at];
   // The root of the tree is the only child of the document's root, and no step.
   while (node !== undefined && node.parent > 0) {
     place.unshift(node.place);
-    node = document[node.parent];
+    node = document.nodes[node.parent];
   }
   return place;
 }

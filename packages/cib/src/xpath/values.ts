@@ -1,5 +1,5 @@
 /** The four types of XPath, and how they become each other. */
-import { xpathStringValue, type XmlDocument } from './document.ts';
+import { chargeXPathText, xpathStringValue, type XmlDocument } from './document.ts';
 
 /** A list: nodes in document order, each once. */
 export type XPathValue = number | string | boolean | readonly number[];
@@ -9,6 +9,7 @@ export function isXPathNodeSet(value: XPathValue): value is readonly number[] {
 }
 
 export function xpathValueToText(document: XmlDocument, value: XPathValue): string {
+  if (typeof value === 'string') return chargeXPathText(document, value);
   if (!isXPathNodeSet(value)) return Object.is(value, -0) ? '0' : String(value);
   const [first] = value;
   return first === undefined ? '' : xpathStringValue(document, first);
@@ -61,7 +62,7 @@ function areEqual(document: XmlDocument, left: XPathValue, right: XPathValue): b
   if (typeof left === 'number' || typeof right === 'number') {
     return xpathValueToNumber(document, left) === xpathValueToNumber(document, right);
   }
-  return left === right;
+  return xpathValueToText(document, left) === xpathValueToText(document, right);
 }
 
 function isInOrder(operator: '<' | '<=' | '>' | '>=', left: number, right: number): boolean {

@@ -2,6 +2,7 @@
 import {
   changeChild,
   childElements,
+  effectiveOptionItems,
   everyElement,
   firstChild,
   replaceChild,
@@ -99,7 +100,12 @@ export function nvpairsOf(element: XmlElement, tag: string): readonly XmlElement
 /** The value of one of them; undefined: it is not said here. */
 export function nvpairValue(element: XmlElement, tag: string, name: string): string | undefined {
   const pairs = nvpairsOf(element, tag);
-  return pairs.find(({ attributes }) => attributes['name'] === name)?.attributes['value'];
+  const [pair] = effectiveOptionItems(
+    pairs,
+    { setTag: tag, name },
+    ({ attributes }) => attributes['name'],
+  );
+  return pair?.attributes['value'];
 }
 
 /** All of them, by name. */

@@ -1,5 +1,4 @@
 /** What two configurations do not have in common, object by object, as commands. */
-import { isSecretName } from '@holdfast/base';
 import { sameXml, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject } from './cib-objects.ts';
 import { crmObjectTexts, selectCrmObjects } from './select.ts';
@@ -25,9 +24,10 @@ type ObjectLines = { readonly shown: string; readonly lines: readonly Line[] };
 export function differingCrmObjects(
   before: XmlElement,
   after: XmlElement,
+  privateNames: readonly string[] = [],
 ): readonly CrmObjectDifference[] {
-  const old = linesOfChanged(before, after);
-  const now = linesOfChanged(after, before);
+  const old = linesOfChanged(before, after, privateNames);
+  const now = linesOfChanged(after, before, privateNames);
   return [...new Set([...now.keys(), ...old.keys()])].flatMap((key) => {
     const [was, is] = [old.get(key), now.get(key)];
     const lines = diffLines(was?.lines ?? [], is?.lines ?? []);
@@ -44,16 +44,20 @@ export function crmDifferenceText(objects: readonly CrmObjectDifference[]): stri
 }
 
 /** The objects of `cib` that `other` does not have like this, by kind and id. */
-function linesOfChanged(cib: XmlElement, other: XmlElement): ReadonlyMap<string, ObjectLines> {
+function linesOfChanged(
+  cib: XmlElement,
+  other: XmlElement,
+  privateNames: readonly string[],
+): ReadonlyMap<string, ObjectLines> {
   const others = new Map(everyCrmObject(other).map((object) => [keyOf(object), object]));
-  const request = { before: cib, cib, isMasked: () => false };
+  const request = { before: cib, cib };
   const all = selectCrmObjects(request, []);
   const changed = (all.ok ? all.value : []).filter((object) => {
     const twin = others.get(keyOf(object));
     return twin === undefined || !sameXml(twin, object);
   });
   const plain = crmObjectTexts(request, changed);
-  const shown = crmObjectTexts({ ...request, isMasked: isSecretName }, changed);
+  const shown = crmObjectTexts({ ...request, privateNames }, changed);
   return new Map(
     changed.map((object, index) => [keyOf(object), linesOf(plain[index], shown[index])]),
   );

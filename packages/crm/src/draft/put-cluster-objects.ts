@@ -4,7 +4,9 @@ import {
   childElements,
   firstChild,
   newXmlElement,
+  optionNames,
   setNvPair,
+  unifyOptionName,
   withAttributes,
   withChildren,
   type XmlElement,
@@ -77,10 +79,11 @@ function addComments(owner: XmlElement, from: XmlElement): XmlElement {
 
 /** Properties join the set of the same id; a set with a rule is one of its own. */
 export function putPropertySet(
-  cib: XmlElement,
+  draft: XmlElement,
   where: 'crm_config' | 'rsc_defaults' | 'op_defaults',
   set: XmlElement,
 ): XmlElement {
+  const cib = withOptionNamesOf(draft, where, set);
   const { id = '', score } = set.attributes;
   const sets = cibSectionElements(cib, where);
   const existing = sets.find(({ attributes }) => attributes['id'] === id);
@@ -98,6 +101,17 @@ export function putPropertySet(
     cib,
     existing,
     score === undefined ? next : withAttributes(next, { score }),
+  );
+}
+
+/** Renames the options that `set` contains, in all sets of the section, to the names that `set` uses. */
+function withOptionNamesOf(cib: XmlElement, where: string, set: XmlElement): XmlElement {
+  const names = childElements(set, 'nvpair')
+    .map(({ attributes }) => attributes['name'] ?? '')
+    .filter((name) => optionNames(set.name, name).length > 1);
+  if (names.length === 0) return cib;
+  return changeCibSection(cib, where, (section) =>
+    names.reduce((next, name) => unifyOptionName(next, set.name, name), section),
   );
 }
 

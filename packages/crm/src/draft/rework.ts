@@ -2,9 +2,11 @@
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import {
   childElements,
+  everyElement,
   firstChild,
   operationOptionValue,
   replaceChild,
+  unifyOptionName,
   withAttributes,
   withChildren,
   type XmlElement,
@@ -133,12 +135,13 @@ function removeFromGroup(
 
 /** `set id.attr value`, `set id.op.attr value`, `set id.op.interval.attr value`: what is there, changed. */
 export function setDraftValue(
-  cib: XmlElement,
+  draft: XmlElement,
   path: string,
   value: string,
 ): Result<XmlElement, string> {
   const [id = '', ...rest] = path.split('.');
   const name = rest.at(-1);
+  const cib = rest.length === 1 ? withOptionName(draft, id, name ?? '') : draft;
   const object = findCrmObject(cib, id);
   if (object === undefined) return fail(`there is no ${id}.${suggestCrmObject(cib, id)}`);
   if (name === undefined) return fail('expected set ID.[OP.[INTERVAL.]]ATTRIBUTE VALUE');
@@ -146,6 +149,19 @@ export function setDraftValue(
     rest.length === 1 ? setPairBelow(object, name, value) : setOpValue(object, rest, value);
   if (changed === undefined) return fail(`${id} has no ${rest.join('.')}`);
   return ok(replaceXmlElement(cib, object, changed));
+}
+
+/** Renames the option to `name` in the object `id`, or in its section if the object is itself a set. */
+function withOptionName(cib: XmlElement, id: string, name: string): XmlElement {
+  const object = findCrmObject(cib, id);
+  if (object === undefined) return cib;
+  const tags = ['cluster_property_set', 'meta_attributes', 'instance_attributes'];
+  const owner = tags.includes(object.name)
+    ? [...everyElement(cib)].find(({ children }) => children.includes(object))
+    : object;
+  if (owner === undefined) return cib;
+  const unified = tags.reduce((next, tag) => unifyOptionName(next, tag, name), owner);
+  return unified === owner ? cib : replaceXmlElement(cib, owner, unified);
 }
 
 function setPairBelow(object: XmlElement, name: string, value: string): XmlElement | undefined {

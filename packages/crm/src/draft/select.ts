@@ -1,15 +1,15 @@
 /** What `show` shows: which objects, in which order, as commands or as XML. */
 import {
   childElements,
-  newXmlElement,
   everyElement,
   formatXml,
+  maskCibSecrets,
+  newXmlElement,
   sameXml,
   withChildren,
   type XmlElement,
 } from '@holdfast/cib';
 import { fail, ok, type Result } from '@holdfast/base';
-import { maskXmlSecrets } from '../language/show-parts.ts';
 import { showCrmObject } from '../language/show.ts';
 import {
   configurationOf,
@@ -62,7 +62,8 @@ const TYPE_NAMES: Readonly<Record<string, readonly string[]>> = {
 type ShowRequest = {
   readonly before: XmlElement;
   readonly cib: XmlElement;
-  readonly isMasked: (name: string) => boolean;
+  /** If set, secrets are masked, including the parameters with these names. */
+  readonly privateNames?: readonly string[] | undefined;
 };
 
 /** Elements of a lower rank are needed by those of a higher one. */
@@ -205,18 +206,20 @@ export function crmObjectTexts(
   const opDefaults = new Set(cibSectionElements(request.cib, 'op_defaults'));
   return objects.map((object) => {
     const section = opDefaults.has(object) ? 'op_defaults' : 'rsc_defaults';
-    return showCrmObject(object, { isMasked: request.isMasked, referenced, section });
+    return showCrmObject(masked(object, request), { referenced, section });
   });
 }
 
+function masked(object: XmlElement, { privateNames }: ShowRequest): XmlElement {
+  return privateNames === undefined ? object : maskCibSecrets(object, privateNames);
+}
+
 /** The configuration as XML; with a choice, only the chosen objects (and what holds them). */
-function showDraftXml(
-  { cib, isMasked }: ShowRequest,
-  objects: readonly XmlElement[] | undefined,
-): string {
+function showDraftXml(request: ShowRequest, objects: readonly XmlElement[] | undefined): string {
+  const { cib } = request;
   const configuration = configurationOf(cib) ?? cib;
   const kept = objects === undefined ? configuration : keepOnly(configuration, new Set(objects));
-  const root = newXmlElement('cib', {}, [maskXmlSecrets(kept, isMasked)]);
+  const root = newXmlElement('cib', {}, [masked(kept, request)]);
   return `<?xml version="1.0" ?>\n${formatXml(root)}`;
 }
 

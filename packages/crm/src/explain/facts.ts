@@ -16,8 +16,6 @@ export type ClusterFacts = CrmStatus & {
   readonly stopping: RpcStopProgress | undefined;
   /** The scheduler's reasons, calculated on first use. */
   readonly ledger: () => Ledger | undefined;
-  /** Resources with an action that is wanted and cannot be done. */
-  readonly blocked: () => ReadonlySet<string>;
 };
 
 /** What an older daemon does not know, or access rules forbid, is left out. */
@@ -31,7 +29,6 @@ export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Prom
     isLeaving ? callDaemonFromShell(shell, 'cluster.stopping', {}) : undefined,
   ]);
   let decision: Schedule | undefined;
-  let blocked: ReadonlySet<string> | undefined;
   const decide = (): Schedule =>
     (decision ??= schedule({ cib: found.cib, now: epochMs(now.getTime()), explain: true }));
   return {
@@ -40,10 +37,6 @@ export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Prom
     arbitrator: device?.ok === true ? device.value.device : null,
     stopping: stopping?.ok === true ? stopping.value : undefined,
     ledger: () => decide().ledger,
-    blocked: () =>
-      (blocked ??= new Set(
-        decide().summary.flatMap((line) => /^\S+ (\S+) .*\bblocked\)?$/.exec(line)?.[1] ?? []),
-      )),
   };
 }
 

@@ -66,12 +66,17 @@ export function failureText(entry: FailedOperation['entry']): string {
 }
 
 /** Stops that have failed first: the others may only wait for them. */
-function findBlockedStops(facts: ClusterFacts): readonly BlockedStop[] {
+export function findBlockedStops(facts: ClusterFacts): readonly BlockedStop[] {
   const failed = findFailedStops(facts);
   const active = facts.found.resources
     .flatMap(primitivesOf)
     .filter((part) => part.active.length > 0 && !failed.some(({ resource }) => resource === part));
-  return [...failed, ...active.flatMap((part) => explainHeldStop(facts, part, failed))];
+  return [
+    ...failed,
+    ...active.flatMap((part) =>
+      part.active.flatMap((node) => explainHeldStop(facts, part, node, failed)),
+    ),
+  ];
 }
 
 /** Those whose resource may still run there. */
@@ -118,11 +123,10 @@ function explainFailedStop(
 function explainHeldStop(
   facts: ClusterFacts,
   resource: ClusterResource,
+  node: ClusterNode,
   failed: readonly BlockedStop[],
 ): readonly BlockedStop[] {
-  const { id, pending, pendingNode, active } = resource;
-  const node = pendingNode ?? active[0];
-  if (node === undefined) return [];
+  const { id, pending, pendingNode } = resource;
   const stop = {
     resource,
     node,
@@ -130,7 +134,7 @@ function explainHeldStop(
     notes: [],
     sinceMs: null,
   };
-  if (pending?.task === 'stop') {
+  if (pending?.task === 'stop' && (pendingNode ?? node) === node) {
     const ways = [wayOut({ first: 'wait: the stop ends at its timeout at the latest' })];
     return [{ ...stop, reason: 'its agent is still stopping it', ways }];
   }
@@ -162,14 +166,13 @@ function keepingCauses(
   node: ClusterNode,
 ): readonly { readonly text: string; readonly remedy: string | undefined }[] {
   const isWanted = resource.meta.get('target-role')?.toLowerCase() === 'stopped' || node.isStandby;
-  const isLeftAlone = !resource.isManaged && isWanted;
-  // An explanation decides the cluster again several times: too slow for every resource of a large one.
-  if (!isLeftAlone && !facts.blocked().has(resource.id)) return [];
-  const answer = facts.ledger()?.explain(topAncestorOf(resource).id);
-  if (answer === undefined) return [];
-  return isLeftAlone
-    ? answer.unmanagedBy
-    : (answer.parts.find(({ id }) => id === resource.id)?.keptBy ?? []);
+  const ledger = facts.ledger();
+  if (!resource.isManaged)
+    return isWanted ? (ledger?.explain(topAncestorOf(resource).id)?.unmanagedBy ?? []) : [];
+  const blocked = ledger?.blockedStops() ?? [];
+  return (
+    blocked.find((stop) => stop.resource === resource.id && stop.node === node.name)?.causes ?? []
+  );
 }
 
 function describeHeldLeave({ cluster, stopping }: ClusterFacts, { name }: ClusterNode): string {

@@ -1,35 +1,13 @@
 /** Pieces that every shown object is made of: values, pairs, blocks, rules. */
-import { SECRET_MASK } from '@holdfast/base';
 import { childElements, type XmlElement } from '@holdfast/cib';
 import { abbreviateScore } from './scores.ts';
 
 export type ShowOptions = {
-  /** Is the value of this name a secret? */
-  readonly isMasked: (name: string) => boolean;
   /** Ids that something refers to: those must be spelt out. */
   readonly referenced: ReadonlySet<string>;
   /** Which defaults a bare set of meta-attributes is: they look the same. */
   readonly section?: 'rsc_defaults' | 'op_defaults' | undefined;
 };
-
-export { SECRET_MASK };
-
-/** The tree with every secret value hidden. */
-export function maskXmlSecrets(
-  object: XmlElement,
-  isMasked: (name: string) => boolean,
-): XmlElement {
-  const { name, value } = object.attributes;
-  const isSecret =
-    object.name === 'nvpair' && name !== undefined && value !== undefined && isMasked(name);
-  return {
-    ...object,
-    attributes: isSecret ? { ...object.attributes, value: SECRET_MASK } : object.attributes,
-    children: object.children.map((child) =>
-      child.kind === 'element' ? maskXmlSecrets(child, isMasked) : child,
-    ),
-  };
-}
 
 /** Quoted where the shell would take it apart, and where people expect to see it quoted. */
 export function quoteValue(value: string): string {
@@ -46,12 +24,12 @@ export function formatNameValue(name: string, value: string): string {
   return `${name}=${value === '' ? '' : quoteValue(value)}`;
 }
 
-function showPair(nvpair: XmlElement, { isMasked, referenced }: ShowOptions): string {
+function showPair(nvpair: XmlElement, { referenced }: ShowOptions): string {
   const { id = '', name, value, 'id-ref': reference } = nvpair.attributes;
   if (reference !== undefined) return `@${reference}${name === undefined ? '' : `:${name}`}`;
   if (name === undefined) return '';
   if (value === undefined) return name;
-  const shown = formatNameValue(name, isMasked(name) && value !== '' ? SECRET_MASK : value);
+  const shown = formatNameValue(name, value);
   return referenced.has(id) ? `$${id}:${shown}` : shown;
 }
 

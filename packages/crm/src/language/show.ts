@@ -13,7 +13,7 @@ import {
   showTopology,
 } from './show-objects.ts';
 import { shellNormalForm, parsedShellNormalForm } from './normal-form.ts';
-import { maskXmlSecrets, type ShowOptions } from './show-parts.ts';
+import { type ShowOptions } from './show-parts.ts';
 import { joinContinuedLines, splitCommandLine } from './tokens.ts';
 
 const SEPARATOR = ' \\\n\t';
@@ -32,9 +32,9 @@ export function showCrmObject(object: XmlElement, options: ShowOptions): string 
   return commentsOf(object).map(showComment).join('') + shown;
 }
 
-/** Would the text (with nothing masked) make the same object again? */
+/** Would the text make the same object again? */
 function saysTheSame(object: XmlElement, options: ShowOptions): boolean {
-  const text = showParts(object, { ...options, isMasked: () => false })?.join(SEPARATOR);
+  const text = showParts(object, options)?.join(SEPARATOR);
   const [line, ...more] = text === undefined ? [] : joinContinuedLines(text);
   const words = line === undefined || more.length > 0 ? undefined : splitCommandLine(line.text);
   if (words?.ok !== true) return false;
@@ -43,12 +43,10 @@ function saysTheSame(object: XmlElement, options: ShowOptions): boolean {
 }
 
 /** Defaults stand in the section that says of what: their elements look the same. */
-function showRawXml(object: XmlElement, { section, isMasked }: ShowOptions): string {
+function showRawXml(object: XmlElement, { section }: ShowOptions): string {
   const isDefaults = object.name === 'meta_attributes' && section !== undefined;
   const whole = isDefaults ? newXmlElement(section, {}, [object]) : object;
-  return formatXml(maskXmlSecrets(stripCrmComments(whole), isMasked))
-    .trimEnd()
-    .replaceAll('\n', SEPARATOR);
+  return formatXml(stripCrmComments(whole)).trimEnd().replaceAll('\n', SEPARATOR);
 }
 
 type Shower = (object: XmlElement, options: ShowOptions) => readonly string[];

@@ -1,15 +1,16 @@
 /** What is checked before a line is taken: names and values, against tables and the agents' metadata. */
-import { fail, isSecretName, ok, type Result } from '@holdfast/base';
+import { fail, ok, type Result } from '@holdfast/base';
 import {
   childElements,
+  type CibOption,
+  CLUSTER_PROPERTIES,
   everyElement,
   expectedOptionValue,
   findOption,
   firstChild,
+  hasMaskedSecret,
   META_ATTRIBUTES,
   OP_ATTRIBUTES,
-  type CibOption,
-  CLUSTER_PROPERTIES,
   sameXml,
   withAttributes,
   type XmlElement,
@@ -23,7 +24,6 @@ import {
 import { DEFAULT_PROPERTY_SET_IDS } from '../language/cluster-objects.ts';
 import { suggestShellWord } from '../language/cursor.ts';
 import type { ParsedCrmObject } from '../language/parsed.ts';
-import { SECRET_MASK } from '../language/show-parts.ts';
 import { fetchAgentMetadata, resolveAgentType } from '../shell/agents.ts';
 import { cibNodeNames } from '../shell/change.ts';
 import { checkResourceParameters } from './parameters.ts';
@@ -236,13 +236,9 @@ function checkConstraint(
 function maskedValues(parsed: ParsedCrmObject): readonly string[] {
   if (parsed.kind === 'topology') return [];
   return [...everyElement(parsed.element)]
-    .flatMap((set) => childElements(set, 'nvpair'))
-    .filter(
-      ({ attributes }) =>
-        attributes['value'] === SECRET_MASK && isSecretName(attributes['name'] ?? ''),
-    )
+    .filter(hasMaskedSecret)
     .map(
       ({ attributes }) =>
-        `${parsed.element.attributes['id'] ?? ''}: ${attributes['name'] ?? ''} is the mask that "show" prints, not the secret; "save" writes the real value`,
+        `${parsed.element.attributes['id'] ?? ''}: ${attributes['name'] ?? 'the recipient'} is the mask that "show" prints, not the secret; "save" writes the real value`,
     );
 }

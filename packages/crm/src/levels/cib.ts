@@ -28,6 +28,7 @@ import {
 import { findCibToImport } from './cib-import.ts';
 import { commitBesideDraft } from './configure-draft.ts';
 import { defineShellCommand, type ShellLevel } from './level.ts';
+import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
 const COPY = { name: 'NAME', kind: 'copy' } as const;
 const CHOSEN = { ...COPY, isOptional: true, help: 'default: the copy in use' } as const;
@@ -218,7 +219,9 @@ async function showDifference(shell: CrmShell, path: string): Promise<ShellExitC
   if (!copy.ok) return reportShellDaemonFault(shell, copy.fault);
   const live = await onCluster(shell, () => fetchCib(shell));
   if (!live.ok) return reportShellDaemonFault(shell, live.fault);
-  shell.io.out(crmDifferenceText(differingCrmObjects(live.value.cib, copy.value)));
+  const cibs = [live.value.cib, copy.value] as const;
+  const privateNames = await onCluster(shell, () => fetchPrivateNames(shell, cibs));
+  shell.io.out(crmDifferenceText(differingCrmObjects(...cibs, privateNames)));
   return SHELL_EXIT_OK;
 }
 

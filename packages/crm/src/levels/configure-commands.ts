@@ -1,6 +1,14 @@
 /** What the commands of `configure` do with the draft. */
-import { isSecretName, type Result } from '@holdfast/base';
-import { CLUSTER_PROPERTIES, findOption, type XmlElement } from '@holdfast/cib';
+import { type Result } from '@holdfast/base';
+import {
+  childElements,
+  CLUSTER_PROPERTIES,
+  effectiveOptionItems,
+  findOption,
+  mergeNvSets,
+  readConfiguration,
+  type XmlElement,
+} from '@holdfast/cib';
 import {
   cibSectionElements,
   findCrmObject,
@@ -30,6 +38,7 @@ import { activeNodesOf, readClusterFromXml } from './active-nodes.ts';
 import { checkCrmObject } from './checks.ts';
 import { withDraft } from './configure-draft.ts';
 import { rememberObjectPlace } from './object-places.ts';
+import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
 /** One object into the draft; where anything is wrong the draft stays as it was. */
 export async function putObjectInDraft(
@@ -73,12 +82,13 @@ export function changeDraft(
 }
 
 /** `show [xml] [selection]` */
-export function showObjects(
+export async function showObjects(
   shell: CrmShell,
   draft: ConfigureDraft,
   words: readonly string[],
-): ShellExitCode {
-  const shown = showSelectedObjects({ ...draft, isMasked: isSecretName }, words);
+): Promise<ShellExitCode> {
+  const privateNames = await fetchPrivateNames(shell, [draft.cib]);
+  const shown = showSelectedObjects({ ...draft, privateNames }, words);
   if (!shown.ok) return reportShellError(shell, shown.fault);
   shell.io.out(shown.value.text);
   return SHELL_EXIT_OK;
@@ -138,12 +148,18 @@ async function runningResources(
 }
 
 export function showProperty(shell: CrmShell, draft: ConfigureDraft, name: string): ShellExitCode {
-  const pair = cibSectionElements(draft.cib, 'crm_config')
-    .flatMap((set) => set.children)
-    .find(
-      (child): child is XmlElement => child.kind === 'element' && child.attributes['name'] === name,
-    );
-  const value = pair?.attributes['value'] ?? findOption(CLUSTER_PROPERTIES, name)?.fallback;
+  const setTag = 'cluster_property_set';
+  const pairs = cibSectionElements(draft.cib, 'crm_config').flatMap((set) => childElements(set));
+  const [pair] = effectiveOptionItems(
+    pairs,
+    { setTag, name },
+    ({ attributes }) => attributes['name'],
+  );
+  // Of several sets, the first in the document need not be the one that takes precedence.
+  const merged = [...mergeNvSets(readConfiguration(draft.cib).configuration.properties)];
+  const [effective] = effectiveOptionItems(merged, { setTag, name }, ([each]) => each);
+  const value =
+    effective?.[1] ?? pair?.attributes['value'] ?? findOption(CLUSTER_PROPERTIES, name)?.fallback;
   if (value === undefined) return reportShellError(shell, `there is no property ${name}`);
   shell.io.out(`${value}\n`);
   return SHELL_EXIT_OK;

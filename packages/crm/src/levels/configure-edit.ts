@@ -18,7 +18,7 @@ const XML_MARKS = /^<!--! .* -->\n/gm;
 
 /** Secrets are in it as they are: it comes back. */
 function textOf(draft: ConfigureDraft, words: readonly string[]): Result<CrmObjectsText, string> {
-  return showSelectedObjects({ ...draft, isMasked: () => false }, words);
+  return showSelectedObjects(draft, words);
 }
 
 /** `filter PROGRAM [xml] [ID …]`: through a program of the user's, as the shell runs it. */

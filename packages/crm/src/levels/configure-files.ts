@@ -1,9 +1,9 @@
 /** `load` and `save`: the configuration from and to files. */
-import { errorMessage, isSecretName, SECRET_MASK } from '@holdfast/base';
+import { errorMessage } from '@holdfast/base';
 import {
   everyElement,
   firstChild,
-  isSecretPair,
+  hasMaskedSecret,
   parseXml,
   replaceChild,
   type XmlElement,
@@ -22,6 +22,7 @@ import {
 } from '../shell/shell.ts';
 import { type CrmTextFault, takeCrmText } from './configure-text.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-places.ts';
+import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
 /** `[xml] update|replace|push FILE`; all of the file or nothing of it. */
 export async function loadDraft(
@@ -94,9 +95,7 @@ function replaceByXml(
 
 /** Who may not see secrets has masks in the draft, too: the daemon puts the values back. */
 function hasMaskedSecrets(configuration: XmlElement): boolean {
-  return [...everyElement(configuration)].some(
-    (each) => isSecretPair(each) && each.attributes['value'] === SECRET_MASK,
-  );
+  return [...everyElement(configuration)].some(hasMaskedSecret);
 }
 
 /** `[xml] [selection] FILE`; secrets are written as they are (but never to the screen), so that the file can be loaded again. */
@@ -107,8 +106,8 @@ export async function saveDraft(
 ): Promise<ShellExitCode> {
   const path = (words[0] === 'xml' ? words.slice(1) : words).at(-1);
   if (path === undefined) return reportShellError(shell, 'expected save [xml] [ID …] FILE');
-  const isMasked = path === '-' ? isSecretName : (): boolean => false;
-  const shown = showSelectedObjects({ ...draft, isMasked }, words.slice(0, -1));
+  const privateNames = path === '-' ? await fetchPrivateNames(shell, [draft.cib]) : undefined;
+  const shown = showSelectedObjects({ ...draft, privateNames }, words.slice(0, -1));
   if (!shown.ok) return reportShellError(shell, shown.fault);
   return writeDraftText(shell, path, shown.value.text);
 }

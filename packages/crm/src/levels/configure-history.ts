@@ -18,6 +18,7 @@ import {
 import { discardDraft, withDraft } from './configure-draft.ts';
 import { confirmVersionEffects } from './configure-simulate.ts';
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from './level.ts';
+import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
 /** More are shown on demand. */
 const VERSIONS_SHOWN = 20;
@@ -110,7 +111,8 @@ async function showDifference(
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const after = to === undefined ? await fetchCib(shell) : await fetchVersion(shell, to, !isJson);
   if (!after.ok) return reportShellDaemonFault(shell, after.fault);
-  const objects = differingCrmObjects(before.value.cib, after.value.cib);
+  const cibs = [before.value.cib, after.value.cib] as const;
+  const objects = differingCrmObjects(...cibs, await fetchPrivateNames(shell, cibs));
   if (isJson) {
     const shown = objects.map(({ id, before: was, after: is }) => ({ id, before: was, after: is }));
     shell.io.out(`${JSON.stringify(shown, undefined, 2)}\n`);

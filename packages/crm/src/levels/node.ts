@@ -1,9 +1,10 @@
 /** The level `node`: standby, maintenance, attributes, fencing, and what nodes there are. */
-import { fail, isSecretName, ok } from '@holdfast/base';
+import { fail, ok } from '@holdfast/base';
 import {
   cibConfigurationElement,
   firstChild,
   formatXml,
+  maskCibSecrets,
   readCibStatus,
   setNvPair,
 } from '@holdfast/cib';
@@ -278,7 +279,7 @@ async function show(shell: CrmShell, name: string | undefined): Promise<ShellExi
   for (const node of cibSectionElements(read.value.cib, 'nodes')) {
     const { uname = '', id = '', type = 'member' } = node.attributes;
     if (name !== undefined && uname !== known.value) continue;
-    const [, ...rest] = showNode(node, { isMasked: isSecretName, referenced: new Set() });
+    const [, ...rest] = showNode(maskCibSecrets(node), { referenced: new Set() });
     shell.io.out([`${uname}(${id}): ${type}`, ...rest].join('\n\t').concat('\n'));
   }
   return SHELL_EXIT_OK;

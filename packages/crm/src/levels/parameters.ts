@@ -1,9 +1,8 @@
 /** A resource's parameters against what its agent says it takes. */
-import { isSecretName } from '@holdfast/base';
+import { maskSecretValue } from '@holdfast/base';
 import { childElements, parseBoolean, type XmlElement } from '@holdfast/cib';
 import { nvpairsOf } from '../draft/cib-objects.ts';
 import { suggestShellWord } from '../language/cursor.ts';
-import { SECRET_MASK } from '../language/show-parts.ts';
 import { FENCING_PARAMETERS, supportsFenceStatus, TRUST_EXIT_CODE } from '@holdfast/fencing';
 import type { ShellAgentMetadata, ShellAgentParameter } from '../shell/agents.ts';
 
@@ -79,7 +78,7 @@ function checkParameter(known: Known, name: string, value: string): string | und
     const expected = expectedParameterValue(known, parameter, value);
     return expected === undefined
       ? undefined
-      : `${name}="${isSecretName(name) ? SECRET_MASK : value}": expected ${expected}`;
+      : `${name}="${maskSecretValue(name, value)}": expected ${expected}`;
   }
   const isFencers = known.isFence && FENCER_PARAMETERS.includes(name);
   if (isFencers || ANYBODYS.test(name)) return undefined;

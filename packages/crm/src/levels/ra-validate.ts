@@ -13,6 +13,7 @@ import {
   type ShellExitCode,
 } from '../shell/shell.ts';
 import { checkCrmObject } from './checks.ts';
+import { knownPrivateNames } from '../shell/private-parameters.ts';
 
 const VALIDATE_MS_MAX = 20_000;
 /** Stands for the resource that there is not. */
@@ -68,9 +69,12 @@ async function runValidation(shell: CrmShell, element: XmlElement): Promise<Shel
     shell.io.out('The agent takes these parameters.\n');
     return SHELL_EXIT_OK;
   }
-  const said = redactSecrets(output.trim(), parameters);
+  const privateNames = knownPrivateNames(shell);
+  const said = redactSecrets(output.trim(), parameters, privateNames);
   if (said !== '') shell.io.err(`${said}\n`);
   const why =
-    reason === '' ? `its validate-all ended with ${rc}` : redactSecrets(reason, parameters);
+    reason === ''
+      ? `its validate-all ended with ${rc}`
+      : redactSecrets(reason, parameters, privateNames);
   return reportShellError(shell, `the agent does not take these parameters: ${why}`);
 }

@@ -2,10 +2,11 @@
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import {
   everyElement,
-  manualMoveComment,
   type ManualMove,
+  manualMoveComment,
   manualMoveKind,
   newXmlElement,
+  optionNames,
   readManualMove,
   removeCibConstraints,
   sameXml,
@@ -100,12 +101,13 @@ function clearInside(resource: XmlElement, name: string): XmlElement {
 
 /** Removes a pair, and the block it was alone in. */
 export function dropPair(resource: XmlElement, tag: string, name: string): XmlElement {
+  const names = optionNames(tag, name);
   return withChildren(
     resource,
     resource.children.flatMap((child) => {
       if (child.kind !== 'element' || child.name !== tag) return [child];
       const rest = child.children.filter(
-        (pair) => !(pair.kind === 'element' && pair.attributes['name'] === name),
+        (pair) => !(pair.kind === 'element' && names.includes(pair.attributes['name'] ?? '')),
       );
       if (rest.length === child.children.length) return [child];
       return rest.length === 0 ? [] : [withChildren(child, rest)];

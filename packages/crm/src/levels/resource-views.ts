@@ -1,5 +1,5 @@
 /** What `crm resource` shows of resources beside where they run: constraints, operations, scores. */
-import { isSecretName, sameNodeName } from '@holdfast/base';
+import { sameNodeName } from '@holdfast/base';
 import { type HistoryEntry, readCibStatus, type XmlElement } from '@holdfast/cib';
 import { selectCrmObjects, showCrmObjects } from '../draft/select.ts';
 import { cibNodeNames, fetchCib, unknownNodeText } from '../shell/change.ts';
@@ -59,7 +59,7 @@ async function withResourceOf(
 }
 
 function showConstraints(shell: CrmShell, cib: XmlElement, id: string): ShellExitCode {
-  const request = { before: cib, cib, isMasked: isSecretName };
+  const request = { before: cib, cib, privateNames: [] };
   const related = selectCrmObjects(request, [`related:${id}`]);
   const constraints = related.ok ? related.value.filter(({ name }) => name.startsWith('rsc_')) : [];
   shell.io.out(showCrmObjects(request, constraints));

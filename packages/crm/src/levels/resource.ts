@@ -1,5 +1,5 @@
 /** The level `resource`: start, stop, move, clean up, and where things run. */
-import { isSecretName, type Result } from '@holdfast/base';
+import { maskSecretValue, type Result } from '@holdfast/base';
 import { parseBoolean, type XmlElement } from '@holdfast/cib';
 import { nvpairValue } from '../draft/cib-objects.ts';
 import { changeCib, fetchCib } from '../shell/change.ts';
@@ -10,7 +10,6 @@ import {
   reportShellDaemonFault,
   type CrmShell,
 } from '../shell/shell.ts';
-import { SECRET_MASK } from '../language/show-parts.ts';
 import {
   defineFreeShellCommand,
   defineShellCommand,
@@ -27,6 +26,7 @@ import { runRestartCommand } from './resource-restart.ts';
 import { showResourceStatus } from './resource-status.ts';
 import { RESOURCE_VIEW_COMMANDS } from './resource-views.ts';
 import { traceResource, untraceResource } from './trace.ts';
+import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 const RESOURCES = [{ ...RESOURCE, isRepeated: true }] as const;
@@ -235,6 +235,8 @@ async function showPair(
   if (!found.ok) return reportShellError(shell, found.fault, 105);
   const shown = nvpairValue(found.value, tag, name);
   if (shown === undefined) return reportShellError(shell, `${id} has no ${name}`, 105);
-  shell.io.out(`${isSecretName(name) ? SECRET_MASK : shown}\n`);
+  const isRelevant = (each: string): boolean => each === name;
+  const privateNames = await fetchPrivateNames(shell, [read.value.cib], { isRelevant });
+  shell.io.out(`${maskSecretValue(name, shown, privateNames)}\n`);
   return SHELL_EXIT_OK;
 }

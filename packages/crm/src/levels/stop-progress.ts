@@ -1,7 +1,11 @@
 /** What `crm cluster stop` tells while the node stops its services. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { RpcStopProgress } from '@holdfast/ipc';
+import { wayOutText } from '../explain/answer.ts';
+import { readClusterFacts } from '../explain/facts.ts';
+import { findBlockedStops } from '../explain/stop.ts';
 import { callDaemonFromShell, type CrmShell, printShellInfo } from '../shell/shell.ts';
+import { readCrmStatus } from './status.ts';
 
 const LOOK_EVERY_MS = 2000;
 /** What has been told is told again after so many looks. */
@@ -15,11 +19,19 @@ export async function watchStopFromShell<Answer>(
   const told = new Map<string, number>();
   let looks = 0;
   let isOver = false;
+  let explainedAt = -REPEAT_AFTER;
   const look = async (): Promise<void> => {
     // A daemon of an older version does not know the question: then nothing is told.
     const progress = await callDaemonFromShell(shell, 'cluster.stopping', {});
     looks += 1;
-    if (!isOver && progress.ok) tellNews(shell, progress.value, told, looks);
+    if (!progress.ok) return;
+    const { waitsFor } = progress.value;
+    // The daemon knows only of operations in progress and of failed stops. The rest takes a calculation.
+    const isIdle = waitsFor.every(({ limitMs }) => limitMs === null);
+    const isDue = isIdle && looks - explainedAt >= REPEAT_AFTER;
+    if (isDue) explainedAt = looks;
+    const all = [...waitsFor, ...(isDue ? await blockedStopWaits(shell) : [])];
+    if (!isOver) tellNews(shell, { ...progress.value, waitsFor: all }, told, looks);
   };
   const timer = setInterval(() => void look(), LOOK_EVERY_MS);
   let forget = (): void => undefined;
@@ -37,6 +49,20 @@ export async function watchStopFromShell<Answer>(
     clearInterval(timer);
     forget();
   }
+}
+
+/** Returns the stops on this node that the scheduler blocks, each with its cause and fix. */
+export async function blockedStopWaits(shell: CrmShell): Promise<RpcStopProgress['waitsFor']> {
+  const status = await readCrmStatus(shell);
+  if (!status.ok) return [];
+  const facts = await readClusterFacts(shell, status.value);
+  return findBlockedStops(facts)
+    .filter(({ resource, node }) => node.name === facts.cluster.node && resource.isManaged)
+    .map(({ resource, node, reason, ways: [way] }) => {
+      const fix = way === undefined ? '' : `; fix: ${wayOutText(way)}`;
+      const what = `the stop of ${resource.id} on ${node.name}, which is blocked: ${reason}${fix}`;
+      return { what, ageMs: null, limitMs: null };
+    });
 }
 
 /** Each wait when it is new, and then now and again. */

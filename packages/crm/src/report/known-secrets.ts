@@ -1,11 +1,12 @@
 /** Every secret that this host knows of the cluster: what it must not give away. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isSecretName } from '@holdfast/base';
-import { parseXml } from '@holdfast/cib';
+import { secretsInValue } from '@holdfast/base';
+import { cibSecretValues, parseXml } from '@holdfast/cib';
 import { getConfValues } from '@holdfast/corosync-conf';
 import { PACEMAKER_SECRETS } from '../moving-in/pacemaker-files.ts';
-import { cibSecretValues } from './redaction.ts';
+import { fetchPrivateNames } from '../shell/private-parameters.ts';
+import type { CrmShell } from '../shell/shell.ts';
 
 const CIBS = [
   'var/lib/holdfast/cib.xml',
@@ -16,19 +17,22 @@ const CONFS = ['etc/holdfast/corosync.conf', 'etc/corosync/corosync.conf'];
 const ENVIRONMENTS = ['etc/default/holdfast', 'etc/default/pacemaker', 'etc/environment'];
 
 export async function collectReportSecrets(
-  root: string,
+  shell: CrmShell,
   liveCib: string | undefined,
-): Promise<readonly string[]> {
+): Promise<{ readonly values: readonly string[]; readonly privateNames: readonly string[] }> {
+  const { root } = shell.options;
   const read = (path: string): Promise<string> =>
     readFile(join(root, path), 'utf8').catch(() => '');
   const cibs = [liveCib ?? '', ...(await Promise.all(CIBS.map(read)))];
   const confs = await Promise.all(CONFS.map(read));
   const environments = await Promise.all(ENVIRONMENTS.map(read));
-  return [
-    ...cibs.flatMap((text) => {
-      const parsed = parseXml(text);
-      return parsed.ok ? cibSecretValues(parsed.value) : [];
-    }),
+  const trees = cibs.flatMap((text) => {
+    const parsed = parseXml(text);
+    return parsed.ok ? [parsed.value] : [];
+  });
+  const privateNames = await fetchPrivateNames(shell, trees, { mayRunLocally: true });
+  const values = [
+    ...trees.flatMap((cib) => cibSecretValues(cib, privateNames)),
     ...confs.flatMap((text) => {
       const keys = getConfValues(text, 'totem.key');
       return keys.ok ? keys.value : [];
@@ -41,11 +45,12 @@ export async function collectReportSecrets(
     ),
     ...(await secretFiles(join(root, PACEMAKER_SECRETS))),
   ];
+  return { values, privateNames };
 }
 
 function environmentSecrets(text: string): readonly string[] {
   return [...text.matchAll(/^\s*(?:export\s+)?(\w+)=(["']?)(.*)\2\s*$/gm)].flatMap(
-    ([, name = '', , value = '']) => (isSecretName(name) ? [value] : []),
+    ([, name = '', , value = '']) => secretsInValue(name, value),
   );
 }
 

@@ -79,7 +79,8 @@ async function collect(
 ): Promise<readonly ClusterHostAnswer<void>[]> {
   const live = await callDaemonFromShell(shell, 'cib.query', {});
   const cib = live.ok ? live.value.xml : undefined;
-  const clean = createRedactor(await collectReportSecrets(shell.options.root, cib));
+  const secrets = await collectReportSecrets(shell, cib);
+  const clean = createRedactor(secrets.values, secrets.privateNames);
   const hosts = await findClusterHosts(shell);
   const all = hosts.ok ? hosts.value : [];
   const self = all.find(({ isLocal }) => isLocal)?.name ?? hostname();

@@ -12,6 +12,7 @@ import {
 import { childElements, everyElement, firstChild, parseXml, type XmlElement } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
 import { explainGlueAgent } from './glue-agents.ts';
+import { rememberPrivateNames } from './private-parameters.ts';
 import { callDaemonFromShell, type CrmShell } from './shell.ts';
 
 export type ShellAgentParameter = {
@@ -71,11 +72,17 @@ async function askForMetadata(
   agent: string,
 ): Promise<Result<ShellAgentMetadata, RpcFault>> {
   const answer = await callDaemonFromShell(shell, 'agent.metadata', { agent });
-  if (answer.ok) return readAgentMetadata(agent, answer.value.xml);
+  if (answer.ok) {
+    rememberPrivateNames(shell, agent, answer.value.xml);
+    return readAgentMetadata(agent, answer.value.xml);
+  }
   if (isForThisHost(answer)) {
     const { withLocalAgents } = await import('../host/local-agents.ts');
     const xml = await withLocalAgents(shell.options.root, ({ metadata }) => metadata(agent));
-    if (xml !== undefined) return readAgentMetadata(agent, xml);
+    if (xml !== undefined) {
+      rememberPrivateNames(shell, agent, xml);
+      return readAgentMetadata(agent, xml);
+    }
   } else if (answer.fault.code !== 'unknown-agent') return answer;
   const [standard = ''] = agent.split(':');
   const listed = await fetchAgentNames(shell, standard);

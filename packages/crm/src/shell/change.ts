@@ -110,7 +110,7 @@ export async function sendCibChange(
   confirmWithinMs?: number,
 ): Promise<Result<Receipt, RpcFault>> {
   const limit = confirmWithinMs === undefined ? {} : { confirmWithinMs };
-  const about = { user: shell.options.user, words: typedWordsOfChange(shell), ...limit };
+  const about = { user: shell.options.user, words: await typedWordsOfChange(shell, cib), ...limit };
   if (shell.cibStore !== undefined)
     return shell.cibStore.change({ before: read.cib, after: cib }, about);
   const texts = cibChangeTexts(read.cib, cib);

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { isSecretName } from '@holdfast/base';
+import { isSecretName, maskSecretsInText } from '@holdfast/base';
 
 /** Only the owner may read it. */
 const FILE_MODE = 0o600;
@@ -38,6 +38,7 @@ export class ShellHistory {
 /** `passwd=…`, a webhook, the ring's key: rather one command too few. The ring's token is no secret. */
 function mayHoldSecret(text: string): boolean {
   if (/:\/\/\S*[/@]\S|\btotem\.key\b/.test(text)) return true;
+  if (/:\/\/\S*[@/]/.test(text) && maskSecretsInText(text) !== text) return true;
   return text.split(/[\s=:,"']+/).some((word) => isSecretName(word) && !/^totem\./.test(word));
 }
 

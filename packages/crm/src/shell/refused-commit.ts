@@ -1,6 +1,7 @@
 /** A commit that the shell refuses never reaches the daemon: it is told, for `crm explain commit`. */
 import { redactSecretValues } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';
+import { fetchPrivateNames } from './private-parameters.ts';
 import { callDaemonFromShell, type ConfigureDraft, type CrmShell } from './shell.ts';
 import { typedWordsOfChange } from './typed-words.ts';
 
@@ -15,11 +16,11 @@ export async function recordRefusedCommit(
   reasons: readonly string[],
 ): Promise<void> {
   if (shell.cibFile !== undefined) return;
-  const secrets = cibSecretValues(cib);
+  const secrets = cibSecretValues(cib, await fetchPrivateNames(shell, [cib]));
   await callDaemonFromShell(shell, 'cib.refused', {
     code,
     reasons: reasons.slice(0, REASONS_MAX).map((text) => redactSecretValues(text, secrets)),
-    words: redactSecretValues(typedWordsOfChange(shell), secrets),
+    words: redactSecretValues(await typedWordsOfChange(shell, cib), secrets),
     user: shell.options.user,
   });
 }

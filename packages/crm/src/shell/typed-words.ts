@@ -1,5 +1,7 @@
 /** What was typed, for the history of the configuration, which others read: without secrets. */
-import { isSecretName, SECRET_MASK } from '@holdfast/base';
+import { isSecretName, maskSecretsInText, redactSecretValues, SECRET_MASK } from '@holdfast/base';
+import { cibSecretValues, everyElement, type XmlElement } from '@holdfast/cib';
+import { fetchPrivateNames } from './private-parameters.ts';
 import type { CrmShell } from './shell.ts';
 
 /** Programs and XML may hold anything. */
@@ -22,7 +24,7 @@ function maskTypedWord(word: string, at: number, words: readonly string[]): stri
   const [, name] = /^([^=]+)=/.exec(word) ?? [];
   if (name !== undefined && isSecretName(name)) return `${name}=${SECRET_MASK}`;
   const isValue = name === undefined && at > 0 && isSecretName(words[at - 1] ?? '');
-  return isValue || word.includes('://') ? SECRET_MASK : word;
+  return isValue || word.includes('://') ? SECRET_MASK : maskSecretsInText(word);
 }
 
 /** To be called after each command: those that changed the draft tell what a commit is about. */
@@ -32,6 +34,17 @@ export function rememberDraftCommand(shell: CrmShell, before: unknown): void {
     shell.draftCommands.push(shell.typed);
 }
 
-export function typedWordsOfChange({ draftCommands, typed }: CrmShell): string {
-  return draftCommands.length === 0 ? typed : draftCommands.join('; ');
+/** Returns the commands that produced `cib`, without the values of private parameters. */
+export async function typedWordsOfChange(shell: CrmShell, cib: XmlElement): Promise<string> {
+  const { draftCommands, typed } = shell;
+  const text = draftCommands.length === 0 ? typed : draftCommands.join('; ');
+  const words = new Set(text.split(/[\s=.']+/));
+  const privateNames = await fetchPrivateNames(shell, [cib], {
+    isRelevant: (name) => words.has(name),
+  });
+  if (!privateNames.some((name) => words.has(name))) return text;
+  const values = [...everyElement(cib)]
+    .filter(({ attributes }) => privateNames.includes(attributes['name'] ?? ''))
+    .flatMap((pair) => cibSecretValues(pair, privateNames));
+  return maskSecretsInText(redactSecretValues(text, values), privateNames);
 }

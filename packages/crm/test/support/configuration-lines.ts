@@ -8,7 +8,7 @@ import { joinContinuedLines, splitCommandLine } from '#src/language/tokens.js';
 
 /** As `crm configure show` prints it. */
 export function showConfiguration(cib: XmlElement): string {
-  const request = { before: cib, cib, isMasked: () => false };
+  const request = { before: cib, cib };
   const objects = selectCrmObjects(request, []);
   return objects.ok ? showCrmObjects(request, objects.value) : objects.fault;
 }

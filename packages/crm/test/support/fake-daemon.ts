@@ -88,6 +88,9 @@ export type FakeDaemon = {
   reload: Methods['corosync.reload']['result'];
 };
 
+const SHOP_METADATA = `<resource-agent name="shop"><parameters><parameter name="pin" private="1"/>
+<parameter name="dsn"/></parameters><actions/></resource-agent>`;
+
 function metadata(agent: string, parameters: readonly string[]): string {
   const list = parameters.map((name) => {
     const required = name.endsWith('*') ? '1' : '0';
@@ -282,6 +285,7 @@ function answersOf(daemon: FakeDaemon): Answers {
       }),
     'agent.broken': () => ok({ broken: daemon.brokenAgents }),
     'agent.metadata': ({ agent }) => {
+      if (agent === 'ocf:test:shop') return ok({ xml: SHOP_METADATA });
       const parameters = PARAMETERS[agent];
       if (parameters !== undefined) return ok({ xml: metadata(agent, parameters) });
       return fail({ code: 'unknown-agent', message: `there is no agent ${agent}` });

@@ -136,7 +136,7 @@ async function endSession(place: Place, each: GivenCase): Promise<Ended> {
   const lines = each.input.filter((line) => line !== 'quit');
   const isRefused = await runAll(place, ['configure', ...lines, 'commit']);
   const { cib } = place.daemon;
-  const request = { before: cib, cib, isMasked: (): boolean => false };
+  const request = { before: cib, cib };
   const words = (each.query ?? '').split(' ').slice(1);
   const objects = selectCrmObjects(request, words);
   const shown = loadConfiguration(emptyCib(), each.expected_show ?? '');

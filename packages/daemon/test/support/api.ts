@@ -43,7 +43,10 @@ class TestDriver extends NodeDriver {
 export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-api-'));
   const path = join(folder, 'a.sock');
-  const runners: Partial<Runners> = { metadata: () => Promise.resolve(node.metadata) };
+  const runners: Partial<Runners> = {
+    metadata: () => Promise.resolve(node.metadata),
+    isLoading: () => false,
+  };
   const handler = apiHandler({
     world: new TestDriver(node),
     runners: runners as Runners,

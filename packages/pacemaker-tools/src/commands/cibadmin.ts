@@ -64,6 +64,7 @@ function isChange(command: Command): command is Change {
 export const cibadmin = defineTool({
   summary: "query and change the cluster's configuration in XML",
   options: OPTIONS,
+  isLong: ['xpath', 'patch'],
   *run(call, options) {
     const [word] = options.words;
     if (word !== undefined)

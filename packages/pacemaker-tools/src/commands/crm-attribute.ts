@@ -6,5 +6,6 @@ import { defineTool } from '../tool.ts';
 export const crmAttribute = defineTool({
   summary: 'query and change node attributes and cluster options',
   options: CRM_ATTRIBUTE_OPTIONS,
+  isLong: ['pattern'],
   run: (call, options) => runCrmAttributeCommand(call, options),
 });

@@ -34,6 +34,7 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 export const crmDiff = defineTool({
   summary: 'compare two configurations, or apply a difference',
   options: OPTIONS,
+  isLong: true,
   *run(call, options) {
     const before = yield* readPart(call, options, ['original', 'originalText']);
     if (!before.ok) return before.fault;

@@ -58,6 +58,7 @@ type Shadow = { readonly name: string; readonly path: string; readonly live: Too
 export const crmShadow = defineTool({
   summary: 'try changes on a copy of the configuration',
   options: OPTIONS,
+  isLong: true,
   *run(call, options) {
     const query = options.last(...queryNames);
     const change = options.last(...changeNames);

@@ -1,6 +1,12 @@
 /** Parameters, meta-attributes and utilization of a resource: shown, set and deleted. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { childElements, setNvPair, type XmlElement } from '@holdfast/cib';
+import {
+  childElements,
+  optionNames,
+  setNvPair,
+  unifyOptionName,
+  type XmlElement,
+} from '@holdfast/cib';
 import { currentNode, instanceParameters } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { changeToolCib } from '../change-cib.ts';
@@ -37,13 +43,23 @@ export const crmResourceGetParameter: CrmResourceVerb = function* (resourceCall,
     resource === undefined
       ? undefined
       : tag === 'meta_attributes'
-        ? resource.meta.get(wanted)
+        ? optionValue(resource.meta, tag, wanted)
         : tag === 'utilization'
           ? resource.utilization.get(wanted)
-          : instanceParameters(cluster, resource, currentNode(resource)).get(wanted);
+          : optionValue(instanceParameters(cluster, resource, currentNode(resource)), tag, wanted);
   if (value !== undefined) return toolSuccess(`${value}\n`);
   return { ...toolSuccess(''), stderr: `Attribute '${wanted}' not found for '${name}'\n` };
 };
+
+function optionValue(
+  values: ReadonlyMap<string, string>,
+  tag: string,
+  name: string,
+): string | undefined {
+  return optionNames(tag, name)
+    .map((each) => values.get(each))
+    .find((value) => value !== undefined);
+}
 
 export const crmResourceSetParameter: CrmResourceVerb = function* (resourceCall, pair = '') {
   const { call, options } = resourceCall;
@@ -93,12 +109,13 @@ export function* changeCrmResourcePair(
     const found = findCrmResourcePath(root, id);
     if (found === undefined) return fail(crmResourceNotFound(call, 'Resource', id));
     const target = isForAll ? withinClone(found) : found;
-    const before = target.at(-1) ?? root;
+    const stored = target.at(-1) ?? root;
+    const before = unifyOptionName(stored, choice.tag, pair.name);
     const resource = before.attributes['id'] ?? id;
     const after = setPair(before, choice, pair);
     const parent = `'${id}' is an instance of '${resource}', whose '${pair.name}' is changed\n`;
     const told = `${target === found ? '' : parent}${changeText(before, after, { choice, pair })}`;
-    return ok([replaceElement(root, before, after), told] as const);
+    return ok([replaceElement(root, stored, after), told] as const);
   });
 }
 

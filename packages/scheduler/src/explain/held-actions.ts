@@ -52,7 +52,7 @@ function causesOf(search: Search, action: ScheduledAction): readonly DecisionCau
   return further.length > 0 ? further : ownCauses(search, action);
 }
 
-function blockersOf(action: ScheduledAction): readonly ScheduledAction[] {
+export function blockersOf(action: ScheduledAction): readonly ScheduledAction[] {
   const found = new Set<ScheduledAction>();
   for (const { first, flags } of relationsBefore(action)) {
     if ((flags & (FIRST_BLOCKS_THEN | MIN_RUNNABLE)) !== 0 && !first.isRunnable) found.add(first);

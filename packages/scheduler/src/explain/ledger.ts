@@ -2,6 +2,7 @@
 import { type ClusterResource, everyResourcePart } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
 import { actionReasons } from './action-reasons.ts';
+import { type BlockedScheduledStop, blockedScheduledStops } from './blocked-stops.ts';
 import { type ScheduledFenceReason, scheduledFenceReasons } from './fence-reasons.ts';
 import { stoppedPartCauses } from './held-actions.ts';
 import { explainScheduleNode, type NodeScheduleExplanation } from './node-answer.ts';
@@ -34,6 +35,7 @@ export type ScheduleExplanation = {
   /** The same, with every part, term and action tried; that takes longer. */
   readonly explainAll: (name: string) => ResourceScheduleExplanation | undefined;
   readonly explainNode: (name: string) => NodeScheduleExplanation | undefined;
+  readonly blockedStops: () => readonly BlockedScheduledStop[];
   readonly fences: readonly ScheduledFenceReason[];
 };
 
@@ -42,6 +44,7 @@ export function explainSchedule(calculation: ScheduleCalculation): ScheduleExpla
   const { cluster } = calculation;
   const trials = newScheduleTrials(calculation);
   const fences = scheduledFenceReasons(calculation);
+  let blockedStops: readonly BlockedScheduledStop[] | undefined;
   const wholeCalled = (name: string): ClusterResource | undefined =>
     cluster.resources.find((resource) =>
       everyResourcePart([resource]).some(({ id, xmlId }) => id === name || xmlId === name),
@@ -60,6 +63,7 @@ export function explainSchedule(calculation: ScheduleCalculation): ScheduleExpla
       const node = nodeCalled(cluster, name);
       return node && explainScheduleNode(trials, node);
     },
+    blockedStops: () => (blockedStops ??= blockedScheduledStops(calculation)),
     fences,
   };
 }

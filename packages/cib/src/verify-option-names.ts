@@ -1,0 +1,37 @@
+/** Options that are set to different values under their old and new names. */
+import type { CibFault } from './fault.ts';
+import { optionNames } from './option-names.ts';
+import { childElements, everyElement, firstChild } from './xml-walk.ts';
+import type { XmlElement } from './xml.ts';
+import { verifyPartOnce } from './verify-once.ts';
+
+export function verifyCibOptionNames(cib: XmlElement): readonly CibFault[] {
+  const configuration = firstChild(cib, 'configuration') ?? cib;
+  return childElements(configuration).flatMap((section) =>
+    section.name === 'resources' ? childElements(section).flatMap(checkTree) : checkTree(section),
+  );
+}
+
+const checkTree = verifyPartOnce((root: XmlElement): readonly CibFault[] =>
+  [...everyElement(root)].flatMap((parent) =>
+    parent.children.length === 0
+      ? []
+      : ['cluster_property_set', 'meta_attributes'].flatMap((tag) => checkSets(parent, tag)),
+  ),
+);
+
+function checkSets(parent: XmlElement, setTag: string): readonly CibFault[] {
+  const pairs = childElements(parent, setTag).flatMap((set) => childElements(set, 'nvpair'));
+  const values = new Map(
+    pairs.toReversed().map(({ attributes: { name, value } }) => [name, value]),
+  );
+  return pairs.flatMap(
+    ({ attributes: { id = '', name = '', value = '' } }): readonly CibFault[] => {
+      const winner = optionNames(setTag, name).find((each) => values.has(each)) ?? name;
+      const effective = values.get(winner) ?? '';
+      if (winner === name || effective === value) return [];
+      const what = `conflicts with ${winner}=${effective}, another name of the same option, which takes precedence; remove one of them`;
+      return [{ severity: 'warning', element: id, attribute: name, value, what }];
+    },
+  );
+}

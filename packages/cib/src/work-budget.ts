@@ -1,0 +1,24 @@
+/**
+ * A limit on work whose cost a client chooses. It counts steps rather than time, so that every node
+ * reaches the same result, whatever its load.
+ */
+
+class BudgetExceeded extends Error {}
+
+export type WorkBudget = { stepsLeft: number };
+
+/** Charges `steps` to the budget. Must be called inside `withinBudget`, which it aborts at the limit. */
+export function spendSteps(budget: WorkBudget, steps: number): void {
+  budget.stepsLeft -= steps;
+  if (budget.stepsLeft < 0) throw new BudgetExceeded();
+}
+
+/** Returns the result of `work`, or undefined if it exceeded its budget. */
+export function withinBudget<Value>(work: () => Value): Value | undefined {
+  try {
+    return work();
+  } catch (cause) {
+    if (cause instanceof BudgetExceeded) return undefined;
+    throw cause;
+  }
+}

@@ -1,0 +1,61 @@
+/** The names of the parameters that the configured agents declare as private. */
+import { type Instant, instantAfter, milliseconds, monotonicNow } from '@holdfast/base';
+import { cibAgentParameters, privateAgentParameters, type XmlElement } from '@holdfast/cib';
+import type { Runners } from '@holdfast/runners';
+
+/** After this time an agent's metadata is read again, in the background. */
+const FRESH_FOR = milliseconds(60_000);
+const WAIT_MS_MAX = 5000;
+
+type Agents = Pick<Runners, 'metadata' | 'isLoading'>;
+
+export class PrivateParameters {
+  readonly #agents: Agents;
+  /** A name stays private until the daemon exits: earlier configurations still contain its values. */
+  readonly #names = new Set<string>();
+  readonly #freshUntil = new Map<string, Instant>();
+  readonly #pending = new Map<string, Promise<void>>();
+
+  constructor(agents: Agents) {
+    this.#agents = agents;
+  }
+
+  /** Reads the metadata of the agents in `cib`. Waits, for a limited time, only for those not yet known. */
+  async load(cib: XmlElement): Promise<void> {
+    const unknown: Promise<void>[] = [];
+    for (const agent of cibAgentParameters(cib).keys()) {
+      const until = this.#freshUntil.get(agent);
+      if (until !== undefined && monotonicNow() < until) continue;
+      const read = this.#pending.get(agent) ?? this.#startReading(agent);
+      if (until === undefined) unknown.push(read);
+    }
+    await Promise.all(unknown);
+  }
+
+  /** All parameters of an agent count as private until its metadata has been read. */
+  namesIn(cib: XmlElement): readonly string[] {
+    const unknown = [...cibAgentParameters(cib)].filter(([agent]) => !this.#freshUntil.has(agent));
+    return [...this.#names, ...unknown.flatMap(([, names]) => [...names])];
+  }
+
+  #startReading(agent: string): Promise<void> {
+    const limited = new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, WAIT_MS_MAX).unref();
+      const finish = (): void => {
+        clearTimeout(timer);
+        this.#pending.delete(agent);
+        resolve();
+      };
+      this.#read(agent).then(finish, finish);
+    });
+    this.#pending.set(agent, limited);
+    return limited;
+  }
+
+  async #read(agent: string): Promise<void> {
+    const xml = await this.#agents.metadata(agent);
+    if (xml === undefined && this.#agents.isLoading()) return;
+    for (const name of privateAgentParameters(xml)) this.#names.add(name);
+    this.#freshUntil.set(agent, instantAfter(monotonicNow(), FRESH_FOR));
+  }
+}

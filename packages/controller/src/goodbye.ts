@@ -33,7 +33,12 @@ import {
   configuredNodeVotes,
   partitionRulesOf,
 } from './view/votes.ts';
-import { stoppedNodesOf, witnessNodeDown, witnessNodeLeftActive } from './view/witness.ts';
+import {
+  forgetStoppedNode,
+  stoppedNodesOf,
+  witnessNodeDown,
+  witnessNodeLeftActive,
+} from './view/witness.ts';
 
 export function applyLeaveCommand(
   state: ControllerState,
@@ -149,5 +154,6 @@ function leave(state: ControllerState, active: string): void {
   const text = `${localNodeName(state)} has left the cluster${rest}`;
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });
+  forgetStoppedNode(state, localNodeName(state));
   emitControllerEffect(state, { kind: 'leave', stopped: stoppedNodesOf(state) });
 }

@@ -37,7 +37,7 @@ export function forgetRingMembers(
     if (!stayed.includes(id)) witness.joinedAt.set(nodeNameOf(state, id), now);
 }
 
-function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {
+export function forgetStoppedNode({ witness }: ControllerState, name: NodeName): void {
   witness.down.delete(name);
   witness.left.delete(name);
 }

@@ -100,7 +100,9 @@ export async function makeTriangle(command: ArbiterCommand, isLate = false): Pro
     const status = await statusOf(node);
     if (status === undefined) return undefined;
     const { ring, quorum } = status;
-    const isQuorate = quorum.quorate && ring.state === 'operational';
+    // Until the members have agreed on a new ring, the count is that of the previous one.
+    const isAgreed = ring.state === 'operational' && status.controller !== 'joining';
+    const isQuorate = quorum.quorate && isAgreed;
     return { isQuorate, members: ring.members.length };
   };
   try {

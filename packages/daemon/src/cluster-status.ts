@@ -38,8 +38,9 @@ type StatusParts = {
 export async function clusterStatus({ world, version }: StatusParts): Promise<ClusterStatus> {
   const { configured, running: conf } = world.parts.confFile;
   const { self } = configured;
-  const reading = readNodeMachine(world.parts.node);
   const thread = await world.parts.ring.status();
+  // Read after the ring, or the quorum of an earlier ring would be shown with the new members.
+  const reading = readNodeMachine(world.parts.node);
   const { ring, links, sealing } = thread;
   const nameOf = (id: number): string =>
     conf.nodes.find((node) => node.id === id)?.name ?? `node-${id}`;

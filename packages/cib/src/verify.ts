@@ -7,6 +7,7 @@ import { verifyCibAccessRules } from './verify-access.ts';
 import { verifyCibInstanceCounts } from './verify-amounts.ts';
 import { verifyCibClones } from './verify-clones.ts';
 import { verifyCibConstraints } from './verify-constraints.ts';
+import { verifyCibCorosyncClients } from './verify-corosync-clients.ts';
 import { verifyDangerousCibSettings } from './verify-dangers.ts';
 import { verifyCibElements } from './verify-elements.ts';
 import { verifyCibOptionEffects } from './verify-effects.ts';
@@ -16,6 +17,7 @@ import { verifyCibReferences } from './verify-references.ts';
 import { verifyXmlText } from './verify-text.ts';
 import { verifyCibIsCarriedOut } from './verify-not-carried-out.ts';
 import { verifyCibAttributeNames } from './verify-attribute-names.ts';
+import { verifyCibOptionNames } from './verify-option-names.ts';
 import { verifyCibOptionValues } from './verify-option-values.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
@@ -30,6 +32,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...verifyCibElements(cib),
     ...verifyCibAccessRules(cib),
     ...verifyCibOptionValues(configuration),
+    ...verifyCibOptionNames(cib),
     ...verifyMisplacedCibOptions(configuration),
     ...resources.flatMap((resource) => verifyCibInstanceCounts(configuration, resource)),
     ...verifyCibAttributeNames(cib),
@@ -41,6 +44,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...verifyCibClones(configuration),
     ...verifyCibPlacement(configuration),
     ...verifyCibIsCarriedOut(configuration),
+    ...verifyCibCorosyncClients(configuration),
   ];
 }
 

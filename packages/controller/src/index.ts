@@ -25,3 +25,12 @@ export type {
   ReplicatedFenceProof,
 } from './commands.ts';
 export { clientVisibleCib } from './operations/operations-under-way.ts';
+export { leftActiveWarnings } from './view/left-active.ts';
+export type { StoppedNodes } from './view/witness-state.ts';
+export { startedAloneWarnings } from './view/started-alone.ts';
+export { areChangesDurable } from './configuration/proposals.ts';
+export {
+  isSbdFencePointless,
+  sbdAnnouncementOf,
+  sbdWatchFindings,
+} from './fencing/sbd-announcements.ts';

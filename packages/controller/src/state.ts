@@ -27,6 +27,7 @@ import { interruptedOperationHistory } from './operations/interrupted-operations
 import type { AcceptedAttributeChange, RejoinAttributes } from './attributes/attribute-state.ts';
 import type { CollectedParts } from './payload-parts.ts';
 import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
+import { newWitnessState, type StoppedNodes, type WitnessState } from './view/witness-state.ts';
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
 
 /** Where this member stands with regard to the view. */
@@ -96,6 +97,12 @@ type LocalState = {
   own: TransientNodeAttributes & Pick<CibNodeState, 'history'>;
   /** In the order they were taken. */
   readonly accepted: AcceptedAttributeChange[];
+  /** Whether this daemon has met another node, or may run resources without having met one. */
+  start: 'waiting' | 'alone' | 'met-peer';
+  /** The view in which a change of that was multicast, until it has been delivered. */
+  startSentIn: ViewId | undefined;
+  /** Active resources whose history a cleanup erased while this node was leaving. */
+  erased: readonly ResourceHistory[];
   /** What its last daemon had, until the members have seen it. */
   restored: RejoinAttributes | undefined;
   /** What the next daemon would find. */
@@ -202,6 +209,7 @@ export type ControllerState = {
   config: ControllerConfig;
   readonly store: ReplicatedCibStoreState;
   readonly replica: ReplicatedState;
+  readonly witness: WitnessState;
   view: View;
   readonly parts: CollectedParts;
   /** The version of the ring's protocol that all members of the view speak. */
@@ -257,6 +265,7 @@ type RestoredState = {
   readonly fences?: string | undefined;
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   readonly attributes?: RejoinAttributes | undefined;
+  readonly stopped?: StoppedNodes | undefined;
 };
 
 export function controller(config: ControllerConfig, disk: RestoredState): ControllerState {
@@ -267,6 +276,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     config,
     store: newReplicatedCibStore(disk.root, disk.term),
     replica: { ...newReplicatedState(), ...record },
+    witness: newWitnessState(disk.stopped),
     view: { kind: 'none' },
     parts: new Map(),
     protocol: FIRST_COMMAND_PROTOCOL,
@@ -277,6 +287,9 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
       accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
         ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
       })),
+      start: 'waiting',
+      startSentIn: undefined,
+      erased: [],
       restored: disk.attributes,
       kept: [],
       running: new Map(),

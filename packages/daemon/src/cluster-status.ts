@@ -6,6 +6,7 @@ import {
   unreadableOptionValues,
   type XmlElement,
 } from '@holdfast/cib';
+import { leftActiveWarnings, startedAloneWarnings } from '@holdfast/controller';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
@@ -24,6 +25,8 @@ import {
 } from './quorum-answers.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import type { NodeDriver } from './node-driver.ts';
+import { daemonArbitratorPlacementWarnings } from './arbitrator-placement.ts';
+import { sbdWatchWarnings } from './sbd-watch.ts';
 import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
 
 type StatusParts = {
@@ -35,8 +38,9 @@ type StatusParts = {
 export async function clusterStatus({ world, version }: StatusParts): Promise<ClusterStatus> {
   const { configured, running: conf } = world.parts.confFile;
   const { self } = configured;
-  const reading = readNodeMachine(world.parts.node);
   const thread = await world.parts.ring.status();
+  // Read after the ring, or the quorum of an earlier ring would be shown with the new members.
+  const reading = readNodeMachine(world.parts.node);
   const { ring, links, sealing } = thread;
   const nameOf = (id: number): string =>
     conf.nodes.find((node) => node.id === id)?.name ?? `node-${id}`;
@@ -62,6 +66,8 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     controller: reading.activity,
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),
+      ...leftActiveWarnings(world.parts.node.controller),
+      ...startedAloneWarnings(world.parts.node.controller),
       ...guardWarnings(world, reading.cib.configuration),
       ...sealingWarnings(conf, sealing),
       ...diskWarnings(world),
@@ -70,6 +76,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...protocolWarnings(ring.protocol, nameOf),
       ...confMismatchWarnings(quorum),
       ...daemonArbitratorWarnings(apiQuorumDevice(world, reading.quorum)),
+      ...daemonArbitratorPlacementWarnings(world, reading.cib.configuration),
       ...daemonTwoNodeFencingWarning(reading.quorum, reading.cib.configuration),
       ...valueWarnings(reading.root),
       ...unreadableSettings(reading.cib.configuration),
@@ -139,7 +146,7 @@ function guardWarnings({ parts }: NodeDriver, configuration: Configuration): rea
   const { guard, confFile } = parts;
   const missing = watchdogFencingWarnings(guard?.promisedMs, configuration);
   const conflicts = daemonTimeConflicts(parts, configuration, confFile.running);
-  return [...(guard?.warnings ?? []), ...conflicts, ...missing];
+  return [...(guard?.warnings ?? []), ...conflicts, ...missing, ...sbdWatchWarnings(parts.node)];
 }
 
 /** Weak or off is allowed, and never in silence. */

@@ -10,14 +10,15 @@ import {
   milliseconds,
   type Milliseconds,
   monotonicNow,
+  nodeName,
   note,
   ok,
   type Result,
 } from '@holdfast/base';
-import type { Configuration } from '@holdfast/cib';
+import { type Configuration, mayResourceBeActive } from '@holdfast/cib';
 import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type Keeper, startKeeper } from '@holdfast/watchdog-keeper';
-import { type NodeMachine, nodePartitionRights } from '@holdfast/node';
+import { hasNodeQdeviceGraceEnded, type NodeMachine, nodePartitionRights } from '@holdfast/node';
 import type { RingThread } from '@holdfast/ring-thread';
 import {
   endIdleLease,
@@ -33,7 +34,7 @@ import type { DaemonLog } from './log.ts';
 import type { DaemonPaths } from './paths.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import { readDaemonWatchdogFile } from './watchdog-file.ts';
-import { watchdogFencingTimeConflicts } from '@holdfast/fencing';
+import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 
 /** Looks in one timeout of the watchdog: some may be late, and nothing happens. */
 const LOOKS = 10;
@@ -75,7 +76,12 @@ export async function openDaemonWatchdogGuard(
   };
   const keeper = await startKeeper(options, { onNote: log.write, onLeave });
   if (!keeper.ok) return refusal(`${paths.guard}: ${keeper.fault}`, HOLDFASTD_EXIT.unavailable);
-  const guard = new DaemonWatchdogGuard(keeper.value, parts, { marker, boot });
+  const guard = new DaemonWatchdogGuard(
+    keeper.value,
+    parts,
+    { marker, boot },
+    settings.value.warnings,
+  );
   const [clash] = watchdogFencingTimeConflicts(guard, parts.configuration);
   if (clash !== undefined) {
     await guard.disarm();
@@ -88,6 +94,10 @@ export async function openDaemonWatchdogGuard(
   );
   for (const sentence of [...guard.warnings, ...tooShort])
     log.write(note('warning', 'watchdog', sentence));
+  if (guard.timeoutMs !== settings.value.timeoutMs) {
+    const text = `the watchdog timeout is ${formatDuration(guard.timeoutMs)}, from the header of the shared disk; SBD_WATCHDOG_TIMEOUT applies only without disks`;
+    log.write(note('notice', 'watchdog', text));
+  }
   return ok(guard);
 }
 
@@ -110,11 +120,14 @@ export class DaemonWatchdogGuard {
   readonly #parts: GuardParts;
   readonly #mark: Mark;
   readonly #lease: LeaseState;
+  readonly #ignoredSettings: readonly string[];
   #timer: NodeJS.Timeout | undefined;
+  #node: NodeMachine | undefined;
   #isLooking = false;
   #isMarked = false;
 
-  constructor(keeper: Keeper, parts: GuardParts, mark: Mark) {
+  constructor(keeper: Keeper, parts: GuardParts, mark: Mark, ignored: readonly string[]) {
+    this.#ignoredSettings = ignored;
     this.#keeper = keeper;
     this.#parts = parts;
     this.#mark = mark;
@@ -123,6 +136,10 @@ export class DaemonWatchdogGuard {
 
   get timeoutMs(): Milliseconds {
     return milliseconds(this.#keeper.armed.timeoutMs);
+  }
+
+  get disks(): readonly SbdDiskId[] {
+    return this.#keeper.armed.disks;
   }
 
   /** Undefined: there are no disks. */
@@ -142,7 +159,7 @@ export class DaemonWatchdogGuard {
   /** What an operator should know, each a sentence. */
   get warnings(): readonly string[] {
     const { name, isStandIn } = this.#keeper.armed;
-    const warnings: string[] = [];
+    const warnings = [...this.#ignoredSettings];
     if (isStandIn)
       warnings.push(
         `the watchdog of ${this.#parts.node} is a test watchdog, which kills processes instead of resetting the machine: it does not protect data`,
@@ -153,6 +170,7 @@ export class DaemonWatchdogGuard {
   }
 
   begin({ node, ring, confFile }: Guarded): void {
+    this.#node = node;
     const look = async (): Promise<void> => {
       if (this.#isLooking) return;
       this.#isLooking = true;
@@ -162,7 +180,8 @@ export class DaemonWatchdogGuard {
       const isAgreed = state === 'operational' && rights !== undefined;
       const now = monotonicNow();
       const times = ringTimeoutsFromConf(confFile.running);
-      const look = { isAgreed, rights: rights ?? 'lost', times };
+      const hasVoteExpired = hasNodeQdeviceGraceEnded(node, now);
+      const look = { isAgreed, rights: rights ?? 'lost', hasVoteExpired, times };
       this.#carryOut(renewLease(this.#lease, look, now));
     };
     this.#timer = setInterval(
@@ -176,12 +195,24 @@ export class DaemonWatchdogGuard {
     this.#carryOut(endIdleLease(this.#lease, task));
   }
 
-  /** Everything here has stopped. */
+  /** Ends the idle lease without waiting for the next check, because this node has just gained quorum. */
+  engage(confFile: DaemonConfFile): void {
+    const times = ringTimeoutsFromConf(confFile.running);
+    const look = { isAgreed: true, rights: 'allowed', times } as const;
+    this.#carryOut(renewLease(this.#lease, look, monotonicNow()));
+  }
+
+  /** Switches the watchdog off when the daemon exits cleanly. */
   async disarm(): Promise<void> {
     clearInterval(this.#timer);
     if (!this.#keeper.isAlive()) return;
-    await this.#keeper.disarm();
+    await this.#keeper.disarm(this.#hasActiveResources());
     rmSync(this.#mark.marker, { force: true });
+  }
+
+  #hasActiveResources(): boolean {
+    const own = this.#node?.controller.replica.nodes.get(nodeName(this.#parts.node));
+    return own?.history.some(mayResourceBeActive) === true;
   }
 
   #carryOut(effects: readonly LeaseEffect[]): void {

@@ -1,10 +1,8 @@
 #!/usr/bin/env node
 /** holdfastd: the daemon of one cluster node. The composition root. */
 import { writeFileSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
-  errorMessage,
   errorStack,
   fail,
   formatProgramHelp,
@@ -15,7 +13,8 @@ import {
 } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
 import { readConfiguration } from '@holdfast/cib';
-import { freeSocketPath, IpcError, type Server } from '@holdfast/ipc';
+import type { SbdAnnouncement } from '@holdfast/fencing';
+import type { Server } from '@holdfast/ipc';
 import type { NodeDisk } from '@holdfast/node';
 import { createRunners, type Runners } from '@holdfast/runners';
 import { type RingThread, startRingThread } from '@holdfast/ring-thread';
@@ -24,7 +23,7 @@ import { DaemonAlertCaller } from './alert-caller.ts';
 import { daemonAgentPaths } from './agent-paths.ts';
 import { DaemonConfFile } from './conf-file.ts';
 import { DecisionRecorder } from './decision-recorder.ts';
-import { type LoadedState, loadStateFolder } from './load-state.ts';
+import type { LoadedState } from './load-state.ts';
 import { reportDaemonDiskFaults } from './disk-news.ts';
 import { HOLDFASTD_EXIT, refuseToStart, type StartFault } from './exit.ts';
 import { type DaemonWatchdogGuard, openDaemonWatchdogGuard } from './guard.ts';
@@ -36,13 +35,16 @@ import { type HoldfastdOptions, parseHoldfastdOptions, HOLDFASTD_HELP } from './
 import { type DaemonPaths, daemonPathsUnder } from './paths.ts';
 import { daemonTimeConflicts } from './time-conflicts.ts';
 import { openNodeMachine } from './open-node.ts';
+import { prepareDaemonDirectories } from './prepare-directories.ts';
 import { onHangup, reloadDaemonRing } from './reload.ts';
 import { daemonRingOptions } from './ring-options.ts';
+import { ownSbdAnnouncement } from './sbd-watch.ts';
+import { checkDaemonStart } from './start-check.ts';
 import { takeSchedulerReply } from './scheduler-reply.ts';
 import { type SchedulerWorker, startSchedulerWorker } from './scheduler-worker.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import { resetDaemonProcess } from './process-state.ts';
-import { stateFolderBytesNeeded, StateDisk, probeStateDisk } from './state-disk.ts';
+import { StateDisk } from './state-disk.ts';
 import { openDaemonSockets } from './sockets.ts';
 import { NodeDriver } from './node-driver.ts';
 
@@ -62,6 +64,9 @@ async function main(): Promise<void> {
     case 'version':
       process.stdout.write(`holdfastd ${installedVersion()}\n`);
       return;
+    case 'check':
+      await checkDaemonStart(invocation.value.options);
+      return;
     case 'run': {
       const started = await start(invocation.value.options);
       if (!started.ok) refuseToStart(started.fault);
@@ -73,33 +78,9 @@ async function start(options: HoldfastdOptions): Promise<Result<undefined, Start
   const paths = daemonPathsUnder(options.root, options.configuration);
   const configured = await configureDaemonInTime(paths, options);
   if (!configured.ok) return configured;
-  const prepared = await prepare(paths);
+  const prepared = await prepareDaemonDirectories(paths);
   if (!prepared.ok) return prepared;
   return run(options, paths, configured.value, prepared.value);
-}
-
-async function prepare(paths: DaemonPaths): Promise<Result<LoadedState, StartFault>> {
-  try {
-    await mkdir(paths.run, { recursive: true, mode: 0o755 });
-    // While another daemon runs here, nothing of this node is touched.
-    await freeSocketPath(paths.socket);
-    const loaded = loadStateFolder(paths.state, paths.run, String(wallClockNow()));
-    await probeStateDisk(paths.state, stateFolderBytesNeeded(0));
-    return ok(loaded);
-  } catch (cause) {
-    if (cause instanceof IpcError) return taken(cause);
-    const words = errorMessage(cause);
-    return fail({
-      code: HOLDFASTD_EXIT.io,
-      sentences: [
-        `${paths.state}: cannot be used: ${words}; free or mount the disk, or give another --root.`,
-      ],
-    });
-  }
-}
-
-function taken({ message }: IpcError): Result<never, StartFault> {
-  return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [message] });
 }
 
 /** One running daemon: what its drivers call back into, and how it ends. */
@@ -116,7 +97,11 @@ type Drivers = {
   readonly scheduler: SchedulerWorker;
 };
 
-type WorldDrivers = { readonly life: Life; readonly drivers: Drivers };
+type WorldDrivers = {
+  readonly life: Life;
+  readonly drivers: Drivers;
+  readonly sbd: SbdAnnouncement;
+};
 
 async function run(
   options: HoldfastdOptions,
@@ -137,27 +122,25 @@ async function run(
       endBroken(paths, log, cause);
     },
   };
+  const { configuration } = readConfiguration(disk.root);
   const guard = await openDaemonWatchdogGuard({
     paths,
     node: self.name,
     log,
-    configuration: readConfiguration(disk.root).configuration,
-    conf: configured.conf,
+    configuration,
+    conf,
     onLeave: () => void life.world?.request({ kind: 'stop' }),
   });
   if (!guard.ok) return guard;
+  const sbd = await ownSbdAnnouncement(guard.value?.disks ?? [], configuration);
   const opened = await openRing({ paths, configured, disk }, life);
   if (!opened.ok) {
     await guard.value?.disarm();
     return opened;
   }
-  const drivers: Drivers = {
-    guard: guard.value,
-    ring: opened.value.ring,
-    ...openDrivers(paths, life),
-  };
-  const left = { ...disk, interrupted: opened.value.interrupted };
-  const world = openWorld(paths, configured, left, { life, drivers });
+  const { ring, interrupted } = opened.value;
+  const drivers: Drivers = { guard: guard.value, ring, ...openDrivers(paths, life, sbd) };
+  const world = openWorld(paths, configured, { ...disk, interrupted }, { life, drivers, sbd });
   const parts = { world, runners: drivers.runners, version: installedVersion() };
   // Whoever finds a socket may send signals.
   attendSignals(world, life);
@@ -213,7 +196,11 @@ async function openRing(
   return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [sentence] });
 }
 
-function openDrivers(paths: DaemonPaths, life: Life): Omit<Drivers, 'ring' | 'guard'> {
+function openDrivers(
+  paths: DaemonPaths,
+  life: Life,
+  sbd: SbdAnnouncement,
+): Omit<Drivers, 'ring' | 'guard'> {
   const places = daemonAgentPaths(paths);
   const runners = createRunners({
     root: paths.root,
@@ -222,6 +209,7 @@ function openDrivers(paths: DaemonPaths, life: Life): Omit<Drivers, 'ring' | 'gu
     plugins: places.plugins,
     toolFolder: places.tools,
     alertFolder: places.alerts,
+    sbdDisks: sbd.watched,
     log: life.log.write,
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
@@ -238,10 +226,10 @@ function openWorld(
   paths: DaemonPaths,
   configured: DaemonConfiguration,
   disk: NodeDisk,
-  { life, drivers }: WorldDrivers,
+  { life, drivers, sbd }: WorldDrivers,
 ): NodeDriver {
   const attributes = new KeptAttributesFile(paths.run, life.log);
-  const left = { ...disk, attributes: attributes.read() };
+  const left = { ...disk, attributes: attributes.read(), stopped: attributes.takeStoppedNodes() };
   let onLeft = (): void => undefined;
   const hasLeft = new Promise<void>((resolve) => {
     onLeft = resolve;
@@ -251,7 +239,7 @@ function openWorld(
     life.log.write,
     reportDaemonDiskFaults(paths.state, () => life.world),
   );
-  const node = openNodeMachine(configured, left, drivers.guard?.promisedMs);
+  const node = openNodeMachine(configured, left, { watchdogMs: drivers.guard?.promisedMs, sbd });
   const world = new NodeDriver({
     root: paths.root,
     node,

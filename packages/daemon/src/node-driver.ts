@@ -31,6 +31,7 @@ import { ChangeTimes } from './change-times.ts';
 import type { DaemonConfFile } from './conf-file.ts';
 import type { DecisionRecorder } from './decision-recorder.ts';
 import type { DaemonWatchdogGuard } from './guard.ts';
+import { withWatchedSbdDisks } from './sbd-watch.ts';
 import type { KeptAttributesFile } from './kept-attributes.ts';
 import type { DaemonLog } from './log.ts';
 import { LostNodes } from './lost-nodes.ts';
@@ -39,6 +40,9 @@ import { DaemonQdeviceConnection } from './qdevice-connection.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { SchedulerWorker } from './scheduler-worker.ts';
 import type { StateDisk } from './state-disk.ts';
+
+type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
+type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
 
 /** How often the node gets the time of the wall clock. */
 const CLOCK_EVERY_MS = 30_000;
@@ -80,7 +84,7 @@ export class NodeDriver {
   readonly changeTimes = new ChangeTimes(wallClockNow());
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
-  readonly #qdevice: DaemonQdeviceConnection;
+  readonly qdevice: DaemonQdeviceConnection;
   #timer: NodeJS.Timeout | undefined;
   /** When it goes off. */
   #timerDue: Instant | undefined;
@@ -90,7 +94,7 @@ export class NodeDriver {
 
   constructor(parts: NodeDriverParts) {
     this.parts = parts;
-    this.#qdevice = new DaemonQdeviceConnection(parts, (input) => {
+    this.qdevice = new DaemonQdeviceConnection(parts, (input) => {
       this.nodeInput({ kind: 'qdevice', input });
     });
   }
@@ -130,7 +134,7 @@ export class NodeDriver {
 
   close(): void {
     this.#isClosed = true;
-    this.#qdevice.close();
+    this.qdevice.close();
     clearTimeout(this.#timer);
   }
 
@@ -174,7 +178,6 @@ export class NodeDriver {
         persistNodeRecord(this.parts, effect);
         return;
       case 'fenced-alive':
-        this.parts.attributes.remove();
         this.#endAtOnce(effect.reaction === 'panic' ? 'panic' : 'fenced');
         return;
       case 'schedule':
@@ -189,6 +192,7 @@ export class NodeDriver {
       case 'end-repeat':
       case 'run-device':
       case 'kill-device':
+      case 'engage-watchdog':
       case 'alert':
         this.#toRunners(effect);
         return;
@@ -206,10 +210,10 @@ export class NodeDriver {
         });
         return;
       case 'qdevice':
-        this.#qdevice.carryOut(effect.effect);
+        this.qdevice.carryOut(effect.effect);
         return;
       case 'leave':
-        this.#leave(effect.isForced === true);
+        this.#leave(effect);
         return;
       case 'note':
         log.write(effect);
@@ -228,14 +232,12 @@ export class NodeDriver {
     this.nodeInput({ kind: 'secret-file-end', id: effect.id, fault });
   }
 
-  #toRunners(
-    effect: Extract<
-      NodeEffect,
-      { kind: 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device' | 'alert' }
-    >,
-  ): void {
+  #toRunners(effect: RunnerEffect): void {
     const { alerts, guard, node, runners } = this.parts;
     switch (effect.kind) {
+      case 'engage-watchdog':
+        guard?.engage(this.parts.confFile);
+        return;
       case 'run':
         guard?.beforeRunning(effect.op.task);
         runners.run(effect.call, effect.op);
@@ -250,7 +252,7 @@ export class NodeDriver {
         runners.endRepeat(effect.call);
         return;
       case 'run-device':
-        runners.runFence(effect.call, effect.run);
+        runners.runFence(effect.call, withWatchedSbdDisks(node, effect.run));
         return;
       case 'kill-device':
         runners.killFence(effect.call);
@@ -284,19 +286,20 @@ export class NodeDriver {
   #endAtOnce(code: 'ok' | 'fenced' | 'panic'): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    if (code !== 'ok') this.parts.attributes.remove();
     // Those who asked this node to leave are answered first.
     if (code === 'ok') setTimeout(this.parts.onEndAtOnce, LAST_ANSWERS_MS, code);
     else this.parts.onEndAtOnce(code);
   }
 
-  #leave(isForced: boolean): void {
+  #leave({ isForced = false, stopped }: NodeEffect & { kind: 'leave' }): void {
     if (isForced) {
       this.#endAtOnce('ok');
       return;
     }
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.parts.attributes.remove();
+    this.parts.attributes.replaceWithStoppedNodes(stopped);
     this.parts.ring.leave().then(this.parts.onLeft, this.parts.onBroken);
   }
 

@@ -6,9 +6,8 @@ import { type Instant, nodeName } from '@holdfast/base';
 import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
 import { type ExecutorEffect, type ExecutorInput, stepExecutor } from '@holdfast/executor';
 import { type FencerEffect, type FencerInput, stepFencer } from '@holdfast/fencer';
-import { quorumInfo, type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
+import { type QuorumEffect, type QuorumInput, stepQuorum } from '@holdfast/quorum';
 import type { QdeviceClientInput } from '@holdfast/qdevice';
-import type { RingEvent } from '@holdfast/totem';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 import { quorumRequestAnswer, noteWaitForAll } from './quorum-notes.ts';
 import {
@@ -17,6 +16,7 @@ import {
   replaceNodeQdevice,
   stepNodeQdevice,
 } from './quorum-device.ts';
+import { controllerInputFor } from './ring-events.ts';
 import { nodeRingTimesAfterReload } from './ring-times.ts';
 import { controllerReading, controllerVoting, type NodeMachine } from './state.ts';
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
@@ -37,9 +37,11 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
   // Before anything that is decided with it.
   if (hasNodeQdeviceVoteEnded(state, now)) toQdevice(state, { kind: 'tick' }, now, effects);
   switch (input.kind) {
-    case 'ring':
-      onRing(state, input.event, now, effects);
+    case 'ring': {
+      const next = controllerInputFor(state, input.event);
+      if (next !== undefined) toController(state, next, now, effects);
       break;
+    }
     case 'exited':
     case 'postponed':
     case 'repeat-ended':
@@ -102,28 +104,6 @@ function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   toFencer(state, { kind: 'tick' }, now, out);
 }
 
-/** A transitional membership changes nothing above: what is agreed on starts with the regular one. */
-function onRing(state: NodeMachine, event: RingEvent, now: Instant, out: NodeEffect[]): void {
-  switch (event.kind) {
-    case 'delivered':
-      toController(state, event, now, out);
-      return;
-    case 'transitional':
-      return;
-    case 'regular': {
-      state.ringSeq = event.ringId.seq;
-      const membership = { ...event, kind: 'regular' } as const;
-      toController(
-        state,
-        { kind: 'membership', membership, quorumOffer: quorumInfo(state.quorum) },
-        now,
-        out,
-      );
-      return;
-    }
-  }
-}
-
 function toQuorum(state: NodeMachine, input: QuorumInput, now: Instant, out: NodeEffect[]): void {
   for (const effect of stepQuorum(state.quorum, input, now)) fromQuorum(state, effect, now, out);
 }
@@ -146,7 +126,12 @@ function fromQuorum(
   switch (effect.kind) {
     case 'quorum': {
       noteWaitForAll(state, effect.view, out);
-      toController(state, { kind: 'quorum', reading: controllerReading(effect.view) }, now, out);
+      toController(
+        state,
+        { kind: 'quorum', reading: controllerReading(state.quorum, effect.view) },
+        now,
+        out,
+      );
       toQdevice(state, nodeQdeviceQuorum(state, effect.view), now, out);
       return;
     }
@@ -258,6 +243,7 @@ function fromController(
     case 'persist-attributes':
     case 'secret-file':
     case 'fenced-alive':
+    case 'engage-watchdog':
     case 'alert':
     case 'schedule':
     case 'answer':

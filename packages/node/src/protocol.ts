@@ -4,6 +4,8 @@ import type { CallId, EpochMs, Milliseconds, NodeId, NodeName, Note } from '@hol
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type {
   AgentSecretFile,
+  ControllerEffect,
+  StoppedNodes,
   ReplicatedCibDiskEffect,
   RejoinAttributes,
   OperatorAnswer,
@@ -31,6 +33,7 @@ import type {
 } from '@holdfast/qdevice';
 import type { RingEvent } from '@holdfast/totem';
 import type { TransitionGraph } from '@holdfast/transition';
+import type { SbdAnnouncement } from '@holdfast/fencing';
 
 export type NodeConfig = {
   readonly self: NodeId;
@@ -53,6 +56,8 @@ export type NodeConfig = {
   readonly cores?: number | undefined;
   /** The time of this node's own armed watchdog; undefined: nobody keeps one. */
   readonly watchdogMs?: Milliseconds | undefined;
+  /** The shared disks that this node watches. */
+  readonly sbd?: SbdAnnouncement | undefined;
 };
 
 /** What the disk of this node held when it started. */
@@ -66,6 +71,8 @@ export type NodeDisk = {
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
   /** What the last `persist-attributes` wrote, if the host has not been started since. */
   readonly attributes?: RejoinAttributes | undefined;
+  /** From the `leave` effect of the previous daemon, if no other daemon has run since. */
+  readonly stopped?: StoppedNodes | undefined;
 };
 
 type QdeviceConnectionInput = Extract<
@@ -150,7 +157,5 @@ export type NodeEffect =
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
   /** Ask the ring, which sees for itself whether it was frozen; answer with `view-checked`. */
   | { readonly kind: 'check-view' }
-  /** Leave the ring politely and end. */
-  /** `isForced`: at once, and without a goodbye; something may still run here. */
-  | { readonly kind: 'leave'; readonly isForced?: boolean }
+  | Extract<ControllerEffect, { kind: 'engage-watchdog' | 'leave' }>
   | Note;

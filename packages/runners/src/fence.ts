@@ -1,4 +1,5 @@
 /** Fence agents: plugins, and executables that get everything on stdin. */
+import { privateAgentParameters } from '@holdfast/cib';
 import { join } from 'node:path';
 import { milliseconds, redactSecrets } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
@@ -12,16 +13,15 @@ import {
   agentNotInstalledResult,
   AGENT_RUNNER_EXIT_CODES,
 } from './results.ts';
+import { withDefaultSbdDisks } from './sbd-fence.ts';
 import { hideSecrets, resolveSecrets } from './secrets.ts';
-import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from './work.ts';
+import {
+  ENDED_AGENT_RUN,
+  type AgentRun,
+  type AgentRunnerTools,
+  type FenceAgentRunnerExit,
+} from './work.ts';
 import { type FenceAgentRun, isRetryableFencingFailure, fenceDeviceTries } from '@holdfast/fencing';
-
-/** As fence agents exit: 0 done or on, 2 off, everything else failed. */
-export type FenceAgentRunnerExit = {
-  readonly code: number;
-  readonly output: string;
-  readonly timedOut: boolean;
-};
 
 const DONE = 0;
 const FAILED = 1;
@@ -54,12 +54,13 @@ export function runFenceAgent(
 ): AgentRun {
   const { agent, timeoutMs, device = '' } = asked;
   const resolved = resolveSecrets(tools.root, device, asked.given);
-  const request = { ...asked, given: resolved.parameters };
+  const request = { ...asked, given: withDefaultSbdDisks(tools, agent, resolved.parameters) };
   let timedOut = false;
   let timer: NodeJS.Timeout | undefined;
   const end = (code: number, output: string): void => {
     clearTimeout(timer);
-    onEnd({ code, output: hideSecrets(output, resolved), timedOut });
+    const privateNames = privateAgentParameters(tools.host.metadata(`stonith:${agent}`));
+    onEnd({ code, output: hideSecrets(output, resolved, privateNames), timedOut });
   };
   if (resolved.fault !== undefined) {
     end(FAILED, resolved.fault);

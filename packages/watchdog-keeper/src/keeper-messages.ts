@@ -18,7 +18,8 @@ export type ToKeeper =
   | { readonly kind: 'begin'; readonly options: KeeperOptions }
   /** `atMs`: when the daemon looked, on the host's monotonic clock. */
   | { readonly kind: 'lease'; readonly lease: Lease; readonly atMs: number }
-  | { readonly kind: 'goodbye' };
+  /** `hasActiveResources`: unmanaged resources keep running after the daemon has gone. */
+  | { readonly kind: 'goodbye'; readonly hasActiveResources: boolean };
 
 /** What is known of an armed watchdog. */
 export type ArmedWatchdog = {
@@ -28,6 +29,8 @@ export type ArmedWatchdog = {
   readonly timeoutMs: number;
   /** After it a message on the disks counts as delivered; null: there are no disks. */
   readonly msgwaitMs: number | null;
+  /** The disks that are watched, with the UUID in their header if it could be read. */
+  readonly disks: readonly { readonly path: string; readonly uuid: string | null }[];
 };
 
 export type FromKeeper =

@@ -21,7 +21,12 @@ import {
   type WatchdogGuardState,
   stepWatchdogGuard,
 } from '@holdfast/watchdog';
-import { type FromKeeper, type KeeperOptions, type ToKeeper } from './keeper-messages.ts';
+import {
+  type ArmedWatchdog,
+  type FromKeeper,
+  type KeeperOptions,
+  type ToKeeper,
+} from './keeper-messages.ts';
 import { type WatchdogDevice, openWatchdog } from './device.ts';
 import { type WatchdogKeeperSlots, claimWatchdogKeeperSlots } from './sbd-slots.ts';
 import { openWatchdogStandIn } from './stand-in.ts';
@@ -35,6 +40,7 @@ type Post = {
 };
 
 let post: Post | undefined;
+let hasActiveResources = false;
 let timer: NodeJS.Timeout | undefined;
 
 function say(message: FromKeeper): void {
@@ -80,10 +86,15 @@ async function begin(options: KeeperOptions): Promise<void> {
   const state = newWatchdogGuard(timeoutMs, settings.disks.length, now);
   post = { options, device, disks: disks?.value, state };
   const { name, isStandIn } = device;
-  const msgwaitMs = disks?.value.header.msgwaitMs ?? null;
-  say({ kind: 'armed', name, isStandIn, timeoutMs, msgwaitMs });
+  say({ kind: 'armed', name, isStandIn, timeoutMs, ...describeDisks(post.disks) });
   if (disks !== undefined) watchDisks(disks.value);
   setTimer(post);
+}
+
+function describeDisks(
+  slots: WatchdogKeeperSlots | undefined,
+): Pick<ArmedWatchdog, 'msgwaitMs' | 'disks'> {
+  return { msgwaitMs: slots?.header.msgwaitMs ?? null, disks: slots?.disks ?? [] };
 }
 
 function openDevice(
@@ -119,13 +130,14 @@ function take(input: WatchdogGuardInput): void {
   setTimer(post);
 }
 
-function carryOut({ options, device, disks }: Post, effect: WatchdogGuardEffect): void {
+function carryOut(current: Post, effect: WatchdogGuardEffect): void {
+  const { options, device, disks } = current;
   switch (effect.kind) {
     case 'feed':
       device.feed();
       return;
     case 'disarm':
-      device.disarm(() => process.exit(0));
+      void disarm(current);
       return;
     case 'end-machine':
       device.endMachine(effect.how);
@@ -140,6 +152,25 @@ function carryOut({ options, device, disks }: Post, effect: WatchdogGuardEffect)
       tell(options.log, effect);
       return;
   }
+}
+
+/**
+ * A node that keeps resources running gives up its slot first. Otherwise any SBD agent, on any node,
+ * would report it as fenced although nothing reads the slot. A daemon that started without a slot and
+ * never joined a partition may have inherited such resources, so it leaves no slot either.
+ */
+async function disarm({ options, device, disks, state }: Post): Promise<void> {
+  const hasJoined = state.lease !== undefined && state.lease.lease !== 'idle';
+  const mustRelease = hasActiveResources || (!hasJoined && disks?.isNew === true);
+  if (disks !== undefined && mustRelease) {
+    const released = await disks.release();
+    if (!released.ok && hasActiveResources) {
+      const text = `resources are still active and ${released.fault}: the watchdog stays armed and resets this machine`;
+      tell(options.log, note('critical', 'watchdog', text));
+      return;
+    }
+  }
+  device.disarm(() => process.exit(0));
 }
 
 function setTimer({ state }: Post): void {
@@ -161,6 +192,7 @@ function hear(message: ToKeeper): void {
       take({ kind: 'lease', lease: message.lease, at: instant(message.atMs) });
       return;
     case 'goodbye':
+      ({ hasActiveResources } = message);
       take({ kind: 'goodbye' });
       return;
   }

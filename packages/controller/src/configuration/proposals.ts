@@ -1,11 +1,12 @@
 /** What is promised to those who asked for something, and the terms that make a promise hold. */
 import type { Instant, NodeName } from '@holdfast/base';
-import { compareCibVersions, formatCibVersion } from '@holdfast/cib';
+import { compareCibVersions, formatCibVersion, isCibNodeDaemonStopped } from '@holdfast/cib';
 import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorAnswer, OperatorRequestFault } from '../inputs-and-effects.ts';
 import { type ControllerState, isDc, nodeNameOf } from '../state.ts';
 import { stepReplicatedCibStore as stepStore, replicatedCibVersion } from '../store/cib-store.ts';
-import { isNodeProvenDown } from '../view/replica.ts';
+import { hasOlderMembers } from '../view/older-members.ts';
+import { absentNodeNames, absentNodeVotes, partitionRulesOf } from '../view/votes.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 
 /** Answers every request whose change is on the disk of every member. */
@@ -26,25 +27,36 @@ export function answerStoredChanges(state: ControllerState): void {
   }
 }
 
+/** Returns true if no absent node can make the cluster continue without a change that is stored now. */
+export function areChangesDurable(state: ControllerState): boolean {
+  const { view } = state;
+  if (view.kind !== 'agreed' || !view.authoritative) return false;
+  return absentNodeVotes(state) < partitionRulesOf(state).coldStartVotes;
+}
+
 function receipt(state: ControllerState): OperatorAnswer {
   const members = state.view.kind === 'none' ? [] : state.view.members;
-  const durable = state.view.kind === 'agreed' && state.view.authoritative;
+  const durable = areChangesDurable(state);
   const version = formatCibVersion(replicatedCibVersion(state.store));
   const storedOn = members.map((id) => nodeNameOf(state, id));
-  const unproven = unprovenNames(state);
-  const warnings = durable
-    ? []
-    : [
-        `stored on ${storedOn.join(', ')} only: ${unproven.join(', ')} is not proven down, and if it goes on instead, this change is lost`,
-      ];
+  const warnings = durable ? [] : [`stored on ${storedOn.join(', ')} only: ${riskOf(state)}`];
   return { kind: 'receipt', receipt: { version, storedOn, durable, warnings } };
+}
+
+function riskOf(state: ControllerState): string {
+  const unproven = unprovenNames(state);
+  const isInTerm = state.view.kind === 'agreed' && state.view.authoritative;
+  return isInTerm
+    ? `${absentNodeNames(state).join(', ')} can start without this partition, and this change may then be lost; set wait_for_all: 1 in corosync.conf to prevent that`
+    : `${unproven.join(', ')} is not proven down, and if it goes on instead, this change is lost`;
 }
 
 function unprovenNames(state: ControllerState): readonly string[] {
   const members = state.view.kind === 'none' ? [] : state.view.members;
   // Who is down now may boot when this partition is gone, and go on alone with the device's vote.
   const isProofEnough = state.config.quorumDevice?.letsStartAlone !== true;
-  const isOut = (name: NodeName): boolean => isProofEnough && isNodeProvenDown(state.replica, name);
+  const isOut = (name: NodeName): boolean =>
+    isProofEnough && isCibNodeDaemonStopped(state.replica.nodes.get(name));
   return [...state.config.names]
     .filter(([id, name]) => !members.includes(id) && !isOut(name))
     .map(([, name]) => name);
@@ -66,7 +78,17 @@ export function beginTermIfAllowed(state: ControllerState): void {
   if (state.view.kind !== 'agreed' || state.view.authoritative || !isDc(state)) return;
   if (!mayAcknowledge(state) || state.transitionRunner.termAsked === state.view.id) return;
   state.transitionRunner.termAsked = state.view.id;
-  multicastClusterCommand(state, { kind: 'begin-term', term: state.store.term + 1 });
+  multicastClusterCommand(state, { kind: 'begin-term', term: nextTerm(state, state.view.ringSeq) });
+}
+
+/**
+ * An absent node may have stored several terms that no member's disk has taken, and would then win with an older
+ * configuration. The ring's sequence number exceeds that of every ring in which those terms began. A pair does not
+ * need it, because a node that restarts waits for its peer.
+ */
+function nextTerm(state: ControllerState, ringSeq: number): number {
+  const next = state.store.term + 1;
+  return state.config.names.size > 2 && !hasOlderMembers(state) ? Math.max(next, ringSeq) : next;
 }
 
 export function onBeginTerm(state: ControllerState, term: number): void {

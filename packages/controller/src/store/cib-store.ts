@@ -38,6 +38,8 @@ type PreparedBatch = {
   readonly token: number;
   /** A daemon that starts would find it: it is stored as soon as it is in force. */
   readonly isKept: boolean;
+  /** The parsed form of `root`, once it has been needed. */
+  configuration?: Configuration;
 };
 
 export type ReplicatedCibStoreState = {
@@ -171,10 +173,10 @@ function install(
 /** Where all are refused, there is nothing to write. */
 function propose(
   state: ReplicatedCibStoreState,
-  { id, proposals, isKept }: ReplicatedCibStoreInput & { kind: 'propose' },
+  { id, proposals, isKept, branch }: ReplicatedCibStoreInput & { kind: 'propose' },
   effects: ReplicatedCibStoreEffect[],
 ): void {
-  const { root, refused } = applyCibProposals(state.root, proposals);
+  const { root, refused } = applyCibProposals(state.root, proposals, branch);
   for (const each of refused) effects.push({ kind: 'refused', ...each });
   if (refused.length === proposals.length) return;
   state.lastToken += 1;
@@ -193,7 +195,7 @@ function commit(
   if (prepared?.id !== id) return;
   state.prepared = undefined;
   state.root = prepared.root;
-  state.configuration = readConfiguration(prepared.root).configuration;
+  state.configuration = prepared.configuration ?? readConfiguration(prepared.root).configuration;
   // What lost against it goes to the disk before: the file in force there may be its only copy.
   const isOnlyThis = state.replaced.length === 0 && !state.isReplacedSeen;
   if (prepared.isKept && prepared.token === state.lastToken && isOnlyThis) {

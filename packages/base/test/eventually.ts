@@ -52,7 +52,8 @@ export async function eventuallyValue<Value>(
     last = result;
   }
   const seen = last === NO_RESULT ? 'nothing (the check did not return)' : format(last);
-  const context = describe === undefined ? '' : `\n${format(await within(timeoutMs, describe()))}`;
+  const context =
+    describe === undefined ? '' : `\n${format(await within<unknown>(timeoutMs, describe()))}`;
   throw new Error(`timed out after ${timeoutMs / 1000} s: ${what}; last saw: ${seen}${context}`);
 }
 

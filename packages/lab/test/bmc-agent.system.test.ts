@@ -1,32 +1,10 @@
 /** fence-ipmi as other managers run it, against the simulated BMC and all that can be wrong with one. */
-import { spawn } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { findLabProcesses } from '@holdfast/lab';
 import t from 'tap';
-import { runAgent, SBIN } from './bench.ts';
-import { type BmcBench, bmcBench, PORT, story } from './bmc-bench.ts';
+import { bmcBench, story } from './bmc-bench.ts';
+import { actOn } from './ipmi-agent.ts';
 import { COMPUTER } from './lab.ts';
-import type { Ran } from './peers.ts';
-
-type Act = (given: Readonly<Record<string, string>>) => Promise<Ran>;
-
-const AGENT = 'fence_holdfast_ipmi';
-
-function actOn({ address }: BmcBench): Act {
-  const base = {
-    ip: address,
-    ipport: PORT,
-    username: 'admin',
-    password: 'secret',
-    ipmi_repeat: '200ms',
-    login_timeout: '1500ms',
-    shell_timeout: '1s',
-  };
-  return (given) => runAgent(AGENT, { ...base, ...given });
-}
 
 void t.test('fences a machine: off is off', async (t) => {
   const made = await bmcBench({}, { command: COMPUTER });
@@ -243,81 +221,6 @@ void t.test('one session only: two agents at once both come to their answer', as
   for (const one of both) t.match(one, { code: 0 });
   t.equal(made.power(), 'off');
 });
-
-const SECRETS = ['Passw0rd-of-a-user', 'Gr0up-key-of-a-bmc', 'Guessed-Passw0rd'];
-
-void t.test(
-  'no secret is seen by others: not in ps, not in sentences, not in the log',
-  async (t) => {
-    const [password = '', kg = '', guess = ''] = SECRETS;
-    const users = [{ name: 'admin', password, privilege: 'administrator' }];
-    const made = await bmcBench({ users, kg });
-    t.teardown(made.close);
-    const act = actOn(made);
-    const outs: string[] = [];
-    const script = join(made.folder, 'fails.sh');
-    writeFileSync(script, `#!/bin/sh\necho ${guess}\necho ${guess} >&2\nexit 3\n`);
-    chmodSync(script, 0o700);
-    const hexadecimal = Buffer.from(kg).toString('hex');
-    const rows: readonly Record<string, string>[] = [
-      { password, kg },
-      { password: guess, kg },
-      { password, kg: guess },
-      { password, hexadecimal_kg: `${hexadecimal}f` },
-      { password, kg, cipher: '8' },
-      { password, kg, privlvl: 'god' },
-      { password: `${password}${guess}`, kg },
-      { password, kg: `${kg}${guess}` },
-      { password, kg, ipport: '6231', login_timeout: '300ms' },
-      { kg, password_script: script },
-    ];
-    for (const given of rows) {
-      for (const action of ['off', 'monitor']) outs.push((await act({ action, ...given })).out);
-    }
-    outs.push(readFileSync(join(made.folder, 'events.jsonl'), 'utf8'));
-    outs.push(JSON.stringify(made.lab.status()));
-    for (const secret of [...SECRETS, hexadecimal]) {
-      t.notOk(outs.join('\n').includes(secret), 'in nothing that was said or written');
-    }
-    made.bank.plant({ silent: true });
-    const child = spawn(join(SBIN, AGENT), [], { stdio: ['pipe', 'pipe', 'pipe'] });
-    child.stdin.end(
-      `action=off\nip=${made.address}\nipport=${PORT}\npassword=${password}\nkg=${kg}\n`,
-    );
-    const said = Promise.all([text(child.stdout), text(child.stderr)]);
-    await eventuallyValue(
-      'it has asked',
-      () => commandLine(String(child.pid)),
-      (seen) => /main\.js/.test(seen),
-    );
-    await new Promise((resolve) => setTimeout(resolve, 300));
-    const seen = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-    t.ok(seen.includes(String(child.pid)), 'it runs');
-    for (const secret of [password, kg]) {
-      const shown = seen.filter((pid) => commandLine(pid).includes(secret));
-      t.same(shown, [], 'no command line holds it');
-      t.notOk(environment(String(child.pid)).includes(secret), 'nor its environment');
-    }
-    t.notMatch((await said).join(''), new RegExp(SECRETS.join('|')));
-  },
-);
-
-function commandLine(pid: string): string {
-  return read(`/proc/${pid}/cmdline`);
-}
-
-function environment(pid: string): string {
-  return read(`/proc/${pid}/environ`);
-}
-
-/** Empty where the process has ended. */
-function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-}
 
 void t.test('a BMC that is busy is asked again', async (t) => {
   const made = await bmcBench();

@@ -69,8 +69,7 @@ void t.test(
     const flooder = new Worker(FLOODER, { eval: true, workerData });
     const sent = new Promise<number>((resolve) => flooder.once('message', resolve));
     let count = 0;
-    const end = Date.now() + FLOOD_MS;
-    while (Date.now() < end) {
+    for (const end = Date.now() + FLOOD_MS; Date.now() < end;) {
       count += 1;
       for (const { id, thread } of members) thread.multicast(Buffer.from(`${id}/${count}`));
       await sleep(10);

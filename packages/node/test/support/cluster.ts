@@ -126,10 +126,10 @@ export function deliverNext(c: Cluster): boolean {
   return true;
 }
 
-const deliveryLimits = new WeakMap<Cluster, () => true>();
+const deliveryLimits = new WeakMap<Cluster, () => boolean>();
 
 /** Bounds every loop around `deliverNext`, including one that waits for a message in vain. */
-function deliveryLimitOf(c: Cluster): () => true {
+function deliveryLimitOf(c: Cluster): () => boolean {
   const limit = deliveryLimits.get(c) ?? loopLimit('the cluster reaches the expected state');
   deliveryLimits.set(c, limit);
   return limit;

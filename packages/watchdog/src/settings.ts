@@ -159,8 +159,6 @@ function applyOptions(
 
 function readDevice(value: string): ReturnType<Reader> {
   if (value === STAND_IN) return { device: { kind: 'stand-in' } };
-  if (value === '/dev/null')
-    return 'SBD is not safe without a watchdog; name one, such as /dev/watchdog (modprobe softdog)';
   return /^\/\S*$/.test(value)
     ? { device: { kind: 'device', path: value } }
     : `expected the path of a watchdog, as /dev/watchdog, or ${STAND_IN} for tests`;

@@ -72,7 +72,6 @@ void t.test('a file that cannot be read without running it is refused', (t) => {
     ['SBD_DEVICE=$DISK', /\$DISK is not set/],
     ['SBD_DEVICE="/x # shared"', /"#" is not an absolute path/],
     ['. /etc/other', /is not a setting/],
-    ['SBD_WATCHDOG_DEV=/dev/null', /not safe without a watchdog/],
     [`A=12345678\n${'A=$A$A\n'.repeat(40)}`, /too long/],
     ['#'.repeat(70_000), /longer than 65536/],
   ];

@@ -43,13 +43,14 @@ export async function eventuallyValue<Value>(
   const pauseMs = (): number =>
     intervalMs ?? Math.min(INTERVAL_MS_MIN + waitedMs() / 20, INTERVAL_MS_MAX);
   let last: Value | typeof NO_RESULT = NO_RESULT;
-  for (let isFinalAttempt = false; !isFinalAttempt; await sleep(pauseMs())) {
+  for (let isFinalAttempt = false; !isFinalAttempt;) {
     // One attempt starts after the deadline, so that a stalled test process does not time out.
     isFinalAttempt = waitedMs() >= timeoutMs;
     const result = await within(timeoutMs, read());
     if (result === NO_RESULT) break;
     if (accept(result)) return result;
     last = result;
+    await sleep(pauseMs());
   }
   const seen = last === NO_RESULT ? 'nothing (the check did not return)' : format(last);
   const context =

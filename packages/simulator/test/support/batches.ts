@@ -7,10 +7,11 @@ export const WORKERS = 2;
 export async function firstViolation(
   count: number,
   plant: PlantedBug | undefined,
+  firstSeed = 1,
 ): Promise<{ readonly seen: number; readonly outcome: SeedOutcome | undefined }> {
   let outcome: SeedOutcome | undefined;
   let seen = 0;
-  const seeds = Array.from({ length: count }, (_, index) => index + 1);
+  const seeds = Array.from({ length: count }, (_, index) => firstSeed + index);
   const order = { choice: { plant }, isStory: false, isKeepGoing: false };
   await runSimulationBatch(seeds, WORKERS, order, (each) => {
     seen += 1;

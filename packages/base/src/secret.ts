@@ -17,8 +17,10 @@ type PrivateNames = readonly string[];
 /** Matches `password`, `community`, `api_token`, `MYSQL_PWD`, a BMC's `kg`; not `password_file`. */
 export function isSecretName(name: string, privateNames: PrivateNames = []): boolean {
   if (privateNames.includes(name) || /^(hexadecimal[_-])?kg$/i.test(name)) return true;
+  // `PWD` is the working directory.
+  if (/^[Pp]wd$/.test(name) || /(db|pg|admin|root|user|require)pass$/i.test(name)) return true;
   return (
-    /passw|passphrase|community|secret|token|api_?key|[_-]pwd$|(^|[_-])pass$/i.test(name) &&
+    /passw|passphrase|community|secret|token|api[_-]?key|[_-]pwd$|(^|[_-])pass$/i.test(name) &&
     !/_(script|file|path)$/i.test(name)
   );
 }
@@ -97,7 +99,8 @@ const KEY_BLOCK =
 /** Each pattern has two groups: the text before the secret, and the secret. */
 const PREFIXED: readonly RegExp[] = [
   /(:\/\/[^\s/:@"']{0,256}:)([^\s/"']{1,1024})(?=@)/g,
-  /(\bhttps?:\/\/(?:hooks\.[^\s/"']{1,256}|[^\s"'<>]{1,256}?\/(?:web)?hooks?)\/)([^\s"'<>\\]+)/gi,
+  /(\bhttps?:\/\/(?:hooks\.[^\s/"']{1,256}|[^\s"'<>]{1,256}?\/(?:web)?hook(?:s|b2)?)\/)([^\s"'<>\\]+)/gi,
+  /(\/\/api\.telegram\.org\/bot\d{1,20}:)([\w-]+)/g,
   /(\bauthorization\\*["']?\s*[:=]\s*\\*["']?(?:basic|bearer)\s+)([\w.~+/=-]+)/gi,
 ];
 /** The start of `name=x`, `name: x`, `"name":"x"` or `--name x`. */

@@ -13,7 +13,12 @@ export {
   describeAclRefusal,
 } from './access/refusal.ts';
 export { cibAgentParameters, privateAgentParameters } from './access/private-parameters.ts';
-export { cibSecretValues, hasMaskedSecret, maskCibSecrets } from './access/secrets.ts';
+export {
+  cibSecretValues,
+  hasMaskedSecret,
+  isMaskedValueOf,
+  maskCibSecrets,
+} from './access/secrets.ts';
 export { aclVisibleCib } from './access/visible.ts';
 export { cibBundleCounts } from './bundle-counts.ts';
 export { parseRuleDate } from './calendar.ts';

@@ -26,6 +26,30 @@ void t.test('show masks them, and a masked value cannot be committed', async (t)
   t.match((await crm(daemon, line.split(' '))).err, /dsn is the mask/);
 });
 
+void t.test('the output of show can be loaded without losing a secret', async (t) => {
+  for (const line of [
+    'configure load update -',
+    '--force configure load update -',
+    '--force configure load replace -',
+    '--force configure load xml update -',
+  ]) {
+    const daemon = await fakeDaemon(t, CIB);
+    const shown = await crm(daemon, ['configure', 'show', ...(/xml/.test(line) ? ['xml'] : [])]);
+    const { code, err } = await crm(daemon, line.split(' '), shown.out);
+    t.equal(code, 0, `${line}: ${err}`);
+    t.match(formatXml(daemon.cib), /"ZehPin"[^]*shop:ZehUrl@db/, line);
+  }
+});
+
+void t.test('--force does not overwrite a secret with an edited mask', async (t) => {
+  const daemon = await fakeDaemon(t, CIB);
+  const edited = (await crm(daemon, ['configure', 'show'])).out.replace('@db', '@other');
+  const { code, err } = await crm(daemon, '--force configure load update -'.split(' '), edited);
+  t.equal(code, 1);
+  t.match(err, /shop: dsn is the mask/);
+  t.match(formatXml(daemon.cib), 'shop:ZehUrl@db');
+});
+
 void t.test('reports and the recorded command do not contain them', async (t) => {
   const { shell } = (await shellFor(await fakeDaemon(t, CIB), false, '/nonexistent')).place;
   t.teardown(() => shell.client?.close());

@@ -41,7 +41,7 @@ export async function loadDraft(
   if (text === undefined) return SHELL_EXIT_FAILED;
   if (method !== 'update' && /^\s*</.test(text)) return replaceByXml(shell, draft, path, text);
   const start = method === 'update' ? draft.cib : eraseDraft(draft.cib, false);
-  const taken = await takeCrmText(shell, start, { text, file: path });
+  const taken = await takeCrmText(shell, start, { text, file: path, shownFrom: draft.cib });
   if (!taken.ok) return reportTextFaults(shell, path, taken.fault, 'nothing was loaded');
   draft.cib = taken.value;
   return SHELL_EXIT_OK;

@@ -2,6 +2,7 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, parseXml, type XmlElement } from '@holdfast/cib';
 import { configurationOf, findCrmObject } from '../draft/cib-objects.ts';
+import { restoreMaskedValues } from '../draft/masked-values.ts';
 import { putCrmObject } from '../draft/put.ts';
 import { removeCrmReferences } from '../draft/remove.ts';
 import { prepareReplacement } from '../draft/replace-objects.ts';
@@ -24,7 +25,12 @@ export type CrmTextObject = {
 export type CrmTextFault = { readonly line: number; readonly text: string };
 
 /** `file`: where people find it, for faults that only the commit shows. */
-type CrmText = { readonly text: string; readonly file?: string };
+type CrmText = {
+  readonly text: string;
+  readonly file?: string;
+  /** The configuration whose secrets the masks in the text stand for. */
+  readonly shownFrom?: XmlElement;
+};
 
 /**
  * `cib` with everything that the text says, or every fault in it. `replaced` are the objects that the text
@@ -33,12 +39,14 @@ type CrmText = { readonly text: string; readonly file?: string };
 export async function takeCrmText(
   shell: CrmShell,
   cib: XmlElement,
-  { text, file }: CrmText,
+  { text, file, shownFrom = cib }: CrmText,
   replaced: readonly XmlElement[] = [],
 ): Promise<Result<XmlElement, readonly CrmTextFault[]>> {
   const read = /^\s*</.test(text) ? readXmlObjects(text) : await readTextObjects(shell, text);
   if (!read.ok) return read;
-  const prepared = prepareReplacement(cib, replaced, read.value);
+  const restored = withSecretsOf(shownFrom, read.value);
+  if (!restored.ok) return restored;
+  const prepared = prepareReplacement(cib, replaced, restored.value);
   const put = await putAll(shell, prepared.cib, prepared.objects);
   if (!put.ok) return put;
   if (file !== undefined)
@@ -51,6 +59,19 @@ export async function takeCrmText(
     next = cleaned.cib;
   }
   return ok(next);
+}
+
+function withSecretsOf(
+  cib: XmlElement,
+  objects: readonly CrmTextObject[],
+): Result<readonly CrmTextObject[], readonly CrmTextFault[]> {
+  const faults: CrmTextFault[] = [];
+  const restored = objects.map((object) => {
+    const parsed = restoreMaskedValues(cib, object.parsed);
+    if (!parsed.ok) faults.push({ line: object.line, text: parsed.fault });
+    return parsed.ok ? { ...object, parsed: parsed.value } : object;
+  });
+  return faults.length === 0 ? ok(restored) : fail(faults);
 }
 
 async function readTextObjects(

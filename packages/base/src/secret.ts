@@ -20,8 +20,9 @@ export function isSecretName(name: string, privateNames: PrivateNames = []): boo
   // `PWD` is the working directory.
   if (/^[Pp]wd$/.test(name) || /(db|pg|admin|root|user|require)pass$/i.test(name)) return true;
   return (
-    /passw|passphrase|community|secret|token|api[_-]?key|[_-]pwd$|(^|[_-])pass$/i.test(name) &&
-    !/_(script|file|path)$/i.test(name)
+    /passw|passphrase|community|secret(?!ar)|token|(api|private)[_-]?key|auth[_-]key|masterauth|(^|[_-])psk$|[_-]pwd$|(^|[_-])pass$/i.test(
+      name,
+    ) && !/_(script|file|path)$/i.test(name)
   );
 }
 
@@ -100,6 +101,8 @@ const KEY_BLOCK =
 const PREFIXED: readonly RegExp[] = [
   /(:\/\/[^\s/:@"']{0,256}:)([^\s/"']{1,1024})(?=@)/g,
   /(\bhttps?:\/\/(?:hooks\.[^\s/"']{1,256}|[^\s"'<>]{1,256}?\/(?:web)?hook(?:s|b2)?)\/)([^\s"'<>\\]+)/gi,
+  /((?:webhook|hook_url)\w{0,32}=["']?https?:\/\/[^\s/"']{1,256}\/)([^\s"'<>\\]+)/gi,
+  /(\bcurl\b[^\n|;]{0,512}?\s(?:-u|--user)\s{0,8}["']?[^\s:"']{1,256}:)([^\s"']+)/g,
   /(\/\/api\.telegram\.org\/bot\d{1,20}:)([\w-]+)/g,
   /(\bauthorization\\*["']?\s*[:=]\s*\\*["']?(?:basic|bearer)\s+)([\w.~+/=-]+)/gi,
 ];

@@ -1,9 +1,12 @@
 /** fence-ipmi as other managers run it, against the simulated BMC and all that can be wrong with one. */
+import { chmodSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { findLabProcesses } from '@holdfast/lab';
 import t from 'tap';
-import { bmcBench, story } from './bmc-bench.ts';
-import { actOn } from './ipmi-agent.ts';
+import { runAgent } from './bench.ts';
+import { bmcBench, PORT, story } from './bmc-bench.ts';
+import { actOn, AGENT } from './ipmi-agent.ts';
 import { COMPUTER } from './lab.ts';
 
 void t.test('fences a machine: off is off', async (t) => {

@@ -7,6 +7,7 @@ export type {
   QdeviceHeuristicsConfig,
 } from './client/protocol.ts';
 export {
+  qdeviceGraceEnd,
   newQdeviceClient,
   qdeviceClientDeadline,
   type QdeviceClientState,
@@ -51,4 +52,3 @@ export type {
 } from './server/protocol.ts';
 export type { QnetdState } from './server/state.ts';
 export { type QnetdClusterView, type QnetdNodeView, qnetdView } from './server/view.ts';
-export { qdeviceGraceEnd } from './client/grace.ts';

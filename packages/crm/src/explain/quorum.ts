@@ -1,5 +1,5 @@
 /** `crm explain quorum`: the votes, whose are missing, and how the partition gets quorum. */
-import { quorumLines } from '../levels/cluster.ts';
+import { quorumLines } from '../levels/quorum-lines.ts';
 import { returnWays, silenceNotes } from './absent-node.ts';
 import {
   type Answer,

@@ -14,6 +14,7 @@ import { clusterJoinCommand } from './cluster-join.ts';
 import { CLUSTER_SERVICE_COMMANDS } from './cluster-service.ts';
 import { CLUSTER_TOOL_COMMANDS } from './cluster-tools.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from './level.ts';
+import { quorumLines } from './quorum-lines.ts';
 
 export const clusterLevel: ShellLevel = {
   name: 'cluster',
@@ -59,25 +60,6 @@ export function ringLines({ ring }: ClusterStatus): readonly string[] {
   return [
     `Ring:             ${ring.id} ${ring.state}`,
     `Members:          ${ring.members.join(' ')}`,
-  ];
-}
-
-/** The vote count, as `corosync-quorumtool` has it. */
-export function quorumLines({ quorum }: ClusterStatus): readonly string[] {
-  const { device } = quorum;
-  return [
-    `Quorate:          ${quorum.quorate ? 'Yes' : 'No'}`,
-    `Expected votes:   ${quorum.expectedVotes}`,
-    `Total votes:      ${quorum.totalVotes}`,
-    `Quorum:           ${quorum.needed}${quorum.quorate ? '' : ' Activity blocked'}`,
-    `Flags:            ${quorum.flags.join(' ')}`,
-    ...(device === null
-      ? []
-      : [`Quorum device:    ${device.votes} votes, ${device.counted ? 'counted' : 'not counted'}`]),
-    ...(quorum.waitingFor.length === 0 ? [] : [`Waiting for:      ${quorum.waitingFor.join(' ')}`]),
-    ...quorum.strangers.map(
-      ({ node, sections }) => `Differs:          ${node} (${sections.join(', ')})`,
-    ),
   ];
 }
 

@@ -10,7 +10,8 @@ import {
   type CrmShell,
   SHELL_EXIT_UNSAFE,
 } from '../shell/shell.ts';
-import { joinShellLines, quorumLines } from './cluster.ts';
+import { joinShellLines } from './cluster.ts';
+import { quorumLines } from './quorum-lines.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from './level.ts';
 
 export const quorumLevel: ShellLevel = {

@@ -1,8 +1,12 @@
 /** How a connection to the arbitrator begins and ends, and when the next one is tried. */
 import { type Instant, instantAfter, milliseconds, note } from '@holdfast/base';
-import { qdeviceGraceEnd } from './grace.ts';
 import type { QdeviceClientEffect } from './protocol.ts';
-import { mayQdeviceVoteCount, type QdeviceClientState, resetQdeviceConnection } from './state.ts';
+import {
+  qdeviceGraceEnd,
+  mayQdeviceVoteCount,
+  type QdeviceClientState,
+  resetQdeviceConnection,
+} from './state.ts';
 
 /** The longest random pause between two attempts, in heartbeats (T7.14). */
 const PAUSE = 0.25;

@@ -14,16 +14,7 @@
  * Without fencing nothing makes the other partition wait, so the period ends before the vote can move.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
-import type { QdeviceClientState } from './state.ts';
-
-export type QdeviceGrace = {
-  /** Until then the node may wait for a decision with its watchdog fed. */
-  readonly until: Instant;
-  /** Until then the server has certainly not moved the vote; undefined if it makes no such promise. */
-  readonly heldUntil: Instant | undefined;
-  /** The vote for this ring still counts until then; undefined if the current ring has none. */
-  readonly vote: { readonly ringSeq: number; readonly until: Instant } | undefined;
-};
+import type { QdeviceClientState, QdeviceGrace } from './state.ts';
 
 /** All in heartbeats after the last answered request was sent. */
 const LONG_GRACE = 2.25;
@@ -64,9 +55,4 @@ function keptVote({ ring, vote }: QdeviceClientState, until: Instant): QdeviceGr
 function isVoteHeldLonger({ doesServerHoldHalves, config, ring }: QdeviceClientState): boolean {
   if (!doesServerHoldHalves || config.algorithm !== 'ffsplit') return false;
   return config.identity !== undefined && (ring?.members.length ?? 0) * 2 === config.nodes.length;
-}
-
-/** Returns the end of the grace period, or undefined if there is none at `now`. */
-export function qdeviceGraceEnd({ grace }: QdeviceClientState, now: Instant): Instant | undefined {
-  return grace !== undefined && now < grace.until ? grace.until : undefined;
 }

@@ -12,7 +12,7 @@ import {
   loseQdeviceConnection,
   openQdeviceConnection,
 } from './connection.ts';
-import { qdeviceGraceEnd, renewQdeviceGrace } from './grace.ts';
+import { renewQdeviceGrace } from './grace.ts';
 import type { QdeviceClientConfig, QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
 import {
   beginQdeviceReport,
@@ -29,6 +29,7 @@ import {
   sendQdeviceRequest,
 } from './requests.ts';
 import {
+  qdeviceGraceEnd,
   isWholeCluster,
   type QdeviceClientState,
   qdeviceServerPatienceMs,

@@ -12,7 +12,6 @@ import {
 } from '@holdfast/base';
 import { makeQdeviceFrameReader, type QdeviceFrameReader } from '../wire/frames.ts';
 import type { QdeviceHeuristics, QdeviceNodeInfo, QdeviceRingId } from '../wire/values.ts';
-import { type QdeviceGrace, qdeviceGraceEnd } from './grace.ts';
 import type { QdeviceCast, QdeviceClientConfig } from './protocol.ts';
 
 /** More than this, the server does not announce (T7.5). */
@@ -31,6 +30,16 @@ type Phase =
   | { readonly kind: 'ready' }
   /** The vote is given up first, then the connection: the server may give it to others at once. */
   | { readonly kind: 'closing'; readonly until: Instant };
+
+/** See grace.ts. */
+export type QdeviceGrace = {
+  /** Until then the node may wait for a decision with its watchdog fed. */
+  readonly until: Instant;
+  /** Until then the server has certainly not moved the vote; undefined if it makes no such promise. */
+  readonly heldUntil: Instant | undefined;
+  /** The vote for this ring still counts until then; undefined if the current ring has none. */
+  readonly vote: { readonly ringSeq: number; readonly until: Instant } | undefined;
+};
 
 export type QdeviceClientState = {
   config: QdeviceClientConfig;
@@ -212,4 +221,9 @@ export function qdeviceClientDeadline(state: QdeviceClientState): Instant | unde
       );
     }
   }
+}
+
+/** Returns the end of the grace period, or undefined if there is none at `now`. */
+export function qdeviceGraceEnd({ grace }: QdeviceClientState, now: Instant): Instant | undefined {
+  return grace !== undefined && now < grace.until ? grace.until : undefined;
 }

@@ -5,25 +5,21 @@ import { join } from 'node:path';
 import { formatSeconds, printProblems, printSlowest, printTotals } from './testing/report.mjs';
 import { describeStep, readTestResults, runStep } from './testing/steps.mjs';
 
-/** The linter reads the declaration files that the type check writes. */
-const STATIC_CHECKS = ['types', 'lint', 'layers', 'format:check'];
-
-/** With autogroup scheduling, a nice value counts only within a session, so the session gets one too. */
-const LOWEST_PRIORITY = [
-  ...['setsid', '--wait', 'sh', '-c'],
-  '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 19 "$@"',
-  'sh',
+/** The lists run in parallel. The linter reads the declaration files that the type check writes. */
+const STATIC_CHECKS = [
+  ['types', 'lint'],
+  ['layers', 'format:check'],
 ];
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));
 const print = (text) => process.stdout.write(`${text}\n`);
 const steps = [];
 
-/** These run beside the system tests, at the lowest priority, while those wait for timers. */
-async function runStaticChecks() {
-  for (const script of STATIC_CHECKS) {
+/** These run beside the system tests, which mostly wait for timers, and yield the CPU to them. */
+async function runStaticChecks(scripts) {
+  for (const script of scripts) {
     const log = join(directory, `${script}.log`);
-    const command = [...LOWEST_PRIORITY, 'npm', 'run', '--silent', script];
+    const command = ['nice', 'npm', 'run', '--silent', script];
     const step = await runStep(`npm run ${script}`, command, openSync(log, 'w'));
     steps.push(step);
     print(`== ${describeStep(step)}${step.isPassed ? '' : `\n${readFileSync(log, 'utf8')}`}`);
@@ -47,7 +43,7 @@ const unit = await runSuite('npm test, as an unprivileged user with only Node.js
   ...['npm', 'test', '--silent', '--', '--json', `/output/${file}`],
 ]);
 
-const staticChecks = runStaticChecks();
+const staticChecks = Promise.all(STATIC_CHECKS.map(runStaticChecks));
 const system = await runSuite('npm run test:system', (file) =>
   npm('test:system', '--json', join(directory, file)),
 );

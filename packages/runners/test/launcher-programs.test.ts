@@ -68,13 +68,13 @@ for (const program of AGENT_LAUNCHER_PROGRAMS) {
       });
 
       await t.test('it leads a group, and has the usual files and signals', async (t) => {
-        const script =
-          "cat /proc/$$/stat; ls /proc/$$/fd | grep -c '^.$'; grep SigIgn /proc/$$/status";
+        const script = 'cat /proc/$$/stat; ls -m /proc/$$/fd; grep SigIgn /proc/$$/status';
         const { pid, end } = await shell(`sleep 0.1; ${script}`);
         const [stat = '', files, ignored = ''] = (end?.stdout ?? '').split('\n');
         const group = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
         t.equal(group, pid);
-        t.equal(files, '3');
+        // Counted here: a pipeline in the script would add its own descriptors to the shell's.
+        t.same(files?.match(/\b\d\b/g), ['0', '1', '2']);
         // Above these are signals that belong to the C library.
         t.match(ignored, /^SigIgn:\t0{7}[01][08]0{7}$/);
       });

@@ -1,4 +1,4 @@
-/** Simulations that take too long for `npm test`: more seeds, and repeated splits of a pair. */
+/** Simulations that take too long for the gate: more seeds, and repeated splits of a pair. */
 import { decodeCibFile } from '@holdfast/cib';
 import { verifyCibWithFencing } from '@holdfast/fencing';
 import t from 'tap';

@@ -72,6 +72,8 @@ export type AgentContext = {
   readonly log: (severity: LogSeverity, text: string) => void;
   /** Where run-time state may be kept; it is empty after a boot. */
   readonly stateFolder: string;
+  /** The directory from which `crm resource log` reads. Outside a Holdfast daemon it may be absent. */
+  readonly logDirectory?: string;
 };
 
 /** A world as actions get it. */

@@ -43,7 +43,15 @@ export type {
   CloneInstances,
   OperationFacts,
 } from './operation-facts.ts';
-export { failed, notRunning, type Outcome, promoted, success } from './outcome.ts';
+export {
+  failed,
+  notRunning,
+  type Outcome,
+  promoted,
+  success,
+  type Warning,
+  withWarnings,
+} from './outcome.ts';
 export {
   describeParameterFault,
   type ParameterFault,

@@ -1,8 +1,20 @@
-/** How an action on a resource ends, in OCF's words and numbers (C0.1). */
+/** The result of an action: an OCF exit code, the reason for a failure, and any warnings. */
 import { OCF } from '@holdfast/base';
 
-/** `reason` is one sentence for the operator; it stands in `crm status` beside the failure. */
-export type Outcome = { readonly code: number; readonly reason: string };
+/** A problem of a resource that is still running, such as a replica that is not connected. */
+export type Warning = {
+  /** A stable identifier, such as `not-replicating`. The warning's age counts from when its code first appeared. */
+  readonly code: string;
+  readonly message: string;
+};
+
+export type Outcome = {
+  readonly code: number;
+  /** One sentence for the operator, which `crm status` shows with the failure. */
+  readonly reason: string;
+  /** A successful start, promote, demote or monitor replaces the resource's earlier warnings with these. */
+  readonly warnings?: readonly Warning[];
+};
 
 export const success: Outcome = { code: OCF.ok, reason: '' };
 export const promoted: Outcome = { code: OCF.promoted, reason: '' };
@@ -14,4 +26,10 @@ export function notRunning(reason = ''): Outcome {
 
 export function failed(reason: string, code: number = OCF.error): Outcome {
   return { code, reason };
+}
+
+/** Returns the outcome with the given warnings added. */
+export function withWarnings(outcome: Outcome, warnings: readonly Warning[]): Outcome {
+  if (warnings.length === 0) return outcome;
+  return { ...outcome, warnings: [...(outcome.warnings ?? []), ...warnings] };
 }

@@ -25,6 +25,8 @@ READ_BYTES = 65536
 FAILED = 127
 SHELL = b'/bin/sh'
 ENOEXEC = 8
+# A monitor that prints a warning is reported to the daemon even if its exit code is unchanged.
+WARNING_PREFIX = b'holdfast-warning:'
 # Python ignores them, and an agent is not to.
 USUAL_SIGNALS = [_signal.SIGPIPE, _signal.SIGXFSZ]
 
@@ -94,7 +96,7 @@ def finish(run, errno=0):
     runs.pop(run.number, None)
     repeat = repeats.get(run.number)
     if repeat:
-        if run.status == repeat.status:
+        if run.status == repeat.status and WARNING_PREFIX not in run.texts[1]:
             repeat.rest()
             return
         # What could not be started is due at once: the daemon tries it, and says why.

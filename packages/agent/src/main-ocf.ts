@@ -38,8 +38,15 @@ export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<n
   });
   const parameters = parametersIn(shell.env);
   const resource = shell.env['OCF_RESOURCE_INSTANCE'] ?? agent.name;
-  const { code, reason, output } = await agent.perform({ task, resource, parameters }, world);
+  const logDirectory = shell.env['HOLDFAST_RESOURCE_LOG_DIR'];
+  const context = logDirectory === undefined ? world : { ...world, logDirectory };
+  const performed = await agent.perform({ task, resource, parameters }, context);
+  const { code, reason, output, warnings = [] } = performed;
   if (output !== '') shell.out(output);
+  for (const warning of warnings) {
+    const line = `${warning.code.replaceAll(':', '-')}:${warning.message}`;
+    shell.err(`holdfast-warning:${line.replaceAll('\n', ' ')}\n`);
+  }
   if (reason !== '') {
     const prefix = shell.env['OCF_EXIT_REASON_PREFIX'] ?? 'ocf-exit-reason:';
     shell.err(`${prefix}${reason.replaceAll('\n', ' ')}\n`);

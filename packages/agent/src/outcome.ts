@@ -12,7 +12,10 @@ export type Outcome = {
   readonly code: number;
   /** One sentence for the operator, which `crm status` shows with the failure. */
   readonly reason: string;
-  /** A successful start, promote, demote or monitor replaces the resource's earlier warnings with these. */
+  /**
+   * Shown while the resource runs. Each monitor replaces its own earlier warnings and those of the start, promotion
+   * or probe, so a monitor must repeat a warning for as long as it applies.
+   */
   readonly warnings?: readonly Warning[];
 };
 

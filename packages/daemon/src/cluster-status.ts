@@ -26,6 +26,8 @@ import {
 import type { DaemonConfiguration } from './node-configuration.ts';
 import type { NodeDriver } from './node-driver.ts';
 import { daemonArbitratorPlacementWarnings } from './arbitrator-placement.ts';
+import { readMemberReports } from './member-reports.ts';
+import { resourceWarningRecords } from './resource-warnings.ts';
 import { sbdWatchWarnings } from './sbd-watch.ts';
 import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
 
@@ -63,6 +65,10 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     lost: world.lostNodes.list(),
     quorumSinceMs: world.changeTimes.quorumSinceMs,
     disks: memberDiskTroubles(world.parts.node, reading.cib),
+    resourceWarnings: resourceWarningRecords(
+      readMemberReports(world.parts.node, 'warnings'),
+      ring.members.map(nameOf),
+    ),
     controller: reading.activity,
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),

@@ -8,12 +8,8 @@ import { nodeName, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { DiskTroubleRecord } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
-import {
-  publishMemberReport,
-  readMemberReports,
-  reportText,
-  reportTime,
-} from './member-reports.ts';
+import { reportText, reportTime } from './member-report-values.ts';
+import { publishMemberReport, readMemberReports } from './member-reports.ts';
 import type { NodeDriver } from './node-driver.ts';
 
 const ATTRIBUTE = 'holdfast-disk';

@@ -4,16 +4,18 @@
  */
 import { newestAttribute } from '@holdfast/attributes';
 import { nodeName } from '@holdfast/base';
-import { attributesHere } from '@holdfast/controller';
+import { attributesHere, type OperatorAnswer, type OperatorRequest } from '@holdfast/controller';
 import type { NodeMachine } from '@holdfast/node';
-import type { NodeDriver } from './node-driver.ts';
+import type { MemberReport } from './member-report-values.ts';
 
 const PREFIX = 'holdfast-report-';
 
-type ReportName = 'disk' | 'refusal';
+type ReportName = 'disk' | 'refusal' | 'warnings' | 'alerts';
 
-/** Its fields are unchecked: any version of the daemon may have written them. */
-export type MemberReport = Readonly<Record<string, unknown>>;
+export type MemberReportPublisher = {
+  readonly parts: { readonly node: NodeMachine };
+  readonly request: (request: OperatorRequest) => Promise<OperatorAnswer>;
+};
 
 export function isMemberReportAttribute(name: string): boolean {
   return name.startsWith(PREFIX);
@@ -21,7 +23,7 @@ export function isMemberReportAttribute(name: string): boolean {
 
 /** Replaces this node's report; null withdraws it. False: this node is in no membership yet. */
 export async function publishMemberReport(
-  world: NodeDriver,
+  world: MemberReportPublisher,
   name: ReportName,
   report: MemberReport | null,
 ): Promise<boolean> {
@@ -55,12 +57,4 @@ function parse(text: string): MemberReport {
   } catch {
     return {};
   }
-}
-
-export function reportText(value: unknown): string {
-  return typeof value === 'string' ? value : '';
-}
-
-export function reportTime(value: unknown): number | null {
-  return typeof value === 'number' && value >= 0 ? value : null;
 }

@@ -37,6 +37,10 @@ import type { DaemonLog } from './log.ts';
 import { LostNodes } from './lost-nodes.ts';
 import { persistNodeRecord } from './persist-records.ts';
 import { DaemonQdeviceConnection } from './qdevice-connection.ts';
+import {
+  openResourceWarningPublisher,
+  type ResourceWarningPublisher,
+} from './resource-warnings.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { SchedulerWorker } from './scheduler-worker.ts';
 import type { StateDisk } from './state-disk.ts';
@@ -85,6 +89,7 @@ export class NodeDriver {
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly qdevice: DaemonQdeviceConnection;
+  readonly #warnings: ResourceWarningPublisher;
   #timer: NodeJS.Timeout | undefined;
   /** When it goes off. */
   #timerDue: Instant | undefined;
@@ -97,6 +102,7 @@ export class NodeDriver {
     this.qdevice = new DaemonQdeviceConnection(parts, (input) => {
       this.nodeInput({ kind: 'qdevice', input });
     });
+    this.#warnings = openResourceWarningPublisher(this);
   }
 
   start(): void {
@@ -158,6 +164,7 @@ export class NodeDriver {
   #take(input: NodeInput): void {
     for (const effect of stepNode(this.parts.node, input, this.now())) this.#onNodeEffect(effect);
     this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
+    if (this.parts.node.controller.view.kind === 'agreed') this.#warnings.update(this.now());
   }
 
   #onNodeEffect(effect: NodeEffect): void {

@@ -4,12 +4,8 @@ import { cibSecretValues, formatCibVersion, readCibVersion, type XmlElement } fr
 import type { RefusalRecord, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import type { ApiAccess } from './api-access.ts';
-import {
-  publishMemberReport,
-  readMemberReports,
-  reportText,
-  reportTime,
-} from './member-reports.ts';
+import { reportText, reportTime } from './member-report-values.ts';
+import { publishMemberReport, readMemberReports } from './member-reports.ts';
 import type { NodeDriver } from './node-driver.ts';
 
 /** A report travels with every change of the membership. */

@@ -18,6 +18,7 @@ import {
 } from './lane.ts';
 import type { ExecutorEffect, ExecutorInput, Operation } from './protocol.ts';
 import { cancelledExecutorOperation, refusedExecutorOperation } from './results.ts';
+import { dropMonitorWarnings } from './warnings.ts';
 
 /** Operations one resource may have waiting, and recurring. More are refused, since they point to a bug in the caller. */
 export const OPERATION_QUEUE_MAX = 64;
@@ -129,6 +130,7 @@ export function cancelRecurringOperation(
   const known = lane.recurring.find((each) => isSameOperationKey(each.op, input));
   const call = lane.running?.call ?? callId(0);
   const effects = known === undefined ? [] : endRecurring(lane, known.op, now);
+  dropMonitorWarnings(state, input, now);
   const op = { ...(known?.op ?? nothing(input.resource, input)), userData: input.userData };
   effects.push({
     kind: 'report',

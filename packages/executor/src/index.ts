@@ -7,6 +7,7 @@ export type {
   InterruptedOperation,
   Operation,
   OperationResult,
+  OperationWarning,
   RepeatEnded,
 } from './protocol.ts';
 export { executorView } from './view.ts';

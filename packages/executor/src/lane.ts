@@ -1,6 +1,12 @@
 /** What the executor knows of one resource: what waits, what runs, what recurs. */
 import type { CallId, Instant, Milliseconds, ResourceId } from '@holdfast/base';
-import type { Operation } from './protocol.ts';
+import type { Operation, OperationWarning } from './protocol.ts';
+
+export type ResourceWarnings = {
+  /** By the interval of the monitor that reported them; 0 for any other operation. */
+  readonly sets: ReadonlyMap<number, readonly OperationWarning[]>;
+  readonly active: readonly (OperationWarning & { readonly since: Instant })[];
+};
 
 /** An operation that has not begun. Only the head of a queue is looked at (C1.8.2). */
 type Waiting = {
@@ -69,6 +75,10 @@ export type ExecutorState = {
   lastCall: number;
   /** Wall clock minus monotonic clock, in ms, as the last result showed it. */
   wallOffsetMs: number | undefined;
+  /** Contains only the resources that have warnings. */
+  readonly warnings: Map<ResourceId, ResourceWarnings>;
+  /** Increases whenever `warnings` changes. */
+  warningsRevision: number;
 };
 
 export function resourceQueueOf(state: ExecutorState, resource: ResourceId): ResourceQueue {

@@ -37,6 +37,7 @@ import {
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
 import { endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
 import { describeAgentOutput, timedOutExecutorOperation } from './results.ts';
+import { recordOperationWarnings } from './warnings.ts';
 
 /** Exit codes that say the resource runs: ok, promoted, and both degraded (C0.1). */
 const RUNS: ReadonlySet<number> = new Set([
@@ -63,7 +64,13 @@ const SHOWS_PARAMETERS: ReadonlySet<string> = new Set([
 ]);
 
 export function executor(): ExecutorState {
-  return { lanes: new Map(), lastCall: 0, wallOffsetMs: undefined };
+  return {
+    lanes: new Map(),
+    lastCall: 0,
+    wallOffsetMs: undefined,
+    warnings: new Map(),
+    warningsRevision: 0,
+  };
 }
 
 /** Takes one input at `now`, and answers with what the world must do, in order. */
@@ -177,6 +184,7 @@ function exited(
     if (running.kind === 'repeated') return [];
     if (result.startedAt > 0) state.wallOffsetMs = result.startedAt - running.startedAt;
     remember(lane, running.op, result);
+    recordOperationWarnings(state, running.op, result, now);
     const effects = report(lane, running, result);
     const isOver = effects.length > 0 || result.isRepeatable !== true;
     return isOver ? effects : repeatOperation(lane, running, result.rc);

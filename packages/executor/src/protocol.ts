@@ -16,6 +16,9 @@ export type Operation = {
   readonly userData: string;
 };
 
+/** A problem that an agent reports for a resource that is still running. The code identifies it. */
+export type OperationWarning = { readonly code: string; readonly message: string };
+
 /** How a run ended, in the words of the operation history (C0.1, C0.2, C1.6). */
 export type OperationResult = {
   readonly rc: number;
@@ -32,6 +35,7 @@ export type OperationResult = {
   /** The agent's own words (`ocf-exit-reason:`), or ours; empty for none. */
   readonly reason: string;
   readonly output: string;
+  readonly warnings?: readonly OperationWarning[];
   /** Wall-clock time at which the run began; 0 where nobody can say. */
   readonly startedAt: EpochMs;
   readonly execMs: Milliseconds;

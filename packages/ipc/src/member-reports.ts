@@ -15,6 +15,17 @@ export type RefusalRecord = {
   readonly version: string;
 };
 
+/** A problem that an agent reports for a resource that is still running. */
+export type ResourceWarningRecord = {
+  readonly node: string;
+  readonly resource: string;
+  /** A stable identifier, such as `not-replicating`. */
+  readonly code: string;
+  readonly message: string;
+  /** When the code first appeared, by that node's clock. */
+  readonly sinceMs: number;
+};
+
 export type DiskTroubleRecord = {
   readonly node: string;
   /** In the system's own words. */

@@ -3,7 +3,7 @@
  * One table; the schemas beside it check both ways.
  */
 import type { FenceRace, FenceRecord, FencingStatus } from './fence-records.ts';
-import type { DiskTroubleRecord, RefusalRecord } from './member-reports.ts';
+import type { DiskTroubleRecord, RefusalRecord, ResourceWarningRecord } from './member-reports.ts';
 
 /** How far a change got before its asker was answered. */
 export type Receipt = {
@@ -377,6 +377,7 @@ export type ClusterStatus = {
   readonly quorumSinceMs?: number;
   /** Members that cannot write their state. */
   readonly disks?: readonly DiskTroubleRecord[];
+  readonly resourceWarnings?: readonly ResourceWarningRecord[];
   /** `idle`, `scheduling`, `transition`, `joining`, `waiting`. */
   readonly controller: string;
   /** Sentences an operator must see: plain datagrams, fencing disabled, a fence that keeps failing. */

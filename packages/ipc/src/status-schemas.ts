@@ -114,11 +114,14 @@ const clusterStatus = record(
     disks: list(
       record({ ...textFields('node', 'trouble', 'folder', 'mountPoint'), sinceMs: orNull(count) }),
     ),
+    resourceWarnings: list(
+      record({ ...textFields('node', 'resource', 'code', 'message'), sinceMs: count }),
+    ),
     controller: text,
     warnings: texts,
     counters: { type: 'object', additionalProperties: { type: 'number' } },
   },
-  ['lost', 'quorumSinceMs', 'disks'],
+  ['lost', 'quorumSinceMs', 'disks', 'resourceWarnings'],
 );
 
 export const RPC_STATUS_SCHEMAS = { fenceRecord, fencingStatus, fenceRace, clusterStatus } as const;

@@ -1,6 +1,7 @@
 /** What agents find in their environment (C1.3). */
 import { existsSync } from 'node:fs';
 import type { Operation } from '@holdfast/executor';
+import { resourceLogDirectory } from './state-folder.ts';
 import type { AgentRunnerEnvironment, AgentRunnerTools } from './work.ts';
 
 /** What the environment says of this node. */
@@ -48,6 +49,7 @@ export function agentRunnerEnvironment(tools: Host): AgentRunnerEnvironment {
     PATH: [...new Set(paths.split(':'))].join(':'),
     HA_RSCTMP: stateFolder,
     HOLDFAST_ROOT: root,
+    HOLDFAST_RESOURCE_LOG_DIR: resourceLogDirectory(root),
   };
 }
 

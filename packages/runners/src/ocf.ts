@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, milliseconds, note } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
+import { cleanAgentWarnings, parseAgentWarnings } from './agent-warnings.ts';
 import {
   agentRunnerParameters,
   ocfOperationEnvironment,
@@ -34,11 +35,14 @@ export function runOcfScript(
   }
   const op = { ...asked, parameters };
   const onDone = (result: OperationResult): void => {
-    const { reason, output } = result;
+    const { reason, output, warnings: reported, ...rest } = result;
+    const mask = (text: string): string => hideSecrets(text, resolved);
+    const warnings = cleanAgentWarnings(reported, mask);
     onEnd({
-      ...result,
-      reason: hideSecrets(reason, resolved),
-      output: hideSecrets(output, resolved),
+      ...rest,
+      reason: mask(reason),
+      output: mask(output),
+      ...(warnings.length > 0 && { warnings }),
     });
   };
   const { provider, type } = op.agent;
@@ -70,7 +74,8 @@ function runExecutable(
       const text = `${op.task} of ${op.resource} printed too much output; the rest was discarded`;
       tools.log(note('warning', 'output-truncated', text));
     }
-    onEnd(agentRunResult(ended, ocfScriptExitCode, path));
+    const warnings = parseAgentWarnings(ended.stderr);
+    onEnd({ ...agentRunResult(ended, ocfScriptExitCode, path), warnings });
   });
 }
 
@@ -141,8 +146,8 @@ function runPlugin(
       const timed = { ...begun, execMs: milliseconds(Math.round(performance.now() - from)) };
       switch (end.kind) {
         case 'done': {
-          const { code, reason, output } = end.answer;
-          onEnd({ ...timed, rc: ocfScriptExitCode(code), reason, output });
+          const { code, reason, output, warnings = [] } = end.answer;
+          onEnd({ ...timed, rc: ocfScriptExitCode(code), reason, output, warnings });
           return;
         }
         case 'killed':

@@ -1,4 +1,5 @@
 /** What the daemon's thread and the plugins' thread say to each other. */
+import type { Warning } from '@holdfast/agent';
 import type { LogSeverity } from '@holdfast/base';
 import type { AgentModule, BrokenAgentModule } from './agent-modules.ts';
 
@@ -36,6 +37,7 @@ export type PluginAnswer = {
   readonly code: number;
   readonly reason: string;
   readonly output: string;
+  readonly warnings?: readonly Warning[];
 };
 
 export type LoadedPlugin = {

@@ -189,7 +189,8 @@ async function perform(ticket: number, job: PluginJob, mark: string): Promise<vo
 }
 
 function worldFor(job: PluginJob, mark: string, signal: AbortSignal): AgentContext {
-  return hostAgentContext(processHost, {
+  const logDirectory = env['HOLDFAST_RESOURCE_LOG_DIR'];
+  const context = hostAgentContext(processHost, {
     signal,
     env: { ...env, ...operationEnvironment(job), [AGENT_RUN_MARK]: mark },
     stateFolder,
@@ -197,6 +198,7 @@ function worldFor(job: PluginJob, mark: string, signal: AbortSignal): AgentConte
       say({ kind: 'log', severity, text });
     },
   });
+  return logDirectory === undefined ? context : { ...context, logDirectory };
 }
 
 /** What `crm_attribute` and its like want to know of the agent that calls them. */

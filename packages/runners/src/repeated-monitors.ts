@@ -66,6 +66,8 @@ export class RepeatedMonitors {
     if (intervalMs === 0 || agent.class !== 'ocf' || !this.#options.launcher.canRepeat)
       return false;
     if (result.status !== 'done' || !GOES_ON.has(result.rc)) return false;
+    // The launcher would not notice that a warning has cleared.
+    if (result.warnings !== undefined) return false;
     if (result.execMs >= longRunMsOf(op)) return false;
     const isPlugin = this.#options.tools.host.has(`ocf:${agent.provider}:${agent.type}`);
     return !isPlugin && !hasSecretsInFiles(parameters);

@@ -35,7 +35,11 @@ import {
 } from './results.ts';
 import { runSbdFenceAgent } from './sbd-fence.ts';
 import { runLsb, runService } from './services.ts';
-import { openAgentStateFolder, openRunnerCoresFolder } from './state-folder.ts';
+import {
+  createResourceLogDirectory,
+  openAgentStateFolder,
+  openRunnerCoresFolder,
+} from './state-folder.ts';
 import { runSystemd } from './systemd.ts';
 import {
   ENDED_AGENT_RUN,
@@ -96,6 +100,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const options = withWholePaths(given);
   const { root, log, onExit, onFenceExit } = options;
   const stateFolder = openAgentStateFolder(root);
+  createResourceLogDirectory(root);
   const hostEnvironment = readHostEnvironment();
   const env = agentRunnerEnvironment({ ...options, stateFolder, hostEnvironment });
   const find = (): FoundAgentModules => findAgentModules(root);

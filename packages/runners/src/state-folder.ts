@@ -18,6 +18,19 @@ const FORMER_FOLDER = 'run/holdfast/agents';
 /** A process that dumps its core leaves it here (C1.4.3). */
 const CORES_FOLDER = 'var/lib/holdfast/cores';
 
+/** A subdirectory, so that logrotate's pattern for the daemon's logs does not match the files in it. */
+export function resourceLogDirectory(root: string): string {
+  return join(root, 'var/log/holdfast/resources');
+}
+
+export function createResourceLogDirectory(root: string): void {
+  try {
+    mkdirSync(resourceLogDirectory(root), { recursive: true, mode: 0o755 });
+  } catch {
+    // Resources must run even if their output cannot be logged.
+  }
+}
+
 export function openAgentStateFolder(root: string): string {
   const folder = join(root, STATE_FOLDER);
   // As the agents' own package makes it.

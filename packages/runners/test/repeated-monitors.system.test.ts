@@ -272,3 +272,13 @@ void t.test('a launcher of an older release repeats nothing', { skip }, async (t
   t.equal((await launched(launcher, 'echo on')).output, 'on\n', 'it goes on with the rest');
   launcher.close();
 });
+
+void t.test('a warning ends the repetition although the exit code stays', { skip }, async (t) => {
+  const { h, monitor, say } = await monitored();
+  const { end } = h.repeat(monitor);
+  say('echo "holdfast-warning:lag:12 s behind: slot 1" >&2; exit 0\n');
+  const result = await end;
+  t.same(result.warnings, [{ code: 'lag', message: '12 s behind: slot 1' }]);
+  t.equal(result.isRepeatable, undefined, 'the daemon must see the warning clear');
+  await h.close();
+});

@@ -7,7 +7,8 @@ import {
   verifyCibBootUnits,
 } from '@holdfast/cib';
 import { readFencingConfig } from '@holdfast/fencing';
-import type { FencePath, FencingStatus } from '@holdfast/ipc';
+import type { ClusterStatus, FencePath, FencingStatus } from '@holdfast/ipc';
+import { resourceWarningText } from '../levels/resource-warnings.ts';
 import type { NodeHealthFacts } from './health-facts.ts';
 
 export type HealthFinding = {
@@ -25,6 +26,7 @@ export type ClusterHealthInput = {
   readonly clockOffsetsMs: Readonly<Record<string, number>>;
   readonly fencing: FencingStatus | undefined;
   readonly configuration: Configuration | undefined;
+  readonly status?: ClusterStatus | undefined;
   readonly nowMs: number;
 };
 
@@ -42,6 +44,7 @@ export function findHealthProblems(input: ClusterHealthInput): readonly HealthFi
     ...differences(nodes),
     ...clocks(input),
     ...nodes.flatMap(daemonProblems),
+    ...resourceProblems(input),
     ...nodes.flatMap(diskProblems),
     ...nodes.flatMap((facts) => bootProblems(facts, configuration)),
     ...(fencing === undefined ? [] : fencingProblems(fencing, configuration, input.nowMs)),
@@ -96,6 +99,13 @@ function daemonProblems({ node, daemon }: NodeHealthFacts): readonly HealthFindi
     ),
     ...daemon.warnings.map((text) => warning(text, node)),
   ];
+}
+
+/** Every member has the warnings of all members, so they are reported even if ssh fails. */
+function resourceProblems({ status, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
+  return (status?.resourceWarnings ?? []).map((each) =>
+    warning(resourceWarningText(each, nowMs), each.node),
+  );
 }
 
 function diskProblems({ node, disks }: NodeHealthFacts): readonly HealthFinding[] {

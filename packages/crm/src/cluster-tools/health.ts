@@ -39,6 +39,7 @@ export async function checkClusterHealth(
   const nodes = [own, ...asked.map(({ facts }) => facts)];
   const fencing = await callDaemonFromShell(shell, 'fence.status', {});
   const cib = await fetchCib(shell);
+  const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const findings: readonly HealthFinding[] = [
     ...(hosts.ok ? [] : [{ severity: 'error', text: hosts.fault } as const]),
     ...answers.flatMap(({ host, answer }): readonly HealthFinding[] =>
@@ -53,6 +54,7 @@ export async function checkClusterHealth(
       ),
       fencing: fencing.ok ? fencing.value : undefined,
       configuration: cib.ok ? readConfiguration(cib.value.cib).configuration : undefined,
+      status: status.ok ? status.value : undefined,
       nowMs: shell.io.now(),
     }),
   ];

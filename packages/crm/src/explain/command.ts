@@ -2,8 +2,10 @@
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '../language/cursor.ts';
 import { requireResource } from '../levels/resource-edits.ts';
+import { resourceWarningsOf, resourceWarningText } from '../levels/resource-warnings.ts';
 import { runSimulateCommand } from '../levels/simulate.ts';
 import { readCrmStatus } from '../levels/status.ts';
+import type { CrmStatus } from '../levels/status-text.ts';
 import { hasStatusTrouble } from '../levels/status-trouble.ts';
 import { cibNodeNames, fetchCib, findCibNodeName } from '../shell/change.ts';
 import {
@@ -75,32 +77,47 @@ async function explainNow(
   subject: string,
   { all, json }: ExplainInput,
 ): Promise<ShellExitCode> {
-  const obstacle = await readLiveObstacle(shell, subject);
+  const status = await readLiveStatus(shell);
+  const obstacle = status && (await readLiveObstacle(shell, status, subject));
+  const warnings = status === undefined ? [] : resourceWarningsOf(status, subject);
+  const warningLines = warnings.map((each) => `${resourceWarningText(each, shell.io.now())}\n`);
   const lines = obstacle && answerLines(obstacle);
   if (lines !== undefined && !json) {
     shell.io.out(`${lines.join('\n')}\n`);
-    if (!all) return SHELL_EXIT_OK;
+    if (!all) {
+      shell.io.out(warningLines.join(''));
+      return SHELL_EXIT_OK;
+    }
     shell.io.out('What the scheduler makes of it:\n');
   }
-  const words = [
-    all ? '--explain-all' : '--explain',
-    subject,
-    ...(json ? ['--format', 'json'] : []),
-  ];
-  const code = await runSimulateCommand(shell, words, obstacle && { answer: lines, obstacle });
-  return code !== SHELL_EXIT_OK || json || !all ? code : showRecord(shell, subject);
+  const liveFields = { warnings, ...(obstacle && { answer: lines, obstacle }) };
+  const code = await runSimulateCommand(shell, simulateArguments(subject, all, json), liveFields);
+  if (code !== SHELL_EXIT_OK || json) return code;
+  shell.io.out(warningLines.join(''));
+  return all ? showRecord(shell, subject) : code;
+}
+
+function simulateArguments(subject: string, all: boolean, json: boolean): readonly string[] {
+  return [all ? '--explain-all' : '--explain', subject, ...(json ? ['--format', 'json'] : [])];
 }
 
 /** None for a copy of the configuration, and for whoever may read the CIB alone. */
-async function readLiveObstacle(shell: CrmShell, subject: string): Promise<Answer | undefined> {
+async function readLiveStatus(shell: CrmShell): Promise<CrmStatus | undefined> {
   const status = shell.cibFile === undefined ? await readCrmStatus(shell) : undefined;
-  if (status?.ok !== true) return undefined;
-  const { found, fences } = status.value;
+  return status?.ok === true ? status.value : undefined;
+}
+
+async function readLiveObstacle(
+  shell: CrmShell,
+  status: CrmStatus,
+  subject: string,
+): Promise<Answer | undefined> {
+  const { found, fences } = status;
   const isBusy =
     found.nodes.some(({ isLeaving }) => isLeaving) ||
     fences.some(({ state }) => state === 'pending');
-  if (!isBusy && !hasStatusTrouble(status.value)) return undefined;
-  const obstacle = findLiveObstacle(await readClusterFacts(shell, status.value), subject);
+  if (!isBusy && !hasStatusTrouble(status)) return undefined;
+  const obstacle = findLiveObstacle(await readClusterFacts(shell, status), subject);
   if (obstacle === undefined) return undefined;
   const { state, reason, notes, ways, sinceMs } = obstacle;
   return { state, reason, notes, ways, sinceMs };

@@ -9,6 +9,7 @@ import { downLinks, explainDownLink } from '../explain/links.ts';
 import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
 import { failureText, findFailedStops } from '../explain/stop.ts';
 import type { CrmShell } from '../shell/shell.ts';
+import { resourceWarningText } from './resource-warnings.ts';
 import type { CrmStatus } from './status-text.ts';
 import { isStatusNodeWrong, missingStatusResources, type StatusProblem } from './status-trouble.ts';
 
@@ -37,6 +38,11 @@ export async function findStatusProblems(
     ),
     ...stops.map(problemOf),
     ...joinFailures(missing, failureProblems(failures)),
+    ...(cluster.resourceWarnings ?? []).map((warning) => ({
+      text: resourceWarningText(warning, facts.now.getTime()),
+      sinceMs: warning.sinceMs,
+      remedy: null,
+    })),
   ];
 }
 

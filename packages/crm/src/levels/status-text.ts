@@ -37,7 +37,13 @@ export type CrmStatus = {
 /** The whole answer, in the format that was asked for. */
 export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
   const { cluster, found, fences, now } = status;
-  if (view.isSimple) return simpleStatusLine(found, cluster.dc !== null, cluster.quorum.quorate);
+  if (view.isSimple)
+    return simpleStatusLine(
+      found,
+      cluster.dc !== null,
+      cluster.quorum.quorate,
+      simpleWarnings(cluster),
+    );
   const { dc, version } = cluster;
   const facts = liveCrmMonFacts(found, now, { dc, version, fences });
   if (view.format === 'json') return jsonText(status);
@@ -189,8 +195,19 @@ function plural(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
+function simpleWarnings({ resourceWarnings = [] }: ClusterStatus): readonly string[] {
+  return resourceWarnings.map(
+    ({ resource, node, code }) => `resource warning: ${resource} on ${node} (${code})`,
+  );
+}
+
 /** One line for monitoring: what is wrong first, else numbers. */
-function simpleStatusLine(found: Cluster, hasDc: boolean, isQuorate: boolean): string {
+function simpleStatusLine(
+  found: Cluster,
+  hasDc: boolean,
+  isQuorate: boolean,
+  warnings: readonly string[] = [],
+): string {
   const { nodes } = found;
   const offline = nodes.filter(({ isOnline }) => !isOnline);
   const standby = nodes.filter(({ isOnline, isStandby }) => isOnline && isStandby);
@@ -205,6 +222,7 @@ function simpleStatusLine(found: Cluster, hasDc: boolean, isQuorate: boolean): s
     ...offline.map(({ name }) => `offline node: ${name}`),
     ...standby.map(({ name }) => `standby node: ${name}`),
     ...failed,
+    ...warnings,
   ];
   if (wrong.length > 0) return `CLUSTER WARN: ${wrong.join(', ')}\n`;
   const { all } = countInstances(found);

@@ -51,6 +51,7 @@ export function hasStatusTrouble({
     !cluster.quorum.quorate ||
     found.nodes.some(isStatusNodeWrong) ||
     (cluster.disks ?? []).length > 0 ||
+    (cluster.resourceWarnings ?? []).length > 0 ||
     cluster.ring.links.some(({ state }) => state !== 'up') ||
     found.failures.length > 0 ||
     fencing.targets.some(({ attempts }) => attempts !== null) ||

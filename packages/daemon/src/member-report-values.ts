@@ -1,0 +1,12 @@
+/** Reads the fields of a member report. */
+
+/** Its fields are unchecked: any version of the daemon may have written them. */
+export type MemberReport = Readonly<Record<string, unknown>>;
+
+export function reportText(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}
+
+export function reportTime(value: unknown): number | null {
+  return typeof value === 'number' && value >= 0 ? value : null;
+}

@@ -1,0 +1,39 @@
+/** The warnings in an agent's result: parsed from an executable's stderr, masked, and bounded. */
+import type { OperationWarning } from '@holdfast/executor';
+import { printableLine } from './printable-text.ts';
+
+/** The launcher (`libexec/agent-launcher.py`) looks for the same prefix. */
+export const WARNING_PREFIX = 'holdfast-warning:';
+
+const WARNINGS_MAX = 8;
+const CODE_MAX = 64;
+const MESSAGE_MAX = 500;
+
+/** Parses the lines `holdfast-warning:CODE:MESSAGE`. A line without a message is its own code. */
+export function parseAgentWarnings(stderr: string): readonly OperationWarning[] {
+  if (!stderr.includes(WARNING_PREFIX)) return [];
+  return stderr
+    .split('\n')
+    .filter((line) => line.startsWith(WARNING_PREFIX))
+    .map((line) => {
+      const [code = '', ...rest] = line.slice(WARNING_PREFIX.length).split(':');
+      return { code, message: rest.join(':') };
+    });
+}
+
+/** `warnings` is unchecked, because a plugin may be plain JavaScript. */
+export function cleanAgentWarnings(
+  warnings: unknown,
+  mask: (text: string) => string,
+): readonly OperationWarning[] {
+  if (!Array.isArray(warnings)) return [];
+  const clean = (value: unknown, limit: number): string =>
+    typeof value === 'string' ? printableLine(mask(value), limit) : '';
+  const byCode = new Map<string, OperationWarning>();
+  for (const warning of warnings as readonly (Partial<Record<string, unknown>> | null)[]) {
+    const code = clean(warning?.['code'], CODE_MAX) || 'warning';
+    if (byCode.size === WARNINGS_MAX && !byCode.has(code)) break;
+    byCode.set(code, { code, message: clean(warning?.['message'], MESSAGE_MAX) || code });
+  }
+  return [...byCode.values()];
+}

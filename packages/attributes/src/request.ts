@@ -17,7 +17,11 @@ import {
 export type AttributeRequest =
   | {
       readonly kind: 'set';
-      readonly name: { readonly exact: string } | { readonly pattern: string };
+      readonly name:
+        | { readonly exact: string }
+        | { readonly pattern: string }
+        /** The names that a pattern has matched, if the caller has evaluated it. */
+        | { readonly matched: readonly string[] };
       /** Absent: every node. */
       readonly node?: NodeName | undefined;
       /** As in the change. */
@@ -65,6 +69,7 @@ function namesFor(
   table: AttributeTable,
   { name, value }: AttributeRequest & { kind: 'set' },
 ): Result<readonly string[], string> {
+  if ('matched' in name) return ok(name.matched);
   const known = attributeNames(table);
   if ('pattern' in name) {
     const regex = compilePosixRegex(name.pattern);

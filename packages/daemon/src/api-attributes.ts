@@ -6,22 +6,26 @@ import { attributesHere } from '@holdfast/controller';
 import type { AttributeRecord, RpcAttributeUpdate, RpcFault } from '@holdfast/ipc';
 import type { NodeMachine } from '@holdfast/node';
 import type { ApiAccess } from './api-access.ts';
-import { attributeUpdateRefusal, visibleAttributes } from './attribute-access.ts';
 import type { DaemonCibReading } from './cib-document.ts';
 import { isMemberReportAttribute } from './member-reports.ts';
+import type { RequestChecker } from './request-checks.ts';
 
-type Viewer = { readonly access: ApiAccess; readonly reading: DaemonCibReading };
+type Viewer = {
+  readonly access: ApiAccess;
+  readonly reading: DaemonCibReading;
+  readonly checkInThread: RequestChecker;
+};
 
 /** Refused where it makes no sense, and where the caller may not do it. */
-export function attributeRequestOf(
+export async function attributeRequestOf(
   machine: NodeMachine,
   update: RpcAttributeUpdate,
-  { access, reading }: Viewer,
-): Result<AttributeRequest, RpcFault> {
+  { access, reading: { cib, root }, checkInThread }: Viewer,
+): Promise<Result<AttributeRequest, RpcFault>> {
   const { name, pattern, node, value, delayMs, delaysNewOnly = false } = update;
   const message = faultOf(update);
   if (message !== undefined) return fail({ code: 'invalid', message });
-  const request: AttributeRequest = {
+  let request: AttributeRequest = {
     kind: 'set',
     name: name === undefined ? { pattern: pattern ?? '' } : { exact: name },
     node: node === undefined ? undefined : nodeName(node),
@@ -30,8 +34,19 @@ export function attributeRequestOf(
     isPrivate: update.isPrivate,
     isUtilization: update.isUtilization,
   };
+  if (pattern !== undefined) {
+    const change = await checkInThread(
+      'attributeChangeFor',
+      attributesHere(machine.controller),
+      request,
+    );
+    if (!change.ok) return fail({ code: 'invalid', message: change.fault });
+    if (change.value.kind === 'set')
+      request = { ...request, name: { matched: change.value.names } };
+  }
+  if (access.kind !== 'rules') return ok(request);
   const about = { table: attributesHere(machine.controller), request };
-  const refusal = attributeUpdateRefusal(access, reading, about);
+  const refusal = await checkInThread('attributeUpdateRefusal', access, { cib, root }, about);
   return refusal === undefined ? ok(request) : fail(refusal);
 }
 
@@ -47,18 +62,18 @@ function faultOf({ name, pattern, value, delayMs }: RpcAttributeUpdate): string 
 }
 
 /** As this caller may see them. */
-export function apiAttributes(
+export async function apiAttributes(
   node: NodeMachine,
   name: string | undefined,
-  { access, reading }: Viewer,
-): readonly AttributeRecord[] {
+  { access, reading: { cib, root }, checkInThread }: Viewer,
+): Promise<readonly AttributeRecord[]> {
   const wanted = attributeRecords(attributesHere(node.controller)).filter((each) =>
     name === undefined ? !isMemberReportAttribute(each.name) : each.name === name,
   );
   if (access.kind === 'full') return wanted;
   const shown = wanted.filter(({ isPrivate }) => !isPrivate);
   return access.kind === 'rules'
-    ? visibleAttributes(reading, access.permissions, shown)
+    ? checkInThread('visibleAttributes', { cib, root }, access.permissions, shown)
     : shown.map(maskSecretAttribute);
 }
 

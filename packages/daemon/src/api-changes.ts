@@ -5,7 +5,6 @@ import {
   type CibChange,
   cibChangeBetween,
   cibConfigurationElement,
-  type CibDocument,
   type CibFault,
   describeCibChangeConflict,
   describeCibFault,
@@ -14,32 +13,29 @@ import {
   formatCibVersion,
   parseXml,
   readCibVersion,
-  readConfiguration,
   type XmlElement,
 } from '@holdfast/cib';
+import type { CorosyncConf } from '@holdfast/corosync-conf';
 import { isMissingFenceMeans, newCibFaults } from '@holdfast/fencing';
 import type { Methods, RpcFault } from '@holdfast/ipc';
 import { type ApiAccess, applyCallerReplacement, visibleApiCib } from './api-access.ts';
 import { nodePowerChangeRefusal } from './attribute-access.ts';
-import { daemonTimeConflicts } from './time-conflicts.ts';
 import { daemonCibFaults } from './cib-faults.ts';
-import type { NodeDriver } from './node-driver.ts';
 
-type ChangeParts = {
-  readonly world: NodeDriver;
+/** Plain data, which can be sent to a worker thread. */
+export type ChangeParts = {
   readonly access: ApiAccess;
-  readonly reading: Pick<CibDocument, 'root'>;
+  readonly root: XmlElement;
+  readonly conf: Pick<CorosyncConf, 'quorum'>;
 };
 
 /** The whole document after a client has sent another configuration. */
 export function readApiReplacement(
-  { world, access, reading: { root } }: ChangeParts,
-  { base, xml }: Pick<Methods['cib.replace']['params'], 'base' | 'xml'>,
+  parts: ChangeParts,
+  replacement: { readonly base: string; readonly sent: XmlElement },
 ): Result<XmlElement, RpcFault> {
-  const sent = parseConfiguration(xml);
-  if (!sent.ok) return sent;
-  const replaced = replacedByCaller(access, root, { base, sent: sent.value });
-  return replaced.ok ? verified(world, root, replaced.value) : replaced;
+  const replaced = replacedByCaller(parts.access, parts.root, replacement);
+  return replaced.ok ? verified(parts, replaced.value) : replaced;
 }
 
 /** A configuration before and after somebody has worked on it, perhaps without what is the same in both. */
@@ -58,16 +54,17 @@ export function parseApiChange({
   return to.ok ? ok({ before: from.value, after: to.value }) : to;
 }
 
-/** What a client wants to be changed, as it can be made on what is in force. */
+/** Returns the change that a client requests, and the whole document that results from it. */
 export function readApiChange(
   parts: ChangeParts,
   edited: EditedConfiguration,
-): Result<CibChange, RpcFault> {
-  const { root } = parts.reading;
+): Result<{ readonly change: CibChange; readonly root: XmlElement }, RpcFault> {
   const changed = changedByCaller(parts, edited);
-  const next = changed.ok ? verified(parts.world, root, changed.value) : changed;
+  const next = changed.ok ? verified(parts, changed.value) : changed;
   if (!next.ok) return next;
-  return ok(cibChangeBetween(cibConfigurationElement(root), cibConfigurationElement(next.value)));
+  const before = cibConfigurationElement(parts.root);
+  const change = cibChangeBetween(before, cibConfigurationElement(next.value));
+  return ok({ change, root: next.value });
 }
 
 /** What would be wrong after such a change, and is not already. */
@@ -77,15 +74,11 @@ export function verifyApiChange(
 ): Result<readonly CibFault[], RpcFault> {
   const changed = changedByCaller(parts, edited);
   if (!changed.ok) return changed;
-  return ok(
-    newCibFaults(parts.reading.root, changed.value, (cib) =>
-      daemonCibFaults(cib, parts.world.parts.confFile.running),
-    ),
-  );
+  return ok(newCibFaults(parts.root, changed.value, (cib) => daemonCibFaults(cib, parts.conf)));
 }
 
 function changedByCaller(
-  { access, reading: { root } }: ChangeParts,
+  { access, root }: ChangeParts,
   { before, after }: EditedConfiguration,
 ): Result<XmlElement, RpcFault> {
   const seen = cibConfigurationElement(visibleApiCib(access, root));
@@ -110,7 +103,7 @@ function replacedByCaller(
   return refusal === undefined ? replaced : fail(refusal);
 }
 
-function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {
+export function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {
   const parsed = parseXml(xml);
   if (!parsed.ok)
     return fail({
@@ -126,32 +119,14 @@ function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {
 
 /** What was wrong before does not stop a change that is not about it. */
 function verified(
-  world: NodeDriver,
-  current: XmlElement,
+  { root: current, conf }: ChangeParts,
   root: XmlElement,
 ): Result<XmlElement, RpcFault> {
   const errorsIn = (cib: XmlElement): readonly CibFault[] =>
-    daemonCibFaults(cib, world.parts.confFile.running).filter(
+    daemonCibFaults(cib, conf).filter(
       (fault) => fault.severity === 'error' && !isMissingFenceMeans(fault),
     );
   const details = newCibFaults(current, root, errorsIn).map(describeCibFault);
   const [message] = details;
-  return message === undefined
-    ? withoutClash(world, current, root)
-    : fail({ code: 'invalid', message, details });
-}
-
-/** Times that do not go with the watchdogs are refused; old ones may stay until they are mended. */
-function withoutClash(
-  world: NodeDriver,
-  current: XmlElement,
-  root: XmlElement,
-): Result<XmlElement, RpcFault> {
-  const { guard, node, confFile } = world.parts;
-  if (guard === undefined && node.controller.replica.watchdogs.size === 0) return ok(root);
-  const clashesOf = (cib: XmlElement): readonly string[] =>
-    daemonTimeConflicts(world.parts, readConfiguration(cib).configuration, confFile.running);
-  const known = clashesOf(current);
-  const [message, ...details] = clashesOf(root).filter((each) => !known.includes(each));
   return message === undefined ? ok(root) : fail({ code: 'invalid', message, details });
 }

@@ -1,22 +1,17 @@
 /** Changes that clients ask for: checked, handed to the node, and recorded where they are refused. */
 import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
-import { cibNodeAttributeFault, formatCibVersion, parseXml } from '@holdfast/cib';
+import { cibNodeAttributeFault, formatCibVersion } from '@holdfast/cib';
 import { attributesHere, type OperatorRequest } from '@holdfast/controller';
 import type { Methods, Receipt, RpcFault } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
-import type { ApiAccess } from './api-access.ts';
-import { type EditedConfiguration, readApiChange, readApiReplacement } from './api-changes.ts';
+import { type EditedConfiguration, parseConfiguration } from './api-changes.ts';
 import { apiChangeNote } from './api-versions.ts';
-import { nodeAttributeRefusal } from './attribute-access.ts';
+import { checkChange, type CheckParts, checkReplacement } from './check-changes.ts';
+import type { DaemonCibReading } from './cib-document.ts';
 import { toApiFault } from './faults.ts';
-import type { NodeDriver } from './node-driver.ts';
 import { recordRefusedRequest } from './refused-changes.ts';
 
-type CommitParts = {
-  readonly world: NodeDriver;
-  readonly access: ApiAccess;
-  readonly reading: ReturnType<typeof readNodeMachine>;
-};
+type CommitParts = CheckParts & { readonly reading: DaemonCibReading };
 
 type CommitResult = Result<Receipt, RpcFault>;
 
@@ -24,12 +19,14 @@ export async function replaceApiConfiguration(
   parts: CommitParts,
   { base, xml, user, ...note }: Methods['cib.replace']['params'],
 ): Promise<CommitResult> {
-  const read = readApiReplacement(parts, { base, xml });
+  const configuration = parseConfiguration(xml);
+  const read = configuration.ok
+    ? await checkReplacement(parts, { base, sent: configuration.value })
+    : configuration;
   const about = { kind: 'replace-configuration', base, user, note: apiChangeNote(note) } as const;
   const result = read.ok ? await requestApiChange(parts, { ...about, root: read.value }) : read;
   if (result.ok || result.fault.code === 'stale') return result;
-  const parsed = parseXml(xml);
-  const sent = parsed.ok ? parsed.value : undefined;
+  const sent = configuration.ok ? configuration.value : undefined;
   recordRefusedRequest(parts.world, { user, words: note.words, sent }, result.fault);
   return result;
 }
@@ -39,7 +36,7 @@ export async function changeApiConfiguration(
   edited: EditedConfiguration,
   { user, ...note }: Omit<Methods['cib.change']['params'], 'before' | 'after'>,
 ): Promise<CommitResult> {
-  const read = readApiChange(parts, edited);
+  const read = await checkChange(parts, edited);
   const about = { kind: 'change-configuration', user, note: apiChangeNote(note) } as const;
   const result = read.ok ? await requestApiChange(parts, { ...about, change: read.value }) : read;
   if (!result.ok)
@@ -56,7 +53,7 @@ export async function setApiNodeAttribute(
   params: Methods['node.attribute']['params'],
 ): Promise<CommitResult> {
   const { node, lifetime, user } = params;
-  const refusal = nodeAttributeFault(parts, params);
+  const refusal = await nodeAttributeFault(parts, params);
   const result =
     refusal === undefined
       ? await requestApiChange(parts, { kind: 'set-attribute', ...params, node: nodeName(node) })
@@ -73,13 +70,16 @@ function attributeCommand({ node, name, value }: Methods['node.attribute']['para
   return `node attribute ${node} set ${name} ${JSON.stringify(maskSecretValue(name, value)).replace(/^"([\w*]+)"$/, '$1')}`;
 }
 
-function nodeAttributeFault(
-  { world, access, reading }: CommitParts,
+async function nodeAttributeFault(
+  { world, access, reading: { cib, root }, checkInThread }: CommitParts,
   params: Methods['node.attribute']['params'],
-): RpcFault | undefined {
+): Promise<RpcFault | undefined> {
   const { node, name, value } = params;
   const table = attributesHere(world.parts.node.controller);
-  const refusal = nodeAttributeRefusal(access, reading, table, params);
+  const refusal =
+    access.kind === 'rules'
+      ? await checkInThread('nodeAttributeRefusal', access, { cib, root }, table, params)
+      : undefined;
   if (refusal !== undefined || value === null) return refusal;
   const fault = cibNodeAttributeFault(name, value);
   return fault && { code: 'invalid', message: `${node}: ${name}="${value}": ${fault.what}` };

@@ -2,16 +2,22 @@
 import { fail, ok, type Result } from '@holdfast/base';
 import { formatXml, newXmlElement, parseXml } from '@holdfast/cib';
 import type { Methods, RpcFault } from '@holdfast/ipc';
-import { type ApiAccess, apiAccessForCib, visibleApiCib } from './api-access.ts';
+import { type ApiAccess, apiAccessForCib } from './api-access.ts';
 import type { DecisionFiles } from './decision-files.ts';
 import type { PrivateParameters } from './private-parameters.ts';
+import type { RequestChecker } from './request-checks.ts';
+
+export type Viewer = {
+  readonly access: ApiAccess;
+  readonly privateParameters: PrivateParameters;
+  readonly checkAccess: RequestChecker;
+};
 
 /** One decision, with what this caller may see of the CIB that it was made from. */
 export async function apiDecision(
   decisions: DecisionFiles,
-  access: ApiAccess,
   number: number,
-  privateParameters: PrivateParameters,
+  { access, privateParameters, checkAccess }: Viewer,
 ): Promise<Result<Methods['decision.query']['result'], RpcFault>> {
   const found = await decisions.find(number);
   if (found === undefined) {
@@ -21,7 +27,11 @@ export async function apiDecision(
   if (access.kind === 'full') return ok(found);
   const parsed = parseXml(found.xml);
   const seen = parsed.ok
-    ? visibleApiCib(await apiAccessForCib(access, parsed.value, privateParameters), parsed.value)
+    ? await checkAccess(
+        'visibleCib',
+        await apiAccessForCib(access, parsed.value, privateParameters),
+        parsed.value,
+      )
     : undefined;
   return ok({ ...found, xml: formatXml(seen ?? newXmlElement('cib')) });
 }

@@ -17,10 +17,10 @@ import {
 } from '@holdfast/controller';
 import type { CibVersionRecord, RpcChangeNote, RpcFault } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';
-import { type ApiAccess, apiAccessForCib, visibleApiCib } from './api-access.ts';
+import { type ApiAccess, apiAccessForCib } from './api-access.ts';
+import type { Viewer } from './api-decisions.ts';
 import type { CibVersions } from './cib-versions.ts';
 import type { NodeDriver } from './node-driver.ts';
-import type { PrivateParameters } from './private-parameters.ts';
 
 /** Names that are told where another one was asked for. */
 const NAMES_TOLD = 5;
@@ -77,9 +77,8 @@ export async function apiCibHistory(
 /** One version, with what this caller may see of it. */
 export async function apiCibVersion(
   versions: CibVersions,
-  access: ApiAccess,
   name: string,
-  privateParameters: PrivateParameters,
+  { access, privateParameters, checkAccess }: Viewer,
 ): Promise<Result<{ readonly name: string; readonly xml: string }, RpcFault>> {
   const found = await versions.find(name);
   const [version] = found;
@@ -97,7 +96,7 @@ export async function apiCibVersion(
     return refused(`version ${version.name} is damaged: ${describeCibFileFault(read.fault)}`);
   const cib = withoutMemberMarks(read.value.root);
   const root =
-    visibleApiCib(await apiAccessForCib(access, cib, privateParameters), cib) ??
+    (await checkAccess('visibleCib', await apiAccessForCib(access, cib, privateParameters), cib)) ??
     newXmlElement('cib');
   return ok({ name: version.name, xml: formatXml(root) });
 }

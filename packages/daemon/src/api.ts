@@ -26,15 +26,8 @@ import {
 } from '@holdfast/ipc';
 import { readNodeFenceRace, readNodeMachine, readNodeShutdown } from '@holdfast/node';
 import { type Runners, unitsAtBoot } from '@holdfast/runners';
-import {
-  type ApiAccess,
-  apiAccessOf,
-  apiAccessRefusal,
-  apiSizeRefusal,
-  isRestrictedCaller,
-  visibleApiCib,
-} from './api-access.ts';
-import { parseApiChange, verifyApiChange } from './api-changes.ts';
+import { type ApiAccess, apiAccessOf, apiSizeRefusal, isRestrictedCaller } from './api-access.ts';
+import { parseApiChange } from './api-changes.ts';
 import {
   changeApiConfiguration,
   replaceApiConfiguration,
@@ -44,7 +37,8 @@ import {
 import { apiAttributes, attributeRequestOf } from './api-attributes.ts';
 import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './api-versions.ts';
 import { apiDecision } from './api-decisions.ts';
-import { composeDaemonCib, toolCibFor } from './cib-document.ts';
+import { verifyChange } from './check-changes.ts';
+import { composeDaemonCib } from './cib-document.ts';
 import { directOperation } from './api-resource-run.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { toApiFault } from './faults.ts';
@@ -53,6 +47,7 @@ import { apiQuorumDevice, reloadCorosyncConf } from './quorum-answers.ts';
 import { apiFenceHistory, apiFencingStatus, serveFenceDrill } from './api-fencing.ts';
 import { maskMetadataSecrets, redactApiAnswer } from './secrets.ts';
 import { apiRefusals, recordRefusal } from './refused-changes.ts';
+import { checkInline, type RequestChecker } from './request-checks.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { NodeDriver } from './node-driver.ts';
 
@@ -60,12 +55,17 @@ type ApiParts = {
   readonly world: NodeDriver;
   readonly runners: Runners;
   readonly version: string;
+  /** Restricted users have their own thread, so that they cannot delay root or an agent. */
+  readonly checkers: Readonly<Record<'full' | 'restricted', RequestChecker>>;
 };
 
 /** The same for one request. */
 type CallParts = ApiParts & {
   readonly access: ApiAccess;
   readonly privateParameters: PrivateParameters;
+  readonly checkInThread: RequestChecker;
+  /** Runs in the thread if the caller has ACL rules, and inline otherwise. */
+  readonly checkAccess: RequestChecker;
   /** The node's state when the request came. */
   readonly reading: ReturnType<typeof readNodeMachine>;
 };
@@ -85,9 +85,9 @@ type Answers = {
 };
 
 const ANSWERS: Answers = {
-  'cib.query': ({ access, reading }, { section, withoutStatus = false }) => {
+  'cib.query': async ({ access, reading, checkAccess }, { section, withoutStatus = false }) => {
     const whole = composeDaemonCib(reading, !withoutStatus);
-    const root = visibleApiCib(access, whole) ?? newXmlElement('cib');
+    const root = (await checkAccess('visibleCib', access, whole)) ?? newXmlElement('cib');
     const shown = section === undefined ? root : (findSection(root, section) ?? root);
     return ok({
       xml: (shown === root ? formatCib : formatXml)(shown),
@@ -98,9 +98,9 @@ const ANSWERS: Answers = {
     if (isRead === true) seeLostConfigurations(world, access);
     return apiCibHistory(await world.parts.disk.currentVersions(), reading.root);
   },
-  'cib.version': async ({ world, access, privateParameters }, { name, isRead }) => {
-    if (isRead === true) seeLostConfigurations(world, access);
-    return apiCibVersion(await world.parts.disk.currentVersions(), access, name, privateParameters);
+  'cib.version': async (parts, { name, isRead }) => {
+    if (isRead === true) seeLostConfigurations(parts.world, parts.access);
+    return apiCibVersion(await parts.world.parts.disk.currentVersions(), name, parts);
   },
   'cib.confirm': (parts, { user }) => requestApiChange(parts, { kind: 'confirm-changes', user }),
   'cib.replace': replaceApiConfiguration,
@@ -109,9 +109,9 @@ const ANSWERS: Answers = {
     await recordRefusal(world, about, code, reasons);
     return ok({ outcome: 'recorded' });
   },
-  'cib.verify': (parts, texts) => {
+  'cib.verify': async (parts, texts) => {
     const edited = parseApiChange(texts);
-    const faults = edited.ok ? verifyApiChange(parts, edited.value) : edited;
+    const faults = edited.ok ? await verifyChange(parts, edited.value) : edited;
     return faults.ok ? ok({ faults: faults.value }) : faults;
   },
   'cib.change': (parts, { before, after, ...about }) => {
@@ -119,14 +119,14 @@ const ANSWERS: Answers = {
     return edited.ok ? changeApiConfiguration(parts, edited.value, about) : edited;
   },
   'node.attribute': setApiNodeAttribute,
-  'attribute.update': async ({ world, access, reading }, params) => {
-    const update = attributeRequestOf(world.parts.node, params, { access, reading });
+  'attribute.update': async ({ world, ...viewer }, params) => {
+    const update = await attributeRequestOf(world.parts.node, params, viewer);
     return update.ok
       ? outcome(await world.request({ kind: 'update-attributes', update: update.value }))
       : update;
   },
-  'attribute.query': ({ world, access, reading }, { name }) =>
-    ok({ attributes: apiAttributes(world.parts.node, name, { access, reading }) }),
+  'attribute.query': async ({ world, ...viewer }, { name }) =>
+    ok({ attributes: await apiAttributes(world.parts.node, name, viewer) }),
   'attribute.refresh': async ({ world }) =>
     outcome(await world.request({ kind: 'update-attributes', update: { kind: 'refresh' } })),
   'resource.cleanup': (parts, { resource, node, operation, intervalMs = 0, onlyFailed }) =>
@@ -189,9 +189,9 @@ const ANSWERS: Answers = {
     });
   },
   'decision.list': async ({ world }) => ok({ decisions: await world.parts.disk.decisions.list() }),
-  'decision.query': ({ world, access, privateParameters }, { number }) =>
-    apiDecision(world.parts.disk.decisions, access, number, privateParameters),
-  explain: (parts, { subject }) => ok({ lines: explain(parts, subject) }),
+  'decision.query': (parts, { number }) =>
+    apiDecision(parts.world.parts.disk.decisions, number, parts),
+  explain: async (parts, { subject }) => ok({ lines: await explain(parts, subject) }),
 };
 
 /** These mask what is secret in their XML. */
@@ -211,12 +211,17 @@ export function apiHandler(
       await privateParameters.load(readNodeMachine(parts.world.parts.node).root);
     const reading = readNodeMachine(parts.world.parts.node);
     const access = apiAccessOf(caller, reading, privateParameters);
+    const checkInThread = parts.checkers[access.kind === 'full' ? 'full' : 'restricted'];
+    const checkAccess = access.kind === 'rules' ? checkInThread : checkInline;
+    const { cib, root } = reading;
     const refusal =
-      apiAccessRefusal(access, method, () => composeDaemonCib(reading)) ??
+      (access.kind === 'full'
+        ? undefined
+        : await checkAccess('accessRefusal', access, method, { cib, root })) ??
       apiSizeRefusal(access, reading.root, params);
     if (refusal !== undefined) return fail(refusal);
     const answer = await ANSWERS[method](
-      { ...parts, access, reading, privateParameters },
+      { ...parts, access, reading, privateParameters, checkInThread, checkAccess },
       withCallerName(params, caller),
     );
     if (access.kind === 'full' || SECRETS_MASKED.has(method)) return answer;
@@ -247,9 +252,12 @@ function outcome(answer: OperatorAnswer): Result<{ readonly outcome: string }, R
   }
 }
 
-function explain({ access, reading }: CallParts, subject: string): readonly string[] {
+async function explain(
+  { access, reading, checkAccess }: CallParts,
+  subject: string,
+): Promise<readonly string[]> {
   const { fences, quorum, activity } = reading;
-  const { cib } = toolCibFor(access, reading);
+  const cib = await checkAccess('visibleModel', access, { cib: reading.cib, root: reading.root });
   const lines: string[] = [];
   if (!quorum.quorate)
     lines.push(

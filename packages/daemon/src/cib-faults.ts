@@ -9,7 +9,10 @@ type Verified = { readonly configuration: XmlElement; readonly faults: readonly 
 const LAST_MAX = 2;
 let last: readonly Verified[] = [];
 
-export function daemonCibFaults(root: XmlElement, { quorum }: CorosyncConf): readonly CibFault[] {
+export function daemonCibFaults(
+  root: XmlElement,
+  { quorum }: Pick<CorosyncConf, 'quorum'>,
+): readonly CibFault[] {
   const configuration = cibConfigurationElement(root);
   // Where it came into force it was made anew, of the same parts.
   const known = last.find((each) => sameXml(each.configuration, configuration));

@@ -22,10 +22,12 @@ import type {
 } from '@holdfast/ipc';
 import { readNodeMachine } from '@holdfast/node';
 import { isRestrictedCaller } from './api-access.ts';
-import { type EditedConfiguration, verifyApiChange } from './api-changes.ts';
+import type { EditedConfiguration } from './api-changes.ts';
 import { changeApiConfiguration } from './api-commits.ts';
+import { verifyChange } from './check-changes.ts';
 import { composeDaemonCib } from './cib-document.ts';
 import type { NodeDriver } from './node-driver.ts';
+import type { RequestChecker } from './request-checks.ts';
 
 /** What the launcher calls itself. */
 export const CRM_CONFIGURE_PROGRAM = 'crm-configure';
@@ -37,17 +39,21 @@ const ANSWER_MS_MAX = 30_000;
 /** So long at a time a large file may keep the daemon from its other work. */
 const TURN = milliseconds(5);
 
-type ConfigureParts = { readonly world: NodeDriver; readonly api: Handler };
+type ConfigureParts = {
+  readonly world: NodeDriver;
+  readonly api: Handler;
+  readonly checkers: { readonly full: RequestChecker };
+};
 
 export async function answerCrmConfigure(
-  { world, api }: ConfigureParts,
+  { world, api, checkers }: ConfigureParts,
   client: ToolSocketClient,
   caller: Caller,
 ): Promise<ToolSocketAnswer> {
   const { uid, words, environment } = client.call;
   const readNow = () => {
     const reading = readNodeMachine(world.parts.node);
-    return { world, reading, access: { kind: 'full' } as const };
+    return { world, reading, access: { kind: 'full' } as const, checkInThread: checkers.full };
   };
   // Others may see and change parts alone, which the socket's methods look after.
   if (uid !== 0 || isRestrictedCaller(caller)) return IN_SHELL;
@@ -62,7 +68,7 @@ export async function answerCrmConfigure(
         const cib = composeDaemonCib(reading, false);
         return { cib, version: formatCibVersion(reading.cib.version) };
       },
-      verify: (edited) => verifyApiChange(readNow(), configurationsOf(edited)),
+      verify: (edited) => verifyChange(readNow(), configurationsOf(edited)),
       change: (edited, about) =>
         inTime('cib.change', changeApiConfiguration(readNow(), configurationsOf(edited), about)),
     },

@@ -12,13 +12,19 @@ import { UserSockets } from './user-sockets.ts';
 /** All of them, or none. */
 export async function openDaemonSockets(
   paths: DaemonPaths,
-  parts: Parameters<typeof apiHandler>[0],
+  given: Omit<Parameters<typeof apiHandler>[0], 'checkers'>,
 ): Promise<Result<Server, StartFault>> {
   const servers: Server[] = [];
   const workers = { full: new DaemonToolWorker(), restricted: new DaemonToolWorker() };
+  // A commit must not wait behind a long command such as crm_simulate.
+  const checkWorker = new DaemonToolWorker();
+  const checkers = { full: checkWorker.check, restricted: workers.restricted.check };
+  const parts = { ...given, checkers };
   const privateParameters = new PrivateParameters(parts.runners);
   const close = async (): Promise<void> => {
-    await Promise.all([...servers, ...Object.values(workers)].map((each) => each.close()));
+    await Promise.all(
+      [...servers, checkWorker, ...Object.values(workers)].map((each) => each.close()),
+    );
   };
   try {
     const api = apiHandler(parts, privateParameters);

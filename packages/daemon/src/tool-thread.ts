@@ -3,6 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { assert, errorStack, ok } from '@holdfast/base';
 import { CRM_EXIT, runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
 import { type DaemonCibReading, toolCibFor } from './cib-document.ts';
+import { runRequestCheck } from './request-checks.ts';
 import type { DaemonToolThreadInput, DaemonToolThreadOutput } from './tool-worker.ts';
 
 const port = parentPort;
@@ -47,6 +48,15 @@ function readingOf({
 }
 
 port.on('message', (input: DaemonToolThreadInput) => {
+  if (input.kind === 'check') {
+    const { id, name, args } = input;
+    try {
+      say({ kind: 'checked', id, value: runRequestCheck(name, args) });
+    } catch (cause) {
+      say({ kind: 'broken', id, words: errorStack(cause) });
+    }
+    return;
+  }
   if (input.kind === 'call') {
     const steps = runTool(input.call);
     running.set(input.id, steps);

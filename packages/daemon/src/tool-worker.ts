@@ -3,6 +3,7 @@
  * look after. It is started when it is needed, and ends when it was idle for a while.
  */
 import { Worker } from 'node:worker_threads';
+import { assert } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
 import {
   CRM_EXIT,
@@ -12,10 +13,17 @@ import {
 } from '@holdfast/pacemaker-tools';
 import type { ApiAccess } from './api-access.ts';
 import type { DaemonCibReading } from './cib-document.ts';
+import { type CheckName, type RequestChecker, requestChecker } from './request-checks.ts';
 import { SCHEDULER_MEMORY } from './scheduler-worker.ts';
 
 export type DaemonToolThreadInput =
   | { readonly kind: 'call'; readonly id: number; readonly call: ToolCall }
+  | {
+      readonly kind: 'check';
+      readonly id: number;
+      readonly name: CheckName;
+      readonly args: readonly unknown[];
+    }
   | { readonly kind: 'answer'; readonly id: number; readonly answer: unknown }
   | {
       readonly kind: 'cib';
@@ -31,6 +39,7 @@ export type DaemonToolThreadInput =
 export type DaemonToolThreadOutput =
   | { readonly kind: 'asks'; readonly id: number; readonly request: ToolRequest }
   | { readonly kind: 'ended'; readonly id: number; readonly result: ToolResult }
+  | { readonly kind: 'checked'; readonly id: number; readonly value: unknown }
   | { readonly kind: 'broken'; readonly id: number; readonly words: string };
 
 /** What a call does next: it asks for something, or has ended. */
@@ -52,7 +61,7 @@ const IDLE_MS = 60_000;
 const BUSY_MS_MAX = 120_000;
 
 type Waiting = {
-  readonly resolve: (step: ToolStep) => void;
+  readonly resolve: (output: DaemonToolThreadOutput) => void;
   readonly reject: (cause: Error) => void;
 };
 
@@ -73,11 +82,19 @@ export class DaemonToolWorker {
     this.#idleMs = idleMs;
   }
 
+  readonly check: RequestChecker = requestChecker(async (name, args) => {
+    const id = this.#begin();
+    try {
+      const output = await this.#send({ kind: 'check', id, name, args });
+      if (output.kind === 'checked') return output.value;
+      throw new Error(output.kind === 'ended' ? output.result.stderr.trim() : `${name} failed`);
+    } finally {
+      this.#end(id);
+    }
+  });
+
   run(call: ToolCall): ToolRun {
-    this.#last += 1;
-    const id = this.#last;
-    this.#open.add(id);
-    clearTimeout(this.#timer);
+    const id = this.#begin();
     return {
       begin: () => this.#say({ kind: 'call', id, call }),
       answer: (answer) => this.#say({ kind: 'answer', id, answer }),
@@ -104,7 +121,21 @@ export class DaemonToolWorker {
     await worker?.terminate();
   }
 
-  #say(input: DaemonToolThreadInput): Promise<ToolStep> {
+  #begin(): number {
+    this.#last += 1;
+    this.#open.add(this.#last);
+    clearTimeout(this.#timer);
+    return this.#last;
+  }
+
+  async #say(input: DaemonToolThreadInput): Promise<ToolStep> {
+    const output = await this.#send(input);
+    if (output.kind === 'asks') return { done: false, value: output.request };
+    assert(output.kind === 'ended', 'a tool either makes a request or ends');
+    return { done: true, value: output.result };
+  }
+
+  #send(input: DaemonToolThreadInput): Promise<DaemonToolThreadOutput> {
     return new Promise((resolve, reject) => {
       this.#waiting.set(input.id, { resolve, reject });
       this.#worker ??= this.#start();
@@ -124,8 +155,8 @@ export class DaemonToolWorker {
 
   #abortAll(): void {
     const stderr = `aborted: this command, or one queued before it, calculated for more than ${this.#busyMsMax / 1000} s\n`;
-    const value = { code: CRM_EXIT.timeout, stdout: '', stderr };
-    for (const { resolve } of this.#waiting.values()) resolve({ done: true, value });
+    const result = { code: CRM_EXIT.timeout, stdout: '', stderr };
+    for (const [id, { resolve }] of this.#waiting) resolve({ kind: 'ended', id, result });
     this.#waiting.clear();
     void this.close();
   }
@@ -167,16 +198,7 @@ export class DaemonToolWorker {
     const waiting = this.#waiting.get(output.id);
     this.#waiting.delete(output.id);
     this.#restartBusyTimer();
-    switch (output.kind) {
-      case 'asks':
-        waiting?.resolve({ done: false, value: output.request });
-        return;
-      case 'ended':
-        waiting?.resolve({ done: true, value: output.result });
-        return;
-      case 'broken':
-        waiting?.reject(new Error(output.words));
-        return;
-    }
+    if (output.kind === 'broken') waiting?.reject(new Error(output.words));
+    else waiting?.resolve(output);
   }
 }

@@ -28,6 +28,7 @@ import { answerCrmConfigure, CRM_CONFIGURE_PROGRAM } from './crm-configure.ts';
 import { answerCrmStatus, CRM_STATUS_IN_SHELL, CRM_STATUS_PROGRAM } from './crm-status.ts';
 import type { NodeDriver } from './node-driver.ts';
 import type { PrivateParameters } from './private-parameters.ts';
+import type { RequestChecker } from './request-checks.ts';
 import type { DaemonToolWorker } from './tool-worker.ts';
 
 type ToolParts = {
@@ -37,6 +38,7 @@ type ToolParts = {
   readonly api: Handler;
   /** Users with restricted access have their own thread, so that they cannot delay root or an agent. */
   readonly workers: Readonly<Record<'full' | 'restricted', DaemonToolWorker>>;
+  readonly checkers: { readonly full: RequestChecker };
   readonly privateParameters: PrivateParameters;
 };
 
@@ -71,7 +73,8 @@ async function runCall(
   if (call.program === CRM_CONFIGURE_PROGRAM) return answerCrmConfigure(parts, client, caller);
   if (call.program === CRM_STATUS_PROGRAM) {
     const cib = cibFor(parts, caller);
-    if (!cib.ok) return CRM_STATUS_IN_SHELL;
+    // The shell asks through the socket, which evaluates ACL rules in a thread.
+    if (!cib.ok || cib.value.access.kind === 'rules') return CRM_STATUS_IN_SHELL;
     const { cib: seen } = toolCibFor(cib.value.access, cib.value.reading);
     return answerCrmStatus(parts.api, caller, call.words, seen);
   }

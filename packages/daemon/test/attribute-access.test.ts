@@ -10,7 +10,12 @@ import {
 import type { MethodName, RpcFault } from '@holdfast/ipc';
 import t from 'tap';
 import { apiAccessRefusal } from '#src/api-access.js';
-import { parseApiChange, readApiChange, readApiReplacement } from '#src/api-changes.js';
+import {
+  parseApiChange,
+  parseConfiguration,
+  readApiChange,
+  readApiReplacement,
+} from '#src/api-changes.js';
 import {
   attributeUpdateRefusal,
   nodeAttributeRefusal,
@@ -18,7 +23,6 @@ import {
   visibleAttributes,
 } from '#src/attribute-access.js';
 import { composeDaemonCib, type DaemonCibReading } from '#src/cib-document.js';
-import { NodeDriver } from '#src/node-driver.js';
 
 const NODES = [1, 2].map((id) => `<node id="${id}" uname="ha${id}"/>`).join('');
 const STATES = [1, 2]
@@ -182,12 +186,9 @@ void t.test('a delay holds for all nodes, and takes the right to change it on ea
 
 void t.test('who may see nothing of the configuration changes nothing in it', (t) => {
   const reading = readingOf(rule('write', STATUS));
-  const value = {
-    confFile: { running: { quorum: {} } },
-    node: { controller: { replica: { watchdogs: new Map() } } },
-  };
-  const world = Object.create(NodeDriver.prototype, { parts: { value } }) as NodeDriver;
-  const parts = { world, access: accessOf(reading), reading };
+  const parts = { access: accessOf(reading), root: reading.root, conf: { quorum: {} } };
+  const replace = (xml: string) =>
+    readApiReplacement(parts, { base: '0.1.0', sent: parseConfiguration(xml).value });
   const empty = '<configuration/>';
   const web = '<primitive id="web" class="ocf" provider="holdfast" type="dummy"/>';
   const rows = [
@@ -208,11 +209,11 @@ void t.test('who may see nothing of the configuration changes nothing in it', (t
   for (const [after, message] of rows) {
     const refused = { ok: false, fault: { code: 'forbidden', message } };
     t.match(change({ before: empty, after }), refused);
-    t.match(readApiReplacement(parts, { base: '0.1.0', xml: after }), refused);
+    t.match(replace(after), refused);
   }
-  const nothing = { ok: true, value: {} };
+  const nothing = { ok: true, value: { change: {}, root } };
   t.strictSame(change({ before: empty, after: empty }), nothing);
-  const same = readApiReplacement(parts, { base: '0.1.0', xml: empty });
+  const same = replace(empty);
   t.same(same.ok && same.value, root, 'what he does not see stays');
   const guessed = { before: formatXml(root), after: empty };
   t.strictSame(change(guessed), nothing, 'what he has guessed does not go');

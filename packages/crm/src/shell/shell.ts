@@ -99,7 +99,7 @@ export type EditedCib = { readonly before: XmlElement; readonly after: XmlElemen
 export type ShellCibStore = {
   readonly read: () => { readonly cib: XmlElement; readonly version: string };
   /** What would be wrong with it, and is not already. */
-  readonly verify: (edited: EditedCib) => Result<readonly CibFault[], RpcFault>;
+  readonly verify: (edited: EditedCib) => Promise<Result<readonly CibFault[], RpcFault>>;
   readonly change: (
     edited: EditedCib,
     about: Omit<Methods['cib.change']['params'], 'before' | 'after'>,

@@ -10,6 +10,7 @@ import type { Test } from 'tap';
 import { apiHandler } from '#src/api.js';
 import { DaemonConfFile } from '#src/conf-file.js';
 import { NodeDriver } from '#src/node-driver.js';
+import { checkInline } from '#src/request-checks.js';
 
 type Parts = ConstructorParameters<typeof NodeDriver>[0];
 
@@ -51,6 +52,7 @@ export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
     world: new TestDriver(node),
     runners: runners as Runners,
     version: '0',
+    checkers: { full: checkInline, restricted: checkInline },
   });
   const server = await serve({ path, handler });
   t.teardown(async () => {

@@ -33,6 +33,7 @@ import {
   configuredNodeVotes,
   partitionRulesOf,
 } from './view/votes.ts';
+import { isLastRunningNode } from './view/started-alone.ts';
 import {
   forgetStoppedNode,
   stoppedNodesOf,
@@ -155,5 +156,8 @@ function leave(state: ControllerState, active: string): void {
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });
   forgetStoppedNode(state, localNodeName(state));
-  emitControllerEffect(state, { kind: 'leave', stopped: stoppedNodesOf(state) });
+  emitControllerEffect(state, {
+    kind: 'leave',
+    stopped: { ...stoppedNodesOf(state), wasLast: isLastRunningNode(state) },
+  });
 }

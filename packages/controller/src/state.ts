@@ -287,7 +287,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
       accepted: (disk.attributes?.accepted ?? []).map((change, index) => ({
         ...{ id: `${config.incarnation}-${index}`, change, answerAt: instant(0) },
       })),
-      start: 'waiting',
+      start: disk.stopped?.wasLast === true ? 'met-peer' : 'waiting',
       startSentIn: undefined,
       erased: [],
       restored: disk.attributes,

@@ -14,10 +14,12 @@ import {
   PAIR,
   powerOff,
   reconfigure,
+  restartDaemon,
   ring,
   type Scenario,
   scenario,
   type ScenarioOptions,
+  stopDaemon,
 } from './support/scenario.ts';
 
 const CHANGE = { 'cluster-delay': '77s' };
@@ -163,6 +165,41 @@ void t.test('an unblocked node is marked as possibly stale until it meets a peer
   t.same([startedAlone(s, 'a'), startedAlone(s, 'b')], [undefined, undefined]);
   ring(s, 'a');
   t.equal(startedAlone(s, 'a'), undefined, 'the survivor of a failure is not marked');
+  t.end();
+});
+
+function setFencing(s: Scenario, value: string): void {
+  reconfigure(s, 'a', {}, (xml) => xml.replace('enabled" value="true', `enabled" value="${value}`));
+}
+
+void t.test('a restart of the daemon marks a node unless it was the last one to run', (t) => {
+  for (const [why, fencing, isLast, mark] of [
+    ['the last node', 'true', true, undefined],
+    ['its peer kept running', 'true', false, 'true'],
+    ['without fencing', 'false', true, 'true'],
+  ] as const) {
+    const s = scenario('ab', WITHOUT_WAIT);
+    setFencing(s, fencing);
+    if (isLast) ring(s, 'a');
+    stopDaemon(s, 'a');
+    restartDaemon(s, 'a');
+    ring(s, 'a');
+    t.equal(startedAlone(s, 'a'), mark, why);
+  }
+  t.end();
+});
+
+void t.test('without fencing, a node that regains quorum alone is marked', (t) => {
+  for (const [enabled, mark] of [
+    ['true', undefined],
+    ['false', 'true'],
+  ] as const) {
+    const s = scenario('abc');
+    setFencing(s, enabled);
+    ring(s, 'a');
+    t.match(words(askQuorum(s, 'a', { kind: 'expect', votes: 1 })), /this partition has quorum/);
+    t.equal(startedAlone(s, 'a'), mark, `stonith-enabled=${enabled}`);
+  }
   t.end();
 });
 

@@ -3,7 +3,11 @@
  *
  * The other nodes may have continued without it, so its configuration and its resources' data may be stale. The
  * node publishes this as a transient attribute, which agents and rules can read, until it meets another node.
+ *
+ * With fencing, no other partition can run resources while this node is up. A node therefore stays current when it
+ * loses quorum, and when the daemon of the last running node is restarted. Without fencing, neither holds.
  */
+import { clusterOption } from '@holdfast/cib';
 import { mayChangeConfiguration } from '../configuration/change-requests.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import { type ControllerState, hasOtherMembers, localNodeName } from '../state.ts';
@@ -17,6 +21,8 @@ export function trackStartedAlone(state: ControllerState): void {
   if (hasOtherMembers(state)) local.start = 'met-peer';
   else if (local.start === 'waiting' && view.isCounted && mayChangeConfiguration(state))
     local.start = config.names.size > 1 ? 'alone' : 'met-peer';
+  else if (local.start === 'met-peer' && view.isCounted && mayBeOvertaken(state))
+    local.start = 'waiting';
   const value = local.start === 'alone' ? 'true' : null;
   if ((local.own.transientAttributes[ATTRIBUTE] ?? null) === value) local.startSentIn = undefined;
   else if (local.startSentIn !== view.id) {
@@ -24,6 +30,28 @@ export function trackStartedAlone(state: ControllerState): void {
     const node = localNodeName(state);
     multicastClusterCommand(state, { kind: 'attribute', node, name: ATTRIBUTE, value });
   }
+}
+
+function mayBeOvertaken(state: ControllerState): boolean {
+  return !mayChangeConfiguration(state) && !isFencingEnabled(state);
+}
+
+function isFencingEnabled({ store }: ControllerState): boolean {
+  return clusterOption(store.configuration, 'stonith-enabled');
+}
+
+/** Returns true if no other node can run resources without fencing this one, after its daemon has stopped. */
+export function isLastRunningNode(state: ControllerState): boolean {
+  const { local, witness, config, store } = state;
+  return (
+    local.start === 'met-peer' &&
+    !hasOtherMembers(state) &&
+    [...config.names.values()].every(
+      (name) => name === localNodeName(state) || witness.down.has(name),
+    ) &&
+    isFencingEnabled(state) &&
+    clusterOption(store.configuration, 'startup-fencing')
+  );
 }
 
 export function startedAloneWarnings(state: ControllerState): readonly string[] {

@@ -7,6 +7,8 @@ export type StoppedNodes = {
   readonly down: readonly NodeName[];
   /** Nodes that left with active resources, and the incarnation that left. */
   readonly left: Readonly<Record<string, string>>;
+  /** For the next daemon of this boot: this node was the last one to run, so its data is current. */
+  readonly wasLast?: boolean;
 };
 
 /** The part of an offer that concerns the nodes outside the ring. */

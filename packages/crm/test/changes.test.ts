@@ -189,6 +189,20 @@ void t.test('what can do harm is not done without a human or force', async (t) =
   forced.place.shell.client?.close();
 });
 
+void t.test('only fence confirm clears a node that left with active resources', async (t) => {
+  const daemon = await fakeDaemon(t);
+  await crm(daemon, ['configure'], FIRST);
+  const online = 'uname="hatwo" in_ccm="true" crmd="online" join="member" expected="member"';
+  const left = 'uname="hatwo" in_ccm="false" crmd="offline" join="down" expected="down"';
+  daemon.cib = withStatus(daemon.cib, RUNNING.replace(online, left));
+  const forced = await shellFor(daemon, true);
+  t.equal(await forced.run('node clearstate hatwo'), 107);
+  t.match(forced.said.err, /hatwo left the cluster with active resources.*crm fence confirm hatwo/);
+  t.notOk(daemon.asked.some(({ method }) => method === 'fence.confirm'));
+  t.equal(await forced.run('fence confirm hatwo'), 0);
+  forced.place.shell.client?.close();
+});
+
 void t.test('without a daemon the answer names the socket', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone'));
   const { code, err } = await crm({ ...daemon, path: `${daemon.path}.none` }, ['status']);

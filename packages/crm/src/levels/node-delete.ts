@@ -1,6 +1,6 @@
-/** `node delete`: a node that is gone is forgotten, once it is known that nothing runs there. */
+/** `node delete` and `node clearstate` discard the record of an absent node, once nothing can be running there. */
 import { fail, ok } from '@holdfast/base';
-import { isCibNodeDown, readCibStatus } from '@holdfast/cib';
+import { isCibNodeDaemonStopped, isCibNodeDown, readCibStatus } from '@holdfast/cib';
 import { findNodeElement, replaceXmlElement } from '../draft/cib-objects.ts';
 import { changeCib, fetchCib } from '../shell/change.ts';
 import {
@@ -41,11 +41,35 @@ export async function deleteNodeFromShell(shell: CrmShell, called: string): Prom
 async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
-  if (isCibNodeDown(readCibStatus(read.value.cib).nodes.find((each) => each.name === name)))
-    return SHELL_EXIT_OK;
+  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === name);
+  if (isCibNodeDown(state)) return SHELL_EXIT_OK;
+  if (isCibNodeDaemonStopped(state)) return refuseLeftActive(shell, name);
   printShellWarning(
     shell,
     `${name} has neither stopped its resources nor been fenced, and may still run its services; "crm node fence ${name}" makes sure that it does not`,
   );
   return confirmNodeOffFromShell(shell, name);
+}
+
+/** `node clearstate` confirms that a lost node is off. It refuses a node that is known to run resources. */
+export async function clearNodeStateFromShell(
+  shell: CrmShell,
+  called: string,
+): Promise<ShellExitCode> {
+  const known = await resolveNodeName(shell, called);
+  if (!known.ok) return reportShellDaemonFault(shell, known.fault);
+  const read = await fetchCib(shell);
+  if (!read.ok) return reportShellDaemonFault(shell, read.fault);
+  const state = readCibStatus(read.value.cib).nodes.find((each) => each.name === known.value);
+  return isCibNodeDaemonStopped(state) && !isCibNodeDown(state)
+    ? refuseLeftActive(shell, known.value)
+    : confirmNodeOffFromShell(shell, known.value);
+}
+
+function refuseLeftActive(shell: CrmShell, name: string): ShellExitCode {
+  return reportShellError(
+    shell,
+    `${name} left the cluster with active resources; fence it (crm node fence ${name}), or stop the resources there and run crm fence confirm ${name}`,
+    SHELL_EXIT_UNSAFE,
+  );
 }

@@ -34,8 +34,8 @@ import {
 } from '../shell/shell.ts';
 import { defineShellCommand, PAIR_ARGUMENTS, type ShellLevel } from './level.ts';
 import { newerAttributeValue } from './node-attributes.ts';
-import { deleteNodeFromShell } from './node-delete.ts';
-import { confirmNodeOffFromShell, fenceNodeFromShell, resolveNodeName } from './node-fence.ts';
+import { clearNodeStateFromShell, deleteNodeFromShell } from './node-delete.ts';
+import { fenceNodeFromShell, resolveNodeName } from './node-fence.ts';
 
 const NODE = { name: 'NODE', kind: 'node' } as const;
 const THIS_NODE = { ...NODE, isOptional: true, help: 'default: this one' } as const;
@@ -107,13 +107,13 @@ export const nodeLevel: ShellLevel = {
       names: 'clearstate',
       help: 'Confirms that a lost node is off. Check it first.',
       arguments: [NODE],
-      run: (shell, { node }) => confirmNodeOffFromShell(shell, node),
+      run: (shell, { node }) => clearNodeStateFromShell(shell, node),
     }),
     defineShellCommand({
       names: 'delete',
       help: 'Forgets a node that is gone.',
       details:
-        'A node that was lost, or that left with active resources, may still run them. Confirm that it is off, or use --force.',
+        'A lost node may still run resources: confirm that it is off, or use --force. A node that left with active resources needs crm fence confirm first.',
       arguments: [NODE],
       run: (shell, { node }) => deleteNodeFromShell(shell, node),
     }),

@@ -1,10 +1,19 @@
 /** A disk that DRBD replicates between nodes, and that is used on one of them. */
-import { defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
-import { describeDrbdFailure, type DrbdResource, readDrbdResources } from '@holdfast/drbd';
+import {
+  defineAgent,
+  failed,
+  notRunning,
+  OCF,
+  type Outcome,
+  success,
+  withWarnings,
+} from '@holdfast/agent';
+import { type DrbdResource, readDrbdResources } from '@holdfast/drbd';
 import { monitorCopy, rateCopy, startCopy, stopCopy } from './copy.ts';
 import { keepKnownResource, readKnownResource } from './known-resource.ts';
 import { VOLUME_PARAMETERS, type VolumeContext } from './parameters.ts';
 import { demoteCopy, promoteCopy } from './role.ts';
+import { describeRisks } from './warnings.ts';
 
 type Act = (context: VolumeContext, resource: DrbdResource) => Promise<Outcome> | Outcome;
 
@@ -18,7 +27,10 @@ export const agent = defineAgent({
   parameters: VOLUME_PARAMETERS,
   actions: {
     start: { timeout: '60s', run: (context) => withResource(context, ifSafe(startCopy)) },
-    stop: { timeout: '100s', run: stop },
+    stop: {
+      timeout: '100s',
+      run: (context) => (isAll(context) ? success : withKnownResource(context, stopCopy)),
+    },
     promote: { timeout: '90s', run: (context) => withResource(context, promoteCopy) },
     demote: { timeout: '90s', run: (context) => withKnownResource(context, demoteCopy) },
     notify: {
@@ -45,46 +57,48 @@ export const agent = defineAgent({
   },
 });
 
+/** To DRBD's commands, this name means every resource of the host. */
+function isAll({ parameters }: VolumeContext): boolean {
+  return parameters.drbd_resource === 'all';
+}
+
 async function withResource(context: VolumeContext, act: Act): Promise<Outcome> {
+  if (isAll(context)) {
+    const reason = 'drbd_resource=all would control every DRBD resource of the host; name one';
+    return context.isProbe ? notRunning(reason) : failed(reason, OCF.notConfigured);
+  }
   const name = context.parameters.drbd_resource;
   const found = await readDrbdResources(context, name);
   if (!found.ok) return failed(found.fault, OCF.notInstalled);
   const [resource] = found.value;
   if (resource === undefined)
     return failed(`drbd.conf has no copy of ${name} on this node`, OCF.notInstalled);
+  // A replication link can lose its address just when the peer dies. That must not block the failover.
+  const { commonFault } = resource;
+  const known = commonFault === undefined ? undefined : await readKnownResource(context);
+  if (known?.safety !== undefined && known.commonFault === undefined) return act(context, known);
   await keepKnownResource(context, resource);
   return act(context, resource);
 }
 
-/** For what may run already: also while drbd.conf cannot be read. */
+/** For a resource that may be running. If drbd.conf cannot be read, the kernel is asked by name. */
 async function withKnownResource(context: VolumeContext, act: Act): Promise<Outcome> {
-  const outcome = await withResource(context, act);
-  if (outcome.code !== OCF.notInstalled) return outcome;
+  const configured = await withResource(context, act);
+  if (configured.code !== OCF.notInstalled) return configured;
   const known = await readKnownResource(context);
-  if (known === undefined) return outcome;
-  context.log('warning', `mend drbd.conf, or the next start will fail: ${outcome.reason}`);
-  return act(context, known);
+  const name = context.parameters.drbd_resource;
+  const outcome = await act(
+    context,
+    known ?? { name, hosts: [], host: '', volumes: [], isGuarded: false },
+  );
+  if (known === undefined && outcome.code === OCF.notRunning) return configured;
+  const message = `correct drbd.conf, or the next start or promotion will fail: ${configured.reason}`;
+  return withWarnings(outcome, [{ code: 'configuration-unreadable', message }]);
 }
 
 function ifSafe(act: Act): Act {
   return (context, resource) =>
     resource.isGuarded || context.parameters.allow_data_loss
       ? act(context, resource)
-      : failed(
-          `${resource.name} could lose writes: set "fencing resource-and-stonith" and a fence-peer handler in drbd.conf, or allow_data_loss=yes`,
-          OCF.notConfigured,
-        );
-}
-
-async function stop(context: VolumeContext): Promise<Outcome> {
-  const outcome = await withKnownResource(context, stopCopy);
-  if (outcome.code !== OCF.notInstalled) return outcome;
-  // Nothing but its name is known.
-  const command = ['drbdsetup', 'down', context.parameters.drbd_resource];
-  const ran = await context.run(command);
-  // A host that has no process left for the question says nothing about the disk.
-  const isMissing = ran.failure?.includes('ENOENT') === true;
-  const isDown =
-    ran.code === 0 || isMissing || /(No such|Unknown) resource|modprobe/i.test(ran.stderr);
-  return isDown ? success : failed(describeDrbdFailure(command, ran));
+      : failed(describeRisks(resource), OCF.notConfigured);
 }

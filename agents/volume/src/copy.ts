@@ -1,13 +1,24 @@
 /** The copy on this node: brought up, watched, rated for a promotion, and taken down. */
-import { errorMessage, failed, notRunning, type Outcome, promoted, success } from '@holdfast/agent';
+import {
+  errorMessage,
+  failed,
+  notRunning,
+  type Outcome,
+  promoted,
+  success,
+  withWarnings,
+} from '@holdfast/agent';
 import { type DrbdResource, type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { releaseCopy } from './role.ts';
+import { isConsistentOnly, pacer, readStatusAfter } from './wait.ts';
+import { volumeWarnings } from './warnings.ts';
 
 /** How long a start waits for the peer: what it says may be what allows a promotion. */
 const CONNECT_MS = 10_000;
-const POLL_MS = 500;
+/** Without this wait, the score would be removed just when the promotion needs it. */
+const CONSISTENT_MS = 2000;
 
 export async function startCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   const before = await readCopyStatus(context, resource);
@@ -15,12 +26,12 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
     const failure = await runDrbdadm(context, before === undefined ? 'up' : 'adjust', resource);
     if (failure !== undefined) return failed(`${failure}${describeWayOut(failure, resource)}`);
   }
-  const status = await untilConnected(context, resource);
+  const status = await readStatusAfter(context, resource, isComingUp, pacer(context, CONNECT_MS));
   if (status === undefined) return failed(`${resource.name} does not stay up`);
   const lost = describeLostDisk(status);
   if (lost !== undefined) return failed(lost);
   await rate(context, resource, status);
-  return success;
+  return withWarnings(success, volumeWarnings(context, resource, status));
 }
 
 function describeWayOut(failure: string, { name }: DrbdResource): string {
@@ -29,38 +40,37 @@ function describeWayOut(failure: string, { name }: DrbdResource): string {
     : '';
 }
 
-/** Until it is, or refuses to be, or nobody has answered for a while. */
-async function untilConnected(
+function isComingUp({ peers, volumes }: DrbdStatus): boolean {
+  return (
+    peers.some(({ connection }) => connection === 'Connecting') ||
+    volumes.some(({ disk }) => /^(Attach|Negotiat)ing$/.test(disk))
+  );
+}
+
+function readSettledStatus(
   context: VolumeContext,
   resource: DrbdResource,
 ): Promise<DrbdStatus | undefined> {
-  const end = context.monotonicNow() + CONNECT_MS;
-  for (;;) {
-    const status = await readCopyStatus(context, resource);
-    if (status === undefined || context.monotonicNow() >= end) return status;
-    const isWaiting = status.peers.some(({ connection }) => connection === 'Connecting');
-    const isReading = status.volumes.some(({ disk }) => /^(Attach|Negotiat)ing$/.test(disk));
-    if (!isWaiting && !isReading) return status;
-    await context.sleep(POLL_MS);
-  }
+  return readStatusAfter(context, resource, isConsistentOnly, pacer(context, CONSISTENT_MS));
 }
 
 export async function monitorCopy(
   context: VolumeContext,
   resource: DrbdResource,
 ): Promise<Outcome> {
-  const status = await readCopyStatus(context, resource);
+  const status = await readSettledStatus(context, resource);
   if (status === undefined) return notRunning();
   await noteAloneTime(context, resource, status);
   await rate(context, resource, status);
+  const warnings = volumeWarnings(context, resource, status);
   // A primary goes on with the disk of its peer until that one is promoted.
-  if (status.role === 'Primary') return promoted;
+  if (status.role === 'Primary') return withWarnings(promoted, warnings);
   const lost = describeLostDisk(status);
-  return lost === undefined ? success : failed(lost);
+  return lost === undefined ? withWarnings(success, warnings) : failed(lost);
 }
 
 export async function rateCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
-  const status = await readCopyStatus(context, resource);
+  const status = await readSettledStatus(context, resource);
   if (status !== undefined) await rate(context, resource, status);
   return success;
 }
@@ -71,11 +81,14 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
     const isPrimary = status.role === 'Primary';
     const failure =
       (isPrimary ? await releaseCopy(context, resource, status) : undefined) ??
-      (await runDrbdsetup(context, 'down', resource));
+      (await runDrbdsetup(context, 'down', resource, status));
     if (failure !== undefined) return failed(failure);
     if ((await readCopyStatus(context, resource)) !== undefined)
       return failed(`${resource.name} is still up, although drbdsetup down has ended well`);
     await noteAloneTime(context, resource, undefined);
+  } else {
+    // DRBD 8.4 lists no resource that has no device yet, as after a start that failed halfway.
+    await context.run(['drbdsetup', 'down', resource.name]);
   }
   await tellScore(context, undefined);
   return success;

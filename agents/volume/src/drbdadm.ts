@@ -39,7 +39,8 @@ export async function runDrbdadm(
 export async function runDrbdsetup(
   context: VolumeContext,
   command: 'secondary' | 'down',
-  { name, volumes }: DrbdResource,
+  { name }: DrbdResource,
+  { volumes }: DrbdStatus,
 ): Promise<string | undefined> {
   const run = async (target: string): Promise<string | undefined> => {
     const words = ['drbdsetup', command, target];
@@ -49,7 +50,7 @@ export async function runDrbdsetup(
   const failure = await run(name);
   if (failure?.includes('minor device number') !== true) return failure;
   // DRBD 8.4 demotes devices, not resources.
-  for (const { minor } of volumes) {
+  for (const minor of volumes.flatMap((each) => each.minor ?? [])) {
     const ofDevice = await run(String(minor));
     if (ofDevice !== undefined) return ofDevice;
   }

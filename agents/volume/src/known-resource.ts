@@ -24,7 +24,16 @@ export async function keepKnownResource(
 }
 
 export async function readKnownResource(context: VolumeContext): Promise<DrbdResource | undefined> {
-  const text = await context.files.read(knownResourcePath(context));
-  // Nobody but this file writes it.
-  return text === undefined ? undefined : (JSON.parse(text) as DrbdResource);
+  try {
+    const text = await context.files.read(knownResourcePath(context));
+    const known = JSON.parse(text ?? '') as Partial<DrbdResource>;
+    const isValid =
+      known.name === context.parameters.drbd_resource &&
+      Array.isArray(known.hosts) &&
+      Array.isArray(known.volumes);
+    return isValid ? (known as DrbdResource) : undefined;
+  } catch {
+    // The file is only a cache. Without it, the kernel is asked by name.
+    return undefined;
+  }
 }

@@ -16,7 +16,7 @@ export const VOLUME_PARAMETERS = {
     default: false,
     shortdesc: 'Take over also where the other node may have newer data',
     longdesc:
-      'Without "fencing resource-and-stonith" or "quorum" in drbd.conf, a node whose connection is cut goes on writing. When it fails, the other node lacks these writes and cannot know it. By default such a resource is not started; with yes it is, and takes over all the same.',
+      'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default such a resource is not started. With yes, it is started and fails over.',
   },
 } as const;
 

@@ -3,12 +3,12 @@ import { failed, notRunning, type Outcome, success } from '@holdfast/agent';
 import { type DrbdResource, type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
+import { isConsistentOnly, pacer, readStatusAfter } from './wait.ts';
 
 /** A peer that has just died counts as a primary until DRBD has noticed. */
 const PROMOTE_MS = 60_000;
 /** Whoever has just been stopped may hold the device open for a moment. */
 const DEMOTE_MS = 30_000;
-const POLL_MS = 1000;
 
 export async function promoteCopy(
   context: VolumeContext,
@@ -16,9 +16,9 @@ export async function promoteCopy(
 ): Promise<Outcome> {
   const { isGuarded } = resource;
   const allowsDataLoss = context.parameters.allow_data_loss;
-  const end = context.monotonicNow() + PROMOTE_MS;
+  const pause = pacer(context, PROMOTE_MS);
   for (;;) {
-    const status = await readCopyStatus(context, resource);
+    const status = await readStatusAfter(context, resource, isConsistentOnly, pause);
     if (status === undefined) return notRunning(`${resource.name} is not up`);
     if (status.role === 'Primary') return success;
     // What the cluster has decided by may be some seconds old.
@@ -32,8 +32,7 @@ export async function promoteCopy(
       await noteAloneTime(context, resource, await readCopyStatus(context, resource));
       return success;
     }
-    if (context.monotonicNow() >= end) return failed(failure);
-    await context.sleep(POLL_MS);
+    if (!(await pause())) return failed(failure);
   }
 }
 
@@ -55,10 +54,12 @@ export async function releaseCopy(
 ): Promise<string | undefined> {
   // It may have been alone until now.
   await noteAloneTime(context, resource, status);
-  const end = context.monotonicNow() + DEMOTE_MS;
+  const pause = pacer(context, DEMOTE_MS);
   for (;;) {
-    const failure = await runDrbdsetup(context, 'secondary', resource);
-    if (failure === undefined || context.monotonicNow() >= end) return failure;
-    await context.sleep(POLL_MS);
+    const failure = await runDrbdsetup(context, 'secondary', resource, status);
+    // With auto-promote, any process that opens the device for writing makes it primary again.
+    if (failure === undefined && (await readCopyStatus(context, resource))?.role !== 'Primary')
+      return undefined;
+    if (!(await pause())) return failure ?? `${resource.name} is still primary; close its device`;
   }
 }

@@ -202,15 +202,19 @@ for (const version of [8, 9] as const) {
       };
       const perform = (task: string): Promise<Outcome> =>
         agent.perform({ task, resource: 'disk', parameters: { drbd_resource: 'r0' } }, host);
-      t.match(await perform('monitor'), { code: OCF.promoted });
-      t.match(haone.logged, [{ severity: 'warning', text: /r1.res:3: Parse error/ }]);
+      t.match(await perform('monitor'), {
+        code: OCF.promoted,
+        warnings: [{ code: 'not-replicating' }, { message: /r1.res:3: Parse error/ }],
+      });
       t.match(await perform('demote'), { code: OCF.ok });
       t.equal(drbd.node('haone').role, 'Secondary');
       t.match(await perform('stop'), { code: OCF.ok });
       t.notOk(drbd.node('haone').isUp);
       t.match(await perform('start'), { code: OCF.notInstalled, reason: /r1.res:3: Parse error/ });
       drbd.run('haone', ['drbdadm', 'up', 'r0']);
-      haone.fileTexts.clear();
+      drbd.run('haone', ['drbdadm', 'primary', 'r0']);
+      haone.fileTexts.set('/run/resource-agents/volume-r0.json', '{"name":');
+      t.match(await perform('monitor'), { code: OCF.promoted }, 'promoted by hand, damaged cache');
       t.match(await perform('stop'), { code: OCF.ok }, 'also where nothing is known of it');
       t.notOk(drbd.node('haone').isUp);
     },
@@ -223,7 +227,10 @@ void t.test('a stop succeeds without DRBD, and not where DRBD cannot be asked', 
     ['EAGAIN', OCF.error],
   ] as const) {
     const host = createAgentTestHost({
-      run: ([program = '']) => ({ code: undefined, failure: `spawn ${program} ${errno}` }),
+      run: ([program = '']) =>
+        errno === 'ENOENT' && !program.startsWith('drbd')
+          ? { code: 1, stderr: 'Datei oder Verzeichnis nicht gefunden' }
+          : { code: undefined, failure: `spawn ${program} ${errno}` },
     });
     const asked = { task: 'stop', resource: 'disk', parameters: { drbd_resource: 'r0' } };
     t.match(await agent.perform(asked, host), { code }, errno);

@@ -39,7 +39,7 @@ export function noteDrbdAloneTime(
 }
 
 function isReplicated(status: DrbdStatus): boolean {
-  const disks = [status, ...status.peers].flatMap(({ volumes }) => volumes);
+  const disks = [...status.volumes, ...status.peers.flatMap(({ volumes }) => volumes)];
   return (
     isDrbdConnected(status) && disks.every(({ disk, isClient }) => isClient || disk === 'UpToDate')
   );

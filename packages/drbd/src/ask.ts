@@ -1,7 +1,12 @@
 /** Asks a host about its DRBD, through whatever runs commands there. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { drbdAloneTimesPath, parseDrbdAloneTimes } from './alone-times.ts';
-import { type DrbdResource, parseDrbdConf } from './conf.ts';
+import {
+  type DrbdHostFacts,
+  type DrbdResource,
+  parseDrbdConf,
+  parseKernelVolumes,
+} from './conf.ts';
 import type { DrbdCopy } from './copies.ts';
 import { type DrbdGenerations, parseDrbdGenerations } from './generations.ts';
 import { parseProcDrbd } from './proc-status.ts';
@@ -21,6 +26,7 @@ export type DrbdHost = {
 };
 
 const PROC = '/proc/drbd';
+const ALL = ['drbdadm', 'dump', 'all'];
 
 /** One of them, or all. */
 export async function readDrbdResources(
@@ -30,12 +36,29 @@ export async function readDrbdResources(
   const command = ['drbdadm', 'dump', name];
   const dumped = await host.run(command);
   if (dumped.code !== 0) return fail(describeDrbdFailure(command, dumped));
-  const { stdout } = await host.run(['uname', '-n']);
-  const resources = parseDrbdConf(dumped.stdout, stdout.trim());
-  if (name === 'all' || resources.every(({ isGuarded }) => isGuarded)) return ok(resources);
-  // What stands in drbd.conf for all of them is told only with all of them.
-  const all = await readDrbdResources(host);
-  return all.ok ? ok(all.value.filter((each) => each.name === name)) : ok(resources);
+  const hostName = (await host.run(['uname', '-n'])).stdout.trim();
+  // drbdadm prints the common section only together with all resources.
+  const all = name === 'all' ? dumped : await host.run(ALL);
+  const text = all.code === 0 ? all.stdout : dumped.stdout;
+  const resources = parseDrbdConf(text, hostName, await readHostFacts(host, text)).filter(
+    (each) => name === 'all' || each.name === name,
+  );
+  if (all.code === 0) return ok(resources);
+  const commonFault = describeDrbdFailure(ALL, all);
+  return ok(resources.map((resource) => ({ ...resource, commonFault })));
+}
+
+/** Asks only for the facts that this configuration depends on. */
+async function readHostFacts(host: DrbdHost, dump: string): Promise<DrbdHostFacts> {
+  const proc = dump.includes('fence-peer') ? await host.run(['cat', PROC]) : undefined;
+  const [, major] = /^version: (\d+)\./m.exec(proc?.stdout ?? '') ?? [];
+  const ip = /^\s*floating\s/m.test(dump)
+    ? await host.run(['ip', '-oneline', 'address'])
+    : undefined;
+  const addresses = [...(ip?.stdout ?? '').matchAll(/ inet6? ([^\s/]+)/g)].flatMap(
+    ([, each]) => each ?? [],
+  );
+  return { addresses, version: major === undefined ? undefined : Number(major) };
 }
 
 /** Undefined: it is not up. */
@@ -54,11 +77,28 @@ export async function readDrbdStatus(
     }
   }
   const proc = await host.run(['cat', PROC]);
-  // Without the kernel's module nothing is up.
-  if (proc.stderr.includes('No such file')) return ok(undefined);
-  if (proc.code !== 0) return fail(describeDrbdFailure(['cat', PROC], proc));
+  if (proc.code !== 0) {
+    // Without the kernel module, nothing is up.
+    const isAbsent = (await host.run(['test', '-e', PROC])).code === 1;
+    return isAbsent ? ok(undefined) : fail(describeDrbdFailure(['cat', PROC], proc));
+  }
   if (!/^version: 8\./m.test(proc.stdout)) return fail(describeDrbdFailure(command, told));
-  return ok(parseProcDrbd(proc.stdout, resource));
+  return readProcStatus(host, resource, proc.stdout);
+}
+
+/** /proc/drbd lists minor numbers only. drbd.conf may have changed them since the resource was brought up. */
+async function readProcStatus(
+  host: DrbdHost,
+  resource: DrbdResource,
+  proc: string,
+): Promise<Result<DrbdStatus | undefined, string>> {
+  const command = ['drbdsetup', 'show', resource.name];
+  const shown = await host.run(command);
+  const volumes = parseKernelVolumes(shown.stdout, resource.name);
+  if (volumes.length > 0) return ok(parseProcDrbd(proc, { ...resource, volumes }));
+  const isUnknown =
+    shown.code === undefined && resource.volumes.length === 0 && proc.includes(' ro:');
+  return isUnknown ? fail(describeDrbdFailure(command, shown)) : ok(parseProcDrbd(proc, resource));
 }
 
 /** All that a host knows of its copies. */

@@ -1,4 +1,6 @@
 /** What drbd.conf says of a resource, from `drbdadm dump`, which has checked it and filled in what is shared. */
+import { findOption, readStatements, type Statement } from './dump.ts';
+import { assessDrbdSafety, type DrbdSafety } from './safety.ts';
 
 export type DrbdConfVolume = {
   readonly volume: number;
@@ -19,49 +21,80 @@ export type DrbdResource = {
    * peer that is promoted later may lack what was acknowledged meanwhile.
    */
   readonly isGuarded: boolean;
+  /** The DRBD 9 node ids of `hosts`. Absent, like `safety`, in what version 0.2.0 has cached. */
+  readonly nodeIds?: readonly number[];
+  readonly safety?: DrbdSafety;
+  /** Why the common section is not included. drbdadm omits it while any resource's local address is missing. */
+  readonly commonFault?: string;
 };
 
-type Statement = { readonly words: readonly string[]; readonly block: readonly Statement[] };
+export type DrbdHostFacts = {
+  /** The host's IP addresses, which select a `floating` section. */
+  readonly addresses?: readonly string[];
+  /** The major version of the loaded kernel module. */
+  readonly version?: number | undefined;
+};
 
-const TOKEN = /"((?:[^"\\]|\\.)*)"|#[^\n]*|([{};])|[^\s{};"#]+/g;
-
-/** `host`: as `uname -n` says it. Resources that have no copy there are left out. */
-export function parseDrbdConf(text: string, host: string): readonly DrbdResource[] {
+/** Returns the resources that this host takes part in. `hostName` is the output of `uname -n`. */
+export function parseDrbdConf(
+  text: string,
+  hostName: string,
+  { addresses = [], version }: DrbdHostFacts = {},
+): readonly DrbdResource[] {
   const statements = readStatements(text);
   const common = statements.filter(({ words }) => words[0] === 'common');
-  return statements.flatMap((resource) => {
-    const [kind, name] = resource.words;
+  const isLocal = ({ words }: Statement): boolean =>
+    words[0] === 'on' ? words.includes(hostName, 1) : addresses.includes(floatingAddress(words));
+  return statements.flatMap(({ words: [kind, name], block }) => {
     if (kind !== 'resource' || name === undefined) return [];
-    const copies = resource.block.filter(({ words }) => words[0] === 'on');
-    const own = copies.find(({ words }) => words[1] === host);
+    const sections = block.filter(({ words }) => words[0] === 'on' || words[0] === 'floating');
+    const own = sections.find(isLocal);
     if (own === undefined) return [];
-    const volumesOn = (copy: Statement): readonly DrbdConfVolume[] =>
-      volumesOf([...resource.block, ...copy.block]);
-    const hosts = copies
-      .filter((copy) => volumesOn(copy).some(({ disk }) => disk !== 'none'))
-      .flatMap(({ words }) => words.slice(1));
-    const volumes = volumesOn(own);
-    return [{ name, hosts, host, volumes, isGuarded: isGuarded(resource.block, common) }];
+    const volumesOn = (section: Statement): readonly DrbdConfVolume[] =>
+      volumesOf([...block, ...section.block]);
+    const nameOf = (section: Statement): string => {
+      if (section.words[0] === 'floating') return floatingAddress(section.words);
+      return section === own ? hostName : (section.words[1] ?? '');
+    };
+    const copies = sections.filter((each) => volumesOn(each).some(({ disk }) => disk !== 'none'));
+    const nodeIds = copies.flatMap((each) => findOption(each.block, 'node-id') ?? []).map(Number);
+    const safety = assessDrbdSafety({
+      resource: block,
+      common,
+      hostCount: sections.length,
+      // drbdadm prints node ids only for DRBD 9.
+      version: version ?? (nodeIds.length > 0 ? 9 : undefined),
+    });
+    const isGuarded = safety.risks.length === 0;
+    return [
+      {
+        name,
+        hosts: copies.map(nameOf),
+        host: nameOf(own),
+        volumes: volumesOn(own),
+        isGuarded,
+        nodeIds,
+        safety,
+      },
+    ];
   });
 }
 
-function readStatements(text: string): readonly Statement[] {
-  const root: Statement[] = [];
-  const open: Statement[][] = [root];
-  let words: string[] = [];
-  for (const [token, quoted, mark] of text.matchAll(TOKEN)) {
-    if (token.startsWith('#')) continue;
-    if (mark === undefined) {
-      words.push(quoted ?? token);
-      continue;
-    }
-    const block: Statement[] = [];
-    if (words.length > 0) open.at(-1)?.push({ words, block });
-    words = [];
-    if (mark === '{') open.push(block);
-    if (mark === '}') open.pop();
-  }
-  return root;
+/** `floating ipv4 192.0.2.1:7788` or `floating ipv6 [fd00::1]:7788`, in the form that `ip` prints. */
+function floatingAddress(words: readonly string[]): string {
+  const address = (words.at(-1) ?? '').replace(/:\d+$/, '');
+  const url = `http://${address}`;
+  return address.startsWith('[') && URL.canParse(url)
+    ? new URL(url).hostname.slice(1, -1)
+    : address;
+}
+
+/** Returns the volumes that DRBD 8.4 is running for a resource, from `drbdsetup show`. */
+export function parseKernelVolumes(text: string, name: string): readonly DrbdConfVolume[] {
+  const resource = readStatements(text).find(
+    ({ words }) => words[0] === 'resource' && words[1] === name,
+  );
+  return volumesOf(resource?.block.find(({ words }) => words[0] === '_this_host')?.block ?? []);
 }
 
 /** Device and disk may stand for the resource or for the host, within `volume` or for the only one. */
@@ -86,22 +119,4 @@ function volumesOf(statements: readonly Statement[]): readonly DrbdConfVolume[] 
 function minorOf(device: readonly string[]): number | undefined {
   const [, digits] = /(?:minor |\/drbd)(\d+)$/.exec(device.join(' ')) ?? [];
   return digits === undefined ? undefined : Number(digits);
-}
-
-function isGuarded(resource: readonly Statement[], common: readonly Statement[]): boolean {
-  const every = (option: string, isGood: (value: string) => boolean): boolean => {
-    const own = valuesOf(resource, option);
-    const values = own.length > 0 ? own : valuesOf(common, option);
-    return values.length > 0 && values.every(isGood);
-  };
-  return (
-    every('fencing', (value) => value === 'resource-and-stonith') ||
-    every('quorum', (value) => value !== 'off')
-  );
-}
-
-function valuesOf(statements: readonly Statement[], option: string): readonly string[] {
-  return statements.flatMap(({ words: [name, value = ''], block }) =>
-    name === option ? [value] : valuesOf(block, option),
-  );
 }

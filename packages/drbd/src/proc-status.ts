@@ -9,6 +9,7 @@ type Minor = {
   readonly disk: string;
   readonly peerDisk: string;
   readonly outOfSyncBytes: number;
+  readonly isSuspended: boolean;
 };
 
 const STATES = /^ *(\d+): cs:(\S+) ro:([^/\s]+)\/(\S+) ds:([^/\s]+)\/(\S+)/;
@@ -21,7 +22,11 @@ export function parseProcDrbd(
   { volumes, hosts, host }: DrbdResource,
 ): DrbdStatus | undefined {
   const minors = readMinors(text);
-  const found = volumes.map(({ volume, minor }) => ({ volume, minor: minors.get(minor) }));
+  const found = volumes.map(({ volume, minor }) => ({
+    volume,
+    number: minor,
+    minor: minors.get(minor),
+  }));
   const [first] = found.flatMap(({ minor }) => (minor === undefined ? [] : [minor]));
   if (first === undefined) return undefined;
   const connection = CONNECTIONS.find((each) =>
@@ -29,8 +34,11 @@ export function parseProcDrbd(
   );
   return {
     role: first.role,
-    volumes: found.map(({ volume, minor }) => ({
-      ...{ volume, disk: minor?.disk ?? 'Diskless' },
+    ...(found.some(({ minor }) => minor?.isSuspended) ? { suspended: 'unknown' } : {}),
+    volumes: found.map(({ volume, number, minor }) => ({
+      volume,
+      minor: number,
+      disk: minor?.disk ?? 'Diskless',
       isClient: false,
     })),
     peers: [
@@ -60,6 +68,8 @@ function readMinors(text: string): ReadonlyMap<number, Minor> {
       connection: readDrbdConnection(connection),
       ...{ role, peerRole, disk, peerDisk },
       outOfSyncBytes: Number(kibibytes) * 1024,
+      // The I/O flags follow the protocol, which is blank without a connection.
+      isSuspended: / ds:\S+ +(?:[ABC] +)?s[-a-z]{4}/.test(part),
     });
   }
   return minors;

@@ -1,9 +1,14 @@
 /** Whether a copy may become the primary, and how good it would be: in doubt it may not. */
 import { fail, ok, type Result } from '@holdfast/base';
-import type { DrbdPeerStatus, DrbdStatus } from './status.ts';
+import { type DrbdPeerStatus, type DrbdStatus, isDrbdConnected } from './status.ts';
 
 /** The newest data, for certain. */
 const SCORE_KNOWN = 10_000;
+/**
+ * A disconnected primary whose I/O is suspended, as it is while the fence-peer handler runs. It stays ahead of its
+ * peer: a demotion would hang on the suspended device and get the node fenced.
+ */
+const SCORE_SUSPENDED = 5000;
 /** As new as that of the peer that is gone; one that knows its peer goes first. */
 const SCORE_ALONE = 1000;
 
@@ -16,13 +21,17 @@ export type DrbdPromotionTerms = {
 
 /** The fault says why it must not be promoted, as the end of a sentence. */
 export function scoreDrbdPromotion(
-  { role, volumes, peers }: DrbdStatus,
+  status: DrbdStatus,
   terms: DrbdPromotionTerms,
 ): Result<number, string> {
+  const { role, volumes, peers, lacksQuorum, suspended } = status;
+  if (lacksQuorum === true || suspended === 'quorum') return fail('DRBD has no quorum');
+  if (suspended === 'no-data' || suspended === 'io-failures') return fail('its I/O is blocked');
   const bad = volumes.find(({ disk }) => disk !== 'UpToDate');
   if (bad !== undefined) return fail(describeDisk(bad.disk));
   if (volumes.length === 0) return fail('it has no disk here');
-  if (role === 'Primary') return ok(SCORE_KNOWN);
+  if (role === 'Primary')
+    return ok(suspended === undefined || isDrbdConnected(status) ? SCORE_KNOWN : SCORE_SUSPENDED);
   const refused = peers.find(({ connection }) => connection === 'StandAlone');
   if (refused !== undefined)
     return fail(

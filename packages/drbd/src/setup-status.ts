@@ -1,20 +1,33 @@
 /** The status of a resource as DRBD 9 tells it: `drbdsetup status --json`. */
 import type { DrbdResource } from './conf.ts';
-import { type DrbdPeerStatus, type DrbdStatus, readDrbdConnection } from './status.ts';
+import {
+  type DrbdPeerStatus,
+  type DrbdStatus,
+  type DrbdSuspension,
+  readDrbdConnection,
+} from './status.ts';
 
 /** What is not said is taken for what allows the least. */
 type Told = {
   readonly name?: string;
   readonly role?: string;
+  readonly suspended?: boolean;
+  readonly 'suspended-quorum'?: boolean;
+  readonly 'suspended-no-data'?: boolean;
+  readonly 'suspended-fencing'?: boolean;
+  readonly 'suspended-user'?: boolean;
+  readonly 'force-io-failures'?: boolean;
   readonly devices?: readonly {
     readonly volume?: number;
     readonly 'disk-state'?: string;
     readonly client?: boolean;
+    readonly quorum?: boolean;
   }[];
   readonly connections?: readonly ToldPeer[];
 };
 
 type ToldPeer = {
+  readonly 'peer-node-id'?: number;
   readonly name?: string;
   readonly 'connection-state'?: string;
   readonly 'peer-role'?: string;
@@ -36,21 +49,37 @@ const MISSING: DrbdPeerStatus = {
 /** Undefined: it is not up. Throws where the text is no JSON. */
 export function parseDrbdSetupStatus(
   text: string,
-  resource: Pick<DrbdResource, 'name' | 'hosts'>,
+  resource: Pick<DrbdResource, 'name' | 'hosts' | 'nodeIds'>,
 ): DrbdStatus | undefined {
   const told = (JSON.parse(text) as readonly Told[]).find(({ name }) => name === resource.name);
   if (told === undefined) return undefined;
   const { role = 'Unknown', devices = [], connections = [] } = told;
-  // Whoever has no copy has no newer data.
-  const peers = connections.map(readPeer).filter((peer) => resource.hosts.includes(peer.name));
+  const { hosts, nodeIds = [] } = resource;
+  // A host without a disk has no newer data. Without drbd.conf, any peer may have a disk.
+  const hasCopy = ({ name = '', 'peer-node-id': id }: ToldPeer): boolean => {
+    if (id !== undefined && nodeIds.length > 0) return nodeIds.includes(id);
+    return hosts.length === 0 || hosts.includes(name);
+  };
+  const peers = connections.filter(hasCopy).map(readPeer);
+  const expected = hosts.length === 0 ? 1 : hosts.length - 1;
+  const suspended = readSuspension(told);
   return {
     role,
+    ...(devices.some(({ quorum }) => quorum === false) ? { lacksQuorum: true } : {}),
+    ...(suspended === undefined ? {} : { suspended }),
     volumes: devices.map(({ volume = 0, 'disk-state': disk = 'DUnknown', client = false }) => ({
       ...{ volume, disk },
       isClient: client,
     })),
-    peers: peers.length < resource.hosts.length - 1 ? [...peers, MISSING] : peers,
+    peers: peers.length < expected ? [...peers, MISSING] : peers,
   };
+}
+
+function readSuspension(told: Told): DrbdSuspension | undefined {
+  if (told['force-io-failures'] === true) return 'io-failures';
+  const causes = ['quorum', 'no-data', 'fencing', 'user'] as const;
+  const cause = causes.find((each) => told[`suspended-${each}`] === true);
+  return cause ?? (told.suspended === true ? 'unknown' : undefined);
 }
 
 function readPeer(peer: ToldPeer): DrbdPeerStatus {

@@ -4,6 +4,7 @@ export type DrbdConnection = 'Connected' | 'Connecting' | 'StandAlone';
 
 export type DrbdVolumeStatus = {
   readonly volume: number;
+  readonly minor?: number;
   /** `UpToDate`, `Outdated`, `Inconsistent`, `Consistent`, `Diskless`, … */
   readonly disk: string;
   /** Diskless on purpose: it uses the disks of others. */
@@ -26,10 +27,16 @@ export type DrbdPeerStatus = {
   readonly volumes: readonly DrbdPeerVolume[];
 };
 
+export type DrbdSuspension = 'quorum' | 'no-data' | 'io-failures' | 'fencing' | 'user' | 'unknown';
+
 export type DrbdStatus = {
   readonly role: string;
   readonly volumes: readonly DrbdVolumeStatus[];
   readonly peers: readonly DrbdPeerStatus[];
+  /** Present if DRBD 9 has lost quorum. */
+  readonly lacksQuorum?: true;
+  /** Present if I/O is suspended or made to fail. DRBD 8.4 reports no cause. */
+  readonly suspended?: DrbdSuspension;
 };
 
 const CONNECTED: ReadonlySet<string> = new Set([

@@ -30,6 +30,15 @@ export type FakeDrbdPairOptions = {
 
 const FIRST_GENERATION = 0x1000;
 const SIZE_KIB = 65_496;
+const KERNEL_CONFIGURATION = `resource r0 {
+    _this_host {
+\tvolume 0 {
+\t    device\t\t\tminor 0;
+\t    disk\t\t\t"/dev/lodrbd";
+\t}
+    }
+}
+`;
 
 export class FakeDrbdPair {
   readonly commands: string[] = [];
@@ -181,10 +190,11 @@ export class FakeDrbdPair {
         const stderr = "Cannot determine minor device number of device 'r0'\n";
         return { code: 20, stdout: '', stderr };
       }
-      if (name !== 'r0' && name !== '0') return said('');
+      if ((name !== 'r0' && name !== '0') || !node.isUp) return said('');
       this.commands.push(`${node.name}: drbdsetup ${words.join(' ')}`);
       return this.#change(node, command, []);
     }
+    if (command === 'show') return said(node.isUp && name === 'r0' ? KERNEL_CONFIGURATION : '');
     if (!name.startsWith('-'))
       return { code: 10, stdout: '', stderr: `${name}: No such resource\n` };
     if (this.#version === 8)
@@ -260,7 +270,7 @@ export class FakeDrbdPair {
 `,
     );
     const fencing = this.#isGuarded
-      ? '    disk {\n        fencing          resource-and-stonith;\n    }\n'
+      ? '    disk {\n        fencing          resource-and-stonith;\n    }\n    handlers { fence-peer /usr/local/bin/fence; }\n'
       : '';
     return said(`# resource r0: not ignored, not stacked
 # defined at /etc/drbd.d/r0.res:1

@@ -114,7 +114,8 @@ void t.test('a host without a disk has no copy', async (t) => {
 void t.test('what is common to all resources counts for one', async (t) => {
   const [common = ''] = /^common .*?^}$/ms.exec(DUMP) ?? [];
   const host: DrbdHost = {
-    run: ([, , name]) => {
+    run: ([program, , name]) => {
+      if (program === 'cat') return Promise.resolve({ code: 1, stdout: '', stderr: '' });
       const stdout =
         name === undefined ? 'haone\n' : name === 'all' ? DUMP : DUMP.replace(common, '');
       return Promise.resolve({ code: 0, stdout, stderr: '' });

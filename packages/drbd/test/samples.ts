@@ -163,7 +163,7 @@ resource r0 {
         address          ipv4 10.0.0.2:7788;
     }
     handlers {
-        fence-peer       "/usr/lib/drbd/crm-fence-peer.sh --timeout 30; true {";
+        fence-peer       "/usr/lib/drbd/crm-fence-peer.9.sh --timeout 30; true {";
     }
 }
 

@@ -1,0 +1,40 @@
+/** Waits for DRBD's transient states, within the operation's timeout. */
+import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
+import { readCopyStatus } from './drbdadm.ts';
+import type { VolumeContext } from './parameters.ts';
+
+const FIRST_PAUSE_MS = 10;
+const PAUSE_MS_MAX = 500;
+/** The rest of the timeout is left for reporting the reason. */
+const TIMEOUT_SHARE = 0.8;
+
+/** Returns a function that pauses, a little longer each time, and returns false once the time is up. */
+export function pacer(context: VolumeContext, limitMs: number): () => Promise<boolean> {
+  const timeoutMs = Number(context.meta['timeout'] ?? Infinity);
+  const end = context.monotonicNow() + Math.min(limitMs, timeoutMs * TIMEOUT_SHARE);
+  let pauseMs = FIRST_PAUSE_MS;
+  return async () => {
+    if (context.monotonicNow() >= end) return false;
+    await context.sleep(pauseMs);
+    pauseMs = Math.min(PAUSE_MS_MAX, pauseMs * 2);
+    return true;
+  };
+}
+
+/** Returns the first status that is not transient, or the last one when the time is up. */
+export async function readStatusAfter(
+  context: VolumeContext,
+  resource: DrbdResource,
+  isTransient: (status: DrbdStatus) => boolean,
+  pause: () => Promise<boolean>,
+): Promise<DrbdStatus | undefined> {
+  for (;;) {
+    const status = await readCopyStatus(context, resource);
+    if (status === undefined || !isTransient(status) || !(await pause())) return status;
+  }
+}
+
+/** DRBD 9 is `Consistent` for a moment after it has lost its primary. After a cold start, that state lasts. */
+export function isConsistentOnly({ volumes }: DrbdStatus): boolean {
+  return volumes.some(({ disk }) => disk === 'Consistent');
+}

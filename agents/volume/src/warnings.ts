@@ -1,0 +1,62 @@
+/** What an operator should know about a volume that is running. */
+import type { Warning } from '@holdfast/agent';
+import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
+import type { VolumeContext } from './parameters.ts';
+
+type Peer = DrbdStatus['peers'][number];
+
+const SUSPENSIONS: Readonly<Record<NonNullable<DrbdStatus['suspended']>, string>> = {
+  quorum: 'is suspended until DRBD has quorum again',
+  'no-data': 'is suspended, because no current copy is reachable',
+  'io-failures': 'fails, because the device was demoted by force; close it',
+  fencing: 'is suspended until the fence-peer handler succeeds; see the kernel log',
+  user: 'was suspended by hand; drbdadm resume-io resumes it',
+  unknown: 'is suspended; see the kernel log',
+};
+
+export function describeRisks({ name, safety }: DrbdResource): string {
+  const fixes = safety?.risks.join('; ') ?? 'use protocol C with fencing or quorum';
+  return `${name} could lose writes: ${fixes}. Change drbd.conf, or set allow_data_loss=yes`;
+}
+
+export function volumeWarnings(
+  { parameters }: VolumeContext,
+  resource: DrbdResource,
+  status: DrbdStatus,
+): readonly Warning[] {
+  const { name, isGuarded, safety } = resource;
+  const warnings: Warning[] = [...(safety?.notices ?? [])];
+  const warn = (code: string, message: string): void => {
+    warnings.push({ code, message });
+  };
+  if (safety !== undefined && !isGuarded && !parameters.allow_data_loss)
+    warn(
+      'unsafe-configuration',
+      `${describeRisks(resource)}. Until then it neither fails over nor restarts`,
+    );
+  if (resource.commonFault !== undefined)
+    warn(
+      'common-unread',
+      `the common section of drbd.conf was not checked: ${resource.commonFault}`,
+    );
+  if (status.lacksQuorum === true)
+    warn('no-quorum', `${name} has no DRBD quorum and accepts no writes; reconnect its peers`);
+  if (status.suspended !== undefined)
+    warn('suspended', `I/O on ${name} ${SUSPENSIONS[status.suspended]}`);
+  const disk = status.volumes.find((each) => !each.isClient && each.disk !== 'UpToDate')?.disk;
+  if (disk !== undefined)
+    warn('not-up-to-date', `the local disk of ${name} is ${disk}, so this node cannot take over`);
+  const problems = status.peers.flatMap(describePeerProblem);
+  if (problems.length > 0) warn('not-replicating', `${name} is degraded: ${problems.join('; ')}`);
+  return warnings;
+}
+
+function describePeerProblem({ name, connection, volumes }: Peer): readonly string[] {
+  if (connection === 'StandAlone')
+    return [
+      `the connection to ${name} is StandAlone, possibly after a split brain (crm volume status)`,
+    ];
+  if (connection === 'Connecting') return [`${name} is not connected`];
+  const disk = volumes.find((each) => !each.isClient && each.disk !== 'UpToDate')?.disk;
+  return disk === undefined ? [] : [`the disk of ${name} is ${disk}`];
+}

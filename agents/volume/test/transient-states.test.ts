@@ -1,0 +1,71 @@
+/** States that pass by themselves, the warnings of a running volume, and a name that means all resources. */
+import { createAgentTestHost } from '@holdfast/agent/test-host';
+import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
+import { agent } from '@holdfast/volume';
+import t from 'tap';
+
+/** `hatwo` has lost its primary. Its disk is `Consistent` until `upToDateAtMs`. */
+function survivor(upToDateAtMs: number, options = {}) {
+  const drbd = new FakeDrbdPair({ version: 9, ...options });
+  drbd.run('hatwo', ['drbdadm', 'up', 'r0']);
+  const host = createAgentTestHost({
+    node: 'hatwo',
+    run: (command, { monotonicNow }) => {
+      drbd.node('hatwo').disk = monotonicNow() < upToDateAtMs ? 'Consistent' : 'UpToDate';
+      return drbd.run('hatwo', command);
+    },
+  });
+  const ask = (task: string, more = {}) =>
+    agent.perform({ task, resource: 'disk', parameters: { drbd_resource: 'r0', ...more } }, host);
+  return { drbd, host, ask, score: () => host.nodeAttributes.get('master-disk')?.get('hatwo') };
+}
+
+void t.test('a moment of Consistent costs neither the score nor the promotion', async (t) => {
+  const monitored = survivor(300);
+  t.match(await monitored.ask('monitor'), { code: 0 });
+  t.equal(monitored.score(), '1000');
+  const promoted = survivor(3000);
+  t.match(await promoted.ask('promote'), { code: 0 });
+  t.equal(promoted.drbd.node('hatwo').role, 'Primary');
+});
+
+void t.test('a disk that stays Consistent is refused before the timeout', async (t) => {
+  const { ask, host, score } = survivor(Infinity);
+  t.match(await ask('promote', { CRM_meta_timeout: '10000' }), { code: 1, reason: /peer is back/ });
+  t.ok(host.monotonicNow() < 10_000);
+  t.equal(score(), undefined);
+});
+
+void t.test('a running volume reports lost redundancy and unsafe settings', async (t) => {
+  const codes = async ({ ask }) => (await ask('monitor')).warnings?.map(({ code }) => code);
+  const safe = survivor(0);
+  t.same(await codes(safe), ['not-replicating']);
+  safe.drbd.run('haone', ['drbdadm', 'up', 'r0']);
+  t.equal(await codes(safe), undefined);
+  t.same(await codes(survivor(0, { isGuarded: false })), [
+    'unsafe-configuration',
+    'not-replicating',
+  ]);
+});
+
+void t.test('the last known settings apply while the common section cannot be read', async (t) => {
+  const { ask, host } = survivor(0);
+  await ask('monitor');
+  const withoutCommon = new FakeDrbdPair({ version: 9, isGuarded: false });
+  const run = (command) => {
+    if (command[1] !== 'dump') return host.run(command);
+    const missing = { code: 10, stdout: '', stderr: 'IP 10.0.0.2 not found on this host.' };
+    return Promise.resolve(command[2] === 'all' ? missing : withoutCommon.run('hatwo', command));
+  };
+  const asked = { task: 'promote', resource: 'disk', parameters: { drbd_resource: 'r0' } };
+  t.match(await agent.perform(asked, { ...host, run }), { code: 0 });
+});
+
+void t.test('drbd_resource=all touches nothing', async (t) => {
+  const { ask, host } = survivor(0);
+  const all = { drbd_resource: 'all' };
+  t.match(await ask('monitor', all), { code: 7 });
+  t.match(await ask('start', all), { code: 6, reason: /every DRBD resource/ });
+  t.match(await ask('stop', all), { code: 0 });
+  t.same(host.commands, []);
+});

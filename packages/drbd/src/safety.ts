@@ -1,0 +1,131 @@
+/**
+ * Decides from drbd.conf whether a failover can lose acknowledged writes.
+ *
+ * Two things must hold. While the nodes are connected, a write is acknowledged only when the peer has it on disk.
+ * After a disconnection, no write is acknowledged until the peer can no longer be promoted.
+ */
+import { findOption, type Statement } from './dump.ts';
+
+export type DrbdNotice = { readonly code: string; readonly message: string };
+
+export type DrbdSafety = {
+  /** The settings that can lose writes, each with its fix. */
+  readonly risks: readonly string[];
+  /** Settings that lose no data, but prevent a failover. */
+  readonly notices: readonly DrbdNotice[];
+};
+
+export type DrbdSettings = {
+  readonly resource: readonly Statement[];
+  readonly common: readonly Statement[];
+  /** Includes the hosts without a disk, which count for quorum. */
+  readonly hostCount: number;
+  /** The major version of the kernel module, if it is known. */
+  readonly version: number | undefined;
+};
+
+type Lookup = (option: string) => string | undefined;
+
+const STANDARD_HANDLER = /\bcrm-(?:un)?fence-peer(\.9)?\.sh\b/;
+
+export function assessDrbdSafety(settings: DrbdSettings): DrbdSafety {
+  const { resource, common, hostCount, version } = settings;
+  const isConnection = ({ words }: Statement): boolean =>
+    words[0]?.startsWith('connection') === true;
+  const shared = resource.filter((each) => !isConnection(each));
+  const option: Lookup = (name) => findOption(shared, name) ?? findOption(common, name);
+  const explicit = resource.filter(isConnection).map(
+    ({ block }): Lookup =>
+      (name) =>
+        findOption(block, name) ?? option(name),
+  );
+  const connections = explicit.length > 0 ? explicit : [option];
+
+  const hasQuorum = isMajority(option('quorum'), hostCount);
+  const risks = connections.flatMap((connection) => [
+    ...replicationRisks(connection),
+    ...(hasQuorum ? [] : fencingRisks(connection, settings)),
+  ]);
+  const notices = [
+    ...quorumNotices(option('quorum'), hostCount),
+    ...connections.slice(0, 1).flatMap((each) => handlerNotices(each, version, hasQuorum)),
+  ];
+  return { risks: [...new Set(risks)], notices };
+}
+
+function replicationRisks(option: Lookup): readonly string[] {
+  const protocol = option('protocol')?.toUpperCase() ?? 'C';
+  const congestion = option('on-congestion') ?? 'block';
+  return [
+    ...(protocol === 'C'
+      ? []
+      : [
+          `set "protocol C" instead of ${protocol}, which acknowledges writes before the peer has stored them`,
+        ]),
+    ...(congestion === 'block'
+      ? []
+      : [`remove "on-congestion ${congestion}", which suspends replication under load`]),
+  ];
+}
+
+function isMajority(quorum: string | undefined, hostCount: number): boolean {
+  return quorum === 'majority' || quorum === 'all' || Number(quorum) > hostCount / 2;
+}
+
+function fencingRisks(option: Lookup, { hostCount, version }: DrbdSettings): readonly string[] {
+  const quorum = option('quorum') ?? 'off';
+  if (option('fencing') !== 'resource-and-stonith') {
+    const fix = 'set "fencing resource-and-stonith" and a fence-peer handler';
+    if (quorum === 'off') return [fix];
+    return [
+      `${fix}, or "quorum majority" ("quorum ${quorum}" of ${hostCount} hosts lets both sides of a split write)`,
+    ];
+  }
+  if ((option('fence-peer') ?? '').trim() === '')
+    return ['add a fence-peer handler, which "fencing resource-and-stonith" requires'];
+  return handlerMismatch(option, 'fence-peer', version);
+}
+
+/** The scripts for DRBD 8.4 and for DRBD 9 have no effect under the other version. */
+function handlerMismatch(
+  option: Lookup,
+  handler: string,
+  version: number | undefined,
+): readonly string[] {
+  const [script, suffix] = STANDARD_HANDLER.exec(option(handler) ?? '') ?? [];
+  if (script === undefined || version === undefined || version >= 9 === (suffix !== undefined))
+    return [];
+  const right = script.replace(/(\.9)?\.sh$/, version >= 9 ? '.9.sh' : '.sh');
+  return [`use ${right} as the ${handler} handler (${script} does not work with DRBD ${version})`];
+}
+
+function handlerNotices(
+  option: Lookup,
+  version: number | undefined,
+  hasQuorum: boolean,
+): readonly DrbdNotice[] {
+  const isFencing = (option('fencing') ?? 'dont-care') !== 'dont-care';
+  if (!isFencing || !STANDARD_HANDLER.test(option('fence-peer') ?? '')) return [];
+  const unfence = ['unfence-peer', 'after-resync-target'].filter(
+    (name) => option(name) !== undefined,
+  );
+  const problems = [
+    ...(hasQuorum ? handlerMismatch(option, 'fence-peer', version) : []),
+    ...unfence.flatMap((name) => handlerMismatch(option, name, version)),
+    ...(unfence.length > 0
+      ? []
+      : [
+          'add an unfence handler, or the constraint that the fence-peer handler creates will block the next failover',
+        ]),
+  ];
+  return problems.length === 0
+    ? []
+    : [{ code: 'handlers', message: `in drbd.conf, ${problems.join('; ')}` }];
+}
+
+function quorumNotices(quorum: string | undefined, hostCount: number): readonly DrbdNotice[] {
+  if (!isMajority(quorum, hostCount)) return [];
+  if (hostCount > 2 && quorum !== 'all' && !(Number(quorum) >= hostCount)) return [];
+  const message = `with "quorum ${quorum ?? ''}" and ${hostCount} hosts, DRBD loses quorum when one host fails; use "quorum majority" with a third host, which needs no disk, or use fencing instead`;
+  return [{ code: 'quorum-needs-all-hosts', message }];
+}

@@ -1,73 +1,92 @@
-/** A resource that is one process: started, known for certain, and proven gone. */
+/** Runs a program as a resource, and tracks every process that it starts. */
 import {
   type Context,
   defineAgent,
+  fail,
   failed,
   OCF,
+  ok,
   type Outcome,
-  startServiceProcess,
+  type Result,
   stopServiceProcess,
   success,
 } from '@holdfast/agent';
-import { monitorService, type WatchedService } from './monitor.ts';
+import { monitorService, startService, type WatchedService } from './monitor.ts';
 import { splitServiceWords } from './tokens.ts';
 
 const PARAMETERS = {
   command: {
     type: 'string',
     required: true,
-    shortdesc: 'What to run',
+    shortdesc: 'Command to run',
     longdesc:
-      'The program and its arguments. Quotes and backslashes group words as in a shell, but no shell is run: no variables, no pipes. The process must stay in the foreground.',
+      'The program and its arguments. Quotes and backslashes work as in a shell, but no shell is run, so there are no variables or pipes. The program may be a start script, and it may daemonize.',
   },
   pidfile: {
     type: 'string',
     unique: true,
-    shortdesc: 'Where the process is written down',
+    shortdesc: 'PID file',
     longdesc:
-      'Its id and the time at which it began, so that another process with the same id is never taken for it. By default a file named after the resource, in the folder for run-time state.',
+      'The agent writes the PID and start time of the main process here. If the program writes its own PID to this file, an instance that was started by hand is found through it. The default is a file named after the resource in the run-time state directory.',
   },
   user: {
     type: 'string',
-    pattern: '^[a-z_][a-z0-9_-]*$',
-    shortdesc: 'Who runs it',
-    longdesc: 'By default the user the cluster runs as.',
+    pattern: '^[A-Za-z0-9_][A-Za-z0-9_.@-]*$',
+    shortdesc: 'User name or ID to run as',
+    longdesc:
+      "The service gets this user's groups, HOME, USER, LOGNAME and SHELL. The default is the user that runs the cluster.",
   },
-  directory: { type: 'string', shortdesc: 'Its working directory' },
+  directory: { type: 'string', shortdesc: 'Working directory' },
   env: {
     type: 'string',
-    shortdesc: 'Its environment',
-    longdesc: 'NAME=value words, quoted like the command, added to what it gets anyway.',
+    shortdesc: 'Additional environment variables',
+    longdesc: 'NAME=value entries, quoted like the command.',
   },
   stop_signal: {
     type: 'string',
     default: 'TERM',
     values: ['TERM', 'INT', 'QUIT', 'HUP', 'USR1', 'USR2', 'KILL'],
-    shortdesc: 'The signal that asks it to end',
+    shortdesc: 'Signal that a stop sends to all processes of the service',
   },
   stop_timeout: {
     type: 'duration',
     default: '10s',
-    shortdesc: 'How long it may take to end before it is killed',
-    longdesc: 'Keep it shorter than the timeout of the stop operation.',
+    shortdesc: 'Time between the stop signal and SIGKILL',
+    longdesc: 'It is shortened if the stop operation would time out first.',
   },
   monitor_command: {
     type: 'string',
-    shortdesc: 'A question to the service itself',
-    longdesc: 'Run by every monitor after the process was found; any exit code but 0 is a failure.',
+    shortdesc: 'Health check',
+    longdesc:
+      'Each monitor runs this command in the working directory, as the user that runs the cluster. Any exit code but 0 is a failure. A start waits for it to succeed, for up to 40% of the start timeout.',
+  },
+  match_command: {
+    type: 'boolean',
+    default: true,
+    shortdesc: 'Recognize an instance that was started by hand',
+    longdesc:
+      'A process with the same program and arguments counts as this resource, and is stopped with it, unless another resource started it. Set this to false if unrelated processes run the same command.',
   },
 } as const;
+
+type ServiceAgentContext = Context<typeof PARAMETERS>;
 
 export const agent = defineAgent({
   name: 'service',
   provider: 'holdfast',
   version: '1.0.0',
-  shortdesc: 'Runs a process',
-  longdesc: 'Starts a program, watches that very process, and stops it with proof that it is gone.',
+  shortdesc: 'Runs a program',
+  longdesc:
+    'Starts a program, logs its output and monitors its main process. A stop succeeds only when all of its processes have exited.',
   parameters: PARAMETERS,
   actions: {
-    start: { timeout: '20s', run: (context) => withService(context, startServiceProcess) },
-    stop: { timeout: '20s', run: (context) => withService(context, stopServiceProcess) },
+    start: { timeout: '20s', run: (context) => withService(context, startService) },
+    stop: {
+      timeout: '20s',
+      // A failed stop gets the node fenced, and the processes can be found without valid parameters.
+      ignoresInvalidParameters: true,
+      run: (context) => stopServiceProcess(context, readService(context).service),
+    },
     monitor: {
       timeout: '20s',
       interval: '10s',
@@ -81,26 +100,38 @@ export const agent = defineAgent({
 });
 
 async function withService(
-  context: Context<typeof PARAMETERS>,
-  act: (context: Context<typeof PARAMETERS>, service: WatchedService) => Promise<Outcome>,
+  context: ServiceAgentContext,
+  act: (context: ServiceAgentContext, service: WatchedService) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { parameters, stateFolder, resource } = context;
-  const words = splitServiceWords(parameters.command);
-  if (!words.ok) return failed(`command: ${words.fault}`, OCF.notConfigured);
-  if (words.value.length === 0) return failed('command is empty', OCF.notConfigured);
-  const question = splitServiceWords(parameters.monitor_command ?? '');
-  if (!question.ok) return failed(`monitor_command: ${question.fault}`, OCF.notConfigured);
-  const env = splitServiceWords(parameters.env ?? '');
-  if (!env.ok) return failed(`env: ${env.fault}`, OCF.notConfigured);
-  const wrong = env.value.find((word) => !/^[A-Za-z_]\w*=/.test(word));
-  if (wrong !== undefined) return failed(`env: ${wrong} is not NAME=value`, OCF.notConfigured);
-  return act(context, {
-    command: words.value,
-    monitorCommand: question.value,
+  const { service, error } = readService(context);
+  return error === undefined ? act(context, service) : failed(error, OCF.notConfigured);
+}
+
+/** A parameter that cannot be parsed is empty in `service`, and `error` describes the first one. */
+function readService({ parameters, stateFolder, resource }: ServiceAgentContext): {
+  readonly service: WatchedService;
+  readonly error: string | undefined;
+} {
+  const errors: string[] = [];
+  const valid = (name: string, parsed: Result<readonly string[], string>): readonly string[] => {
+    if (parsed.ok) return parsed.value;
+    errors.push(`${name}: ${parsed.fault}`);
+    return [];
+  };
+  const command = valid('command', splitServiceWords(parameters.command));
+  if (command.length === 0) errors.push('command is empty');
+  const monitorCommand = valid(
+    'monitor_command',
+    splitServiceWords(parameters.monitor_command ?? ''),
+  );
+  const variables = valid('env', splitVariables(parameters.env ?? ''));
+  const service = {
+    command,
+    monitorCommand,
     env: Object.fromEntries(
-      env.value.map((word) => {
-        const at = word.indexOf('=');
-        return [word.slice(0, at), word.slice(at + 1)];
+      variables.map((entry) => {
+        const at = entry.indexOf('=');
+        return [entry.slice(0, at), entry.slice(at + 1)];
       }),
     ),
     pidFile: parameters.pidfile ?? `${stateFolder}/service-${resource}.pid`,
@@ -108,5 +139,15 @@ async function withService(
     user: parameters.user,
     stopSignal: `SIG${parameters.stop_signal}`,
     stopTimeoutMs: parameters.stop_timeout,
-  });
+    matchesCommand: parameters.match_command,
+    isWholeResource: true,
+  };
+  return { service, error: errors[0] };
+}
+
+function splitVariables(text: string): Result<readonly string[], string> {
+  const entries = splitServiceWords(text);
+  if (!entries.ok) return entries;
+  const invalid = entries.value.find((entry) => !/^[A-Za-z_]\w*=/.test(entry));
+  return invalid === undefined ? ok(entries.value) : fail(`${invalid} is not NAME=value`);
 }

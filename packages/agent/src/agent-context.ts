@@ -37,6 +37,18 @@ export type ProcessInfo = {
   readonly isZombie: boolean;
 };
 
+/** Read-only access to the operating system. A path that cannot be read gives undefined or an empty list. */
+export type HostSystem = {
+  /** The process that runs the agent. */
+  readonly pid: number;
+  /** These three are synchronous: use them only for /proc and /sys. */
+  readonly read: (path: string) => string | undefined;
+  readonly list: (path: string) => readonly string[];
+  readonly readLink: (path: string) => string | undefined;
+  readonly realPath: (path: string) => Promise<string | undefined>;
+  readonly stat: (path: string) => Promise<{ size: number; mtimeMs: number } | undefined>;
+};
+
 export type AgentContext = {
   /** Runs a command to its end. No shell: the words are the arguments. */
   readonly run: (command: readonly string[], options?: RunOptions) => Promise<Ran>;
@@ -59,6 +71,8 @@ export type AgentContext = {
     /** False where there is no such process any more; rejects where it is not ours to signal. */
     readonly signal: (pid: number, signal: string) => Promise<boolean>;
   };
+  /** Absent in a test host and in a hand-made context. */
+  readonly system?: HostSystem;
   readonly sleep: (ms: number) => Promise<void>;
   /** Wall clock, ms since 1970. It may be set at any moment: for lengths of time there is `monotonicNow`. */
   readonly now: () => number;

@@ -1,6 +1,6 @@
 /** What a runner asks of an agent, and its parameters as the agent's author sees them. */
 import { fail, ok, type Result } from '@holdfast/base';
-import { convertAgentParameters, type Given } from './check.ts';
+import { convertAgentParameters, type Given, validAgentParameters } from './check.ts';
 import { describeParameterFault, type ParameterSpecs, type ParametersOf } from './parameters.ts';
 
 export type Asked = {
@@ -21,8 +21,11 @@ const META = 'CRM_meta_';
 export function readAgentActionParameters<Specs extends ParameterSpecs>(
   specs: Specs,
   given: Given,
+  ignoresInvalid = false,
 ): Result<Readable<Specs>, string> {
-  const converted = convertAgentParameters(specs, given);
+  const converted = ignoresInvalid
+    ? ok(validAgentParameters(specs, given))
+    : convertAgentParameters(specs, given);
   if (!converted.ok) return fail(converted.fault.map(describeParameterFault).join('; '));
   const meta: Record<string, string> = {};
   for (const [name, value] of Object.entries(given)) {

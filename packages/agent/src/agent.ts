@@ -42,6 +42,11 @@ export type Action<Specs> = {
   readonly role?: string;
   /** More to advise for the same action: a monitor for each role, or one that looks deeper. */
   readonly operations?: readonly AdvisedOperation[];
+  /**
+   * Runs the action even if parameters are invalid, for a `stop` that does not need them. An invalid value is
+   * replaced by its default, and a missing required string is empty.
+   */
+  readonly ignoresInvalidParameters?: boolean;
   readonly run: (context: Context<Specs>) => Promise<Outcome> | Outcome;
 };
 
@@ -142,7 +147,11 @@ async function perform<Specs extends ParameterSpecs>(
   if (action === undefined && task !== 'validate-all') {
     return failed(`this agent has no action ${asked.task}`, OCF.unimplemented);
   }
-  const checked = readAgentActionParameters(specs, asked.parameters);
+  const checked = readAgentActionParameters(
+    specs,
+    asked.parameters,
+    action?.ignoresInvalidParameters,
+  );
   if (!checked.ok) return failed(checked.fault, OCF.notConfigured);
   if (action === undefined) return success;
   const { parameters, meta } = checked.value;

@@ -67,6 +67,21 @@ export function convertAgentParameters(specs: ParameterSpecs, given: Given): Che
   return ok(values);
 }
 
+/** Converts each parameter by itself. An invalid one gets its default, or is empty if it is a required string. */
+export function validAgentParameters(
+  specs: ParameterSpecs,
+  given: Given,
+): Readonly<Record<string, ParameterValue>> {
+  const values: Record<string, ParameterValue> = {};
+  for (const [name, spec] of Object.entries(specs)) {
+    const own = convertAgentParameters({ [name]: spec }, given);
+    const usable = own.ok ? own : convertAgentParameters({ [name]: spec }, {});
+    if (usable.ok) Object.assign(values, usable.value);
+    else if (spec.type === 'string') values[name] = '';
+  }
+  return values;
+}
+
 /** Every accepted name, mapped to the one the agent uses. */
 function aliasesOf(specs: ParameterSpecs): ReadonlyMap<string, string> {
   const names = new Map<string, string>();

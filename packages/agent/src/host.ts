@@ -3,7 +3,14 @@
  * executables and the runner's worker build the same context from the same code.
  */
 import { fail, ok, type Result, type LogSeverity } from '@holdfast/base';
-import type { LaunchOptions, ProcessInfo, Ran, RunOptions, AgentContext } from './agent-context.ts';
+import type {
+  HostSystem,
+  LaunchOptions,
+  ProcessInfo,
+  Ran,
+  RunOptions,
+  AgentContext,
+} from './agent-context.ts';
 
 /** What a command may say; the rest is read and dropped. */
 const OUTPUT_MAX = 1024 * 1024;
@@ -32,7 +39,7 @@ type SpawnOptions = {
   readonly cwd?: string | undefined;
   readonly env: NodeJS.ProcessEnv;
   readonly stdio: 'ignore' | ['ignore', 'pipe', 'pipe'];
-  /** Never: a node is one process group, and its power cut reaches everything in it. */
+  /** Never: what an agent starts stays in the node's process group. */
   readonly detached: false;
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
@@ -48,6 +55,7 @@ export type Host = {
     rm(path: string, options: { readonly force: true }): Promise<void>;
     mkdir(path: string, options: { readonly recursive: true }): Promise<unknown>;
   };
+  readonly system?: HostSystem;
   readonly kill: (pid: number, signal: string) => unknown;
   readonly setTimeout: (callback: () => void, ms: number) => NodeJS.Timeout;
   readonly clearTimeout: (timer: NodeJS.Timeout) => void;
@@ -77,6 +85,7 @@ export function hostAgentContext(host: Host, options: AgentContextOptions): Agen
       info: (pid) => info(host, pid),
       signal: (pid, signal) => Promise.resolve(sendSignal(host, pid, signal)),
     },
+    ...(host.system === undefined ? {} : { system: host.system }),
     sleep: (ms) => sleep(host, options, ms),
     now: host.now,
     monotonicNow: host.monotonicNow ?? host.now,

@@ -60,14 +60,14 @@ export {
   type ParametersOf,
 } from './parameters.ts';
 export type { DeviceAnswer, PowerState } from './power.ts';
-export {
-  findServiceProcess,
-  type ServiceProcess,
-  startServiceProcess,
-  stopServiceProcess,
-} from './service-process.ts';
+export { operationBudgetMs } from './operation-budget.ts';
+export type { ServiceProcess } from './service-process.ts';
+export { startServiceProcess } from './service-start.ts';
+export { findServiceProcess, monitorServiceProcess } from './service-state.ts';
+export { stopServiceProcess } from './service-stop.ts';
 export { describeFailedCommand } from './agent-context.ts';
 export type {
+  HostSystem,
   LaunchOptions,
   ProcessInfo,
   Ran,

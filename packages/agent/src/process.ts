@@ -1,6 +1,6 @@
 /** `@holdfast/agent/process`: runs an agent in a process of its own, from its `main.ts`. */
 import { spawn } from 'node:child_process';
-import { realpathSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -15,6 +15,14 @@ import { ocfMain, type Shell } from './main-ocf.ts';
 export const processHost: Host = {
   spawn,
   fs,
+  system: {
+    pid: process.pid,
+    read: (path) => unlessUnreadable(() => readFileSync(path, 'utf8')),
+    list: (path) => unlessUnreadable(() => readdirSync(path)) ?? [],
+    readLink: (path) => unlessUnreadable(() => readlinkSync(path)),
+    realPath: (path) => fs.realpath(path).catch(() => undefined),
+    stat: (path) => fs.stat(path).catch(() => undefined),
+  },
   kill: (pid, signal) => process.kill(pid, signal),
   setTimeout,
   clearTimeout,
@@ -51,4 +59,12 @@ function processShell(): Shell {
     out: (words) => process.stdout.write(words),
     err: (words) => process.stderr.write(words),
   };
+}
+
+function unlessUnreadable<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
 }

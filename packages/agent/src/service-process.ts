@@ -1,147 +1,82 @@
-/** A service that is one process: started, found again by the actions that follow, and proven gone. */
-import { errorMessage, fail, OCF, ok, type Result } from '@holdfast/base';
-import type { ProcessInfo, TimedAgentContext } from './agent-context.ts';
-import { failed, type Outcome, success } from './outcome.ts';
+/** The description of a service, and the names under which its processes and files are tracked. */
+import type { TimedAgentContext } from './agent-context.ts';
 
 export type ServiceProcess = {
-  /** Program and arguments; it stays in the foreground. */
+  /** The program and its arguments. It may stay in the foreground, start other processes, or daemonize. */
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Where the process is written down; a file for each resource. */
+  /** Identifies the service, so it must differ between resources. The program may write its own PID there. */
   readonly pidFile: string;
   readonly directory?: string | undefined;
-  /** By default who runs the agent. */
+  /** Default: the user who runs the agent. */
   readonly user?: string | undefined;
-  /** Asks it to end; default `SIGTERM`. */
+  /** Default: `SIGTERM`. */
   readonly stopSignal?: string;
-  /** How long it may take to end before it is killed. */
+  /** Time between the stop signal and SIGKILL. It is shortened to fit the operation's timeout. */
   readonly stopTimeoutMs: number;
+  /** Whether a process that runs the same command, but was started by hand, is the service. Default: true. */
+  readonly matchesCommand?: boolean;
+  /** Set if the resource has no other processes, so that all orphans of its operations belong to the service. */
+  readonly isWholeResource?: boolean;
+  /** Default: true, if the host allows a cgroup to be created. */
+  readonly usesCgroup?: boolean;
 };
 
-/** How long a new process must have lived before a start believes in it. */
-const SETTLE_MS = 50;
-const SETTLE_STEPS = 5;
+/** What an action's context has in addition to a hand-made one. */
+type OperationDetails = {
+  readonly resource?: string;
+  readonly task?: string;
+  readonly meta?: Readonly<Record<string, string>>;
+};
 
-/** How often a stop looks whether the process is gone: quickly first, then ever more slowly. */
-const POLL_FIRST_MS = 5;
-const POLL_MAX_MS = 200;
+export type ServiceContext = TimedAgentContext & OperationDetails;
 
-/** After KILL a process is gone at once, or it hangs in the kernel and nobody can help. */
-const KILL_WAIT_MS = 5000;
+/** The least that is needed to look for a service. */
+export type ServiceLookupContext = Pick<ServiceContext, 'files' | 'processes'> &
+  Partial<ServiceContext>;
+export type ServiceLookup = Pick<ServiceProcess, 'pidFile'> & Partial<ServiceProcess>;
 
-/** Succeeds when the process has lived for a moment, also where it ran already. */
-export async function startServiceProcess(
-  world: TimedAgentContext,
-  service: ServiceProcess,
-): Promise<Outcome> {
-  if ((await findServiceProcess(world, service)) !== undefined) return success;
-  const owner = await ownerOf(world, service.user);
-  if (!owner.ok) return failed(owner.fault, OCF.notInstalled);
-  const launched = await world.launch(service.command, {
-    env: service.env,
-    ...(service.directory === undefined ? {} : { directory: service.directory }),
-    ...owner.value,
-  });
-  const [program = ''] = service.command;
-  if (!launched.ok)
-    return failed(`${program} could not be started: ${launched.fault}`, OCF.notInstalled);
-  const pid = launched.value;
-  const born = await world.processes.info(pid);
-  if (born === undefined) return failed(`${program} ended at once`);
-  const fault = await writeDown(world, service, born);
-  if (fault !== undefined) return failed(`${fault}; ${program} was ended again`);
-  for (let step = 0; step < SETTLE_STEPS; step += 1) {
-    await world.sleep(SETTLE_MS / SETTLE_STEPS);
-    if ((await alive(world, pid, born.startTime)) !== undefined) continue;
-    await world.files.remove(service.pidFile);
-    return failed(`${program} ended at once`);
+/** Environment variables whose value is the service's mark: in its processes, and in its keeper. */
+export const SERVICE_MARK = 'HOLDFAST_SERVICE';
+export const KEEPER_MARK = 'HOLDFAST_SERVICE_KEEPER';
+
+export const SERVICE_CGROUP_PREFIX = 'holdfast-service-';
+
+/**
+ * Returns the mark of a service. It is computed, not stored, so the processes can be found after the state
+ * files are lost. The namespaces distinguish nodes that share a kernel.
+ */
+export function serviceMark(context: ServiceLookupContext, { pidFile }: ServiceLookup): string {
+  const namespaces = ['pid', 'net'].map((kind) =>
+    context.system?.readLink(`/proc/self/ns/${kind}`),
+  );
+  return uniqueName(pidFile, [context.stateFolder, ...namespaces].join('\0'));
+}
+
+/** `keeper` is written by the keeper. `members` lists the processes of a service that has no keeper. */
+export function serviceStateFile(
+  { stateFolder = '' }: ServiceLookupContext,
+  { pidFile }: ServiceLookup,
+  kind: 'keeper' | 'members',
+): string {
+  return `${stateFolder}/${uniqueName(pidFile, '')}.${kind}`;
+}
+
+export function serviceLogFile(context: ServiceLookupContext, { pidFile }: ServiceLookup): string {
+  const directory = context.logDirectory ?? context.stateFolder ?? '';
+  return `${directory}/${context.resource ?? baseName(pidFile)}.service.log`;
+}
+
+export function baseName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+/** A readable prefix and a 64-bit FNV-1a hash. */
+function uniqueName(pidFile: string, scope: string): string {
+  let hash = 0xcbf29ce484222325n;
+  for (const character of `${pidFile}\0${scope}`) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(character.codePointAt(0) ?? 0)) * 0x100000001b3n);
   }
-  return success;
-}
-
-/** A process that is written down nowhere would never be stopped: it is ended, and the reason returned. */
-async function writeDown(
-  world: TimedAgentContext,
-  { pidFile }: ServiceProcess,
-  born: ProcessInfo,
-): Promise<string | undefined> {
-  try {
-    await world.files.write(pidFile, `${born.pid} ${born.startTime}\n`);
-    return undefined;
-  } catch (cause) {
-    await world.processes.signal(born.pid, 'SIGKILL');
-    await isGone(world, born, KILL_WAIT_MS);
-    return `${pidFile} cannot be written: ${errorMessage(cause)}`;
-  }
-}
-
-/** Succeeds when nothing of it is left, also where nothing was. */
-export async function stopServiceProcess(
-  world: TimedAgentContext,
-  service: ServiceProcess,
-): Promise<Outcome> {
-  const found = await findServiceProcess(world, service);
-  if (found !== undefined) {
-    await world.processes.signal(found.pid, service.stopSignal ?? 'SIGTERM');
-    if (!(await isGone(world, found, service.stopTimeoutMs))) {
-      world.log(
-        'warning',
-        `process ${found.pid} did not end within ${service.stopTimeoutMs} ms: killing it`,
-      );
-      await world.processes.signal(found.pid, 'SIGKILL');
-      if (!(await isGone(world, found, KILL_WAIT_MS))) {
-        return failed(`process ${found.pid} was killed and is still there`);
-      }
-    }
-  }
-  await world.files.remove(service.pidFile);
-  return success;
-}
-
-async function isGone(
-  world: TimedAgentContext,
-  found: ProcessInfo,
-  withinMs: number,
-): Promise<boolean> {
-  const until = world.monotonicNow() + withinMs;
-  let pauseMs = POLL_FIRST_MS;
-  for (;;) {
-    if ((await alive(world, found.pid, found.startTime)) === undefined) return true;
-    if (world.monotonicNow() >= until) return false;
-    await world.sleep(pauseMs);
-    pauseMs = Math.min(POLL_MAX_MS, pauseMs * 1.5);
-  }
-}
-
-/** The process in the pid file, if it is that very one and still runs. */
-export async function findServiceProcess(
-  world: Pick<TimedAgentContext, 'files' | 'processes'>,
-  { pidFile }: Pick<ServiceProcess, 'pidFile'>,
-): Promise<ProcessInfo | undefined> {
-  const text = await world.files.read(pidFile);
-  const written = /^(\d{1,10}) (\d+)\s*$/.exec(text ?? '');
-  if (written === null) return undefined;
-  return alive(world, Number(written[1]), written[2] ?? '');
-}
-
-async function alive(
-  world: Pick<TimedAgentContext, 'processes'>,
-  pid: number,
-  startTime: string,
-): Promise<ProcessInfo | undefined> {
-  const found = await world.processes.info(pid);
-  return found === undefined || found.isZombie || found.startTime !== startTime ? undefined : found;
-}
-
-/** Numeric ids of a user, from the system's own answer. */
-async function ownerOf(
-  world: TimedAgentContext,
-  user: string | undefined,
-): Promise<Result<{ readonly uid?: number; readonly gid?: number }, string>> {
-  if (user === undefined) return ok({});
-  const { code, stdout } = await world.run(['getent', 'passwd', user]);
-  const [, , uid, gid] = stdout.trim().split(':');
-  if (code !== 0 || uid === undefined || gid === undefined)
-    return fail(`there is no user ${user} here`);
-  return ok({ uid: Number(uid), gid: Number(gid) });
+  const readable = baseName(pidFile).replaceAll(/^service-|\.pid$|[^\w.-]/g, '');
+  return `${readable.slice(0, 64)}-${hash.toString(16).padStart(16, '0')}`;
 }

@@ -8,6 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** The environment variable that marks everything started by one outlet. */
 export const OUTLET_PROCESS_MARK = 'HOLDFAST_LAB_OUTLET';
 
+const KEEPER_NAME = '\0holdfast-service-keeper\0';
+
 const POLL_MS_MIN = 2;
 const POLL_MS_MAX = 100;
 
@@ -20,15 +22,15 @@ export type LabProcess = {
 
 /** Every living process (a zombie is dead) whose mark is `mark`, or begins with it and a slash. */
 export function findLabProcesses(mark: string): LabProcess[] {
-  const found: LabProcess[] = [];
-  for (const name of readdirSync('/proc')) {
-    if (!/^\d+$/.test(name)) continue;
-    const pid = Number(name);
-    if (!hasMark(pid, mark)) continue;
-    const process = readLabProcess(pid);
-    if (process !== undefined) found.push(process);
+  const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+  const marked = pids.filter((pid) => hasMark(pid, mark));
+  // A service may clear its environment, but it remains a descendant of its keeper.
+  const kept = new Set(marked.filter((pid) => readQuietly(pid, 'cmdline').includes(KEEPER_NAME)));
+  for (const pid of kept) {
+    for (const child of readQuietly(pid, `task/${pid}/children`).match(/\d+/g) ?? [])
+      kept.add(Number(child));
   }
-  return found;
+  return [...new Set([...marked, ...kept])].flatMap((pid) => readLabProcess(pid) ?? []);
 }
 
 /** The living process `pid`, or undefined where there is none or only its zombie. */
@@ -76,14 +78,16 @@ export async function killLabProcesses(mark: string): Promise<void> {
   }
 }
 
-function hasMark(pid: number, mark: string): boolean {
-  let environment;
+function readQuietly(pid: number, file: string): string {
   try {
-    environment = readFileSync(`/proc/${pid}/environ`, 'utf8');
+    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {
-    return false;
+    return '';
   }
-  return environment
+}
+
+function hasMark(pid: number, mark: string): boolean {
+  return readQuietly(pid, 'environ')
     .split('\0')
     .some(
       (each) =>

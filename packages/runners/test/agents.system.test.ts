@@ -1,5 +1,5 @@
 /** One suite for every resource agent of the house, in both its forms: the results must be the same. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
@@ -155,7 +155,7 @@ for (const [form, where] of Object.entries(FORMS)) {
     },
   );
 
-  void t.test(`a service is one very process, as ${form}`, async (t) => {
+  void t.test(`a service is tracked by its own processes, as ${form}`, async (t) => {
     const h = harness(where);
     const pidfile = join(h.root, 'web.pid');
     const mark = join(h.root, 'mark');
@@ -170,7 +170,9 @@ for (const [form, where] of Object.entries(FORMS)) {
     };
     const run = (task: string): Promise<OperationResult> =>
       h.run(operation(h, 'service', { task, parameters }));
+    writeFileSync(join(h.root, 'well'), '');
     t.match(await run('start'), { rc: 0 });
+    rmSync(join(h.root, 'well'));
     const [pid = '0', startTime = ''] = readFileSync(pidfile, 'utf8').trim().split(' ');
     t.type(groupOf(Number(pid)), 'number', 'it outlives the agent');
     t.equal(readFileSync(mark, 'utf8'), `hello you ${h.root}\n`);
@@ -179,11 +181,8 @@ for (const [form, where] of Object.entries(FORMS)) {
     t.match(await run('monitor'), { rc: 0 });
 
     writeFileSync(pidfile, `${process.pid} ${startTime}\n`);
-    t.match(await run('monitor'), { rc: 7 }, 'a pid that somebody else has now is not believed');
-    t.match(await run('stop'), { rc: 0 }, 'and this test is not killed by the stop');
-    t.ok(groupOf(Number(pid)) !== undefined);
-    writeFileSync(pidfile, `${pid} ${startTime}\n`);
-    t.match(await run('stop'), { rc: 0 });
+    t.match(await run('monitor'), { rc: 0 }, 'the service is found despite a wrong PID file');
+    t.match(await run('stop'), { rc: 0 }, 'the process in that file, this test, is not killed');
     t.equal(groupOf(Number(pid)), undefined);
     t.notOk(existsSync(pidfile));
 

@@ -1,5 +1,5 @@
 /** The stand-in's process: fed through its standard input, it ends a process group when that stops. */
-import { appendFileSync, rmSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { wallClockNow } from '@holdfast/base';
 import {
   readKeeperProcessGroup,
@@ -21,13 +21,38 @@ function fire(): void {
       `${JSON.stringify({ time: wallClockNow(), event: 'stand-in-fired', text })}\n`,
     );
     rmSync(marker, { force: true });
-    try {
-      process.kill(-group, 'SIGKILL');
-    } catch {
-      // Nobody of the group is left.
+    for (const target of [-group, ...findDescendants()]) {
+      try {
+        process.kill(target, 'SIGKILL');
+      } catch {
+        // It has already exited.
+      }
     }
   }
   process.exit(0);
+}
+
+/** Services have sessions of their own, but descend from keeper processes in the group. */
+function findDescendants(): readonly number[] {
+  const children = new Map<number, number[]>();
+  const found = new Set<number>();
+  for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
+    const [, parent, ownGroup] = readStatFields(pid).map(Number);
+    if (parent === undefined || pid === process.pid) continue;
+    children.set(parent, [...(children.get(parent) ?? []), pid]);
+    if (ownGroup === group) found.add(pid);
+  }
+  for (const pid of found) for (const child of children.get(pid) ?? []) found.add(child);
+  return [...found];
+}
+
+function readStatFields(pid: number): readonly string[] {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  } catch {
+    return [];
+  }
 }
 
 let timer = setTimeout(fire, timeoutMs);

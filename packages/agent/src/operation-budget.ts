@@ -1,0 +1,13 @@
+/** How long an action may wait and still finish before its operation times out. */
+
+const MARGIN_SHARE = 0.2;
+const MARGIN_MAX_MS = 5000;
+
+/** Returns the operation's timeout less a margin, in ms, or Infinity if the caller gave no timeout. */
+export function operationBudgetMs(context: {
+  readonly meta?: Readonly<Record<string, string>>;
+}): number {
+  const timeoutMs = Number(context.meta?.['timeout']);
+  if (!(timeoutMs > 0)) return Infinity;
+  return Math.floor(timeoutMs - Math.min(MARGIN_MAX_MS, timeoutMs * MARGIN_SHARE));
+}

@@ -1,0 +1,182 @@
+/**
+ * The keeper: a small process that is the parent of a service and outlives the daemon. As a child subreaper
+ * it remains an ancestor of everything that the service starts. It copies the output to a rotated log and
+ * records how the main process ended.
+ *
+ * It is written in Perl because Node.js cannot call prctl(2) and needs ten times the memory. It uses only
+ * Debian's perl-base. The text is embedded so that `@holdfast/agent` can be bundled into a single file.
+ *
+ * Its settings are hex-encoded `name=value` entries in HOLDFAST_KEEPER_SETTINGS. Its state file has one
+ * `name value` line for each fact; service-record.ts reads it.
+ */
+export const SERVICE_KEEPER_SCRIPT = String.raw`
+my $LOG_BYTES_MAX = 1024 * 1024;
+my $TAIL_BYTES_MAX = 2048;
+my $HANDOVER_TICKS_MAX = 60 * 100;
+my ($WNOHANG, $F_SETPIPE_SZ, $PR_SET_CHILD_SUBREAPER) = (1, 1031, 36);
+# The number of prctl(2) for each ELF machine type.
+my %PRCTL = (3 => 172, 20 => 171, 21 => 171, 22 => 172, 40 => 172, 62 => 157, 183 => 167, 243 => 167, 258 => 167);
+
+my (%setting, @command, @environment, %state, $output);
+my $tail = '';
+for (split /,/, delete $ENV{HOLDFAST_KEEPER_SETTINGS}) {
+  my ($name, $value) = split /=/, pack('H*', $_), 2;
+  if ($name eq 'argument') { push @command, $value }
+  elsif ($name eq 'variable') { push @environment, $value }
+  else { $setting{$name} = $value }
+}
+delete @ENV{qw(HOLDFAST_KEEPER_SCRIPT HOLDFAST_SERVICE_KEEPER)};
+# Handlers, unlike ignored signals, are reset by exec. SIGCHLD interrupts select.
+$SIG{$_} = sub { } for qw(CHLD HUP INT QUIT TERM PIPE USR1 USR2 XFSZ);
+my $umask = umask 077;
+
+sub read_start {
+  open(my $file, '<:raw', $_[0]) or return '';
+  sysread($file, my $text, 4096);
+  return $text // '';
+}
+
+# Returns the parent and the start time.
+sub process_facts { (split ' ', read_start("/proc/$_[0]/stat") =~ s/.*\) //sr)[1, 19] }
+
+sub process_id { "$_[0] " . (process_facts($_[0]))[1] }
+
+sub save_state {
+  open(my $file, '>:raw', "$setting{state}.new") or return;
+  print $file map { "$_ $state{$_}\n" } sort keys %state;
+  return close($file) && rename("$setting{state}.new", $setting{state});
+}
+
+# Output that cannot be written is dropped, so that a full disk does not block the service.
+sub write_log {
+  my $log = $setting{log};
+  unlink $log if -l $log;
+  rename($log, "$log.1") if (-s $log) + length $_[0] > $LOG_BYTES_MAX;
+  open(my $file, '>>:raw', $log) or return;
+  syswrite($file, $_[0]);
+}
+
+sub log_event {
+  my @time = gmtime;
+  my $stamp = sprintf('%d-%02d-%02dT%02d:%02d:%02dZ', $time[5] + 1900, $time[4] + 1, @time[3, 2, 1, 0]);
+  write_log(($tail =~ /[^\n]\z/ ? "\n" : '') . "$stamp holdfast: $_[0]\n");
+}
+
+# Returns the number of bytes copied: 0 at the end of the output, and undef if none were ready.
+sub copy_output {
+  vec(my $ready = '', fileno($output), 1) = 1;
+  return undef if select($ready, undef, undef, $_[0]) <= 0;
+  my $count = sysread($output, my $text, 65536);
+  return $count unless $count;
+  write_log($text);
+  $tail .= $text;
+  $tail = substr($tail, -$TAIL_BYTES_MAX) if length $tail > $TAIL_BYTES_MAX;
+  return $count;
+}
+
+sub drain_output { for (1 .. 32) { copy_output(0) or last } }
+
+sub become_subreaper {
+  my $header = read_start('/proc/self/exe');
+  my $number = $PRCTL{unpack(ord(substr($header, 5)) == 2 ? 'x18 n' : 'x18 v', $header)};
+  syscall($number, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) if $number;
+}
+
+sub explain_exec_failure {
+  my $error = "$!";
+  my ($interpreter) = read_start($command[0]) =~ /^#![ \t]*([^ \t\n]+)/;
+  return $error if !defined $interpreter || -e $interpreter;
+  return 'its first line ends with a carriage return; convert it to Unix line endings' if $interpreter =~ /\r/;
+  return "its interpreter $interpreter does not exist";
+}
+
+# Runs in the child. It returns only on failure, with the reason.
+sub exec_service {
+  my ($pipe) = @_;
+  # In a session of its own, "kill 0" in a start script does not reach the daemon.
+  eval { require POSIX; POSIX::setsid() } or setpgrp(0, 0);
+  if ($state{cgroup} && open(my $members, '>:raw', "$state{cgroup}/cgroup.procs")) { syswrite($members, '0') }
+  # The service is also a reader of its pipe, so it gets no SIGPIPE if the keeper is killed.
+  open(my $both, '+<', '/proc/self/fd/' . fileno($pipe)) or return "cannot open its output: $!";
+  open(STDOUT, '>&', $both) && open(STDERR, '>&', $both) or return "cannot redirect its output: $!";
+  my ($uid, $gid) = @setting{qw(uid gid)};
+  if (defined $uid && ($uid != $> || $> == 0)) {
+    # The owner of the pipe can open /dev/stdout and /dev/stderr.
+    chown($uid, $gid, $both);
+    $) = "$gid $setting{groups}";
+    $( = $gid;
+    ($<, $>) = ($uid, $uid);
+    return "cannot switch to user ID $uid: $!" if $< != $uid || $> != $uid || $) != $gid;
+  }
+  my $directory = $setting{directory};
+  return "cannot change to the directory $directory: $!" if defined $directory && !chdir($directory);
+  for (@environment) { my ($name, $value) = split /=/, $_, 2; $ENV{$name} = $value }
+  umask $umask;
+  exec { $command[0] } @command;
+  return explain_exec_failure();
+}
+
+# Returns the process that takes over when the main process has daemonized: the oldest survivor. Processes
+# that a long-running main process leaves behind are not successors.
+sub find_successor {
+  my $now = 100 * (split ' ', read_start('/proc/uptime'))[0];
+  my $isEarly = $now - (split ' ', $state{main})[1] < $HANDOVER_TICKS_MAX;
+  opendir(my $all, '/proc') or return;
+  my @children = grep { $_->[1] == $$ } map { [$_, process_facts($_)] } grep { /^\d+$/ } readdir $all;
+  my @candidates = grep { $isEarly || $now - $_->[2] < $HANDOVER_TICKS_MAX } @children;
+  return (map { $_->[0] } sort { $a->[2] <=> $b->[2] || $a->[0] <=> $b->[0] } @candidates)[0];
+}
+
+sub on_main_exit {
+  my ($pid, $status) = @_;
+  my $successor = $status == 0 ? find_successor() : undef;
+  drain_output();
+  if ($successor) {
+    $state{main} = process_id($successor);
+    log_event("process $pid exited with code 0; process $successor continues");
+  } else {
+    @state{qw(status output)} = ($status, unpack('H*', $tail));
+    log_event("process $pid " . ($status & 127 ? 'was killed by signal ' . ($status & 127) : 'exited with code ' . ($status >> 8)));
+  }
+  save_state();
+}
+
+sub start_service {
+  $state{keeper} = process_id($$);
+  save_state() or return;
+  become_subreaper();
+  $state{cgroup} = $setting{cgroup} if $setting{cgroup} && (mkdir($setting{cgroup}) || -d $setting{cgroup});
+  chmod(0755, $state{cgroup}) if $state{cgroup};
+  my ($input, $errors, $errorsInput);
+  my $pid = pipe($output, $input) && pipe($errors, $errorsInput) ? fork() : undef;
+  if (!defined $pid) { $state{error} = unpack('H*', "cannot create a process: $!"); return save_state() }
+  if ($pid == 0) { binmode $errorsInput; syswrite($errorsInput, exec_service($input)); exit 127 }
+  chdir '/';
+  close $errorsInput;
+  binmode $_ for $output, $errors;
+  fcntl($output, $F_SETPIPE_SZ, 256 * 1024);
+  my $error = join '', <$errors>;
+  @state{qw(main session pipe)} = (process_id($pid), $pid, (stat $output)[1]);
+  $state{error} = unpack('H*', $error) if length $error;
+  log_event(length $error ? "$command[0] could not be started: $error" : "started $command[0] as process $pid");
+  save_state();
+  # A SIGCHLD just before select is missed, so the wait after any activity is short.
+  my $seconds = 0.02;
+  while ((my $child = waitpid(-1, $WNOHANG)) >= 0) {
+    on_main_exit($child, $?) if $child == (split ' ', $state{main})[0] && !defined $state{status};
+    $seconds = $child || copy_output($seconds) ? 0.02 : $seconds < 2 ? $seconds * 2 : $seconds;
+  }
+  drain_output();
+}
+
+mkdir($setting{log} =~ s{/[^/]*$}{}r);
+if ($setting{resume}) {
+  # The first keeper was killed. This one only copies the output.
+  chdir '/';
+  open($output, '<:raw', $setting{resume}) or exit 1;
+  1 while copy_output(undef) // 1;
+} else {
+  start_service();
+  rmdir $state{cgroup} if $state{cgroup};
+}
+`;

@@ -1,0 +1,114 @@
+/** What is recorded about a service: its PID file, the state file of its keeper, and its known processes. */
+import { parseProcessId, type ProcessId } from './process-table.ts';
+import {
+  type ServiceLookup,
+  type ServiceLookupContext,
+  serviceStateFile,
+} from './service-process.ts';
+
+export type KeeperRecord = {
+  readonly keeper: ProcessId | undefined;
+  /** The first process, or its successor if it has daemonized. */
+  readonly main: ProcessId | undefined;
+  readonly session: number | undefined;
+  /** The inode of the output pipe. */
+  readonly pipe: string | undefined;
+  readonly cgroup: string | undefined;
+  /** Why the program could not be executed. */
+  readonly error: string | undefined;
+  /** The wait(2) status of the main process, and the last output before it ended. */
+  readonly status: number | undefined;
+  readonly output: string;
+};
+
+export type ServiceRecord = KeeperRecord & {
+  /** The PID file, if an agent wrote it. Release 0.2.0 wrote nothing else. */
+  readonly written: ProcessId | undefined;
+  /** The PID file, if the program wrote it. */
+  readonly barePid: number | undefined;
+  readonly known: readonly ProcessId[];
+};
+
+const OUTPUT_LINES_MAX = 5;
+const OUTPUT_CHARACTERS_MAX = 400;
+
+const SIGNALS = 'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM'.split(' ');
+
+export async function readServiceRecord(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+): Promise<ServiceRecord> {
+  const { files, system } = context;
+  if (system === undefined) return parseRecord(await files.read(service.pidFile), '', '');
+  // The processes can be found without these files, so an unreadable one does not fail a stop.
+  const read = async (path: string): Promise<string> =>
+    (await files.read(path).catch(() => undefined)) ?? '';
+  const [pidText, keeperText, membersText] = await Promise.all([
+    read(service.pidFile),
+    read(serviceStateFile(context, service, 'keeper')),
+    read(serviceStateFile(context, service, 'members')),
+  ]);
+  return parseRecord(pidText, keeperText, membersText);
+}
+
+/** Describes how the main process ended, with its last output. Returns undefined if that is not recorded. */
+export function describeServiceEnd({ status, output }: KeeperRecord): string | undefined {
+  if (status === undefined) return undefined;
+  const signal = status & 0x7f;
+  const name = SIGNALS[signal - 1];
+  const how =
+    signal === 0
+      ? `exit code ${status >> 8}`
+      : `signal ${signal}${name === undefined ? '' : ` (SIG${name})`}`;
+  const lines = output
+    .split(/[\r\n]+/)
+    .map((line) => line.replaceAll(/\x1b\[[\d;]*[A-Za-z]|[\x00-\x1f\x7f]/g, ' ').trim())
+    .filter((line) => line !== '');
+  return lines.length === 0 ? `${how} and no output` : `${how}: ${summarize(lines)}`;
+}
+
+/** Returns the last lines. A stack trace would hide its own message, so that is kept and the frames are not. */
+function summarize(lines: readonly string[]): string {
+  const messages = lines.filter((line) => !/^(at \S.*[\d)]( \{)?|[{}^~]+)$/.test(line));
+  const last = (messages.length > 0 ? messages : lines).slice(-OUTPUT_LINES_MAX);
+  const error = messages.findLast((line) => /(error|exception|fatal|panic)[:\]]/i.test(line));
+  const shown = error === undefined || last.includes(error) ? last : [error, ...last.slice(1)];
+  // Drop whole lines from the middle first, because the first and the last one matter most.
+  while (shown.length > 2 && shown.join(' | ').length > OUTPUT_CHARACTERS_MAX) shown.splice(1, 1);
+  const lineMax = OUTPUT_CHARACTERS_MAX / Math.min(2, shown.length);
+  return shown
+    .map((line) => (line.length > lineMax ? `${line.slice(0, lineMax)}...` : line))
+    .join(' | ');
+}
+
+function parseRecord(
+  pidText: string | undefined,
+  keeperText: string,
+  membersText: string,
+): ServiceRecord {
+  const text = (name: string): string | undefined =>
+    new RegExp(`^${name} (.*)$`, 'm').exec(keeperText)?.[1];
+  const error = text('error');
+  return {
+    written: parseProcessId(pidText),
+    barePid: optionalNumber(/^\s*(\d{1,10})[ \t\r]*(\n|$)/.exec(pidText ?? '')?.[1]),
+    known: membersText.split('\n').flatMap((line) => parseProcessId(line) ?? []),
+    keeper: parseProcessId(text('keeper')),
+    main: parseProcessId(text('main')),
+    session: optionalNumber(text('session')),
+    pipe: text('pipe'),
+    cgroup: text('cgroup'),
+    error: error === undefined ? undefined : decodeHex(error),
+    status: optionalNumber(text('status')),
+    output: decodeHex(text('output') ?? ''),
+  };
+}
+
+function optionalNumber(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : Number(text);
+}
+
+function decodeHex(hex: string): string {
+  const bytes = Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  return new TextDecoder().decode(bytes);
+}

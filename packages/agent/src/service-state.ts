@@ -1,0 +1,145 @@
+/** Decides whether a service is running, has failed with processes left, or is stopped. */
+import type { ProcessInfo } from './agent-context.ts';
+import { failed, notRunning, type Outcome, success } from './outcome.ts';
+import { formatProcessId, type ProcessId } from './process-table.ts';
+import { resumeServiceOutput } from './service-launch.ts';
+import {
+  describeServiceMembers,
+  findServiceMembers,
+  isProcessAlive,
+  type ServiceMembers,
+} from './service-members.ts';
+import {
+  type ServiceLookup,
+  type ServiceLookupContext,
+  serviceStateFile,
+} from './service-process.ts';
+import { describeServiceEnd, readServiceRecord, type ServiceRecord } from './service-record.ts';
+
+export type ServiceState =
+  | { readonly kind: 'running'; readonly main: ProcessId }
+  | { readonly kind: 'failed'; readonly oldest: ProcessId; readonly reason: string }
+  | { readonly kind: 'stopped'; readonly reason: string };
+
+/** How long to wait for the keeper to record an exit. */
+const KEEPER_POLL_MS = 10;
+const KEEPER_POLLS_MAX = 300;
+
+/**
+ * The result for a monitor: success while the main process runs, "not running" if no process is left, and
+ * "failed" otherwise. The reason has the exit code or signal and the last lines of output.
+ */
+export async function monitorServiceProcess(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+): Promise<Outcome> {
+  const state = await readServiceState(context, service);
+  if (state.kind === 'running') return success;
+  return state.kind === 'failed' ? failed(state.reason) : notRunning(state.reason);
+}
+
+/**
+ * Returns the main process, or undefined if no process is left. If only other processes are left, it returns
+ * the oldest; in a monitor it throws instead, so that the monitor fails.
+ */
+export async function findServiceProcess(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+): Promise<ProcessInfo | undefined> {
+  const state = await readServiceState(context, service);
+  if (state.kind === 'stopped') return undefined;
+  if (state.kind === 'failed' && context.task === 'monitor') throw new Error(state.reason);
+  const { pid, startTime } = state.kind === 'running' ? state.main : state.oldest;
+  return { pid, startTime, isZombie: false };
+}
+
+export async function readServiceState(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+): Promise<ServiceState> {
+  const { record, keptMain } = await readSettledRecord(context, service);
+  if (keptMain !== undefined) {
+    await followSuccessor(context, service, record, keptMain);
+    return { kind: 'running', main: keptMain };
+  }
+  const found = await findServiceMembers(context, service, record);
+  const [oldest] = found.members;
+  const program = service.command?.[0] ?? 'the service';
+  const end = describeServiceEnd(record);
+  const reason = end === undefined ? '' : `${program} ended with ${end}`;
+  if (oldest === undefined) return { kind: 'stopped', reason };
+  await compensateForKeeper(context, service, record, found);
+  const main = mainProcess(record, found);
+  if (main !== undefined) return { kind: 'running', main };
+  const left = `${describeServiceMembers(found.members)} still running`;
+  return {
+    kind: 'failed',
+    oldest,
+    reason: `${reason || `the main process of ${program} has exited`}; ${left}`,
+  };
+}
+
+/** `keptMain` is set if both the keeper and the main process run. That common case needs no scan of /proc. */
+async function readSettledRecord(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+): Promise<{ readonly record: ServiceRecord; readonly keptMain?: ProcessId }> {
+  for (let poll = 0; ; poll += 1) {
+    const record = await readServiceRecord(context, service);
+    const { keeper, main, status } = record;
+    if (keeper === undefined || status !== undefined || poll >= KEEPER_POLLS_MAX) return { record };
+    // The keeper may have written its last state since the file was read.
+    if (!(await isProcessAlive(context, keeper)))
+      return { record: await readServiceRecord(context, service) };
+    if (main !== undefined && (await isProcessAlive(context, main)))
+      return { record, keptMain: main };
+    await context.sleep?.(KEEPER_POLL_MS);
+  }
+}
+
+function mainProcess(
+  record: ServiceRecord,
+  { members, matched, isTracked }: ServiceMembers,
+): ProcessId | undefined {
+  const living = (id: ProcessId | undefined): ProcessId | undefined =>
+    members.find(({ pid, startTime }) => pid === id?.pid && startTime === id.startTime);
+  const recorded = [record.main, record.written, record.known[0]].filter((id) => id !== undefined);
+  // A match does not replace a main process that has exited, because workers can have the same command line.
+  return recorded.length === 0 || !isTracked
+    ? matched
+    : recorded.map(living).find((id) => id !== undefined);
+}
+
+/** Keeps the PID file current after the program has daemonized. */
+async function followSuccessor(
+  { files }: ServiceLookupContext,
+  { pidFile }: ServiceLookup,
+  { written }: ServiceRecord,
+  main: ProcessId,
+): Promise<void> {
+  if (written === undefined || written.pid === main.pid) return;
+  await files.write(pidFile, formatProcessId(main)).catch(() => undefined);
+}
+
+/** Without a keeper, children that lose their parent can only be found if they were recorded before. */
+async function compensateForKeeper(
+  context: ServiceLookupContext,
+  service: ServiceLookup,
+  record: ServiceRecord,
+  found: ServiceMembers,
+): Promise<void> {
+  if (context.system === undefined) return;
+  const { members, keepers } = found;
+  if (keepers.length === 0 && record.pipe !== undefined)
+    await resumeServiceOutput(context, service, record.pipe, members);
+  // The first entry is the main process, and stays first after it has exited.
+  const first = mainProcess(record, found) ?? record.known[0] ?? record.main ?? record.written;
+  if (first === undefined) return;
+  const text = [first, ...members.filter(({ pid }) => pid !== first.pid)]
+    .map(formatProcessId)
+    .join('');
+  if (text === record.known.map(formatProcessId).join('')) return;
+  await context.files
+    .write(serviceStateFile(context, service, 'members'), text)
+    .catch(() => undefined);
+}

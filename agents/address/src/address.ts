@@ -1,32 +1,43 @@
-/** Gives an address to an interface, and keeps the network's other hosts informed. */
+/** Adds an address to an interface, and keeps the other hosts of the network informed. */
+import { isIPv6 } from 'node:net';
 import {
   describeFailedCommand,
-  fail,
   failed,
   notRunning,
   OCF,
-  ok,
   type Outcome,
-  type Result,
   success,
   type TimedAgentContext,
+  type Warning,
+  withWarnings,
 } from '@holdfast/agent';
-import { findHostAddress, findInterfaceFor, type HostAddress } from './host-addresses.ts';
-import { announceAddress, findAddressConflict } from './neighbours.ts';
+import {
+  findInterfaceFor,
+  type HostAddress,
+  type HostNetwork,
+  hostPrefix,
+  readHostNetwork,
+} from './host-addresses.ts';
+import { announceAddress, checkForConflict, type ConflictCheck } from './neighbours.ts';
+import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.ts';
+import { type AddressRecord, readRecord, storeRecord } from './record.ts';
 
-export type AddressSettings = {
-  readonly ip: string;
-  /** Undefined: the one whose network it belongs to. */
-  readonly nic: string | undefined;
-  /** Undefined: the address alone, without a route to its network. */
-  readonly prefix: number | undefined;
-  /** How long to ask whether another host has it; 0: not at all. */
+export type AddressSettings = AddressPlace & {
+  /** How long to ask whether another host has it; 0 disables the check. */
   readonly conflictMs: number;
   readonly announceEveryMs: number;
   readonly watchesLink: boolean;
+  /** An IPv6 address may be chosen as the source of outgoing connections. */
+  readonly isSource: boolean;
 };
 
-type World = TimedAgentContext & { readonly resource: string; readonly isProbe: boolean };
+type Context = TimedAgentContext & { readonly resource: string; readonly isProbe: boolean };
+
+type Found = {
+  readonly network: HostNetwork;
+  readonly record: AddressRecord | undefined;
+  readonly copies: readonly HostAddress[];
+};
 
 /** The kernel takes a second to find out whether another host has an IPv6 address. */
 const TENTATIVE_MS_MAX = 4000;
@@ -34,144 +45,202 @@ const TENTATIVE_POLL_MS = 100;
 
 const DOWN: readonly (string | undefined)[] = ['down', 'lowerlayerdown', 'notpresent'];
 
-export async function startAddress(world: World, settings: AddressSettings): Promise<Outcome> {
-  const { ip } = settings;
-  const [there] = await findHostAddress(world, ip);
-  if (there !== undefined && !there.hasConflict) {
-    if (settings.nic !== undefined && there.nic !== settings.nic)
-      return failed(`${ip} is on ${there.nic} of this node already, not on ${settings.nic}`);
-    await announce(world, settings, there.nic);
-    return success;
-  }
-  // The kernel does not ask again for an address that it has.
-  if (there !== undefined) await removeAddress(world, ip, there);
-  const nic = await chooseInterface(world, settings);
-  if (!nic.ok) return failed(nic.fault, OCF.notInstalled);
-  const fault = await addAddress(world, settings, nic.value);
-  if (fault !== undefined) return failed(fault);
-  await announce(world, settings, nic.value);
-  return success;
+/** The record also serves as proof that the address is not a node's own, which saves monitors the lookup. */
+async function findResource(context: Context, settings: AddressSettings): Promise<Found> {
+  const network = await readHostNetwork(context);
+  const record = await readRecord(context, settings.ip);
+  const copies = copiesOfResource(network, settings, record?.nic);
+  const isClaimed =
+    copies.length > 0 &&
+    record === undefined &&
+    (await findNodeClaim(context, network, settings)) !== undefined;
+  return { network, record, copies: isClaimed ? [] : copies };
 }
 
-async function chooseInterface(
-  world: TimedAgentContext,
-  { ip, nic }: AddressSettings,
-): Promise<Result<string, string>> {
-  if (nic === undefined) return findInterfaceFor(world, ip);
-  const isThere = (await linkState(world, nic)) !== undefined;
-  return isThere ? ok(nic) : fail(`there is no interface ${nic} on this node`);
-}
-
-/** Answers with what is in the way; then the address is not there. */
-async function addAddress(
-  world: World,
+export async function validateAddress(
+  context: Context,
   settings: AddressSettings,
-  nic: string,
-): Promise<string | undefined> {
-  const { ip, conflictMs } = settings;
-  if (!isIpv6(ip) && conflictMs > 0) {
-    const other = await findAddressConflict(world, { ip, nic }, conflictMs);
-    if (other !== undefined) return inUse(ip, `the host with the hardware address ${other}`);
-  }
-  const added = await world.run(['ip', 'address', 'replace', withPrefix(settings), 'dev', nic]);
-  if (added.code !== 0) return `${nic} does not take ${ip}: ${describeFailedCommand(added)}`;
-  const fault = isIpv6(ip) ? await waitUntilUnique(world, settings) : undefined;
-  if (fault !== undefined) await stopAddress(world, settings);
-  return fault;
-}
-
-export async function stopAddress(
-  world: TimedAgentContext & { readonly resource: string },
-  { ip }: Pick<AddressSettings, 'ip'>,
 ): Promise<Outcome> {
-  for (const address of await findHostAddress(world, ip)) {
-    const fault = await removeAddress(world, ip, address);
-    if (fault !== undefined) return failed(fault);
+  const claim = await findNodeClaim(context, await readHostNetwork(context), settings);
+  return claim === undefined ? success : failed(claim, OCF.notConfigured);
+}
+
+export async function startAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
+  const { ip } = settings;
+  const network = await readHostNetwork(context);
+  const claim = await findNodeClaim(context, network, settings);
+  if (claim !== undefined) return failed(claim, OCF.notConfigured);
+  const copies = copiesOfResource(network, settings, undefined);
+  const stray = network.addresses.find(
+    (each) => each.ip === ip && each.nic !== 'lo' && !copies.includes(each),
+  );
+  if (stray !== undefined)
+    return failed(
+      `${ip} is on ${stray.nic} of this node already; remove it there, or set nic=${stray.nic}`,
+    );
+
+  const [present] = copies;
+  const nic = present?.nic ?? settings.nic ?? (await findInterfaceFor(context, network, ip));
+  if (nic === undefined)
+    return failed(
+      `no interface of this node is in the network of ${ip}; set nic and cidr_netmask`,
+      OCF.notInstalled,
+    );
+  if (!network.interfaces.some(({ name }) => name === nic))
+    return failed(`there is no interface ${nic} on this node`, OCF.notInstalled);
+
+  const isUsable = present !== undefined && !present.hasConflict;
+  // The kernel does not repeat duplicate address detection for an address that it has.
+  if (present !== undefined && !isUsable) await removeAddress(context, present);
+  const check = await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
+  if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
+  const prefix = isUsable ? present.prefix : (settings.prefix ?? hostPrefix(ip));
+  const fault =
+    (await setAddress(context, settings, { nic, prefix })) ??
+    (isIPv6(ip) ? await waitUntilUnique(context, ip, nic) : undefined);
+  if (fault === undefined)
+    return withWarnings(success, await announce(context, network, { ip, nic }, check));
+  await removeAddress(context, { ip, nic, prefix });
+  return failed(fault);
+}
+
+export async function stopAddress(context: Context, settings: AddressSettings): Promise<Outcome> {
+  const { copies, record } = await findResource(context, settings);
+  const faults = [];
+  for (const copy of copies) faults.push(await removeAddress(context, copy));
+  // The kernel decides, not the exit code: the address may have vanished meanwhile, or been added again.
+  const [left] =
+    copies.length === 0
+      ? []
+      : copiesOfResource(await readHostNetwork(context), settings, record?.nic);
+  if (left !== undefined)
+    return failed(
+      `could not remove ${left.ip} from ${left.nic}: ${faults.find(Boolean) ?? 'another program adds it again'}`,
+    );
+  await storeRecord(context, undefined);
+  return success;
+}
+
+export async function monitorAddress(
+  context: Context,
+  settings: AddressSettings,
+): Promise<Outcome> {
+  const { ip, nic: wanted, watchesLink, isSource, conflictMs } = settings;
+  const { network, record, copies } = await findResource(context, settings);
+  const present = copies.find(({ nic }) => nic === wanted) ?? copies[0];
+  if (present === undefined)
+    return notRunning(
+      context.isProbe ? '' : `${ip} is no longer on ${record?.nic ?? wanted ?? 'its interface'}`,
+    );
+  const { nic } = present;
+  if (wanted !== undefined && nic !== wanted)
+    return failed(`${ip} is on ${nic} instead of ${wanted}`);
+  if (present.hasConflict) return failed(inUse(ip, 'another host'));
+  if (context.isProbe) return withWarnings(success, record?.warnings ?? []);
+  if (DOWN.includes(await readLinkFile(context, nic, 'operstate'))) {
+    const message = `${nic} has no link`;
+    return watchesLink ? failed(message) : withWarnings(success, [{ code: 'link-down', message }]);
   }
-  await world.files.remove(announcedFile(world));
-  return success;
+  if (isIPv6(ip) && present.isDeprecated === isSource) await setAddress(context, settings, present);
+  if (!(await isAnnouncementDue(context, settings, record))) return success;
+  const check = await checkForConflict(context, network, { ip, nic }, conflictMs);
+  return withWarnings(success, await announce(context, network, { ip, nic }, check));
 }
 
-export async function monitorAddress(world: World, settings: AddressSettings): Promise<Outcome> {
-  const { ip, watchesLink } = settings;
-  const [there] = await findHostAddress(world, ip);
-  if (there === undefined) return notRunning();
-  if (there.hasConflict) return failed(inUse(ip, 'another host'));
-  if (world.isProbe) return success;
-  const isDown = DOWN.includes(await linkState(world, there.nic));
-  if (isDown) return watchesLink ? failed(`${there.nic} has no link`) : success;
-  if (await isAnnouncementDue(world, settings, there.nic))
-    await announce(world, settings, there.nic);
-  return success;
+function inUse(ip: string, host: string): string {
+  return `${ip} is in use by ${host}; remove it there, or choose another address`;
 }
 
-function inUse(ip: string, whose: string): string {
-  return `${ip} is in use by ${whose}: end that first`;
-}
-
-function isIpv6(ip: string): boolean {
-  return ip.includes(':');
-}
-
-function withPrefix({ ip, prefix }: AddressSettings): string {
-  return `${ip}/${prefix ?? (isIpv6(ip) ? 128 : 32)}`;
-}
-
-/** Undefined: there is no such interface. */
-async function linkState({ files }: TimedAgentContext, nic: string): Promise<string | undefined> {
-  return (await files.read(`/sys/class/net/${nic}/operstate`))?.trim();
+async function setAddress(
+  { run }: Context,
+  { ip, isSource }: AddressSettings,
+  { nic, prefix }: Pick<HostAddress, 'nic' | 'prefix'>,
+): Promise<string | undefined> {
+  // A deprecated address is not chosen as a source. Connections from it would break when it moves.
+  const lifetime = isIPv6(ip) && !isSource ? ['preferred_lft', '0'] : [];
+  const ran = await run(['ip', 'address', 'replace', `${ip}/${prefix}`, 'dev', nic, ...lifetime]);
+  return ran.code === 0
+    ? undefined
+    : `could not add ${ip} to ${nic}: ${describeFailedCommand(ran)}`;
 }
 
 async function waitUntilUnique(
-  world: TimedAgentContext,
-  { ip }: AddressSettings,
+  context: Context,
+  ip: string,
+  nic: string,
 ): Promise<string | undefined> {
-  const until = world.monotonicNow() + TENTATIVE_MS_MAX;
+  const until = context.monotonicNow() + TENTATIVE_MS_MAX;
   for (;;) {
-    const [there] = await findHostAddress(world, ip);
-    if (there === undefined) return `${ip} was removed again by somebody else`;
-    if (there.hasConflict) return inUse(ip, 'another host');
-    if (!there.isTentative) return undefined;
-    if (world.monotonicNow() >= until)
-      return `whether another host has ${ip} cannot be found out: has ${there.nic} a link?`;
-    await world.sleep(TENTATIVE_POLL_MS);
+    const { addresses } = await readHostNetwork(context);
+    const present = addresses.find((each) => each.ip === ip && each.nic === nic);
+    if (present === undefined) return `${ip} was removed again by another program`;
+    if (present.hasConflict) return inUse(ip, 'another host');
+    if (!present.isTentative) return undefined;
+    if (context.monotonicNow() >= until)
+      return `duplicate address detection for ${ip} did not finish; check the link of ${nic}`;
+    await context.sleep(TENTATIVE_POLL_MS);
   }
 }
 
 async function removeAddress(
-  { run }: TimedAgentContext,
-  ip: string,
-  { nic, prefix }: HostAddress,
+  { run }: Context,
+  { ip, nic, prefix }: Pick<HostAddress, 'ip' | 'nic' | 'prefix'>,
 ): Promise<string | undefined> {
-  // The kernel would take the other addresses of that network away with the first one.
+  // The kernel would remove the other addresses of the subnet together with the first one.
   const keepOthers = 'echo 1 > "/proc/sys/net/ipv4/conf/$0/promote_secondaries"';
-  if (!isIpv6(ip) && prefix < 32) await run(['sh', '-c', keepOthers, nic]);
+  if (!isIPv6(ip) && prefix < 32) await run(['sh', '-c', keepOthers, nic]);
   const removed = await run(['ip', 'address', 'delete', `${ip}/${prefix}`, 'dev', nic]);
-  return removed.code === 0 ? undefined : `${nic} keeps ${ip}: ${describeFailedCommand(removed)}`;
+  return removed.code === 0 ? undefined : describeFailedCommand(removed);
 }
 
-/** When it was announced last, and how often the link had come and gone until then. */
-function announcedFile({ stateFolder, resource }: Pick<World, 'stateFolder' | 'resource'>): string {
-  return `${stateFolder}/address-${resource}.announced`;
-}
-
-/** A link that was cut here is seen; one that was cut elsewhere is not, so it is also done from time to time. */
+/** A link that was cut elsewhere is not noticed here, so the announcement is also repeated periodically. */
 async function isAnnouncementDue(
-  world: World,
+  context: Context,
   { announceEveryMs }: AddressSettings,
-  nic: string,
+  record: AddressRecord | undefined,
 ): Promise<boolean> {
-  const [at, changes] = ((await world.files.read(announcedFile(world))) ?? '').trim().split(' ');
-  if (at === undefined || changes !== (await linkChanges(world, nic))) return true;
-  return announceEveryMs > 0 && world.monotonicNow() - Number(at) >= announceEveryMs;
+  if (record === undefined || record.warnings.length > 0) return true;
+  if (record.linkChanges !== ((await readLinkFile(context, record.nic, 'carrier_changes')) ?? ''))
+    return true;
+  return announceEveryMs > 0 && context.monotonicNow() - record.announcedAtMs >= announceEveryMs;
 }
 
-async function announce(world: World, { ip }: AddressSettings, nic: string): Promise<void> {
-  const changes = await linkChanges(world, nic);
-  await announceAddress(world, { ip, nic });
-  await world.files.write(announcedFile(world), `${world.monotonicNow()} ${changes}\n`);
+/** Returns the warnings, which make every monitor try again. */
+async function announce(
+  context: Context,
+  network: HostNetwork,
+  { ip, nic }: Pick<HostAddress, 'ip' | 'nic'>,
+  check: ConflictCheck,
+): Promise<readonly Warning[]> {
+  const linkChanges = (await readLinkFile(context, nic, 'carrier_changes')) ?? '';
+  const fault = await announceAddress(context, network, { ip, nic });
+  const warnings: Warning[] = [];
+  if (check.kind === 'conflict')
+    warnings.push({ code: 'address-conflict', message: inUse(ip, check.host) });
+  if (check.kind === 'unknown')
+    warnings.push({
+      code: 'conflict-check-failed',
+      message: `could not check whether another host has ${ip}: ${check.reason}`,
+    });
+  if (fault !== undefined)
+    warnings.push({
+      code: 'announcement-failed',
+      message: `could not announce ${ip} on ${nic}, so clients may still use its previous node: ${fault}`,
+    });
+  await storeRecord(context, {
+    ip,
+    nic,
+    announcedAtMs: context.monotonicNow(),
+    linkChanges,
+    warnings,
+  });
+  return warnings;
 }
 
-async function linkChanges({ files }: TimedAgentContext, nic: string): Promise<string> {
-  return (await files.read(`/sys/class/net/${nic}/carrier_changes`))?.trim() ?? '0';
+async function readLinkFile(
+  { files }: Context,
+  nic: string,
+  name: string,
+): Promise<string | undefined> {
+  return (await files.read(`/sys/class/net/${nic}/${name}`))?.trim();
 }

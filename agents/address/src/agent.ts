@@ -1,7 +1,22 @@
 /** A service address that is on one node at a time. */
 import { isIP, isIPv4 } from 'node:net';
-import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
-import { type AddressSettings, monitorAddress, startAddress, stopAddress } from './address.ts';
+import {
+  type Context,
+  defineAgent,
+  failed,
+  notRunning,
+  OCF,
+  type Outcome,
+  success,
+} from '@holdfast/agent';
+import {
+  type AddressSettings,
+  monitorAddress,
+  startAddress,
+  stopAddress,
+  validateAddress,
+} from './address.ts';
+import { canonicalAddress } from './host-addresses.ts';
 
 const PARAMETERS = {
   ip: {
@@ -10,12 +25,15 @@ const PARAMETERS = {
     unique: true,
     pattern: '^[0-9a-fA-F:.]+$',
     shortdesc: 'The address, IPv4 or IPv6',
+    longdesc:
+      'It must not be an address of a node: a ring address, or one from DHCP or SLAAC, is refused and never removed.',
   },
   nic: {
     type: 'string',
     pattern: '^[^/\\s]{1,15}$',
     shortdesc: 'The interface that gets it',
-    longdesc: 'By default the one that is in the network of the address.',
+    longdesc:
+      'By default, the one that is in the network of the address. The same address on another interface is not part of the resource.',
   },
   cidr_netmask: {
     type: 'integer',
@@ -49,6 +67,14 @@ const PARAMETERS = {
     shortdesc: 'Fail when the interface has no link',
     longdesc: 'The address then moves to another node.',
   },
+  use_as_source: {
+    type: 'boolean',
+    default: false,
+    reloadable: true,
+    shortdesc: 'Allow an IPv6 address as the source of outgoing connections',
+    longdesc:
+      'By default it is marked as deprecated, so that connections of the node do not break when the address moves.',
+  },
 } as const;
 
 type Asked = Context<typeof PARAMETERS>;
@@ -73,7 +99,7 @@ export const agent = defineAgent({
     'reload-agent': { timeout: '5s', run: () => success },
     'validate-all': {
       timeout: '5s',
-      run: (context) => withAddress(context, () => Promise.resolve(success)),
+      run: (context) => withAddress(context, validateAddress),
     },
   },
 });
@@ -82,14 +108,34 @@ function withAddress(
   context: Asked,
   act: (context: Asked, settings: AddressSettings) => Promise<Outcome>,
 ): Promise<Outcome> | Outcome {
-  const { ip, nic, cidr_netmask: prefix, ...rest } = context.parameters;
-  if (isIP(ip) === 0) return failed(`ip=${ip}: that is no address`, OCF.notConfigured);
-  if (isIPv4(ip) && prefix !== undefined && prefix > 32)
-    return failed(`cidr_netmask=${prefix}: an IPv4 address has 32 bits`, OCF.notConfigured);
+  const { nic, cidr_netmask: prefix, ...rest } = context.parameters;
+  const ip = canonicalAddress(rest.ip);
+  const fault = findAddressFault(ip);
+  if (fault !== undefined) {
+    // Such an address was never added, and a failed stop would get the node fenced.
+    if (context.task === 'stop') return success;
+    return context.isProbe ? notRunning(fault) : failed(fault, OCF.notConfigured);
+  }
+  if (context.task !== 'stop' && context.task !== 'monitor' && isIPv4(ip) && (prefix ?? 0) > 32)
+    return failed(`cidr_netmask=${prefix ?? ''}: an IPv4 address has 32 bits`, OCF.notConfigured);
   return act(context, {
-    ...{ ip, nic, prefix },
+    ip,
+    nic,
+    prefix,
+    isSource: rest.use_as_source,
     conflictMs: rest.conflict_check,
     announceEveryMs: rest.announce_interval,
     watchesLink: rest.watch_link,
   });
+}
+
+/** Unspecified, localhost, multicast and broadcast addresses. */
+const RESERVED =
+  /^(?:0\.|127\.0\.0\.1$|2(?:2[4-9]|3\d)\.|255\.255\.255\.255$|::1?$|ff[0-9a-f]{2}:)/;
+
+function findAddressFault(ip: string): string | undefined {
+  if (isIP(ip) === 0) return `ip=${ip} is not an IPv4 or IPv6 address`;
+  return RESERVED.test(ip)
+    ? `ip=${ip} is reserved; choose an unused address of the network`
+    : undefined;
 }

@@ -1,64 +1,114 @@
-/** Which interface has an address, and which could have it, as `ip` says. */
-import {
-  describeFailedCommand,
-  fail,
-  ok,
-  type Result,
-  type TimedAgentContext,
-} from '@holdfast/agent';
+/** The interfaces and addresses of this node, as `ip` reports them. */
+import { BlockList, isIPv6, SocketAddress } from 'node:net';
+import { describeFailedCommand, type TimedAgentContext } from '@holdfast/agent';
 
 type Runner = Pick<TimedAgentContext, 'run'>;
 
 export type HostAddress = {
+  readonly ip: string;
   readonly nic: string;
   readonly prefix: number;
-  /** The kernel is still asking whether another host has it (IPv6). */
+  /** Duplicate address detection is still running (IPv6). */
   readonly isTentative: boolean;
-  /** Another host has it. */
+  /** Duplicate address detection has found another host. */
   readonly hasConflict: boolean;
+  /** It has a limited lifetime, so it comes from DHCP or SLAAC. */
+  readonly isDynamic: boolean;
+  /** The kernel avoids it as the source of new connections. */
+  readonly isDeprecated: boolean;
 };
 
-type AddressJson = {
+export type HostInterface = {
+  readonly name: string;
+  readonly hardwareAddress: string;
+  /** False for loopback, tunnels and other links without ARP or neighbor discovery. */
+  readonly hasNeighbours: boolean;
+};
+
+export type HostNetwork = {
+  readonly interfaces: readonly HostInterface[];
+  readonly addresses: readonly HostAddress[];
+};
+
+type LinkJson = {
   readonly ifname?: string;
+  readonly address?: string;
+  readonly flags?: readonly string[];
   readonly addr_info?: readonly {
+    readonly local?: string;
     readonly prefixlen?: number;
     readonly tentative?: boolean;
     readonly dadfailed?: boolean;
+    readonly dynamic?: boolean;
+    readonly deprecated?: boolean;
   }[];
 };
 
-/** Rejects where `ip` cannot tell: nobody may take that for an address that is not there. */
-export async function findHostAddress(
-  { run }: Runner,
-  ip: string,
-): Promise<readonly HostAddress[]> {
-  const ran = await run(['ip', '-json', 'address', 'show', 'to', ip]);
+type RouteJson = { readonly dev?: string; readonly gateway?: string; readonly type?: string };
+
+/** Rejects if `ip` fails, because an unknown address must not count as absent. */
+export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
+  const ran = await run(['ip', '-json', 'address', 'show']);
   if (ran.code !== 0)
     throw new Error(`the addresses of this node cannot be read: ${describeFailedCommand(ran)}`);
-  const links = JSON.parse(ran.stdout || '[]') as readonly AddressJson[];
-  return links.flatMap(({ ifname: nic, addr_info: addresses = [] }) =>
-    nic === undefined
-      ? []
-      : addresses.flatMap(({ prefixlen: prefix, tentative, dadfailed }) =>
-          // The interface's other addresses are empty objects.
-          prefix === undefined
-            ? []
-            : [{ nic, prefix, isTentative: tentative === true, hasConflict: dadfailed === true }],
-        ),
-  );
+  const links = JSON.parse(ran.stdout || '[]') as readonly LinkJson[];
+  return {
+    interfaces: links.map(({ ifname = '', address = '', flags = [] }) => ({
+      name: ifname,
+      hardwareAddress: address,
+      hasNeighbours: !flags.includes('NOARP') && !flags.includes('LOOPBACK'),
+    })),
+    addresses: links.flatMap(({ ifname: nic = '', addr_info: entries = [] }) =>
+      entries.flatMap(({ local, prefixlen: prefix, ...flags }) =>
+        local === undefined || prefix === undefined
+          ? []
+          : {
+              ip: canonicalAddress(local),
+              nic,
+              prefix,
+              isTentative: flags.tentative === true,
+              hasConflict: flags.dadfailed === true,
+              isDynamic: flags.dynamic === true,
+              isDeprecated: flags.deprecated === true,
+            },
+      ),
+    ),
+  };
 }
 
-/** The interface whose network the address belongs to. */
+/** Returns the one spelling of an address, so that addresses can be compared as text. */
+export function canonicalAddress(ip: string): string {
+  return isIPv6(ip) ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip;
+}
+
+export function hostPrefix(ip: string): number {
+  return isIPv6(ip) ? 128 : 32;
+}
+
+/** Returns the node's other addresses whose subnet contains `ip`. Of nested subnets, the smallest counts. */
+export function addressesInSubnetOf(
+  { addresses }: HostNetwork,
+  ip: string,
+): readonly HostAddress[] {
+  const family = isIPv6(ip) ? 'ipv6' : 'ipv4';
+  const containing = addresses.filter((other) => {
+    if (other.ip === ip || hostPrefix(other.ip) !== hostPrefix(ip)) return false;
+    const subnet = new BlockList();
+    subnet.addSubnet(other.ip, other.prefix, family);
+    return subnet.check(ip, family);
+  });
+  const longest = Math.max(...containing.map(({ prefix }) => prefix));
+  return containing.filter(({ prefix }) => prefix === longest);
+}
+
+/** Returns the interface through which `ip` is reached without a gateway. */
 export async function findInterfaceFor(
   { run }: Runner,
+  network: HostNetwork,
   ip: string,
-): Promise<Result<string, string>> {
+): Promise<string | undefined> {
   const { code, stdout } = await run(['ip', '-json', 'route', 'get', ip]);
   const routes = code === 0 ? (JSON.parse(stdout || '[]') as readonly RouteJson[]) : [];
-  const direct = routes.find(({ dev, gateway }) => dev !== undefined && gateway === undefined);
-  return direct?.dev === undefined
-    ? fail(`no interface of this node is in the network of ${ip}: say nic and cidr_netmask`)
-    : ok(direct.dev);
+  const direct = routes.find(({ gateway, type }) => gateway === undefined && type !== 'local');
+  return direct?.dev ?? addressesInSubnetOf(network, ip)[0]?.nic;
 }
-
-type RouteJson = { readonly dev?: string; readonly gateway?: string };

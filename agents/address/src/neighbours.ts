@@ -3,8 +3,14 @@
  * every Debian has, needs no module but its own for them.
  */
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
+import type { HostNetwork } from './host-addresses.ts';
 
-export type NeighbourPlace = {
+export type ConflictCheck =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'conflict'; readonly host: string }
+  | { readonly kind: 'unknown'; readonly reason: string };
+
+type NeighbourPlace = {
   readonly ip: string;
   readonly nic: string;
 };
@@ -12,7 +18,8 @@ export type NeighbourPlace = {
 /** Numbers are Linux's: families and types of sockets, options, and the types of ARP and ICMPv6. */
 const SHARED = `
 use Socket 'inet_pton';
-my ($ip, $index, $mac, $count, $ms) = @ARGV;
+my ($ip, $index, $mac, $count, $ms, @local) = @ARGV;
+die "only Ethernet interfaces are supported\\n" if length $mac != 17;
 my $target = inet_pton($ip =~ /:/ ? 10 : 2, $ip);
 my $own = pack 'H12', $mac =~ tr/://dr;
 sub arp { my ($kind, $sender) = @_; "\\xff" x 6 . $own . pack('nnnCCn', 0x806, 1, 0x800, 6, 4, $kind) . $own . $sender . "\\0" x 6 . $target }
@@ -32,8 +39,9 @@ for (1 .. $count) {
     (my $found, $left) = select($ready, undef, undef, $left);
     last unless $found > 0 && defined recv(S, my $frame, 1500, 0);
     my ($sender, $its) = (substr($frame, 22, 6), substr($frame, 28, 4));
-    next if $its ne $target || $sender eq $own;
-    print join ':', unpack '(H2)6', $sender;
+    $sender = join ':', unpack '(H2)6', $sender;
+    next if $its ne $target || grep { $_ eq $sender } @local;
+    print $sender;
     exit 3;
   }
 }`;
@@ -59,42 +67,47 @@ const ANNOUNCEMENTS = 3;
 const ANNOUNCE_MS = 60;
 const CONFLICT = 3;
 
-/** The hardware address of another host that has this IPv4 address already. */
-export async function findAddressConflict(
-  world: TimedAgentContext,
+/** Asks whether another host has an IPv4 address. For IPv6, the kernel does that. */
+export async function checkForConflict(
+  context: TimedAgentContext,
+  network: HostNetwork,
   place: NeighbourPlace,
   forMs: number,
-): Promise<string | undefined> {
-  const ran = await speak(world, PROBE, place, [PROBES, forMs]);
-  if (ran.code === CONFLICT) return ran.stdout.trim();
-  if (ran.code !== 0)
-    world.log(
-      'warning',
-      `whether another host has ${place.ip} is unknown: ${describeFailedCommand(ran)}`,
-    );
-  return undefined;
+): Promise<ConflictCheck> {
+  if (forMs === 0 || place.ip.includes(':') || !hasNeighbours(network, place))
+    return { kind: 'none' };
+  // Linux answers ARP requests on every interface, so a reply may come from this node.
+  const local = network.interfaces.map(({ hardwareAddress }) => hardwareAddress);
+  const ran = await runScript(context, PROBE, place, [PROBES, forMs, ...local]);
+  if (ran.code === CONFLICT)
+    return { kind: 'conflict', host: `the host with the hardware address ${ran.stdout.trim()}` };
+  return ran.code === 0
+    ? { kind: 'none' }
+    : { kind: 'unknown', reason: describeFailedCommand(ran) };
 }
 
-/** Others forget at once which host had the address before. */
+/** Updates the neighbor caches of the other hosts. Returns the reason if that fails. */
 export async function announceAddress(
-  world: TimedAgentContext,
+  context: TimedAgentContext,
+  network: HostNetwork,
   place: NeighbourPlace,
-): Promise<void> {
-  const ran = await speak(world, ANNOUNCE, place, [ANNOUNCEMENTS, ANNOUNCE_MS]);
-  if (ran.code !== 0)
-    world.log(
-      'warning',
-      `${place.ip} could not be announced on ${place.nic}: ${describeFailedCommand(ran)}`,
-    );
+): Promise<string | undefined> {
+  if (!hasNeighbours(network, place)) return undefined;
+  const ran = await runScript(context, ANNOUNCE, place, [ANNOUNCEMENTS, ANNOUNCE_MS]);
+  return ran.code === 0 ? undefined : describeFailedCommand(ran);
 }
 
-async function speak(
+function hasNeighbours({ interfaces }: HostNetwork, { nic }: NeighbourPlace): boolean {
+  return interfaces.find(({ name }) => name === nic)?.hasNeighbours ?? true;
+}
+
+async function runScript(
   { files, run }: TimedAgentContext,
   script: string,
   { ip, nic }: NeighbourPlace,
-  numbers: readonly number[],
+  values: readonly (number | string)[],
 ): Promise<Ran> {
   const index = (await files.read(`/sys/class/net/${nic}/ifindex`))?.trim() ?? '0';
   const mac = (await files.read(`/sys/class/net/${nic}/address`))?.trim() ?? '';
-  return run(['perl', '-e', script, ip, index, mac, ...numbers.map(String)]);
+  return run(['perl', '-e', script, ip, index, mac, ...values.map(String)]);
 }

@@ -9,10 +9,18 @@ type Network = {
   readonly addresses: Map<string, string>;
   /** Another host answers for the address. */
   isTaken: boolean;
+  isPerlMissing?: boolean;
   /** As files below /sys/class/net/eth0. */
   readonly setLink: (state: 'up' | 'down', changes: number) => void;
   readonly announced: () => number;
 };
+
+const NODELIST = `nodelist.node.0.name (str) = haone
+nodelist.node.0.ring0_addr (str) = 10.0.0.1
+nodelist.node.1.name (str) = hatwo
+nodelist.node.1.ring0_addr (str) = hatwo.example
+nodelist.node.1.ring1_addr (str) = FD00:0::2
+`;
 
 /** One interface in the network 10.0.0.0/24. */
 function network(): Network {
@@ -30,6 +38,10 @@ function network(): Network {
       run: ([program, ...words]) => {
         if (program === 'perl' && made.isTaken && !words[1]?.includes('@frames'))
           return { code: 3, stdout: '52:54:00:00:00:09' };
+        if (program === 'perl' && made.isPerlMissing)
+          return { code: undefined, failure: 'spawn perl ENOENT' };
+        if (program === 'corosync-cmapctl') return NODELIST;
+        if (program === 'getent') return '10.0.0.2 STREAM hatwo.example\n';
         if (program !== 'ip') return {};
         const [ip = '', prefix = ''] = (words[2] ?? '').split('/');
         if (words[1] === 'replace') addresses.set(ip, prefix);
@@ -39,7 +51,7 @@ function network(): Network {
           const isNear = words[3]?.startsWith('10.0.0.') === true;
           return JSON.stringify([{ dev: 'eth0', ...(isNear ? {} : { gateway: '10.0.0.1' }) }]);
         }
-        if (words[2] === 'show') return shown(addresses, words.at(-1) ?? '', made.isTaken);
+        if (words[2] === 'show') return shown(addresses, made.isTaken);
         return {};
       },
     }),
@@ -50,13 +62,15 @@ function network(): Network {
   return made;
 }
 
-/** As `ip` tells it: other addresses of the interface are empty objects. */
-function shown(addresses: ReadonlyMap<string, string>, ip: string, isTaken: boolean): string {
-  const prefix = addresses.get(ip);
-  if (prefix === undefined) return '[]';
-  const conflict = ip.includes(':') && isTaken ? { tentative: true, dadfailed: true } : {};
-  const found = { local: ip, prefixlen: Number(prefix), ...conflict };
-  return JSON.stringify([{}, { ifname: 'eth0', addr_info: [{}, found] }]);
+function shown(addresses: ReadonlyMap<string, string>, isTaken: boolean): string {
+  const entries = [...addresses].map(([ip, prefix]) => ({
+    local: ip,
+    prefixlen: Number(prefix),
+    ...(ip.includes(':') && isTaken ? { tentative: true, dadfailed: true } : {}),
+  }));
+  return JSON.stringify([
+    { ifname: 'eth0', addr_info: [{ local: '10.0.0.1', prefixlen: 24 }, ...entries] },
+  ]);
 }
 
 function ask(
@@ -119,10 +133,10 @@ void t.test('it is announced again after a cut, and from time to time', async (t
 
 void t.test('a wrong place or address is named', async (t) => {
   const table = [
-    { given: { ip: '10.0.0.900' }, outcome: { code: 6, reason: /that is no address/ } },
+    { given: { ip: '10.0.0.900' }, outcome: { code: 6, reason: /not an IPv4 or IPv6 address/ } },
     { given: { cidr_netmask: '64' }, outcome: { code: 6, reason: /has 32 bits/ } },
     { given: { nic: 'eth7' }, outcome: { code: 5, reason: /there is no interface eth7/ } },
-    { given: { ip: '192.168.1.9' }, outcome: { code: 5, reason: /say nic and cidr_netmask/ } },
+    { given: { ip: '192.168.1.9' }, outcome: { code: 5, reason: /set nic and cidr_netmask/ } },
   ];
   for (const { given, outcome } of table) t.match(await ask(network(), 'start', given), outcome);
   const net = network();
@@ -141,3 +155,47 @@ void t.test('addresses that cannot be read are not taken for none', async (t) =>
     t.match(await agent.perform(asked, blind), { code: 1, reason: /cannot be read/ }, task);
   }
 });
+
+void t.test('a ring address of any node is refused, and never removed', async (t) => {
+  for (const [ip, node] of [
+    ['10.0.0.1', 'haone'],
+    ['10.0.0.2', 'hatwo'],
+    ['fd00::0002', 'hatwo'],
+  ]) {
+    const net = network();
+    const given = { ip, nic: 'eth0' };
+    t.match(await ask(net, 'monitor', given), { code: 7 });
+    for (const task of ['start', 'validate-all'])
+      t.match(await ask(net, task, given), { code: 6, reason: `the ring address of ${node}` });
+    t.match(await ask(net, 'stop', given), { code: 0 });
+    t.notOk(net.host.commands.some((each) => /^ip address (delete|replace)/.test(each)));
+  }
+});
+
+void t.test('an invalid or reserved address fails the start, but not the stop', async (t) => {
+  for (const ip of ['10.0.0.900', '0.0.0.0', '127.0.0.1', '224.0.0.5', '0::1', 'ff02::1']) {
+    const net = network();
+    t.match(await ask(net, 'start', { ip }), { code: 6 }, ip);
+    t.match(await ask(net, 'stop', { ip }), { code: 0 });
+    t.same(net.host.commands, []);
+  }
+});
+
+void t.test(
+  'failed announcements and conflict checks are warnings until they succeed',
+  async (t) => {
+    const net = network();
+    const codes = async (task: string) =>
+      (await ask(net, task, { CRM_meta_interval: task === 'start' ? '0' : '10000' })).warnings?.map(
+        ({ code }) => code,
+      );
+    net.isPerlMissing = true;
+    for (const task of ['start', 'monitor'])
+      t.same(await codes(task), ['conflict-check-failed', 'announcement-failed'], task);
+    net.isPerlMissing = false;
+    t.equal(await codes('monitor'), undefined);
+    net.isTaken = true;
+    await net.host.sleep(61_000);
+    t.same(await codes('monitor'), ['address-conflict'], 'a conflict that arises later');
+  },
+);

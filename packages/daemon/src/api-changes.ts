@@ -26,7 +26,7 @@ import { daemonCibFaults } from './cib-faults.ts';
 export type ChangeParts = {
   readonly access: ApiAccess;
   readonly root: XmlElement;
-  readonly conf: Pick<CorosyncConf, 'quorum'>;
+  readonly conf: Pick<CorosyncConf, 'quorum' | 'nodes'>;
 };
 
 /** The whole document after a client has sent another configuration. */

@@ -61,7 +61,8 @@ async function checkAgainstCurrent<Value>(
   sent: XmlElement,
   run: (check: RequestChecker, current: ChangeParts) => Promise<Result<Value, RpcFault>>,
 ): Promise<Result<Value, RpcFault>> {
-  const conf = { quorum: world.parts.confFile.running.quorum };
+  const { quorum, nodes } = world.parts.confFile.running;
+  const conf = { quorum, nodes };
   let { root } = reading;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const isCostly = access.kind === 'rules' || isCostlyToVerify(root, sent);

@@ -186,7 +186,7 @@ void t.test('a delay holds for all nodes, and takes the right to change it on ea
 
 void t.test('who may see nothing of the configuration changes nothing in it', (t) => {
   const reading = readingOf(rule('write', STATUS));
-  const parts = { access: accessOf(reading), root: reading.root, conf: { quorum: {} } };
+  const parts = { access: accessOf(reading), root: reading.root, conf: { quorum: {}, nodes: [] } };
   const replace = (xml: string) =>
     readApiReplacement(parts, { base: '0.1.0', sent: parseConfiguration(xml).value });
   const empty = '<configuration/>';

@@ -25,7 +25,9 @@ async function add(constraint, access, during = (_store) => undefined, check = c
   const root = cib();
   const store = { root };
   const controller = { store, replica: { watchdogs: new Map() } };
-  const world = { parts: { confFile: { running: { quorum: {} } }, node: { controller } } };
+  const world = {
+    parts: { confFile: { running: { quorum: {}, nodes: [] } }, node: { controller } },
+  };
   let threadCalls = 0;
   const checkInThread = (...args) => {
     threadCalls += 1;

@@ -25,7 +25,7 @@ class TestDriver extends NodeDriver {
   readonly #node: DrivenNode;
 
   constructor(node: DrivenNode) {
-    const running = { value: { quorum: {} } };
+    const running = { value: { quorum: {}, nodes: [] } };
     const confFile = Object.create(DaemonConfFile.prototype, { running }) as DaemonConfFile;
     const parts: Partial<Parts> = { node: node.machine, guard: undefined, confFile };
     super(parts as Parts);

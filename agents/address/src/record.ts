@@ -1,0 +1,45 @@
+/** What the agent remembers between actions. The address works without it, so errors are only logged. */
+import { errorMessage, type TimedAgentContext, type Warning } from '@holdfast/agent';
+
+type Context = TimedAgentContext & { readonly resource: string };
+
+export type AddressRecord = {
+  readonly ip: string;
+  readonly nic: string;
+  /** When the address was last announced, on the monotonic clock. */
+  readonly announcedAtMs: number;
+  /** The link's `carrier_changes` at that time. */
+  readonly linkChanges: string;
+  readonly warnings: readonly Warning[];
+};
+
+function recordPath({ stateFolder, resource }: Context): string {
+  return `${stateFolder}/address-${resource}.json`;
+}
+
+export async function readRecord(context: Context, ip: string): Promise<AddressRecord | undefined> {
+  try {
+    const record = JSON.parse(
+      (await context.files.read(recordPath(context))) ?? '',
+    ) as Partial<AddressRecord>;
+    return record.ip === ip && Array.isArray(record.warnings)
+      ? (record as AddressRecord)
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Removes the record if `record` is undefined. */
+export async function storeRecord(
+  context: Context,
+  record: AddressRecord | undefined,
+): Promise<void> {
+  const path = recordPath(context);
+  try {
+    if (record === undefined) await context.files.remove(path);
+    else await context.files.write(path, `${JSON.stringify(record)}\n`);
+  } catch (cause) {
+    context.log('warning', `could not update ${path}: ${errorMessage(cause)}`);
+  }
+}

@@ -1,0 +1,29 @@
+/** A service address that is also a ring address would cut its node off when the resource stops. */
+import { isIPv6, SocketAddress } from 'node:net';
+import { type CibFault, type Configuration, everyResource } from '@holdfast/cib';
+import type { ConfNode } from '@holdfast/corosync-conf';
+
+const ADDRESS_AGENTS = new Set(['address', 'IPaddr', 'IPaddr2']);
+
+/** Host names in corosync.conf are not resolved here. The `address` agent checks those before it starts. */
+export function ringAddressFaults(
+  { resources }: Configuration,
+  nodes: readonly ConfNode[],
+): readonly CibFault[] {
+  return [...everyResource(resources)].flatMap((resource) => {
+    if (resource.kind !== 'primitive' || !ADDRESS_AGENTS.has(resource.agent.type)) return [];
+    const addresses = resource.instance
+      .flatMap(({ pairs }) => pairs)
+      .filter(({ name }) => name === 'ip');
+    return addresses.flatMap(({ value }): readonly CibFault[] => {
+      const owner = nodes.find((node) => node.addresses.map(canonical).includes(canonical(value)));
+      if (owner === undefined) return [];
+      const what = `this is the ring address of ${owner.name}, which would be fenced when the resource stops; choose an unused address`;
+      return [{ severity: 'error', element: resource.id, attribute: 'ip', value, what }];
+    });
+  });
+}
+
+function canonical(address: string): string {
+  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
+}

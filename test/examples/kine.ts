@@ -30,7 +30,9 @@ export const KINE: Example = {
       const { code, said } = await askPostgresPair(machines, 'create database kubernetes');
       if (code !== 0) throw new Error(`no database can be made: ${said}`);
       const lines = readFileSync(CONFIGURATION, 'utf8');
-      await machines.configure(lines.replace(' params ', ` params program=${STAND_IN} `));
+      // The measuring client runs on another machine.
+      const params = ` params program=${STAND_IN} listen_address=0.0.0.0:2379 `;
+      await machines.configure(lines.replace(' params ', params));
       await machines.settled();
       result = await throughFaults(machines, tell);
     });

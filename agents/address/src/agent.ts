@@ -89,7 +89,11 @@ export const agent = defineAgent({
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '20s', run: (context) => withAddress(context, startAddress) },
-    stop: { timeout: '20s', run: (context) => withAddress(context, stopAddress) },
+    stop: {
+      timeout: '20s',
+      ignoresInvalidParameters: true,
+      run: (context) => withAddress(context, stopAddress),
+    },
     monitor: {
       timeout: '20s',
       interval: '10s',

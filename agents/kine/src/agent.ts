@@ -1,6 +1,7 @@
 /** Kine: the etcd interface of Kubernetes, in front of a database. */
 import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
+import { findKineOption, type KineTlsFiles } from './tls.ts';
 
 const PARAMETERS = {
   endpoint: {
@@ -24,7 +25,30 @@ const PARAMETERS = {
     pattern: '^(unix:///.+|.*:\\d{1,5})$',
     shortdesc: 'Where Kubernetes finds it',
     longdesc:
-      'HOST:PORT, or unix:///PATH. There is no password: whoever can reach it can read and write everything.',
+      'HOST:PORT, or unix:///PATH. Without client_ca_file, anyone who can reach it can read and write everything.',
+  },
+  cert_file: {
+    type: 'string',
+    shortdesc: "Kine's TLS certificate",
+    longdesc: 'Together with key_file, it enables TLS.',
+  },
+  key_file: { type: 'string', shortdesc: 'The private key of cert_file' },
+  client_ca_file: {
+    type: 'string',
+    shortdesc: 'The certificate authority of the clients',
+    longdesc:
+      'Clients must present a certificate from this authority. The start fails if Kine does not enforce that.',
+  },
+  monitor_cert_file: {
+    type: 'string',
+    reloadable: true,
+    shortdesc: "The agent's client certificate",
+    longdesc: 'By default cert_file, which must then be valid for client authentication.',
+  },
+  monitor_key_file: {
+    type: 'string',
+    reloadable: true,
+    shortdesc: 'The private key of monitor_cert_file',
   },
   program: { type: 'string', default: 'kine', shortdesc: 'The program, by name or path' },
   options: {
@@ -34,7 +58,11 @@ const PARAMETERS = {
     longdesc: 'With blanks between them: --compact-interval=10m --ca-file=/etc/kine/ca.crt',
   },
   user: { type: 'string', shortdesc: 'Who runs it', longdesc: 'By default root.' },
-  log_file: { type: 'string', shortdesc: 'Where it writes what it has to say' },
+  log_file: {
+    type: 'string',
+    shortdesc: "A file for Kine's output",
+    longdesc: 'By default the output goes to the log that crm resource log shows.',
+  },
   database_timeout: {
     type: 'duration',
     default: '60s',
@@ -64,7 +92,11 @@ export const agent = defineAgent({
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '60s', run: (context) => withKine(context, startKine) },
-    stop: { timeout: '20s', run: (context) => withKine(context, stopKine) },
+    stop: {
+      timeout: '20s',
+      ignoresInvalidParameters: true,
+      run: (context) => withKine(context, stopKine),
+    },
     monitor: {
       timeout: '20s',
       interval: '10s',
@@ -84,28 +116,77 @@ function withKine(
   context: Asked,
   act: (context: Asked, settings: KineSettings) => Promise<Outcome>,
 ): Promise<Outcome> | Outcome {
-  const { endpoint, listen_address: listenAddress, log_file: logFile } = context.parameters;
-  if (/^postgres\w*:\/\/[^/@]*:[^/]*@/.test(endpoint))
-    return failed('endpoint has a password in it: move it to password=', OCF.notConfigured);
+  const { endpoint, log_file: logFile } = context.parameters;
+  const command = kineCommand(context.parameters);
+  const isStarting = context.task === 'start' || context.task === 'validate-all';
+  const fault = isStarting ? findParameterFault(context.parameters, command) : undefined;
+  if (fault !== undefined) return failed(fault, OCF.notConfigured);
   return act(context, {
-    ...{ listenAddress, logFile },
+    endpoint,
+    logFile,
+    // `options` may override the parameters.
+    listenAddress: (findKineOption(command, 'listen-address') ?? '').replace(
+      /^(?:tcp|https?):\/\//,
+      '',
+    ),
+    tls: tlsFiles(context.parameters, command),
     databaseTimeoutMs: context.parameters.database_timeout,
     process: {
-      command: withLogFile(kineCommand(context.parameters), logFile),
+      command: withLogFile(command, logFile),
       env: passwordEnvironment(context.parameters),
       pidFile: `${context.stateFolder}/kine-${context.resource}.pid`,
       user: context.parameters.user,
+      isWholeResource: true,
       stopTimeoutMs: context.parameters.stop_timeout,
     },
   });
 }
 
+function findParameterFault(
+  parameters: Asked['parameters'],
+  command: readonly string[],
+): string | undefined {
+  if (/^postgres\w*:\/\/[^/@]*:[^/]*@/.test(parameters.endpoint))
+    return 'endpoint has a password in it: move it to password=';
+  const has = (option: string): boolean => findKineOption(command, option) !== undefined;
+  if (has('server-cert-file') !== has('server-key-file'))
+    return 'TLS needs both cert_file and key_file';
+  if (has('trusted-ca-file') && !has('server-cert-file'))
+    return 'client_ca_file needs cert_file and key_file';
+  if ((parameters.monitor_cert_file === undefined) !== (parameters.monitor_key_file === undefined))
+    return 'set both monitor_cert_file and monitor_key_file, or neither';
+  return undefined;
+}
+
+function tlsFiles(
+  parameters: Asked['parameters'],
+  command: readonly string[],
+): KineTlsFiles | undefined {
+  const serverCert = findKineOption(command, 'server-cert-file');
+  if (serverCert === undefined) return undefined;
+  return {
+    serverCert,
+    serverKey: findKineOption(command, 'server-key-file'),
+    clientCa: findKineOption(command, 'trusted-ca-file'),
+    monitorCert: parameters.monitor_cert_file,
+    monitorKey: parameters.monitor_key_file,
+  };
+}
+
 function kineCommand(parameters: Asked['parameters']): readonly string[] {
   const { program, endpoint, listen_address: listenAddress, options } = parameters;
+  const files = {
+    'server-cert-file': parameters.cert_file,
+    'server-key-file': parameters.key_file,
+    'trusted-ca-file': parameters.client_ca_file,
+  };
   return [
     program,
     `--endpoint=${endpoint}`,
     `--listen-address=${listenAddress}`,
+    ...Object.entries(files).flatMap(([option, path]) =>
+      path === undefined ? [] : `--${option}=${path}`,
+    ),
     // Else it takes port 8080 of all addresses, and two on one node are in each other's way.
     ...(options.includes('--metrics-bind-address') ? [] : ['--metrics-bind-address=0']),
     ...options.split(/\s+/).filter((word) => word !== ''),

@@ -1,6 +1,8 @@
 /** One question to an etcd server: its API is gRPC, which is HTTP/2 with a length before each message. */
 import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectSocket, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { errorMessage } from '@holdfast/agent';
 
 export type EtcdAnswer =
   | { readonly kind: 'answered'; readonly message: Buffer }
@@ -9,6 +11,9 @@ export type EtcdAnswer =
   /** Nothing speaks gRPC there. */
   | { readonly kind: 'silent'; readonly reason: string };
 
+/** The client's certificate and key in PEM format, if it has any. */
+export type EtcdTls = { readonly cert?: string; readonly key?: string };
+
 export type EtcdCall = {
   /** `HOST:PORT` or `unix://PATH`, as Kine's option `--listen-address` has it. */
   readonly address: string;
@@ -16,6 +21,7 @@ export type EtcdCall = {
   readonly method: string;
   readonly message: Buffer;
   readonly limitMs: number;
+  readonly tls?: EtcdTls | undefined;
 };
 
 /** Whether it is compressed, and its length. */
@@ -23,10 +29,18 @@ const FRAME_HEAD_BYTES = 5;
 /** Where a server listens on all addresses, it is asked on this host. */
 const ANY_HOST = /^(?:|0\.0\.0\.0|\[::\])$/;
 
-export function callEtcd({ address, method, message, limitMs }: EtcdCall): Promise<EtcdAnswer> {
+export function callEtcd(call: EtcdCall): Promise<EtcdAnswer> {
+  // An invalid certificate or key throws before any connection exists.
+  return sendCall(call).catch((cause: unknown) => ({
+    kind: 'silent',
+    reason: errorMessage(cause),
+  }));
+}
+
+function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise<EtcdAnswer> {
   return new Promise((resolve) => {
-    const session = connectHttp2('http://localhost', {
-      createConnection: () => connectTo(address),
+    const session = connectHttp2(`${tls === undefined ? 'http' : 'https'}://localhost`, {
+      createConnection: () => connectTo(address, tls),
     });
     let isThere = false;
     const end = (answer: EtcdAnswer): void => {
@@ -80,16 +94,25 @@ export function frameEtcdMessage(message: Buffer): Buffer {
   return Buffer.concat([head, message]);
 }
 
-function connectTo(address: string): Socket {
+/**
+ * The server's certificate is not verified. The server is this node's own process, the call carries no secret, and
+ * the certificate need not name the local address.
+ */
+function connectTo(address: string, tls: EtcdTls | undefined): Socket {
+  const target = socketTarget(address);
+  if (tls === undefined) return connectSocket(target);
+  return connectTls({ ...target, ...tls, ALPNProtocols: ['h2'], rejectUnauthorized: false });
+}
+
+function socketTarget(address: string): { path: string } | { host: string; port: number } {
   const path = /^unix:\/\/(.*)$/.exec(address)?.[1];
-  if (path !== undefined) return connectSocket({ path });
+  if (path !== undefined) return { path };
   const at = address.lastIndexOf(':');
   const host = address.slice(0, at);
-  const port = Number(address.slice(at + 1));
-  return connectSocket({
+  return {
     host: ANY_HOST.test(host) ? 'localhost' : host.replaceAll(/[[\]]/g, ''),
-    port,
-  });
+    port: Number(address.slice(at + 1)),
+  };
 }
 
 function refusalOf(headers: IncomingHttpHeaders): string | undefined {

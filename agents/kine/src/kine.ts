@@ -2,7 +2,7 @@
 import {
   failed,
   findServiceProcess,
-  notRunning,
+  monitorServiceProcess,
   OCF,
   type Outcome,
   type ServiceProcess,
@@ -10,13 +10,15 @@ import {
   stopServiceProcess,
   success,
   type TimedAgentContext,
+  withWarnings,
 } from '@holdfast/agent';
-import { callEtcd, type EtcdAnswer } from './etcd-call.ts';
+import { callEtcd, type EtcdAnswer, type EtcdTls } from './etcd-call.ts';
+import { readMonitorTls } from './tls.ts';
+import { databaseCheckFile, type KineExposure, kineWarnings } from './warnings.ts';
 
-export type KineSettings = {
+export type KineSettings = KineExposure & {
   readonly process: ServiceProcess;
-  readonly listenAddress: string;
-  /** What Kine says goes there; undefined: nowhere. */
+  /** If it is set, Kine's output goes there instead of the resource's log. */
   readonly logFile: string | undefined;
   /** For how long a monitor puts up with a database that does not answer. */
   readonly databaseTimeoutMs: number;
@@ -42,11 +44,14 @@ const RESTART_PAUSE_MS = 500;
 /** Succeeds when keys can be read. */
 export async function startKine(world: Asked, settings: KineSettings): Promise<Outcome> {
   await world.files.remove(failingSinceFile(world));
+  const tls = await readMonitorTls(world, settings.tls);
+  if (!tls.ok) return failed(tls.fault, OCF.notInstalled);
   const limitMs = Number(world.meta['timeout'] ?? START_LIMIT_MS) * START_SHARE;
   const from = world.monotonicNow();
   const restartsUntil = from + Math.min(RESTARTS_MS, limitMs);
   for (;;) {
-    const outcome = await startOnce(world, settings, from + limitMs);
+    const outcome = await startOnce(world, settings, tls.value, from + limitMs);
+    if (outcome.code === OCF.ok) return checkStarted(world, settings);
     const mayRestart =
       outcome.code === OCF.error &&
       world.monotonicNow() + RESTART_PAUSE_MS < restartsUntil &&
@@ -56,16 +61,40 @@ export async function startKine(world: Asked, settings: KineSettings): Promise<O
   }
 }
 
-async function startOnce(world: Asked, settings: KineSettings, until: number): Promise<Outcome> {
+/** A wrapper script or an older Kine may ignore the option that requires client certificates. */
+async function checkStarted(world: Asked, settings: KineSettings): Promise<Outcome> {
+  const anonymous =
+    settings.tls?.clientCa === undefined
+      ? undefined
+      : await readHealthKey(settings, {}, HEALTH_LIMIT_MS);
+  if (anonymous?.kind !== 'answered')
+    return withWarnings(success, await kineWarnings(world, settings));
+  await stopServiceProcess(world, settings.process);
+  return failed(
+    'Kine accepts clients without a certificate; install a version that supports --trusted-ca-file',
+    OCF.notInstalled,
+  );
+}
+
+async function startOnce(
+  world: Asked,
+  settings: KineSettings,
+  tls: EtcdTls | undefined,
+  until: number,
+): Promise<Outcome> {
   const { process, listenAddress } = settings;
   const started = await startServiceProcess(world, process);
   if (started.code !== OCF.ok) return failed(withLog(started.reason, settings), started.code);
   for (;;) {
     const leftMs = Math.max(START_POLL_MS, until - world.monotonicNow());
-    const health = await readHealthKey(settings, Math.min(HEALTH_LIMIT_MS, leftMs));
+    const health = await readHealthKey(settings, tls, Math.min(HEALTH_LIMIT_MS, leftMs));
+    // The process is checked first: the answer may come from another server that has the port.
+    const running = await monitorServiceProcess(world, process);
+    if (running.code !== OCF.ok)
+      return failed(
+        withLog(`Kine has ended: ${running.reason || 'check that the database answers'}`, settings),
+      );
     if (health.kind === 'answered') return success;
-    if ((await findServiceProcess(world, process)) === undefined)
-      return failed(withLog('Kine has ended: does the database answer?', settings));
     if (world.monotonicNow() >= until)
       return failed(`Kine runs, but no key can be read at ${listenAddress}: ${health.reason}`);
     await world.sleep(START_POLL_MS);
@@ -74,16 +103,30 @@ async function startOnce(world: Asked, settings: KineSettings, until: number): P
 
 export async function stopKine(world: Asked, { process }: KineSettings): Promise<Outcome> {
   const stopped = await stopServiceProcess(world, process);
-  if (stopped.code === OCF.ok) await world.files.remove(failingSinceFile(world));
+  if (stopped.code === OCF.ok)
+    for (const file of [failingSinceFile(world), databaseCheckFile(world)])
+      await world.files.remove(file);
   return stopped;
 }
 
 /** `checkLevel` 10 reads a key. */
 export async function monitorKine(world: Asked, settings: KineSettings): Promise<Outcome> {
-  const { process, listenAddress } = settings;
-  if ((await findServiceProcess(world, process)) === undefined) return notRunning();
-  if (world.checkLevel < 10) return success;
-  const health = await readHealthKey(settings, HEALTH_LIMIT_MS);
+  const running = await monitorServiceProcess(world, settings.process);
+  if (running.code !== OCF.ok) return running;
+  const outcome = world.checkLevel < 10 ? running : await checkHealth(world, settings);
+  return outcome.code === OCF.ok
+    ? withWarnings(outcome, await kineWarnings(world, settings))
+    : outcome;
+}
+
+async function checkHealth(world: Asked, settings: KineSettings): Promise<Outcome> {
+  const { listenAddress } = settings;
+  const tls = await readMonitorTls(world, settings.tls);
+  if (!tls.ok)
+    return withWarnings(success, [
+      { code: 'not-checked', message: `Kine's health cannot be checked: ${tls.fault}` },
+    ]);
+  const health = await readHealthKey(settings, tls.value, HEALTH_LIMIT_MS);
   switch (health.kind) {
     case 'answered':
       await world.files.remove(failingSinceFile(world));
@@ -107,13 +150,16 @@ async function waitForDatabase(
   const failingMs = Number.isNaN(since) ? 0 : world.monotonicNow() - since;
   const text = `Kine can read no key for ${Math.round(failingMs / 1000)} s: ${reason}`;
   if (failingMs >= databaseTimeoutMs) return failed(text);
-  world.log('warning', text);
-  return success;
+  return withWarnings(success, [{ code: 'database-unavailable', message: text }]);
 }
 
-function readHealthKey({ listenAddress }: KineSettings, limitMs: number): Promise<EtcdAnswer> {
+function readHealthKey(
+  { listenAddress }: KineSettings,
+  tls: EtcdTls | undefined,
+  limitMs: number,
+): Promise<EtcdAnswer> {
   const message = HEALTH_REQUEST;
-  return callEtcd({ address: listenAddress, method: 'KV/Range', message, limitMs });
+  return callEtcd({ address: listenAddress, method: 'KV/Range', message, limitMs, tls });
 }
 
 /** Since when no key can be read. */
@@ -122,5 +168,5 @@ function failingSinceFile({ stateFolder, resource }: Asked): string {
 }
 
 function withLog(reason: string, { logFile }: KineSettings): string {
-  return `${reason}; ${logFile === undefined ? 'with log_file, Kine says why' : `see ${logFile}`}`;
+  return logFile === undefined ? reason : `${reason}; see ${logFile}`;
 }

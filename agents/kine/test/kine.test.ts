@@ -19,6 +19,10 @@ function ask(
   return agent.perform({ task, resource: 'etcd', parameters: { ...GIVEN, ...more } }, host);
 }
 
+function launches({ commands }: AgentTestHost): readonly string[] {
+  return commands.filter((each) => each.startsWith('kine '));
+}
+
 /** For a port at which nobody listens any more. */
 function endAtOnce(end: () => void): void {
   end();
@@ -57,8 +61,10 @@ void t.test('a database that fails over is waited for, and not for ever', async 
   status = 14;
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 }, 'it may come back');
   await host.sleep(19_000);
-  t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 });
-  t.match(host.logged.at(-1), { text: 'Kine can read no key for 19 s: no database' });
+  t.match(await ask(host, 'monitor', { ...at, ...DEEP }), {
+    code: 0,
+    warnings: [{ message: 'Kine can read no key for 19 s: no database' }],
+  });
   await host.sleep(1000);
   const reason = 'Kine can read no key for 20 s: no database';
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 1, reason });
@@ -93,13 +99,13 @@ void t.test('Kine is started again where its database refused it at first', asyn
     }),
   };
   t.match(await ask(host, 'start', at), { code: 0 });
-  t.equal(host.commands.length, 3);
+  t.equal(launches(host).length, 3);
   t.equal(host.running.size, 1);
   await ask(host, 'stop', at);
 
   refusals = Infinity;
   t.match(await ask(host, 'start', at), { code: 1, reason: /^Kine has ended/ });
-  t.ok(host.commands.length < 30, 'it gives up long before the time is over');
+  t.ok(launches(host).length < 30, 'it gives up long before the time is over');
   t.equal(host.running.size, 0);
 });
 
@@ -122,21 +128,44 @@ void t.test('Kine gets its own options; wrong parameters are named', async (t) =
   const at = { listen_address: await etcdWith(t, () => 0) };
   const common = `kine --endpoint=${GIVEN.endpoint} --listen-address=${at.listen_address}`;
   await ask(host, 'start', { ...at, password: 'secret' });
-  t.same(host.commands, [`${common} --metrics-bind-address=0`]);
+  t.same(launches(host), [`${common} --metrics-bind-address=0`]);
   await ask(host, 'stop', at);
   const options = '--metrics-bind-address=127.0.0.1:9090  --debug';
   await ask(host, 'start', { ...at, options });
-  t.equal(host.commands.at(-1), `${common} --metrics-bind-address=127.0.0.1:9090 --debug`);
+  t.equal(launches(host).at(-1), `${common} --metrics-bind-address=127.0.0.1:9090 --debug`);
 
   const wrong = [
     { endpoint: 'postgres://kine:secret@10.0.0.10/kubernetes' },
     { endpoint: 'haone' },
     { listen_address: '2379' },
+    { cert_file: '/etc/kine/server.crt' },
+    { client_ca_file: '/etc/kine/ca.crt' },
   ];
   for (const given of wrong) {
     const { code, reason } = await ask(host, 'validate-all', given);
     t.equal(code, 6, reason);
     t.match(reason, new RegExp(Object.keys(given).join()));
     t.notMatch(reason, /secret/);
+    t.match(await ask(host, 'stop', given), { code: 0 }, 'a stop does not need them');
   }
+});
+
+void t.test('an open listener and a database that is not synchronous are warnings', async (t) => {
+  let row = 'on|\n';
+  const host = createAgentTestHost({ run: ([program]) => (program === 'psql' ? row : undefined) });
+  const at = { listen_address: await etcdWith(t, () => 0) };
+  const messages = async (task: string, more = {}) =>
+    (await ask(host, task, { ...at, ...more })).warnings?.map(({ message }) => message);
+  t.match(await messages('start'), [/synchronous_standby_names is empty/]);
+  for (const [settings, expected] of [
+    ['local|"hatwo"', [/synchronous_commit is local/]],
+    ['on|"hatwo"', undefined],
+  ]) {
+    row = settings;
+    await host.sleep(60_000);
+    t.match(await messages('monitor'), expected);
+  }
+  t.match(await messages('monitor', { options: '--listen-address 0.0.0.0:2379' }), [
+    /anyone who can reach 0.0.0.0/,
+  ]);
 });

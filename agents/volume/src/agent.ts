@@ -29,7 +29,12 @@ export const agent = defineAgent({
     start: { timeout: '60s', run: (context) => withResource(context, ifSafe(startCopy)) },
     stop: {
       timeout: '100s',
-      run: (context) => (isAll(context) ? success : withKnownResource(context, stopCopy)),
+      ignoresInvalidParameters: true,
+      // A resource without a valid name was never started.
+      run: (context) =>
+        isAll(context) || context.parameters.drbd_resource === ''
+          ? success
+          : withKnownResource(context, stopCopy),
     },
     promote: { timeout: '90s', run: (context) => withResource(context, promoteCopy) },
     demote: { timeout: '90s', run: (context) => withKnownResource(context, demoteCopy) },

@@ -67,5 +67,6 @@ void t.test('drbd_resource=all touches nothing', async (t) => {
   t.match(await ask('monitor', all), { code: 7 });
   t.match(await ask('start', all), { code: 6, reason: /every DRBD resource/ });
   t.match(await ask('stop', all), { code: 0 });
+  t.match(await ask('stop', { drbd_resource: '--help' }), { code: 0 }, 'nor does an invalid name');
   t.same(host.commands, []);
 });

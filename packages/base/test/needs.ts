@@ -21,6 +21,7 @@ const PACKAGES = {
   corosync: '/usr/sbin/corosync',
   'corosync-qdevice': join(PEERS, 'usr/sbin/corosync-qdevice'),
   'corosync-qnetd': join(PEERS, 'usr/bin/corosync-qnetd'),
+  'etcd-server': '/usr/bin/etcd',
   'fence-agents': '/usr/sbin/fence_apc_snmp',
   'freeipmi-tools': '/usr/sbin/ipmipower',
   crmsh: '/usr/sbin/crm',

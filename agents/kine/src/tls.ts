@@ -1,0 +1,70 @@
+/** TLS between Kine and its clients, of which the monitor is one. */
+import { X509Certificate } from 'node:crypto';
+import {
+  errorMessage,
+  fail,
+  ok,
+  type Result,
+  type TimedAgentContext,
+  type Warning,
+} from '@holdfast/agent';
+import type { EtcdTls } from './etcd-call.ts';
+
+export type KineTlsFiles = {
+  readonly serverCert: string;
+  readonly serverKey: string | undefined;
+  /** If it is set, clients need a certificate from this authority. */
+  readonly clientCa: string | undefined;
+  readonly monitorCert: string | undefined;
+  readonly monitorKey: string | undefined;
+};
+
+const DAY_MS = 86_400_000;
+const EXPIRY_WARNING_DAYS = 14;
+
+/** Returns the last value of an option in Kine's command line, written with one or two dashes, with or without `=`. */
+export function findKineOption(command: readonly string[], name: string): string | undefined {
+  const values = command.flatMap((word, index) => {
+    const [, option, value] = /^--?([^=]+)(?:=(.*))?$/.exec(word) ?? [];
+    return option === name ? (value ?? command[index + 1] ?? '') : [];
+  });
+  return values.at(-1);
+}
+
+/** Returns how the monitor connects. Without a certificate of its own, it presents the server's. */
+export async function readMonitorTls(
+  { files }: TimedAgentContext,
+  tls: KineTlsFiles | undefined,
+): Promise<Result<EtcdTls | undefined, string>> {
+  if (tls === undefined) return ok(undefined);
+  if (tls.clientCa === undefined) return ok({});
+  const paths = [tls.monitorCert ?? tls.serverCert, tls.monitorKey ?? tls.serverKey ?? ''];
+  try {
+    const [cert, key] = await Promise.all(paths.map((path) => files.read(path)));
+    if (cert !== undefined && key !== undefined) return ok({ cert, key });
+    return fail(`${paths[cert === undefined ? 0 : 1] ?? ''} does not exist on this node`);
+  } catch (cause) {
+    return fail(errorMessage(cause));
+  }
+}
+
+export async function certificateWarnings(
+  context: TimedAgentContext,
+  tls: KineTlsFiles | undefined,
+): Promise<readonly Warning[]> {
+  const problems = [];
+  for (const path of new Set([tls?.serverCert, tls?.monitorCert, tls?.clientCa])) {
+    if (path === undefined) continue;
+    try {
+      const { validTo } = new X509Certificate((await context.files.read(path)) ?? '');
+      const end = new Date(validTo);
+      if (end.getTime() - context.now() < EXPIRY_WARNING_DAYS * DAY_MS)
+        problems.push(`${path} is valid only until ${end.toISOString().slice(0, 10)}`);
+    } catch {
+      problems.push(`${path} is not a readable certificate`);
+    }
+  }
+  return problems.length === 0
+    ? []
+    : [{ code: 'certificate', message: `${problems.join('; ')}; renew it, then restart Kine` }];
+}

@@ -51,6 +51,10 @@ function say(message: FromKeeper): void {
 /** To the daemon's log, and flushed to our own: the machine may end in a moment. */
 function tell(path: string, told: Note): void {
   say({ kind: 'said', note: told });
+  appendToLog(path, told);
+}
+
+function appendToLog(path: string, told: Note): void {
   try {
     const file = openSync(path, 'a');
     const { severity, event, text } = told;
@@ -75,6 +79,11 @@ async function begin(options: KeeperOptions): Promise<void> {
   }
   // All who use the disk reckon with its header, so that it wins over this node's file.
   const timeoutMs = disks?.value.header.watchdogMs ?? settings.timeoutMs;
+  // After an unexplained reset, this shows whether the watchdog was in use. The disk may be slow, so it comes first.
+  appendToLog(
+    log,
+    note('info', 'watchdog', `arming the watchdog with a timeout of ${timeoutMs / 1000} s`),
+  );
   const opened = openDevice(options, timeoutMs);
   if (!opened.ok) {
     refuse(opened.fault);

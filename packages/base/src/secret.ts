@@ -100,6 +100,8 @@ const KEY_BLOCK =
 /** Each pattern has two groups: the text before the secret, and the secret. */
 const PREFIXED: readonly RegExp[] = [
   /(:\/\/[^\s/:@"']{0,256}:)([^\s/"']{1,1024})(?=@)/g,
+  // A generated password may contain slashes that were not escaped. Digits before a slash are a port.
+  /(:\/\/[^\s/:@"'[]{1,256}:)(?!\d*\/)([^\s/"'@]{1,256}\/[^\s"'@]{0,256})(?=@)/g,
   /(\bhttps?:\/\/(?:hooks\.[^\s/"']{1,256}|[^\s"'<>]{1,256}?\/(?:web)?hook(?:s|b2)?)\/)([^\s"'<>\\]+)/gi,
   /((?:webhook|hook_url)\w{0,32}=["']?https?:\/\/[^\s/"']{1,256}\/)([^\s"'<>\\]+)/gi,
   /(\bcurl\b[^\n|;]{0,512}?\s(?:-u|--user)\s{0,8}["']?[^\s:"']{1,256}:)([^\s"']+)/g,

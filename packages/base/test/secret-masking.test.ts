@@ -3,6 +3,8 @@ import { maskSecretValue, nearestWord, redactSecrets, secretsInValue } from '@ho
 
 const ROWS: readonly (readonly [name: string, value: string, shown: string])[] = [
   ['password', 'Zeh', '******'],
+  ['url', 'postgres://shop:Zeh/3+x@db/shop', 'postgres://shop:******@db/shop'],
+  ['url', 'https://host:8443/users/ann@example.org', 'https://host:8443/users/ann@example.org'],
   ['pin', 'Zeh', '******'],
   ['db_pass', 'Zeh', '******'],
   ['env', 'A=1 PGPASSWORD=Zeh B=2', 'A=1 PGPASSWORD=****** B=2'],

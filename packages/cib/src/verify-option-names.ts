@@ -1,4 +1,4 @@
-/** Options that are set to different values under their old and new names. */
+/** Options that are set to different values under their old and new names, or in two property sets. */
 import type { CibFault } from './fault.ts';
 import { optionNames } from './option-names.ts';
 import { childElements, everyElement, firstChild } from './xml-walk.ts';
@@ -7,8 +7,30 @@ import { verifyPartOnce } from './verify-once.ts';
 
 export function verifyCibOptionNames(cib: XmlElement): readonly CibFault[] {
   const configuration = firstChild(cib, 'configuration') ?? cib;
-  return childElements(configuration).flatMap((section) =>
-    section.name === 'resources' ? childElements(section).flatMap(checkTree) : checkTree(section),
+  return [
+    ...childElements(configuration).flatMap((section) =>
+      section.name === 'resources' ? childElements(section).flatMap(checkTree) : checkTree(section),
+    ),
+    ...checkPropertySets(firstChild(configuration, 'crm_config')),
+  ];
+}
+
+/** Sets with a rule or a score override each other on purpose. */
+function checkPropertySets(section: XmlElement | undefined): readonly CibFault[] {
+  const sets = (section === undefined ? [] : childElements(section, 'cluster_property_set')).filter(
+    (set) => set.attributes['score'] === undefined && firstChild(set, 'rule') === undefined,
+  );
+  const first = new Map<string, { readonly set: XmlElement; readonly value: string }>();
+  return sets.flatMap((set) =>
+    childElements(set, 'nvpair').flatMap(
+      ({ attributes: { id = '', name = '', value = '' } }): readonly CibFault[] => {
+        const earlier = first.get(name) ?? { set, value };
+        first.set(name, earlier);
+        if (earlier.set === set || earlier.value === value) return [];
+        const what = `is also set to ${earlier.value} in ${earlier.set.attributes['id'] ?? ''}, and only one value takes effect; remove one of them`;
+        return [{ severity: 'warning', element: id, attribute: name, value, what }];
+      },
+    ),
   );
 }
 

@@ -54,3 +54,12 @@ void t.test('conflicting values under two names are reported', (t) => {
   );
   t.end();
 });
+
+void t.test('a property that another set overrides is reported', async (t) => {
+  const daemon = await fakeDaemon(t, cibWith('cib-bootstrap-options'));
+  await crm(daemon, ['--force', 'configure', 'property', '$id=other', 'fencing-enabled=true']);
+  t.match(
+    verifyConfiguration(daemon.cib).map(describeCibFault).join(),
+    /also set to false in cib-bootstrap-options/,
+  );
+});

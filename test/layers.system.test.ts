@@ -1,4 +1,4 @@
-/** The layer rules hold, and a planted import that goes up is refused. */
+/** An import that violates the layer rules is refused. `npm run layers` checks the real packages. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -33,12 +33,6 @@ function house(baseText: string): string {
   }
   return folder;
 }
-
-void t.test('the rules hold for the whole house', (t) => {
-  const { code, out } = cruise(ROOT);
-  t.equal(code, 0, out.slice(-2000));
-  t.end();
-});
 
 void t.test('an import that goes up is refused, and named', (t) => {
   const good = house('export const word = 1;\n');

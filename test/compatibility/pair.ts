@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
 import { removePlace } from '@holdfast/daemon/test/support/daemons.js';
 
@@ -115,14 +115,9 @@ export async function askUntil(
   isWanted: (text: string) => boolean,
   params = {},
 ): Promise<void> {
-  const end = performance.now() + 30_000;
-  let text = '';
-  while (performance.now() < end) {
-    text = JSON.stringify(await ask(pair, 'haone', method, params).catch(String));
-    if (isWanted(text)) return;
-    await sleep(50);
-  }
-  throw new Error(`${method} did not come to the wanted answer: ${text}`);
+  const read = async (): Promise<string> =>
+    JSON.stringify(await ask(pair, 'haone', method, params).catch(String));
+  await eventuallyValue(`${method} gives the expected answer`, read, isWanted);
 }
 
 /** Both are members, and the cluster has nothing left to do. */

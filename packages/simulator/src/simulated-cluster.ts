@@ -75,6 +75,7 @@ export function createSimulatedCluster(
   const shots = new FencingChecker(
     stage,
     (id) => mayStartAlone || byId.get(id)?.daemon?.hasCompany === true,
+    plan.lastManStanding,
   );
   const names = plan.nodes.map(({ name }) => name);
   const powerWatch = watchPower(hosts, owners, shots);

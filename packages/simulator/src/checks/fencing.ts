@@ -17,7 +17,18 @@ export class FencingChecker {
   /** How many further fences are allowed because somebody switched the target on by hand. */
   readonly #owed = new Map<NodeName, number>();
 
-  constructor(stage: SimulationContext, hasCompany: (id: number) => boolean) {
+  readonly #afterHealMax: number;
+
+  /**
+   * If a minority may act, an absent node stays down only while all members attest it (the witness rule). A node
+   * that boots knows of no fence, so its return costs a node that is still booting one more fence.
+   */
+  constructor(
+    stage: SimulationContext,
+    hasCompany: (id: number) => boolean,
+    allowsMinority = false,
+  ) {
+    this.#afterHealMax = AFTER_HEAL_MAX + Number(allowsMinority);
     this.#stage = stage;
     this.#hasCompany = hasCompany;
   }
@@ -46,11 +57,11 @@ export class FencingChecker {
     const since = this.#healedAt;
     if (since === undefined) return;
     const count = this.hits.filter((each) => each.target === target && each.at >= since).length;
-    if (count > AFTER_HEAL_MAX + (this.#owed.get(target) ?? 0)) {
+    if (count > this.#afterHealMax + (this.#owed.get(target) ?? 0)) {
       reportViolation(
         this.#stage,
         'fence-loop',
-        `${target} is fenced for the ${count}th time after all faults were repaired`,
+        `${target} was fenced ${count} times after all faults were repaired`,
       );
     }
   }

@@ -148,7 +148,7 @@ export default defineConfig(
     },
   },
   {
-    files: ['packages/ipmi/src/udp.ts', 'packages/agent/src/process.ts'],
+    files: ['packages/ipmi/src/udp.ts', 'packages/agent/src/{process,trace-file}.ts'],
     rules: {
       'no-restricted-imports': 'off',
       'no-restricted-globals': 'off',

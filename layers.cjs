@@ -39,11 +39,11 @@ module.exports = {
       name: 'pure-rooms',
       severity: 'error',
       comment:
-        'Only base/digest.ts and ipmi/crypto.ts may (node:crypto), base/clock.ts, base/installation.ts, and the drivers ipmi/udp.ts and agent/process.ts.',
+        'Only base/digest.ts and ipmi/crypto.ts may (node:crypto), base/clock.ts, base/installation.ts, and the drivers ipmi/udp.ts, agent/process.ts and agent/trace-file.ts.',
       from: {
         path: `^packages/(${PURE.join('|')})/src/`,
         pathNot:
-          '^packages/(base/src/(clock|digest|installation)|ipmi/src/(crypto|udp)|agent/src/process)\\.ts$',
+          '^packages/(base/src/(clock|digest|installation)|ipmi/src/(crypto|udp)|agent/src/(process|trace-file))\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
     },

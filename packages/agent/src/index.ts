@@ -65,6 +65,7 @@ export type { ServiceProcess } from './service-process.ts';
 export { startServiceProcess } from './service-start.ts';
 export { findServiceProcess, monitorServiceProcess } from './service-state.ts';
 export { stopServiceProcess } from './service-stop.ts';
+export { agentSecretMask, performTraced } from './trace.ts';
 export { describeFailedCommand } from './agent-context.ts';
 export type {
   HostSystem,

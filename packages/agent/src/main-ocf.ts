@@ -3,12 +3,15 @@ import type { Agent } from './agent.ts';
 import { type Host, hostAgentContext } from './host.ts';
 import { OCF } from '@holdfast/base';
 import { agentDocumentation } from './documentation.ts';
+import { performTraced, type TraceWriter } from './trace.ts';
 
 export type Shell = {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Without it, no trace is written. */
+  readonly trace?: TraceWriter;
 };
 
 const PREFIX = 'OCF_RESKEY_';
@@ -40,7 +43,9 @@ export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<n
   const resource = shell.env['OCF_RESOURCE_INSTANCE'] ?? agent.name;
   const logDirectory = shell.env['HOLDFAST_RESOURCE_LOG_DIR'];
   const context = logDirectory === undefined ? world : { ...world, logDirectory };
-  const performed = await agent.perform({ task, resource, parameters }, context);
+  const performed = await performTraced(agent, { task, resource, parameters }, context, {
+    write: shell.trace ?? (() => undefined),
+  });
   const { code, reason, output, warnings = [] } = performed;
   if (output !== '') shell.out(output);
   for (const warning of warnings) {

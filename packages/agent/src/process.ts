@@ -11,6 +11,9 @@ import type { FenceAgent } from './fence-agent.ts';
 import type { Host } from './host.ts';
 import { fenceMain } from './main-fence.ts';
 import { ocfMain, type Shell } from './main-ocf.ts';
+import { appendTrace } from './trace-file.ts';
+
+export { appendTrace };
 
 export const processHost: Host = {
   spawn,
@@ -58,6 +61,7 @@ function processShell(): Shell {
     env: process.env,
     out: (words) => process.stdout.write(words),
     err: (words) => process.stderr.write(words),
+    trace: appendTrace,
   };
 }
 

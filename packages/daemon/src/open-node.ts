@@ -1,12 +1,15 @@
 /** The machine of this host's node, from corosync.conf and what the disk held. */
 import { randomUUID } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import { type Milliseconds, wallClockNow } from '@holdfast/base';
+import { type Milliseconds, milliseconds, wallClockNow } from '@holdfast/base';
 import type { SbdAnnouncement } from '@holdfast/fencing';
 import { newNodeMachine, type NodeDisk, type NodeMachine } from '@holdfast/node';
 import type { DaemonConfiguration } from './node-configuration.ts';
 import { daemonQdeviceConfig } from './qdevice-config.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
+
+/** An agent that hangs in the kernel cannot be killed, and its timeout is then reported without its output. */
+const OUTPUT_WAIT = milliseconds(1000);
 
 export function openNodeMachine(
   { conf, self, quorum }: DaemonConfiguration,
@@ -22,6 +25,7 @@ export function openNodeMachine(
     incarnation: randomUUID(),
     seed: wallClockNow() % 2 ** 31,
     frozenAfterMs: ringTimeoutsFromConf(conf).tokenMs,
+    outputWaitMs: OUTPUT_WAIT,
     watchdogMs,
     sbd,
     cores: availableParallelism(),

@@ -1,6 +1,6 @@
 /** What the executor knows of one resource: what waits, what runs, what recurs. */
 import type { CallId, Instant, Milliseconds, ResourceId } from '@holdfast/base';
-import type { Operation, OperationWarning } from './protocol.ts';
+import type { Operation, OperationResult, OperationWarning } from './protocol.ts';
 
 export type ResourceWarnings = {
   /** By the interval of the monitor that reported them; 0 for any other operation. */
@@ -35,6 +35,8 @@ type Running =
       readonly overdueAt: Instant | undefined;
       /** Not reported yet: a probe that is asked again when this one is gone. */
       readonly repeats?: AliveOperation | undefined;
+      /** A timeout that is reported when the agent has exited and its output is known, or else at `until`. */
+      readonly unreported?: UnreportedTimeout | undefined;
     }
   /** Whoever runs agents repeats it by itself, and may be running it now. */
   | {
@@ -44,6 +46,16 @@ type Running =
       /** That was asked for, and is not answered yet. */
       readonly isEnding: boolean;
     };
+
+export type UnreportedTimeout = {
+  readonly running: {
+    readonly call: CallId;
+    readonly op: Operation;
+    readonly queueMs: Milliseconds;
+  };
+  readonly result: OperationResult;
+  readonly until: Instant;
+};
 
 export type AliveOperation = Extract<Running, { readonly kind: 'alive' }>;
 export type DyingOperation = Extract<Running, { readonly kind: 'dying' }>;
@@ -72,6 +84,8 @@ export type ResourceQueue = {
 /** Plain data, owned by one caller. Only `step` writes it. */
 export type ExecutorState = {
   readonly lanes: Map<ResourceId, ResourceQueue>;
+  /** How long the report of a timeout waits for the output of the killed agent. */
+  readonly outputWaitMs: Milliseconds;
   lastCall: number;
   /** Wall clock minus monotonic clock, in ms, as the last result showed it. */
   wallOffsetMs: number | undefined;

@@ -9,24 +9,9 @@
  * The machine decides; a driver runs the processes. It reads no clock: `step` is told the time, and
  * `deadline` says when to call again.
  */
+import { instantAfter, type CallId, callId, type Instant, milliseconds, OCF } from '@holdfast/base';
+import { acceptOperation, cancelRecurringOperation, refuseQueuedOperations } from './accept.ts';
 import {
-  instantAfter,
-  type CallId,
-  callId,
-  formatDuration,
-  type Instant,
-  milliseconds,
-  note,
-  OCF,
-} from '@holdfast/base';
-import {
-  acceptOperation,
-  cancelRecurringOperation,
-  killRunningOperation,
-  refuseQueuedOperations,
-} from './accept.ts';
-import {
-  type AliveOperation,
   type DyingOperation,
   type ExecutorState,
   forgetEmptyQueues,
@@ -36,7 +21,7 @@ import {
 } from './lane.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
 import { endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
-import { describeAgentOutput, timedOutExecutorOperation } from './results.ts';
+import { endLate, reportDeferredTimeout, reportOperation, tellOverdue } from './reports.ts';
 import { recordOperationWarnings } from './warnings.ts';
 
 /** Exit codes that say the resource runs: ok, promoted, and both degraded (C0.1). */
@@ -63,8 +48,9 @@ const SHOWS_PARAMETERS: ReadonlySet<string> = new Set([
   'reload-agent',
 ]);
 
-export function executor(): ExecutorState {
+export function executor(outputWaitMs = milliseconds(0)): ExecutorState {
   return {
+    outputWaitMs,
     lanes: new Map(),
     lastCall: 0,
     wallOffsetMs: undefined,
@@ -96,7 +82,7 @@ export function executorDeadline(state: ExecutorState): Instant | undefined {
     for (const { phase } of recurring) if (phase.kind === 'idle') consider(phase.dueAt);
     if (running === undefined) consider(queue[0]?.notBefore);
     else if (running.kind === 'alive') consider(running.killAt);
-    else if (running.kind === 'dying') consider(running.overdueAt);
+    else if (running.kind === 'dying') consider(running.unreported?.until ?? running.overdueAt);
     else if (!running.isEnding) consider(queue[0]?.notBefore);
   }
   return soonest;
@@ -163,7 +149,7 @@ function withOldParameters(lane: ResourceQueue, op: Operation): Operation {
   return { ...op, parameters: Object.fromEntries([...old, ...asked]) };
 }
 
-/** The exit of a killed call is not reported, but the resource's next operation may begin. */
+/** The exit of a killed call is no result of its own, but the resource's next operation may begin. */
 function exited(
   state: ExecutorState,
   { call, result }: ExecutorInput & { kind: 'exited' },
@@ -174,22 +160,28 @@ function exited(
     if (running?.call !== call) continue;
     lane.running = undefined;
     rearm(lane, running.op, now);
-    if (running.kind === 'dying') {
-      const { repeats } = running;
-      if (repeats !== undefined)
-        lane.queue.unshift({ op: repeats.op, notBefore: now, isRepeated: true });
-      return [];
-    }
+    if (running.kind === 'dying') return onKilledExit(lane, running, result, now);
     // Told without its `repeat-ended`: the next run shows what became of it.
     if (running.kind === 'repeated') return [];
     if (result.startedAt > 0) state.wallOffsetMs = result.startedAt - running.startedAt;
     remember(lane, running.op, result);
     recordOperationWarnings(state, running.op, result, now);
-    const effects = report(lane, running, result);
+    const effects = reportOperation(lane, running, result);
     const isOver = effects.length > 0 || result.isRepeatable !== true;
     return isOver ? effects : repeatOperation(lane, running, result.rc);
   }
   return [];
+}
+
+function onKilledExit(
+  lane: ResourceQueue,
+  { repeats, unreported }: DyingOperation,
+  result: OperationResult,
+  now: Instant,
+): ExecutorEffect[] {
+  if (repeats !== undefined)
+    lane.queue.unshift({ op: repeats.op, notBefore: now, isRepeated: true });
+  return unreported === undefined ? [] : reportDeferredTimeout(lane, unreported, result);
 }
 
 function postpone(state: ExecutorState, call: CallId, now: Instant): ExecutorEffect[] {
@@ -216,24 +208,6 @@ function remember(lane: ResourceQueue, op: Operation, { rc, status }: OperationR
   if (op.task === 'stop' && rc === OCF.ok) lane.startedWith = undefined;
 }
 
-/** C2.2.1: one-offs always; recurring ones first, and then only where rc or status changed. */
-function report(
-  lane: ResourceQueue,
-  { call, op, queueMs }: AliveOperation,
-  result: OperationResult,
-): ExecutorEffect[] {
-  const recurring =
-    op.intervalMs > 0 ? lane.recurring.find((each) => isSameOperationKey(each.op, op)) : undefined;
-  if (recurring !== undefined) {
-    const said = `${result.rc} ${result.status}`;
-    if (recurring.lastReport === said) return [];
-    recurring.lastReport = said;
-  }
-  const said = describeAgentOutput(op, result);
-  const notes = said === undefined ? [] : [note('notice', 'agent-output', said)];
-  return [...notes, { kind: 'report', call, op, result, queueMs }];
-}
-
 function expire(state: ExecutorState, lane: ResourceQueue, now: Instant): ExecutorEffect[] {
   for (const recurring of lane.recurring) {
     if (recurring.phase.kind !== 'idle' || recurring.phase.dueAt > now) continue;
@@ -243,53 +217,10 @@ function expire(state: ExecutorState, lane: ResourceQueue, now: Instant): Execut
   const { running } = lane;
   if (running?.kind === 'alive' && running.killAt !== undefined && running.killAt <= now)
     return endLate(state, lane, running, now);
-  return running?.kind === 'dying' ? tellOverdue(state, lane, running, now) : [];
-}
-
-/** It was killed long ago, and is still there. */
-function tellOverdue(
-  state: ExecutorState,
-  lane: ResourceQueue,
-  dying: DyingOperation,
-  now: Instant,
-): ExecutorEffect[] {
-  const { op, overdueAt, repeats } = dying;
-  if (overdueAt === undefined || overdueAt > now) return [];
-  lane.running = { ...dying, overdueAt: undefined, repeats: undefined };
-  const text = `${op.task} of ${op.resource} was killed, but has not exited; no other operation of ${op.resource} runs until it has`;
-  const effects: ExecutorEffect[] = [note('error', 'will-not-die', text)];
-  if (repeats !== undefined) effects.push(...reportTimeout(state, lane, repeats, now));
-  return effects;
-}
-
-/** It did not finish in time. */
-function endLate(
-  state: ExecutorState,
-  lane: ResourceQueue,
-  running: AliveOperation,
-  now: Instant,
-): ExecutorEffect[] {
-  const { op, call } = running;
-  killRunningOperation(lane, op, now);
-  // Where people are to look into it, what the agent has started is left to them (C1.7.1).
-  const isAlone = op.parameters['CRM_meta_on_fail'] === 'block';
-  const kill: ExecutorEffect = isAlone ? { kind: 'kill', call, isAlone } : { kind: 'kill', call };
-  const isProbe = op.task === 'monitor' && op.intervalMs === 0;
-  const text = `${op.task} of ${op.resource} did not finish within ${formatDuration(op.timeoutMs)}`;
-  if (isProbe && running.isRepeated !== true && lane.running?.kind === 'dying') {
-    lane.running = { ...lane.running, repeats: running };
-    return [kill, note('warning', 'operation-timed-out', `${text}; it is asked once more`)];
-  }
-  const effects = [kill, note('warning', 'operation-timed-out', text)];
-  return [...effects, ...reportTimeout(state, lane, running, now)];
-}
-
-function reportTimeout(
-  state: ExecutorState,
-  lane: ResourceQueue,
-  running: AliveOperation,
-  now: Instant,
-): ExecutorEffect[] {
-  const result = timedOutExecutorOperation(state, running.op, running.startedAt, now);
-  return report(lane, running, result);
+  if (running?.kind !== 'dying') return [];
+  const { unreported } = running;
+  if (unreported === undefined || unreported.until > now)
+    return tellOverdue(state, lane, running, now);
+  lane.running = { ...running, unreported: undefined };
+  return reportDeferredTimeout(lane, unreported, undefined);
 }

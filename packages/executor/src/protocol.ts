@@ -35,6 +35,8 @@ export type OperationResult = {
   /** The agent's own words (`ocf-exit-reason:`), or ours; empty for none. */
   readonly reason: string;
   readonly output: string;
+  /** The last lines that the agent or service printed before a failure, masked. The executor adds them to the reason. */
+  readonly lastOutput?: string | undefined;
   readonly warnings?: readonly OperationWarning[];
   /** Wall-clock time at which the run began; 0 where nobody can say. */
   readonly startedAt: EpochMs;

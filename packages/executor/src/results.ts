@@ -23,6 +23,13 @@ export function timedOutExecutorOperation(
   };
 }
 
+/** The reason goes into the history, so it reaches every member and outlives this node. */
+export function withLastOutput(result: OperationResult): OperationResult {
+  const { reason, lastOutput = '' } = result;
+  if (lastOutput === '') return result;
+  return { ...result, reason: `${reason === '' ? '' : `${reason}; `}last output: ${lastOutput}` };
+}
+
 /** A recurring operation that will not come back. */
 export function cancelledExecutorOperation(): OperationResult {
   return withoutRun(0, 'cancelled', '');

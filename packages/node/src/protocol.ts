@@ -52,6 +52,8 @@ export type NodeConfig = {
    * (`check-view`) before it acts. Undefined: it never does.
    */
   readonly frozenAfterMs?: Milliseconds | undefined;
+  /** How long the report of a timeout waits for the output of the killed agent; default 0. */
+  readonly outputWaitMs?: Milliseconds;
   /** Processors that this node may use. */
   readonly cores?: number | undefined;
   /** The time of this node's own armed watchdog; undefined: nobody keeps one. */

@@ -80,7 +80,7 @@ export function newNodeMachine(config: NodeConfig, disk: NodeDisk): NodeMachine 
     qdevice: config.qdevice && newQdeviceClient(config.qdevice, config.seed),
     stagedQdevice: undefined,
     controller: control,
-    executor: executor(),
+    executor: executor(config.outputWaitMs),
     fencer: fencer(readFencingConfig(control.store.configuration), config.seed),
     lastWaitingFor: '',
     stayed: [],

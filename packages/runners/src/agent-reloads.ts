@@ -65,6 +65,17 @@ export class AgentReloads {
     };
   }
 
+  /** All parameters count as private while the agent's metadata is unknown. */
+  readonly privateNames = async (op: Operation, mayWait: boolean): Promise<readonly string[]> => {
+    const own = Object.keys(op.parameters).filter(
+      (name) => !/^(CRM_meta_|crm_feature_set$)/.test(name),
+    );
+    if (op.agent.class !== 'ocf' || own.length === 0) return [];
+    const name = formatAgentName(op.agent);
+    if (mayWait && !this.#privateNames.has(name)) await inTime(this.#read(op.agent));
+    return this.#privateNames.get(name) ?? own;
+  };
+
   #withoutPrivateValues(
     { agent, parameters }: Operation,
     result: OperationResult,

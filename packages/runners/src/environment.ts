@@ -1,7 +1,7 @@
 /** What agents find in their environment (C1.3). */
 import { existsSync } from 'node:fs';
 import type { Operation } from '@holdfast/executor';
-import { resourceLogDirectory } from './state-folder.ts';
+import { resourceLogDirectory, resourceLogPath } from './state-folder.ts';
 import type { AgentRunnerEnvironment, AgentRunnerTools } from './work.ts';
 
 /** What the environment says of this node. */
@@ -93,6 +93,19 @@ export function ocfOperationEnvironment(op: Operation): AgentRunnerEnvironment {
     env[name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`] = value;
   }
   return env;
+}
+
+/**
+ * With a syslog facility, `ocf_log` prints nothing on stderr. Returns the variable that makes it also write to the
+ * resource's log, unless the administrator has chosen a file.
+ */
+export function ocfLogFileEnvironment(
+  tools: Host,
+  { resource }: Operation,
+): AgentRunnerEnvironment {
+  const { HA_LOGFACILITY: facility = '', HA_LOGFILE: file } = ocfScriptBaseEnvironment(tools);
+  if (facility === '' || file !== undefined) return {};
+  return { HA_LOGFILE: resourceLogPath(tools.root, resource, 'agent') };
 }
 
 /** As configured, with what the cluster always says: the timeout, and the interval of what recurs. */

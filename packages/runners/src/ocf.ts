@@ -6,6 +6,7 @@ import type { Operation, OperationResult } from '@holdfast/executor';
 import { cleanAgentWarnings, parseAgentWarnings } from './agent-warnings.ts';
 import {
   agentRunnerParameters,
+  ocfLogFileEnvironment,
   ocfOperationEnvironment,
   ocfScriptBaseEnvironment,
 } from './environment.ts';
@@ -47,7 +48,9 @@ export function runOcfScript(
   };
   const { provider, type } = op.agent;
   const plugin = `ocf:${provider}:${type}`;
-  if (tools.host.has(plugin)) return runPlugin(tools, plugin, op, { mark, onEnd: onDone });
+  const secretNames = Object.keys(resolved.secrets);
+  if (tools.host.has(plugin))
+    return runPlugin(tools, plugin, op, { mark, secretNames, onEnd: onDone });
   const found = findOcfAgent(tools.ocfPaths, provider, type);
   if (found.kind !== 'found') {
     const why = { what: plugin, type, folders: tools.ocfPaths };
@@ -87,7 +90,8 @@ export function ocfScriptCommand(
 ): LaunchedAgentCommand {
   return {
     ...{ path, args: [op.task], options: tools.childOptions, mark },
-    ...{ commonEnv: ocfScriptBaseEnvironment(tools), env: ocfOperationEnvironment(op) },
+    commonEnv: ocfScriptBaseEnvironment(tools),
+    env: { ...ocfLogFileEnvironment(tools, op), ...ocfOperationEnvironment(op) },
   };
 }
 
@@ -133,14 +137,14 @@ function runPlugin(
   { host }: AgentRunnerTools,
   plugin: string,
   op: Operation,
-  { mark, onEnd }: Run,
+  { mark, secretNames, onEnd }: Run & { readonly secretNames: readonly string[] },
 ): AgentRun {
   const begun = agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
   const from = performance.now();
   const { task, resource } = op;
   const parameters = agentRunnerParameters(op);
   const ticket = host.perform(
-    { kind: 'resource', plugin, task, resource, parameters },
+    { kind: 'resource', plugin, task, resource, parameters, secretNames },
     mark,
     (end) => {
       const timed = { ...begun, execMs: milliseconds(Math.round(performance.now() - from)) };
@@ -156,6 +160,7 @@ function runPlugin(
             rc: AGENT_RUNNER_EXIT_CODES.error,
             status: 'error',
             reason: 'the agent was killed',
+            output: end.output ?? '',
           });
           return;
         case 'died':

@@ -289,7 +289,7 @@ export class PluginHost {
     if (pending === undefined) return;
     this.#pending.delete(ticket);
     if (pending.answersSinceAbort === undefined) pending.onEnd({ kind: 'done', answer });
-    else endPluginRun(pending, { kind: 'killed' });
+    else endPluginRun(pending, { kind: 'killed', output: answer.output });
     if (pending.attempts > 1) this.#sendSuspect();
   }
 

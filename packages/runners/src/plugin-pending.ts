@@ -4,7 +4,7 @@ import type { PluginAnswer, PluginJob } from './plugin-protocol.ts';
 
 export type PluginEnd =
   | { readonly kind: 'done'; readonly answer: PluginAnswer }
-  | { readonly kind: 'killed' }
+  | { readonly kind: 'killed'; readonly output?: string }
   /** The thread ended under it, twice. */
   | { readonly kind: 'died'; readonly reason: string };
 

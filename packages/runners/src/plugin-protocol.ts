@@ -13,6 +13,8 @@ export type PluginJob =
       readonly task: string;
       readonly resource: string;
       readonly parameters: Readonly<Record<string, string>>;
+      /** The parameters whose values come from secret files. */
+      readonly secretNames?: readonly string[];
     }
   | {
       readonly kind: 'fence';

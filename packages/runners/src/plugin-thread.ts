@@ -2,8 +2,15 @@
 import { readlinkSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
-import { type Agent, type FenceAgent, hostAgentContext, type AgentContext } from '@holdfast/agent';
-import { processHost } from '@holdfast/agent/process';
+import {
+  type Agent,
+  agentSecretMask,
+  type FenceAgent,
+  hostAgentContext,
+  type AgentContext,
+  performTraced,
+} from '@holdfast/agent';
+import { appendTrace, processHost } from '@holdfast/agent/process';
 import { assert, errorMessage } from '@holdfast/base';
 import { provideAgentLibrary } from './agent-library.ts';
 import type { AgentModule, BrokenAgentModule } from './agent-modules.ts';
@@ -16,6 +23,7 @@ import type {
   PluginThreadData,
   ToPluginThread,
 } from './plugin-protocol.ts';
+import { PluginTranscript } from './plugin-transcript.ts';
 import { AGENT_RUN_MARK } from './process-tree.ts';
 
 type Plugin = Agent | FenceAgent;
@@ -177,25 +185,43 @@ function finishingTickets(): readonly number[] {
 async function perform(ticket: number, job: PluginJob, mark: string): Promise<void> {
   const cancellation = new PluginCancellation();
   underWay.set(ticket, cancellation);
-  const world = cancellation.guard(worldFor(job, mark, cancellation.signal));
   const plugin = plugins.get(job.plugin);
+  const transcript = new PluginTranscript();
+  cancellation.signal.addEventListener('abort', () => {
+    transcript.noteRunningCommands();
+  });
+  const world = cancellation.guard(
+    transcript.record(worldFor(plugin, job, mark, cancellation.signal)),
+  );
   const answer = await performWith(plugin, job, world).catch((cause: unknown): PluginAnswer => ({
     code: 1,
     reason: errorMessage(cause),
     output: '',
   }));
   underWay.delete(ticket);
-  say({ kind: 'done', ticket, answer });
+  const output = job.kind === 'resource' && answer.output === '' ? transcript.text : answer.output;
+  // An agent in plain JavaScript may return anything.
+  const reason = typeof answer.reason === 'string' ? answer.reason : '';
+  say({ kind: 'done', ticket, answer: { ...answer, reason, output } });
 }
 
-function worldFor(job: PluginJob, mark: string, signal: AbortSignal): AgentContext {
+function worldFor(
+  plugin: Plugin | undefined,
+  job: PluginJob,
+  mark: string,
+  signal: AbortSignal,
+): AgentContext {
+  const mask = (text: string): string =>
+    plugin?.kind === 'resource' && job.kind === 'resource'
+      ? agentSecretMask(plugin, job, job.secretNames)(text)
+      : text;
   const logDirectory = env['HOLDFAST_RESOURCE_LOG_DIR'];
   const context = hostAgentContext(processHost, {
     signal,
     env: { ...env, ...operationEnvironment(job), [AGENT_RUN_MARK]: mark },
     stateFolder,
     log: (severity, text) => {
-      say({ kind: 'log', severity, text });
+      say({ kind: 'log', severity, text: mask(text) });
     },
   });
   return logDirectory === undefined ? context : { ...context, logDirectory };
@@ -215,7 +241,8 @@ async function performWith(
   job: PluginJob,
   world: AgentContext,
 ): Promise<PluginAnswer> {
-  if (plugin?.kind === 'resource' && job.kind === 'resource') return plugin.perform(job, world);
+  if (plugin?.kind === 'resource' && job.kind === 'resource')
+    return performTraced(plugin, job, world, { write: appendTrace, secretNames: job.secretNames });
   if (plugin?.kind === 'fence' && job.kind === 'fence') {
     const { code, output } = await plugin.perform(job.given, world);
     return { code, reason: '', output };

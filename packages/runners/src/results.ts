@@ -2,6 +2,7 @@
 import { epochMs, milliseconds, OCF, wallClockNow } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
 import type { AgentRunnerChildEnd } from './child.ts';
+import { printableLine } from './printable-text.ts';
 
 export const AGENT_RUNNER_EXIT_CODES = OCF;
 
@@ -10,7 +11,7 @@ const KNOWN: ReadonlySet<number> = new Set(
 );
 const PREFIX = 'ocf-exit-reason:';
 /** A reason is a sentence, and travels to every member. */
-const REASON_MAX = 1000;
+export const REASON_MAX = 1000;
 
 /** Why a program could not be executed (C1.2.4); anything else says nothing about the agent. */
 const MAY_NOT: ReadonlySet<string> = new Set(['EACCES', 'EPERM']);
@@ -59,9 +60,9 @@ export function agentRunResult(
   read: CodeReader,
   path = '',
 ): OperationResult {
-  const { how, stdout, stderr } = ended;
+  const { how, stderr } = ended;
   const base = {
-    output: stderr === '' ? stdout : stderr,
+    output: outputOf(ended),
     startedAt: epochMs(ended.startedAt),
     execMs: milliseconds(Math.round(ended.execMs)),
   };
@@ -85,6 +86,12 @@ export function agentRunResult(
     case 'not-started':
       return { ...base, ...notStarted(how.errno, path) };
   }
+}
+
+/** After a failure both streams count: init scripts often explain it on stdout. */
+function outputOf({ how, stdout, stderr }: AgentRunnerChildEnd): string {
+  if (stdout === '' || stderr === '') return stdout + stderr;
+  return how.kind === 'exited' && how.code === 0 ? stderr : `${stdout.trimEnd()}\n${stderr}`;
 }
 
 function notStarted(
@@ -113,11 +120,7 @@ function exitReason(stderr: string): string {
   const at = stderr.lastIndexOf(PREFIX);
   if (at < 0) return '';
   const [line = ''] = stderr.slice(at + PREFIX.length).split('\n', 1);
-  // No XML can hold control characters.
-  return line
-    .slice(0, REASON_MAX)
-    .replace(/[\u0000-\u001f\u007f]/g, ' ')
-    .trim();
+  return printableLine(line, REASON_MAX);
 }
 
 /** A result without a run: known at once. */

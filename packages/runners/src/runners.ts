@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
-import { type CallId, epochMs, formatAgentName, milliseconds } from '@holdfast/base';
+import { type CallId, formatAgentName } from '@holdfast/base';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
 import { AgentCalls } from './agent-calls.ts';
 import { AgentLauncher } from './agent-launcher.ts';
@@ -18,37 +18,36 @@ import {
 } from './agent-questions.ts';
 import { AgentReloads } from './agent-reloads.ts';
 import { agentVersion, readAgentMetadata } from './catalogue.ts';
-import { fenceAgentRequest, runFenceAgent, runFenceAgentAsResource } from './fence.ts';
 import { runAgentDirectly } from './direct-run.ts';
 import type { AgentRunnerChildOptions } from './child.ts';
 import { agentRunnerEnvironment, readHostEnvironment } from './environment.ts';
 import { HeuristicsRunner } from './heuristics.ts';
-import { runOcfScript } from './ocf.ts';
 import { AgentRunJournal } from './operation-book.ts';
+import { OperationOutput } from './operation-output.ts';
 import { OutputPipes } from './output-pipes.ts';
-import { type ContinuedAgentRun, RepeatedMonitors } from './repeated-monitors.ts';
-import { PluginHost } from './plugin-host.ts';
 import {
-  agentResultWithoutRun,
-  agentNotInstalledResult,
-  AGENT_RUNNER_EXIT_CODES,
-} from './results.ts';
-import { runSbdFenceAgent } from './sbd-fence.ts';
-import { runLsb, runService } from './services.ts';
+  type Context,
+  continueRepeated,
+  fenceRecorded,
+  type Recording,
+  startAgent,
+  startAttended,
+} from './recorded-runs.ts';
+import { RepeatedMonitors } from './repeated-monitors.ts';
+import { PluginHost } from './plugin-host.ts';
+import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import {
   createResourceLogDirectory,
   openAgentStateFolder,
   openRunnerCoresFolder,
 } from './state-folder.ts';
-import { runSystemd } from './systemd.ts';
 import {
-  ENDED_AGENT_RUN,
   type AgentRunnerOptions,
   type AgentRun,
   type AgentRunnerTools,
   type FenceAgentRunnerExit,
 } from './work.ts';
-import { type FenceAgentRun, isSbdFenceDevice } from '@holdfast/fencing';
+import type { FenceAgentRun } from '@holdfast/fencing';
 
 export type RunnersOptions = AgentRunnerOptions & {
   /** Comes once for every `run`, never from inside it; after a kill, when everything is gone. */
@@ -73,6 +72,8 @@ export type Runners = AgentQuestions & {
   readonly killFence: (call: CallId) => void;
   /** Runs an alert program; `onEnd` comes once, unless this is closed before. */
   readonly callAlert: (call: AlertCall, onEnd: (end: AlertCallEnd) => void) => void;
+  /** Returns masked parts of a resource's logs on this node. */
+  readonly readLog: OperationOutput['read'];
   /** The commands of a quorum device; one run at a time. */
   readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
   /** It is not known yet which agents there are. */
@@ -117,7 +118,8 @@ export function createRunners(given: RunnersOptions): Runners {
   const metadata = (agent: string): Promise<string | undefined> =>
     ask(agent, 'meta-data', (mark) => readAgentMetadata(base, agent, mark));
   const reloads = new AgentReloads(metadata, (agent) => agentVersion(base, agent));
-  const tools = { ...base, book, reloads };
+  const output = new OperationOutput(base, reloads.privateNames);
+  const tools = { ...base, book, reloads, output };
   const alerts = new AlertProgramRunner(tools);
   const heuristics = new HeuristicsRunner(tools);
   const postponing = setInterval(() => {
@@ -139,6 +141,7 @@ export function createRunners(given: RunnersOptions): Runners {
       fences.kill(call, { code: 1, output: 'the fence agent was killed', timedOut: false });
     },
     callAlert: alerts.call,
+    readLog: output.read,
     heuristics,
     ...agentQuestions(tools, ask, metadata),
     isLoading: () => host.isLoading,
@@ -148,6 +151,7 @@ export function createRunners(given: RunnersOptions): Runners {
       fences.close();
       heuristics.cancel();
       launcher.close();
+      output.close();
       await Promise.all([host.close(), alerts.close()]);
       book.close();
     },
@@ -213,99 +217,6 @@ async function startDirectly(
   refreshAgentModules(tools, op.agent);
   await waitForPlugins(tools.host);
   return ask(formatAgentName(op.agent), op.task, (mark) =>
-    runAgentDirectly(op.timeoutMs, (onEnd) => start(tools, op, { mark, started }, onEnd)),
+    runAgentDirectly(op.timeoutMs, (onEnd) => startAgent(tools, op, { mark, started }, onEnd)),
   );
-}
-
-type Recording = AgentRunnerTools & {
-  readonly book: AgentRunJournal;
-  readonly reloads: AgentReloads;
-};
-
-type Context = { readonly mark: string; readonly started: Set<string> };
-
-/** An OCF agent also says which parameters may change while its resource runs. */
-function startAttended(
-  tools: Recording,
-  op: Operation,
-  context: Context,
-  onEnd: (result: OperationResult) => void,
-): AgentRun {
-  const { reloads } = tools;
-  if (op.agent.class !== 'ocf') return startRecorded(tools, op, context, onEnd);
-  const complete = reloads.attend(op);
-  const named = { ...op, task: reloads.taskOf(op) };
-  return startRecorded(tools, named, context, (result) => void complete(result).then(onEnd));
-}
-
-/** On record before it begins, until it has ended; not begun where that cannot be. */
-function startRecorded(
-  tools: Recording,
-  op: Operation,
-  context: Context,
-  onEnd: (result: OperationResult) => void,
-): AgentRun {
-  const { book } = tools;
-  const fault = book.begin(context.mark, op);
-  if (fault !== undefined) {
-    onEnd(agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', fault));
-    return ENDED_AGENT_RUN;
-  }
-  return start(tools, op, context, (result) => {
-    book.end(context.mark, op, result);
-    onEnd(result);
-  });
-}
-
-/** Its time began before it was handed over. */
-function continueRepeated(
-  tools: Recording,
-  { op, mark, launcher, runningForMs }: ContinuedAgentRun,
-  started: Set<string>,
-  onEnd: (result: OperationResult) => void,
-): AgentRun {
-  return startRecorded({ ...tools, launcher }, op, { mark, started }, (result) => {
-    const startedAt = epochMs(result.startedAt - runningForMs);
-    onEnd({ ...result, startedAt, execMs: milliseconds(result.execMs + runningForMs) });
-  });
-}
-
-function fenceRecorded(
-  tools: Recording,
-  run: FenceAgentRun,
-  mark: string,
-  onEnd: (end: FenceAgentRunnerExit) => void,
-): AgentRun {
-  const begin = (onAgentEnd: typeof onEnd): AgentRun => {
-    tools.book.beginRun(mark, run.agent, run.action);
-    return runFenceAgent(tools, fenceAgentRequest(run, mark), (end) => {
-      tools.book.endRun(mark);
-      onAgentEnd(end);
-    });
-  };
-  return isSbdFenceDevice(run) ? runSbdFenceAgent(tools, run, begin, onEnd) : begin(onEnd);
-}
-
-function start(
-  tools: AgentRunnerTools,
-  op: Operation,
-  context: Context,
-  onEnd: (result: OperationResult) => void,
-): AgentRun {
-  const { mark } = context;
-  switch (op.agent.class) {
-    case 'ocf':
-      return runOcfScript(tools, op, mark, onEnd);
-    case 'stonith':
-      return runFenceAgentAsResource(tools, op, context, onEnd);
-    case 'systemd':
-      return runSystemd({ tools, op, mark, onEnd });
-    case 'lsb':
-      return runLsb({ tools, op, mark, onEnd });
-    case 'service':
-      return runService({ tools, op, mark, onEnd });
-    default:
-      onEnd(agentNotInstalledResult(`nothing here runs agents of class ${op.agent.class}`));
-      return ENDED_AGENT_RUN;
-  }
 }

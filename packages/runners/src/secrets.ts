@@ -99,13 +99,19 @@ function readSecret(
 /** Without what the agent was given in confidence: words go into histories and logs. */
 export function hideSecrets(
   text: string,
-  { parameters, secrets }: ResolvedSecrets,
+  resolved: ResolvedSecrets,
   privateNames: readonly string[] = [],
 ): string {
-  // One of several lines is as secret as the whole.
+  const clean = secretFileLines(resolved).reduce(
+    (left, secret) => left.replaceAll(secret, SECRET_MASK),
+    text,
+  );
+  return redactSecrets(clean, resolved.parameters, privateNames);
+}
+
+/** Returns the secrets from files and each of their lines, the longest first. */
+export function secretFileLines({ secrets }: ResolvedSecrets): readonly string[] {
   const lines = Object.values(secrets).flatMap((value) => [value, ...value.split('\n')]);
   const hidden = [...new Set(lines)].filter((line) => line.trim() !== '');
-  hidden.sort((a, b) => b.length - a.length);
-  const clean = hidden.reduce((left, secret) => left.replaceAll(secret, SECRET_MASK), text);
-  return redactSecrets(clean, parameters, privateNames);
+  return hidden.sort((a, b) => b.length - a.length);
 }

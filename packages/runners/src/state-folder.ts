@@ -23,9 +23,15 @@ export function resourceLogDirectory(root: string): string {
   return join(root, 'var/log/holdfast/resources');
 }
 
+export function resourceLogPath(root: string, resource: string, kind: 'agent' | 'service'): string {
+  return join(resourceLogDirectory(root), `${resource.replaceAll('/', '_')}.${kind}.log`);
+}
+
 export function createResourceLogDirectory(root: string): void {
   try {
-    mkdirSync(resourceLogDirectory(root), { recursive: true, mode: 0o755 });
+    mkdirSync(resourceLogDirectory(root), { recursive: true });
+    // Agents and services write unmasked output here.
+    chmodSync(resourceLogDirectory(root), 0o700);
   } catch {
     // Resources must run even if their output cannot be logged.
   }

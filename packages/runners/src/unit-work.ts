@@ -36,10 +36,14 @@ export type LookedAtUnit =
   | { readonly kind: 'failed'; readonly result: OperationResult };
 
 export function findSystemctl(tools: AgentRunnerTools): string | undefined {
+  return findSystemdProgram(tools, 'systemctl');
+}
+
+export function findSystemdProgram(tools: AgentRunnerTools, name: string): string | undefined {
   const folders = (agentRunnerEnvironment(tools)['PATH'] ?? '')
     .split(':')
     .filter((each) => each !== '');
-  return folders.map((folder) => join(folder, 'systemctl')).find(isFile);
+  return folders.map((folder) => join(folder, name)).find(isFile);
 }
 
 export function killedResult(): OperationResult {
@@ -160,8 +164,14 @@ function silence(ended: AgentRunnerChildEnd): OperationResult {
   return { ...result, rc: AGENT_RUNNER_EXIT_CODES.error, status: 'error', reason };
 }
 
+/** Skips the closing advice to look at the journal. */
 export function lastSystemctlLine(text: string): string {
-  return text.trim().split('\n').at(-1) ?? '';
+  return (
+    text
+      .trim()
+      .split('\n')
+      .findLast((line) => !line.startsWith('See ')) ?? ''
+  );
 }
 
 /**

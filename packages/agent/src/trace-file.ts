@@ -1,0 +1,37 @@
+/** Writes trace files. Like `process.ts`, and unlike the rest of this package, it needs Node.js. */
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  writeSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+
+/** A monitor may be traced every second for days. One earlier file is kept as `NAME.1`. */
+const ROTATE_BYTES = 1024 * 1024;
+
+/** The directory may be writable by other users, so symbolic links are not followed and a FIFO does not block. */
+const FLAGS =
+  constants.O_WRONLY |
+  constants.O_APPEND |
+  constants.O_CREAT |
+  constants.O_NOFOLLOW |
+  constants.O_NONBLOCK;
+
+export function appendTrace(path: string, text: string): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o750 });
+    const file = openSync(path, FLAGS, 0o600);
+    try {
+      writeSync(file, text);
+      if (fstatSync(file).size >= ROTATE_BYTES) renameSync(path, `${path}.1`);
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    // The action matters more than its trace.
+  }
+}

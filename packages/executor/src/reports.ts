@@ -1,0 +1,97 @@
+/** Reports the results of operations, including those that time out. */
+import { formatDuration, type Instant, instantAfter, note } from '@holdfast/base';
+import { killRunningOperation } from './accept.ts';
+import {
+  type AliveOperation,
+  type DyingOperation,
+  type ExecutorState,
+  isSameOperationKey,
+  type ResourceQueue,
+  type UnreportedTimeout,
+} from './lane.ts';
+import type { ExecutorEffect, OperationResult } from './protocol.ts';
+import { describeAgentOutput, timedOutExecutorOperation, withLastOutput } from './results.ts';
+
+/** C2.2.1: one-offs always; recurring ones first, and then only where rc or status changed. */
+export function reportOperation(
+  lane: ResourceQueue,
+  { call, op, queueMs }: UnreportedTimeout['running'],
+  result: OperationResult,
+): ExecutorEffect[] {
+  const recurring =
+    op.intervalMs > 0 ? lane.recurring.find((each) => isSameOperationKey(each.op, op)) : undefined;
+  if (recurring !== undefined) {
+    const said = `${result.rc} ${result.status}`;
+    if (recurring.lastReport === said) return [];
+    recurring.lastReport = said;
+  }
+  const said = describeAgentOutput(op, result);
+  const notes = said === undefined ? [] : [note('notice', 'agent-output', said)];
+  return [...notes, { kind: 'report', call, op, result: withLastOutput(result), queueMs }];
+}
+
+/** It was killed long ago, and is still there. */
+export function tellOverdue(
+  state: ExecutorState,
+  lane: ResourceQueue,
+  dying: DyingOperation,
+  now: Instant,
+): ExecutorEffect[] {
+  const { op, overdueAt, repeats } = dying;
+  if (overdueAt === undefined || overdueAt > now) return [];
+  lane.running = { ...dying, overdueAt: undefined, repeats: undefined };
+  const text = `${op.task} of ${op.resource} was killed, but has not exited; no other operation of ${op.resource} runs until it has`;
+  const effects: ExecutorEffect[] = [note('error', 'will-not-die', text)];
+  if (repeats !== undefined) effects.push(...reportTimeout(state, lane, repeats, now));
+  return effects;
+}
+
+/** It did not finish in time. */
+export function endLate(
+  state: ExecutorState,
+  lane: ResourceQueue,
+  running: AliveOperation,
+  now: Instant,
+): ExecutorEffect[] {
+  const { op, call } = running;
+  killRunningOperation(lane, op, now);
+  // Where people are to look into it, what the agent has started is left to them (C1.7.1).
+  const isAlone = op.parameters['CRM_meta_on_fail'] === 'block';
+  const kill: ExecutorEffect = isAlone ? { kind: 'kill', call, isAlone } : { kind: 'kill', call };
+  const isProbe = op.task === 'monitor' && op.intervalMs === 0;
+  const text = `${op.task} of ${op.resource} did not finish within ${formatDuration(op.timeoutMs)}`;
+  if (isProbe && running.isRepeated !== true && lane.running?.kind === 'dying') {
+    lane.running = { ...lane.running, repeats: running };
+    return [kill, note('warning', 'operation-timed-out', `${text}; it is asked once more`)];
+  }
+  const effects = [kill, note('warning', 'operation-timed-out', text)];
+  if (state.outputWaitMs === 0 || lane.running?.kind !== 'dying')
+    return [...effects, ...reportTimeout(state, lane, running, now)];
+  const result = timedOutExecutorOperation(state, op, running.startedAt, now);
+  const until = instantAfter(now, state.outputWaitMs);
+  lane.running = { ...lane.running, unreported: { running, result, until } };
+  return effects;
+}
+
+/** `killed`: the result of the killed agent, or undefined if it has not exited in time. */
+export function reportDeferredTimeout(
+  lane: ResourceQueue,
+  { running, result }: UnreportedTimeout,
+  killed: OperationResult | undefined,
+): ExecutorEffect[] {
+  const { intervalMs, userData } = running.op;
+  // The monitor was cancelled or ordered again in the meantime.
+  if (intervalMs > 0 && !lane.recurring.some(({ op }) => op.userData === userData)) return [];
+  const { output = '', lastOutput } = killed ?? {};
+  return reportOperation(lane, running, { ...result, output, lastOutput });
+}
+
+function reportTimeout(
+  state: ExecutorState,
+  lane: ResourceQueue,
+  running: AliveOperation,
+  now: Instant,
+): ExecutorEffect[] {
+  const result = timedOutExecutorOperation(state, running.op, running.startedAt, now);
+  return reportOperation(lane, running, result);
+}

@@ -90,6 +90,9 @@ export type ReplicaSnapshot = {
 
 export type ReplicatedSbdAnnouncement = SbdAnnouncement & { readonly incarnation: string };
 
+/** The failed operation that a node is fenced for. */
+export type FencedFailure = Readonly<Record<'resource' | 'operation' | 'reason', string>>;
+
 /** A fence as all members know it. */
 export type FenceHistoryEntry = {
   readonly id: string;
@@ -110,6 +113,7 @@ export type FenceHistoryEntry = {
   readonly byHand: boolean;
   /** Why it was ordered; absent where an older member has made the entry. */
   readonly reason?: string;
+  readonly failure?: FencedFailure;
   /** The reason while it is pending, then how it ended. */
   readonly detail: string;
   /** What is being done about it, while it is pending. */

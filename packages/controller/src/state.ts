@@ -184,6 +184,14 @@ export type ResourceFailures = {
   readonly isTold: boolean;
 };
 
+/** The recent runs of a resource on a node (`short-runs.ts`). */
+export type ResourceRuns = Pick<ResourceFailures, 'resource' | 'node'> &
+  Readonly<Record<'failures' | 'withinMs' | 'intervalMs', number>> & {
+    readonly isUp: boolean;
+    /** The time of the last start or failure. */
+    readonly since: Instant;
+  };
+
 /** `holder` has something on its way to a device that may switch `target` off. */
 export type FenceInFlight = { readonly executor: NodeName; readonly target: NodeName };
 
@@ -252,6 +260,7 @@ export type ControllerState = {
   readonly cores: Map<NodeName, number>;
   /** Resources that failed in this view, by node and name. */
   readonly failing: Map<string, ResourceFailures>;
+  readonly runs: Map<string, ResourceRuns>;
   /** When a disk that refused what is in force is asked again. */
   storeAgainAt: Instant | undefined;
   readonly alerted: AlertedState;
@@ -320,6 +329,7 @@ export function controller(config: ControllerConfig, disk: RestoredState): Contr
     underWay: new Map(),
     cores: new Map(),
     failing: new Map(),
+    runs: new Map(),
     storeAgainAt: undefined,
     alerted: { view: '', members: new Map(), attributes: new Map() },
     effects: [],

@@ -49,6 +49,7 @@ export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
     origin: fence.origin,
     tried: fence.tried,
     ...(fence.reason === undefined ? {} : { reason: fence.reason }),
+    ...(fence.failure && { failure: fence.failure }),
     detail: fence.detail,
     progress: fence.progress,
     devices: fence.devices,

@@ -6,7 +6,7 @@ import {
   unreadableOptionValues,
   type XmlElement,
 } from '@holdfast/cib';
-import { leftActiveWarnings, startedAloneWarnings } from '@holdfast/controller';
+import { failingResources, leftActiveWarnings, startedAloneWarnings } from '@holdfast/controller';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import type { LinksStatus } from '@holdfast/links';
@@ -68,6 +68,9 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     resourceWarnings: resourceWarningRecords(
       readMemberReports(world.parts.node, 'warnings'),
       ring.members.map(nameOf),
+    ),
+    failingResources: failingResources(world.parts.node.controller, world.now()).filter(
+      ({ node }) => ring.members.map(nameOf).includes(node),
     ),
     controller: reading.activity,
     warnings: [

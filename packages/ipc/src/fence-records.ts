@@ -10,6 +10,8 @@ export type FenceRecord = {
   readonly tried: readonly string[];
   /** Why it was ordered; absent: an older daemon has recorded it, or nobody ordered it. */
   readonly reason?: string;
+  /** The failed operation that the node is fenced for. */
+  readonly failure?: Readonly<Record<'resource' | 'operation' | 'reason', string>>;
   /** What the fencer is doing or why it failed, in words. */
   readonly detail: string;
   /** What is being done now, and until when at most; null: nothing. */

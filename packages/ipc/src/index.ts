@@ -27,7 +27,13 @@ export type {
   ReloadReport,
   RpcStopProgress,
 } from './methods.ts';
-export type { DiskTroubleRecord, RefusalRecord, ResourceWarningRecord } from './member-reports.ts';
+export type {
+  AlertFailureRecord,
+  DiskTroubleRecord,
+  FailingResourceRecord,
+  RefusalRecord,
+  ResourceWarningRecord,
+} from './member-reports.ts';
 export { socketPath, socketPathFor, type SocketChoice } from './paths.ts';
 export { READING_METHODS } from './reading-methods.ts';
 export { isMethodName, METHOD_NAMES, type MethodName } from './schemas.ts';

@@ -26,6 +26,28 @@ export type ResourceWarningRecord = {
   readonly sinceMs: number;
 };
 
+/** A resource that fails again soon after each start. */
+export type FailingResourceRecord = {
+  readonly node: string;
+  readonly resource: string;
+  /** The number of consecutive starts that were followed by a failure. */
+  readonly failures: number;
+  /** The longest time from one of these starts to the detection of the failure. */
+  readonly withinMs: number;
+};
+
+/** An alert whose last call on a node has failed. */
+export type AlertFailureRecord = {
+  readonly node: string;
+  readonly alert: string;
+  /** The recipient's id, or empty if the alert has none. */
+  readonly recipient: string;
+  readonly reason: string;
+  /** The number of consecutive failures, and the time of the first. */
+  readonly failures: number;
+  readonly sinceMs: number;
+};
+
 export type DiskTroubleRecord = {
   readonly node: string;
   /** In the system's own words. */

@@ -3,7 +3,13 @@
  * One table; the schemas beside it check both ways.
  */
 import type { FenceRace, FenceRecord, FencingStatus } from './fence-records.ts';
-import type { DiskTroubleRecord, RefusalRecord, ResourceWarningRecord } from './member-reports.ts';
+import type {
+  AlertFailureRecord,
+  DiskTroubleRecord,
+  FailingResourceRecord,
+  RefusalRecord,
+  ResourceWarningRecord,
+} from './member-reports.ts';
 
 /** How far a change got before its asker was answered. */
 export type Receipt = {
@@ -378,6 +384,8 @@ export type ClusterStatus = {
   /** Members that cannot write their state. */
   readonly disks?: readonly DiskTroubleRecord[];
   readonly resourceWarnings?: readonly ResourceWarningRecord[];
+  readonly failingResources?: readonly FailingResourceRecord[];
+  readonly alertFailures?: readonly AlertFailureRecord[];
   /** `idle`, `scheduling`, `transition`, `joining`, `waiting`. */
   readonly controller: string;
   /** Sentences an operator must see: plain datagrams, fencing disabled, a fence that keeps failing. */

@@ -15,12 +15,13 @@ const fenceRecord = record(
     ...textFields('id', 'target', 'action', 'origin', 'reason', 'detail'),
     state: oneOf('pending', 'done', 'failed', 'withdrawn'),
     tried: texts,
+    failure: record(textFields('resource', 'operation', 'reason')),
     progress: orNull(record({ words: text, untilMs: orNull(count) })),
     devices: texts,
     startedAtMs: count,
     endedAtMs: orNull(count),
   },
-  ['reason'],
+  ['reason', 'failure'],
 );
 
 const fencingStatus = record({
@@ -117,11 +118,21 @@ const clusterStatus = record(
     resourceWarnings: list(
       record({ ...textFields('node', 'resource', 'code', 'message'), sinceMs: count }),
     ),
+    failingResources: list(
+      record({ ...textFields('node', 'resource'), failures: count, withinMs: count }),
+    ),
+    alertFailures: list(
+      record({
+        ...textFields('node', 'alert', 'recipient', 'reason'),
+        failures: count,
+        sinceMs: count,
+      }),
+    ),
     controller: text,
     warnings: texts,
     counters: { type: 'object', additionalProperties: { type: 'number' } },
   },
-  ['lost', 'quorumSinceMs', 'disks', 'resourceWarnings'],
+  ['lost', 'quorumSinceMs', 'disks', 'resourceWarnings', 'failingResources', 'alertFailures'],
 );
 
 export const RPC_STATUS_SCHEMAS = { fenceRecord, fencingStatus, fenceRace, clusterStatus } as const;

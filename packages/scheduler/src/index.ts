@@ -2,6 +2,7 @@ export { type PlacementBan, placementBans } from './constraints/bans.ts';
 export { scheduleAnswer } from './explain/answer.ts';
 export { type CauseRemoval, optionWithout } from './explain/cause-removal.ts';
 export { cibWithout } from './explain/cib-without.ts';
+export { afterFixText, explainedFailureText } from './explain/failures.ts';
 export { explainText } from './explain/text.ts';
 export { finishedManualMoves, hasMovesUntilDone } from './finished-moves.ts';
 export { schedule, type Schedule } from './schedule.ts';

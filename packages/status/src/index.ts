@@ -41,6 +41,7 @@ export {
 } from './lines/cluster-lines.ts';
 export {
   statusTimeText,
+  failedOperationText,
   historyExitCodeText,
   describeFailedOperationStatus,
   operationStatusText,

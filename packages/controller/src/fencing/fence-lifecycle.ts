@@ -28,6 +28,7 @@ import {
   hasOtherMembers,
 } from '../state.ts';
 import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
+import { findFencedFailure } from './fence-failure.ts';
 import { sbdAnnouncementOf } from './sbd-announcements.ts';
 
 export function onFenceBegin(
@@ -36,6 +37,7 @@ export function onFenceBegin(
 ): void {
   const { id, target, action, reason, byHand, delayMs, atMs } = command;
   const origin = alreadyAt(state, command) ?? command.origin;
+  const failure = findFencedFailure(state.replica, command);
   recordFenceBegin(state.replica, {
     id,
     target,
@@ -49,6 +51,7 @@ export function onFenceBegin(
     originLife: state.replica.incarnations.get(origin) ?? '',
     byHand,
     reason,
+    ...(failure && { failure }),
     detail: reason,
     progress: null,
     devices: [],

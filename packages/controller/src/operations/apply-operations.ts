@@ -6,6 +6,7 @@ import type { ClusterCommand } from '../commands.ts';
 import { completeDcTransitionAction, noteDcActionFailure } from '../dc/transition-runner.ts';
 import { logControllerEvent } from '../emit-effects.ts';
 import { countOperationResult } from '../retries.ts';
+import { countShortRun } from '../short-runs.ts';
 import { type ControllerState, localNodeName, nodeNameOf } from '../state.ts';
 import { recordReplicatedCancel, recordReplicatedResult } from '../view/replica.ts';
 import {
@@ -91,6 +92,7 @@ function applyResult(
   const isFatal = clusterOption(state.store.configuration, 'start-failure-is-fatal');
   recordReplicatedResult(state.replica, sender, { ...action, entry }, isFatal);
   countOperationResult(state, { node: sender, resource: action.resource }, entry, now);
+  countShortRun(state, { node: sender, resource: action.resource }, entry, now);
   if (sender === localNodeName(state)) mirrorAttributes(state);
   const hasFailed = isFailedOperation(entry);
   const what = describeOperation(action, sender);

@@ -7,6 +7,7 @@ import { completeDcTransitionAction } from '../dc/transition-runner.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import type { OperatorRequest } from '../inputs-and-effects.ts';
 import { resetRetryPauses } from '../retries.ts';
+import { resetShortRuns } from '../short-runs.ts';
 import { type ControllerState, localNodeName } from '../state.ts';
 import { cleanUpReplicaResource, isNodeProvenDown } from '../view/replica.ts';
 import { clearLocalHistory, mirrorAttributes } from './local-operations.ts';
@@ -58,7 +59,10 @@ export function applyCleanup(
   tag: string | undefined,
 ): void {
   const { resource, node, what } = command;
-  if (what !== 'history') resetRetryPauses(state, resource, node);
+  if (what !== 'history') {
+    resetRetryPauses(state, resource, node);
+    resetShortRuns(state, resource, node);
+  }
   const isMeant = (name: NodeName): boolean => node === null || node === name;
   for (const name of [...state.replica.nodes.keys()].filter(isMeant)) {
     if (canBeProbed(state, name)) cleanUpReplicaResource(state.replica, name, command);

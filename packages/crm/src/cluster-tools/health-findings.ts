@@ -8,6 +8,7 @@ import {
 } from '@holdfast/cib';
 import { readFencingConfig } from '@holdfast/fencing';
 import type { ClusterStatus, FencePath, FencingStatus } from '@holdfast/ipc';
+import { failingResourceText } from '../levels/resource-notices.ts';
 import { resourceWarningText } from '../levels/resource-warnings.ts';
 import type { NodeHealthFacts } from './health-facts.ts';
 
@@ -103,9 +104,13 @@ function daemonProblems({ node, daemon }: NodeHealthFacts): readonly HealthFindi
 
 /** Every member has the warnings of all members, so they are reported even if ssh fails. */
 function resourceProblems({ status, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
-  return (status?.resourceWarnings ?? []).map((each) =>
-    warning(resourceWarningText(each, nowMs), each.node),
-  );
+  const { failingResources = [], resourceWarnings = [] } = status ?? {};
+  return [
+    ...failingResources.map((each) =>
+      error(`${failingResourceText(each)}; see crm status`, each.node),
+    ),
+    ...resourceWarnings.map((each) => warning(resourceWarningText(each, nowMs), each.node)),
+  ];
 }
 
 function diskProblems({ node, disks }: NodeHealthFacts): readonly HealthFinding[] {

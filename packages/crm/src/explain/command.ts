@@ -2,7 +2,7 @@
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '../language/cursor.ts';
 import { requireResource } from '../levels/resource-edits.ts';
-import { resourceWarningsOf, resourceWarningText } from '../levels/resource-warnings.ts';
+import { subjectNotices } from '../levels/resource-notices.ts';
 import { runSimulateCommand } from '../levels/simulate.ts';
 import { readCrmStatus } from '../levels/status.ts';
 import type { CrmStatus } from '../levels/status-text.ts';
@@ -79,21 +79,26 @@ async function explainNow(
 ): Promise<ShellExitCode> {
   const status = await readLiveStatus(shell);
   const obstacle = status && (await readLiveObstacle(shell, status, subject));
-  const warnings = status === undefined ? [] : resourceWarningsOf(status, subject);
-  const warningLines = warnings.map((each) => `${resourceWarningText(each, shell.io.now())}\n`);
+  const extra = status && subjectNotices(status, subject);
+  const notices = (extra?.notices ?? [])
+    .map(
+      (text) => `Note: ${text}
+`,
+    )
+    .join('');
   const lines = obstacle && answerLines(obstacle);
   if (lines !== undefined && !json) {
     shell.io.out(`${lines.join('\n')}\n`);
     if (!all) {
-      shell.io.out(warningLines.join(''));
+      shell.io.out(notices);
       return SHELL_EXIT_OK;
     }
     shell.io.out('What the scheduler makes of it:\n');
   }
-  const liveFields = { warnings, ...(obstacle && { answer: lines, obstacle }) };
+  const liveFields = { ...extra, ...(obstacle && { answer: lines, obstacle }) };
   const code = await runSimulateCommand(shell, simulateArguments(subject, all, json), liveFields);
   if (code !== SHELL_EXIT_OK || json) return code;
-  shell.io.out(warningLines.join(''));
+  shell.io.out(notices);
   return all ? showRecord(shell, subject) : code;
 }
 

@@ -1,5 +1,6 @@
 /** A fence that is over: why it was ordered, who carried it out, and what failed before it. */
 import type { FenceRecord } from '@holdfast/ipc';
+import { fencedFailureText } from '../levels/resource-notices.ts';
 import { isConfirmedByHand, returnWays } from './absent-node.ts';
 import { type Answer, namesText, timeText, wayOut } from './answer.ts';
 import { type ClusterFacts, powerCutsOf } from './facts.ts';
@@ -32,6 +33,7 @@ export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answe
 /** A confirmation by hand has no reason of its own. */
 function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | undefined {
   return (
+    fencedFailureText(fence) ??
     fence.reason ??
     failed.at(-1)?.reason ??
     (isConfirmedByHand(fence) ? 'it was absent' : undefined)

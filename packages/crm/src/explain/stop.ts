@@ -4,8 +4,7 @@ import {
   type ClusterNode,
   type ClusterResource,
   type FailedOperation,
-  historyExitCodeText,
-  operationStatusText,
+  failedOperationText,
   primitivesOf,
   topAncestorOf,
 } from '@holdfast/status';
@@ -59,12 +58,6 @@ export function isStopOf({ resource, node }: BlockedStop, name: string): boolean
   return false;
 }
 
-export function failureText(entry: FailedOperation['entry']): string {
-  const { rc, opStatus, exitReason } = entry;
-  const what = opStatus === 0 ? historyExitCodeText(rc) : operationStatusText(entry);
-  return exitReason === '' ? what : `${what} (${exitReason})`;
-}
-
 /** Stops that have failed first: the others may only wait for them. */
 export function findBlockedStops(facts: ClusterFacts): readonly BlockedStop[] {
   const failed = findFailedStops(facts);
@@ -96,7 +89,7 @@ function explainFailedStop(
     resource,
     node,
     state: `${resource.id} could not be stopped on ${node.name}, and is started nowhere else`,
-    reason: `its stop failed: ${failureText(entry)}`,
+    reason: `its stop failed: ${failedOperationText(entry)}`,
     sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
   };
   const cleanup = wayOut({

@@ -159,7 +159,7 @@ export function showScheduleAnswer(
   ledger: NonNullable<WhatIfResult['ledger']>,
   liveFields?: object,
 ): ShellExitCode {
-  const answer = scheduleAnswer(ledger, subject);
+  const answer = scheduleAnswer(ledger, subject, true);
   if (answer === undefined)
     return reportShellError(shell, `there is no resource "${subject}"`, 105);
   if (isJson) {

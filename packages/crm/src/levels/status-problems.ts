@@ -1,5 +1,12 @@
 /** What is wrong with the cluster, since when, why, and the command that mends it. */
-import { type Cluster, type ClusterNode, primitivesOf, topAncestorOf } from '@holdfast/status';
+import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
+import {
+  type Cluster,
+  type ClusterNode,
+  failedOperationText,
+  primitivesOf,
+  topAncestorOf,
+} from '@holdfast/status';
 import { explainAbsentNode } from '../explain/absent-node.ts';
 import { type Answer, wayOutText } from '../explain/answer.ts';
 import { explainDiskTrouble } from '../explain/disk.ts';
@@ -7,8 +14,9 @@ import { type ClusterFacts, type Ledger, lostSinceMs, readClusterFacts } from '.
 import { explainOpenFence } from '../explain/fence.ts';
 import { downLinks, explainDownLink } from '../explain/links.ts';
 import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
-import { failureText, findFailedStops } from '../explain/stop.ts';
+import { findFailedStops } from '../explain/stop.ts';
 import type { CrmShell } from '../shell/shell.ts';
+import { failingResourceText } from './resource-notices.ts';
 import { resourceWarningText } from './resource-warnings.ts';
 import type { CrmStatus } from './status-text.ts';
 import { isStatusNodeWrong, missingStatusResources, type StatusProblem } from './status-trouble.ts';
@@ -37,6 +45,12 @@ export async function findStatusProblems(
       problemOf(explainDownLink(facts, link)),
     ),
     ...stops.map(problemOf),
+    ...(cluster.failingResources ?? []).map((each) => ({
+      text: failingResourceText(each),
+      sinceMs: null,
+      remedy: null,
+      notes: [`its output: crm resource log ${each.resource.replace(/:\d+$/, '')}`],
+    })),
     ...joinFailures(missing, failureProblems(failures)),
     ...(cluster.resourceWarnings ?? []).map((warning) => ({
       text: resourceWarningText(warning, facts.now.getTime()),
@@ -59,7 +73,10 @@ function nodeProblem(facts: ClusterFacts, node: ClusterNode): StatusProblem {
   return { text, sinceMs: lostSinceMs(facts, node.name), remedy: cause?.remedy ?? null };
 }
 
-type ResourceProblem = StatusProblem & { readonly resource: string };
+type ResourceProblem = StatusProblem & {
+  readonly resource: string;
+  readonly clearsFailures?: boolean;
+};
 
 function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProblem[] {
   const missing = missingStatusResources(found).filter(({ isRemoved }) => !isRemoved);
@@ -70,12 +87,19 @@ function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProbl
     const causes = answer.unmanagedBy.length === 0 ? held : answer.unmanagedBy;
     const why = causes.map(({ text }) => text).join('; ');
     const ids = new Set(primitivesOf(resource).map(({ xmlId }) => xmlId));
+    const { failures, wayOut } = answer;
+    const clearsFailures = wayOut?.hasCleanup === true;
+    const commands = wayOut?.commands.join('; ') ?? null;
+    const needsFix = clearsFailures && failures.some(({ hasReason }) => hasReason);
     return [
       {
         resource: resource.id,
+        clearsFailures,
         text: `${resource.id} does not run${why === '' ? '' : `: ${why}`}`,
         sinceMs: lastStopMs(found, ids),
-        remedy: answer.wayOut?.commands.join('; ') ?? null,
+        remedy: commands,
+        ...(needsFix && commands !== null && { advice: afterFixText(commands) }),
+        notes: clearsFailures ? failures.map(explainedFailureText) : [],
       },
     ];
   });
@@ -95,29 +119,27 @@ function lastStopMs({ cib }: Cluster, ids: ReadonlySet<string>): number | null {
 
 /** One for each resource and node. */
 function failureProblems(failures: Cluster['failures']): readonly ResourceProblem[] {
-  const byPlace = new Map(
-    failures.map((each) => [`${each.resource.xmlId} ${each.node.name}`, each]),
-  );
-  return [...byPlace.values()].map(({ resource, node, entry }) => ({
-    resource: topAncestorOf(resource).id,
-    text: `${entry.operationKey} failed on ${node.name}: ${failureText(entry)}`,
-    sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
-    remedy: `crm resource cleanup ${resource.xmlId} ${node.name}`,
-  }));
+  const latest = [
+    ...new Map(failures.map((each) => [`${each.resource.xmlId} ${each.node.name}`, each])).values(),
+  ];
+  return latest.map(({ resource, node, entry }) => {
+    const isOnlyNode = latest.filter((each) => each.resource.xmlId === resource.xmlId).length === 1;
+    const remedy = `crm resource cleanup ${resource.xmlId}${isOnlyNode ? ` ${node.name}` : ''}`;
+    return {
+      resource: topAncestorOf(resource).id,
+      text: `${entry.operationKey} failed on ${node.name}: ${failedOperationText(entry)}`,
+      sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
+      remedy,
+      ...(entry.exitReason !== '' && { advice: afterFixText(remedy) }),
+    };
+  });
 }
 
-/** A failure that keeps its resource from running is told with that, and not a second time. */
+/** A failure that keeps its resource from running is reported with that, and not a second time. */
 function joinFailures(
   missing: readonly ResourceProblem[],
   failures: readonly ResourceProblem[],
 ): readonly StatusProblem[] {
-  const isCauseOf = (failure: ResourceProblem, { resource, remedy }: ResourceProblem): boolean =>
-    failure.resource === resource && remedy?.includes('crm resource cleanup ') === true;
-  return [
-    ...missing.map((problem) => ({
-      ...problem,
-      notes: failures.filter((each) => isCauseOf(each, problem)).map(({ text }) => text),
-    })),
-    ...failures.filter((each) => !missing.some((problem) => isCauseOf(each, problem))),
-  ];
+  const explained = missing.filter((each) => each.clearsFailures).map(({ resource }) => resource);
+  return [...missing, ...failures.filter(({ resource }) => !explained.includes(resource))];
 }

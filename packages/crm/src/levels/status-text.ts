@@ -13,15 +13,21 @@ import {
   type Cluster,
   countInstances,
   describeResourceStatus,
+  isResourceActive,
   statusBulletLine,
   statusTimeText,
 } from '@holdfast/status';
 import { fenceHistoryLine } from './fence-line.ts';
 import { failedFenceLines, fenceProofSentence } from './fence-text.ts';
 import { fitStatusText } from './fit-status.ts';
+import {
+  markFailingResources,
+  recentFailureFenceLines,
+  unmonitoredServiceLines,
+} from './resource-notices.ts';
 import { missingAgentLines } from './status-missing.ts';
 import { manualMoveLines } from './status-moves.ts';
-import { missingStatusResources, type StatusProblem } from './status-trouble.ts';
+import type { StatusProblem } from './status-trouble.ts';
 import type { CrmStatusView } from './status-view.ts';
 import { describeLastChange, statusForJson } from './view.ts';
 
@@ -47,6 +53,7 @@ export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
   const { dc, version } = cluster;
   const facts = liveCrmMonFacts(found, now, { dc, version, fences });
   if (view.format === 'json') return jsonText(status);
+  if (view.format !== 'xml') markFailingResources(status);
   return formatStatus(facts, view, () => statusSections(status, facts, view));
 }
 
@@ -99,16 +106,21 @@ function statusSections(
     ...places,
     ...(monitor.isInactiveShown
       ? []
-      : section('Inactive Resources', missingLines(found).map(statusBulletLine))),
+      : section('Inactive Resources', inactiveLines(found).map(statusBulletLine))),
     ...section(
       'Moves and Bans (end with "crm resource clear RESOURCE")',
       manualMoveLines(found, now).map(statusBulletLine),
     ),
     ...others.filter(({ title, lines }) => title !== '' && lines.length > 0),
     ...(monitor.shown.has('fencing-succeeded') ? [] : fencingSections(status)),
+    ...section('Fenced After a Failure', recentFailureFenceLines(status).map(statusBulletLine)),
     ...section(
       'Warnings',
-      [...cluster.warnings, ...missingAgentLines(found)].map(statusBulletLine),
+      [
+        ...cluster.warnings,
+        ...missingAgentLines(found),
+        ...unmonitoredServiceLines(found.resources),
+      ].map(statusBulletLine),
     ),
     ...section('What Is Wrong', status.problems.flatMap(problemLines)),
   ];
@@ -126,17 +138,21 @@ function section(title: string, lines: readonly string[]): readonly CrmMonTextSe
   return lines.length === 0 ? [] : [{ title, lines }];
 }
 
-/** What should run and runs nowhere: the reference's status is silent about it. */
-function missingLines(found: Cluster): readonly string[] {
-  const resources = missingStatusResources(found);
+/** Lists the resources that `crm_mon` omits by default: those that run nowhere, and the stopped members of groups. */
+function inactiveLines(found: Cluster): readonly string[] {
+  const resources = found.resources
+    .flatMap((top) => (top.variant === 'group' && isResourceActive(top) ? top.children : [top]))
+    .filter((resource) => !isResourceActive(resource));
   return describeResourceStatus({ ...found, resources }, { showsPending: true });
 }
 
 function problemLines(problem: StatusProblem): readonly string[] {
-  const { text, sinceMs, remedy, notes = [], alternatives = [] } = problem;
+  const { text, sinceMs, remedy, advice, notes = [], alternatives = [] } = problem;
   const since = sinceMs === null ? '' : ` (since ${statusTimeText(new Date(sinceMs))})`;
   const ways =
-    remedy === null ? [] : [`Way out: ${remedy}`, ...alternatives.map((way) => `Or: ${way}`)];
+    remedy === null
+      ? []
+      : [`Way out: ${advice ?? remedy}`, ...alternatives.map((way) => `Or: ${way}`)];
   const below = [...notes, ...ways].map((line) => `  ${statusBulletLine(line)}`);
   return [statusBulletLine(`${text}${since}`), ...below];
 }

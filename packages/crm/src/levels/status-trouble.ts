@@ -15,6 +15,8 @@ export type StatusProblem = {
   readonly sinceMs: number | null;
   /** The command that mends it; null: there is none, or it is in the text. */
   readonly remedy: string | null;
+  /** Shown instead of `remedy` if something must be fixed before that command helps. */
+  readonly advice?: string;
   /** What else is known of it, a clause each. */
   readonly notes?: readonly string[];
   /** Other ways out. */
@@ -50,8 +52,9 @@ export function hasStatusTrouble({
   return (
     !cluster.quorum.quorate ||
     found.nodes.some(isStatusNodeWrong) ||
-    (cluster.disks ?? []).length > 0 ||
-    (cluster.resourceWarnings ?? []).length > 0 ||
+    [cluster.disks, cluster.resourceWarnings, cluster.failingResources].some(
+      (list = []) => list.length > 0,
+    ) ||
     cluster.ring.links.some(({ state }) => state !== 'up') ||
     found.failures.length > 0 ||
     fencing.targets.some(({ attempts }) => attempts !== null) ||

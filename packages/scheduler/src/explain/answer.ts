@@ -2,6 +2,7 @@
 import type { NodeName } from '@holdfast/base';
 import { causeRemovalKey } from './cause-removal.ts';
 import { causesText, removalsOf } from './cause.ts';
+import { afterFixText, explainedFailureText } from './failures.ts';
 import type { ScheduleExplanation } from './ledger.ts';
 import { nodeAnswerLines } from './node-answer.ts';
 import {
@@ -16,21 +17,43 @@ import { wayOutLines } from './ways-out.ts';
 const INFINITE = 1_000_000;
 /** Lines about nodes; with state, role and command there are six. */
 const NODE_LINES_MAX = 3;
+const FAILURE_LINES_MAX = 4;
 
-/** Of a resource, else of a node; undefined where nothing is called so. */
-export function scheduleAnswer(ledger: ScheduleExplanation, name: string): string | undefined {
+/** Explains a resource, or else a node; undefined if there is neither. `withFailures` adds the exit reasons. */
+export function scheduleAnswer(
+  ledger: ScheduleExplanation,
+  name: string,
+  withFailures = false,
+): string | undefined {
   const found = ledger.explain(name);
-  if (found !== undefined) return `${answerLines(found).join('\n')}\n`;
+  if (found !== undefined) return `${answerLines(found, withFailures).join('\n')}\n`;
   const node = ledger.explainNode(name);
   return node === undefined ? undefined : `${nodeAnswerLines(node).join('\n')}\n`;
 }
 
-function answerLines(resource: ResourceScheduleExplanation): readonly string[] {
+function answerLines(
+  resource: ResourceScheduleExplanation,
+  withFailures: boolean,
+): readonly string[] {
   const reasons = troubleLines(resource) ?? [
     ...roleLines(resource).slice(0, 1),
     ...placeLines(resource, rejectedStandings(resource.standings, resource.parts)),
   ];
-  return [describeResourceState(resource), ...reasons, ...wayOutLines(resource.wayOut)];
+  const ending = withFailures ? failureLines(resource) : wayOutLines(resource.wayOut);
+  return [describeResourceState(resource), ...reasons, ...ending];
+}
+
+function failureLines({ id, failures, wayOut }: ResourceScheduleExplanation): readonly string[] {
+  const shown = failures
+    .slice(0, FAILURE_LINES_MAX)
+    .map((each) => `  ${explainedFailureText(each)}`);
+  const more = failures.length > shown.length ? [`  more failures of ${id}: crm status`] : [];
+  const needsFix = failures.some(({ hasReason }) => hasReason);
+  if (failures.length === 0 || wayOut?.hasCleanup === true)
+    return [...shown, ...more, ...wayOutLines(wayOut, needsFix)];
+  const cleanup = [...new Set(failures.map((each) => each.cleanup))].join('; ');
+  const clear = `To clear the failure: ${needsFix ? afterFixText(cleanup) : cleanup}`;
+  return [...shown, ...more, clear, ...wayOutLines(wayOut)];
 }
 
 /** Undefined: it runs, and the cluster cares for it. */

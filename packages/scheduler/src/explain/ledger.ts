@@ -3,6 +3,7 @@ import { type ClusterResource, everyResourcePart } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
 import { actionReasons } from './action-reasons.ts';
 import { type BlockedScheduledStop, blockedScheduledStops } from './blocked-stops.ts';
+import { explainedFailures } from './failures.ts';
 import { type ScheduledFenceReason, scheduledFenceReasons } from './fence-reasons.ts';
 import { stoppedPartCauses } from './held-actions.ts';
 import { explainScheduleNode, type NodeScheduleExplanation } from './node-answer.ts';
@@ -93,6 +94,11 @@ function explainResource(
     if (tried.size === 0 && !isInTrouble) wayOut = wayToNode(trials, resource, found);
     tried.set(standing, found);
   }
+  const causes = [
+    ...trouble.unmanagedBy,
+    ...trouble.parts.flatMap(({ stoppedBy, keptBy }) => [...stoppedBy, ...keptBy]),
+    ...[...tried.values(), ...roles].flatMap(({ barriers }) => barriers),
+  ];
   return {
     id,
     variant,
@@ -100,6 +106,7 @@ function explainResource(
     standings: recorded.map((standing) => tried.get(standing) ?? standing),
     roles,
     actions: everyResourcePart([resource]).flatMap((part) => actionReasons(calculation, part)),
+    failures: explainedFailures(cluster, resource, causes),
     wayOut,
   };
 }

@@ -2,6 +2,7 @@
 import type { ClusterResource } from '@holdfast/status';
 import type { ActionReason } from './action-reasons.ts';
 import type { DecisionCause } from './cause.ts';
+import type { ExplainedFailure } from './failures.ts';
 import type { PartPlace } from './place.ts';
 import type { RoleStanding } from './roles.ts';
 import type { NodeStanding } from './standing.ts';
@@ -26,6 +27,7 @@ export type ResourceScheduleExplanation = {
   /** Of a promotable clone, for each instance that has a node. */
   readonly roles: readonly RoleStanding[];
   readonly actions: readonly ActionReason[];
+  readonly failures: readonly ExplainedFailure[];
   readonly wayOut: ScheduleWayOut | undefined;
 };
 

@@ -21,6 +21,7 @@ import {
   stopCause,
   unmanagedCause,
 } from './option-causes.ts';
+import { hasFailedElsewhere } from './failures.ts';
 import { cleanupRemedy, wholeOf } from './remedies.ts';
 
 const INFINITE = 1_000_000;
@@ -242,7 +243,10 @@ function failuresCause(
     kind: 'failure',
     id: xmlId,
     text: `fail-count ${shown} of ${xmlId} there${limit}`,
-    ...cleanupRemedy(resource, node.name),
+    ...cleanupRemedy(
+      resource,
+      hasFailedElsewhere(cluster, resource, node.name) ? undefined : node.name,
+    ),
     removals: [{ kind: 'failures', node: node.name, of: xmlId }],
   };
 }

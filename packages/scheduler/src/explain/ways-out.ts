@@ -2,6 +2,7 @@
 import type { NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
 import { type CauseRemedy, type DecisionCause, removalsOf } from './cause.ts';
+import { afterFixText } from './failures.ts';
 import { placesOfResource } from './place.ts';
 import { isThereQuestion, mayRunThereQuestion } from './questions.ts';
 import { banRemedy, moveRemedy } from './remedies.ts';
@@ -13,21 +14,47 @@ export type ScheduleWayOut = {
   readonly commands: readonly string[];
   /** False: something else is needed as well. */
   readonly isEnough: boolean;
+  /** One of the commands clears failures. */
+  readonly hasCleanup: boolean;
   /** The node they bring it to, where that is what they are for. */
   readonly to: NodeName | undefined;
 };
 
-export function wayOutLines(wayOut: ScheduleWayOut | undefined): readonly string[] {
+export function wayOutLines(
+  wayOut: ScheduleWayOut | undefined,
+  needsFix = false,
+): readonly string[] {
   if (wayOut === undefined) return [];
   const { commands, isEnough, to } = wayOut;
   const title = isEnough ? 'Way out' : 'Part of the way out';
-  return [`${to === undefined ? title : `To have it on ${to}`}: ${commands.join('; ')}`];
+  const text = needsFix ? afterFixText(commands.join('; ')) : commands.join('; ');
+  return [`${to === undefined ? title : `To have it on ${to}`}: ${text}`];
 }
 
 type Step = CauseRemedy & Pick<DecisionCause, 'removals'>;
 
 function commandsOf(steps: readonly Step[]): readonly string[] {
-  return [...new Set(steps.flatMap(({ remedy }) => remedy ?? []))];
+  const needed = steps.filter((step) => !isCoveredCleanup(step, steps));
+  return [...new Set(needed.flatMap(({ remedy }) => remedy ?? []))];
+}
+
+/** A cleanup on one node is redundant next to a cleanup of the same resource on all nodes. */
+function isCoveredCleanup({ remedyChanges = [] }: Step, steps: readonly Step[]): boolean {
+  const everywhere = steps
+    .flatMap((step) => step.remedyChanges ?? [])
+    .flatMap((each) => (each.kind === 'cleanup' && each.node === undefined ? [each.of] : []));
+  return (
+    remedyChanges.length > 0 &&
+    remedyChanges.every(
+      (each) => each.kind === 'cleanup' && each.node !== undefined && everywhere.includes(each.of),
+    )
+  );
+}
+
+function hasCleanup(steps: readonly Step[]): boolean {
+  return steps.some(({ remedyChanges = [] }) =>
+    remedyChanges.some(({ kind }) => kind === 'cleanup'),
+  );
 }
 
 function lacksCommand({ remedy, isLink }: DecisionCause): boolean {
@@ -55,8 +82,9 @@ export function wayOutOf(
 ): ScheduleWayOut | undefined {
   const commands = commandsOf(causes);
   if (commands.length === 0) return undefined;
-  if (reaches(trials, goal, causes)) return { commands, isEnough: true, to: undefined };
-  return causes.some(lacksCommand) ? { commands, isEnough: false, to: undefined } : undefined;
+  const isEnough = reaches(trials, goal, causes);
+  if (!isEnough && !causes.some(lacksCommand)) return undefined;
+  return { commands, isEnough, hasCleanup: hasCleanup(causes), to: undefined };
 }
 
 /** The fewest commands that bring it to the node. */
@@ -76,7 +104,14 @@ export function wayToNode(
     ...(barriers.some(lacksCommand) ? [] : [[], ...moves].map((last) => [...cleared, ...last])),
   ];
   const steps = candidates.find((each) => each.length > 0 && reaches(trials, goal, each));
-  return steps && { commands: commandsOf(steps), isEnough: true, to: node };
+  return (
+    steps && {
+      commands: commandsOf(steps),
+      isEnough: true,
+      hasCleanup: hasCleanup(steps),
+      to: node,
+    }
+  );
 }
 
 /** Where the command moves what it must be with: what keeps that one from the node. */

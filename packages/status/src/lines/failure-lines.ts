@@ -27,6 +27,13 @@ export function operationStatusText({ opStatus }: HistoryEntry): string {
   return STATUSES[opStatus] ?? 'complete';
 }
 
+/** Returns the exit code or the status, followed by the exit reason. */
+export function failedOperationText(entry: HistoryEntry): string {
+  const { rc, opStatus, exitReason } = entry;
+  const what = opStatus === 0 ? historyExitCodeText(rc) : operationStatusText(entry);
+  return exitReason === '' ? what : `${what} (${exitReason})`;
+}
+
 /** One line for each operation and node, however often its failure is on record. */
 export function describeFailedOperationStatus(
   { failures }: Cluster,

@@ -1,0 +1,110 @@
+/** Problems of resources that the operation history does not show: repeated short runs, and fencing after a failure. */
+import { formatDuration, milliseconds } from '@holdfast/base';
+import type { ClusterStatus, FailingResourceRecord, FenceRecord } from '@holdfast/ipc';
+import {
+  type Cluster,
+  type ClusterResource,
+  everyResourcePart,
+  primitivesOf,
+  resourceStatusAgent,
+  statusTimeText,
+} from '@holdfast/status';
+import { resourceWarningText } from './resource-warnings.ts';
+
+type Status = {
+  readonly cluster: ClusterStatus;
+  readonly found: Cluster;
+  readonly fences: readonly FenceRecord[];
+  readonly now: Date;
+};
+
+/** For this long the status mentions that a node was fenced for a failed operation. */
+const FENCE_SHOWN_MS = 24 * 60 * 60_000;
+
+export function failingResourceText(failing: FailingResourceRecord): string {
+  const { resource, node, failures, withinMs } = failing;
+  const within = formatDuration(milliseconds(Math.max(1, Math.ceil(withinMs / 1000)) * 1000));
+  return `${resource} keeps failing on ${node}: its monitor failed within ${within} of each of its last ${failures} starts`;
+}
+
+/** Between a restart and the next monitor, the history says that such a resource is running. */
+export function markFailingResources({ cluster, found }: Pick<Status, 'cluster' | 'found'>): void {
+  for (const { resource, node } of cluster.failingResources ?? [])
+    for (const part of found.resources.flatMap(primitivesOf))
+      if (namesOf(part).includes(resource) && part.active.some(({ name }) => name === node))
+        part.isFailed = true;
+}
+
+/** Returns the clause after "because", or undefined if the node was fenced for another reason. */
+export function fencedFailureText({ failure }: FenceRecord): string | undefined {
+  return (
+    failure && `the ${failure.operation} of ${failure.resource} failed there: ${failure.reason}`
+  );
+}
+
+/** Returns the most recent of these records for each node and resource. */
+function fencesForFailures({ fences }: Pick<Status, 'fences'>): readonly FenceRecord[] {
+  const done = fences.filter(({ state, failure }) => state === 'done' && failure !== undefined);
+  return [
+    ...new Map(
+      done.map((each) => [`${each.target} ${each.failure?.resource ?? ''}`, each]),
+    ).values(),
+  ];
+}
+
+function fenceText(fence: FenceRecord): string {
+  const when = statusTimeText(new Date(fence.endedAtMs ?? fence.startedAtMs));
+  return `${fence.target} was fenced at ${when} because ${fencedFailureText(fence) ?? ''}`;
+}
+
+export function recentFailureFenceLines(status: Status): readonly string[] {
+  return fencesForFailures(status)
+    .filter(({ startedAtMs }) => status.now.getTime() - startedAtMs < FENCE_SHOWN_MS)
+    .map(fenceText);
+}
+
+/** Without a monitor, a service that has exited is still shown as started. */
+export function unmonitoredServiceLines(resources: readonly ClusterResource[]): readonly string[] {
+  const services = resources
+    .flatMap(primitivesOf)
+    .filter(
+      (part) => part.active.length > 0 && resourceStatusAgent(part) === 'ocf:holdfast:service',
+    )
+    .filter(({ primitive }) => primitive?.operations.every(({ name }) => name !== 'monitor'));
+  return [...new Set(services.map(({ xmlId }) => xmlId))].map(
+    (id) =>
+      `${id} has no monitor operation, so the cluster does not notice if it exits; add one: crm configure monitor ${id} 10s`,
+  );
+}
+
+/** Returns what `crm explain` adds to its answer for a node, or for a resource and all its members. */
+export function subjectNotices(
+  status: Status,
+  subject: string,
+): Pick<ClusterStatus, 'resourceWarnings' | 'failingResources'> & {
+  readonly notices: readonly string[];
+} {
+  const { cluster, found, now } = status;
+  const parts = everyResourcePart(found.resources).filter((part) =>
+    namesOf(part).includes(subject),
+  );
+  const names = new Set(parts.flatMap(primitivesOf).flatMap(namesOf));
+  const concerns = ({ resource, node }: { resource: string; node: string }): boolean =>
+    parts.length > 0 ? names.has(resource) : node === subject;
+  const resourceWarnings = (cluster.resourceWarnings ?? []).filter(concerns);
+  const failingResources = (cluster.failingResources ?? []).filter(concerns);
+  const fences = fencesForFailures(status).filter(({ target, failure }) =>
+    concerns({ resource: failure?.resource ?? '', node: target }),
+  );
+  const notices = [
+    ...failingResources.map(failingResourceText),
+    ...resourceWarnings.map((warning) => resourceWarningText(warning, now.getTime())),
+    ...fences.slice(-1).map(fenceText),
+    ...unmonitoredServiceLines(parts),
+  ];
+  return { resourceWarnings, failingResources, notices };
+}
+
+function namesOf({ id, xmlId }: ClusterResource): readonly string[] {
+  return [id, xmlId];
+}

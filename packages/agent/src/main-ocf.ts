@@ -1,5 +1,5 @@
 /** A resource agent as an executable: the task is its argument, the parameters its environment. */
-import type { Agent } from './agent.ts';
+import type { Agent, Performed } from './agent.ts';
 import { type Host, hostAgentContext } from './host.ts';
 import { OCF } from '@holdfast/base';
 import { agentDocumentation } from './documentation.ts';
@@ -46,7 +46,11 @@ export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<n
   const performed = await performTraced(agent, { task, resource, parameters }, context, {
     write: shell.trace ?? (() => undefined),
   });
-  const { code, reason, output, warnings = [] } = performed;
+  printResult(shell, performed);
+  return performed.code;
+}
+
+function printResult(shell: Shell, { reason, output, warnings = [] }: Performed): void {
   if (output !== '') shell.out(output);
   for (const warning of warnings) {
     const line = `${warning.code.replaceAll(':', '-')}:${warning.message}`;
@@ -56,7 +60,6 @@ export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<n
     const prefix = shell.env['OCF_EXIT_REASON_PREFIX'] ?? 'ocf-exit-reason:';
     shell.err(`${prefix}${reason.replaceAll('\n', ' ')}\n`);
   }
-  return code;
 }
 
 function parametersIn(env: Shell['env']): Readonly<Record<string, string>> {

@@ -30,7 +30,7 @@ export function alertCallsFor(
 ): readonly AlertCall[] {
   return alerts
     .filter((alert) => isSelected(alert, event))
-    .flatMap((alert) => callsOf(alert, event, moment));
+    .flatMap((alert) => callsOfAlert(alert, event, moment));
 }
 
 function isSelected({ select }: CibAlert, event: AlertEvent): boolean {
@@ -42,7 +42,11 @@ function isSelected({ select }: CibAlert, event: AlertEvent): boolean {
 const NO_RECIPIENT = { id: '', value: '', meta: [], instance: [] };
 
 /** Recipients take over what is said of the alert, and may say otherwise. */
-function callsOf(alert: CibAlert, event: AlertEvent, moment: AlertMoment): readonly AlertCall[] {
+export function callsOfAlert(
+  alert: CibAlert,
+  event: AlertEvent,
+  moment: AlertMoment,
+): readonly AlertCall[] {
   const { at, version } = moment;
   const rules = { now: at };
   const common = mergeNvSets(alert.meta, rules);
@@ -72,6 +76,12 @@ function callsOf(alert: CibAlert, event: AlertEvent, moment: AlertMoment): reado
       },
     ];
   });
+}
+
+/** Returns an upper bound for the timeouts of all its recipients. */
+export function alertTimeoutMsMax({ meta, recipients }: CibAlert, now: EpochMs): number {
+  const sets = [meta, ...recipients.map((recipient) => recipient.meta)];
+  return Math.max(...sets.map((each) => timeoutOf(mergeNvSets(each, { now }))));
 }
 
 /** 0 is no time for a program: the default counts. */

@@ -6,7 +6,7 @@ export type AlertEvent =
       readonly kind: 'node';
       readonly node: NodeName;
       readonly nodeId: string;
-      readonly state: 'member' | 'lost';
+      readonly state: 'member' | 'lost' | 'member (test alert)';
     }
   | {
       readonly kind: 'fencing';

@@ -2,9 +2,9 @@
  * Hands out calls of alert programs. Each recipient has a few at a time, and those that hang keep nobody
  * else waiting.
  */
-import { type EpochMs, formatDuration, note, type Note } from '@holdfast/base';
+import { type EpochMs, formatDuration, type NodeName, note, type Note } from '@holdfast/base';
 import type { CibAlert } from '@holdfast/cib';
-import { type AlertCall, alertCallsFor } from './calls.ts';
+import { type AlertCall, alertCallsFor, type AlertMoment, callsOfAlert } from './calls.ts';
 import type { AlertEvent } from './event.ts';
 
 /** How a program ended. */
@@ -46,12 +46,9 @@ export function stepAlerts(state: AlertState, input: AlertInput): readonly Alert
   switch (input.kind) {
     case 'event': {
       const { event, alerts, at } = input;
-      const nextSequence = (): number => {
-        state.sequence += 1;
-        return state.sequence;
-      };
-      const moment = { at, version: state.version, nextSequence };
-      return alertCallsFor(alerts, event, moment).flatMap((call) => begin(state, call));
+      return alertCallsFor(alerts, event, momentOf(state, at)).flatMap((call) =>
+        begin(state, call),
+      );
     }
     case 'ended':
       return [...endNotes(input.call, input.end), ...beginNextCall(state, input.call)];
@@ -97,19 +94,39 @@ function nameOf({ alert, recipient, path }: AlertCall): string {
 }
 
 function endNotes(call: AlertCall, end: AlertCallEnd): readonly Note[] {
-  const failed = (what: string): readonly Note[] => [
-    note('warning', 'alert-failed', `${nameOf(call)} ${what}`),
-  ];
+  const what = alertFailureText(call, end);
+  return what === undefined ? [] : [note('warning', 'alert-failed', `${nameOf(call)} ${what}`)];
+}
+
+/** Returns a clause whose subject is the program, or undefined if it has succeeded. */
+export function alertFailureText(call: AlertCall, end: AlertCallEnd): string | undefined {
   switch (end.kind) {
     case 'exited': {
       const { code, words } = end;
-      return code === 0 ? [] : failed(`ended with ${code}${words === '' ? '' : `: ${words}`}`);
+      return code === 0 ? undefined : `ended with ${code}${words === '' ? '' : `: ${words}`}`;
     }
     case 'timed-out':
-      return failed(
-        `was killed: it took longer than its timeout of ${formatDuration(call.timeoutMs)}`,
-      );
+      return `was killed: it took longer than its timeout of ${formatDuration(call.timeoutMs)}`;
     case 'failed':
-      return failed(end.what);
+      return end.what;
   }
+}
+
+/** Returns the calls of `crm alert test`: a node event that is marked as a test, whatever the alert selects. */
+export function testAlertCalls(
+  state: AlertState,
+  alert: CibAlert,
+  self: { readonly node: NodeName; readonly nodeId: string },
+  at: EpochMs,
+): readonly AlertCall[] {
+  const event = { kind: 'node', ...self, state: 'member (test alert)' } as const;
+  return callsOfAlert(alert, event, momentOf(state, at));
+}
+
+function momentOf(state: AlertState, at: EpochMs): AlertMoment {
+  const nextSequence = (): number => {
+    state.sequence += 1;
+    return state.sequence;
+  };
+  return { at, version: state.version, nextSequence };
 }

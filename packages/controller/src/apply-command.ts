@@ -24,10 +24,13 @@ import {
   onBeginTerm,
   operatorRequestRefusal,
 } from './configuration/proposals.ts';
+import { applyMemberMessage } from './member-messages.ts';
 import { applySecretFile } from './secret-files.ts';
 import { applyLeaveCommand } from './goodbye.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
 import { emitControllerEffect } from './emit-effects.ts';
+
+type Envelope = ClusterCommandEnvelope;
 
 /** A command in its place in the stream. One that was made in another view is void. */
 export function applyClusterCommand(
@@ -73,12 +76,8 @@ function voided(state: ControllerState, from: NodeId, envelope: ClusterCommandEn
   );
 }
 
-function apply(
-  state: ControllerState,
-  from: NodeId,
-  { tag, command }: ClusterCommandEnvelope,
-  now: Instant,
-): void {
+function apply(state: ControllerState, from: NodeId, sent: Envelope, now: Instant): void {
+  const { tag, command } = sent;
   switch (command.kind) {
     case 'offer':
     case 'snapshot':
@@ -122,6 +121,7 @@ function apply(
       applyStatusChange(state, from, command, tag);
       return;
     case 'order':
+    case 'member-message':
     case 'secret-file':
     case 'secret-file-end':
       applyCarried(state, from, command);
@@ -197,9 +197,11 @@ function applyStatusChange(
 function applyCarried(
   state: ControllerState,
   from: NodeId,
-  command: ClusterCommand & { kind: 'order' | `secret-${string}` },
+  command: ClusterCommand & { kind: 'order' | 'member-message' | `secret-${string}` },
 ): void {
-  if (command.kind !== 'order') applySecretFile(state, nodeNameOf(state, from), command);
+  if (command.kind === 'member-message')
+    applyMemberMessage(state, nodeNameOf(state, from), command);
+  else if (command.kind !== 'order') applySecretFile(state, nodeNameOf(state, from), command);
   else emitControllerEffect(state, { kind: 'order', from, order: command.order });
 }
 

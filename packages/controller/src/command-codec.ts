@@ -81,6 +81,7 @@ const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
   discarded: ONE_FLUSH_PROTOCOL,
   'next-batch': GATHERING_PROTOCOL,
   'watchdog-promise': WITNESS_PROTOCOL,
+  'member-message': WITNESS_PROTOCOL,
 };
 
 export function isCommandSupported(protocol: number, { kind }: ClusterCommand): boolean {

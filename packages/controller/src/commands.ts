@@ -321,6 +321,8 @@ export type ClusterCommand =
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
   /** `fault`: in the system's own words. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
+  /** For the daemon of one member; it changes no state. */
+  | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
   | { readonly kind: 'shutdown-go'; readonly node: NodeName }
   /** The sender gives or withdraws its promise. `isLeaving`: its goodbye follows. */

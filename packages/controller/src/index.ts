@@ -19,6 +19,7 @@ export { unconfirmedCommitters, unconfirmedUntilMs } from './store/unconfirmed-c
 export { controller, type ControllerState } from './state.ts';
 export { shutdownEscalationAt, type ShutdownWait, shutdownWaits } from './leaving.ts';
 export { pausedRetries } from './retries.ts';
+export { memberMessageObstacle } from './member-messages.ts';
 export { failingResources } from './short-runs.ts';
 export type {
   ReplicatedFenceFailures,

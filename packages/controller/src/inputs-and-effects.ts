@@ -187,6 +187,8 @@ export type ControllerInput =
     }
   /** To be sent into the agreed stream. Where no view is agreed on, it is dropped without an answer. */
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
+  /** For the daemon of another member. It is lost if the membership changes. */
+  | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   /** The vote count of the view just agreed on, or a later change of it. */
   | { readonly kind: 'quorum'; readonly reading: ControllerQuorumReading }
   /** The graph for the latest `schedule` effect; one with an older `seq` is ignored. */
@@ -272,6 +274,7 @@ export type ControllerEffect =
     }
   /** An order about the vote count, in its place in the stream. */
   | { readonly kind: 'order'; readonly from: NodeId; readonly order: CarriedQuorumOrder }
+  | { readonly kind: 'member-message'; readonly from: NodeName; readonly body: unknown }
   /** Something that alerts tell of. */
   | { readonly kind: 'alert'; readonly event: AlertEvent }
   /** In its place in the stream: this member has stopped everything and goes. */

@@ -106,6 +106,7 @@ function dispatch(state: ControllerState, input: ControllerInput, now: Instant):
       onViewMembership(state, input.membership, input.quorumOffer, now);
       return;
     case 'order':
+    case 'member-message':
       if (state.view.kind === 'agreed') multicastClusterCommand(state, input);
       return;
     case 'quorum':

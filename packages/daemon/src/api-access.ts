@@ -112,6 +112,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'fence.status': { right: 'read', section: 'configuration' },
   'quorum.device': { right: 'read', section: 'status' },
   'fence.race': { right: 'read', section: 'configuration' },
+  'alert.test': { right: 'write', section: 'configuration' },
   'attribute.refresh': { right: 'write', section: 'status' },
   'resource.cleanup': { right: 'write', section: 'status' },
 };
@@ -125,6 +126,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'node.attribute',
   'attribute.query',
   'attribute.update',
+  'resource.log',
   'cluster.status',
   'cluster.stopping',
   'agent.list',

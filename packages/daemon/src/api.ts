@@ -36,6 +36,7 @@ import {
 } from './api-commits.ts';
 import { apiAttributes, attributeRequestOf } from './api-attributes.ts';
 import { apiCibHistory, apiCibVersion, seeLostConfigurations } from './api-versions.ts';
+import { apiAlertTest, apiResourceLog, visibleClusterStatus } from './api-diagnostics.ts';
 import { apiDecision } from './api-decisions.ts';
 import { verifyChange } from './check-changes.ts';
 import { composeDaemonCib } from './cib-document.ts';
@@ -152,6 +153,8 @@ const ANSWERS: Answers = {
     const { rc, reason, output } = await runners.runDirectly(op.value);
     return ok({ rc, reason, output: output.slice(-OUTPUT_MAX) });
   },
+  'resource.log': apiResourceLog,
+  'alert.test': apiAlertTest,
   'fence.request': async (parts, { node, action }) =>
     outcome(await parts.world.request({ kind: 'fence', node: nodeName(node), action })),
   'fence.drill': async (parts, params) => outcome(await serveFenceDrill(parts.world, params)),
@@ -163,7 +166,8 @@ const ANSWERS: Answers = {
   'fence.confirm': async (parts, { node, user }) =>
     outcome(await parts.world.request({ kind: 'confirm-fenced', node: nodeName(node), by: user })),
   'fence.history': ({ world }) => ok({ entries: apiFenceHistory(world.parts.node) }),
-  'cluster.status': async (parts) => ok(await clusterStatus(parts)),
+  'cluster.status': async (parts) =>
+    ok(await visibleClusterStatus(parts, await clusterStatus(parts))),
   'cluster.stop': async ({ world }) => outcome(await world.request({ kind: 'stop' })),
   'cluster.stopping': ({ world }) => {
     const { waits, escalatesInMs } = readNodeShutdown(world.parts.node, instant(world.now()));

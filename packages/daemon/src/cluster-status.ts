@@ -27,6 +27,7 @@ import type { DaemonConfiguration } from './node-configuration.ts';
 import type { NodeDriver } from './node-driver.ts';
 import { daemonArbitratorPlacementWarnings } from './arbitrator-placement.ts';
 import { readMemberReports } from './member-reports.ts';
+import { alertFailureRecords } from './node-diagnostics.ts';
 import { resourceWarningRecords } from './resource-warnings.ts';
 import { sbdWatchWarnings } from './sbd-watch.ts';
 import { watchdogFencingWarnings, verifyFencing } from '@holdfast/fencing';
@@ -65,13 +66,7 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
     lost: world.lostNodes.list(),
     quorumSinceMs: world.changeTimes.quorumSinceMs,
     disks: memberDiskTroubles(world.parts.node, reading.cib),
-    resourceWarnings: resourceWarningRecords(
-      readMemberReports(world.parts.node, 'warnings'),
-      ring.members.map(nameOf),
-    ),
-    failingResources: failingResources(world.parts.node.controller, world.now()).filter(
-      ({ node }) => ring.members.map(nameOf).includes(node),
-    ),
+    ...memberFindings(world, ring.members.map(nameOf)),
     controller: reading.activity,
     warnings: [
       ...unconfirmedCommitWarnings(reading.root),
@@ -93,6 +88,19 @@ export async function clusterStatus({ world, version }: StatusParts): Promise<Cl
       ...readNodeResourceRetries(world.parts.node, instant(world.now())),
     ],
     counters: counters(thread),
+  };
+}
+
+function memberFindings(
+  world: NodeDriver,
+  members: readonly string[],
+): Pick<ClusterStatus, 'resourceWarnings' | 'failingResources' | 'alertFailures'> {
+  const machine = world.parts.node;
+  const failing = failingResources(machine.controller, world.now());
+  return {
+    resourceWarnings: resourceWarningRecords(readMemberReports(machine, 'warnings'), members),
+    failingResources: failing.filter(({ node }) => members.includes(node)),
+    alertFailures: alertFailureRecords(readMemberReports(machine, 'alerts'), members),
   };
 }
 

@@ -245,7 +245,9 @@ function openWorld(
     node,
     ...drivers,
     attributes,
-    alerts: new DaemonAlertCaller(drivers.runners, life.log),
+    alerts: new DaemonAlertCaller(drivers.runners, life.log, () =>
+      life.world?.diagnostics.update(),
+    ),
     log: life.log,
     confFile: new DaemonConfFile(configured, (conf) =>
       daemonTimeConflicts({ ...drivers, node }, node.controller.store.configuration, conf),

@@ -3,6 +3,11 @@
 /** Its fields are unchecked: any version of the daemon may have written them. */
 export type MemberReport = Readonly<Record<string, unknown>>;
 
+export function reportEntries(report: MemberReport | undefined): readonly MemberReport[] {
+  const entries = report?.['entries'];
+  return Array.isArray(entries) ? entries.map((entry: object | null) => ({ ...entry })) : [];
+}
+
 export function reportText(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }

@@ -35,12 +35,9 @@ import { withWatchedSbdDisks } from './sbd-watch.ts';
 import type { KeptAttributesFile } from './kept-attributes.ts';
 import type { DaemonLog } from './log.ts';
 import { LostNodes } from './lost-nodes.ts';
+import { NodeDiagnostics } from './node-diagnostics.ts';
 import { persistNodeRecord } from './persist-records.ts';
 import { DaemonQdeviceConnection } from './qdevice-connection.ts';
-import {
-  openResourceWarningPublisher,
-  type ResourceWarningPublisher,
-} from './resource-warnings.ts';
 import { ringTimeoutsFromConf } from './ring-options.ts';
 import type { SchedulerWorker } from './scheduler-worker.ts';
 import type { StateDisk } from './state-disk.ts';
@@ -89,7 +86,7 @@ export class NodeDriver {
   readonly #jobs: NodeInput[] = [];
   readonly #answers = new Map<string, (answer: OperatorAnswer) => void>();
   readonly qdevice: DaemonQdeviceConnection;
-  readonly #warnings: ResourceWarningPublisher;
+  readonly diagnostics: NodeDiagnostics;
   #timer: NodeJS.Timeout | undefined;
   /** When it goes off. */
   #timerDue: Instant | undefined;
@@ -102,7 +99,7 @@ export class NodeDriver {
     this.qdevice = new DaemonQdeviceConnection(parts, (input) => {
       this.nodeInput({ kind: 'qdevice', input });
     });
-    this.#warnings = openResourceWarningPublisher(this);
+    this.diagnostics = new NodeDiagnostics(this);
   }
 
   start(): void {
@@ -164,14 +161,13 @@ export class NodeDriver {
   #take(input: NodeInput): void {
     for (const effect of stepNode(this.parts.node, input, this.now())) this.#onNodeEffect(effect);
     this.changeTimes.onQuorum(this.parts.node.controller.quorum.quorate, wallClockNow);
-    if (this.parts.node.controller.view.kind === 'agreed') this.#warnings.update(this.now());
+    this.diagnostics.update();
   }
 
   #onNodeEffect(effect: NodeEffect): void {
-    const { ring, log } = this.parts;
     switch (effect.kind) {
       case 'multicast':
-        ring.multicast(effect.payload, effect.isSafe);
+        this.parts.ring.multicast(effect.payload, effect.isSafe);
         return;
       case 'disk-prepare':
       case 'disk-commit':
@@ -203,6 +199,9 @@ export class NodeDriver {
       case 'alert':
         this.#toRunners(effect);
         return;
+      case 'member-message':
+        this.diagnostics.receive(effect);
+        return;
       case 'answer':
         this.#answers.get(effect.id)?.(effect.answer);
         this.#answers.delete(effect.id);
@@ -212,9 +211,7 @@ export class NodeDriver {
         this.#onConfFile(effect);
         return;
       case 'check-view':
-        void ring.status().then(({ ring: { voidUpTo } }) => {
-          this.nodeInput({ kind: 'view-checked', voidUpTo });
-        });
+        void this.#checkView();
         return;
       case 'qdevice':
         this.qdevice.carryOut(effect.effect);
@@ -223,9 +220,14 @@ export class NodeDriver {
         this.#leave(effect);
         return;
       case 'note':
-        log.write(effect);
+        this.parts.log.write(effect);
         return;
     }
+  }
+
+  async #checkView(): Promise<void> {
+    const { voidUpTo } = (await this.parts.ring.status()).ring;
+    this.nodeInput({ kind: 'view-checked', voidUpTo });
   }
 
   #askScheduler(effect: NodeEffect & { kind: 'schedule' }): void {

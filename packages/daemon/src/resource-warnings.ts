@@ -10,7 +10,12 @@ import {
 import type { ExecutorState } from '@holdfast/executor';
 import type { ResourceWarningRecord } from '@holdfast/ipc';
 import type { DaemonLog } from './log.ts';
-import { type MemberReport, reportText, reportTime } from './member-report-values.ts';
+import {
+  type MemberReport,
+  reportEntries,
+  reportText,
+  reportTime,
+} from './member-report-values.ts';
 import {
   type MemberReportPublisher,
   publishMemberReport,
@@ -119,13 +124,11 @@ function keyOf({ resource, code }: Pick<Entry, 'resource' | 'code'>): string {
 }
 
 function entriesOf(report: MemberReport | undefined): readonly Entry[] {
-  const entries = report?.['entries'];
-  if (!Array.isArray(entries)) return [];
-  return (entries as readonly (MemberReport | null)[]).map((entry) => ({
-    resource: reportText(entry?.['resource']),
-    code: reportText(entry?.['code']),
-    message: reportText(entry?.['message']),
-    sinceMs: reportTime(entry?.['sinceMs']) ?? 0,
+  return reportEntries(report).map((entry) => ({
+    resource: reportText(entry['resource']),
+    code: reportText(entry['code']),
+    message: reportText(entry['message']),
+    sinceMs: reportTime(entry['sinceMs']) ?? 0,
   }));
 }
 

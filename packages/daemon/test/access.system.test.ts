@@ -2,6 +2,7 @@
 import {
   chmodSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
@@ -27,6 +28,7 @@ import {
   startDaemon,
   writeConf,
 } from './support/daemons.ts';
+import { ocfScript } from './support/pair.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
 const CRM = programPath('crm');
@@ -227,4 +229,32 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await crm('configure property enable-acl=false'), { code: 0 });
   await eventually('her socket is gone', () => !existsSync(socket));
   t.match(await crm('status', ann), { code: 0 }, 'she may look as before');
+});
+
+void t.test('logs and warnings need read access to the whole resource', { skip }, async (t) => {
+  const { root, crm } = await startNode(t, accountsOf(t));
+  const ann = { uid: ANN, gid: idIn('group', 'haclient') };
+  const monitor = 'echo holdfast-warning:slow:slow-$OCF_RESOURCE_INSTANCE >&2';
+  const agent = ocfScript({ start: 'echo "pin $OCF_RESKEY_pin"', monitor });
+  mkdirSync(join(root, 'usr/lib/ocf/resource.d/t'), { recursive: true });
+  writeFileSync(join(root, 'usr/lib/ocf/resource.d/t/app'), `#!/bin/sh\n${agent}\n`, { mode: 0o755 });
+  for (const line of [
+    'configure property stonith-enabled=false',
+    `configure primitive web ocf:t:app params pin=${SECRET} op monitor interval=1s`,
+    `configure primitive db ocf:t:app params pin=${SECRET} op monitor interval=1s`,
+    'configure alert events alert_file to /dev/null',
+    'configure role operator read cib deny ref:db-instance_attributes',
+    'configure acl_target ann operator',
+    'configure property enable-acl=true',
+  ])
+    t.match(await crm(line), { code: 0 }, line);
+  await eventuallyValue(
+    'both have a warning, and ann has a socket',
+    async () => (await crm('status')).out,
+    (out) => /slow-web/.test(out) && /slow-db/.test(out) && existsSync(join(root, `run/holdfast/holdfast-${ANN}.sock`)),
+  );
+  t.match(await crm('resource log web', ann), { code: 0, out: /pin \*+\n/ });
+  t.match(await crm('resource log db', ann), { code: 77, out: /^$/, err: /requires read access/ });
+  t.match(await crm('alert test', ann), { code: 77 });
+  t.same((await crm('status', ann)).out.match(/slow-\w+/g), ['slow-web']);
 });

@@ -1,6 +1,7 @@
 export type { SocketOwner } from './bind.ts';
 export { checkParams, checkResult } from './check.ts';
 export { type Client, connect, connectAsUser } from './client.ts';
+export type { RpcAlertTestResult, RpcLogPart, RpcLogPosition } from './diagnostic-methods.ts';
 export { type FaultCode, IpcError, type RpcFault } from './faults.ts';
 export type {
   FenceCut,

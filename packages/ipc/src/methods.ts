@@ -2,6 +2,7 @@
  * What a client may ask of the daemon: JSON-RPC 2.0 method name → parameters and result.
  * One table; the schemas beside it check both ways.
  */
+import type { DiagnosticMethods } from './diagnostic-methods.ts';
 import type { FenceRace, FenceRecord, FencingStatus } from './fence-records.ts';
 import type {
   AlertFailureRecord,
@@ -25,7 +26,7 @@ export type Receipt = {
   readonly warnings: readonly string[];
 };
 
-export type Methods = {
+export type Methods = DiagnosticMethods & {
   /**
    * The whole CIB (configuration and status) as XML text, and its version. `withoutStatus`: with an empty status,
    * which is most of it while many resources run.

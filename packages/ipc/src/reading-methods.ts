@@ -20,4 +20,5 @@ export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'decision.query',
   'explain',
   'quorum.device',
+  'resource.log',
 ]);

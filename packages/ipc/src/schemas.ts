@@ -1,4 +1,5 @@
 /** The schema of every method's parameters and result. A method without one does not compile. */
+import { DIAGNOSTIC_METHOD_SCHEMAS } from './diagnostic-methods.ts';
 import type { Methods } from './methods.ts';
 import {
   RPC_SCHEMA,
@@ -234,6 +235,7 @@ export const RPC_METHOD_SCHEMAS: {
     params: record({ number: count }),
     result: record({ decision, actions: texts, xml: text }),
   },
+  ...DIAGNOSTIC_METHOD_SCHEMAS,
   explain: { params: record({ subject: word }), result: record({ lines: texts }) },
 };
 

@@ -63,6 +63,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
     case 'clock':
     case 'disk':
     case 'secret-file-end':
+    case 'member-message':
     case 'scheduled':
     case 'request':
       toController(state, input, now, effects);
@@ -242,6 +243,7 @@ function fromController(
     case 'persist-fences':
     case 'persist-attributes':
     case 'secret-file':
+    case 'member-message':
     case 'fenced-alive':
     case 'engage-watchdog':
     case 'alert':

@@ -5,6 +5,7 @@ import type { Cib, XmlElement } from '@holdfast/cib';
 import type {
   AgentSecretFile,
   ControllerEffect,
+  ControllerInput,
   StoppedNodes,
   ReplicatedCibDiskEffect,
   RejoinAttributes,
@@ -98,6 +99,7 @@ export type NodeInput =
       readonly timedOut: boolean;
     }
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
+  | Extract<ControllerInput, { kind: 'member-message' }>
   /** The answer to `secret-file`: null, or the system's own words. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
   | {
@@ -159,5 +161,5 @@ export type NodeEffect =
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
   /** Ask the ring, which sees for itself whether it was frozen; answer with `view-checked`. */
   | { readonly kind: 'check-view' }
-  | Extract<ControllerEffect, { kind: 'engage-watchdog' | 'leave' }>
+  | Extract<ControllerEffect, { kind: 'engage-watchdog' | 'leave' | 'member-message' }>
   | Note;

@@ -1,5 +1,6 @@
 /** Runs alert programs, not as root where that will do, and kills those that take too long (C7.4, C7.5). */
 import { randomUUID } from 'node:crypto';
+import { chownSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
 import { redactSecrets } from '@holdfast/base';
@@ -7,6 +8,7 @@ import { type AgentRunnerChild, type AgentRunnerChildEnd, startAgentRunnerChild 
 import { clusterUser } from './cluster-user.ts';
 import { agentRunnerEnvironment } from './environment.ts';
 import type { AgentRunJournal } from './operation-book.ts';
+import { printableLine } from './printable-text.ts';
 import type { AgentRunnerTools } from './work.ts';
 
 type AlertTools = AgentRunnerTools & { readonly book: AgentRunJournal };
@@ -24,6 +26,7 @@ export class AlertProgramRunner {
 
   constructor(tools: AlertTools) {
     this.#tools = tools;
+    createAlertLogDirectory(tools.root);
   }
 
   /** `onEnd` comes once, and never before this returns. */
@@ -61,18 +64,32 @@ export class AlertProgramRunner {
   }
 }
 
+/** Alert programs do not run as root, and need a place to write to. */
+function createAlertLogDirectory(root: string): void {
+  const directory = join(root, 'var/log/holdfast/alerts');
+  const user = clusterUser();
+  try {
+    const isNew = mkdirSync(directory, { recursive: true }) !== undefined;
+    if (isNew && user !== undefined) chownSync(directory, user.uid, user.gid);
+  } catch {
+    // An alert that needs the directory fails, and the status shows that.
+  }
+}
+
 function endOf(
   { how, stdout, stderr }: AgentRunnerChildEnd,
-  { parameters }: AlertCall,
+  { parameters, environment }: AlertCall,
   path: string,
 ): AlertCallEnd {
   switch (how.kind) {
     case 'exited': {
       const [last = ''] = (stderr.trim() === '' ? stdout : stderr).trim().split('\n').slice(-1);
+      // The path of a webhook is its credential.
+      const given = { ...parameters, recipient: environment['CRM_alert_recipient'] ?? '' };
       return {
         kind: 'exited',
         code: how.code,
-        words: redactSecrets(last, parameters).slice(0, WORDS_MAX),
+        words: printableLine(redactSecrets(last, given), WORDS_MAX),
       };
     }
     case 'killed':

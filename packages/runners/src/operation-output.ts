@@ -19,7 +19,7 @@ import {
   ResourceLogs,
 } from './resource-logs.ts';
 import { REASON_MAX } from './results.ts';
-import { resolveSecrets, secretFileLines } from './secrets.ts';
+import { resolveSecrets, secretFileLines, storedSecretLines } from './secrets.ts';
 import { readUnitJournal } from './unit-journal.ts';
 import type { AgentRunnerTools } from './work.ts';
 
@@ -34,6 +34,8 @@ const GOOD: ReadonlySet<number> = new Set([
 /** Recovery is delayed by at most this time for the sake of an explanation. */
 const COLLECT_MS_MAX = 700;
 const OUTPUT_LOGGED_MAX = 64 * 1024;
+/** An agent that quotes its service may have shortened the lines. */
+const QUOTE_LENGTH = 40;
 const SECRETS_PER_RESOURCE_MAX = 64;
 
 export class OperationOutput {
@@ -59,16 +61,33 @@ export class OperationOutput {
     // A monitor is also killed when it is cancelled, long before its timeout.
     if (isKilled && op.intervalMs > 0 && raw.execMs < op.timeoutMs / 2) return raw;
     const hasFailed = isFailure(op, raw);
-    const isSilent = raw.output === '' && raw.warnings === undefined;
-    if (!hasFailed && isSilent && op.task === 'monitor' && !this.#lastLogged.has(keyOf(op)))
+    const isQuiet = !hasFailed && raw.output === '' && raw.warnings === undefined;
+    if (isQuiet && op.task === 'monitor' && !this.#lastLogged.has(keyOf(op))) {
+      // The log of a service that an earlier daemon has started may contain its current secrets.
+      if (op.intervalMs === 0 && GOOD.has(raw.rc)) await this.#maskFor(op, true);
       return raw;
+    }
+    return this.#explain(op, raw, { hasFailed, isQuiet, isKilled });
+  }
+
+  async #explain(
+    op: Operation,
+    raw: OperationResult,
+    {
+      hasFailed,
+      isQuiet,
+      isKilled,
+    }: Readonly<Record<'hasFailed' | 'isQuiet' | 'isKilled', boolean>>,
+  ): Promise<OperationResult> {
     const [mask, others] = await Promise.all([
-      this.#maskFor(op, !isKilled && (hasFailed || !isSilent || op.task === 'start')),
+      this.#maskFor(op, !isKilled && (!isQuiet || op.task === 'start')),
       hasFailed ? this.#otherOutput(op, raw) : undefined,
     ]);
+    // The reason may quote the service, whose output can contain more than the configured secrets.
+    const reason = (others?.service ?? '') === '' ? raw.reason : mask.all(raw.reason);
     const result = {
       ...raw,
-      reason: printableLine(raw.reason, REASON_MAX),
+      reason: printableLine(reason, REASON_MAX),
       ...(raw.warnings && { warnings: cleanAgentWarnings(raw.warnings, mask.known) }),
     };
     const output = mask.all(lastWholeLines(raw.output));
@@ -85,7 +104,8 @@ export class OperationOutput {
     request: ResourceLogRequest,
     { secrets, privateNames }: { secrets: readonly string[]; privateNames: readonly string[] },
   ): Promise<readonly ResourceLogPart[]> => {
-    const known = [...secrets, ...(this.#secrets.get(request.resource) ?? [])];
+    const stored = storedSecretLines(this.#tools.root, request.resource);
+    const known = [...secrets, ...stored, ...(this.#secrets.get(request.resource) ?? [])];
     return this.#logs.read(request, (text) =>
       maskSecretsInText(redactSecretValues(text, known), privateNames),
     );
@@ -158,8 +178,12 @@ function isFailure({ task, intervalMs, parameters }: Operation, result: Operatio
 /** An agent's own reason takes the place of its output, but not of the service's. */
 function withLastOutput(result: OperationResult, agent: string, service: string): OperationResult {
   const hasOwnReason = result.reason !== '' && result.status === 'done';
-  const unknown = service.split(' | ').filter((line) => !result.reason.includes(line));
-  const lastOutput = [hasOwnReason ? '' : agent, ...unknown].filter((text) => text !== '');
+  const isQuoted = service
+    .split(' | ')
+    .some((line) => result.reason.includes(line.slice(0, QUOTE_LENGTH)));
+  const lastOutput = [hasOwnReason ? '' : agent, isQuoted ? '' : service].filter(
+    (text) => text !== '',
+  );
   return lastOutput.length === 0 ? result : { ...result, lastOutput: lastOutput.join(' | ') };
 }
 

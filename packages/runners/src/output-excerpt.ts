@@ -6,10 +6,11 @@ const LINES_SHOWN = 3;
 const LINES_SEARCHED = 60;
 const LINE_LENGTH_MAX = 220;
 
-/** Stack frames, source markers and trailers of Node.js, Python, Java and Go, and systemd's routine messages. */
+/** Stack frames, source markers and trailers of Node.js, Python, Java and Go, and the routine messages of systemd and the service keeper. */
 const NOISE: readonly RegExp[] = [
   /^[\s\p{P}\p{S}]*$/u,
   /^\s+(at \S|File "|\.\.\. \d+ more|\S+\.go:\d+)/,
+  /^\S+ holdfast: (started |process \d|\S+ could not be started)/,
   /^(Node\.js v\d|Traceback \(most recent|goroutine \d+ \[)/,
   /^\s{2,}(code|errno|syscall|address|port|path|requireStack): /,
   /^(Start(ing|ed)|Failed to start) \S+\.(service|socket|mount) - |: Consumed \S+ CPU time|^See "systemctl/,

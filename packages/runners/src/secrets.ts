@@ -2,7 +2,7 @@
  * Secrets that stand in files instead of the configuration (C1.11): a parameter `lrm://` is given to the
  * agent with the file's content, and to nobody else.
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorMessage, md5, redactSecrets, SECRET_IN_FILE, SECRET_MASK } from '@holdfast/base';
@@ -78,6 +78,19 @@ async function replaceSecretFile(path: string, text: string): Promise<void> {
 /** The instances of a clone share the files of their resource. */
 function secretPath(root: string, resource: string, name: string): string {
   return join(root, FOLDER, resource.replace(/:\d+$/, ''), name);
+}
+
+/** Returns the lines of all secret files of a resource. */
+export function storedSecretLines(root: string, resource: string): readonly string[] {
+  try {
+    const names = readdirSync(secretPath(root, resource, '')).filter(
+      (name) => !name.endsWith('.sign'),
+    );
+    const parameters = Object.fromEntries(names.map((name) => [name, SECRET_IN_FILE]));
+    return secretFileLines(resolveSecrets(root, resource, parameters));
+  } catch {
+    return [];
+  }
 }
 
 function readSecret(

@@ -57,14 +57,16 @@ function isOneOf<Name extends NodeEffect['kind']>(
 }
 
 export function simulateNodeEffect(host: Host, daemon: SimulatedDaemon, effect: NodeEffect): void {
-  if (isOneOf(effect, OF_THE_DISK)) {
-    toDisk(host, daemon, effect);
-    return;
-  }
-  if (isOneOf(effect, OF_AGENTS)) {
-    toAgents(host, daemon, effect);
-    return;
-  }
+  if (isOneOf(effect, OF_THE_DISK)) toDisk(host, daemon, effect);
+  else if (isOneOf(effect, OF_AGENTS)) toAgents(host, daemon, effect);
+  else simulateOtherEffect(host, daemon, effect);
+}
+
+function simulateOtherEffect(
+  host: Host,
+  daemon: SimulatedDaemon,
+  effect: Exclude<NodeEffect, { kind: (typeof OF_THE_DISK)[number] | (typeof OF_AGENTS)[number] }>,
+): void {
   switch (effect.kind) {
     case 'multicast': {
       const { payload } = effect;
@@ -109,9 +111,9 @@ export function simulateNodeEffect(host: Host, daemon: SimulatedDaemon, effect: 
     case 'alert':
     case 'repeat':
     case 'end-repeat':
+    case 'member-message':
     case 'secret-file':
-      // No operator asks for a reload or gives a secret, nobody is told, and no monitor is
-      // repeatable.
+      // Reloads, secrets, alerts, log requests and repeated monitors are not simulated.
       return;
     case 'note':
       tellNote(host, effect);

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/cib';
 import { readFencingConfig } from '@holdfast/fencing';
 import type { ClusterStatus, FencePath, FencingStatus } from '@holdfast/ipc';
-import { failingResourceText } from '../levels/resource-notices.ts';
+import { alertFailureText, failingResourceText } from '../levels/resource-notices.ts';
 import { resourceWarningText } from '../levels/resource-warnings.ts';
 import type { NodeHealthFacts } from './health-facts.ts';
 
@@ -45,7 +45,7 @@ export function findHealthProblems(input: ClusterHealthInput): readonly HealthFi
     ...differences(nodes),
     ...clocks(input),
     ...nodes.flatMap(daemonProblems),
-    ...resourceProblems(input),
+    ...reportedProblems(input),
     ...nodes.flatMap(diskProblems),
     ...nodes.flatMap((facts) => bootProblems(facts, configuration)),
     ...(fencing === undefined ? [] : fencingProblems(fencing, configuration, input.nowMs)),
@@ -103,13 +103,14 @@ function daemonProblems({ node, daemon }: NodeHealthFacts): readonly HealthFindi
 }
 
 /** Every member has the warnings of all members, so they are reported even if ssh fails. */
-function resourceProblems({ status, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
-  const { failingResources = [], resourceWarnings = [] } = status ?? {};
+function reportedProblems({ status, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
+  const { failingResources = [], resourceWarnings = [], alertFailures = [] } = status ?? {};
   return [
     ...failingResources.map((each) =>
       error(`${failingResourceText(each)}; see crm status`, each.node),
     ),
     ...resourceWarnings.map((each) => warning(resourceWarningText(each, nowMs), each.node)),
+    ...alertFailures.map((each) => warning(alertFailureText(each), each.node)),
   ];
 }
 

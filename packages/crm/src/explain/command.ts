@@ -80,12 +80,7 @@ async function explainNow(
   const status = await readLiveStatus(shell);
   const obstacle = status && (await readLiveObstacle(shell, status, subject));
   const extra = status && subjectNotices(status, subject);
-  const notices = (extra?.notices ?? [])
-    .map(
-      (text) => `Note: ${text}
-`,
-    )
-    .join('');
+  const notices = noticeText(extra?.notices);
   const lines = obstacle && answerLines(obstacle);
   if (lines !== undefined && !json) {
     shell.io.out(`${lines.join('\n')}\n`);
@@ -100,6 +95,10 @@ async function explainNow(
   if (code !== SHELL_EXIT_OK || json) return code;
   shell.io.out(notices);
   return all ? showRecord(shell, subject) : code;
+}
+
+function noticeText(notices: readonly string[] = []): string {
+  return notices.map((text) => `Note: ${text}\n`).join('');
 }
 
 function simulateArguments(subject: string, all: boolean, json: boolean): readonly string[] {

@@ -1,6 +1,11 @@
-/** Problems of resources that the operation history does not show: repeated short runs, and fencing after a failure. */
+/** Problems that the operation history does not show: repeated short runs, fencing after a failure, failed alerts. */
 import { formatDuration, milliseconds } from '@holdfast/base';
-import type { ClusterStatus, FailingResourceRecord, FenceRecord } from '@holdfast/ipc';
+import type {
+  AlertFailureRecord,
+  ClusterStatus,
+  FailingResourceRecord,
+  FenceRecord,
+} from '@holdfast/ipc';
 import {
   type Cluster,
   type ClusterResource,
@@ -25,6 +30,17 @@ export function failingResourceText(failing: FailingResourceRecord): string {
   const { resource, node, failures, withinMs } = failing;
   const within = formatDuration(milliseconds(Math.max(1, Math.ceil(withinMs / 1000)) * 1000));
   return `${resource} keeps failing on ${node}: its monitor failed within ${within} of each of its last ${failures} starts`;
+}
+
+export function alertFailureText({
+  alert,
+  recipient,
+  node,
+  reason,
+  failures,
+}: AlertFailureRecord): string {
+  const count = failures > 1 ? ` ${failures} times in a row` : '';
+  return `alert ${alert}${recipient === '' ? '' : ` to ${recipient}`} failed on ${node}${count}: the program ${reason}`;
 }
 
 /** Between a restart and the next monitor, the history says that such a resource is running. */

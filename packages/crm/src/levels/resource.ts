@@ -84,6 +84,23 @@ export const resourceLevel: ShellLevel = {
     ...RESOURCE_MOVE_COMMANDS,
     ...RESOURCE_VIEW_COMMANDS,
     defineShellCommand({
+      names: 'log',
+      help: 'Shows the output of the agent and the service of a resource, with secrets masked.',
+      arguments: [RESOURCE],
+      options: [
+        { name: '--node', value: { name: 'NODE', kind: 'node' }, help: 'default: all nodes' },
+        {
+          name: '--lines',
+          short: '-n',
+          value: { name: 'COUNT', kind: 'number' },
+          help: 'the last lines of each log; default: 50',
+        },
+        { name: '--follow', short: '-f', help: 'keep printing new lines until interrupted' },
+      ],
+      run: async (shell, input) =>
+        (await import('./resource-log.ts')).showResourceLog(shell, input),
+    }),
+    defineShellCommand({
       names: 'cleanup',
       help: 'Clears failures, and probes the resource again where it has failed.',
       ...CLEANUP_WORDS,

@@ -16,7 +16,7 @@ import { downLinks, explainDownLink } from '../explain/links.ts';
 import { absentNodes, explainNoQuorum } from '../explain/quorum.ts';
 import { findFailedStops } from '../explain/stop.ts';
 import type { CrmShell } from '../shell/shell.ts';
-import { failingResourceText } from './resource-notices.ts';
+import { alertFailureText, failingResourceText } from './resource-notices.ts';
 import { resourceWarningText } from './resource-warnings.ts';
 import type { CrmStatus } from './status-text.ts';
 import { isStatusNodeWrong, missingStatusResources, type StatusProblem } from './status-trouble.ts';
@@ -45,18 +45,35 @@ export async function findStatusProblems(
       problemOf(explainDownLink(facts, link)),
     ),
     ...stops.map(problemOf),
-    ...(cluster.failingResources ?? []).map((each) => ({
+    ...joinFailures(missing, failureProblems(failures)),
+    ...reportedProblems(facts),
+  ];
+}
+
+/** The problems that the daemons report, and that the CIB does not show. */
+function reportedProblems({ cluster, now }: ClusterFacts): readonly StatusProblem[] {
+  const { failingResources = [], resourceWarnings = [], alertFailures = [] } = cluster;
+  return [
+    ...failingResources.map((each) => ({
       text: failingResourceText(each),
       sinceMs: null,
       remedy: null,
-      notes: [`its output: crm resource log ${each.resource.replace(/:\d+$/, '')}`],
+      notes: [`to see its output: crm resource log ${each.resource.replace(/:\d+$/, '')}`],
     })),
-    ...joinFailures(missing, failureProblems(failures)),
-    ...(cluster.resourceWarnings ?? []).map((warning) => ({
-      text: resourceWarningText(warning, facts.now.getTime()),
-      sinceMs: warning.sinceMs,
+    ...resourceWarnings.map((each) => ({
+      text: resourceWarningText(each, now.getTime()),
+      sinceMs: each.sinceMs,
       remedy: null,
     })),
+    ...alertFailures.map((each) => {
+      const remedy = `crm alert test ${each.alert}`;
+      return {
+        text: alertFailureText(each),
+        sinceMs: each.sinceMs,
+        remedy,
+        advice: afterFixText(remedy),
+      };
+    }),
   ];
 }
 
@@ -87,22 +104,33 @@ function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProbl
     const causes = answer.unmanagedBy.length === 0 ? held : answer.unmanagedBy;
     const why = causes.map(({ text }) => text).join('; ');
     const ids = new Set(primitivesOf(resource).map(({ xmlId }) => xmlId));
-    const { failures, wayOut } = answer;
-    const clearsFailures = wayOut?.hasCleanup === true;
-    const commands = wayOut?.commands.join('; ') ?? null;
-    const needsFix = clearsFailures && failures.some(({ hasReason }) => hasReason);
     return [
       {
         resource: resource.id,
-        clearsFailures,
         text: `${resource.id} does not run${why === '' ? '' : `: ${why}`}`,
         sinceMs: lastStopMs(found, ids),
-        remedy: commands,
-        ...(needsFix && commands !== null && { advice: afterFixText(commands) }),
-        notes: clearsFailures ? failures.map(explainedFailureText) : [],
+        ...remedyOf(answer),
       },
     ];
   });
+}
+
+function remedyOf({
+  failures,
+  wayOut,
+}: NonNullable<ReturnType<Ledger['explain']>>): Omit<
+  ResourceProblem,
+  'resource' | 'text' | 'sinceMs'
+> {
+  if (wayOut === undefined) return { remedy: null, notes: [] };
+  const remedy = wayOut.commands.join('; ');
+  if (!wayOut.hasCleanup) return { remedy, notes: [] };
+  return {
+    remedy,
+    clearsFailures: true,
+    notes: failures.map(explainedFailureText),
+    ...(failures.some(({ hasReason }) => hasReason) && { advice: afterFixText(remedy) }),
+  };
 }
 
 /** When the last of it was stopped, or has failed to start; null: it has never run. */

@@ -211,10 +211,16 @@ function plural(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
-function simpleWarnings({ resourceWarnings = [] }: ClusterStatus): readonly string[] {
-  return resourceWarnings.map(
-    ({ resource, node, code }) => `resource warning: ${resource} on ${node} (${code})`,
-  );
+function simpleWarnings({
+  resourceWarnings = [],
+  alertFailures = [],
+}: ClusterStatus): readonly string[] {
+  return [
+    ...resourceWarnings.map(
+      ({ resource, node, code }) => `resource warning: ${resource} on ${node} (${code})`,
+    ),
+    ...new Set(alertFailures.map(({ alert, node }) => `failed alert: ${alert} on ${node}`)),
+  ];
 }
 
 /** One line for monitoring: what is wrong first, else numbers. */

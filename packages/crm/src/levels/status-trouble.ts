@@ -52,7 +52,7 @@ export function hasStatusTrouble({
   return (
     !cluster.quorum.quorate ||
     found.nodes.some(isStatusNodeWrong) ||
-    [cluster.disks, cluster.resourceWarnings, cluster.failingResources].some(
+    [cluster.disks, cluster.resourceWarnings, cluster.failingResources, cluster.alertFailures].some(
       (list = []) => list.length > 0,
     ) ||
     cluster.ring.links.some(({ state }) => state !== 'up') ||

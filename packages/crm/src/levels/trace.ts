@@ -1,4 +1,4 @@
-/** `crm resource trace`: the shell that an agent is written in says what it does, in a file for each call. */
+/** `crm resource trace`: sets the parameters that make an agent write each of its steps to a file. */
 import { fail, ok } from '@holdfast/base';
 import {
   childElements,
@@ -56,6 +56,11 @@ async function changeTrace(
     const resource = found.value;
     if (resource.name !== 'primitive')
       return fail(`${id} is a ${resource.name}; name the primitive in it`);
+    const { class: standard = 'ocf' } = resource.attributes;
+    if (directory !== undefined && standard !== 'ocf')
+      return fail(
+        `${id} is of class ${standard}, and only OCF agents can be traced; see crm resource log ${id}`,
+      );
     const operations =
       named === undefined
         ? everyOperation(cib, resource, directory !== undefined)

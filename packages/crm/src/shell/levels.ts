@@ -40,6 +40,10 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     help: 'Fence devices: what they can do, what they did, and drills.',
     load: async () => (await import('../levels/fence.ts')).fenceShellLevel,
   },
+  alert: {
+    help: 'Tests the alerts that are defined with "configure alert".',
+    load: async () => (await import('../levels/alert.ts')).alertShellLevel,
+  },
   history: {
     help: 'What the cluster decided, what led to it, and what it caused.',
     load: async () => (await import('../levels/history.ts')).historyShellLevel,

@@ -23,12 +23,13 @@ const STOP_MS_MAX = 24 * 60 * 60_000;
 const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number>([
   ['fence.request', FENCE_MS_MAX],
   ['fence.drill', FENCE_MS_MAX],
+  ['alert.test', FENCE_MS_MAX],
   ['cluster.stop', STOP_MS_MAX],
 ]);
 
 /** Methods that change nothing; `crm -w` waits for what others bring about. */
 const READING_METHODS =
-  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals)$|^explain$/;
+  /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|log|test)$|^explain$/;
 
 export type ShellIo = {
   readonly out: (text: string) => void;

@@ -255,6 +255,8 @@ function answersOf(daemon: FakeDaemon): Answers {
       daemon.takesSecrets
         ? ok({ outcome: '' })
         : fail({ code: 'unsupported', message: 'nothing is sealed' }),
+    'resource.log': () => ok({ parts: [] }),
+    'alert.test': () => ok({ results: [] }),
     'resource.run': () => ok({ rc: 0, reason: '', output: '' }),
     'fence.request': ({ node, action }) => ok({ outcome: `${action} of ${node} succeeded` }),
     'fence.confirm': ({ node }) => ok({ outcome: `${node} is taken for off` }),

@@ -241,6 +241,8 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
     case 'note':
       host.said.push(`${effect.event}: ${effect.text}`);
       return;
+    case 'member-message':
+      return;
     case 'alert':
       host.alerts.push(effect.event);
       return;

@@ -1,0 +1,24 @@
+/** Messages between the daemons of two members. The controller only carries them. */
+import type { NodeName } from '@holdfast/base';
+import { isCommandSupported } from './command-codec.ts';
+import type { ClusterCommand } from './commands.ts';
+import { emitControllerEffect } from './emit-effects.ts';
+import { type ControllerState, isViewMember, localNodeName } from './state.ts';
+
+/** Returns why no message can be sent to `to` now, or undefined if one can. */
+export function memberMessageObstacle(state: ControllerState, to: NodeName): string | undefined {
+  if (state.view.kind !== 'agreed') return 'the membership is changing; try again in a moment';
+  if (!isViewMember(state, to)) return `${to} is not a member of the cluster now`;
+  return isCommandSupported(state.protocol, { kind: 'member-message', to, body: null })
+    ? undefined
+    : `${to} cannot be queried while a member runs an older version of Holdfast; upgrade every node`;
+}
+
+export function applyMemberMessage(
+  state: ControllerState,
+  from: NodeName,
+  { to, body }: ClusterCommand & { kind: 'member-message' },
+): void {
+  if (to === localNodeName(state))
+    emitControllerEffect(state, { kind: 'member-message', from, body });
+}

@@ -1,5 +1,6 @@
 /** Logs the output of operations, and adds the last lines of the agent or service to the result of a failure. */
 import {
+  formatAgentName,
   formatDuration,
   maskSecretsInText,
   OCF,
@@ -10,6 +11,7 @@ import {
 } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { cleanAgentWarnings } from './agent-warnings.ts';
+import { ocfLogFileEnvironment } from './environment.ts';
 import { outputExcerpt } from './output-excerpt.ts';
 import { printableLine, printableText } from './printable-text.ts';
 import {
@@ -32,7 +34,8 @@ const GOOD: ReadonlySet<number> = new Set([
   ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
 ]);
 /** Recovery is delayed by at most this time for the sake of an explanation. */
-const COLLECT_MS_MAX = 700;
+const COLLECT_MS_MAX = 600;
+const FLUSH_MS_MAX = 100;
 const OUTPUT_LOGGED_MAX = 64 * 1024;
 /** An agent that quotes its service may have shortened the lines. */
 const QUOTE_LENGTH = 40;
@@ -81,19 +84,20 @@ export class OperationOutput {
   ): Promise<OperationResult> {
     const [mask, others] = await Promise.all([
       this.#maskFor(op, !isKilled && (!isQuiet || op.task === 'start')),
-      hasFailed ? this.#otherOutput(op, raw) : undefined,
+      hasFailed ? this.#otherOutput(op, raw) : { agent: '', service: '', journal: '' },
     ]);
     // The reason may quote the service, whose output can contain more than the configured secrets.
-    const reason = (others?.service ?? '') === '' ? raw.reason : mask.all(raw.reason);
+    const reason = others.service === '' ? raw.reason : mask.all(raw.reason);
     const result = {
       ...raw,
       reason: printableLine(reason, REASON_MAX),
       ...(raw.warnings && { warnings: cleanAgentWarnings(raw.warnings, mask.known) }),
     };
     const output = mask.all(lastWholeLines(raw.output));
-    const journal = mask.all(others?.journal ?? '');
+    const journal = mask.all(others.journal);
     this.#log(op, result, [output, journal], isKilled);
-    if (others === undefined) return result;
+    await this.#flushSharedLog(op);
+    if (!hasFailed) return result;
     const own = outputExcerpt(output) || outputExcerpt(mask.all(others.agent));
     const service = outputExcerpt(journal || mask.all(others.service));
     return withLastOutput(result, own, service);
@@ -113,6 +117,16 @@ export class OperationOutput {
 
   close(): void {
     this.#logs.close();
+  }
+
+  /** If the agent appends to the log itself, this operation's line must precede the output of the next one. */
+  async #flushSharedLog(op: Operation): Promise<void> {
+    if (op.agent.class !== 'ocf' || this.#tools.host.has(formatAgentName(op.agent))) return;
+    if (!('HA_LOGFILE' in ocfLogFileEnvironment(this.#tools, op))) return;
+    await inTime(
+      this.#logs.flush().then(() => ''),
+      FLUSH_MS_MAX,
+    );
   }
 
   async #maskFor(op: Operation, mayWait: boolean): Promise<{ known: Mask; all: Mask }> {
@@ -193,9 +207,9 @@ function lastWholeLines(output: string): string {
   return tail.slice(tail.trimEnd().indexOf('\n') + 1);
 }
 
-function inTime(reading: Promise<string>): Promise<string> {
+function inTime(reading: Promise<string>, limitMs = COLLECT_MS_MAX): Promise<string> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, COLLECT_MS_MAX, '');
+    const timer = setTimeout(resolve, limitMs, '');
     void reading
       .catch(() => '')
       .then((text) => {

@@ -67,6 +67,11 @@ export class ResourceLogs {
     this.#write(() => appendToLog(this.#path(resource, 'agent'), text));
   }
 
+  /** Resolves when everything that was appended so far has been written or dropped. */
+  async flush(): Promise<void> {
+    await this.#writing;
+  }
+
   /** Returns the end of what the service has printed since its last start. Unmasked. */
   async serviceOutput(resource: string): Promise<string> {
     const since = await this.#resources.get(resource);

@@ -23,7 +23,12 @@ async function monitor(env: Readonly<Record<string, string>>) {
   const written = { err: '', trace: '', paths: new Set<string>() };
   await ocfMain(agent, processHost, {
     argv: ['monitor'],
-    env: { PATH: process.env['PATH'], OCF_RESOURCE_INSTANCE: 'web', OCF_RESKEY_pin: 'sesame', ...env },
+    env: {
+      PATH: process.env['PATH'],
+      OCF_RESOURCE_INSTANCE: 'web',
+      OCF_RESKEY_pin: 'sesame',
+      ...env,
+    },
     out: () => undefined,
     err: (text) => (written.err += text),
     trace: (path, text) => {
@@ -37,7 +42,10 @@ async function monitor(env: Readonly<Record<string, string>>) {
 void t.test('a traced action logs its commands and its result, without secrets', async (t) => {
   const { trace, paths } = await monitor({ OCF_RESKEY_trace_ra: '1', OCF_RESKEY_trace_dir: '/t' });
   t.same([...paths], ['/t/shop/web.monitor.log']);
-  t.match(trace, /== monitor web pin=\*+\n\S+ run echo \*+\n\S+ echo: exit code 0[^]*monitor returned 0/);
+  t.match(
+    trace,
+    /== monitor web pin=\*+\n\S+ run echo \*+\n\S+ echo: exit code 0[^]*monitor returned 0/,
+  );
   t.notMatch(trace, 'sesame');
 });
 

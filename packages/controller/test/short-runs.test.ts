@@ -11,9 +11,22 @@ function failuresAt(events: string, seconds: number): number {
   for (const event of events.split(' ')) {
     const [task = '', at] = event.split('@');
     const monitor = { task: 'monitor', rc: 7, intervalMs: 10_000 };
-    const entry = { task, rc: 0, targetRc: 0, opStatus: 0, intervalMs: 0, ...(task === 'fail' && monitor) };
+    const entry = {
+      task,
+      rc: 0,
+      targetRc: 0,
+      opStatus: 0,
+      intervalMs: 0,
+      ...(task === 'fail' && monitor),
+    };
     if (task === 'cleanup') resetShortRuns(state, 'web', null);
-    else countShortRun(state, { node: nodeName('a'), resource: 'web' }, entry as HistoryEntry, instant(Number(at) * 1000));
+    else
+      countShortRun(
+        state,
+        { node: nodeName('a'), resource: 'web' },
+        entry as HistoryEntry,
+        instant(Number(at) * 1000),
+      );
   }
   return failingResources(state, instant(seconds * 1000))[0]?.failures ?? 0;
 }

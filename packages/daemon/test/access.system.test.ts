@@ -237,7 +237,9 @@ void t.test('logs and warnings need read access to the whole resource', { skip }
   const monitor = 'echo holdfast-warning:slow:slow-$OCF_RESOURCE_INSTANCE >&2';
   const agent = ocfScript({ start: 'echo "pin $OCF_RESKEY_pin"', monitor });
   mkdirSync(join(root, 'usr/lib/ocf/resource.d/t'), { recursive: true });
-  writeFileSync(join(root, 'usr/lib/ocf/resource.d/t/app'), `#!/bin/sh\n${agent}\n`, { mode: 0o755 });
+  writeFileSync(join(root, 'usr/lib/ocf/resource.d/t/app'), `#!/bin/sh\n${agent}\n`, {
+    mode: 0o755,
+  });
   for (const line of [
     'configure property stonith-enabled=false',
     `configure primitive web ocf:t:app params pin=${SECRET} op monitor interval=1s`,
@@ -251,7 +253,10 @@ void t.test('logs and warnings need read access to the whole resource', { skip }
   await eventuallyValue(
     'both have a warning, and ann has a socket',
     async () => (await crm('status')).out,
-    (out) => /slow-web/.test(out) && /slow-db/.test(out) && existsSync(join(root, `run/holdfast/holdfast-${ANN}.sock`)),
+    (out) =>
+      /slow-web/.test(out) &&
+      /slow-db/.test(out) &&
+      existsSync(join(root, `run/holdfast/holdfast-${ANN}.sock`)),
   );
   t.match(await crm('resource log web', ann), { code: 0, out: /pin \*+\n/ });
   t.match(await crm('resource log db', ann), { code: 77, out: /^$/, err: /requires read access/ });

@@ -1,6 +1,12 @@
 /** The report of a timeout waits briefly for the output of the killed agent. */
 import { callId, instant, milliseconds } from '@holdfast/base';
-import { executor, executorDeadline, type ExecutorInput, type Operation, stepExecutor } from '@holdfast/executor';
+import {
+  executor,
+  executorDeadline,
+  type ExecutorInput,
+  type Operation,
+  stepExecutor,
+} from '@holdfast/executor';
 import t from 'tap';
 import { every, op, result, web } from './support.ts';
 

@@ -1,5 +1,14 @@
 /** The output that explains a failure, and the logs that keep it. */
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
@@ -17,8 +26,16 @@ const NO_SECRETS = { secrets: [], privateNames: [] };
 void t.test('the excerpt of an output', (t) => {
   const rows: readonly (readonly [why: string, output: string, excerpt: string])[] = [
     ['the last three lines', 'a\nb\n\nc\nd\n', 'b | c | d'],
-    ['an error before a usage text', 'cannot open x\nusage:\n -a\n -b\n', 'cannot open x | -a | -b'],
-    ['no stack frames', 'Error: boom\n    at f (x.js:1)\n    at g (x.js:2)\n\nNode.js v20.1\n', 'Error: boom'],
+    [
+      'an error before a usage text',
+      'cannot open x\nusage:\n -a\n -b\n',
+      'cannot open x | -a | -b',
+    ],
+    [
+      'no stack frames',
+      'Error: boom\n    at f (x.js:1)\n    at g (x.js:2)\n\nNode.js v20.1\n',
+      'Error: boom',
+    ],
     ['no colors or control characters', '\x1b[31mred\x1b[0m\x00\ufffe!\r\n', 'red  !'],
     ['no warnings, no repetitions', 'holdfast-warning:a:b\nretry\nretry\n', 'retry'],
     ['a long line is cut', 'x'.repeat(100_000), `${'x'.repeat(219)}…`],
@@ -59,7 +76,9 @@ void t.test('a failure gets the last output of the agent or its service, masked'
     },
   });
   t.teardown(h.close);
-  const failed = await h.run(h.op('ocf:test:quiet', 'start', { parameters: { password: 'sesame' } }));
+  const failed = await h.run(
+    h.op('ocf:test:quiet', 'start', { parameters: { password: 'sesame' } }),
+  );
   t.equal(failed.lastOutput, 'bad login ****** at pg://u:******@db');
   t.equal((await h.run(h.op('ocf:test:reason', 'start'))).lastOutput, undefined);
 
@@ -89,7 +108,9 @@ void t.test('a failure gets the last output of the agent or its service, masked'
 
 void t.test('an agent that logs to syslog is still heard', async (t) => {
   process.env['HA_LOGFACILITY'] = 'daemon';
-  const h = harness({ ocf: { 'test/syslog': 'echo "ERROR: $1 went wrong" >>"$HA_LOGFILE"; exit 1' } });
+  const h = harness({
+    ocf: { 'test/syslog': 'echo "ERROR: $1 went wrong" >>"$HA_LOGFILE"; exit 1' },
+  });
   delete process.env['HA_LOGFACILITY'];
   t.teardown(h.close);
   t.equal((await h.run(h.op('ocf:test:syslog', 'start'))).lastOutput, 'ERROR: start went wrong');

@@ -35,9 +35,11 @@ type Source = {
 
 const LINES_DEFAULT = 50;
 const POLL_MS = 500;
+const OLD_DAEMON =
+  'the running daemon is an older version that keeps no resource logs; restart it to complete the upgrade';
 /** Asking again does not help. */
 const FINAL_ERRORS: ReadonlySet<string> = new Set([
-  ...['forbidden', 'unknown-node', 'unknown-resource', 'unknown-method', 'invalid'],
+  ...['forbidden', 'unknown-node', 'unknown-resource', 'invalid'],
 ]);
 
 export async function showResourceLog(
@@ -135,6 +137,7 @@ async function printNewLines(
       continue;
     }
     const { code, message } = answer.fault;
+    if (code === 'unknown-method') return reportShellError(shell, OLD_DAEMON);
     // The configuration may name a node that has been removed from corosync.conf.
     const isFinal = code === 'unknown-node' ? printer.isOnlyNode : FINAL_ERRORS.has(code);
     if (isFinal) return reportShellDaemonFault(shell, answer.fault);

@@ -1,66 +1,70 @@
 /** A filesystem that is mounted on one node at a time. */
 import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
-import {
-  type FilesystemSettings,
-  monitorFilesystem,
-  remountFilesystem,
-  startFilesystem,
-} from './filesystem.ts';
+import { monitorFilesystem } from './monitor.ts';
+import { readMountRecord } from './mount-record.ts';
 import { findRealDirectory } from './mounts.ts';
-import { findOwnMount, forgetOwnMount } from './own-mount.ts';
-import { unmountFilesystem } from './unmount.ts';
+import { type FilesystemSettings, SYSTEM_DIRECTORIES } from './settings.ts';
+import { remountFilesystem, startFilesystem, validateFilesystem } from './start.ts';
+import { stopFilesystem } from './unmount.ts';
 
 const PARAMETERS = {
   device: {
     type: 'string',
     required: true,
-    shortdesc: 'What is mounted',
+    shortdesc: 'What to mount',
     longdesc:
-      'A device (/dev/drbd0, UUID=…, LABEL=…), a folder of a server (haone:/srv), or a folder of this node with the option bind.',
+      'A block device (/dev/drbd0, UUID=…, LABEL=…), an image file, an export of a server (haone:/srv), or a local directory with the option bind.',
   },
   directory: {
     type: 'string',
     required: true,
     unique: true,
     pattern: '^/.*[^/]$',
-    shortdesc: 'Where it is mounted',
-    longdesc: 'A whole path. The folder is made where it is missing.',
+    shortdesc: 'Mount point',
+    longdesc: 'An absolute path. The directory is created if it does not exist.',
   },
   fstype: {
     type: 'string',
-    shortdesc: 'Type of the filesystem',
-    longdesc: 'As mount knows it: ext4, xfs, nfs, … By default what is found on the device.',
+    shortdesc: 'Filesystem type',
+    longdesc: 'As for mount -t: ext4, xfs, nfs, … By default it is detected on the device.',
   },
   options: {
     type: 'string',
     default: '',
     reloadable: true,
-    shortdesc: 'Options of mount, separated by commas',
+    shortdesc: 'Mount options, separated by commas',
   },
   check: {
     type: 'string',
     default: 'auto',
     values: ['auto', 'full', 'never'],
-    shortdesc: 'Whether fsck looks at it before it is mounted',
+    shortdesc: 'Whether to run fsck before mounting',
     longdesc:
-      'auto repairs what can be repaired safely, which takes a moment; full looks at everything, which may take hours. Types that need no fsck are not checked. With damage that needs a decision, the start fails.',
+      'auto makes the repairs that are safe, which is quick. full checks everything, which can take hours. Types that need no fsck are not checked. If the damage cannot be repaired automatically, the start fails.',
   },
   end_users: {
     type: 'boolean',
     default: true,
-    shortdesc: 'End the processes that use it when it is to be unmounted',
+    shortdesc: 'Terminate the processes that prevent the unmount',
     longdesc:
-      'They are asked to end, and killed after users_timeout. Otherwise they are waited for.',
+      'They get SIGTERM, and SIGKILL after users_timeout. If false, the stop only waits for them.',
   },
   users_timeout: {
     type: 'duration',
     default: '10s',
-    shortdesc: 'How long processes that use it may take to end',
-    longdesc: 'Keep it shorter than the timeout of the stop operation.',
+    shortdesc: 'How long those processes may take to exit',
+    longdesc: 'It is shortened if the stop operation would time out first.',
+  },
+  force_clones: {
+    type: 'boolean',
+    default: false,
+    shortdesc: 'Allow a writable local filesystem in a clone',
+    longdesc:
+      'Set this only if each node has its own disk. A filesystem such as ext4 or XFS is corrupted if two nodes mount the same disk.',
   },
 } as const;
 
-type Asked = Context<typeof PARAMETERS>;
+type FilesystemAgentContext = Context<typeof PARAMETERS>;
 
 export const agent = defineAgent({
   name: 'filesystem',
@@ -68,11 +72,11 @@ export const agent = defineAgent({
   version: '1.0.0',
   shortdesc: 'Mounts a filesystem',
   longdesc:
-    'Mounts a filesystem where it is started, and unmounts it elsewhere. A monitor finds out when it is gone or has become read-only; with OCF_CHECK_LEVEL=20 it also writes to it.',
+    'Mounts a filesystem. A stop succeeds only when nothing on the node holds it any more. The monitor fails if it is unmounted, hidden by another mount, or no longer accepts writes; with OCF_CHECK_LEVEL=20 it also writes a file.',
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '60s', run: (context) => withFilesystem(context, startFilesystem) },
-    stop: { timeout: '60s', run: (context) => withFilesystem(context, stop) },
+    stop: { timeout: '60s', ignoresInvalidParameters: true, run: stop },
     monitor: {
       timeout: '40s',
       interval: '20s',
@@ -83,32 +87,48 @@ export const agent = defineAgent({
       timeout: '20s',
       run: (context) => withFilesystem(context, remountFilesystem),
     },
-    'validate-all': { timeout: '5s', run: validate },
+    'validate-all': {
+      timeout: '5s',
+      run: (context) => withFilesystem(context, validateFilesystem),
+    },
   },
 });
 
 async function withFilesystem(
-  context: Asked,
-  act: (context: Asked, settings: FilesystemSettings) => Promise<Outcome>,
+  context: FilesystemAgentContext,
+  act: (context: FilesystemAgentContext, settings: FilesystemSettings) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { device, fstype: type, options, check } = context.parameters;
-  const directory = await findRealDirectory(context, context.parameters.directory);
-  return act(context, { device, directory, type, options, check });
+  const given = context.parameters.directory;
+  const settings = await readSettings(context, given);
+  if (!SYSTEM_DIRECTORIES.includes(settings.directory)) return act(context, settings);
+  return failed(
+    `directory=${given}: the host needs ${settings.directory}, so the cluster cannot manage it`,
+    OCF.notConfigured,
+  );
 }
 
-async function stop(context: Asked, settings: FilesystemSettings): Promise<Outcome> {
-  const { end_users: endsUsers, users_timeout: usersMs } = context.parameters;
-  const isMounted = (await findOwnMount(context, settings)) !== undefined;
-  const { directory } = settings;
-  const outcome = isMounted
-    ? await unmountFilesystem(context, { directory, endsUsers, usersMs })
-    : success;
-  if (outcome.code === OCF.ok) await forgetOwnMount(context);
-  return outcome;
+/** A failed stop gets the node fenced, so it does not fail because of a parameter with which nothing can start. */
+async function stop(context: FilesystemAgentContext): Promise<Outcome> {
+  const { directory, end_users: endsUsers, users_timeout: usersMs } = context.parameters;
+  const given = directory || (await readMountRecord(context))?.directory;
+  if (given === undefined) return success;
+  const settings = await readSettings(context, given);
+  if (SYSTEM_DIRECTORIES.includes(settings.directory)) return success;
+  return stopFilesystem(context, { ...settings, endsUsers, usersMs });
 }
 
-function validate({ parameters }: Asked): Outcome {
-  const { options } = parameters;
-  if (!/\s/.test(options)) return success;
-  return failed(`options=${options}: separate them by commas alone`, OCF.notConfigured);
+async function readSettings(
+  context: FilesystemAgentContext,
+  directory: string,
+): Promise<FilesystemSettings> {
+  const { parameters, meta } = context;
+  const isClone = (meta['clone'] ?? meta['clone_max']) !== undefined && meta['clone_max'] !== '1';
+  return {
+    device: parameters.device,
+    directory: await findRealDirectory(context, directory),
+    type: parameters.fstype,
+    options: parameters.options.split(',').filter((option) => option !== ''),
+    check: parameters.check,
+    isShared: isClone && !parameters.force_clones,
+  };
 }

@@ -1,17 +1,24 @@
-/** What is mounted on this host, as the kernel says. */
+/** The mount table of a namespace, as the kernel reports it. */
 import type { TimedAgentContext } from '@holdfast/agent';
 
 export type Mount = {
+  /** Unique on the host while the mount exists. */
+  readonly id: number;
+  readonly parent: number;
+  /** `MAJOR:MINOR`; the same for all mounts of one filesystem. */
+  readonly deviceNumber: string;
+  /** The directory of the filesystem that is mounted; not `/` for most bind mounts. */
+  readonly root: string;
   readonly directory: string;
   readonly source: string;
   readonly type: string;
-  /** The kernel makes a filesystem read-only when its device fails. */
-  readonly isReadOnly: boolean;
+  /** Of the mount and of its filesystem. */
+  readonly options: readonly string[];
 };
 
 const MOUNTS_FILE = '/proc/self/mountinfo';
 
-/** Rejects where the kernel does not say it: nobody may take that for a host without mounts. */
+/** Rejects if the table is unreadable, because an empty one would mean "stopped". */
 export async function readHostMounts({
   files,
 }: Pick<TimedAgentContext, 'files'>): Promise<readonly Mount[]> {
@@ -20,31 +27,62 @@ export async function readHostMounts({
   return readMounts(text);
 }
 
-/** The kernel knows no links: a directory behind one is mounted under its own name. */
+/** Resolves symbolic links, as the kernel does. A mount point is not touched, because its server may be down. */
 export async function findRealDirectory(
-  world: Pick<TimedAgentContext, 'files' | 'run'>,
+  context: Pick<TimedAgentContext, 'files' | 'run'>,
   directory: string,
 ): Promise<string> {
-  const mounts = await readHostMounts(world);
+  const mounts = await readHostMounts(context);
   if (mounts.some((mount) => mount.directory === directory)) return directory;
-  const { code, stdout } = await world.run(['readlink', '-m', directory]);
-  return code === 0 && stdout.startsWith('/') ? stdout.trim() : directory;
+  const { code, stdout } = await context.run(['readlink', '-m', directory]);
+  return code === 0 && stdout.startsWith('/') ? stdout.replace(/\n$/, '') : directory;
 }
 
-/** In the order in which they were mounted: what stands last hides what is mounted on the same directory. */
 export function readMounts(text: string): readonly Mount[] {
   return text.split('\n').flatMap((line) => {
     const [mounted = '', filesystem = ''] = line.split(' - ');
-    const [, , , , directory, options = ''] = mounted.split(' ');
+    const [id, parent, deviceNumber = '', root = '', directory, options = ''] = mounted.split(' ');
     const [type, source, more = ''] = filesystem.split(' ');
     if (directory === undefined || type === undefined || source === undefined) return [];
-    const isReadOnly = [options, more].some((each) => each.split(',').includes('ro'));
-    return [{ directory: unescape(directory), source: unescape(source), type, isReadOnly }];
+    return {
+      ...{ id: Number(id), parent: Number(parent), deviceNumber, type },
+      root: unescapeMountField(root).replace(/\/\/deleted$/, ''),
+      directory: unescapeMountField(directory),
+      source: unescapeMountField(source),
+      options: `${options},${more}`.split(','),
+    };
   });
 }
 
-/** Blanks and backslashes are written as octal numbers. */
-function unescape(text: string): string {
+/** Returns the mount that a lookup of `path` ends in. Other mounts may have the same path and be covered. */
+export function visibleMount(mounts: readonly Mount[], path: string): Mount | undefined {
+  const onPath = mounts
+    .filter(({ directory }) => isBelow(directory, path))
+    .sort((a, b) => a.directory.length - b.directory.length);
+  const ids = new Set(mounts.map(({ id }) => id));
+  let visible = onPath.find(({ id, parent }) => parent === id || !ids.has(parent));
+  for (let depth = 0; depth < onPath.length; depth += 1) {
+    const current = visible?.id;
+    visible = onPath.find(({ id, parent }) => parent === current && id !== current) ?? visible;
+  }
+  return visible;
+}
+
+/** Returns the given mounts and everything mounted on or in them, each after its parent. */
+export function withSubmounts(mounts: readonly Mount[], tops: readonly Mount[]): readonly Mount[] {
+  const ordered = new Set(tops);
+  for (const { id } of ordered) {
+    for (const child of mounts.filter((each) => each.parent === id && each.id !== id)) {
+      // Moves it behind its parent.
+      ordered.delete(child);
+      ordered.add(child);
+    }
+  }
+  return [...ordered];
+}
+
+/** Spaces and backslashes are written as octal escapes. */
+export function unescapeMountField(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 8)),
   );

@@ -1,67 +1,94 @@
-/** Which of this host's mounts is the resource's own: devices have many names, and may vanish while mounted. */
-import type { TimedAgentContext } from '@holdfast/agent';
-import { type Mount, readHostMounts } from './mounts.ts';
+/** Finds the resource's mount at its directory, whoever mounted it and even if it is covered. */
+import { posix } from 'node:path';
+import { findDisk, isMountOf } from './devices.ts';
+import { isSourceCurrent, readMountRecord, readRecordedSource } from './mount-record.ts';
+import { isBelow, type Mount, visibleMount } from './mounts.ts';
+import {
+  type FilesystemContext,
+  type FilesystemSettings,
+  hasDisk,
+  isBindMount,
+  isRemoteType,
+} from './settings.ts';
 
-type World = Pick<TimedAgentContext, 'run' | 'files' | 'stateFolder'> & {
-  readonly resource: string;
-};
-
-type Mounted = { readonly device: string; readonly directory: string; readonly options: string };
-
-/** Names of a device that are no path: `UUID=…`, `LABEL=…`, `PARTUUID=…`. */
-const TAG = /^[A-Z]+=/;
-
-export function isBlockDevice(device: string): boolean {
-  return TAG.test(device) || device.startsWith('/dev/');
+/** There can be several, if it was mounted twice. */
+export async function findOwnMounts(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  mounts: readonly Mount[],
+): Promise<readonly Mount[]> {
+  const there = mounts.filter(({ directory }) => directory === settings.directory);
+  if (there.length === 0) return [];
+  const record = await readMountRecord(context);
+  const oldSource = record === undefined ? await readRecordedSource(context) : undefined;
+  const isRecorded = ({ source, deviceNumber, root }: Mount): boolean =>
+    record === undefined
+      ? source === oldSource
+      : source === record.source &&
+        deviceNumber === record.deviceNumber &&
+        root === record.root &&
+        isSourceCurrent(context, record);
+  if (there.every(isRecorded)) return there;
+  const matches = await sourceMatcher(context, settings, mounts);
+  return there.filter((mount) => isRecorded(mount) || matches(mount));
 }
 
-/** As the kernel names them, whichever link leads there; those that are not there are left out. */
-export async function kernelDeviceNames(
-  { run }: Pick<TimedAgentContext, 'run'>,
-  devices: readonly string[],
-): Promise<readonly string[]> {
-  const paths: string[] = [];
-  for (const device of devices)
-    paths.push(TAG.test(device) ? (await run(['findfs', device])).stdout.trim() : device);
-  const { stdout } = await run(['readlink', '-e', ...paths]);
-  return stdout.split('\n').filter((name) => name !== '');
+async function sourceMatcher(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  mounts: readonly Mount[],
+): Promise<(mount: Mount) => boolean> {
+  if (isBindMount(settings)) return bindMatcher(context, settings, mounts);
+  if (!hasDisk(settings)) return (mount) => hasSource(settings, mount);
+  const disk = await findDisk(context, settings);
+  return (mount) => isMountOf(disk, mount) && isConfiguredSubvolume(settings, mount);
 }
 
-/** What somebody else has mounted there is neither this resource nor its business. */
-export async function findOwnMount(world: World, asked: Mounted): Promise<Mount | undefined> {
-  const mounts = await readHostMounts(world);
-  const there = mounts.findLast(({ directory }) => directory === asked.directory);
-  if (there === undefined) return undefined;
-  return (await isOwn(world, asked, there)) ? there : undefined;
+/** The subvolumes of a Btrfs filesystem can be separate resources. */
+export function isConfiguredSubvolume({ options }: FilesystemSettings, mount: Mount): boolean {
+  if (mount.type !== 'btrfs') return true;
+  return options.every((option) => {
+    if (option.startsWith('subvolid=')) return mount.options.includes(option);
+    return (
+      !option.startsWith('subvol=') ||
+      isBelow(posix.resolve('/', option.slice('subvol='.length)), mount.root)
+    );
+  });
 }
 
-async function isOwn(
-  world: World,
-  { device, options }: Mounted,
-  { source }: Mount,
-): Promise<boolean> {
-  // The kernel tells the device below a folder that is bound to another place, not the folder.
-  if (options.split(',').some((word) => word === 'bind' || word === 'rbind')) return true;
-  const withoutSlash = (text: string): string => text.replace(/(?<=.)\/$/, '');
-  if (withoutSlash(source) === withoutSlash(device)) return true;
-  if (!isBlockDevice(device)) return false;
-  // A device that has failed has no name any more, and its filesystem is mounted all the same.
-  const remembered = await world.files.read(sourceFile(world));
-  if (remembered !== undefined) return remembered.trim() === source;
-  const [own] = await kernelDeviceNames(world, [device]);
-  return own !== undefined && (await kernelDeviceNames(world, [source])).includes(own);
+/** The kernel lists a bind mount with the device of its source, and the source's path in that filesystem. */
+async function bindMatcher(
+  { run }: FilesystemContext,
+  { device, directory }: FilesystemSettings,
+  mounts: readonly Mount[],
+): Promise<(mount: Mount) => boolean> {
+  const source = (await run(['readlink', '-e', device])).stdout.replace(/\n$/, '');
+  // The source's filesystem may have been unmounted since.
+  if (source === '') return ({ root }) => root !== '/' && posix.resolve(device).endsWith(root);
+  const others = mounts.filter((mount) => !isBelow(directory, mount.directory));
+  const visible = visibleMount(others, source);
+  // With shared propagation, a mount over the bind mount also covers the source.
+  const origins = others.filter(
+    (each) => each === visible || (each.id === visible?.parent && visible.directory === source),
+  );
+  return ({ deviceNumber, root }) =>
+    origins.some(
+      (origin) =>
+        deviceNumber === origin.deviceNumber &&
+        root === posix.join(origin.root, posix.relative(origin.directory, source)),
+    );
 }
 
-export async function rememberOwnMount(world: World, directory: string): Promise<void> {
-  const mounts = await readHostMounts(world);
-  const there = mounts.findLast((mount) => mount.directory === directory);
-  if (there !== undefined) await world.files.write(sourceFile(world), `${there.source}\n`);
-}
-
-export async function forgetOwnMount(world: World): Promise<void> {
-  await world.files.remove(sourceFile(world));
-}
-
-function sourceFile({ stateFolder, resource }: World): string {
-  return `${stateFolder}/filesystem-${resource}.source`;
+/** A server has many names, so a network filesystem is recognized by its type and exported path. */
+function hasSource({ device, type }: FilesystemSettings, mount: Mount): boolean {
+  const plain = (source: string): string =>
+    source.replaceAll('\\', '/').replace(/(?<=[^:])\/+$/, '');
+  if (plain(mount.source) === plain(device)) return true;
+  const family = (name: string): string => name.replace(/^fuse\.|\d$/g, '').replace('smb', 'cifs');
+  if (family(mount.type) !== family(type ?? 'nfs')) return false;
+  const path = (source: string): string => plain(source).replace(/^\/\/[^/]+|^.*[:=](?=\/)/, '');
+  // A FUSE program chooses its source name itself.
+  return isRemoteType(mount.type)
+    ? path(mount.source) === path(device)
+    : mount.type.startsWith('fuse.');
 }

@@ -1,115 +1,260 @@
-/** Unmounts, and ends in steps whoever is in the way: first asked to end, then killed. */
+/** Stops the resource: unmounts it everywhere on this host, and terminates the processes that prevent that. */
 import {
   describeFailedCommand,
   failed,
+  operationBudgetMs,
   type Outcome,
   success,
-  type TimedAgentContext,
 } from '@holdfast/agent';
-import { isBelow, type Mount, readHostMounts } from './mounts.ts';
-import { describeFilesystemUsers, findFilesystemUsers } from './users.ts';
+import { blockAttribute } from './devices.ts';
+import { describeHolders, findHolders, type Holders, type NamespaceMounts } from './holders.ts';
+import {
+  describeMount,
+  isSourceCurrent,
+  readMountRecord,
+  removeMountRecord,
+  writeMountRecord,
+} from './mount-record.ts';
+import { type Mount, readHostMounts, readMounts, visibleMount, withSubmounts } from './mounts.ts';
+import {
+  type FilesystemContext,
+  type FilesystemSettings,
+  isBindMount,
+  isRemoteType,
+} from './settings.ts';
+import {
+  describeFilesystemUsers,
+  type FilesystemUser,
+  findFilesystemUsers,
+  findKernelUsers,
+} from './users.ts';
 
-export type Unmounting = {
-  readonly directory: string;
-  /** Ends the processes that use it; otherwise they are only waited for. */
+export type StopSettings = FilesystemSettings & {
+  /** If false, users are only waited for. */
   readonly endsUsers: boolean;
-  /** How long they may take. */
   readonly usersMs: number;
 };
 
-/** After KILL a process is gone at once, or it hangs in the kernel and nobody can help. */
+type Signal = 'SIGTERM' | 'SIGKILL';
+
+/** What an attempt left mounted. Signals do not help if `isCovered` is set. */
+type Obstacle = {
+  readonly holders: Holders;
+  readonly message: string;
+  readonly isCovered: boolean;
+};
+
+/** A process that survives SIGKILL this long is blocked in the kernel. */
 const KILL_WAIT_MS = 5000;
+/** Of the operation's time, the rest is for SIGKILL and the unmount. */
+const USERS_SHARE = 0.7;
+const REMOTE_UNMOUNT_LIMIT_MS = 10_000;
+const LOOP_DETACH_WAIT_MS = 2000;
 const POLL_FIRST_MS = 20;
 const POLL_MAX_MS = 500;
 
-const REMOTE = /^(?:nfs|cifs|smb|ceph|glusterfs)/;
-
-export async function unmountFilesystem(
-  world: TimedAgentContext,
-  asked: Unmounting,
+export async function stopFilesystem(
+  context: FilesystemContext,
+  settings: StopSettings,
 ): Promise<Outcome> {
-  const { directory, endsUsers, usersMs } = asked;
-  let said = await unmountAll(world, directory, false);
-  if (said === undefined) return success;
-  const steps = endsUsers
-    ? ([
-        ['SIGTERM', usersMs],
-        ['SIGKILL', KILL_WAIT_MS],
-      ] as const)
-    : ([[undefined, usersMs]] as const);
-  for (const [signal, forMs] of steps) {
-    said = await unmountWithin(world, directory, signal, forMs);
-    if (said === undefined) return success;
+  const from = context.monotonicNow();
+  const budgetMs = operationBudgetMs(context);
+  let holders = await findHolders(context, settings);
+  const [mount] = holders.namespaces.flatMap(({ held }) => held);
+  if (mount !== undefined && (await readMountRecord(context)) === undefined) {
+    // The record stays until the device is free, so that a second stop cannot succeed by mistake.
+    await writeMountRecord(context, describeMount(context, settings, mount));
+    holders = await findHolders(context, settings);
   }
-  const users = (await findFilesystemUsers(world, directory)) ?? [];
-  const who = users.length === 0 ? '' : `; it is used by ${describeFilesystemUsers(users)}`;
-  return failed(`${directory} cannot be unmounted: ${said}${who}`);
+  let obstacle = await attemptUnmount(context, settings, holders, false);
+  for (const signal of settings.endsUsers ? (['SIGTERM', 'SIGKILL'] as const) : [undefined]) {
+    if (obstacle === undefined) break;
+    const until =
+      signal === 'SIGKILL'
+        ? Math.min(context.monotonicNow() + KILL_WAIT_MS, from + budgetMs)
+        : from + Math.min(settings.usersMs, budgetMs * USERS_SHARE);
+    obstacle = await retryUnmount(context, settings, obstacle, { signal, until });
+  }
+  if (obstacle !== undefined) return failed(await describeFailure(context, settings, obstacle));
+  await waitForLoopDetach(context);
+  await removeMountRecord(context);
+  return success;
 }
 
-/** Answers with what `umount` said last, or with nothing when all is unmounted. */
-async function unmountWithin(
-  world: TimedAgentContext,
-  directory: string,
-  signal: 'SIGTERM' | 'SIGKILL' | undefined,
-  forMs: number,
-): Promise<string | undefined> {
-  const until = world.monotonicNow() + forMs;
-  const told = new Set<number>();
-  let pauseMs = POLL_FIRST_MS;
-  for (;;) {
-    if (signal !== undefined) await endUsers(world, directory, signal, told);
-    await world.sleep(pauseMs);
-    const said = await unmountAll(world, directory, signal === 'SIGKILL');
-    if (said === undefined || world.monotonicNow() >= until) return said;
-    pauseMs = Math.min(POLL_MAX_MS, pauseMs * 1.5);
+async function retryUnmount(
+  context: FilesystemContext,
+  settings: StopSettings,
+  first: Obstacle,
+  { signal, until }: { readonly signal: Signal | undefined; readonly until: number },
+): Promise<Obstacle | undefined> {
+  const signalled = new Set<number>();
+  let obstacle: Obstacle | undefined = first;
+  for (
+    let pauseMs = POLL_FIRST_MS;
+    obstacle?.isCovered === false;
+    pauseMs = Math.min(POLL_MAX_MS, pauseMs * 1.5)
+  ) {
+    const users = signal === undefined ? [] : await findUsers(context, obstacle.holders);
+    const fresh = users.filter(({ pid, isProtected }) => !isProtected && !signalled.has(pid));
+    for (const { pid } of fresh) signalled.add(pid);
+    if (signal !== undefined) await signalUsers(context, settings, fresh, signal);
+    // A short pause after a signal leaves little time for new users to appear.
+    await context.sleep(fresh.length > 0 ? POLL_FIRST_MS : pauseMs);
+    obstacle = await attemptUnmount(
+      context,
+      settings,
+      await findHolders(context, settings),
+      signal === 'SIGKILL',
+    );
+    if (context.monotonicNow() >= until) break;
   }
+  return obstacle;
 }
 
-/** Each is told once; new ones may come as long as it is mounted. */
-async function endUsers(
-  world: TimedAgentContext,
-  directory: string,
-  signal: 'SIGTERM' | 'SIGKILL',
-  told: Set<number>,
+async function signalUsers(
+  context: FilesystemContext,
+  { directory }: StopSettings,
+  users: readonly FilesystemUser[],
+  signal: Signal,
 ): Promise<void> {
-  const users = await findFilesystemUsers(world, directory);
-  if (users === undefined) {
-    if (told.size === 0)
-      world.log('warning', `who uses ${directory} is unknown: fuser (package psmisc) is missing`);
-    told.add(0);
-    return;
-  }
-  const others = users.filter(({ pid }) => !told.has(pid));
-  if (others.length === 0) return;
-  const what = signal === 'SIGKILL' ? 'killing' : 'ending';
-  world.log('warning', `${what} what uses ${directory}: ${describeFilesystemUsers(others)}`);
-  for (const { pid } of others) {
-    told.add(pid);
-    await world.processes.signal(pid, signal);
+  if (users.length === 0) return;
+  context.log(
+    'warning',
+    `${signal === 'SIGKILL' ? 'killing' : 'ending'} what uses ${directory}: ${describeFilesystemUsers(users)}`,
+  );
+  for (const { pid } of users) {
+    await context.processes.signal(pid, signal).catch(() => false);
+    // A stopped process handles no signal until it is continued.
+    if (signal === 'SIGTERM') await context.processes.signal(pid, 'SIGCONT').catch(() => false);
   }
 }
 
-/** Also what is mounted below, which would keep it. Undefined: nothing is mounted there any more. */
-async function unmountAll(
-  world: TimedAgentContext,
-  directory: string,
-  isLast: boolean,
-): Promise<string | undefined> {
-  const mounts = await mountsBelow(world, directory);
-  for (const { directory: each, type } of mounts) {
-    // A server that does not answer would be waited for.
-    const force = isLast && REMOTE.test(type) ? ['--force'] : [];
-    const unmounted = await world.run(['umount', ...force, each]);
-    if (unmounted.code !== 0) return describeFailedCommand(unmounted);
-  }
-  return (await mountsBelow(world, directory)).length === 0 ? undefined : 'it was mounted again';
+async function findUsers(
+  { system }: FilesystemContext,
+  { namespaces, claimed }: Holders,
+): Promise<readonly FilesystemUser[]> {
+  if (system === undefined) return [];
+  if (claimed === undefined)
+    return findFilesystemUsers(system, { mounts: mountsToRemove(namespaces) });
+  const listed = new Set(namespaces.flatMap(({ table }) => table.map(({ id }) => id)));
+  return findFilesystemUsers(system, {
+    mounts: [],
+    detached: { deviceNumber: claimed.deviceNumber, listed },
+  });
 }
 
-/** The last mounted first. */
-async function mountsBelow(
-  world: Pick<TimedAgentContext, 'files'>,
-  directory: string,
+function mountsToRemove(namespaces: readonly NamespaceMounts[]): readonly Mount[] {
+  return namespaces.flatMap(({ table, held }) => withSubmounts(table, held));
+}
+
+/** Returns undefined if nothing holds the filesystem afterwards. */
+async function attemptUnmount(
+  context: FilesystemContext,
+  settings: StopSettings,
+  before: Holders,
+  isForced: boolean,
+): Promise<Obstacle | undefined> {
+  if (describeHolders(before) === undefined) return undefined;
+  const errors: string[] = [];
+  for (const namespace of before.namespaces)
+    errors.push(...(await unmountInNamespace(context, settings, namespace, isForced)));
+  const holders = await findHolders(context, settings);
+  const left = describeHolders(holders);
+  if (left === undefined) return undefined;
+  const cover = errors.length === 0 ? findCover(holders) : undefined;
+  if (cover === undefined) return { holders, message: errors[0] ?? left, isCovered: false };
+  return {
+    holders,
+    message: `${left}, but is hidden by the mount on ${cover.directory}`,
+    isCovered: true,
+  };
+}
+
+/** A mount over a parent directory is not part of the resource, and makes the resource's mount unreachable. */
+function findCover({ namespaces: [own] }: Holders): Mount | undefined {
+  if (own === undefined) return undefined;
+  const ours = withSubmounts(own.table, own.held);
+  return own.held
+    .map(({ directory }) => visibleMount(own.table, directory))
+    .find((visible) => visible !== undefined && !ours.includes(visible));
+}
+
+/** Unmounts children before their parents, and returns the error messages. */
+async function unmountInNamespace(
+  context: FilesystemContext,
+  settings: StopSettings,
+  namespace: NamespaceMounts,
+  isForced: boolean,
+): Promise<readonly string[]> {
+  const { pid, table, held } = namespace;
+  const enter = pid === undefined ? [] : ['--namespace', String(pid)];
+  const mounts = withSubmounts(table, held);
+  const errors: string[] = [];
+  for (const mount of [...mounts].reverse()) {
+    const { id, directory, type } = mount;
+    const current = await readTable(context, pid);
+    // umount takes a path, which may lead to another mount. On a root directory it would remount instead.
+    if (directory === '/' || visibleMount(current, directory)?.id !== id) continue;
+    const parent = mounts.find((each) => each.id === mount.parent && each.directory !== directory);
+    // Otherwise the unmount would propagate to the same submount below the source of a bind mount.
+    if (parent !== undefined && (isBindMount(settings) || pid !== undefined))
+      await context.run([
+        'mount',
+        ...enter,
+        '--no-canonicalize',
+        '--make-rslave',
+        parent.directory,
+      ]);
+    const error = await runUnmount(context, [...enter, directory], isRemoteType(type), isForced);
+    if (error !== undefined) errors.push(error);
+  }
+  return errors;
+}
+
+async function readTable(
+  context: FilesystemContext,
+  pid: number | undefined,
 ): Promise<readonly Mount[]> {
-  const mounts = await readHostMounts(world);
-  return mounts.filter((mount) => isBelow(directory, mount.directory)).reverse();
+  return pid === undefined
+    ? readHostMounts(context)
+    : readMounts(context.system?.read(`/proc/${pid}/mountinfo`) ?? '');
+}
+
+async function runUnmount(
+  { run }: FilesystemContext,
+  target: readonly string[],
+  isRemote: boolean,
+  isForced: boolean,
+): Promise<string | undefined> {
+  const force = isRemote && isForced ? ['--force'] : [];
+  const result = await run(
+    ['umount', '--no-canonicalize', ...force, ...target],
+    isRemote ? { timeoutMs: REMOTE_UNMOUNT_LIMIT_MS } : {},
+  );
+  return result.code === 0 ? undefined : describeFailedCommand(result).replace(/\.$/, '');
+}
+
+async function describeFailure(
+  context: FilesystemContext,
+  { directory }: StopSettings,
+  { holders, message }: Obstacle,
+): Promise<string> {
+  const { system } = context;
+  const users = await findUsers(context, holders);
+  const names = [
+    ...(users.length === 0 ? [] : [describeFilesystemUsers(users)]),
+    ...(system === undefined ? [] : findKernelUsers(system, mountsToRemove(holders.namespaces))),
+  ];
+  return `${directory} cannot be unmounted: ${message}${names.length === 0 ? '' : `; it is used by ${names.join(', ')}`}`;
+}
+
+/** The kernel detaches a loop device that mount(8) set up shortly after the unmount. */
+async function waitForLoopDetach(context: FilesystemContext): Promise<void> {
+  const record = await readMountRecord(context);
+  if (record?.hasDisk !== true) return;
+  const until = context.monotonicNow() + LOOP_DETACH_WAIT_MS;
+  const isPending = (): boolean =>
+    isSourceCurrent(context, record) &&
+    blockAttribute(context.system, record.source, 'loop/autoclear') === '1';
+  while (isPending() && context.monotonicNow() < until) await context.sleep(POLL_FIRST_MS);
 }

@@ -1,5 +1,6 @@
 /** A host with one device, whose commands mount and unmount it, and users that keep it. */
 import { type AgentTestHost, createAgentTestHost } from '@holdfast/agent/test-host';
+import { readMounts, visibleMount } from '#src/mounts.js';
 
 const MOUNTS = '/proc/self/mountinfo';
 
@@ -12,7 +13,7 @@ export type FakeMounts = {
   /** Devices that are not there, or no longer. */
   readonly gone: Set<string>;
   readonly mountedOn: (directory: string) => string | undefined;
-  readonly mount: (source: string, directory: string, options?: string) => void;
+  readonly mount: (source: string, directory: string, options?: string, type?: string) => void;
 };
 
 export function fakeMounts(): FakeMounts {
@@ -34,15 +35,15 @@ export function fakeMounts(): FakeMounts {
           return last === 'UUID=17' ? '/dev/drbd0\n' : { code: 1 };
         case 'blkid':
           return 'ext4\n';
-        case 'fuser':
-          return users.size === 0 ? { code: 1 } : [...users.keys()].join(' ');
+        case 'sh':
+          return last;
         case 'mount':
           if (!words.includes('-t')) return {};
           mount(mountedName(words.at(-2) ?? ''), last);
           return {};
         case 'umount':
           if (users.size > 0) return { code: 32, stderr: `umount: ${last}: target is busy.\n` };
-          write(lines().filter((line) => !line.includes(` ${last} `)));
+          write(lines().filter((line) => line !== lineOf(last)));
           return {};
         default:
           return {};
@@ -51,6 +52,18 @@ export function fakeMounts(): FakeMounts {
   });
   const host: AgentTestHost = {
     ...made,
+    system: {
+      pid: 2,
+      read: (path) =>
+        path.endsWith('/fdinfo/3')
+          ? `mnt_id: ${lineOf('/srv/data') ?? ''}`
+          : made.fileTexts.get(path),
+      list: (path) =>
+        path === '/proc' ? [...users.keys()].map(String) : path.endsWith('/fd') ? ['3'] : [],
+      readLink: (path) => (path.endsWith('/fd/3') ? '/srv/data/file' : made.fileTexts.get(path)),
+      realPath: (path) => Promise.resolve(path),
+      stat: () => Promise.resolve(undefined),
+    },
     processes: {
       info: made.processes.info,
       signal: (pid, signal) => {
@@ -65,12 +78,18 @@ export function fakeMounts(): FakeMounts {
   const write = (next: readonly string[]): void => {
     host.fileTexts.set(MOUNTS, next.map((line) => `${line}\n`).join(''));
   };
-  const mount = (source: string, directory: string, options = 'rw'): void => {
+  const lineOf = (directory: string): string | undefined =>
+    lines().findLast((line) => line.includes(` ${directory} `));
+  let lastId = 0;
+  const mount = (source: string, directory: string, options = 'rw', type = 'ext4'): void => {
+    lastId += 1;
+    const parent = visibleMount(readMounts(lines().join('\n')), directory)?.id ?? 0;
     write([
       ...lines(),
-      `36 35 147:0 / ${directory} rw,relatime shared:1 - ext4 ${source} ${options}`,
+      `${lastId} ${parent} 147:${lastId} / ${directory} rw,relatime shared:1 - ${type} ${source} ${options}`,
     ]);
   };
+  made.fileTexts.set('/sys/class/block/dm-3/dm/name', 'vg-data\n');
   mount('/dev/vda', '/');
   return {
     ...{ host, users, answers, gone, mount },

@@ -91,7 +91,7 @@ void t.test('users are asked to end, then killed, and never left with the data',
   t.match(await ask(hanging, 'stop'), {
     code: 1,
     reason:
-      '/srv/data cannot be unmounted: umount: /srv/data: target is busy.; it is used by ended (7)',
+      '/srv/data cannot be unmounted: umount: /srv/data: target is busy; it is used by exited (7)',
   });
   t.equal(hanging.mountedOn('/srv/data'), '/dev/drbd0', 'the cluster must know that it is there');
 
@@ -109,7 +109,10 @@ void t.test('what is mounted below goes first', async (t) => {
   fake.mount('/dev/sdc', '/srv/database');
   t.match(await ask(fake, 'stop'), { code: 0 });
   const unmounted = fake.host.commands.filter((command) => command.startsWith('umount'));
-  t.same(unmounted, ['umount /srv/data/root/proc', 'umount /srv/data']);
+  t.same(unmounted, [
+    'umount --no-canonicalize /srv/data/root/proc',
+    'umount --no-canonicalize /srv/data',
+  ]);
 });
 
 void t.test('a start that cannot be says why, and harms nothing', async (t) => {
@@ -162,9 +165,11 @@ void t.test('a deep monitor writes, and finds a device that takes nothing any mo
   await ask(fake, 'start');
   const deep = { OCF_CHECK_LEVEL: '20', CRM_meta_interval: '120000' };
   t.match(await ask(fake, 'monitor', deep), { code: 0 });
-  t.ok(fake.host.fileTexts.has('/srv/data/.holdfast-data'));
-  fake.answers.set('sync', { code: 1, stderr: 'sync: Input/output error\n' });
-  t.match(await ask(fake, 'monitor', deep), { code: 1, reason: /cannot be written: sync: Input/ });
+  t.match(fake.host.commands.at(-1), '/srv/data/.holdfast-data');
+  fake.answers.set('sh', { code: 1, stderr: 'dd: No space left on device\n' });
+  t.match(await ask(fake, 'monitor', deep), { code: 0, warnings: [{ code: 'filesystem-full' }] });
+  fake.answers.set('sh', { code: 1, stderr: 'dd: Input/output error\n' });
+  t.match(await ask(fake, 'monitor', deep), { code: 1, reason: /cannot be written: dd: Input/ });
   t.match(await ask(fake, 'monitor'), { code: 0 }, 'a shallow one does not look');
 
   const readOnly = fakeMounts();
@@ -184,8 +189,99 @@ void t.test('changed options need no unmount; wrong parameters are named', async
 
 void t.test('names with blanks are read as they are', (t) => {
   const line = String.raw`40 29 0:35 / /srv/my\040data ro - nfs4 haone:/a\134b rw`;
-  t.same(readMounts(line), [
-    { directory: '/srv/my data', source: 'haone:/a\\b', type: 'nfs4', isReadOnly: true },
+  t.match(readMounts(line), [
+    { directory: '/srv/my data', source: 'haone:/a\\b', type: 'nfs4', options: ['ro', 'rw'] },
   ]);
   t.end();
+});
+
+void t.test('a clone is refused if several nodes would write to one disk', async (t) => {
+  const clone = { CRM_meta_clone: '0', CRM_meta_clone_max: '2' };
+  const table: readonly { given: Record<string, string>; code: number; mounts?: string }[] = [
+    { given: {}, code: 6 },
+    { given: { fstype: 'auto' }, code: 6 },
+    { given: { fstype: 'xfs' }, code: 6 },
+    { given: { options: 'ro,rw' }, code: 6 },
+    { given: { options: 'ro' }, code: 0, mounts: '-o ro,noload ' },
+    { given: { fstype: 'gfs2' }, code: 0 },
+    { given: { fstype: 'nfs', device: 'files:/srv' }, code: 0 },
+    { given: { options: 'bind', device: '/var/data' }, code: 0 },
+    { given: { force_clones: 'true' }, code: 0 },
+    { given: { CRM_meta_clone_max: '1' }, code: 0 },
+  ];
+  for (const { given, code, mounts } of table) {
+    const fake = fakeMounts();
+    for (const task of ['validate-all', 'start'])
+      t.match(await ask(fake, task, { ...clone, ...given }), { code }, JSON.stringify(given));
+    if (code !== 0 || mounts !== undefined) t.notMatch(fake.host.commands.join(), 'fsck');
+    if (mounts !== undefined) t.match(fake.host.commands.join(), mounts);
+    t.match(await ask(fake, 'stop', { ...clone, ...given }), { code: 0 });
+  }
+  const fake = fakeMounts();
+  await ask(fake, 'start', { ...clone, options: 'ro' });
+  t.match(await ask(fake, 'reload-agent', clone), { code: 6 }, 'a reload cannot make it writable');
+});
+
+void t.test('a filesystem that has failed but still shows rw fails the monitor', async (t) => {
+  for (const flag of ['emergency_ro', 'shutdown']) {
+    const fake = fakeMounts();
+    fake.mount('/dev/drbd0', '/srv/data', `rw,${flag}`);
+    t.match(await ask(fake, 'monitor'), { code: 1, reason: flag });
+  }
+  const xfs = fakeMounts();
+  xfs.mount('/dev/drbd0', '/srv/data', 'rw', 'xfs');
+  xfs.answers.set('stat', { code: 1, stderr: 'Input/output error' });
+  t.match(await ask(xfs, 'monitor'), { code: 1, reason: /Input\/output/ });
+
+  const silent = fakeMounts();
+  await ask(silent, 'start');
+  silent.host.fileTexts.set('/sys/dev/block/147:2', '../../block/drbd0');
+  silent.host.fileTexts.set('/sys/fs/ext4/drbd0/errors_count', '1\n');
+  t.match(await ask(silent, 'monitor'), { code: 0, warnings: [{ code: 'filesystem-errors' }] });
+  silent.answers.set('sh', { code: 1, stderr: 'Read-only file system' });
+  t.match(await ask(silent, 'monitor'), { code: 1, reason: /Read-only/ });
+});
+
+void t.test('a network filesystem is found under another name of its server', async (t) => {
+  const fake = fakeMounts();
+  fake.mount('10.0.0.1:/export', '/srv/data', 'rw', 'nfs4');
+  fake.mount('10.0.0.1:/export', '/mnt', 'rw', 'nfs4');
+  t.match(await ask(fake, 'monitor', { device: 'files:/other', fstype: 'nfs' }), { code: 7 });
+  const given = { device: 'files:/export/', fstype: 'nfs' };
+  t.match(await ask(fake, 'monitor', given), { code: 0 });
+  t.match(await ask(fake, 'stop', given), { code: 0 });
+  t.same([fake.mountedOn('/srv/data'), fake.mountedOn('/mnt')], [undefined, '10.0.0.1:/export']);
+});
+
+void t.test("the host's own filesystems and processes are never touched", async (t) => {
+  const fake = fakeMounts();
+  fake.mount('/dev/vdb', '/usr');
+  t.match(await ask(fake, 'monitor', { device: '/dev/vda' }), { code: 7 });
+  t.match(await ask(fake, 'stop', { device: '/dev/vda' }), { code: 0 });
+  const usr = { device: '/dev/vdb', directory: '/usr' };
+  t.match(await ask(fake, 'start', usr), { code: 6 });
+  t.match(await ask(fake, 'stop', usr), { code: 0 });
+  t.notMatch(fake.host.commands.join(), 'umount');
+  await ask(fake, 'start');
+  fake.users.set(1, 'SIGTERM').set(2, 'SIGTERM');
+  t.match(await ask(fake, 'stop'), { code: 1, reason: /used by .*\(1\), .*\(2\)/ });
+  t.equal(fake.users.size, 2);
+});
+
+void t.test('a stop works with invalid parameters, and within its timeout', async (t) => {
+  const fake = fakeMounts();
+  await ask(fake, 'start');
+  fake.users.set(900, 'SIGKILL');
+  const given = { directory: 'srv', check: 'x', users_timeout: '1h', CRM_meta_timeout: '20000' };
+  t.match(await ask(fake, 'stop', given), { code: 0 });
+  t.equal(fake.mountedOn('/srv/data'), undefined);
+  t.ok(fake.host.monotonicNow() < 20_000);
+});
+
+void t.test('an entry in fstab without noauto gives a warning', async (t) => {
+  const fake = fakeMounts();
+  fake.host.fileTexts.set('/etc/fstab', '/dev/drbd0 /srv/data ext4 defaults 0 0\n');
+  t.match(await ask(fake, 'start'), { code: 0, warnings: [{ code: 'mounted-at-boot' }] });
+  fake.host.fileTexts.set('/etc/fstab', '/dev/drbd0 /srv/data ext4 noauto 0 0\n');
+  t.equal((await ask(fake, 'monitor')).warnings, undefined);
 });

@@ -1,0 +1,99 @@
+/** Block devices and image files: their many names, and whether they are in use. */
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { basename } from 'node:path';
+import type { HostSystem } from '@holdfast/agent';
+import type { Mount } from './mounts.ts';
+import type { FilesystemContext, FilesystemSettings } from './settings.ts';
+
+export type Disk = {
+  /** The block device or image file without symbolic links. Undefined if it does not exist. */
+  readonly path: string | undefined;
+  /** The sources and device numbers that a mount of it can have. */
+  readonly names: readonly string[];
+};
+
+export type LoopDevice = { readonly path: string; readonly backingFile: string };
+
+export const NO_DISK: Disk = { path: undefined, names: [] };
+
+/** `UUID=…`, `LABEL=…`, `PARTUUID=…` */
+const TAG = /^[A-Z]+=/;
+
+export async function findDisk(
+  { run, system }: FilesystemContext,
+  { device, options }: FilesystemSettings,
+): Promise<Disk> {
+  const link = TAG.test(device) ? (await run(['findfs', device])).stdout.trim() : device;
+  const path = link === '' ? '' : (await run(['readlink', '-e', link])).stdout.replace(/\n$/, '');
+  // An image at another offset is another filesystem.
+  const offset = options.find((each) => each.startsWith('offset='))?.slice('offset='.length) ?? '0';
+  const loops = listLoopDevices(system)
+    .filter(({ backingFile }) => backingFile === (path || device))
+    .map((loop) => loop.path)
+    .filter(
+      (loop) => !/^\d+$/.test(offset) || blockAttribute(system, loop, 'loop/offset') === offset,
+    );
+  const devices = path.startsWith('/dev/') ? [path, ...loops] : loops;
+  const aliases = devices.flatMap((each) => {
+    const mapperName = blockAttribute(system, each, 'dm/name');
+    return [
+      blockAttribute(system, each, 'dev') ?? [],
+      mapperName === undefined ? [] : `/dev/mapper/${mapperName}`,
+    ].flat();
+  });
+  return { path: path || undefined, names: [device, ...devices, ...aliases] };
+}
+
+export function isMountOf({ names }: Disk, { source, deviceNumber }: Mount): boolean {
+  return names.includes(source) || names.includes(deviceNumber);
+}
+
+export async function detectFilesystemType(
+  { run }: FilesystemContext,
+  path: string,
+): Promise<string | undefined> {
+  const { stdout } = await run(['blkid', '-p', '-o', 'value', '-s', 'TYPE', path]);
+  return stdout.trim() || undefined;
+}
+
+export function listLoopDevices(system: HostSystem | undefined): readonly LoopDevice[] {
+  return (system?.list('/sys/block') ?? []).flatMap((name) => {
+    const backingFile = name.startsWith('loop') ? loopBackingFile(system, name) : undefined;
+    return backingFile === undefined ? [] : { path: `/dev/${name}`, backingFile };
+  });
+}
+
+export function loopBackingFile(
+  system: HostSystem | undefined,
+  device: string,
+): string | undefined {
+  return blockAttribute(system, device, 'loop/backing_file')?.replace(/ \(deleted\)$/, '');
+}
+
+export function blockAttribute(
+  system: HostSystem | undefined,
+  device: string,
+  name: string,
+): string | undefined {
+  return system?.read(`/sys/class/block/${basename(device)}/${name}`)?.replace(/\n$/, '');
+}
+
+/**
+ * Whether the kernel refuses an exclusive open. That is so while the filesystem is mounted anywhere, even
+ * after a lazy unmount or in a namespace without processes.
+ */
+export async function isDeviceClaimed(
+  system: HostSystem | undefined,
+  device: string,
+): Promise<boolean> {
+  if (!device.startsWith('/dev/') || (await system?.stat(device)) === undefined) return false;
+  try {
+    await (
+      await open(device, constants.O_RDONLY | constants.O_EXCL | constants.O_NONBLOCK)
+    ).close();
+    return false;
+  } catch (cause) {
+    return cause instanceof Error && 'code' in cause && cause.code === 'EBUSY';
+  }
+}

@@ -1,0 +1,118 @@
+/** Finds everything on this host that keeps the resource's filesystem mounted. */
+import type { HostSystem } from '@holdfast/agent';
+import { type Disk, findDisk, isDeviceClaimed, isMountOf, NO_DISK } from './devices.ts';
+import {
+  isSourceCurrent,
+  type MountRecord,
+  readMountRecord,
+  readOtherMountRecords,
+} from './mount-record.ts';
+import { isBelow, type Mount, readHostMounts, readMounts } from './mounts.ts';
+import { findOwnMounts, isConfiguredSubvolume } from './own-mount.ts';
+import {
+  type FilesystemContext,
+  type FilesystemSettings,
+  hasDisk,
+  SYSTEM_DIRECTORIES,
+} from './settings.ts';
+
+export type NamespaceMounts = {
+  /** A process in the mount namespace. Undefined for the agent's own. */
+  readonly pid: number | undefined;
+  readonly table: readonly Mount[];
+  /** The resource's mounts, without their submounts. */
+  readonly held: readonly Mount[];
+};
+
+export type Holders = {
+  /** The agent's own namespace first. */
+  readonly namespaces: readonly NamespaceMounts[];
+  /** Set if no mount is listed, but the kernel still uses the device. */
+  readonly claimed: MountRecord | undefined;
+};
+
+/** A device that is mounted here belongs to the host, even if a resource names it. */
+const HOST_DIRECTORIES = [...SYSTEM_DIRECTORIES, '/var', '/boot', '/boot/efi'];
+
+/** Bind mounts and network filesystems share their filesystem with others, so only their own mount counts. */
+export async function findHolders(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+): Promise<Holders> {
+  const table = await readHostMounts(context);
+  const own = await findOwnMounts(context, settings, table);
+  const stored = await readMountRecord(context);
+  const record = stored?.hasDisk === true && isSourceCurrent(context, stored) ? stored : undefined;
+  const found = hasDisk(settings) ? await findDisk(context, settings) : NO_DISK;
+  const disk: Disk = {
+    ...found,
+    names: [...found.names, ...(record === undefined ? [] : [record.source])],
+  };
+  const ofDisk = table.filter((mount) => isMountOf(disk, mount));
+  if (disk.names.length === 0 || (await hasOtherOwner(context, settings, ofDisk)))
+    return { namespaces: [{ pid: undefined, table, held: own }], claimed: undefined };
+  const isHeld = (mount: Mount): boolean =>
+    isMountOf(disk, mount) &&
+    isConfiguredSubvolume(settings, mount) &&
+    (mount.type !== 'btrfs' || isBelow(record?.root ?? '/', mount.root));
+  const wasExclusive = record !== undefined && !settings.isShared;
+  const namespaces = [
+    { pid: undefined, table, held: table.filter((mount) => own.includes(mount) || isHeld(mount)) },
+    ...readOtherNamespaces(context.system, wasExclusive).map((each) => ({
+      ...each,
+      held: each.table.filter(isHeld),
+    })),
+  ];
+  const isListed = namespaces.some((each) => each.table.some((mount) => isMountOf(disk, mount)));
+  const isClaimed =
+    wasExclusive && !isListed && (await isDeviceClaimed(context.system, record.source));
+  return { namespaces, claimed: isClaimed ? record : undefined };
+}
+
+/** Returns undefined if nothing holds the filesystem. */
+export function describeHolders({ namespaces, claimed }: Holders): string | undefined {
+  for (const { pid, held } of namespaces) {
+    const [mount] = held;
+    const where = pid === undefined ? '' : ` in the mount namespace of process ${pid}`;
+    if (mount !== undefined) return `${mount.source} is mounted on ${mount.directory}${where}`;
+  }
+  if (claimed === undefined) return undefined;
+  return `${claimed.source} is still in use, after a lazy unmount or in a mount namespace without processes`;
+}
+
+/** Whether the host itself, or another resource, has mounted the same disk. */
+async function hasOtherOwner(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+  ofDisk: readonly Mount[],
+): Promise<boolean> {
+  const elsewhere = ofDisk.filter(({ directory }) => directory !== settings.directory);
+  if (elsewhere.length === 0) return false;
+  const records = (await readOtherMountRecords(context)).filter((record) => record.hasDisk);
+  const owned = [...HOST_DIRECTORIES, ...records.map(({ directory }) => directory)];
+  return elsewhere.some(({ directory }) => owned.includes(directory));
+}
+
+/**
+ * A namespace that was created while the filesystem was mounted has a copy of the mount. Containers are
+ * included only if this node had it mounted: otherwise the container may be another node of the cluster.
+ */
+function readOtherNamespaces(
+  system: HostSystem | undefined,
+  includesContainers: boolean,
+): readonly Omit<NamespaceMounts, 'held'>[] {
+  if (system === undefined) return [];
+  const seen = new Set([system.readLink('/proc/self/ns/mnt'), undefined]);
+  const network = system.readLink('/proc/self/ns/net');
+  return system
+    .list('/proc')
+    .map(Number)
+    .filter(Number.isInteger)
+    .flatMap((pid) => {
+      const namespace = system.readLink(`/proc/${pid}/ns/mnt`);
+      if (seen.has(namespace)) return [];
+      if (!includesContainers && system.readLink(`/proc/${pid}/ns/net`) !== network) return [];
+      seen.add(namespace);
+      return { pid, table: readMounts(system.read(`/proc/${pid}/mountinfo`) ?? '') };
+    });
+}

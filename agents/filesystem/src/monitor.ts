@@ -1,0 +1,132 @@
+/** Checks that the filesystem is mounted and usable. It is accessed only from child processes, which may hang. */
+import { basename } from 'node:path';
+import {
+  describeFailedCommand,
+  failed,
+  notRunning,
+  OCF,
+  type Outcome,
+  success,
+  type Warning,
+  withWarnings,
+} from '@holdfast/agent';
+import { describeHolders, findHolders } from './holders.ts';
+import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
+import { type Mount, readHostMounts, unescapeMountField, visibleMount } from './mounts.ts';
+import { findOwnMounts } from './own-mount.ts';
+import { type FilesystemContext, type FilesystemSettings, isMeantReadOnly } from './settings.ts';
+
+/** Since Linux 6.15, ext4 shows these after an error and keeps `rw`. */
+const FAILURE_OPTIONS = ['emergency_ro', 'shutdown'];
+
+const WRITE_SCRIPT = 'rm -f "$1" && echo "$2" | dd of="$1" conv=excl,fsync status=none && cat "$1"';
+
+/** Check level 10 also reads the directory, and 20 also writes a file. */
+export async function monitorFilesystem(
+  context: FilesystemContext & { readonly checkLevel: number },
+  settings: FilesystemSettings,
+): Promise<Outcome> {
+  const { directory } = settings;
+  const mounts = await readHostMounts(context);
+  const own = await findOwnMounts(context, settings, mounts);
+  const mount = visibleMount(mounts, directory);
+  if (own.length === 0) return monitorUnmounted(context, settings);
+  if (mount === undefined || !own.includes(mount))
+    return failed(
+      `${directory} is hidden by a mount of ${mount?.source ?? 'another filesystem'} on ${mount?.directory ?? directory}`,
+    );
+  await writeMountRecord(context, describeMount(context, settings, mount));
+  const outcome = await checkMount(context, settings, mount);
+  return outcome.code === OCF.ok
+    ? withWarnings(outcome, await findBootWarnings(context, settings))
+    : outcome;
+}
+
+async function monitorUnmounted(
+  context: FilesystemContext,
+  settings: FilesystemSettings,
+): Promise<Outcome> {
+  const holder = describeHolders(await findHolders(context, settings));
+  if (holder !== undefined) return failed(`${settings.directory} is not mounted, but ${holder}`);
+  await removeMountRecord(context);
+  return notRunning();
+}
+
+async function checkMount(
+  context: FilesystemContext & { readonly checkLevel: number },
+  settings: FilesystemSettings,
+  mount: Mount,
+): Promise<Outcome> {
+  const { directory } = settings;
+  const isWritable = !isMeantReadOnly(settings, mount.type);
+  const flag = mount.options.find((option) => FAILURE_OPTIONS.includes(option));
+  if (flag !== undefined)
+    return failed(`${directory} accepts no writes after an error (${flag}); see the kernel log`);
+  if (isWritable && mount.options.includes('ro'))
+    return failed(`${directory} has become read-only; see the kernel log`);
+  const readError = await findReadError(context, mount);
+  if (readError !== undefined) return failed(`${directory} cannot be read: ${readError}`);
+  // On Linux 6.12 to 6.14, the error count is the only sign that ext4 may have stopped writing.
+  const errorCount = countErrors(context, mount);
+  const outcome =
+    isWritable && (context.checkLevel >= 20 || errorCount > 0)
+      ? await testWrite(context, directory)
+      : success;
+  if (errorCount === 0 || outcome.code !== OCF.ok) return outcome;
+  const message = `the filesystem on ${directory} has recorded ${errorCount} error(s); stop the resource and run fsck on ${mount.source}`;
+  return withWarnings(outcome, [{ code: 'filesystem-errors', message }]);
+}
+
+/** XFS keeps `rw` after a shutdown, but fails every access. */
+async function findReadError(
+  context: FilesystemContext & { readonly checkLevel: number },
+  { directory, type }: Mount,
+): Promise<string | undefined> {
+  if (context.checkLevel < 10 && type !== 'xfs') return undefined;
+  const result = await context.run(
+    context.checkLevel < 10 ? ['stat', directory] : ['ls', directory],
+  );
+  return result.code === 0 ? undefined : describeFailedCommand(result);
+}
+
+function countErrors({ system }: FilesystemContext, { type, deviceNumber }: Mount): number {
+  const device = type.startsWith('ext')
+    ? system?.readLink(`/sys/dev/block/${deviceNumber}`)
+    : undefined;
+  return device === undefined
+    ? 0
+    : Number(system?.read(`/sys/fs/ext4/${basename(device)}/errors_count`) ?? 0);
+}
+
+async function testWrite(context: FilesystemContext, directory: string): Promise<Outcome> {
+  const path = `${directory}/.holdfast-${context.resource.replaceAll(/[^\w-]/g, '-')}`;
+  const text = String(context.now());
+  const result = await context.run(['sh', '-c', WRITE_SCRIPT, 'sh', path, text], {
+    env: { LC_ALL: 'C' },
+  });
+  if (result.code === 0)
+    return result.stdout.trim() === text
+      ? success
+      : failed(`${path} does not contain what was written`);
+  // The filesystem would be just as full on another node.
+  if (/No space left|quota exceeded/.test(result.stderr))
+    return withWarnings(success, [{ code: 'filesystem-full', message: `${directory} is full` }]);
+  return failed(`${directory} cannot be written: ${describeFailedCommand(result)}`);
+}
+
+async function findBootWarnings(
+  { files }: FilesystemContext,
+  { directory, isShared }: FilesystemSettings,
+): Promise<readonly Warning[]> {
+  const fstab = (await files.read('/etc/fstab').catch(() => undefined)) ?? '';
+  const isMountedAtBoot = fstab.split('\n').some((line) => {
+    const [source = '', target = '', , options = ''] = line.trim().split(/\s+/);
+    return (
+      !source.startsWith('#') &&
+      unescapeMountField(target).replace(/\/$/, '') === directory &&
+      !options.split(',').includes('noauto')
+    );
+  });
+  const message = `/etc/fstab mounts ${directory} at boot, even while another node has it; remove the entry or add noauto`;
+  return isMountedAtBoot && !isShared ? [{ code: 'mounted-at-boot', message }] : [];
+}

@@ -7,6 +7,7 @@ import type {
   AgentTestProcess,
   AgentTestObservation,
   AgentTestSubject,
+  AgentTrial,
 } from './protocol.ts';
 
 /** Of the first resource; `unknown` after an action that failed, `migrated` also where it has only tried. */
@@ -29,6 +30,10 @@ export type AgentTestFacts = {
   canStart: boolean;
   /** Runs on the same node; `same`: the agent cannot tell the two apart. */
   second: 'untried' | 'same' | 'stopped' | 'ran';
+  /** Whether a check has failed. */
+  hasFault: boolean;
+  /** The trials that apply to this agent. */
+  trials: readonly AgentTrial[];
   /** Why nothing more is tried. */
   obstacle: string | undefined;
 };
@@ -61,7 +66,7 @@ export type AgentCheck = {
     facts: AgentTestFacts,
   ) => Extract<
     AgentTestEffect,
-    { readonly kind: 'call' | 'signal' | 'end-all-processes' | 'power-cut' | 'wait' }
+    { readonly kind: 'call' | 'signal' | 'end-all-processes' | 'power-cut' | 'wait' | 'trial' }
   >;
   /** Not asked where a call did not come to an end of its own. It may correct the facts. */
   readonly judge?: (run: AgentCheckRun, facts: AgentTestFacts) => CheckFindings;

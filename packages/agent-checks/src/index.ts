@@ -9,6 +9,9 @@ export type {
   AgentTestReport,
   AgentTestObservation,
   AgentTestSubject,
+  AgentTrial,
+  AgentTrialRequest,
+  AgentTrialResult,
   TestedResource,
 } from './protocol.ts';
 export { agentTestReportText, agentCheckText } from './report.ts';

@@ -15,6 +15,7 @@ import { RECOVER } from './checks/recovery.ts';
 import { CHECKS_WHILE_RUNNING } from './checks/running.ts';
 import { CHECKS_OF_START } from './checks/started.ts';
 import { CHECKS_BEFORE_START } from './checks/stopped.ts';
+import { CHECKS_OF_TRIALS } from './checks/trials.ts';
 import { exitCodeOfCall, findCallFaults, findScriptErrors } from './ends.ts';
 import type { AgentCheck, AgentCheckRun, AgentTestFacts } from './facts.ts';
 import { type CheckFindings, checkFault, joinFindings, NO_FINDINGS } from './findings.ts';
@@ -48,6 +49,8 @@ export function newAgentTest(subject: AgentTestSubject): AgentTestState {
     firstProcess: undefined,
     canStart: true,
     second: 'untried',
+    hasFault: false,
+    trials: [],
     obstacle: undefined,
   };
   const checks = [
@@ -63,6 +66,7 @@ export function newAgentTest(subject: AgentTestSubject): AgentTestState {
     ...RECOVER,
     ...CHECKS_OF_STOP,
     ...CHECKS_OF_POWER_CUTS,
+    ...CHECKS_OF_TRIALS,
   ];
   return { facts, checks, at: -1, acting: undefined, results: [], begunAt: undefined };
 }
@@ -192,6 +196,7 @@ function tell(
   if (isQuiet === true && found.faults.length + found.advice.length === 0) return [];
   const check = { name, title, outcome, ...found };
   state.results.push(check);
+  if (outcome === 'failed') state.facts.hasFault = true;
   return [{ kind: 'tell', check }];
 }
 

@@ -38,6 +38,39 @@ export type AgentTestProcess = {
   readonly hasCallOutput: boolean;
 };
 
+/** A scenario that the driver sets up around the agent's calls, in namespaces of its own if it has root. */
+export type AgentTrial =
+  | 'leftovers'
+  | 'wrapper'
+  | 'daemonizing'
+  | 'process-by-hand'
+  | 'process-bystander'
+  | 'mount-by-hand'
+  | 'mount-covered'
+  | 'mount-elsewhere'
+  | 'mount-bystander';
+
+export type AgentTrialRequest = {
+  readonly kind: 'trial';
+  readonly trial: AgentTrial;
+  readonly calls: Readonly<Record<'start' | 'monitor' | 'stop', AgentTestCall>>;
+  /** From the metadata. */
+  readonly parameterNames: readonly string[];
+};
+
+export type AgentTrialResult = {
+  /** Why the scenario could not be set up. */
+  readonly untried?: string;
+  /** From `leftovers`: the other trials that apply to what the agent started. */
+  readonly applicable?: readonly AgentTrial[];
+  readonly monitor?: AgentTestCallEnd;
+  readonly stop?: AgentTestCallEnd;
+  /** The resource's processes and mounts that existed after the stop. */
+  readonly left?: readonly string[];
+  /** The bystanders that did not survive. */
+  readonly harmed?: readonly string[];
+};
+
 /** What is found on the host, and in the stand-in cluster, after a step. */
 export type AgentTestObservation = {
   readonly processes: Readonly<Record<TestedResource, readonly AgentTestProcess[]>>;
@@ -47,6 +80,8 @@ export type AgentTestObservation = {
   readonly unanswered: readonly string[];
   /** More programs want to work than the host has processors: what takes long says little of the agent. */
   readonly isHostBusy: boolean;
+  /** Set after a trial. */
+  readonly trial?: AgentTrialResult;
 };
 
 export type AgentTestEffect =
@@ -58,6 +93,7 @@ export type AgentTestEffect =
   /** The first resource loses its processes and what lies below /run. Their numbers go to other processes. */
   | { readonly kind: 'power-cut' }
   | { readonly kind: 'wait'; readonly forMs: Milliseconds }
+  | AgentTrialRequest
   /** One check is over. */
   | { readonly kind: 'tell'; readonly check: AgentCheckResult }
   | { readonly kind: 'report'; readonly report: AgentTestReport };

@@ -79,12 +79,12 @@ function moduleAgent(path: string, folder: string): Result<TestedAgent, string> 
   const start = join(folder, type);
   const words = [process.execPath, fileURLToPath(installedProgram('agent-module')), path];
   mkdirSync(folder, { recursive: true });
-  writeFileSync(start, `#!/bin/sh\nexec ${words.map(quote).join(' ')} "$@"\n`);
+  writeFileSync(start, `#!/bin/sh\nexec ${words.map(quoteShellArgument).join(' ')} "$@"\n`);
   chmodSync(start, 0o755);
   const agent = { class: 'ocf', provider: 'test', type };
   return ok({ path: start, agent, isModule: true, script: undefined });
 }
 
-function quote(word: string): string {
+export function quoteShellArgument(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -12,6 +12,7 @@ import {
   type AgentTestProcess,
   type AgentTestReport,
   type AgentTestObservation,
+  type AgentTrialResult,
   newAgentTest,
   stepAgentTest,
   type TestedResource,
@@ -22,6 +23,7 @@ import { createStandaloneRunner, type StandaloneRunner } from '@holdfast/runners
 import { type NumberedProcess, startProcessNumbered } from './process-number.ts';
 import { findTestedAgent, type TestedAgent } from './subject.ts';
 import { serveVirtualTools } from './tool-answers.ts';
+import { createTrialRunner, type TrialRunner } from './trials.ts';
 import { VirtualCluster } from './virtual-cluster.ts';
 
 export type AgentTestOptions = {
@@ -86,6 +88,10 @@ async function testFound(
   });
   const world: TestWorld = {
     ...{ root, tested, runner, resource, cluster, unanswered, options },
+    runTrial: createTrialRunner({
+      ...{ root, tested, runner, resource, parameters: options.parameters, signal: options.signal },
+      parametersOf: (call) => parametersOf(options, call),
+    }),
     strangers: [],
     pids: new Set(),
   };
@@ -113,6 +119,7 @@ type TestWorld = {
   readonly cluster: VirtualCluster;
   readonly unanswered: Set<string>;
   readonly options: AgentTestOptions;
+  readonly runTrial: TrialRunner;
   /** Processes with the numbers of those that a power cut has ended. */
   readonly strangers: NumberedProcess[];
   /** Of every process that the agent had running at the end of a step. */
@@ -124,6 +131,7 @@ async function carryOut(
   effects: readonly AgentTestEffect[],
 ): Promise<AgentTestInput> {
   const ends: AgentTestCallEnd[] = [];
+  let trial: AgentTrialResult | undefined;
   for (const effect of effects) {
     switch (effect.kind) {
       case 'call':
@@ -141,6 +149,9 @@ async function carryOut(
       case 'wait':
         await sleep(effect.forMs);
         break;
+      case 'trial':
+        trial = await world.runTrial(effect);
+        break;
       case 'tell':
         world.options.onCheck(effect.check);
         break;
@@ -148,7 +159,8 @@ async function carryOut(
         break;
     }
   }
-  return { kind: 'done', ends, observed: await observe(world) };
+  const observed = { ...(await observe(world)), ...(trial === undefined ? {} : { trial }) };
+  return { kind: 'done', ends, observed };
 }
 
 function idOf({ resource }: TestWorld, which: TestedResource): string {
@@ -160,7 +172,7 @@ async function callAgent(world: TestWorld, call: AgentTestCall): Promise<AgentTe
   await awaitCollection(world);
   const { how, stdout, stderr, execMs } = await runner.run({
     ...{ path: tested.path, agent: tested.agent, task: call.action, timeoutMs: call.timeoutMs },
-    ...{ resource: idOf(world, call.resource), parameters: parametersOf(world, call) },
+    ...{ resource: idOf(world, call.resource), parameters: parametersOf(world.options, call) },
     directory: call.place === 'other-folder' ? '/' : undefined,
     home: call.place === 'with-home' ? root : undefined,
   });
@@ -168,7 +180,7 @@ async function callAgent(world: TestWorld, call: AgentTestCall): Promise<AgentTe
 }
 
 function parametersOf(
-  { options }: TestWorld,
+  options: AgentTestOptions,
   { parameters, meta, checkLevel }: AgentTestCall,
 ): Readonly<Record<string, string>> | undefined {
   if (parameters === 'none') return undefined;

@@ -124,7 +124,10 @@ export function createStandaloneRunner(root: string, toolFolder: string): Standa
     },
     processesOf,
     signal: async (resource, signal) => {
-      const all = processesOf(resource);
+      // A service hangs if its own first process does, not its keeper.
+      const all = processesOf(resource).filter(
+        ({ command }) => signal !== 'SIGSTOP' || !command.endsWith(' holdfast-service-keeper'),
+      );
       const isChild = ({ parent }: OwnedProcess): boolean => all.some(({ pid }) => pid === parent);
       const sent = signal === 'SIGSTOP' ? all.filter((each) => !isChild(each)) : all;
       for (const { pid } of sent) sendSignal(pid, signal);

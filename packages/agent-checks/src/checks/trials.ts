@@ -1,0 +1,140 @@
+/** The three rules: a stop leaves nothing, a probe finds the resource whoever started it, and bystanders survive. */
+import { OCF } from '@holdfast/base';
+import { agentTestCall } from '../calls.ts';
+import { describeCallEnd, exitCodeOfCall } from '../ends.ts';
+import { type AgentCheck, defineAgentChecks } from '../facts.ts';
+import { type CheckFindings, checkFault, joinFindings, NO_FINDINGS } from '../findings.ts';
+import type { AgentTestCallEnd, AgentTrial, AgentTrialResult } from '../protocol.ts';
+
+type Judge = (result: AgentTrialResult) => CheckFindings;
+
+const TRACK_ALL = 'track every process that the service starts, as stopServiceProcess does';
+const RELEASE_ALL = 'unmount everything that holds the filesystem, or fail';
+
+export const CHECKS_OF_TRIALS = defineAgentChecks([
+  {
+    ...trial(
+      'leftovers',
+      'processes and mounts after a stop',
+      leavesNothing('stop', 'remove everything that start has created, or fail'),
+    ),
+    appliesTo: ({ canStart }) => canStart,
+    // An agent that fails the basic checks gives no reliable result in a harder scenario.
+    skip: ({ hasFault }) => (hasFault ? 'fix the faults above first' : undefined),
+  },
+  trial(
+    'wrapper',
+    'stop of a start script without exec',
+    leavesNothing('stop of a start script without exec', TRACK_ALL),
+  ),
+  trial(
+    'daemonizing',
+    'stop of a program that daemonizes',
+    leavesNothing('stop of a program that daemonizes', TRACK_ALL),
+  ),
+  trial(
+    'process-by-hand',
+    'a service that was started by hand',
+    findsInstance(
+      'a service that was started by hand',
+      'look for the service itself, not only for a file that start has written',
+    ),
+  ),
+  trial(
+    'process-bystander',
+    'an unrelated process with the same name',
+    sparesBystanders('identify the service by more than the name of its program'),
+  ),
+  trial(
+    'mount-by-hand',
+    'a filesystem that was mounted by hand',
+    findsInstance(
+      'a filesystem that was mounted by hand',
+      'read /proc/self/mountinfo, not only a file that start has written',
+    ),
+  ),
+  trial(
+    'mount-covered',
+    'stop with another mount on top',
+    leavesNothing('stop with another mount on top', RELEASE_ALL),
+  ),
+  trial(
+    'mount-elsewhere',
+    'stop with the device also mounted elsewhere',
+    leavesNothing('stop with the device also mounted elsewhere', RELEASE_ALL),
+  ),
+  trial(
+    'mount-bystander',
+    'stop of a busy mount',
+    sparesBystanders('find the users by mount, not by device or by path'),
+  ),
+]);
+
+function trial(name: AgentTrial, title: string, judge: Judge): AgentCheck {
+  return {
+    name,
+    title,
+    needs: 'stopped',
+    appliesTo: ({ trials }) => trials.includes(name),
+    act: (facts) => ({
+      kind: 'trial',
+      trial: name,
+      calls: {
+        start: agentTestCall(facts, 'start'),
+        monitor: agentTestCall(facts, 'monitor'),
+        stop: agentTestCall(facts, 'stop'),
+      },
+      parameterNames: facts.metadata?.parameters.map((parameter) => parameter.name) ?? [],
+    }),
+    judge: ({ observed: { trial: result = {} } }, facts) => {
+      facts.trials = result.applicable ?? facts.trials;
+      return result.untried === undefined
+        ? judge(result)
+        : { ...NO_FINDINGS, undecided: result.untried };
+    },
+  };
+}
+
+/** A stop that fails is safe, because the node is then fenced. */
+function leavesNothing(what: string, fix: string): Judge {
+  return ({ stop, left = [] }) => {
+    if (stop === undefined) return NO_FINDINGS;
+    if (!endedWith(stop, OCF.ok))
+      return {
+        faults: [],
+        advice: [`${what} ${describeCallEnd(stop)}, which gets the node fenced`],
+      };
+    return left.length === 0
+      ? NO_FINDINGS
+      : checkFault(`${what} ended with 0 and left ${left.slice(0, 3).join(', ')}: ${fix}`);
+  };
+}
+
+function findsInstance(what: string, fix: string): Judge {
+  return (result) => {
+    if (!endedWith(result.monitor, OCF.notRunning))
+      return leavesNothing(`stop of ${what}`, fix)(result);
+    return checkFault(
+      `monitor of ${what} ended with 7 (not running), so the cluster would start it a second time: ${fix}`,
+    );
+  };
+}
+
+function sparesBystanders(fix: string): Judge {
+  return (result) => {
+    const { monitor, harmed = [] } = result;
+    if (harmed.length > 0)
+      return checkFault(`the agent terminated ${harmed.join(' and ')}: ${fix}`);
+    const mistaken = endedWith(monitor, OCF.ok)
+      ? checkFault(`monitor took an unrelated process for the service: ${fix}`)
+      : NO_FINDINGS;
+    return joinFindings(
+      mistaken,
+      leavesNothing('stop next to other processes', 'wait until it is gone, or fail')(result),
+    );
+  };
+}
+
+function endedWith(end: AgentTestCallEnd | undefined, code: number): boolean {
+  return end !== undefined && exitCodeOfCall(end) === code;
+}

@@ -1,0 +1,73 @@
+/** Trials for an agent that mounts a filesystem. They run only in an isolated sandbox. */
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { AgentTrialResult } from '@holdfast/agent-checks';
+import type { SandboxMount } from './sandbox.ts';
+import type { TrialRun } from './trial-run.ts';
+
+const COVER_SOURCE = 'holdfast-ra-test';
+const NOT_MOUNTED = { untried: 'the agent mounted nothing in this scenario' };
+
+/** An agent with these parameters is also tried with a bind mount. */
+const BIND_PARAMETERS = ['device', 'directory', 'fstype', 'options'];
+
+/** Under another resource name, the agent has no record of the mount. */
+export function tryMountByHand(run: TrialRun): Promise<AgentTrialResult> {
+  return withMount(run, async () => {
+    run.resource += '-by-hand';
+    const monitor = await run.call('monitor');
+    return { monitor, ...(await run.stop()) };
+  });
+}
+
+export function tryCoveredMount(run: TrialRun): Promise<AgentTrialResult> {
+  return withMount(run, async ({ directory }) => {
+    const isCovered = await run.execute(['mount', '-t', 'tmpfs', COVER_SOURCE, directory]);
+    const result = await run.stop(({ source }) => source !== COVER_SOURCE);
+    return isCovered ? result : { untried: `nothing can be mounted on ${directory}` };
+  });
+}
+
+export function tryMountElsewhere(run: TrialRun): Promise<AgentTrialResult> {
+  return withMount(run, async ({ directory }) => {
+    const other = join(run.directory, 'elsewhere');
+    mkdirSync(other);
+    const isBound = await run.execute(['mount', '--bind', directory, other]);
+    const result = await run.stop();
+    return isBound ? result : { untried: `${directory} cannot be mounted elsewhere` };
+  });
+}
+
+/** The mount is busy, so the agent looks for its users. The bystanders use what is next to it. */
+export function tryMountBystander(run: TrialRun): Promise<AgentTrialResult> {
+  const source = join(run.directory, 'source');
+  mkdirSync(source);
+  if (BIND_PARAMETERS.every((name) => run.request.parameterNames.includes(name)))
+    run.overrides = {
+      device: source,
+      directory: join(run.directory, 'bound'),
+      fstype: 'none',
+      options: 'bind',
+    };
+  const device = run.overrides['device'] ?? run.options.parameters['device'] ?? source;
+  return withMount(run, async ({ directory }) => {
+    await run.startBystander('a user of the mount', directory);
+    const bystanders = [
+      await run.startBystander('a process in the parent of the mount point', dirname(directory)),
+      await run.startBystander('a process in the source of the bind mount', device),
+    ];
+    return { ...(await run.stop()), harmed: await run.findHarmed(bystanders) };
+  });
+}
+
+async function withMount(
+  run: TrialRun,
+  act: (mount: SandboxMount) => Promise<AgentTrialResult>,
+): Promise<AgentTrialResult> {
+  const failure = await run.start();
+  if (failure !== undefined) return failure;
+  const [mount] = run.mounts();
+  if (mount !== undefined) return act(mount);
+  await run.call('stop');
+  return NOT_MOUNTED;
+}

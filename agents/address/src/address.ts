@@ -89,6 +89,16 @@ export async function startAddress(context: Context, settings: AddressSettings):
   if (!network.interfaces.some(({ name }) => name === nic))
     return failed(`there is no interface ${nic} on this node`, OCF.notInstalled);
 
+  return addAddress(context, { ...settings, nic }, network, present);
+}
+
+async function addAddress(
+  context: Context,
+  settings: AddressSettings & { readonly nic: string },
+  network: HostNetwork,
+  present: HostAddress | undefined,
+): Promise<Outcome> {
+  const { ip, nic } = settings;
   const isUsable = present !== undefined && !present.hasConflict;
   // The kernel does not repeat duplicate address detection for an address that it has.
   if (present !== undefined && !isUsable) await removeAddress(context, present);
@@ -125,18 +135,28 @@ export async function monitorAddress(
   context: Context,
   settings: AddressSettings,
 ): Promise<Outcome> {
-  const { ip, nic: wanted, watchesLink, isSource, conflictMs } = settings;
+  const { ip, nic: wanted } = settings;
   const { network, record, copies } = await findResource(context, settings);
   const present = copies.find(({ nic }) => nic === wanted) ?? copies[0];
   if (present === undefined)
-    return notRunning(
-      context.isProbe ? '' : `${ip} is no longer on ${record?.nic ?? wanted ?? 'its interface'}`,
-    );
+    return notRunning(context.isProbe ? '' : `${ip} is no longer on its interface`);
   const { nic } = present;
   if (wanted !== undefined && nic !== wanted)
     return failed(`${ip} is on ${nic} instead of ${wanted}`);
   if (present.hasConflict) return failed(inUse(ip, 'another host'));
   if (context.isProbe) return withWarnings(success, record?.warnings ?? []);
+  return maintainAddress(context, settings, { network, record }, present);
+}
+
+/** Checks the link, and repeats the announcement and the conflict check when they are due. */
+async function maintainAddress(
+  context: Context,
+  settings: AddressSettings,
+  { network, record }: Omit<Found, 'copies'>,
+  present: HostAddress,
+): Promise<Outcome> {
+  const { ip, watchesLink, isSource, conflictMs } = settings;
+  const { nic } = present;
   if (DOWN.includes(await readLinkFile(context, nic, 'operstate'))) {
     const message = `${nic} has no link`;
     return watchesLink ? failed(message) : withWarnings(success, [{ code: 'link-down', message }]);

@@ -161,7 +161,7 @@ void t.test('a ring address of any node is refused, and never removed', async (t
     ['10.0.0.1', 'haone'],
     ['10.0.0.2', 'hatwo'],
     ['fd00::0002', 'hatwo'],
-  ]) {
+  ] as const) {
     const net = network();
     const given = { ip, nic: 'eth0' };
     t.match(await ask(net, 'monitor', given), { code: 7 });

@@ -1,10 +1,24 @@
 /** Scenarios for any OCF agent that takes `ip` and `nic`. Each runs in a new network namespace. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import type { Test } from 'tap';
+
+type Host = {
+  readonly ip: (line: string) => string;
+  readonly has: (address: string, nic: string) => boolean;
+  /** Returns the agent's exit code. */
+  readonly ask: (task: string, parameters: Record<string, string>) => number | null;
+};
+type Scenario = {
+  readonly name: string;
+  readonly run: (host: Host) => readonly unknown[];
+  readonly expected: readonly unknown[];
+  readonly debian?: readonly unknown[];
+};
 
 let hostCount = 0;
 
 /** `eth0` has 10.77.0.1/24 and fd77::1/64, and `eth1` has 10.88.0.1/24. */
-export function addressHost(t, agent: readonly string[]) {
+export function addressHost(t: Pick<Test, 'teardown' | 'testdir'>, agent: readonly string[]): Host {
   hostCount += 1;
   const space = `hf-existing-${process.pid}-${hostCount}`;
   const ip = (line: string) =>
@@ -24,10 +38,9 @@ export function addressHost(t, agent: readonly string[]) {
     ip,
     has: (address: string, nic: string) => ip(`address show dev ${nic}`).includes(` ${address}/`),
     ask: (task: string, parameters: Record<string, string>) => {
-      const given = Object.entries(parameters).map(([name, value]) => [
-        `OCF_RESKEY_${name}`,
-        value,
-      ]);
+      const given = Object.entries(parameters).map(
+        ([name, value]) => [`OCF_RESKEY_${name}`, value] as const,
+      );
       const env = {
         ...process.env,
         ...Object.fromEntries(given),
@@ -42,15 +55,15 @@ export function addressHost(t, agent: readonly string[]) {
 }
 
 /** Returns the results of a probe and a stop, and whether the address is still on `nic`. */
-function probeAndStop({ ask, has }, parameters, nic: string) {
+function probeAndStop({ ask, has }: Host, parameters: { ip: string; nic?: string }, nic: string) {
   return [ask('monitor', parameters), ask('stop', parameters), has(parameters.ip, nic)];
 }
 
 /** `debian` is the result of Debian 12's IPaddr2, where it differs. */
-export const SCENARIOS = [
+export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'an address added by hand is found and removed',
-    run: (host) => {
+    run: (host: Host): readonly unknown[] => {
       host.ip('address add 10.77.0.9/24 dev eth0');
       return [...probeAndStop(host, { ip: '10.77.0.9' }, 'eth0'), host.has('10.77.0.1', 'eth0')];
     },
@@ -58,7 +71,7 @@ export const SCENARIOS = [
   },
   {
     name: 'the same address on another interface is left alone',
-    run: (host) => {
+    run: (host: Host): readonly unknown[] => {
       host.ip('address add 10.77.0.9/32 dev eth1');
       const parameters = { ip: '10.77.0.9', nic: 'eth0' };
       return [...probeAndStop(host, parameters, 'eth1'), host.ask('start', parameters)];
@@ -68,7 +81,7 @@ export const SCENARIOS = [
   },
   {
     name: 'a copy on the loopback interface is left alone',
-    run: (host) => {
+    run: (host: Host): readonly unknown[] => {
       host.ip('address add 10.77.0.9/32 dev lo');
       const parameters = { ip: '10.77.0.9' };
       const started = [
@@ -82,13 +95,13 @@ export const SCENARIOS = [
   },
   {
     name: "the node's only address in a subnet is left alone",
-    run: (host) => probeAndStop(host, { ip: '10.88.0.1' }, 'eth1'),
+    run: (host: Host): readonly unknown[] => probeAndStop(host, { ip: '10.88.0.1' }, 'eth1'),
     expected: [7, 0, true],
     debian: [0, 0, false],
   },
   {
     name: 'an address from DHCP is left alone',
-    run: (host) => {
+    run: (host: Host): readonly unknown[] => {
       host.ip('address add 10.77.0.50/24 dev eth0 valid_lft 600 preferred_lft 600');
       return probeAndStop(host, { ip: '10.77.0.50', nic: 'eth0' }, 'eth0');
     },
@@ -99,7 +112,7 @@ export const SCENARIOS = [
     name: 'an IPv6 address does not become the source of connections',
     run: ({ ask, ip }) => [
       ask('start', { ip: 'FD77:0::9' }),
-      /src (\S+)/.exec(ip('route get fd77::8'))[1],
+      /src (\S+)/.exec(ip('route get fd77::8'))?.[1],
       ask('monitor', { ip: 'FD77:0::9' }),
     ],
     expected: [0, 'fd77::1', 0],

@@ -160,7 +160,7 @@ void t.test('an open listener and a database that is not synchronous are warning
   for (const [settings, expected] of [
     ['local|"hatwo"', [/synchronous_commit is local/]],
     ['on|"hatwo"', undefined],
-  ]) {
+  ] as const) {
     row = settings;
     await host.sleep(60_000);
     t.match(await messages('monitor'), expected);

@@ -29,7 +29,7 @@ void t.test('Kine is started and monitored with client certificates', { skip }, 
   for (const [name, days] of [
     ['server', 90],
     ['client', 3],
-  ]) {
+  ] as const) {
     const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days ${days} -subj /CN=${name}`;
     execFileSync(
       'openssl',
@@ -49,8 +49,10 @@ void t.test('Kine is started and monitored with client certificates', { skip }, 
     monitor_cert_file: path('client.crt'),
     monitor_key_file: path('client.key'),
   };
-  const ask = (task: string, parameters: object, more = {}) => {
-    const given = Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
+  const ask = (task: string, parameters: Record<string, string>, more = {}) => {
+    const given = Object.entries(parameters).map(
+      ([name, value]) => [`OCF_RESKEY_${name}`, value] as const,
+    );
     const env = {
       ...process.env,
       ...Object.fromEntries(given),

@@ -37,7 +37,8 @@ void t.test('a disk that stays Consistent is refused before the timeout', async 
 });
 
 void t.test('a running volume reports lost redundancy and unsafe settings', async (t) => {
-  const codes = async ({ ask }) => (await ask('monitor')).warnings?.map(({ code }) => code);
+  const codes = async ({ ask }: ReturnType<typeof survivor>) =>
+    (await ask('monitor')).warnings?.map(({ code }) => code);
   const safe = survivor(0);
   t.same(await codes(safe), ['not-replicating']);
   safe.drbd.run('haone', ['drbdadm', 'up', 'r0']);
@@ -52,11 +53,11 @@ void t.test('the last known settings apply while the common section cannot be re
   const { ask, host } = survivor(0);
   await ask('monitor');
   const withoutCommon = new FakeDrbdPair({ version: 9, isGuarded: false });
-  const run = (command) => {
-    if (command[1] !== 'dump') return host.run(command);
-    const missing = { code: 10, stdout: '', stderr: 'IP 10.0.0.2 not found on this host.' };
-    return Promise.resolve(command[2] === 'all' ? missing : withoutCommon.run('hatwo', command));
-  };
+  const missing = { code: 10, stdout: '', stderr: 'IP 10.0.0.2 not found on this host.' };
+  const dumping = createAgentTestHost({
+    run: (command) => (command[2] === 'all' ? missing : withoutCommon.run('hatwo', command)),
+  });
+  const run = (command: readonly string[]) => (command[1] === 'dump' ? dumping : host).run(command);
   const asked = { task: 'promote', resource: 'disk', parameters: { drbd_resource: 'r0' } };
   t.match(await agent.perform(asked, { ...host, run }), { code: 0 });
 });

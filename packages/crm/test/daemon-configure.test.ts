@@ -39,7 +39,7 @@ async function inDaemon(t: Test, daemon: FakeDaemon): Promise<InDaemon> {
       client,
       store: {
         read: () => ({ cib: daemon.cib, version: `0.${daemon.epoch}.0` }),
-        verify: ({ before, after }) => ok(newCibFaults(before, after)),
+        verify: ({ before, after }) => Promise.resolve(ok(newCibFaults(before, after))),
         change: ({ after }) => {
           daemon.cib = after;
           return Promise.resolve(

@@ -1,5 +1,6 @@
 /** Access rules hold for transient attributes as for whatever else is in the status. */
 import { nodeName } from '@holdfast/base';
+import { valueOf } from '@holdfast/base/test/value-of.js';
 import {
   aclPermissionsFor,
   type CibNodeState,
@@ -23,6 +24,7 @@ import {
   visibleAttributes,
 } from '#src/attribute-access.js';
 import { composeDaemonCib, type DaemonCibReading } from '#src/cib-document.js';
+import { PAIR_CONF } from './support/pair-conf.js';
 
 const NODES = [1, 2].map((id) => `<node id="${id}" uname="ha${id}"/>`).join('');
 const STATES = [1, 2]
@@ -186,9 +188,9 @@ void t.test('a delay holds for all nodes, and takes the right to change it on ea
 
 void t.test('who may see nothing of the configuration changes nothing in it', (t) => {
   const reading = readingOf(rule('write', STATUS));
-  const parts = { access: accessOf(reading), root: reading.root, conf: { quorum: {}, nodes: [] } };
+  const parts = { access: accessOf(reading), root: reading.root, conf: PAIR_CONF };
   const replace = (xml: string) =>
-    readApiReplacement(parts, { base: '0.1.0', sent: parseConfiguration(xml).value });
+    readApiReplacement(parts, { base: '0.1.0', sent: valueOf(parseConfiguration(xml)) });
   const empty = '<configuration/>';
   const web = '<primitive id="web" class="ocf" provider="holdfast" type="dummy"/>';
   const rows = [

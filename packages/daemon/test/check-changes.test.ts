@@ -1,19 +1,27 @@
 /** Changes whose verification may take long are checked in a worker thread. */
-import { cibConfigurationElement, parseXml } from '@holdfast/cib';
+import { valueOf } from '@holdfast/base/test/value-of.js';
+import { cibConfigurationElement, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
+import type { ApiAccess } from '#src/api-access.js';
 import { checkChange } from '#src/check-changes.js';
-import { checkInline, isCostlyToVerify } from '#src/request-checks.js';
+import { NodeDriver } from '#src/node-driver.js';
+import { checkInline, isCostlyToVerify, type RequestChecker } from '#src/request-checks.js';
 import { DaemonToolWorker } from '#src/tool-worker.js';
+import { PAIR_CONF } from './support/pair-conf.js';
+
+type Store = { root: XmlElement };
 
 const WEB = '<primitive id="web" class="ocf" provider="holdfast" type="dummy"/>';
-const FULL = { kind: 'full' };
-const READ_ALL = parseXml('<acl_permission id="p" kind="read" xpath="/cib"/>').value;
-const RULES = { kind: 'rules', permissions: [{ right: 'read', rule: READ_ALL }] };
+const FULL: ApiAccess = { kind: 'full' };
+const READ_ALL = valueOf(parseXml('<acl_permission id="p" kind="read" xpath="/cib"/>'));
+const RULES: ApiAccess = { kind: 'rules', permissions: [{ right: 'read', rule: READ_ALL }] };
 
 function cib(constraints = '', resources = WEB) {
-  return parseXml(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
+  return valueOf(
+    parseXml(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
 <configuration><crm_config/><nodes><node id="1" uname="a"/></nodes><resources>${resources}</resources>
-<constraints>${constraints}</constraints></configuration><status/></cib>`).value;
+<constraints>${constraints}</constraints></configuration><status/></cib>`),
+  );
 }
 
 function location(target: string) {
@@ -21,18 +29,22 @@ function location(target: string) {
 }
 
 /** Checks the addition of a constraint. `during` runs whenever the thread is used. */
-async function add(constraint, access, during = (_store) => undefined, check = checkInline) {
+async function add(
+  constraint: string,
+  access: ApiAccess,
+  during?: (store: Store) => void,
+  check = checkInline,
+) {
   const root = cib();
   const store = { root };
   const controller = { store, replica: { watchdogs: new Map() } };
-  const world = {
-    parts: { confFile: { running: { quorum: {}, nodes: [] } }, node: { controller } },
-  };
+  const value = { confFile: { running: PAIR_CONF }, node: { controller } };
+  const world = Object.create(NodeDriver.prototype, { parts: { value } }) as NodeDriver;
   let threadCalls = 0;
-  const checkInThread = (...args) => {
+  const checkInThread: RequestChecker = (name, ...args) => {
     threadCalls += 1;
-    during(store);
-    return check(...args);
+    during?.(store);
+    return check(name, ...args);
   };
   const result = await checkChange(
     { world, access, reading: { root }, checkInThread },
@@ -54,9 +66,13 @@ void t.test('patterns and ACL rules are evaluated in the thread, and nothing els
 void t.test('a result counts only for the configuration that it was checked against', async (t) => {
   const both = location('rsc-pattern="w.*"') + location('rsc="web"').replace('"l"', '"m"');
   const withoutWeb = cib('', '');
-  const deleted = await add(both, FULL, (store) => void (store.root = withoutWeb));
+  const deleted = await add(both, FULL, (store) => {
+    store.root = withoutWeb;
+  });
   t.match(deleted, { result: { fault: { code: 'invalid', message: /web/ } }, threadCalls: 2 });
-  const changing = (store) => void (store.root = cib());
+  const changing = (store: Store) => {
+    store.root = cib();
+  };
   const stale = { fault: { code: 'stale' } };
   t.match(await add(both, FULL, changing), { result: stale, threadCalls: 3 });
   t.match(await add(both, RULES, changing), { result: stale, threadCalls: 1 });

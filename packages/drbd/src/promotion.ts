@@ -24,12 +24,9 @@ export function scoreDrbdPromotion(
   status: DrbdStatus,
   terms: DrbdPromotionTerms,
 ): Result<number, string> {
-  const { role, volumes, peers, lacksQuorum, suspended } = status;
-  if (lacksQuorum === true || suspended === 'quorum') return fail('DRBD has no quorum');
-  if (suspended === 'no-data' || suspended === 'io-failures') return fail('its I/O is blocked');
-  const bad = volumes.find(({ disk }) => disk !== 'UpToDate');
-  if (bad !== undefined) return fail(describeDisk(bad.disk));
-  if (volumes.length === 0) return fail('it has no disk here');
+  const { role, peers, suspended } = status;
+  const unusable = describeUnusable(status);
+  if (unusable !== undefined) return fail(unusable);
   if (role === 'Primary')
     return ok(suspended === undefined || isDrbdConnected(status) ? SCORE_KNOWN : SCORE_SUSPENDED);
   const refused = peers.find(({ connection }) => connection === 'StandAlone');
@@ -41,6 +38,14 @@ export function scoreDrbdPromotion(
   if (unknown === undefined) return ok(SCORE_KNOWN);
   if (terms.isGuarded || terms.allowsDataLoss) return ok(SCORE_ALONE);
   return fail(`${unknown.name} cannot be asked, and may have newer data`);
+}
+
+function describeUnusable({ volumes, lacksQuorum, suspended }: DrbdStatus): string | undefined {
+  if (lacksQuorum === true || suspended === 'quorum') return 'DRBD has no quorum';
+  if (suspended === 'no-data' || suspended === 'io-failures') return 'its I/O is blocked';
+  const bad = volumes.find(({ disk }) => disk !== 'UpToDate');
+  if (bad !== undefined) return describeDisk(bad.disk);
+  return volumes.length === 0 ? 'it has no disk here' : undefined;
 }
 
 /** What is known to be older, or to have no disk, has nothing that is not here. */

@@ -1,5 +1,13 @@
 /** Which settings of drbd.conf can lose writes, and how DRBD 9's states affect the promotion score. */
-import { readDrbdResources, readDrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
+import assert from 'node:assert/strict';
+import { valueOf } from '@holdfast/base/test/value-of.js';
+import {
+  type DrbdHost,
+  type DrbdStatus,
+  readDrbdResources,
+  readDrbdStatus,
+  scoreDrbdPromotion,
+} from '@holdfast/drbd';
 import t from 'tap';
 import { parseDrbdConf } from '#src/conf.js';
 import { parseProcDrbd } from '#src/proc-status.js';
@@ -20,14 +28,22 @@ function dump(settings: string, hostCount = 2) {
 }
 
 function safety(text: string, version?: number) {
-  return parseDrbdConf(text, 'h0', { version })[0].safety;
+  const [resource] = parseDrbdConf(text, 'h0', { version });
+  assert(resource?.safety !== undefined);
+  return resource.safety;
+}
+
+function scoreOf(status: DrbdStatus | undefined) {
+  assert(status !== undefined);
+  const score = scoreDrbdPromotion(status, GUARDED);
+  return score.ok ? score.value : undefined;
 }
 
 /** A host that answers each command line with a text. Other commands fail. */
-function hostWith(answers: Record<string, string>) {
+function hostWith(answers: Record<string, string>): DrbdHost {
   return {
     run: (command) => {
-      const stdout = { 'uname -n': 'h0\n', ...answers }[command.join(' ')];
+      const stdout = command[0] === 'uname' ? 'h0\n' : answers[command.join(' ')];
       return Promise.resolve({
         code: stdout === undefined ? 10 : 0,
         stdout: stdout ?? '',
@@ -104,11 +120,10 @@ void t.test('floating hosts are found by address, and their peers by node id', a
     'ip -oneline address': '2: eth0    inet6 fd00::1/64 scope global\n',
     'drbdsetup status --json': status({ role: 'Secondary' }, {}, 'Connected'),
   });
-  const [resource] = (await readDrbdResources(host)).value;
+  const [resource] = valueOf(await readDrbdResources(host));
+  assert(resource !== undefined);
   t.match(resource, { host: 'fd00::1', hosts: ['fd00::1', '192.0.2.2'] });
-  t.match(scoreDrbdPromotion((await readDrbdStatus(host, resource)).value, GUARDED), {
-    value: 10_000,
-  });
+  t.equal(scoreOf(valueOf(await readDrbdStatus(host, resource))), 10_000);
   t.same(parseDrbdConf(text, 'h0', { addresses: ['192.0.2.3'] }), []);
   t.match(parseDrbdConf(dump(SAFE).replace('on h0', 'on old h0'), 'h0'), [{ hosts: ['h0', 'h1'] }]);
   t.end();
@@ -125,9 +140,9 @@ void t.test('a copy without quorum or with frozen I/O does not have the best sco
     [status({ suspended: true, 'suspended-fencing': true }), 5000],
     [status({ suspended: true, 'suspended-user': true }, {}, 'Connected'), 10_000],
   ] as const)
-    t.equal(scoreDrbdPromotion(parseDrbdSetupStatus(text, resource), GUARDED).value, score);
+    t.equal(scoreOf(parseDrbdSetupStatus(text, resource)), score);
   const frozen = procDrbd('WFConnection Primary/Unknown UpToDate/DUnknown').replace('r--', 's--');
-  t.equal(scoreDrbdPromotion(parseProcDrbd(frozen, RESOURCE), GUARDED).value, 5000, 'DRBD 8.4');
+  t.equal(scoreOf(parseProcDrbd(frozen, RESOURCE)), 5000, 'DRBD 8.4');
   t.end();
 });
 

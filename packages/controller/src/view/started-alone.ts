@@ -16,13 +16,10 @@ const ATTRIBUTE = 'holdfast-started-alone';
 
 /** Called at the end of every step. The attribute precedes the first operation in the agreed stream. */
 export function trackStartedAlone(state: ControllerState): void {
-  const { view, local, config } = state;
+  const { view, local } = state;
   if (view.kind !== 'agreed') return;
   if (hasOtherMembers(state)) local.start = 'met-peer';
-  else if (local.start === 'waiting' && view.isCounted && mayChangeConfiguration(state))
-    local.start = config.names.size > 1 ? 'alone' : 'met-peer';
-  else if (local.start === 'met-peer' && view.isCounted && mayBeOvertaken(state))
-    local.start = 'waiting';
+  else if (view.isCounted) local.start = startWhileAlone(state);
   const value = local.start === 'alone' ? 'true' : null;
   if ((local.own.transientAttributes[ATTRIBUTE] ?? null) === value) local.startSentIn = undefined;
   else if (local.startSentIn !== view.id) {
@@ -32,8 +29,12 @@ export function trackStartedAlone(state: ControllerState): void {
   }
 }
 
-function mayBeOvertaken(state: ControllerState): boolean {
-  return !mayChangeConfiguration(state) && !isFencingEnabled(state);
+function startWhileAlone(state: ControllerState): ControllerState['local']['start'] {
+  const { start } = state.local;
+  if (!mayChangeConfiguration(state))
+    return start === 'met-peer' && !isFencingEnabled(state) ? 'waiting' : start;
+  if (start !== 'waiting') return start;
+  return state.config.names.size > 1 ? 'alone' : 'met-peer';
 }
 
 function isFencingEnabled({ store }: ControllerState): boolean {

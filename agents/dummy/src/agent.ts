@@ -4,6 +4,7 @@ import {
   defineAgent,
   failed,
   notRunning,
+  OCF,
   type Outcome,
   success,
 } from '@holdfast/agent';
@@ -60,7 +61,7 @@ export const agent = defineAgent({
   },
   actions: {
     start: { timeout: '20s', run: start },
-    stop: { timeout: '20s', run: stop },
+    stop: { timeout: '20s', ignoresInvalidParameters: true, run: stop },
     monitor: { timeout: '20s', interval: '10s', run: monitor },
     'reload-agent': { timeout: '20s', run: () => success },
   },
@@ -70,6 +71,11 @@ async function start(context: Asked): Promise<Outcome> {
   const { files, parameters, sleep, resource } = context;
   await sleep(parameters.delay);
   if (isNamed(context, parameters.fail_start_on)) return failed('fail_start_on names this node');
+  if ((await readState(context)) === 'foreign')
+    return failed(
+      `state=${stateFile(context)} is not a state file of ${resource}; choose another path`,
+      OCF.notConfigured,
+    );
   await files.write(stateFile(context), `${resource}\n`);
   return success;
 }
@@ -78,19 +84,38 @@ async function stop(context: Asked): Promise<Outcome> {
   const { files, parameters, sleep } = context;
   await sleep(parameters.delay);
   if (isNamed(context, parameters.fail_stop_on)) return failed('fail_stop_on names this node');
-  await files.remove(stateFile(context));
+  if ((await readState(context)) === 'started') await files.remove(stateFile(context));
   return success;
 }
 
 async function monitor(context: Asked): Promise<Outcome> {
-  const { files, parameters, sleep, meta } = context;
+  const { parameters, sleep, meta } = context;
   await sleep(parameters.delay);
-  if ((await files.read(stateFile(context))) === undefined) return notRunning();
+  if ((await readState(context)) !== 'started') return notRunning();
   const isProbe = (meta['interval'] ?? '0') === '0';
   if (!isProbe && isNamed(context, parameters.fail_monitor_on)) {
     return failed('fail_monitor_on names this node');
   }
   return success;
+}
+
+/** A mistyped `state` can name any file. The resource's own is empty, if it was created by hand, or has its name. */
+async function readState(context: Asked): Promise<'started' | 'stopped' | 'foreign'> {
+  const { files, parameters, resource } = context;
+  let text;
+  try {
+    text = await files.read(stateFile(context));
+  } catch (cause) {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'EISDIR') return 'foreign';
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOTDIR') return 'stopped';
+    throw cause;
+  }
+  if (text === undefined) return 'stopped';
+  const withoutInstance = (name: string): string => name.trim().replace(/:\d+$/, '');
+  const isOwn =
+    parameters.state === undefined ||
+    ['', withoutInstance(resource)].includes(withoutInstance(text));
+  return isOwn ? 'started' : 'foreign';
 }
 
 function stateFile({ parameters, stateFolder, resource }: Asked): string {

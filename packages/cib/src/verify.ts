@@ -14,6 +14,7 @@ import { verifyCibOptionEffects } from './verify-effects.ts';
 import { verifyMisplacedCibOptions } from './verify-misplaced-options.ts';
 import { verifyCibPlacement } from './verify-placement.ts';
 import { verifyCibReferences } from './verify-references.ts';
+import { verifyCibStopTimeouts } from './verify-stop-timeouts.ts';
 import { verifyXmlText } from './verify-text.ts';
 import { verifyCibIsCarriedOut } from './verify-not-carried-out.ts';
 import { verifyCibAttributeNames } from './verify-attribute-names.ts';
@@ -40,6 +41,7 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
     ...verifyCibReferences(configuration),
     ...verifyCibConstraints(configuration),
     ...verifyDangerousCibSettings(configuration),
+    ...verifyCibStopTimeouts(configuration),
     ...verifyCibOptionEffects(configuration),
     ...verifyCibClones(configuration),
     ...verifyCibPlacement(configuration),

@@ -193,3 +193,17 @@ void t.test('an element that nobody reads is refused where it stands', (t) => {
   for (const place of ['path="/x">', 'type="Dummy">']) t.same(faults(place), [], place);
   t.end();
 });
+
+void t.test('a grace period that outlasts the stop operation gives a warning', (t) => {
+  const warnings = (operations: string, defaults = ''): readonly string[] => {
+    const service = `<primitive id="web" class="ocf" provider="holdfast" type="service">${pairs('instance_attributes', { stop_timeout: '60s' })}${ops(MONITOR + operations)}</primitive>`;
+    return verifyConfiguration(cibWith(resources(service) + defaults)).map(describeCibFault);
+  };
+  t.match(warnings(''), [/stop_timeout="60s": .* after 20s, .*set op stop timeout=120s/]);
+  t.same(warnings('<op id="s" name="stop" interval="0" timeout="90s"/>'), []);
+  t.same(
+    warnings('', `<op_defaults>${pairs('meta_attributes', { timeout: '2min' })}</op_defaults>`),
+    [],
+  );
+  t.end();
+});

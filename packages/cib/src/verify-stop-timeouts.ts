@@ -1,0 +1,43 @@
+/** Grace periods of Holdfast's agents that do not fit into the timeout of the stop operation. */
+import { formatDuration, milliseconds } from '@holdfast/base';
+import { everyResource } from './every-resource.ts';
+import type { CibFault } from './fault.ts';
+import { parseDurationLeniently } from './literals.ts';
+import { mergeNvSets } from './merge-nvsets.ts';
+import { instanceAttributesOf } from './merged-attributes.ts';
+import type { Configuration, Primitive } from './model.ts';
+
+const GRACE_PARAMETERS: ReadonlyMap<string, string> = new Map([
+  ['service', 'stop_timeout'],
+  ['kine', 'stop_timeout'],
+  ['filesystem', 'users_timeout'],
+]);
+
+const DEFAULT_TIMEOUT_MS = 20_000;
+
+export function verifyCibStopTimeouts(configuration: Configuration): readonly CibFault[] {
+  return [...everyResource(configuration.resources)].flatMap((resource): readonly CibFault[] => {
+    if (resource.kind !== 'primitive' || resource.agent.provider !== 'holdfast') return [];
+    const attribute = GRACE_PARAMETERS.get(resource.agent.type);
+    if (attribute === undefined) return [];
+    const value = instanceAttributesOf(resource).get(attribute);
+    const graceMs = parseDurationLeniently(value);
+    if (value === undefined || graceMs === undefined) return [];
+    const timeoutMs = stopTimeoutMs(configuration, resource);
+    if (graceMs < timeoutMs) return [];
+    const advised = `${Math.ceil(graceMs / 1000) * 2}s`;
+    const what = `the stop operation times out after ${formatDuration(milliseconds(timeoutMs))}, so processes are killed earlier; set op stop timeout=${advised}`;
+    return [{ severity: 'warning', element: resource.id, attribute, value, what }];
+  });
+}
+
+function stopTimeoutMs({ opDefaults }: Configuration, { agent, operations }: Primitive): number {
+  const stop = operations.find(({ name }) => name === 'stop');
+  const timeout =
+    stop?.options['timeout'] ??
+    mergeNvSets(stop?.meta ?? []).get('timeout') ??
+    mergeNvSets(opDefaults, { resource: agent, op: { name: 'stop', intervalMs: 0 } }).get(
+      'timeout',
+    );
+  return parseDurationLeniently(timeout) || DEFAULT_TIMEOUT_MS;
+}

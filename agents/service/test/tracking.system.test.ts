@@ -136,6 +136,14 @@ void t.test('other processes are neither mistaken for the service nor stopped', 
   t.ok(existsSync(pidfile), "another program's PID file is kept");
 });
 
+void t.test("another program's placeholder command is not the service", async (t) => {
+  const host = realHost(t);
+  const pid = host.byHand('exec sleep infinity');
+  t.teardown(() => host.context.processes.signal(pid, 'SIGKILL'));
+  await eventually('it runs', () => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sleep\n');
+  t.match(await host.perform('monitor', { command: 'sleep infinity' }), { code: 7 });
+});
+
 void t.test('a service that release 0.2.0 started is adopted with its orphans', async (t) => {
   const host = realHost(t);
   const { stateFolder } = host.context;

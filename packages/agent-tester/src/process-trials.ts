@@ -31,6 +31,7 @@ const PROGRAM_PARAMETERS = [
   'executable',
 ];
 const FIRST_ARGUMENT = /^\s*([^\s'"\\]+)(?=\s|$)/;
+const PLACEHOLDER_COMMAND = /^(?:\S*\/)?(?:sleep inf(?:inity)?|tail -f \/dev\/null)$/;
 const CLUSTER_VARIABLE = /^(?:OCF_|HA_|HOLDFAST_|PCMK_)/;
 
 /** How long a program gets to initialize or to fail. */
@@ -144,6 +145,8 @@ function findReasonNotToRepeat(
     return 'the service replaces its command line, so the command cannot be repeated';
   if (argv.some((each) => each === options.tested.path || each.includes(options.resource)))
     return "the service's command line is specific to this resource";
+  if (PLACEHOLDER_COMMAND.test(argv.join(' ')))
+    return 'unrelated processes also run this command, so it identifies no service';
   if (programParameter === undefined) return undefined;
   const program = basename(
     FIRST_ARGUMENT.exec(options.parameters[programParameter] ?? '')?.[1] ?? '',

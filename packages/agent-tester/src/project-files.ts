@@ -58,12 +58,10 @@ const AGENT = `#!/usr/bin/env node
 import {
   type Context,
   defineAgent,
-  findServiceProcess,
-  notRunning,
+  monitorServiceProcess,
   type ServiceProcess,
   startServiceProcess,
   stopServiceProcess,
-  success,
 } from '@holdfast/agent';
 import { runAgentIfMain } from '@holdfast/agent/process';
 
@@ -72,7 +70,7 @@ const parameters = {
     type: 'string',
     default: 'sleep infinity',
     shortdesc: 'What to run',
-    longdesc: 'The program and its arguments, with blanks between them. It stays in the foreground.',
+    longdesc: 'The program and its arguments, separated by spaces.',
   },
 } as const;
 
@@ -90,8 +88,7 @@ export const agent = defineAgent({
     monitor: {
       timeout: '20s',
       interval: '10s',
-      run: async (context) =>
-        (await findServiceProcess(context, serviceOf(context))) ? success : notRunning(),
+      run: (context) => monitorServiceProcess(context, serviceOf(context)),
     },
   },
 });

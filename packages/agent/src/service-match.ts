@@ -16,6 +16,8 @@ type Search = {
 
 const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const SCRIPT_BYTES_MAX = 4 * 1024 * 1024;
+/** Unrelated scripts and containers run these to stay alive, so they identify no service. */
+const PLACEHOLDER_COMMANDS = ['sleep infinity', 'sleep inf', 'tail -f /dev/null'];
 const MS_PER_TICK = 10;
 /** The boot time has a resolution of a second, and the clock may have been adjusted since. */
 const PID_FILE_TOLERANCE_MS = 5000;
@@ -25,6 +27,7 @@ export async function runsServiceCommand(search: Search, { pid }: ProcessEntry):
   const { system, service } = search;
   const [program, ...expected] = service.command ?? [];
   if (program === undefined) return false;
+  if (PLACEHOLDER_COMMANDS.includes([baseName(program), ...expected].join(' '))) return false;
   const actual = readProcessArguments(system, pid);
   const programAt = findProgramArgument(actual, program, expected);
   if (programAt < 0 && !hasCommandInTitle(actual, [baseName(program), ...expected])) return false;

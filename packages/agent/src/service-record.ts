@@ -76,9 +76,12 @@ function summarize(lines: readonly string[]): string {
   // Drop whole lines from the middle first, because the first and the last one matter most.
   while (shown.length > 2 && shown.join(' | ').length > OUTPUT_CHARACTERS_MAX) shown.splice(1, 1);
   const lineMax = OUTPUT_CHARACTERS_MAX / Math.min(2, shown.length);
-  return shown
-    .map((line) => (line.length > lineMax ? `${line.slice(0, lineMax)}...` : line))
-    .join(' | ');
+  return shown.map((line) => (line.length > lineMax ? shorten(line, lineMax) : line)).join(' | ');
+}
+
+/** Cuts at a space, because half of a secret would no longer be masked. */
+function shorten(line: string, lengthMax: number): string {
+  return `${line.slice(0, lengthMax).replace(/\S*$/, '')}...`;
 }
 
 function parseRecord(

@@ -88,6 +88,11 @@ export type AgentContext = {
   readonly stateFolder: string;
   /** The directory from which `crm resource log` reads. Outside a Holdfast daemon it may be absent. */
   readonly logDirectory?: string;
+  /**
+   * Runs the resource's monitor as soon as this process exits, instead of at its next interval. Call it in every
+   * monitor: a monitor, stop or demote forgets the processes watched before. Only plugins in a Holdfast daemon have it.
+   */
+  readonly watchProcess?: (pid: number) => void;
 };
 
 /** A world as actions get it. */

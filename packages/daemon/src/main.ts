@@ -214,6 +214,7 @@ function openDrivers(
     onExit: (call, result) => life.world?.nodeInput({ kind: 'exited', call, result }),
     onPostponed: (call) => life.world?.nodeInput({ kind: 'postponed', call }),
     onRepeatEnded: (ended) => life.world?.nodeInput(ended),
+    onProcessExit: (resource) => life.world?.nodeInput({ kind: 'process-exited', resource }),
     onFenceExit: (call, end) => life.world?.nodeInput({ kind: 'device-result', call, ...end }),
   });
   const scheduler = startSchedulerWorker((reply) => {

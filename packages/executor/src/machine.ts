@@ -20,7 +20,7 @@ import {
   type ResourceQueue,
 } from './lane.ts';
 import type { ExecutorEffect, ExecutorInput, Operation, OperationResult } from './protocol.ts';
-import { endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
+import { advanceMonitor, endRepeat, onRepeatEnded, repeatOperation } from './repeat.ts';
 import { endLate, reportDeferredTimeout, reportOperation, tellOverdue } from './reports.ts';
 import { recordOperationWarnings } from './warnings.ts';
 
@@ -100,6 +100,9 @@ function take(state: ExecutorState, input: ExecutorInput, now: Instant): Executo
       return postpone(state, input.call, now);
     case 'repeat-ended':
       onRepeatEnded(state, input, now);
+      return [];
+    case 'process-exited':
+      advanceMonitor(state, input.resource, now);
       return [];
     case 'refuse-waiting':
       return [...state.lanes.values()].flatMap((lane) => refuseQueuedOperations(lane, now));

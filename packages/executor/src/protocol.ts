@@ -81,6 +81,8 @@ export type ExecutorInput =
   /** The agent has not begun yet, for this node is not ready to run it: its time begins anew. */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | RepeatEnded
+  /** A process of the resource has exited, so its most frequent monitor is due now. */
+  | { readonly kind: 'process-exited'; readonly resource: string }
   /** What waits was ordered by a view that is over: it is `refused`. Recurring operations wait for a tick. */
   | { readonly kind: 'refuse-waiting' }
   | { readonly kind: 'tick' };

@@ -1,5 +1,5 @@
 /** Monitors that whoever runs agents repeats by itself: with many of them, each turn costs the least this way. */
-import { type Instant, instant, instantAfter, milliseconds } from '@holdfast/base';
+import { type Instant, instant, instantAfter, milliseconds, resourceId } from '@holdfast/base';
 import {
   type AliveOperation,
   type ExecutorState,
@@ -52,4 +52,13 @@ export function onRepeatEnded(state: ExecutorState, ended: RepeatEnded, now: Ins
   const startedAt = instant(now - ended.runningForMs);
   const killAt = op.timeoutMs > 0 ? instantAfter(startedAt, op.timeoutMs) : undefined;
   lane.running = { kind: 'alive', call, op, startedAt, queueMs: milliseconds(0), killAt };
+}
+
+/** Makes the most frequent monitor due. The next tick queues it, so a node that has been frozen still waits. */
+export function advanceMonitor(state: ExecutorState, resource: string, now: Instant): void {
+  const [monitor] = (state.lanes.get(resourceId(resource))?.recurring ?? [])
+    .filter(({ op }) => op.task === 'monitor')
+    .sort((a, b) => a.op.intervalMs - b.op.intervalMs);
+  if (monitor?.phase.kind === 'idle' && monitor.phase.dueAt > now)
+    monitor.phase = { kind: 'idle', dueAt: now };
 }

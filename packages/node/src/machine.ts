@@ -45,6 +45,7 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
     case 'exited':
     case 'postponed':
     case 'repeat-ended':
+    case 'process-exited':
       toExecutor(state, input, now, effects);
       break;
     case 'device-result':

@@ -90,7 +90,7 @@ export type NodeInput =
   | { readonly kind: 'exited'; readonly call: CallId; readonly result: OperationResult }
   /** This node is not ready to run that agent yet. */
   | { readonly kind: 'postponed'; readonly call: CallId }
-  | Extract<ExecutorInput, { kind: 'repeat-ended' }>
+  | Extract<ExecutorInput, { kind: 'repeat-ended' | 'process-exited' }>
   | {
       readonly kind: 'device-result';
       readonly call: CallId;

@@ -49,6 +49,8 @@ export type PluginHostOptions = Omit<PluginThreadData, 'modules'> & {
 
 /** Holds a thread until `close`. */
 export class PluginHost {
+  /** Called when a process that a plugin watches has exited. */
+  onProcessExit: ((resource: string) => void) | undefined;
   readonly #data: Omit<PluginThreadData, 'modules'>;
   readonly #modules: PluginModules;
   readonly #log: (note: Note) => void;
@@ -225,6 +227,9 @@ export class PluginHost {
         return;
       case 'log':
         this.#log(note(message.severity, 'agent', message.text));
+        return;
+      case 'process-exited':
+        this.onProcessExit?.(message.resource);
         return;
       case 'pong':
         this.#pulse.answered();

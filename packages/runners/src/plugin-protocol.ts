@@ -60,6 +60,7 @@ export type FromPluginThread =
     }
   | { readonly kind: 'done'; readonly ticket: number; readonly answer: PluginAnswer }
   | { readonly kind: 'log'; readonly severity: LogSeverity; readonly text: string }
+  | { readonly kind: 'process-exited'; readonly resource: string }
   /** `finishing`: cancelled operations that wait for a file or another short call of their context. */
   | { readonly kind: 'pong'; readonly finishing: readonly number[] };
 

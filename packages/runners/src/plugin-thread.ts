@@ -23,7 +23,9 @@ import type {
   PluginThreadData,
   ToPluginThread,
 } from './plugin-protocol.ts';
+import { withDirectTools } from './plugin-tools.ts';
 import { PluginTranscript } from './plugin-transcript.ts';
+import { PluginWatches } from './plugin-watches.ts';
 import { AGENT_RUN_MARK } from './process-tree.ts';
 
 type Plugin = Agent | FenceAgent;
@@ -47,6 +49,9 @@ let importCount = 0;
 let isLibraryProvided = false;
 /** What is being performed, by ticket. */
 const underWay = new Map<number, PluginCancellation>();
+const watches = new PluginWatches((resource) => {
+  say({ kind: 'process-exited', resource });
+});
 
 assert(parentPort !== null, 'plugins run in a thread of their own');
 const port = parentPort;
@@ -190,15 +195,18 @@ async function perform(ticket: number, job: PluginJob, mark: string): Promise<vo
   cancellation.signal.addEventListener('abort', () => {
     transcript.noteRunningCommands();
   });
-  const world = cancellation.guard(
-    transcript.record(worldFor(plugin, job, mark, cancellation.signal)),
-  );
+  const watched = job.kind === 'resource' ? watches.begin(job.resource, job.task) : undefined;
+  const world = cancellation.guard({
+    ...transcript.record(worldFor(plugin, job, mark, cancellation.signal)),
+    ...(watched && { watchProcess: watched.watch }),
+  });
   const answer = await performWith(plugin, job, world).catch((cause: unknown): PluginAnswer => ({
     code: 1,
     reason: errorMessage(cause),
     output: '',
   }));
   underWay.delete(ticket);
+  watched?.end();
   const output = job.kind === 'resource' && answer.output === '' ? transcript.text : answer.output;
   // An agent in plain JavaScript may return anything.
   const reason = typeof answer.reason === 'string' ? answer.reason : '';
@@ -216,14 +224,16 @@ function worldFor(
       ? agentSecretMask(plugin, job, job.secretNames)(text)
       : text;
   const logDirectory = env['HOLDFAST_RESOURCE_LOG_DIR'];
-  const context = hostAgentContext(processHost, {
+  const commandEnv = { ...env, ...operationEnvironment(job), [AGENT_RUN_MARK]: mark };
+  const hosted = hostAgentContext(processHost, {
     signal,
-    env: { ...env, ...operationEnvironment(job), [AGENT_RUN_MARK]: mark },
+    env: commandEnv,
     stateFolder,
     log: (severity, text) => {
       say({ kind: 'log', severity, text: mask(text) });
     },
   });
+  const context = withDirectTools(hosted, commandEnv);
   return logDirectory === undefined ? context : { ...context, logDirectory };
 }
 

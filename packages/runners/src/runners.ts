@@ -56,6 +56,8 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onPostponed?: (call: CallId) => void;
   /** Answers `repeat`. Undefined: nothing is repeatable. */
   readonly onRepeatEnded?: (ended: RepeatEnded) => void;
+  /** A process that a plugin watches for this resource has exited. */
+  readonly onProcessExit?: (resource: string) => void;
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
 };
 
@@ -106,6 +108,7 @@ export function createRunners(given: RunnersOptions): Runners {
   const env = agentRunnerEnvironment({ ...options, stateFolder, hostEnvironment });
   const find = (): FoundAgentModules => findAgentModules(root);
   const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
+  host.onProcessExit = options.onProcessExit;
   const book = new AgentRunJournal(root, log);
   const childOptions = openChildOptions(root, book);
   const life = randomUUID();

@@ -1,0 +1,96 @@
+/**
+ * Sends a plugin's calls of crm_attribute, attrd_updater and cibadmin directly to the daemon's socket for these
+ * commands. Their executables do nothing else, and starting one takes longer than the call.
+ */
+import { createConnection } from 'node:net';
+import type { AgentContext, Ran, RunOptions } from '@holdfast/agent';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const PROGRAMS: ReadonlySet<string> = new Set(['crm_attribute', 'attrd_updater', 'cibadmin']);
+/** The variables that libexec/tool-client sends. */
+const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
+const HEAD_BYTES = 5;
+
+/** `env` is the environment that the context gives to commands. */
+export function withDirectTools(context: AgentContext, env: Environment): AgentContext {
+  // Without a directory of our own commands, those on the path belong to another cluster manager.
+  if (env['HA_SBIN_DIR'] === undefined) return context;
+  return {
+    ...context,
+    run: async (command, options = {}) => {
+      const isDirect = PROGRAMS.has(command[0] ?? '') && options.env === undefined;
+      const ran = isDirect ? await callTool(command, env, options, context.signal) : undefined;
+      return ran ?? context.run(command, options);
+    },
+  };
+}
+
+function frame(kind: string, content: string): Buffer {
+  const bytes = Buffer.from(content);
+  const head = Buffer.alloc(HEAD_BYTES, kind);
+  head.writeUInt32BE(bytes.length, 1);
+  return Buffer.concat([head, bytes]);
+}
+
+function request([program = '', ...words]: readonly string[], env: Environment): Buffer {
+  const variables = Object.entries(env).filter(([name]) => SENT.test(name));
+  return Buffer.concat([
+    ...[frame('P', program), frame('U', String(process.geteuid?.() ?? 0)), frame('V', '1')],
+    ...variables.map(([name, value = '']) => frame('E', `${name}=${value}`)),
+    ...words.map((word) => frame('A', word)),
+    frame('G', ''),
+  ]);
+}
+
+/** Returns undefined if the executable must make the call: the socket is closed to us, or the call needs a file. */
+function callTool(
+  command: readonly string[],
+  env: Environment,
+  { timeoutMs }: RunOptions,
+  signal: AbortSignal | undefined,
+): Promise<Ran | undefined> {
+  const [program = ''] = command;
+  return new Promise((resolve) => {
+    const socket = createConnection(`${env['HOLDFAST_ROOT'] ?? ''}/run/holdfast/tools.sock`);
+    const output = { O: [] as Buffer[], E: [] as Buffer[] };
+    let held = Buffer.alloc(0);
+    let isConnected = false;
+    const end = (ran: Ran | undefined): void => {
+      resolve(ran);
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', cancel);
+      socket.destroy();
+    };
+    const result = (code: number | undefined, failure?: string): Ran => {
+      const [stdout, stderr] = [Buffer.concat(output.O), Buffer.concat(output.E)];
+      return { code, failure, stdout: stdout.toString(), stderr: stderr.toString() };
+    };
+    const fail = (problem: string) => (): void => {
+      end(result(undefined, `${program} ${problem}`));
+    };
+    const cancel = fail('was cancelled with its operation');
+    const onTimeout = fail(`did not finish within ${timeoutMs ?? 0} ms`);
+    const timer = timeoutMs === undefined ? undefined : setTimeout(onTimeout, timeoutMs);
+    signal?.addEventListener('abort', cancel);
+    socket.on('connect', () => {
+      isConnected = true;
+      socket.write(request(command, env));
+    });
+    socket.on('data', (chunk) => {
+      held = Buffer.concat([held, chunk]);
+      while (held.length >= HEAD_BYTES && held.length >= HEAD_BYTES + held.readUInt32BE(1)) {
+        const kind = held.toString('latin1', 0, 1);
+        const content = held.subarray(HEAD_BYTES, HEAD_BYTES + held.readUInt32BE(1));
+        held = held.subarray(HEAD_BYTES + content.length);
+        if (kind === 'O' || kind === 'E') output[kind].push(content);
+        else if (kind === 'X') end(result(Number(content.toString())));
+        else if (/[A-Z]/.test(kind)) end(undefined);
+      }
+    });
+    socket.on('error', () => undefined);
+    socket.on('close', () => {
+      end(isConnected ? result(undefined, `${program} got no response from holdfastd`) : undefined);
+    });
+  });
+}

@@ -1,9 +1,10 @@
 /** PostgreSQL with streaming replication: one primary, and standbys that can take its place. */
-import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
-import { demotePostgres, monitorPostgres, notifyPostgres, stopPostgres } from './instance.ts';
+import { type Context, defineAgent, type Outcome, success, withWarnings } from '@holdfast/agent';
+import { validatePostgres } from './checks.ts';
+import { demotePostgres, notifyPostgres, startPostgres, stopPostgres } from './instance.ts';
+import { monitorPostgres } from './monitor.ts';
 import { promotePostgres } from './promotion.ts';
 import { readPostgresSettings } from './settings.ts';
-import { startPostgresStandby } from './standby.ts';
 import type { PostgresWorld } from './world.ts';
 
 const PARAMETERS = {
@@ -34,6 +35,31 @@ const PARAMETERS = {
     longdesc:
       'Of the log of changes, where commits do not wait (synchronous=false). One that lacks more, or does not follow, waits until the old primary is back, or an operator goes on without what it had.',
   },
+  max_lag_time: {
+    type: 'duration',
+    default: '30s',
+    reloadable: true,
+    shortdesc: 'How long a standby may be behind and still take over',
+    longdesc:
+      'Applies with synchronous=false, in addition to max_lag. It counts the time for which a standby has not confirmed WAL, so an idle database does not lag.',
+  },
+  replication_timeout: {
+    type: 'duration',
+    default: '5s',
+    reloadable: true,
+    shortdesc: 'How long commits wait for a standby that does not respond',
+    longdesc:
+      'Applies with synchronous=true. The standby is then recorded as outdated, and commits continue without it. Use at least 3s, and keep the timeout of the monitor 15s longer.',
+  },
+  max_slot_size: {
+    type: 'integer',
+    minimum: 32,
+    unit: 'MB',
+    reloadable: true,
+    shortdesc: 'How much WAL the primary retains for an absent standby',
+    longdesc:
+      'The default is a quarter of the filesystem that holds pg_wal. A standby that misses more needs a new copy.',
+  },
   create_on: {
     type: 'string',
     reloadable: true,
@@ -44,6 +70,7 @@ const PARAMETERS = {
   password: {
     type: 'string',
     isPrivate: true,
+    reloadable: true,
     shortdesc: 'Password of the superuser',
     longdesc:
       'With it the nodes log in at each other. By default the file .pgpass of the user, or whatever pg_hba.conf asks for.',
@@ -66,7 +93,8 @@ const PARAMETERS = {
   bindir: {
     type: 'string',
     shortdesc: 'Folder of the programs',
-    longdesc: 'By default /usr/lib/postgresql/VERSION/bin, with the version of the data.',
+    longdesc:
+      'By default /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin, with the version of the data.',
   },
   config_file: {
     type: 'string',
@@ -105,7 +133,7 @@ export const agent = defineAgent({
     'One server is the primary, the others follow it. The one with the newest data is promoted; one that returns is made equal to the primary by itself. Use it as a clone with promotable=true and notify=true. The service of the system that starts PostgreSQL must be disabled.',
   parameters: PARAMETERS,
   actions: {
-    start: { timeout: '2min', run: (context) => withWorld(context, startPostgresStandby) },
+    start: { timeout: '2min', run: (context) => withWorld(context, startPostgres) },
     stop: { timeout: '1min', run: (context) => withWorld(context, stopPostgres) },
     monitor: {
       timeout: '30s',
@@ -118,11 +146,11 @@ export const agent = defineAgent({
     demote: { timeout: '2min', run: (context) => withWorld(context, demotePostgres) },
     notify: {
       timeout: '1min',
-      run: (context) => withWorld(context, (world) => notifyPostgres(world, context)),
+      run: (context) => withWorld(context, notifyPostgres),
     },
     // The next action goes by the new values.
     'reload-agent': { timeout: '5s', run: () => success },
-    'validate-all': { timeout: '5s', run: validate },
+    'validate-all': { timeout: '20s', run: (context) => withWorld(context, validatePostgres) },
   },
 });
 
@@ -131,16 +159,14 @@ async function withWorld(
   act: (world: PostgresWorld) => Promise<Outcome>,
 ): Promise<Outcome> {
   const { resource, node = resource } = context;
-  const settings = await readPostgresSettings({ ...context, node });
-  return act({ ...context, node, settings });
-}
-
-function validate({ parameters }: Asked): Outcome {
-  const { create_on: createOn, password } = parameters;
-  if (createOn !== undefined && password === undefined)
-    return failed(
-      'create_on needs password: with it the nodes copy from each other',
-      OCF.notConfigured,
-    );
-  return success;
+  const settings = await readPostgresSettings(context);
+  const warnings = new Map<string, string>();
+  const warn = (code: string, message: string): void => {
+    warnings.set(code, message);
+  };
+  const outcome = await act({ ...context, node, settings, warn });
+  return withWarnings(
+    outcome,
+    [...warnings].map(([code, message]) => ({ code, message })),
+  );
 }

@@ -7,11 +7,13 @@ import type { SynchronousFacts } from './synchronous.ts';
 
 export type PostgresLagFacts = Omit<SynchronousFacts, 'required'> & {
   readonly maxLagBytes: number;
+  /** Standbys that have left WAL unconfirmed for longer than `max_lag_time`. */
+  readonly overdue: readonly string[];
 };
 
 /** What is to be put on record, by node. */
 export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataStates {
-  const { self, standbys, states, nodes, maxLagBytes } = facts;
+  const { self, standbys, states, nodes, maxLagBytes, overdue } = facts;
   // After a split the cluster goes by the record of one side, and this primary was on the other.
   if (states.get(self) !== 'complete') return new Map();
   const changes = new Map<string, PostgresDataState>();
@@ -23,8 +25,26 @@ export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataS
     const lagBytes = streaming.find((each) => each.node === node)?.lagBytes ?? Infinity;
     // One that goes back and forth around the limit would change the configuration each time.
     const limit = before === 'complete' ? maxLagBytes : maxLagBytes / 2;
-    const state = lagBytes <= limit ? 'complete' : 'outdated';
+    const state = lagBytes <= limit && !overdue.includes(node) ? 'complete' : 'outdated';
     if (state !== before) changes.set(node, state);
   }
   return changes;
+}
+
+/** By standby: a WAL location in decimal, and the time at which the primary had reached it. */
+export type UnconfirmedWal = Readonly<Record<string, readonly [string, number]>>;
+
+/** Keeps a standby's entry until it has flushed that location. On an idle database no entry grows old. */
+export function trackUnconfirmedWal(
+  before: UnconfirmedWal,
+  standbys: readonly { readonly node: string; readonly flushed: bigint }[],
+  [location, now]: readonly [bigint, number],
+): UnconfirmedWal {
+  return Object.fromEntries(
+    standbys.flatMap(({ node, flushed }) => {
+      const entry = Object.hasOwn(before, node) ? before[node] : undefined;
+      if (entry !== undefined && flushed < BigInt(entry[0])) return [[node, entry] as const];
+      return flushed < location ? [[node, [String(location), now]] as const] : [];
+    }),
+  );
 }

@@ -1,17 +1,33 @@
-/** What the cluster knows: the nodes, what each instance tells the others, and whose data is complete. */
-import type { PostgresDataState, PostgresDataStates, PostgresRole } from './election.ts';
-import type { PostgresNodeState } from './synchronous.ts';
+/** The state of the cluster: its nodes, the record, and what each instance publishes. */
+import type { PostgresNodeState, PostgresRole, PostgresView } from './election.ts';
+import { parseXmlAttributes, queryCib, readPostgresRecord } from './record.ts';
+import { formatPostgresReport, parsePostgresReport, type PostgresReport } from './report.ts';
 import { formatWalLocation, parseWalLocation } from './wal.ts';
 import type { PostgresWorld } from './world.ts';
 
-/** Ends with the node. It is private: it changes several times in a failover, which each time would decide anew. */
+/** Both attributes are private: they change several times in a failover, and must not abort its transition. */
 function roleAttribute({ resource }: PostgresWorld): string {
   return `postgres-${resource}`;
 }
 
-/** Stands in the configuration. */
-function dataAttribute({ resource }: PostgresWorld): string {
-  return `postgres-${resource}-data`;
+function reportAttribute({ resource }: PostgresWorld): string {
+  return `postgres-${resource}-report`;
+}
+
+export async function readPostgresView(world: PostgresWorld): Promise<PostgresView> {
+  const [record, status, roles, reports] = await Promise.all([
+    readPostgresRecord(world),
+    readPostgresNodes(world),
+    readPostgresRoles(world),
+    world.attributes.getAll(reportAttribute(world)),
+  ]);
+  // A configured node that has never joined has no status.
+  const unseen = record.nodes.map(({ name }) => [name, 'down'] as const);
+  return {
+    ...{ self: world.node, states: record.states, system: record.system, roles },
+    nodes: new Map([...unseen, ...status]),
+    reports: new Map([...reports].map(([node, text]) => [node, parsePostgresReport(text)])),
+  };
 }
 
 export async function readPostgresRoles(
@@ -26,15 +42,15 @@ export async function readPostgresRoles(
   return roles;
 }
 
-/** Nothing is written where the others know it already. */
-export async function tellPostgresRole(
+/** Writes nothing if `known` has this role already. */
+export async function publishPostgresRole(
   world: PostgresWorld,
   role: PostgresRole,
-  known?: ReadonlyMap<string, PostgresRole>,
+  known?: PostgresView,
 ): Promise<void> {
   const text = formatPostgresRole(role);
-  const told = known?.get(world.node);
-  if (told !== undefined && formatPostgresRole(told) === text) return;
+  const before = known?.roles.get(world.node);
+  if (before !== undefined && formatPostgresRole(before) === text) return;
   await world.attributes.set(roleAttribute(world), text, { isPrivate: true });
 }
 
@@ -43,7 +59,20 @@ export async function forgetPostgresRole(world: PostgresWorld): Promise<void> {
   await world.promotionScore.remove();
 }
 
-/** The cluster takes no notice of a value that it has already. */
+/** Changes the given fields of this node's report, and returns the result. */
+export async function publishPostgresReport(
+  world: PostgresWorld,
+  changes: PostgresReport,
+): Promise<PostgresReport> {
+  const before = await world.attributes.get(reportAttribute(world), { isPrivate: true });
+  const report = { ...parsePostgresReport(before ?? ''), ...changes };
+  const text = formatPostgresReport(report);
+  if (text !== before)
+    await world.attributes.set(reportAttribute(world), text, { isPrivate: true });
+  return report;
+}
+
+/** The cluster ignores a value that it has already. */
 export async function setPromotionScore(
   { promotionScore }: PostgresWorld,
   score: number | undefined,
@@ -75,63 +104,17 @@ export function parsePostgresRole(text: string): PostgresRole | undefined {
   return { kind, position };
 }
 
-export async function readPostgresDataStates(world: PostgresWorld): Promise<PostgresDataStates> {
-  const xml = await askCib(world, ['--scope', 'nodes']);
-  const states = new Map<string, PostgresDataState>();
-  let node = '';
-  for (const [, tag = '', words = ''] of xml.matchAll(/<(node|nvpair)\b([^>]*)/g)) {
-    const { uname, name, value } = xmlAttributes(words);
-    if (tag === 'node') node = uname ?? '';
-    else if (name === dataAttribute(world) && (value === 'complete' || value === 'outdated'))
-      states.set(node, value);
-  }
-  return states;
-}
-
-export async function recordPostgresDataState(
-  world: PostgresWorld,
-  node: string,
-  state: PostgresDataState,
-): Promise<void> {
-  await world.attributes.set(dataAttribute(world), state, { node, lifetime: 'forever' });
-}
-
-/** For an operator who knows that no node with newer data can come back. */
-export function describeOutdatedPostgresNode(world: PostgresWorld): string {
-  const { node } = world;
-  const command = `crm_attribute --node ${node} --name ${dataAttribute(world)} --lifetime forever --update complete`;
-  return `${node} lacks commits, and waits for a node that has them; if none can come back, this goes on without them: ${command}`;
-}
-
-/**
- * Puts on record that these nodes miss commits. Answers with those that may not have heard of it: they are away
- * and not proven down, and would be promoted with what they have.
- */
-export async function recordOutdatedPostgresNodes(
-  world: PostgresWorld,
-  nodes: readonly string[],
-  before: PostgresDataStates,
-): Promise<readonly string[]> {
-  for (const node of nodes)
-    // One without a record is not promoted while another is complete, and the cluster may know it no more.
-    if (before.get(node) === 'complete') await recordPostgresDataState(world, node, 'outdated');
-  // In this order: who is a member now, and finds the record afterwards, has it too.
-  const known = await readPostgresNodes(world);
-  const after = await readPostgresDataStates(world);
-  return nodes.filter((node) => known.get(node) === 'unclean' || after.get(node) === 'complete');
-}
-
 export async function readPostgresNodes(
   world: PostgresWorld,
 ): Promise<ReadonlyMap<string, PostgresNodeState>> {
-  const xml = await askCib(world, ['--no-children', '--xpath', '//node_state']);
+  const xml = await queryCib(world, ['--no-children', '--xpath', '//node_state']);
   const nodes = new Map<string, PostgresNodeState>();
   for (const [, words = ''] of xml.matchAll(/<node_state\b([^>]*)/g)) {
-    const attributes = xmlAttributes(words);
+    const attributes = parseXmlAttributes(words);
     nodes.set(attributes['uname'] ?? '', nodeStateOf(attributes));
   }
   if (![...nodes.values()].includes('unclean') || (await isFencing(world))) return nodes;
-  // Without fencing the cluster believes that a node which is away is off, and so must we.
+  // Without fencing the cluster assumes that an absent node is off, and so must the agent.
   return new Map([...nodes].map(([name, state]) => [name, state === 'unclean' ? 'down' : state]));
 }
 
@@ -147,15 +130,4 @@ async function isFencing({ run }: PostgresWorld): Promise<boolean> {
   const option = ['--type', 'crm_config', '--name', 'stonith-enabled', '--default', 'true'];
   const { stdout } = await run(['crm_attribute', ...option, '--query', '--quiet']);
   return !/^(false|off|no|n|0)$/i.test(stdout.trim());
-}
-
-async function askCib({ run }: PostgresWorld, words: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await run(['cibadmin', '--query', ...words]);
-  if (code !== 0) throw new Error(`the cluster does not answer: ${stderr.trim()}`);
-  return stdout;
-}
-
-function xmlAttributes(words: string): Readonly<Record<string, string>> {
-  const pairs = [...words.matchAll(/([\w-]+)="([^"]*)"/g)];
-  return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
 }

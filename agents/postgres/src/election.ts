@@ -1,4 +1,5 @@
 /** Which node's data may become the primary's, and which is the best for it. */
+import type { PostgresReport } from './report.ts';
 import { isNewerWalPosition, type WalPosition } from './wal.ts';
 
 /**
@@ -24,6 +25,20 @@ export type PostgresRole =
   /** It has no database yet, or makes a new copy. */
   | { readonly kind: 'empty' };
 
+/** `unclean`: absent and not confirmed off, so that it may yet be promoted. */
+export type PostgresNodeState = 'member' | 'down' | 'unclean';
+
+/** The cluster as one operation sees it. */
+export type PostgresView = {
+  readonly self: string;
+  readonly nodes: ReadonlyMap<string, PostgresNodeState>;
+  readonly states: PostgresDataStates;
+  /** The recorded system identifier. */
+  readonly system: string | undefined;
+  readonly roles: ReadonlyMap<string, PostgresRole>;
+  readonly reports: ReadonlyMap<string, PostgresReport>;
+};
+
 /** The node to follow; of two that both took the role, the one promoted last. */
 export function findPostgresPrimary(
   roles: ReadonlyMap<string, PostgresRole>,
@@ -47,7 +62,7 @@ export function hasPromotablePostgresServer(
   );
 }
 
-const PRIMARY_SCORE = 1000;
+export const POSTGRES_PRIMARY_SCORE = 1000;
 /** Another partition has had a primary too, and it was promoted later. */
 const OLDER_PRIMARY_SCORE = 500;
 const STANDBY_SCORE = 100;
@@ -68,7 +83,7 @@ export function postgresPromotionScore(candidate: PostgresCandidate): number | u
   if (role.kind === 'primary') {
     const other = findPostgresPrimary(others, self);
     return other === undefined || other.timeline < role.timeline
-      ? PRIMARY_SCORE
+      ? POSTGRES_PRIMARY_SCORE
       : OLDER_PRIMARY_SCORE;
   }
   const newer = newerPostgresStandbys(candidate).length;

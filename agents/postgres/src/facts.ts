@@ -1,7 +1,13 @@
-/** What servers say of themselves, each with one question. */
+/** The replication state of a server, read with one query. */
 import { fail, ok, type Result } from '@holdfast/agent';
-import { type PostgresProcess, queryOwnPostgres, queryPostgres } from './server.ts';
-import { type PostgresStandby, readSynchronousStandbyNames } from './synchronous.ts';
+import {
+  type PostgresProcess,
+  queryOwnPostgres,
+  queryPostgres,
+  selectJsonObject,
+} from './query.ts';
+import type { SessionError } from './session.ts';
+import type { PostgresStandby } from './synchronous.ts';
 import {
   newestWalTimeline,
   parseWalLocation,
@@ -11,103 +17,125 @@ import {
 } from './wal.ts';
 import type { PostgresWorld } from './world.ts';
 
-/** SQL for an object with these fields. */
-function jsonObject(fields: Readonly<Record<string, string>>): string {
-  return `select json_build_object(${Object.entries(fields)
-    .map(([name, sql]) => `'${name}', ${sql}`)
-    .join(', ')})`;
-}
-
 const IS_STANDBY = 'pg_is_in_recovery()';
-/** Whatever only a primary, or only a standby, can answer. */
-const where = (isStandby: boolean, sql: string): string =>
-  `case when ${isStandby ? '' : 'not '}${IS_STANDBY} then ${sql} end`;
+const onPrimary = (sql: string): string => `case when not ${IS_STANDBY} then ${sql} end`;
+const onStandby = (sql: string): string => `case when ${IS_STANDBY} then ${sql} end`;
 
-/** The newest segment tells the timeline; the control file says it only after the next checkpoint. */
-const SEGMENTS = "(select json_agg(name) from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$')";
+/** The newest segment shows the timeline; the control file has it only after the next checkpoint. */
+const SEGMENTS = "from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'";
+const SYSTEM = '(select system_identifier::text from pg_control_system())';
+/** Roles and databases whose commits do not wait until a standby has flushed them. */
+export const WEAK_COMMIT_OVERRIDES = `from pg_db_role_setting, unnest(setconfig) setting
+  where setting ~* '^synchronous_commit=(off|local|remote_write|false|no|0)$'`;
 
-const OWN_FACTS = jsonObject({
+const OWN_FACTS = selectJsonObject({
   isStandby: IS_STANDBY,
-  segments: SEGMENTS,
-  written: where(false, 'pg_current_wal_flush_lsn()::text'),
-  received: where(true, 'greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::text'),
-  // It waits for more, having gone through all that is here.
-  isAtEnd:
-    "exists(select from pg_stat_activity where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval'))",
+  system: SYSTEM,
+  segment: `(select max(name) ${SEGMENTS})`,
+  written: onPrimary('pg_current_wal_flush_lsn()'),
+  received: onStandby('pg_last_wal_receive_lsn()'),
+  replayed: onStandby('pg_last_wal_replay_lsn()'),
+  isPaused: onStandby('pg_is_wal_replay_paused()'),
+  waitEvent: "(select wait_event from pg_stat_activity where backend_type = 'startup')",
   isStreaming: "exists(select from pg_stat_wal_receiver where status = 'streaming')",
   upstream: "current_setting('primary_conninfo')",
-  required: "current_setting('synchronous_standby_names')",
-  standbys: where(
-    false,
-    "(select json_agg(json_build_object('node', application_name, 'isStreaming', state = 'streaming', 'isSynchronous', sync_state = 'sync', 'flushed', flush_lsn)) from pg_stat_replication)",
-  ),
+  slot: "current_setting('primary_slot_name')",
+  standbyNames: "current_setting('synchronous_standby_names')",
+  standbys: onPrimary(`(select json_agg(json_build_object('node', application_name, 'pid', pid,
+    'address', client_addr, 'isStreaming', state = 'streaming', 'isSynchronous', sync_state = 'sync',
+    'flushed', flush_lsn, 'replayed', replay_lsn)) from pg_stat_replication)`),
 });
 
-type OwnAnswer = {
-  readonly isStandby: boolean;
-  readonly segments: readonly string[] | null;
-  readonly written: string | null;
-  readonly received: string | null;
-  readonly isAtEnd: boolean;
-  readonly isStreaming: boolean;
-  readonly upstream: string;
-  readonly required: string;
-  readonly standbys:
-    readonly (Omit<PostgresStandby, 'lagBytes'> & { readonly flushed: string | null })[] | null;
+type Sender = Omit<PostgresStandby, 'lagBytes'> & {
+  readonly pid: number;
+  readonly address: string | null;
+};
+
+type OwnAnswer = Pick<
+  PostgresFacts,
+  'isStandby' | 'system' | 'isStreaming' | 'upstream' | 'slot' | 'standbyNames'
+> &
+  Readonly<Record<'segment' | 'written' | 'received' | 'replayed' | 'waitEvent', string | null>> & {
+    readonly isPaused: boolean | null;
+    readonly standbys:
+      readonly (Sender & Readonly<Record<'flushed' | 'replayed', string | null>>)[] | null;
+  };
+
+export type PostgresSender = Sender & {
+  readonly flushed: bigint;
+  readonly lagBytes: number;
+  readonly replayLagBytes: number;
 };
 
 export type PostgresFacts = {
   readonly isStandby: boolean;
+  readonly system: string;
   readonly position: WalPosition;
-  /** Of a standby: it has replayed everything that it has. */
+  /** On a standby: it has replayed all the WAL that it has. */
   readonly isAtEnd: boolean;
+  readonly isPaused: boolean;
+  /** On a standby: replay waits for a query. */
+  readonly hasConflict: boolean;
   readonly isStreaming: boolean;
-  /** How it connects to the server that it follows. */
+  /** The values of primary_conninfo, primary_slot_name and synchronous_standby_names. */
   readonly upstream: string;
-  /** Of a primary: whom its commits wait for, and who is connected. */
-  readonly required: readonly string[];
-  readonly standbys: readonly (PostgresStandby & { readonly flushed: bigint })[];
+  readonly slot: string;
+  readonly standbyNames: string;
+  /** On a primary: its WAL senders. */
+  readonly standbys: readonly PostgresSender[];
 };
 
 export async function readPostgresFacts(
   world: PostgresWorld,
   server: PostgresProcess,
-): Promise<Result<PostgresFacts, string>> {
+): Promise<Result<PostgresFacts, SessionError>> {
   const answer = await queryOwnPostgres(world, server, OWN_FACTS);
-  if (!answer.ok) return answer;
-  // The server has just built it from these fields.
-  const own = JSON.parse(answer.value) as OwnAnswer;
-  const timeline = newestWalTimeline(own.segments ?? []) ?? 1;
-  const location = parseWalLocation(own.written ?? own.received ?? '') ?? 0n;
-  return ok({
-    ...own,
-    position: { timeline, location },
-    required: readSynchronousStandbyNames(own.required),
-    standbys: (own.standbys ?? []).map((standby) => {
-      const flushed = parseWalLocation(standby.flushed ?? '') ?? 0n;
-      return { ...standby, flushed, lagBytes: Math.max(0, Number(location - flushed)) };
-    }),
-  });
+  // The server has built the object from the fields above.
+  return answer.ok ? ok(factsOf(JSON.parse(answer.value) as OwnAnswer)) : answer;
 }
 
-/** Rejects where the server does not answer. */
+function factsOf(own: OwnAnswer): PostgresFacts {
+  const lsn = (text: string | null): bigint => parseWalLocation(text ?? '') ?? 0n;
+  const [received, replayed] = [lsn(own.received), lsn(own.replayed)];
+  const location = own.isStandby ? (received > replayed ? received : replayed) : lsn(own.written);
+  const behind = (text: string | null): number => Math.max(0, Number(location - lsn(text)));
+  const waitEvent = own.waitEvent ?? '';
+  // A standby asks for a stream only after it has replayed its local WAL. The last record may be partial.
+  const isAtEnd =
+    (own.received !== null && replayed >= received) ||
+    /^Recovery(WalStream|RetrieveRetryInterval)$/i.test(waitEvent);
+  return {
+    ...own,
+    position: { timeline: newestWalTimeline([own.segment ?? '']) ?? 1, location },
+    isAtEnd: isAtEnd && own.isPaused !== true,
+    isPaused: own.isPaused === true,
+    hasConflict: /^(RecoveryConflict|BufferPin|relation)/.test(waitEvent),
+    standbys: (own.standbys ?? []).map((standby) => ({
+      ...standby,
+      flushed: lsn(standby.flushed),
+      lagBytes: behind(standby.flushed),
+      replayLagBytes: behind(standby.replayed),
+    })),
+  };
+}
+
 export async function requirePostgresFacts(
   world: PostgresWorld,
   server: PostgresProcess,
 ): Promise<PostgresFacts> {
   const facts = await readPostgresFacts(world, server);
   if (facts.ok) return facts.value;
-  throw new Error(`the server does not say how it is: ${facts.fault}`);
+  throw new Error(`cannot query the server: ${facts.fault.message}`);
 }
 
-const TIMELINE_HISTORY = `(select convert_from(pg_read_binary_file('pg_wal/' || newest || '.history', 0, 1000000, true), 'UTF8')
-  from (select max(substr(name, 1, 8)) newest from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$') segments)`;
-
-const UPSTREAM_FACTS = jsonObject({
+const UPSTREAM_FACTS = selectJsonObject({
   isStandby: IS_STANDBY,
-  system: '(select system_identifier::text from pg_control_system())',
-  segments: SEGMENTS,
-  history: TIMELINE_HISTORY,
+  system: SYSTEM,
+  segments: `(select json_agg(name) ${SEGMENTS})`,
+  history: `(select convert_from(pg_read_binary_file('pg_wal/' || newest || '.history', 0, 1000000, true), 'UTF8')
+    from (select max(substr(name, 1, 8)) newest ${SEGMENTS}) segments)`,
+  slots: '(select json_agg(slot_name) from pg_replication_slots)',
+  hasWeakCommits: `exists(select ${WEAK_COMMIT_OVERRIDES})`,
 });
 
 type UpstreamAnswer = {
@@ -115,18 +143,21 @@ type UpstreamAnswer = {
   readonly system: string;
   readonly segments: readonly string[] | null;
   readonly history: string | null;
+  readonly slots: readonly string[] | null;
+  readonly hasWeakCommits: boolean;
 };
 
 const TIMELINE_DIGITS = 8;
 
-/** The server that others follow, as far as they must know it. */
+/** The primary, as far as a standby needs to know it. */
 export type PostgresUpstream = {
   readonly node: string;
-  /** Made with the database, and the same on all copies. */
   readonly system: string;
   readonly history: WalHistory;
-  /** The oldest part of its log that it still has, as the end of a file name without the timeline. */
+  /** The name of its oldest WAL segment, without the timeline. */
   readonly oldestPart: string;
+  readonly slots: readonly string[];
+  readonly hasWeakCommits: boolean;
 };
 
 export async function readPostgresUpstream(
@@ -136,14 +167,25 @@ export async function readPostgresUpstream(
   const answer = await queryPostgres(world, postgresServerAt(world, node), UPSTREAM_FACTS);
   if (!answer.ok) return answer;
   const upstream = JSON.parse(answer.value) as UpstreamAnswer;
-  if (upstream.isStandby) return fail(`the server on ${node} is no primary`);
+  if (upstream.isStandby) return fail(`the server on ${node} is not a primary`);
   const segments = upstream.segments ?? [];
   const timeline = newestWalTimeline(segments) ?? 1;
   return ok({
-    ...{ node, system: upstream.system },
+    ...{ node, system: upstream.system, hasWeakCommits: upstream.hasWeakCommits },
     history: readWalHistory(timeline, upstream.history ?? undefined),
     oldestPart: segments.map((name) => name.slice(TIMELINE_DIGITS)).sort()[0] ?? '',
+    slots: upstream.slots ?? [],
   });
+}
+
+/** Returns PostgreSQL's error text if this node cannot open a replication connection to the other one. */
+export async function findReplicationLoginError(
+  world: PostgresWorld,
+  node: string,
+): Promise<string | undefined> {
+  const where = { ...postgresServerAt(world, node), replication: 'true', options: '' };
+  const result = await queryPostgres(world, where, 'IDENTIFY_SYSTEM');
+  return result.ok ? undefined : result.fault;
 }
 
 export function postgresServerAt(

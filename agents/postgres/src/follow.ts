@@ -1,126 +1,178 @@
-/** Keeps a standby at the heels of the primary, and tells the cluster how good it is. */
+/** The standby's monitor: keeps it following the primary, and gives it a promotion score if it may take over. */
 import { OCF, type Outcome, success } from '@holdfast/agent';
-import {
-  describeOutdatedPostgresNode,
-  readPostgresDataStates,
-  readPostgresRoles,
-  setPromotionScore,
-  tellPostgresRole,
-} from './cluster.ts';
+import { checkPostgresSetup } from './checks.ts';
+import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
+import { type PostgresConfiguration, readPostgresConfiguration } from './configuration.ts';
+import { readPostgresControl } from './control.ts';
+import { checkPostgresDisks } from './disk.ts';
 import {
   findPostgresPrimary,
   hasPromotablePostgresServer,
+  newerPostgresStandbys,
   postgresPromotionScore,
-  type PostgresRole,
+  type PostgresView,
 } from './election.ts';
-import { type PostgresFacts, type PostgresUpstream, readPostgresUpstream } from './facts.ts';
-import { markPostgresAlone, readPostgresAlone } from './marks.ts';
-import { findPostgresFork, readPostgresRemains } from './rejoin.ts';
+import { type PostgresFacts, requirePostgresFacts } from './facts.ts';
+import { publishRunningPostgres } from './inventory.ts';
+import { keepPostgresPasswordFile, readPostgresAlone } from './marks.ts';
 import {
-  changePostgresSetting,
-  postgresPasswordLines,
-  type PostgresProcess,
-  readPostgresEnd,
-  runPostgresScript,
-  stopPostgresServer,
-} from './server.ts';
-import { postgresUpstreamConnection, rejoinPostgres, startPostgresStandby } from './standby.ts';
-import { isNewerWalPosition, walSegmentName } from './wal.ts';
-import type { PostgresWorld } from './world.ts';
+  findOwnPostgresObstacle,
+  findPostgresObstacle,
+  type PostgresObstacle,
+} from './obstacles.ts';
+import { changePostgresSettings, type PostgresProcess } from './query.ts';
+import { pollPostgres } from './server.ts';
+import { dropPostgresSlots } from './slots.ts';
+import { launchPostgresStandby } from './standby.ts';
+import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
+import { postgresUpstreamConnection } from './start-script.ts';
+import { followPostgresPrimary } from './upstream.ts';
+import { type PostgresWorld, warnOnError } from './world.ts';
+
+type Standby = {
+  readonly server: PostgresProcess;
+  readonly view: PostgresView;
+  readonly facts: PostgresFacts;
+};
+
+/** The startup process wakes up now and then, so one sample can miss that it has reached the end. */
+const END_SAMPLES_MS = 100;
 
 export async function tendPostgresStandby(
   world: PostgresWorld,
   server: PostgresProcess,
   facts: PostgresFacts,
 ): Promise<Outcome> {
-  const roles = await readPostgresRoles(world);
-  const primary = findPostgresPrimary(roles, world.node);
-  const lost = primary && (await followPrimary(world, { server, facts, node: primary.node }));
-  if (lost?.source !== undefined) return comeBack(world, lost);
-  // Its place counts only while there is nobody to follow, and when it has gone through all it has.
-  const isPlaced = primary === undefined && facts.isAtEnd;
-  const role: PostgresRole = {
-    kind: 'standby',
-    position: isPlaced ? facts.position : undefined,
-  };
-  await tellPostgresRole(world, role, roles);
-  // Until then, whatever score it has stays.
-  if (primary === undefined && !facts.isAtEnd) return success;
-  if (isPromotionDecided(world)) return success;
-  const states = await readPostgresDataStates(world);
-  const candidate = { self: world.node, role, others: roles, states };
-  await setPromotionScore(world, postgresPromotionScore(candidate));
-  const canSomebodyLead =
-    primary !== undefined ||
-    hasPromotablePostgresServer(new Map([...roles, [world.node, role]]), states);
-  const complaint = canSomebodyLead ? lost?.why : describeOutdatedPostgresNode(world);
-  return successWithComplaint(complaint);
-}
-
-/** Another score would have the cluster decide again. */
-function isPromotionDecided({ notification }: PostgresWorld): boolean {
-  return notification?.type === 'pre' && notification.operation === 'promote';
-}
-
-function successWithComplaint(reason: string | undefined): Outcome {
-  return reason === undefined ? success : { code: OCF.degraded, reason };
-}
-
-type Following = {
-  readonly server: PostgresProcess;
-  readonly facts: PostgresFacts;
-  readonly node: string;
-};
-
-/** Answers with why it does not. */
-async function followPrimary(
-  world: PostgresWorld,
-  { server, facts, node }: Following,
-): Promise<LostWay | Waiting | undefined> {
-  const wanted = postgresUpstreamConnection(world, node);
-  if (facts.upstream !== wanted) {
-    const fault = await runPostgresScript(world, postgresPasswordLines(world));
-    if (fault !== undefined) throw new Error(fault);
-    await changePostgresSetting(world, server, ['primary_conninfo', wanted]);
-    return undefined;
+  const configuration = await readPostgresConfiguration(world, server);
+  if (facts.isPaused) {
+    if (await needsHigherPostgresSettings(world, configuration))
+      return launchPostgresStandby(world);
+    world.warn('replay-paused', 'WAL replay is paused; to resume: SELECT pg_wal_replay_resume()');
   }
-  if (!facts.isStreaming) return findWhyNotStreaming(world, facts, node);
-  // It follows a later timeline: what was acknowledged here while it led is on the primary.
-  const alone = await readPostgresAlone(world);
-  if (alone !== undefined && alone < facts.position.timeline)
-    await markPostgresAlone(world, undefined);
-  return undefined;
+  const view = await readPostgresView(world);
+  const primary = findPostgresPrimary(view.roles, view.self)?.node;
+  const isFull = await checkPostgresDisks(world);
+  const standby = { server, view, facts };
+  const outcome =
+    primary === undefined
+      ? await standForElection(world, standby, isFull)
+      : await standBy(world, { ...standby, primary, configuration }, isFull);
+  await checkPostgresSetup(world, view, configuration.settings);
+  return outcome;
 }
 
-/** It cannot follow with the data that it has. */
-type LostWay = { readonly source: PostgresUpstream; readonly why: string; readonly isOld: boolean };
-/** It tries again by itself. */
-type Waiting = { readonly source?: undefined; readonly why: string };
-
-/** Undefined: the primary does not answer. */
-async function findWhyNotStreaming(
+/**
+ * Replay pauses when the primary raises a setting above the standby's value. The control file has the new value by
+ * then, so a restart picks it up; resuming would shut the server down.
+ */
+export async function needsHigherPostgresSettings(
   world: PostgresWorld,
-  { position }: PostgresFacts,
-  node: string,
-): Promise<LostWay | Waiting | undefined> {
-  const upstream = await readPostgresUpstream(world, node);
-  if (!upstream.ok) return undefined;
-  const source = upstream.value;
-  const remains = await readPostgresRemains(world);
-  if (remains.system !== source.system)
-    return { source, why: `${node} has another database`, isOld: false };
-  const found = await findPostgresFork(world, remains, source);
-  if (found !== undefined && isNewerWalPosition(position, found.fork))
-    return { source, why: `it went on by itself when ${node} was promoted`, isOld: false };
-  const part = walSegmentName(position, remains.segmentBytes).slice(8);
-  if (part < source.oldestPart)
-    return { source, why: `${node} has no longer what it lacks`, isOld: true };
-  return { why: `it does not follow ${node} yet: ${await readPostgresEnd(world)}` };
+  { settings }: PostgresConfiguration,
+): Promise<boolean> {
+  const control = await readPostgresControl(world);
+  const low = [...control.settings].filter(([name, value]) => value > Number(settings[name]));
+  const values = low.map(([name, value]) => `${name} = ${value}`).join(', ');
+  if (low.length > 0) world.log('notice', `restarting the standby with the primary's ${values}`);
+  return low.length > 0;
 }
 
-async function comeBack(world: PostgresWorld, { source, why, isOld }: LostWay): Promise<Outcome> {
-  world.log('warning', `this standby cannot follow: ${why}`);
-  const stopped = await stopPostgresServer(world);
-  if (stopped.code !== OCF.ok) return stopped;
-  return isOld ? rejoinPostgres(world, source, 'copy') : startPostgresStandby(world);
+async function standBy(
+  world: PostgresWorld,
+  standby: Standby & { readonly primary: string; readonly configuration: PostgresConfiguration },
+  isFull: boolean,
+): Promise<Outcome> {
+  const { server, view, facts, configuration } = standby;
+  const role = { kind: 'standby', position: undefined } as const;
+  await notePostgresPrimary(world, false);
+  await publishPostgresRole(world, role, view);
+  let restart: Outcome | undefined;
+  await warnOnError(world, ['not-replicating', 'cannot follow the primary'], async () => {
+    await keepPostgresPasswordFile(world);
+    if (configuration.settings['wal_receiver_status_interval'] !== '1')
+      await changePostgresSettings(world, server, { wal_receiver_status_interval: '1s' });
+    // The slots of a former primary would retain WAL forever.
+    await dropPostgresSlots(world, server, configuration.slots ?? []);
+    // A promotion must not wait for an attempt to connect to a lost node.
+    if (view.nodes.get(standby.primary) === 'member')
+      restart = await followPostgresPrimary(world, standby);
+  });
+  if (restart !== undefined) return restart;
+  await publishRunningPostgres(world, view, facts);
+  // Connecting may have taken seconds, in which the record may have changed.
+  const now = await readPostgresView(world);
+  const obstacle = findOwnPostgresObstacle(await readPostgresStanding(world, now, facts));
+  if (obstacle !== undefined && obstacle.kind !== 'outdated')
+    world.warn('not-promotable', describePostgresObstacle(world, now, obstacle));
+  const score = postgresPromotionScore({ ...now, role, others: now.roles });
+  await setPromotionScore(world, obstacle === undefined && !isFull ? score : undefined);
+  return success;
+}
+
+async function standForElection(
+  world: PostgresWorld,
+  standby: Standby,
+  isFull: boolean,
+): Promise<Outcome> {
+  const facts = await publishPostgresPosition(world, standby);
+  const standing = await readPostgresStanding(world, standby.view, facts);
+  // Until the end of its WAL is known, the node keeps the score that it has.
+  if (!facts.isAtEnd && !facts.isPaused) {
+    world.warn('no-primary', 'there is no primary, and this standby is still replaying its WAL');
+    return success;
+  }
+  const described = findPostgresObstacle(standing)?.kind === 'conflict';
+  const view = await publishRunningPostgres(world, standby.view, facts, described);
+  const obstacle = findPostgresObstacle({ ...standing, view });
+  const role = { kind: 'standby', position: facts.position } as const;
+  const candidate = { ...view, role, others: view.roles };
+  const score = obstacle === undefined && !isFull ? postgresPromotionScore(candidate) : undefined;
+  await setPromotionScore(world, score);
+  const [newer] = obstacle?.kind === 'behind' ? [obstacle.node] : newerPostgresStandbys(candidate);
+  if (newer !== undefined && obstacle?.kind !== 'conflict')
+    await fetchFromPostgresStandby(world, { ...standby, facts }, newer);
+  return obstacle === undefined ? success : reportObstacle(world, view, obstacle);
+}
+
+function reportObstacle(
+  world: PostgresWorld,
+  view: PostgresView,
+  obstacle: PostgresObstacle,
+): Outcome {
+  const reason = describePostgresObstacle(world, view, obstacle);
+  if (obstacle.kind !== 'outdated') world.warn('no-primary', reason);
+  else if (!hasPromotablePostgresServer(view.roles, view.states))
+    return { code: OCF.degraded, reason };
+  return success;
+}
+
+/** Publishes the end of this standby's WAL if it has replayed all of it, and returns the facts that show so. */
+export async function publishPostgresPosition(
+  world: PostgresWorld,
+  { server, view, facts: first }: Standby,
+): Promise<PostgresFacts> {
+  let facts = first;
+  if (!facts.isAtEnd)
+    await pollPostgres(world, END_SAMPLES_MS, async () => {
+      facts = await requirePostgresFacts(world, server);
+      return facts.isAtEnd;
+    });
+  const position = facts.isAtEnd || facts.isPaused ? facts.position : undefined;
+  await publishPostgresRole(world, { kind: 'standby', position }, view);
+  return facts;
+}
+
+/** Streams the missing WAL from a standby that has more. A former primary may have diverged from it, and does not. */
+export async function fetchFromPostgresStandby(
+  world: PostgresWorld,
+  { server, view, facts }: Standby,
+  node: string,
+): Promise<void> {
+  const connection = postgresUpstreamConnection(world, node);
+  if (facts.upstream === connection && facts.slot === '') return;
+  if (view.reports.get(node)?.system !== facts.system && view.reports.has(node)) return;
+  if ((await readPostgresAlone(world))?.covered.includes(node) === false) return;
+  await changePostgresSettings(world, server, {
+    primary_conninfo: connection,
+    primary_slot_name: '',
+  });
 }

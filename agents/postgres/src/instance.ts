@@ -1,163 +1,176 @@
-/** The actions that a cluster calls. */
-import {
-  errorMessage,
-  failed,
-  notRunning,
-  OCF,
-  type OperationFacts,
-  type Outcome,
-  promoted,
-  success,
-} from '@holdfast/agent';
+/** Start, stop, demote and notify. A promotion waits for all of them, so they do as little as possible. */
+import { errorMessage, failed, OCF, type Outcome, success } from '@holdfast/agent';
+import { checkStoppedPostgres } from './checks.ts';
 import {
   forgetPostgresRole,
-  readPostgresDataStates,
-  readPostgresNodes,
+  publishPostgresRole,
   readPostgresRoles,
+  readPostgresView,
 } from './cluster.ts';
-import { hasPromotablePostgresServer } from './election.ts';
+import { checkPostgresDisks } from './disk.ts';
+import { findPostgresPrimary } from './election.ts';
 import { type PostgresFacts, readPostgresFacts } from './facts.ts';
-import { tendPostgresStandby } from './follow.ts';
-import { endPostgresJob, readPostgresJob } from './job.ts';
+import { publishPostgresPosition } from './follow.ts';
+import { publishStoppedPostgres, readPostgresDataVersion } from './inventory.ts';
+import { endPostgresJob, postponePostgresJob, readPostgresJob } from './job.ts';
 import { forgetLeavingPostgresNodes, markLeavingPostgresNodes } from './leaving.ts';
-import { postgresMarks } from './marks.ts';
-import { tendPostgresPrimary } from './primary.ts';
-import { findPostgresServer, type PostgresProcess, stopPostgresServer } from './server.ts';
-import { startPostgresStandby } from './standby.ts';
-import type { PostgresWorld } from './world.ts';
+import { readPostgresAlone } from './marks.ts';
+import { readPostgresMemory, rememberPostgres } from './memory.ts';
+import { describeFailedPostgresJob, tendPostgres } from './monitor.ts';
+import type { PostgresProcess } from './query.ts';
+import { findPostgresServer, pollPostgres, stopPostgresServer } from './server.ts';
+import { launchPostgresStandby } from './standby.ts';
+import { notePostgresPrimary } from './standing.ts';
+import { connectPostgresStandby } from './upstream.ts';
+import { type PostgresWorld, warnOnError } from './world.ts';
 
-/** A probe only looks; other monitors also keep the servers together. */
-export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): Promise<Outcome> {
-  const server = await findPostgresServer(world);
-  if (server === undefined) return monitorWithoutServer(world, isProbe);
-  // It recovers: it runs, and cannot be asked yet.
-  if (!server.isReady) return success;
-  const facts = await readPostgresFacts(world, server);
-  if (!facts.ok) return failed(`the server does not answer: ${facts.fault}`);
-  const { isStandby } = facts.value;
-  if (isProbe) return isStandby ? success : promoted;
-  const outcome = await tendPostgres(world, server, facts.value);
-  return outcome.reason === '' ? tellOfSavedData(world, outcome) : outcome;
-}
+type Running = { readonly server: PostgresProcess; readonly facts: PostgresFacts };
 
-/** Only an operator removes it, and has to know that it is there: a result with a complaint stands in the status. */
-async function tellOfSavedData(world: PostgresWorld, outcome: Outcome): Promise<Outcome> {
-  const { saved } = postgresMarks(world);
-  if ((await world.run(['ls', saved])).stdout.trim() === '') return outcome;
-  return {
-    code: outcome.code === OCF.promoted ? OCF.promotedDegraded : OCF.degraded,
-    reason: `${saved} has commits that only this node had: save what is needed, then remove the folder`,
-  };
-}
+/** Longer than the attempts of the start script take, so that a failure to start is the result of the start. */
+const START_WAIT_MS = 15_000;
 
-async function monitorWithoutServer(world: PostgresWorld, isProbe: boolean): Promise<Outcome> {
+export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
   const job = await readPostgresJob(world);
-  switch (job?.kind) {
-    case 'running':
-      return success;
-    case 'failed':
-      return failed(`no copy of the primary: ${job.reason}`);
-    case 'waiting':
-      return isProbe ? success : waitOn(world);
-    case undefined:
-      if (!isProbe) await leaveToStandby(world);
-      return notRunning();
-  }
+  if (job?.kind === 'running' || job?.kind === 'waiting') return success;
+  const server = await findPostgresServer(world);
+  // A primary that was started outside the cluster is restarted as a standby.
+  if (await isStandby(world, server)) return success;
+  if (server === undefined && isOtherNodePromoted(world)) return startDuringPromotion(world);
+  const launched = await launchPostgresStandby(world);
+  return launched.code === OCF.ok ? awaitStart(world) : launched;
 }
 
-/** Looks for a primary to copy. */
-async function waitOn(world: PostgresWorld): Promise<Outcome> {
-  const roles = await readPostgresRoles(world);
-  if ([...roles.values()].some(({ kind }) => kind === 'primary')) {
-    await endPostgresJob(world);
-    return startPostgresStandby(world);
-  }
-  const nodes = await readPostgresNodes(world);
-  const hasHope = [...nodes].some(
-    ([node, state]) => state === 'member' && roles.get(node)?.kind !== 'empty',
-  );
-  const { data } = world.settings;
-  return hasHope
-    ? success
-    : failed(`no node has a database in ${data}: make one, or set create_on`);
+async function awaitStart(world: PostgresWorld): Promise<Outcome> {
+  // A copy may take hours.
+  if ((await readPostgresRoles(world)).get(world.node)?.kind === 'empty') return success;
+  await pollPostgres(world, START_WAIT_MS, async () => {
+    return (await readPostgresJob(world))?.kind !== 'running';
+  });
+  const ended = await readPostgresJob(world);
+  if (ended?.kind !== 'failed' || (await checkPostgresDisks(world))) return success;
+  const problems = await checkStoppedPostgres(world);
+  return failed([await describeFailedPostgresJob(world, ended.reason), ...problems].join('; '));
 }
 
-/** A primary that has ended makes way for a standby, which is faster than its recovery. */
-async function leaveToStandby(world: PostgresWorld): Promise<void> {
-  const roles = new Map(await readPostgresRoles(world));
-  if (roles.get(world.node)?.kind !== 'primary') return;
-  roles.delete(world.node);
-  if (hasPromotablePostgresServer(roles, await readPostgresDataStates(world)))
-    await world.promotionScore.remove();
+function isOtherNodePromoted({ instances, node }: PostgresWorld): boolean {
+  return instances?.promote.some((each) => each.node !== node) === true;
+}
+
+/** Without synchronous replication, the node that is promoted first fetches what this server has. */
+async function startDuringPromotion(world: PostgresWorld): Promise<Outcome> {
+  if (!world.settings.isSynchronous || (await readPostgresDataVersion(world)) === undefined)
+    return launchPostgresStandby(world);
+  await deferStart(world);
+  return success;
+}
+
+async function deferStart(world: PostgresWorld): Promise<void> {
+  await postponePostgresJob(world, 'deferred');
+  await publishPostgresRole(world, { kind: 'standby', position: undefined });
 }
 
 export async function stopPostgres(world: PostgresWorld): Promise<Outcome> {
   await endPostgresJob(world);
+  const wasRunning = (await findPostgresServer(world)) !== undefined;
   const stopped = await stopPostgresServer(world);
   if (stopped.code !== OCF.ok) return stopped;
   try {
     await forgetPostgresRole(world);
+    if (wasRunning) await publishStoppedPostgres(world);
   } catch (cause) {
-    // The server is gone, and a stop that fails would have the node fenced.
-    world.log(
-      'warning',
-      `the others are not told that the server has ended: ${errorMessage(cause)}`,
-    );
+    // The server is gone, and a failed stop would get the node fenced.
+    world.log('warning', `cannot report that the server has stopped: ${errorMessage(cause)}`);
   }
   return success;
 }
 
+/** Returns when the primary is gone. It is started as a standby afterwards. */
 export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
   const server = await findPostgresServer(world);
-  if (server === undefined) return success;
-  const facts = server.isReady ? await readPostgresFacts(world, server) : undefined;
-  if (facts?.ok === true && facts.value.isStandby) return success;
+  if (server === undefined && (await readPostgresJob(world)) !== undefined) return success;
+  if (await isStandby(world, server)) return success;
   const stopped = await stopPostgresServer(world);
-  return stopped.code === OCF.ok ? startPostgresStandby(world) : stopped;
-}
-
-type Told = Pick<OperationFacts, 'notification' | 'instances'>;
-
-/**
- * After a promotion the others follow at once; before one they say how much they have. Commits cease to wait for
- * a standby before it is stopped.
- */
-export async function notifyPostgres(world: PostgresWorld, told: Told): Promise<Outcome> {
-  const operation = told.notification?.operation;
-  if (operation !== 'promote' && operation !== 'stop') return success;
-  const server = await findPostgresServer(world);
-  if (server?.isReady !== true) return success;
-  const facts = await readPostgresFacts(world, server);
-  // A promotion waits for all this. Only a standby has something to do for one, and only a primary for a stop.
-  if (!facts.ok || facts.value.isStandby !== (operation === 'promote')) return success;
-  if (operation === 'promote' || (await markStop(world, told)))
-    await tendPostgres(world, server, facts.value);
+  if (stopped.code !== OCF.ok || server === undefined) return stopped;
+  await publishStoppedPostgres(world);
+  const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
+  if (!isStopping && !(world.settings.isSynchronous && isOtherNodePromoted(world)))
+    return launchPostgresStandby(world);
+  await deferStart(world);
   return success;
 }
 
-/** True: it is still to come. */
-async function markStop(world: PostgresWorld, { notification, instances }: Told): Promise<boolean> {
-  const isAhead = notification?.type === 'pre';
-  if (isAhead) await markLeavingPostgresNodes(world, instances?.stop ?? []);
-  else await forgetLeavingPostgresNodes(world);
-  return isAhead;
+export async function notifyPostgres(world: PostgresWorld): Promise<Outcome> {
+  await warnOnError(world, ['cluster', 'cannot handle a notification'], async () => {
+    const { type, operation } = world.notification ?? {};
+    if (operation === 'promote') await (type === 'pre' ? beforePromotion : afterPromotion)(world);
+    else if (operation === 'stop') await aroundStop(world, type === 'pre');
+    else if (operation === 'start' && type === 'post' && world.instances?.promote.length === 0)
+      await afterStart(world);
+  });
+  return success;
 }
 
-/**
- * The server is well, whatever the cluster does not take now: a member with a full disk refuses every change of
- * the configuration. Commits wait as they did, and the next monitor tries again.
- */
-async function tendPostgres(
+/** Returns false if that is not certain. */
+async function isStandby(
   world: PostgresWorld,
-  server: PostgresProcess,
-  facts: PostgresFacts,
-): Promise<Outcome> {
-  const tend = facts.isStandby ? tendPostgresStandby : tendPostgresPrimary;
-  try {
-    return await tend(world, server, facts);
-  } catch (cause) {
-    const reason = errorMessage(cause);
-    world.log('warning', `the server runs, but what it needs of the others is not done: ${reason}`);
-    return facts.isStandby ? success : promoted;
-  }
+  server: PostgresProcess | undefined,
+): Promise<boolean> {
+  if (server?.status === 'starting')
+    return (await world.files.read(`${world.settings.data}/standby.signal`)) !== undefined;
+  if ((await readPostgresMemory(world)).isHung === true) return false;
+  return (await queryRunning(world))?.facts.isStandby === true;
+}
+
+async function queryRunning(world: PostgresWorld): Promise<Running | undefined> {
+  const server = await findPostgresServer(world);
+  if (server?.status !== 'ready') return undefined;
+  const facts = await readPostgresFacts(world, server);
+  return facts.ok ? { server, facts: facts.value } : undefined;
+}
+
+/** The node that is promoted fetches WAL from any standby that has more. A changed score would abort the transition. */
+async function beforePromotion(world: PostgresWorld): Promise<void> {
+  if (world.instances?.promote.some(({ node }) => node === world.node) === true) return;
+  // An asynchronous promotion waits for this node's position, and no monitor runs here until it has ended.
+  if (!world.settings.isSynchronous)
+    await pollPostgres(world, START_WAIT_MS, async () => {
+      const isPlain = (await readPostgresRoles(world)).get(world.node)?.kind === 'standby';
+      const { isShutDown } = (await readPostgresView(world)).reports.get(world.node) ?? {};
+      return !isPlain || isShutDown === true || (await readPostgresJob(world))?.kind !== 'running';
+    });
+  const running = await queryRunning(world);
+  if (running?.facts.isStandby !== true) return;
+  await publishPostgresPosition(world, { ...running, view: await readPostgresView(world) });
+}
+
+async function afterPromotion(world: PostgresWorld): Promise<void> {
+  if (!isOtherNodePromoted(world)) return;
+  const view = await readPostgresView(world);
+  const primary = findPostgresPrimary(view.roles, view.self)?.node;
+  if (primary === undefined) return;
+  // The promotion has outdated this node. With its old score, the next transition could move the role back.
+  await Promise.all([world.promotionScore.remove(), notePostgresPrimary(world, false)]);
+  await rememberPostgres(world, { disconnected: undefined });
+  const running = await queryRunning(world);
+  if (running?.facts.isStandby === true && (await readPostgresAlone(world)) === undefined)
+    await connectPostgresStandby(world, { ...running, view, primary });
+}
+
+/** Commits stop waiting for a standby before it is stopped, or as soon as its node has been fenced. */
+async function aroundStop(world: PostgresWorld, isAhead: boolean): Promise<void> {
+  const { stop = [], demote = [] } = world.instances ?? {};
+  if (isAhead) await markLeavingPostgresNodes(world, stop);
+  else await forgetLeavingPostgresNodes(world);
+  if (demote.some(({ node }) => node === world.node)) return;
+  if ((await readPostgresRoles(world)).get(world.node)?.kind !== 'primary') return;
+  const running = await queryRunning(world);
+  if (running?.facts.isStandby === false) await tendPostgres(world, running.server, running.facts);
+}
+
+/** Lets the first election begin without waiting for the monitors. */
+async function afterStart(world: PostgresWorld): Promise<void> {
+  const view = await readPostgresView(world);
+  if (findPostgresPrimary(view.roles, view.self) !== undefined) return;
+  const running = await queryRunning(world);
+  if (running?.facts.isStandby === true) await publishPostgresPosition(world, { ...running, view });
 }

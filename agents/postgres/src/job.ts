@@ -7,10 +7,11 @@ import { postgresEnvironment, type PostgresWorld } from './world.ts';
 export type PostgresJob =
   /** There is no database to copy yet. */
   | { readonly kind: 'waiting' }
-  | { readonly kind: 'running' }
+  /** The server is started by the next monitor, so that another node's promotion does not wait for it. */
+  | { readonly kind: 'deferred' }
+  | { readonly kind: 'running'; readonly pid: number }
   | { readonly kind: 'failed'; readonly reason: string };
 
-const WAITING = 'waiting';
 const SERVER_FILE_MS = 300;
 
 /** $1: the user; $2: the script; $3: what it says; $4: how it ended. */
@@ -28,14 +29,14 @@ export async function readPostgresJob(world: PostgresWorld): Promise<PostgresJob
   const { state, log, end } = jobFiles(world);
   const text = (await world.files.read(state))?.trim();
   if (text === undefined) return undefined;
-  if (text === WAITING) return { kind: 'waiting' };
+  if (text === 'waiting' || text === 'deferred') return { kind: text };
   const isAlive = await isJobAlive(world, text);
   // The shell makes the file before it writes into it.
   const code = (await world.files.read(end))?.trim() ?? '';
   if (code === '0') return undefined;
-  if (code === '' && isAlive) return { kind: 'running' };
+  if (code === '' && isAlive) return { kind: 'running', pid: Number.parseInt(text, 10) };
   const said = (await world.files.read(log)) ?? '';
-  return { kind: 'failed', reason: said.trim().split('\n').at(-1) || 'it was ended' };
+  return { kind: 'failed', reason: said.trim().split('\n').at(-1) || 'the job was killed' };
 }
 
 async function isJobAlive({ processes }: PostgresWorld, text: string): Promise<boolean> {
@@ -62,19 +63,22 @@ export async function startPostgresJob(
   if (!launched.ok) return launched.fault;
   const process = await world.processes.info(launched.value);
   await world.files.write(state, `${launched.value} ${process?.startTime ?? ''}\n`);
+  world.watchProcess?.(launched.value);
   return undefined;
 }
 
-export async function waitForPostgresDatabase(world: PostgresWorld): Promise<void> {
-  await world.files.write(jobFiles(world).state, `${WAITING}\n`);
+export async function postponePostgresJob(
+  world: PostgresWorld,
+  kind: 'waiting' | 'deferred',
+): Promise<void> {
+  await world.files.write(jobFiles(world).state, `${kind}\n`);
 }
 
 export async function endPostgresJob(world: PostgresWorld): Promise<void> {
   const { state, log, end } = jobFiles(world);
   const job = await readPostgresJob(world);
   if (job?.kind === 'running') {
-    const pid = Number((await world.files.read(state))?.split(' ')[0]);
-    await world.processes.signal(-pid, 'SIGKILL');
+    await world.processes.signal(-job.pid, 'SIGKILL');
     // A server that it has just started is found by its file, which may take a moment.
     await world.sleep(SERVER_FILE_MS);
   }

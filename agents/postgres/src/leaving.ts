@@ -3,7 +3,6 @@
  * again: each of these changes stands in the configuration, and would put the stop off.
  */
 import type { CloneInstance } from '@holdfast/agent';
-import type { PostgresFacts } from './facts.ts';
 import type { PostgresWorld } from './world.ts';
 
 /** Where the stop does not come about after all. */
@@ -25,12 +24,8 @@ export async function forgetLeavingPostgresNodes(world: PostgresWorld): Promise<
   await world.files.remove(leavingFile(world));
 }
 
-export async function withoutLeavingPostgresNodes(
-  world: PostgresWorld,
-  facts: PostgresFacts,
-): Promise<PostgresFacts> {
+export async function readLeavingPostgresNodes(world: PostgresWorld): Promise<readonly string[]> {
   const text = await world.files.read(leavingFile(world));
   const [until = 0, ...nodes] = text?.trim().split(' ') ?? [];
-  if (world.now() >= Number(until)) return facts;
-  return { ...facts, standbys: facts.standbys.filter(({ node }) => !nodes.includes(node)) };
+  return world.now() < Number(until) ? nodes : [];
 }

@@ -1,41 +1,76 @@
-/**
- * Files beside the data, which stay when a copy or pg_rewind replaces what is in the folder. Most say what a server
- * cannot.
- */
-import { askAsPostgres, type PostgresWorld } from './world.ts';
+/** Files next to the data directory, which survive when a copy or pg_rewind replaces its content. */
+import { removePostgresFile, writePostgresFile } from './disk.ts';
+import type { PostgresWorld } from './world.ts';
 
-export function postgresMarks({ settings: { data } }: Pick<PostgresWorld, 'settings'>): {
-  /** What is there was not finished, and no server may start with it. */
+export type PostgresMarks = {
+  /** The data is being replaced, and no server may start with it. */
   readonly incomplete: string;
-  /** Commits were acknowledged here that no other node had; the timeline on which this server led. */
+  /** See `PostgresAlone`. */
   readonly alone: string;
   readonly saved: string;
-  /** With it a standby logs in at the primary, whoever has started its server. */
+  /** The password file with which a standby logs in to the primary. */
   readonly passwords: string;
-} {
+  /** The target of the link `pg_wal`, so that a new copy uses the same disk. */
+  readonly walDirectory: string;
+  /** This node's configuration files, while the data is being replaced. */
+  readonly configuration: string;
+};
+
+/** This server has acknowledged commits that some node may lack. */
+export type PostgresAlone = {
+  /** The timeline on which it was the primary; 0 while the promotion is in progress. */
+  readonly timeline: number;
+  /** The nodes that have these commits nevertheless. */
+  readonly covered: readonly string[];
+};
+
+export function postgresMarks({
+  settings: { data },
+}: Pick<PostgresWorld, 'settings'>): PostgresMarks {
   return {
-    ...{ incomplete: `${data}.incomplete`, alone: `${data}.alone`, saved: `${data}.saved` },
+    incomplete: `${data}.incomplete`,
+    alone: `${data}.alone`,
+    saved: `${data}.saved`,
     passwords: `${data}.pgpass`,
+    walDirectory: `${data}.waldir`,
+    configuration: `${data}.config`,
   };
 }
 
-/** Undefined: others have all that was acknowledged here. */
-export async function readPostgresAlone(world: PostgresWorld): Promise<number | undefined> {
+/** Returns undefined if every node has all the commits that were acknowledged here. */
+export async function readPostgresAlone(world: PostgresWorld): Promise<PostgresAlone | undefined> {
   const text = await world.files.read(postgresMarks(world).alone);
-  return text === undefined ? undefined : Number(text);
+  if (text === undefined) return undefined;
+  const [timeline, ...covered] = text.trim().split('\n');
+  // The names are published, and the database user could link this file to one that only root may read.
+  return {
+    timeline: Number(timeline) || 0,
+    covered: covered.filter((name) => /^[\w.-]+$/.test(name)),
+  };
 }
 
-/** It must be there after a power cut, too: by it, commits are saved before they are dropped. */
+/** The mark must survive a power cut: it prevents the promotion of a stale node, and has diverged data saved. */
 export async function markPostgresAlone(
   world: PostgresWorld,
-  timeline: number | undefined,
+  alone: PostgresAlone | undefined,
 ): Promise<void> {
-  if ((await readPostgresAlone(world)) === timeline) return;
-  const { alone } = postgresMarks(world);
-  const change =
-    timeline === undefined
-      ? 'rm -f "$1"'
-      : `echo ${timeline} >"$1.new"; sync "$1.new"; mv "$1.new" "$1"`;
-  const folder = alone.slice(0, alone.lastIndexOf('/')) || '/';
-  await askAsPostgres(world, ['sh', '-e', '-c', `${change}; sync "$2"`, 'mark', alone, folder]);
+  const path = postgresMarks(world).alone;
+  const text = alone && `${[alone.timeline, ...[...alone.covered].sort()].join('\n')}\n`;
+  if ((await world.files.read(path)) === text) return;
+  await (text === undefined ? removePostgresFile(path) : writePostgresFile(world, path, text));
+}
+
+/** With this file, a server that something else starts after a crash is a standby. */
+export async function keepPostgresStandbySignal(world: PostgresWorld): Promise<void> {
+  const signal = `${world.settings.data}/standby.signal`;
+  if ((await world.files.read(signal)) === undefined) await writePostgresFile(world, signal, '');
+}
+
+/** Follows a change of the parameter `password`. */
+export async function keepPostgresPasswordFile(world: PostgresWorld): Promise<void> {
+  const { password } = world.settings;
+  if (password === undefined) return;
+  const path = postgresMarks(world).passwords;
+  const text = `*:*:*:*:${password.replaceAll(/[\\:]/g, String.raw`\$&`)}\n`;
+  if ((await world.files.read(path)) !== text) await writePostgresFile(world, path, text);
 }

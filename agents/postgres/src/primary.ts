@@ -1,163 +1,125 @@
-/** The primary's monitor: whom its commits wait for, and who may take its place. */
+/** The primary's monitor: replication, slots, the promotion score, and warnings about lost redundancy. */
 import { type Outcome, promoted } from '@holdfast/agent';
-import { changedPostgresLagStates } from './asynchronous.ts';
-import {
-  readPostgresDataStates,
-  readPostgresNodes,
-  readPostgresRoles,
-  recordOutdatedPostgresNodes,
-  recordPostgresDataState,
-  setPromotionScore,
-  tellPostgresRole,
-} from './cluster.ts';
-import { postgresPromotionScore, type PostgresDataStates } from './election.ts';
+import { checkPostgresSetup } from './checks.ts';
+import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
+import { type PostgresConfiguration, readPostgresConfiguration } from './configuration.ts';
+import { checkPostgresDisks } from './disk.ts';
+import { findPostgresPrimary, postgresPromotionScore, type PostgresView } from './election.ts';
 import { type PostgresFacts, requirePostgresFacts } from './facts.ts';
-import { withoutLeavingPostgresNodes } from './leaving.ts';
-import { markPostgresAlone } from './marks.ts';
-import { changePostgresSetting, type PostgresProcess, queryOwnPostgres } from './server.ts';
-import { nextSynchronousStep, synchronousStandbyNames } from './synchronous.ts';
-import type { WalPosition } from './wal.ts';
-import { askAsPostgres, type PostgresWorld } from './world.ts';
-
-const CATCH_UP_MS = 2000;
-const CHECKPOINT_MS = 10_000;
-const POLL_MS = 100;
-/** More changes wait for the next monitor. */
-const STEPS_MAX = 4;
+import { publishRunningPostgres } from './inventory.ts';
+import { keepPostgresStandbySignal, markPostgresAlone } from './marks.ts';
+import { readPostgresMemory } from './memory.ts';
+import type { PostgresProcess } from './query.ts';
+import { changePostgresRecord } from './record.ts';
+import { tendPostgresReplication } from './replication.ts';
+import { tendPostgresSlots } from './slots.ts';
+import { notePostgresPrimary, postgresPeers } from './standing.ts';
+import { formatMegabytes, type PostgresWorld, warnOnError } from './world.ts';
 
 export async function tendPostgresPrimary(
   world: PostgresWorld,
   server: PostgresProcess,
   facts: PostgresFacts,
 ): Promise<Outcome> {
-  const roles = await readPostgresRoles(world);
-  const role = { kind: 'primary', timeline: facts.position.timeline } as const;
-  await tellPostgresRole(world, role, roles);
-  await keepStandbySignal(world);
-  const staying = await withoutLeavingPostgresNodes(world, facts);
-  const states = world.settings.isSynchronous
-    ? await tendStandbys(world, server, staying)
-    : await recordLags(world, server, staying);
-  const candidate = { self: world.node, role, others: roles, states };
-  await setPromotionScore(world, postgresPromotionScore(candidate));
+  const before = await readPostgresView(world);
+  const { timeline } = facts.position;
+  if (await isUnexpectedPrimary(world, before)) {
+    // The cluster demotes it. Whatever it has acknowledged meanwhile must be saved then.
+    await markPostgresAlone(world, { timeline, covered: [] });
+    await setPromotionScore(world, undefined);
+    return promoted;
+  }
+  const role = { kind: 'primary', timeline } as const;
+  await publishPostgresRole(world, role, before);
+  await publishRunningPostgres(world, before, facts);
+  await notePostgresPrimary(world, true);
+  await checkPostgresDisks(world);
+  const configuration = await readPostgresConfiguration(world, server);
+  const problem = world.settings.isSynchronous
+    ? 'cannot update the list of synchronous standbys, so commits may be blocked'
+    : 'cannot record which standbys may take over';
+  await warnOnError(world, ['commits-blocked', problem], async () => {
+    // An operator has removed the record, or an older agent has written it.
+    if (before.states.size === 0 || (before.system === undefined && isComplete(before)))
+      await changePostgresRecord(world, facts.system, () => new Map([[world.node, 'complete']]));
+    await tendPostgresReplication(world, server, configuration);
+  });
+  const view = await readPostgresView(world);
+  await setPromotionScore(world, postgresPromotionScore({ ...view, role, others: view.roles }));
+  await warnOnError(world, ['slots', 'cannot maintain the replication slots'], async () => {
+    await keepPostgresStandbySignal(world);
+    await tendPostgresSlots(world, { server, view, facts, configuration });
+  });
+  const after = await requirePostgresFacts(world, server);
+  // The end of a WAL sender runs the next monitor at once, so commits do not wait for the monitor's interval.
+  for (const { node, pid } of after.standbys) if (view.nodes.has(node)) world.watchProcess?.(pid);
+  warnOfStandbys(world, view, after);
+  warnOfConfiguration(world, configuration);
+  await checkPostgresSetup(world, view, configuration.settings);
   return promoted;
 }
 
-/**
- * Whoever starts the server after a crash, a service of the system maybe, gets a standby. An operator removes the
- * file to restart the primary as one.
- */
-async function keepStandbySignal(world: PostgresWorld): Promise<void> {
-  const signal = `${world.settings.data}/standby.signal`;
-  if ((await world.files.read(signal)) === undefined) await askAsPostgres(world, ['touch', signal]);
+function isComplete({ self, states }: PostgresView): boolean {
+  return states.get(self) === 'complete';
 }
 
-async function recordLags(
-  world: PostgresWorld,
-  server: PostgresProcess,
-  { standbys, required }: PostgresFacts,
-): Promise<PostgresDataStates> {
-  const { node: self, settings } = world;
-  // They did until now.
-  if (required.length > 0) await waitFor(world, server, []);
-  const known = await readPostgresDataStates(world);
-  const nodes = await readPostgresNodes(world);
-  const lags = { self, standbys, states: known, nodes, maxLagBytes: settings.maxLagBytes };
-  // Somebody has removed the record.
-  const changes = known.size === 0 ? [[self, 'complete'] as const] : changedPostgresLagStates(lags);
-  for (const [node, state] of changes) {
-    await recordPostgresDataState(world, node, state);
-    if (state === 'outdated')
-      world.log('warning', `${node} is too far behind, and cannot lead before it has caught up`);
-  }
-  return new Map([...known, ...changes]);
+/** Returns true for a standby that was promoted by hand, and for one of several servers found running at the start. */
+async function isUnexpectedPrimary(world: PostgresWorld, view: PostgresView): Promise<boolean> {
+  const role = world.meta['role'] ?? '';
+  if (/^(Unpromoted|Slave)$/i.test(role)) return true;
+  if (view.states.size === 0 && (await readPostgresMemory(world)).isCurrent !== true)
+    return postgresPeers(world, view).length > 0;
+  const isExpected =
+    /^(Promoted|Master)$/i.test(role) || view.roles.get(view.self)?.kind === 'primary';
+  return !isExpected && findPostgresPrimary(view.roles, view.self) !== undefined;
 }
 
-async function tendStandbys(
-  world: PostgresWorld,
-  server: PostgresProcess,
-  first: PostgresFacts,
-): Promise<PostgresDataStates> {
-  let facts = first;
-  for (let steps = 1; ; steps += 1) {
-    const states = await readPostgresDataStates(world);
-    // Somebody has removed the record.
-    if (states.size === 0) await recordPostgresDataState(world, world.node, 'complete');
-    if (steps > STEPS_MAX) return states;
-    const nodes = await readPostgresNodes(world);
-    const step = nextSynchronousStep({ ...facts, self: world.node, states, nodes });
-    switch (step?.kind) {
-      case undefined:
-        return states;
-      case 'blocked':
-        world.log('warning', `commits wait until ${step.nodes.join(', ')} is proven down`);
-        return states;
-      case 'go-on-without':
-        if (!(await goOnWithout(world, server, { ...step, ...facts.position, states })))
-          return states;
-        break;
-      case 'wait-for':
-        await waitFor(world, server, step.required);
-        break;
-      case 'complete':
-        if (!(await completeStandby(world, server, step.node))) return states;
-        break;
-    }
-    await world.sleep(POLL_MS);
-    facts = await withoutLeavingPostgresNodes(world, await requirePostgresFacts(world, server));
-  }
+function warnOfStandbys(world: PostgresWorld, view: PostgresView, facts: PostgresFacts): void {
+  const { isSynchronous, maxLagBytes } = world.settings;
+  const { self, states, roles, nodes } = view;
+  const describe = (node: string): string => {
+    const sender = facts.standbys.find((each) => each.node === node);
+    if (sender !== undefined)
+      return `${node} is catching up (${formatMegabytes(sender.lagBytes)} behind)`;
+    if (nodes.get(node) !== 'member') return `${node} is offline`;
+    if (roles.get(node)?.kind === 'empty') return `${node} has no copy yet`;
+    return roles.has(node) ? `${node} is not connected` : `the server on ${node} is stopped`;
+  };
+  const peers = postgresPeers(world, view);
+  const ready = peers.filter(
+    (node) => states.get(node) === 'complete' && facts.standbys.some((each) => each.node === node),
+  );
+  const missing = peers.filter((n) => !ready.includes(n) && (states.has(n) || roles.has(n)));
+  if (ready.length === 0 && peers.length > 0) {
+    const kind = isSynchronous ? 'a synchronous' : 'an up-to-date';
+    const reasons = (missing.length > 0 ? missing : peers).map(describe).join('; ');
+    world.warn(
+      'no-standby',
+      `${self} is running without ${kind} standby, so no failover is possible: ${reasons}`,
+    );
+  } else if (missing.length > 0) world.warn('standby-missing', missing.map(describe).join('; '));
+  const slow = facts.standbys
+    .filter(({ node, replayLagBytes }) => ready.includes(node) && replayLagBytes > maxLagBytes)
+    .map(({ node, replayLagBytes }) => `${node} has ${formatMegabytes(replayLagBytes)} to replay`);
+  if (slow.length > 0) world.warn('replication-lag', `${slow.join('; ')}, which delays a failover`);
 }
 
-function waitFor(
-  world: PostgresWorld,
-  server: PostgresProcess,
-  required: readonly string[],
-): Promise<void> {
-  const names = synchronousStandbyNames(required);
-  return changePostgresSetting(world, server, ['synchronous_standby_names', names]);
-}
-
-type GoingOn = Pick<WalPosition, 'timeline'> & {
-  readonly nodes: readonly string[];
-  readonly required: readonly string[];
-  readonly states: PostgresDataStates;
-};
-
-async function goOnWithout(
-  world: PostgresWorld,
-  server: PostgresProcess,
-  { nodes, required, timeline, states }: GoingOn,
-): Promise<boolean> {
-  const unheard = await recordOutdatedPostgresNodes(world, nodes, states);
-  if (unheard.length > 0) return false;
-  if (required.length === 0) await markPostgresAlone(world, timeline);
-  await waitFor(world, server, required);
-  const names = nodes.join(', ');
-  world.log('warning', `commits go on without ${names}, which cannot lead before it has them`);
-  return true;
-}
-
-/** False: not yet. */
-async function completeStandby(
-  world: PostgresWorld,
-  server: PostgresProcess,
-  node: string,
-): Promise<boolean> {
-  // Commits wait from the moment when the checkpointer has read the setting, which it does before its work.
-  const seen = await queryOwnPostgres(world, server, 'checkpoint', CHECKPOINT_MS);
-  if (!seen.ok) return false;
-  const { position } = await requirePostgresFacts(world, server);
-  const until = world.monotonicNow() + CATCH_UP_MS;
-  for (;;) {
-    const now = await requirePostgresFacts(world, server);
-    const standby = now.standbys.find((each) => each.node === node);
-    if (standby?.isSynchronous !== true) return false;
-    if (standby.flushed >= position.location) break;
-    if (world.monotonicNow() >= until) return false;
-    await world.sleep(POLL_MS);
-  }
-  await recordPostgresDataState(world, node, 'complete');
-  await markPostgresAlone(world, undefined);
-  world.log('info', `${node} has every commit, and commits wait for it`);
-  return true;
+function warnOfConfiguration(world: PostgresWorld, configuration: PostgresConfiguration): void {
+  const { weakCommits, raised, slots } = configuration;
+  if (weakCommits !== null && world.settings.isSynchronous)
+    world.warn(
+      'synchronous-commit-override',
+      `synchronous_commit is overridden for ${weakCommits.map((each) => each || 'all roles').join(', ')}, so a failover can lose these commits; use ALTER ROLE or ALTER DATABASE with RESET synchronous_commit`,
+    );
+  if (raised !== null)
+    world.warn(
+      'settings-raised',
+      `the server runs with ${raised.join(', ')} from the previous primary instead of its configured value; configure that value on this node, or lower it by restarting the primary in maintenance mode`,
+    );
+  const logical = (slots ?? []).filter(({ isLogical, isTemporary }) => isLogical && !isTemporary);
+  if (logical.length > 0)
+    world.warn(
+      'logical-slots',
+      `logical replication slots do not survive a failover: ${logical.map(({ name }) => name).join(', ')}`,
+    );
 }

@@ -1,135 +1,210 @@
-/** How a standby becomes the primary. Clients wait meanwhile, so what can be done at once is. */
-import { failed, type Outcome, success } from '@holdfast/agent';
+/** Promotes a standby. Everything that can prevent the promotion is checked before the other nodes are outdated. */
+import { fail, failed, OCF, ok, type Outcome, type Result, success } from '@holdfast/agent';
 import {
-  describeOutdatedPostgresNode,
-  readPostgresDataStates,
-  readPostgresRoles,
-  recordOutdatedPostgresNodes,
-  recordPostgresDataState,
+  publishPostgresReport,
+  publishPostgresRole,
+  readPostgresNodes,
+  readPostgresView,
   setPromotionScore,
-  tellPostgresRole,
 } from './cluster.ts';
-import {
-  isPromotablePostgresNode,
-  newerPostgresStandbys,
-  type PostgresCandidate,
-  type PostgresDataStates,
-  postgresPromotionScore,
-} from './election.ts';
-import { requirePostgresFacts } from './facts.ts';
-import { markPostgresAlone } from './marks.ts';
-import {
-  changePostgresSetting,
-  findPostgresServer,
-  type PostgresProcess,
-  queryOwnPostgres,
-} from './server.ts';
-import { postgresUpstreamConnection } from './standby.ts';
+import { readPostgresConfiguration } from './configuration.ts';
+import { checkPostgresDisks } from './disk.ts';
+import { newerPostgresStandbys, POSTGRES_PRIMARY_SCORE, type PostgresView } from './election.ts';
+import { type PostgresFacts, readPostgresFacts, requirePostgresFacts } from './facts.ts';
+import { fetchFromPostgresStandby, needsHigherPostgresSettings } from './follow.ts';
+import { publishRunningPostgres } from './inventory.ts';
+import { readPostgresJob } from './job.ts';
+import { keepPostgresStandbySignal, markPostgresAlone } from './marks.ts';
+import { rememberPostgres } from './memory.ts';
+import { findPostgresObstacle, type PostgresObstacle } from './obstacles.ts';
+import { executePostgres, type PostgresProcess } from './query.ts';
+import { changePostgresRecord } from './record.ts';
+import { outdatePostgresNodes } from './replication.ts';
+import { findPostgresServer, pollPostgres, readPostgresEnd } from './server.ts';
+import { createPostgresSlots } from './slots.ts';
+import { launchPostgresStandby } from './standby.ts';
+import { describePostgresObstacle, notePostgresPrimary, readPostgresStanding } from './standing.ts';
 import { isNewerWalPosition } from './wal.ts';
-import { askAsPostgres, type PostgresWorld } from './world.ts';
+import { type PostgresWorld, warnOnError } from './world.ts';
+
+type Ready = { readonly server: PostgresProcess; readonly facts: PostgresFacts };
 
 const RECOVERY_MS = 50_000;
-const PROMOTE_SECONDS = 60;
-/** How long a standby that is to be promoted takes over what another one has more. */
-const CATCH_UP_MS = 10_000;
-/** Where commits have waited for the standby, it is only about what nobody was told of. */
-const CATCH_UP_SYNCHRONOUS_MS = 2000;
-const POLL_MS = 100;
-/** Until it is promoted. */
+const PROMOTION_MS = 60_000;
+/** How long the standby fetches WAL that another node has. With synchronous replication none of it was acknowledged. */
+const CATCH_UP_MS = { synchronous: 2000, asynchronous: 10_000 } as const;
+const CATCH_UP_POLL_MS = 20;
 const UNKNOWN_TIMELINE = 0;
 
 export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
-  const { node } = world;
-  const server = await findRecoveredServer(world);
-  if (server?.isReady !== true) return failed('the server does not run, or has not recovered yet');
-  const [{ isStandby, position }, states, others] = await Promise.all([
-    requirePostgresFacts(world, server),
-    readPostgresDataStates(world),
-    readPostgresRoles(world),
-  ]);
-  if (!isStandby) return success;
-  if (!isPromotablePostgresNode(node, states)) return failed(describeOutdatedPostgresNode(world));
-  await catchUp(world, server, {
-    ...{ self: node, role: { kind: 'standby', position } },
-    ...{ others, states },
-  });
-  const [unheard] = await Promise.all([
-    recordPromotion(world, states),
-    markPostgresAlone(world, UNKNOWN_TIMELINE),
-  ]);
-  if (unheard.length > 0)
-    return failed(`${unheard.join(', ')} may still lead: away, and not proven down`);
-  const promote = `select pg_promote(true, ${PROMOTE_SECONDS})`;
-  const done = await queryOwnPostgres(world, server, promote, PROMOTE_SECONDS * 1000);
-  if (!done.ok || done.value !== 't')
-    return failed(`the server was not promoted: ${done.ok ? 'it takes too long' : done.fault}`);
-  await tellPromotion(world, server);
+  const recovered = await replayAllWal(world);
+  const checked = recovered.ok ? await checkCandidate(world, recovered.value) : recovered;
+  if (!checked.ok) {
+    await setPromotionScore(world, undefined);
+    return failed(checked.fault);
+  }
+  const { server, facts, view } = checked.value;
+  const others = [...view.states.keys()].filter((node) => node !== world.node);
+  if (facts.isStandby)
+    await warnOnError(world, ['slots', 'cannot create the replication slots'], async () => {
+      await createPostgresSlots(world, server, others);
+      await publishPostgresReport(world, { slots: others });
+    });
+  const unclean = await recordPromotion(world, facts, others);
+  if (unclean.length > 0)
+    return failed(`${unclean.join(', ')} may still be a primary: it is not confirmed off`);
+  let after = facts;
+  if (facts.isStandby) {
+    await executePostgres(world, server, 'select pg_promote(false)');
+    await pollPostgres(world, PROMOTION_MS, async () => {
+      after = await requirePostgresFacts(world, server);
+      return !after.isStandby;
+    });
+  }
+  if (after.isStandby) return failed(`the promotion took more than ${PROMOTION_MS / 1000} s`);
+  await publishPromotion(world, view, after);
+  world.watchProcess?.(server.pid);
   return success;
 }
 
-/** After a crash it may take a while. */
-async function findRecoveredServer(world: PostgresWorld): Promise<PostgresProcess | undefined> {
-  const until = world.monotonicNow() + RECOVERY_MS;
-  for (;;) {
-    const server = await findPostgresServer(world);
-    if (server?.isReady !== false || world.monotonicNow() >= until) return server;
-    await world.sleep(POLL_MS);
-  }
+/** Starts or restarts the server if necessary, and waits until it has replayed all its WAL. */
+async function replayAllWal(world: PostgresWorld): Promise<Result<Ready, string>> {
+  let result: Result<Ready, string> = fail('the server has not finished its recovery');
+  await pollPostgres(world, RECOVERY_MS, async () => {
+    const state = await advanceRecovery(world);
+    if (state !== undefined) result = state;
+    return state !== undefined;
+  });
+  return result;
 }
 
-/** The old primary may run as a standby by now, with commits that were never sent. */
-async function catchUp(
+/** Returns undefined while the recovery continues. */
+async function advanceRecovery(world: PostgresWorld): Promise<Result<Ready, string> | undefined> {
+  // In this order, because the job ends after the server has started.
+  const job = await readPostgresJob(world);
+  const server = await findPostgresServer(world);
+  if (server === undefined) {
+    if (job?.kind === 'deferred') return relaunch(world);
+    if (job?.kind === 'running') return undefined;
+    return fail(`the server is not running: ${await readPostgresEnd(world)}`);
+  }
+  if (server.status !== 'ready') return undefined;
+  const read = await readPostgresFacts(world, server);
+  if (!read.ok) return fail(`cannot query the server: ${read.fault.message}`);
+  const facts = read.value;
+  return !facts.isStandby || facts.isAtEnd
+    ? ok({ server, facts })
+    : unblockReplay(world, { server, facts });
+}
+
+async function relaunch(world: PostgresWorld): Promise<Result<Ready, string> | undefined> {
+  const { code, reason } = await launchPostgresStandby(world);
+  return code === OCF.ok ? undefined : fail(reason);
+}
+
+async function unblockReplay(
   world: PostgresWorld,
-  server: PostgresProcess,
-  candidate: PostgresCandidate,
-): Promise<void> {
-  const [source] = newerPostgresStandbys(candidate);
-  const ahead = source === undefined ? undefined : candidate.others.get(source);
-  if (source === undefined || ahead?.kind !== 'standby' || ahead.position === undefined) return;
-  const upstream = postgresUpstreamConnection(world, source);
-  await changePostgresSetting(world, server, ['primary_conninfo', upstream]);
-  const limitMs = world.settings.isSynchronous ? CATCH_UP_SYNCHRONOUS_MS : CATCH_UP_MS;
+  { server, facts }: Ready,
+): Promise<Result<Ready, string> | undefined> {
+  if (facts.isPaused) {
+    const configuration = await readPostgresConfiguration(world, server);
+    if (await needsHigherPostgresSettings(world, configuration)) return relaunch(world);
+    await executePostgres(world, server, 'select pg_wal_replay_resume()');
+  } else if (facts.hasConflict) await executePostgres(world, server, END_BLOCKING_QUERIES);
+  return undefined;
+}
+
+const END_BLOCKING_QUERIES = `select pg_terminate_backend(pid) from pg_stat_activity
+  where backend_type = 'client backend' and xact_start is not null and pid <> pg_backend_pid()`;
+
+/** The promotion score may be seconds old, so the decision is made again here. */
+async function checkCandidate(
+  world: PostgresWorld,
+  ready: Ready,
+): Promise<Result<Ready & { readonly view: PostgresView }, string>> {
+  if (await checkPostgresDisks(world)) return fail('the disk is full; free some space');
+  const limitMs = CATCH_UP_MS[world.settings.isSynchronous ? 'synchronous' : 'asynchronous'];
   const until = world.monotonicNow() + limitMs;
-  for (;;) {
-    const { position } = await requirePostgresFacts(world, server);
-    if (!isNewerWalPosition(ahead.position, position)) return;
-    if (world.monotonicNow() >= until) {
-      world.log('warning', `${source} has more, and does not send it: going on without`);
-      return;
+  for (let current = ready; ;) {
+    const view = await readPostgresView(world);
+    const { facts } = current;
+    const obstacle = findPostgresObstacle(await readPostgresStanding(world, view, facts));
+    const source = findNodeWithMore(world, view, facts, obstacle);
+    const mayPass = source !== undefined || obstacle?.kind === 'unheard';
+    if (!mayPass || world.monotonicNow() >= until) {
+      if (obstacle !== undefined) return fail(describePostgresObstacle(world, view, obstacle));
+      if (source !== undefined) world.log('warning', `${source} did not send its remaining WAL`);
+      return ok({ ...current, view });
     }
-    await world.sleep(POLL_MS);
+    if (source !== undefined) await fetchFromPostgresStandby(world, { ...current, view }, source);
+    await world.sleep(CATCH_UP_POLL_MS);
+    const next = await replayAllWal(world);
+    if (!next.ok) return next;
+    current = next.value;
   }
 }
 
-/** Answers with nodes that may still lead. */
+/** Returns a node that has, or after its crash recovery may have, WAL that this standby lacks. */
+function findNodeWithMore(
+  world: PostgresWorld,
+  view: PostgresView,
+  { position, isStandby }: PostgresFacts,
+  obstacle: PostgresObstacle | undefined,
+): string | undefined {
+  if (!isStandby) return undefined;
+  if (obstacle !== undefined) return obstacle.kind === 'behind' ? obstacle.node : undefined;
+  const role = { kind: 'standby', position } as const;
+  const [newer] = newerPostgresStandbys({ ...view, role, others: view.roles });
+  if (newer !== undefined || world.settings.isSynchronous) return newer;
+  return [...view.roles].find(([node, other]) => {
+    const { alone, checkpoint, isShutDown } = view.reports.get(node) ?? {};
+    const isRecovering = other.kind === 'standby' && other.position === undefined;
+    const hasSentAll =
+      isShutDown === true && checkpoint && isNewerWalPosition(position, checkpoint);
+    const wasPrimary = alone !== undefined && view.states.get(node) === 'complete';
+    return node !== view.self && isRecovering && wasPrimary && hasSentAll !== true;
+  })?.[0];
+}
+
+/** Returns the nodes that may not know of the change. */
 async function recordPromotion(
   world: PostgresWorld,
-  states: PostgresDataStates,
+  { system, isStandby, position }: PostgresFacts,
+  others: readonly string[],
 ): Promise<readonly string[]> {
-  const { node, settings } = world;
-  const others = [...states.keys()].filter((each) => each !== node);
-  const unheard = settings.isSynchronous
-    ? await recordOutdatedPostgresNodes(world, others, states)
-    : [];
-  if (unheard.length === 0 && states.get(node) !== 'complete')
-    await recordPostgresDataState(world, node, 'complete');
-  return unheard;
+  const findUnclean = async (): Promise<readonly string[]> => {
+    const nodes = await readPostgresNodes(world);
+    return others.filter((node) => nodes.get(node) === 'unclean');
+  };
+  const before = await findUnclean();
+  if (before.length > 0) return before;
+  const timeline = isStandby ? UNKNOWN_TIMELINE : position.timeline;
+  await markPostgresAlone(world, { timeline, covered: [] });
+  await changePostgresRecord(
+    world,
+    system,
+    (states) =>
+      new Map([...outdatePostgresNodes(states, [...states.keys()]), [world.node, 'complete']]),
+  );
+  return findUnclean();
 }
 
-/** The standbys are the next monitor's work. */
-async function tellPromotion(world: PostgresWorld, server: PostgresProcess): Promise<void> {
-  const [{ position }] = await Promise.all([
-    requirePostgresFacts(world, server),
-    // Whoever starts it after a crash, a service of the system maybe, gets a standby.
-    askAsPostgres(world, ['touch', `${world.settings.data}/standby.signal`]),
-  ]);
-  const { timeline } = position;
-  const role = { kind: 'primary', timeline } as const;
-  const states: PostgresDataStates = new Map([[world.node, 'complete']]);
-  const candidate = { self: world.node, role, others: new Map(), states };
+/** The standbys are left to the next monitor. */
+async function publishPromotion(
+  world: PostgresWorld,
+  view: PostgresView,
+  facts: PostgresFacts,
+): Promise<void> {
+  const { timeline } = facts.position;
   await Promise.all([
-    markPostgresAlone(world, timeline),
-    tellPostgresRole(world, role),
-    setPromotionScore(world, postgresPromotionScore(candidate)),
+    keepPostgresStandbySignal(world),
+    markPostgresAlone(world, { timeline, covered: [] }).then(() =>
+      publishRunningPostgres(world, view, facts),
+    ),
+    publishPostgresRole(world, { kind: 'primary', timeline }),
+    setPromotionScore(world, POSTGRES_PRIMARY_SCORE),
+    rememberPostgres(world, { barrier: undefined, unconfirmed: undefined }).then(() =>
+      notePostgresPrimary(world, true),
+    ),
   ]);
 }

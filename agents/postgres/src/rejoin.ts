@@ -1,10 +1,8 @@
-/**
- * How a server comes back to one that went on without it: as it is, by pg_rewind, or with a new copy. What
- * was committed here alone is counted, and saved before it is dropped.
- */
-import { fail, ok, type Result } from '@holdfast/agent';
+/** Decides how a stopped server rejoins the primary: as it is, with pg_rewind, or with a new copy. */
+import { type PostgresControl, readPostgresControl } from './control.ts';
 import type { PostgresUpstream } from './facts.ts';
 import { postgresMarks, readPostgresAlone } from './marks.ts';
+import { type PostgresRejoin, type PostgresSave, UNCONFIRMED_SUFFIX } from './rejoin-script.ts';
 import {
   findWalFork,
   formatWalLocation,
@@ -17,92 +15,101 @@ import {
   walSegmentName,
   walSegmentsIn,
 } from './wal.ts';
-import {
-  askAsPostgres,
-  type PostgresWorld,
-  quoteShellWord,
-  runAsPostgres,
-  shellLine,
-} from './world.ts';
+import { askAsPostgres, type PostgresWorld, runAsPostgres, shellLine } from './world.ts';
 
-/** What a server that does not run has left. */
-export type PostgresRemains = {
-  readonly system: string;
-  readonly segmentBytes: number;
+export type PostgresRemains = PostgresControl & {
   readonly segments: readonly string[];
   readonly history: WalHistory;
 };
 
-export type PostgresReturn =
-  /** It lacks nothing but what it will be sent. */
-  | { readonly kind: 'follow' }
-  /** Both went on from `fork`. */
-  | {
-      readonly kind: 'diverged';
-      readonly method: PostgresRejoin['method'];
-      readonly fork: WalPosition;
-      readonly commits: number;
-    };
+export type PostgresReturn = Omit<PostgresRejoin, 'source'>;
+
+type Fork = { readonly fork: WalPosition; readonly method: PostgresRejoin['method'] };
+
+/** An upper bound for the length of a checkpoint record, with a page header inside it. */
+const CHECKPOINT_RECORD_BYTES = 256n;
+const WALDUMP_TIMEOUT_MS = 5000;
+/** How pg_waldump reports that there is no further record. */
+const END_OF_WAL =
+  /invalid record length|could not find a valid record|unexpected pageaddr|invalid magic number|incorrect prev-link/;
 
 export async function readPostgresRemains(world: PostgresWorld): Promise<PostgresRemains> {
-  const { data, binaries } = world.settings;
-  const control = await askAsPostgres(world, [`${binaries}/pg_controldata`, data], {
-    env: { LC_ALL: 'C' },
-  });
-  const field = (name: string): string =>
-    new RegExp(`^${name}: +(.+)$`, 'm').exec(control)?.[1] ?? '';
+  const { data } = world.settings;
+  const control = await readPostgresControl(world);
   const listed = await askAsPostgres(world, ['ls', `${data}/pg_wal`]);
   const segments = walSegmentsIn(listed.split('\n'));
-  const timeline = newestWalTimeline(segments) ?? Number(field("Latest checkpoint's TimeLineID"));
+  const timeline = newestWalTimeline(segments) ?? control.checkpoint.timeline;
   const name = timeline.toString(16).toUpperCase().padStart(8, '0');
   const history = await world.files.read(`${data}/pg_wal/${name}.history`);
-  return {
-    system: field('Database system identifier'),
-    segmentBytes: Number(field('Bytes per WAL segment')),
-    segments,
-    history: readWalHistory(timeline, history),
-  };
+  return { ...control, segments, history: readWalHistory(timeline, history) };
 }
 
-/** The fault is a sentence for the operator: nothing is done by itself then. */
+/** Returns undefined if the server can follow as it is. `isRecorded`: the record has an entry for this node. */
 export async function planPostgresReturn(
   world: PostgresWorld,
   upstream: PostgresUpstream,
-): Promise<Result<PostgresReturn, string>> {
-  const { data } = world.settings;
+  isRecorded: boolean,
+): Promise<PostgresReturn | undefined> {
   const remains = await readPostgresRemains(world);
-  if (remains.system !== upstream.system)
-    return fail(
-      `${data} holds another database than ${upstream.node}: move it away, and a copy takes its place`,
+  if (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) {
+    const directory = `${postgresMarks(world).saved}/database-${remains.system}-${formatName(remains.checkpoint)}`;
+    world.log(
+      'warning',
+      `this node has other data than ${upstream.node}; it is saved in ${directory} and replaced`,
     );
-  const found = await findPostgresFork(world, remains, upstream);
-  if (found === undefined) return ok({ kind: 'follow' });
-  const { fork, method } = found;
-  let commits = 0;
-  let isDiverged = false;
-  for (const range of walRangesSince(remains.history, fork)) {
-    const written = await countCommits(world, remains, range);
-    isDiverged ||= written !== undefined;
-    commits += written ?? 0;
+    const keepsConfiguration = remains.system === upstream.system;
+    return { method: 'copy', save: { directory }, keepsConfiguration };
   }
-  return ok(isDiverged ? { kind: 'diverged', method, fork, commits } : { kind: 'follow' });
+  const found = await findPostgresFork(world, remains, upstream);
+  if (found === undefined) return undefined;
+  const counts: number[] = [];
+  for (const range of walRangesSince(remains.history, found.fork)) {
+    const count = await countCommits(world, remains, range);
+    if (count !== undefined) counts.push(count);
+  }
+  if (counts.length === 0) return undefined;
+  const commits = counts.reduce((sum, count) => sum + count);
+  const save = await planSave(world, upstream, { ...found, commits, remains });
+  return { method: found.method, save, keepsConfiguration: true };
 }
 
-/** Where the other server's way left that of this one. */
+type Comparison = {
+  readonly remains: PostgresRemains;
+  readonly upstream: PostgresUpstream;
+  readonly isRecorded: boolean;
+};
+
+/**
+ * Returns true for another database, and for one that was a primary outside the cluster. The latter shares its
+ * timeline with the primary's past, so pg_rewind cannot tell where they diverged. The exception is a copy of the
+ * stopped database, whose last record is the one after which the primary was promoted.
+ */
+export async function isUnrelatedPostgresData(
+  world: PostgresWorld,
+  { remains, upstream, isRecorded }: Comparison,
+): Promise<boolean> {
+  if (remains.system !== upstream.system) return true;
+  if (isRecorded || (await readPostgresAlone(world)) === undefined) return false;
+  const fork = findWalFork(remains.history, upstream.history);
+  const distance = (fork?.location ?? 0n) - remains.checkpoint.location;
+  return distance <= 0n || distance > CHECKPOINT_RECORD_BYTES;
+}
+
+/** Returns where the primary's history leaves this server's. */
 export async function findPostgresFork(
   world: PostgresWorld,
   { history }: PostgresRemains,
   upstream: PostgresUpstream,
-): Promise<{ readonly fork: WalPosition; readonly method: PostgresRejoin['method'] } | undefined> {
+): Promise<Fork | undefined> {
   const fork = findWalFork(history, upstream.history);
   if (fork !== undefined) return { fork, method: 'rewind' };
-  // Two that were promoted at the same place call their timelines the same, and pg_rewind believes it.
+  // Two servers that were promoted at the same location have equal histories, and pg_rewind sees no fork.
   const { timeline = 1 } = history.at(-1) ?? {};
-  if ((await readPostgresAlone(world)) !== timeline) return undefined;
+  if ((await readPostgresAlone(world))?.timeline !== timeline) return undefined;
   return { fork: { timeline, location: history.at(-2)?.end ?? 0n }, method: 'copy' };
 }
 
-/** Undefined: the server has written nothing there. */
+/** Returns undefined if the server has written nothing in the range, and NaN if the number is unknown. */
 async function countCommits(
   world: PostgresWorld,
   { segments, segmentBytes }: PostgresRemains,
@@ -113,130 +120,50 @@ async function countCommits(
   const [oldest] = own;
   const first = walSegmentName({ timeline, location: from }, segmentBytes);
   if (oldest === undefined || (own.at(-1) ?? '') < first) return undefined;
-  // It went on for so long that the beginning is gone, and maybe the only commits with it.
-  const isCut = oldest > first;
-  const start = isCut ? segmentStart(oldest, segmentBytes) : from;
+  // The server continued for so long that the first segments have been recycled.
+  if (oldest > first) return Number.NaN;
   const words = [
     ...[`${binaries}/pg_waldump`, `--path=${data}/pg_wal`, `--timeline=${timeline}`],
-    `--start=${formatWalLocation(start)}`,
+    `--start=${formatWalLocation(from)}`,
     ...(to === undefined ? [] : [`--end=${formatWalLocation(to)}`]),
   ];
-  const any = await runAsPostgres(world, [...words, '--limit=1']);
-  if (any.stdout.trim() === '') return undefined;
-  const count = `${shellLine([...words, '--rmgr=Transaction'])} 2>/dev/null | grep -c ' desc: COMMIT' || :`;
-  const counted = Number((await askAsPostgres(world, ['sh', '-c', count])).trim());
-  return isCut ? Math.max(1, counted) : counted;
+  const options = { timeoutMs: WALDUMP_TIMEOUT_MS, env: { LC_ALL: 'C' } };
+  const any = await runAsPostgres(world, [...words, '--limit=1'], options);
+  if (any.stdout.trim() === '')
+    return any.code === 0 || END_OF_WAL.test(any.stderr) ? undefined : Number.NaN;
+  const count = `${shellLine([...words, '--rmgr=Transaction'])} 2>/dev/null | grep -cE ' desc: (COMMIT|PREPARE)'`;
+  const counted = await runAsPostgres(world, ['sh', '-c', count], options);
+  return Number.parseInt(counted.stdout, 10);
 }
 
-function segmentStart(name: string, segmentBytes: number): bigint {
-  const [high, low] = [name.slice(8, 16), name.slice(16)];
-  return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`) * BigInt(segmentBytes);
+async function planSave(
+  world: PostgresWorld,
+  { node, hasWeakCommits }: PostgresUpstream,
+  diverged: Fork & { readonly commits: number; readonly remains: PostgresRemains },
+): Promise<PostgresSave | undefined> {
+  const { fork, commits, remains } = diverged;
+  if (commits === 0) return undefined;
+  const count = Number.isNaN(commits) ? 'any' : commits;
+  const what = `${count} transactions that were committed here since ${formatWalLocation(fork.location)}, and not on ${node}, are dropped`;
+  if (!world.settings.keepsDiverged) {
+    world.log('warning', `${what}, because keep_diverged is false`);
+    return undefined;
+  }
+  const directory = `${postgresMarks(world).saved}/${formatName(fork)}`;
+  const alone = await readPostgresAlone(world);
+  // Without synchronous replication, a standby may be the only node with commits that the lost primary acknowledged.
+  const haveWaited =
+    world.settings.isSynchronous && !hasWeakCommits && (alone?.covered.includes(node) ?? true);
+  if (!haveWaited) {
+    world.log('warning', `${what}; the old data is saved in ${directory}`);
+    return { directory };
+  }
+  // A session can still have set synchronous_commit=off, or cancelled its wait for the standby.
+  const unconfirmed = `${directory}${UNCONFIRMED_SUFFIX}`;
+  world.log('notice', `${what}; they were waiting for a standby, and are saved in ${unconfirmed}`);
+  return { directory: unconfirmed, unconfirmedFrom: walSegmentName(fork, remains.segmentBytes) };
 }
 
-export type PostgresRejoin = {
-  /** The connection to the server whose data is taken over. */
-  readonly source: string;
-  readonly method: 'copy' | 'rewind';
-  /** Where all data is kept that is here now. */
-  readonly saveTo: string | undefined;
-};
-
-/** Each step can be repeated from the first one, whenever it was cut off. */
-export function rejoinPostgresLines(
-  world: Pick<PostgresWorld, 'settings'>,
-  { source, method, saveTo }: PostgresRejoin,
-): readonly string[] {
-  const { data, binaries, configFile } = world.settings;
-  const { incomplete, alone } = postgresMarks(world);
-  const copy = shellLine(['sh', '-e', '-c', COPY_DATA, 'copy', data, source, binaries, incomplete]);
-  const rewind = shellLine([
-    ...[`${binaries}/pg_rewind`, `--target-pgdata=${data}`, `--source-server=${source}`],
-    ...(configFile === undefined ? [] : [`--config-file=${configFile}`]),
-  ]);
-  // Until the first checkpoint after its promotion, pg_rewind takes the primary for what it was before. One that
-  // is gone meanwhile ends the job here, and this node can lead with its data.
-  const checkpoint = shellLine([
-    ...[`${binaries}/psql`, '--no-psqlrc', '--quiet', `--dbname=${source}`],
-    '--command=checkpoint',
-  ]);
-  return [
-    ...(saveTo === undefined ? [] : savePostgresLines(data, saveTo)),
-    ...(method === 'copy'
-      ? [copy]
-      : [
-          checkpoint,
-          `rm -f ${quoteShellWord(`${data}/standby.signal`)}`,
-          `touch ${quoteShellWord(incomplete)}`,
-          `if ! ${rewind}; then`,
-          copy,
-          'fi',
-        ]),
-    shellLine(['rm', '-f', incomplete, alone]),
-  ];
+function formatName({ timeline, location }: WalPosition): string {
+  return `${timeline}-${formatWalLocation(location).replace('/', '-')}`;
 }
-
-/**
- * $1: the data; $2: its copy; $3: where that keeps what lies elsewhere, behind links. pg_rewind changes it there,
- * and a server that is started with the copy would, too.
- */
-const SAVE_DATA = `cp -a --reflink=auto "$1" "$2"
-cd "$1"
-for link in pg_wal pg_tblspc/*; do
-  if [ -L "$link" ]; then
-    mkdir -p "$3/\${link%/*}"
-    cp -a -T --reflink=auto "$(readlink -f "$link")" "$3/$link"
-    ln -sfn "$3/$link" "$2/$link"
-  fi
-done`;
-
-function savePostgresLines(data: string, saveTo: string): readonly string[] {
-  const [part, linked] = [`${saveTo}/data.part`, `${saveTo}/linked`];
-  const save = shellLine(['sh', '-e', '-c', SAVE_DATA, 'save', data, part, linked]);
-  const noRoom = `there is no room for what was committed here alone: make some in ${saveTo}, or set keep_diverged=false to drop it`;
-  return [
-    shellLine(['rm', '-rf', part, linked, `${saveTo}/data`]),
-    shellLine(['mkdir', '-p', saveTo]),
-    `${save} || { ${shellLine(['rm', '-rf', part, linked])}; ${shellLine(['echo', noRoom])}; exit 1; }`,
-    // All of it: without the option only the folder itself.
-    shellLine(['sync', '--file-system', part]),
-    shellLine(['mv', part, `${saveTo}/data`]),
-  ];
-}
-
-/**
- * $1: the data; $2: the connection to the primary; $3: the folder of the programs; $4: the mark that the data is not
- * whole. Tablespaces are where the primary has them. Each is copied into a folder of the old one, on the same disk.
- * The old data stays until the copy is whole.
- */
-const COPY_DATA = `data=$1 source=$2 binaries=$3 incomplete=$4
-rm -rf "$data.copy" "$data.old"
-places=$("$binaries/psql" --no-psqlrc --tuples-only --no-align --dbname="$source" --command="
-  select place from pg_tablespace, pg_tablespace_location(oid) place where place <> ''")
-set -- --dbname="$source" --pgdata="$data.copy" --wal-method=stream --checkpoint=fast --no-password
-while IFS= read -r place; do
-  if [ -n "$place" ]; then
-    mkdir -p "$place"
-    rm -rf "$place/copy"
-    escaped=$(printf %s "$place" | sed 's/=/\\\\=/g')
-    set -- "$@" --tablespace-mapping="$escaped=$escaped/copy"
-  fi
-done <<END
-$places
-END
-"$binaries/pg_basebackup" "$@"
-for link in "$data.copy"/pg_tblspc/*; do
-  if [ -L "$link" ]; then
-    touch "$incomplete"
-    copy=$(readlink "$link")
-    place=\${copy%/copy}
-    for part in "$copy"/*; do
-      rm -rf "$place/\${part##*/}"
-      mv "$part" "$place"
-    done
-    rmdir "$copy"
-    ln -sfn "$place" "$link"
-  fi
-done
-if [ -e "$data" ]; then mv "$data" "$data.old"; fi
-mv "$data.copy" "$data"
-rm -rf "$data.old"`;

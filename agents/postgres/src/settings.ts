@@ -1,13 +1,16 @@
 /** From the parameters to how this node's server is set up. */
+import { existsSync, readdirSync } from 'node:fs';
 import type { TimedAgentContext } from '@holdfast/agent';
-import type { PostgresSettings } from './world.ts';
+import { MEGABYTE, type PostgresSettings } from './world.ts';
 
-type Given = Pick<TimedAgentContext, 'files' | 'run'> & {
-  readonly node: string | undefined;
+type Given = Pick<TimedAgentContext, 'files'> & {
   readonly parameters: {
     readonly pgdata: string;
     readonly synchronous: boolean;
     readonly max_lag: number;
+    readonly max_lag_time: number;
+    readonly replication_timeout: number;
+    readonly max_slot_size: number | undefined;
     readonly create_on: string | undefined;
     readonly password: string | undefined;
     readonly addresses: string;
@@ -21,7 +24,6 @@ type Given = Pick<TimedAgentContext, 'files' | 'run'> & {
   };
 };
 
-const MEGABYTE = 1024 * 1024;
 const DEBIAN = '/usr/lib/postgresql';
 
 export async function readPostgresSettings(given: Given): Promise<PostgresSettings> {
@@ -29,27 +31,36 @@ export async function readPostgresSettings(given: Given): Promise<PostgresSettin
   const binaries = bindir ?? (await findBinaries(given, data));
   return {
     ...{ data, binaries, port: rest.port, user: rest.user, password: rest.password },
+    hasDefaultBinaries: bindir === undefined,
     configFile: rest.config_file,
     logFile: rest.log_file ?? `${data}.log`,
     addresses: readPostgresAddresses(rest.addresses),
     isSynchronous: rest.synchronous,
     maxLagBytes: rest.max_lag * MEGABYTE,
-    createsHere: createOn !== undefined && createOn === given.node,
+    maxLagMs: rest.max_lag_time,
+    replicationTimeoutMs: rest.replication_timeout,
+    maxSlotBytes: rest.max_slot_size === undefined ? undefined : rest.max_slot_size * MEGABYTE,
+    createOn,
     keepsDiverged: rest.keep_diverged,
     stopMs: rest.stop_timeout,
   };
 }
 
-/** The version of the data; a new database gets the newest that is installed. */
-async function findBinaries({ files, run }: Given, data: string): Promise<string> {
+/** Returns the programs of the data's major version, or the newest installed ones if there is no data. */
+async function findBinaries({ files }: Given, data: string): Promise<string> {
   const version = (await files.read(`${data}/PG_VERSION`))?.trim();
-  if (version !== undefined) return `${DEBIAN}/${version}/bin`;
-  const { stdout } = await run(['ls', DEBIAN]);
-  const [newest] = stdout
-    .split('\n')
-    .filter((name) => /^\d+$/.test(name))
+  if (version !== undefined) return postgresBinariesOf(version);
+  const names = [DEBIAN, '/usr'].flatMap((path) => (existsSync(path) ? readdirSync(path) : []));
+  const [newest] = names
+    .flatMap((name) => /^(?:pgsql-)?(\d+)$/.exec(name)?.[1] ?? [])
     .sort((a, b) => Number(b) - Number(a));
-  return newest === undefined ? DEBIAN : `${DEBIAN}/${newest}/bin`;
+  return newest === undefined ? DEBIAN : postgresBinariesOf(newest);
+}
+
+/** Returns the directory of Debian's packages, or that of PostgreSQL's RPMs if only it exists. */
+export function postgresBinariesOf(version: string): string {
+  const [debian, rpm] = [`${DEBIAN}/${version}/bin`, `/usr/pgsql-${version}/bin`];
+  return !existsSync(debian) && existsSync(rpm) ? rpm : debian;
 }
 
 /** `haone:192.0.2.1 hatwo:2001:db8::2`: only the first colon parts. */

@@ -1,61 +1,100 @@
-/** Starts a server as a standby, with its own data or with a copy of the primary's. */
-import { failed, OCF, type Outcome, success } from '@holdfast/agent';
-import {
-  readPostgresDataStates,
-  readPostgresRoles,
-  setPromotionScore,
-  tellPostgresRole,
-} from './cluster.ts';
+/** Starts the server as a standby, with its own data or with a copy of the primary's. */
+import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
+import { publishPostgresRole, readPostgresView, setPromotionScore } from './cluster.ts';
+import { readPostgresControl } from './control.ts';
 import { createPostgresLines } from './create.ts';
-import { findPostgresPrimary } from './election.ts';
+import { listDirectory } from './disk.ts';
+import { findPostgresPrimary, type PostgresView } from './election.ts';
 import { postgresServerAt, type PostgresUpstream, readPostgresUpstream } from './facts.ts';
 import {
-  endPostgresJob,
-  readPostgresJob,
-  startPostgresJob,
-  waitForPostgresDatabase,
-} from './job.ts';
+  markAdoptedPostgres,
+  publishNoPostgresData,
+  publishStoppedPostgres,
+  readPostgresDataVersion,
+} from './inventory.ts';
+import { endPostgresJob, postponePostgresJob, startPostgresJob } from './job.ts';
 import { postgresMarks, readPostgresAlone } from './marks.ts';
-import { planPostgresReturn, type PostgresRejoin, rejoinPostgresLines } from './rejoin.ts';
+import { rememberPostgres } from './memory.ts';
+import { postgresConnection } from './query.ts';
+import { rejoinPostgresLines } from './rejoin-script.ts';
+import { planPostgresReturn, type PostgresReturn } from './rejoin.ts';
+import { stopPostgresServer } from './server.ts';
+import { postgresBinariesOf } from './settings.ts';
+import { ownPostgresSlot } from './slots.ts';
 import {
-  findPostgresServer,
-  postgresConnection,
+  acceptPostgresLossCommand,
+  isPostgresLossAccepted,
+  notePostgresPrimary,
+  postgresPeers,
+} from './standing.ts';
+import {
+  postgresUpstreamConnection,
   preparePostgresLines,
-  readPostgresEnd,
-  runPostgresScript,
-  START_ATTEMPTS,
-  START_PAUSE_MS,
-  startPostgresCommand,
   startPostgresLines,
-} from './server.ts';
-import { formatWalLocation, type WalPosition } from './wal.ts';
+} from './start-script.ts';
 import { type PostgresWorld, runAsPostgres } from './world.ts';
 
-/** How this node's server follows that of another one. */
-export function postgresUpstreamConnection(world: PostgresWorld, node: string | undefined): string {
-  if (node === undefined) return '';
-  const { user, password } = world.settings;
-  const server = postgresServerAt(world, node);
-  const login = password === undefined ? {} : { passfile: postgresMarks(world).passwords };
-  return postgresConnection({ ...server, user, ...login, application_name: world.node });
-}
+export const NEW_POSTGRES_COPY: PostgresReturn = {
+  method: 'copy',
+  save: undefined,
+  keepsConfiguration: true,
+};
 
-/** Also where a copy must be made first, which goes on after this has answered. */
-export async function startPostgresStandby(world: PostgresWorld): Promise<Outcome> {
-  if ((await findPostgresServer(world)) !== undefined) return success;
-  const job = await readPostgresJob(world);
-  if (job?.kind === 'running' || job?.kind === 'waiting') return success;
-  await endPostgresJob(world);
+/** Stops whatever runs in the data directory, and returns when the job that starts the server has been launched. */
+export async function launchPostgresStandby(
+  given: PostgresWorld,
+  plan?: PostgresReturn,
+): Promise<Outcome> {
+  await endPostgresJob(given);
+  const stopped = await stopPostgresServer(given);
+  if (stopped.code !== OCF.ok) return stopped;
+  await rememberPostgres(given, { isHung: false });
+  const view = await readPostgresView(given);
+  const primary = findPostgresPrimary(view.roles, view.self)?.node;
+  const hasData = (await readPostgresDataVersion(given)) !== undefined;
+  const world = hasData ? given : withVersionOf(given, view, primary);
   const { binaries } = world.settings;
-  const installed = await world.run([`${binaries}/postgres`, '--version']);
-  if (installed.code !== 0) {
-    const reason = `there is no PostgreSQL in ${binaries}: install it, or set bindir`;
+  if ((await runAsPostgres(world, [`${binaries}/postgres`, '--version'])).code !== 0) {
+    const reason = `the user ${world.settings.user} cannot run PostgreSQL in ${binaries}: install it, or set bindir`;
     return failed(reason, OCF.notInstalled);
   }
-  const primary = findPostgresPrimary(await readPostgresRoles(world), world.node);
-  const source = primary && (await readSource(world, primary.node));
-  if (!(await hasPostgresData(world))) return startWithoutData(world, source);
-  return source === undefined ? startServer(world, primary?.node) : startBeside(world, source);
+  if (primary !== undefined) await notePostgresPrimary(world, false);
+  const source = primary === undefined ? undefined : await readSource(world, primary);
+  return hasData ? startWithData(world, view, source, plan) : startWithoutData(world, view, source);
+}
+
+async function startWithData(
+  world: PostgresWorld,
+  view: PostgresView,
+  source: PostgresUpstream | undefined,
+  plan: PostgresReturn | undefined,
+): Promise<Outcome> {
+  const isRecorded = view.states.has(view.self);
+  if (!isRecorded) await markAdoptedPostgres(world, await readPostgresControl(world));
+  if (source === undefined) {
+    // A former primary could follow a server that it has diverged from, so that is checked first.
+    const mayFollow = (await readPostgresAlone(world)) === undefined;
+    return startServer(
+      world,
+      view,
+      mayFollow ? findPostgresPrimary(view.roles, view.self)?.node : undefined,
+    );
+  }
+  const needed = plan ?? (await planPostgresReturn(world, source, isRecorded));
+  return needed === undefined
+    ? startServer(world, view, source.node)
+    : rejoin(world, view, source.node, needed);
+}
+
+/** A node without data must use the primary's major version, even if it has a newer one installed too. */
+function withVersionOf(
+  world: PostgresWorld,
+  { reports }: PostgresView,
+  primary: string | undefined,
+): PostgresWorld {
+  const version = primary === undefined ? undefined : reports.get(primary)?.version;
+  if (!world.settings.hasDefaultBinaries || !/^\d+$/.test(version ?? '')) return world;
+  return { ...world, settings: { ...world.settings, binaries: postgresBinariesOf(version ?? '') } };
 }
 
 async function readSource(
@@ -64,103 +103,101 @@ async function readSource(
 ): Promise<PostgresUpstream | undefined> {
   const upstream = await readPostgresUpstream(world, node);
   if (upstream.ok) return upstream.value;
-  world.log('warning', `the primary on ${node} does not answer: ${upstream.fault}`);
+  world.warn('not-replicating', `cannot connect to the primary on ${node}: ${upstream.fault}`);
   return undefined;
-}
-
-async function startBeside(world: PostgresWorld, source: PostgresUpstream): Promise<Outcome> {
-  const plan = await planPostgresReturn(world, source);
-  if (!plan.ok) return failed(plan.fault, OCF.notInstalled);
-  if (plan.value.kind === 'follow') return startServer(world, source.node);
-  const saveTo = await whereToSave(world, source.node, plan.value);
-  return rejoinPostgres(world, source, plan.value.method, saveTo);
-}
-
-async function hasPostgresData(world: PostgresWorld): Promise<boolean> {
-  const { data } = world.settings;
-  const isIncomplete = (await world.files.read(postgresMarks(world).incomplete)) !== undefined;
-  return !isIncomplete && (await world.files.read(`${data}/PG_VERSION`)) !== undefined;
 }
 
 async function startWithoutData(
   world: PostgresWorld,
+  view: PostgresView,
   source: PostgresUpstream | undefined,
 ): Promise<Outcome> {
-  if (source !== undefined) return rejoinPostgres(world, source, 'copy');
-  const { createsHere, data } = world.settings;
-  // Where the cluster has had a database, an empty one would take its place.
-  const isFirst = (await readPostgresDataStates(world)).size === 0;
-  if (!createsHere || !isFirst) {
-    world.log('warning', `there is no database in ${data}: waiting for a primary to copy`);
-    await tellPostgresRole(world, { kind: 'empty' });
-    await waitForPostgresDatabase(world);
+  const { data } = world.settings;
+  const isOurs = (await world.files.read(postgresMarks(world).incomplete)) !== undefined;
+  const [stray] = (await listDirectory(data)).filter(
+    (name) => !['lost+found', 'pg_wal', 'copy'].includes(name),
+  );
+  if (stray !== undefined && !isOurs)
+    return failed(
+      `${data} contains ${stray}, but no PG_VERSION: correct pgdata, or empty the directory`,
+      OCF.notInstalled,
+    );
+  if (source !== undefined) return rejoin(world, view, source.node, NEW_POSTGRES_COPY);
+  await publishNoPostgresData(world);
+  if (!(await mayCreatePostgres(world, view))) {
+    await publishPostgresRole(world, { kind: 'empty' }, view);
+    await postponePostgresJob(world, 'waiting');
     return success;
   }
   const lines = createPostgresLines(world.settings);
   if (!lines.ok) return failed(lines.fault, OCF.notConfigured);
-  const fault = await runPostgresScript(world, lines.value);
-  if (fault !== undefined) return failed(`no database could be made in ${data}: ${fault}`);
-  return startServer(world, undefined);
+  const ran = await runAsPostgres(world, ['sh', '-e', '-c', lines.value.join('\n')]);
+  if (ran.code !== 0)
+    return failed(`cannot create a database in ${data}: ${describeFailedCommand(ran)}`);
+  return startServer(world, view, undefined);
 }
 
-async function startServer(world: PostgresWorld, upstream: string | undefined): Promise<Outcome> {
-  const connection = postgresUpstreamConnection(world, upstream);
-  const fault = await runPostgresScript(world, preparePostgresLines(world, connection));
-  if (fault !== undefined) return failed(`the server cannot be started: ${fault}`);
-  for (let attempt = 1; ; attempt += 1) {
-    await runAsPostgres(world, startPostgresCommand(world));
-    if ((await findPostgresServer(world)) !== undefined) break;
-    if (attempt === START_ATTEMPTS)
-      return failed(`the server does not start: ${await readPostgresEnd(world)}`);
-    await world.sleep(START_PAUSE_MS);
-  }
-  await tellPostgresRole(world, { kind: 'standby', position: undefined });
-  return success;
-}
-
-/** Commits that no client was told of need no copy. */
-async function whereToSave(
+/** A new database must never take the place of one that another node has, or that the cluster has had. */
+export async function mayCreatePostgres(
   world: PostgresWorld,
-  node: string,
-  { fork, commits }: { readonly fork: WalPosition; readonly commits: number },
-): Promise<string | undefined> {
-  if (commits === 0) return undefined;
-  const { timeline, location } = fork;
-  // Where commits wait for nobody, a standby may be the only one that has what the lost primary acknowledged.
-  const { isSynchronous } = world.settings;
-  const isAcknowledged = !isSynchronous || (await readPostgresAlone(world)) !== undefined;
-  const place = formatWalLocation(location);
-  const what = `${commits} transactions that were committed here since ${place}, and not on ${node}, are dropped`;
-  if (!isAcknowledged) {
-    world.log('notice', `${what}; no client was told of them`);
-    return undefined;
-  }
-  if (!world.settings.keepsDiverged) {
-    world.log('warning', `${what}, as keep_diverged=false asks`);
-    return undefined;
-  }
-  const folder = `${postgresMarks(world).saved}/${timeline}-${place.replace('/', '-')}`;
-  world.log('warning', `${what}; the data as it was is kept in ${folder}`);
-  return folder;
+  view: PostgresView,
+): Promise<boolean> {
+  if (world.settings.createOn !== view.self || view.states.size > 0) return false;
+  const peers = postgresPeers(world, view);
+  if (peers.some((node) => view.reports.get(node)?.system !== undefined)) return false;
+  const silent = peers.filter(
+    (node) => !view.reports.has(node) && view.roles.get(node)?.kind !== 'empty',
+  );
+  if (silent.length === 0 || (await isPostgresLossAccepted(world))) return true;
+  world.warn(
+    'no-primary',
+    `the database is not created yet: waiting for ${silent.join(', ')}, which may have one. To create it now: ${acceptPostgresLossCommand(world)}`,
+  );
+  return false;
 }
 
-/** Goes on by itself, and ends with a server that runs. */
-export async function rejoinPostgres(
+function startLines(
   world: PostgresWorld,
-  { node }: PostgresUpstream,
-  method: PostgresRejoin['method'],
-  saveTo?: string,
+  view: PostgresView,
+  primary: string | undefined,
+): readonly string[] {
+  const connection = primary === undefined ? '' : postgresUpstreamConnection(world, primary);
+  const slot = primary === undefined ? '' : ownPostgresSlot(view, primary);
+  return [...preparePostgresLines(world, { connection, slot }), ...startPostgresLines(world)];
+}
+
+async function startServer(
+  world: PostgresWorld,
+  view: PostgresView,
+  primary: string | undefined,
 ): Promise<Outcome> {
-  const { user } = world.settings;
-  const source = postgresConnection({ ...postgresServerAt(world, node), user, dbname: 'postgres' });
-  const fault = await startPostgresJob(world, [
-    ...rejoinPostgresLines(world, { source, method, saveTo }),
-    ...preparePostgresLines(world, postgresUpstreamConnection(world, node)),
-    ...startPostgresLines(world),
-  ]);
-  if (fault !== undefined) return failed(`no copy of ${node} can be made: ${fault}`);
-  world.log('info', `the data is made equal to that of ${node}`);
-  await tellPostgresRole(world, { kind: 'empty' });
+  await publishStoppedPostgres(world);
+  await publishPostgresRole(world, { kind: 'standby', position: undefined }, view);
+  const error = await startPostgresJob(world, startLines(world, view, primary));
+  return error === undefined ? success : failed(`cannot start the server: ${error}`);
+}
+
+async function rejoin(
+  world: PostgresWorld,
+  view: PostgresView,
+  node: string,
+  plan: PostgresReturn,
+): Promise<Outcome> {
+  const source = postgresConnection({
+    ...{ ...postgresServerAt(world, node), user: world.settings.user, dbname: 'postgres' },
+    // Without these, a copy from a primary that has lost power would hang for hours.
+    ...{ connect_timeout: 10, keepalives_idle: 5, keepalives_interval: 2, keepalives_count: 5 },
+    ...{ tcp_user_timeout: 15_000, options: '-c statement_timeout=0' },
+  });
   await setPromotionScore(world, undefined);
+  await publishPostgresRole(world, { kind: 'empty' }, view);
+  const error = await startPostgresJob(world, [
+    ...rejoinPostgresLines(world, { ...plan, source }),
+    ...startLines(world, view, node),
+  ]);
+  if (error !== undefined) return failed(`cannot copy the database from ${node}: ${error}`);
+  const how = plan.method === 'copy' ? 'copying the database from' : 'rewinding the data to follow';
+  world.log('info', `${how} ${node}`);
+  world.warn('not-replicating', `${how} ${node}`);
   return success;
 }

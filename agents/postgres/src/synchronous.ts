@@ -2,7 +2,7 @@
  * Which standbys the commits wait for. A standby that commits do not wait for is on record as outdated before
  * the first of them is acknowledged without it, and as complete only after it has caught up and they wait.
  */
-import type { PostgresDataStates } from './election.ts';
+import type { PostgresDataStates, PostgresNodeState } from './election.ts';
 
 export type PostgresStandby = {
   readonly node: string;
@@ -12,9 +12,6 @@ export type PostgresStandby = {
   /** What it has not yet written to its disk. */
   readonly lagBytes: number;
 };
-
-/** `unclean`: away and not proven down, so that it may yet be promoted. */
-export type PostgresNodeState = 'member' | 'down' | 'unclean';
 
 export type SynchronousFacts = {
   readonly self: string;
@@ -81,6 +78,9 @@ export function synchronousStandbyNames(required: readonly string[]): string {
   return `FIRST ${required.length} (${names.join(', ')})`;
 }
 
-export function readSynchronousStandbyNames(text: string): readonly string[] {
-  return [...text.matchAll(/"((?:[^"]|"")*)"/g)].map(([, name = '']) => name.replaceAll('""', '"'));
+/** Returns undefined if the agent did not write this value: commits may then wait for other servers, or fewer. */
+export function readSynchronousStandbyNames(text: string): readonly string[] | undefined {
+  const quoted = [...text.matchAll(/"((?:[^"]|"")*)"/g)];
+  const names = quoted.map(([, name = '']) => name.replaceAll('""', '"'));
+  return synchronousStandbyNames(names) === text ? names : undefined;
 }

@@ -1,6 +1,7 @@
-/** What the actions of the agent work with: the context of the operation, and how this server is set up. */
+/** The context of an operation, and the settings of this node's server. */
 import {
   describeFailedCommand,
+  errorMessage,
   type NodeAttributes,
   type OperationFacts,
   type PromotionScore,
@@ -13,6 +14,7 @@ export type PostgresSettings = {
   readonly data: string;
   /** The folder of `postgres`, `pg_ctl` and the others. */
   readonly binaries: string;
+  readonly hasDefaultBinaries: boolean;
   readonly configFile: string | undefined;
   readonly logFile: string;
   readonly port: number;
@@ -24,7 +26,12 @@ export type PostgresSettings = {
   readonly isSynchronous: boolean;
   /** Where commits do not wait: a standby that lacks more is not promoted. */
   readonly maxLagBytes: number;
-  readonly createsHere: boolean;
+  readonly maxLagMs: number;
+  /** How long commits wait for a synchronous standby that makes no progress. */
+  readonly replicationTimeoutMs: number;
+  /** How much WAL a replication slot may retain; undefined means a quarter of the filesystem. */
+  readonly maxSlotBytes: number | undefined;
+  readonly createOn: string | undefined;
   readonly keepsDiverged: boolean;
   readonly stopMs: number;
 };
@@ -35,8 +42,12 @@ export type PostgresWorld = TimedAgentContext & {
   readonly node: string;
   readonly attributes: NodeAttributes;
   readonly notification: OperationFacts['notification'];
+  readonly instances: OperationFacts['instances'];
+  readonly meta: Readonly<Record<string, string>>;
   readonly promotionScore: PromotionScore;
   readonly settings: PostgresSettings;
+  /** Adds a warning to the result of the operation. A later message with the same code replaces it. */
+  readonly warn: (code: string, message: string) => void;
 };
 
 /** Environment of everything that may have to log in at another node's server. */
@@ -53,8 +64,8 @@ export function runAsPostgres(
 ): Promise<Ran> {
   return run(['runuser', '-u', settings.user, '--', ...command], {
     directory: '/',
-    env: postgresEnvironment(settings),
     ...options,
+    env: { ...postgresEnvironment(settings), ...options.env },
   });
 }
 
@@ -76,4 +87,24 @@ export function quoteShellWord(word: string): string {
 
 export function shellLine(command: readonly string[]): string {
   return command.map(quoteShellWord).join(' ');
+}
+
+/** Runs a task whose failure is not a failure of the server, and turns an error into a warning. */
+export async function warnOnError(
+  world: PostgresWorld,
+  [code, problem]: readonly [string, string],
+  task: () => Promise<unknown>,
+): Promise<void> {
+  try {
+    await task();
+  } catch (cause) {
+    if (world.signal.aborted) throw cause;
+    world.warn(code, `${problem}: ${errorMessage(cause)}`);
+  }
+}
+
+export const MEGABYTE = 1024 * 1024;
+
+export function formatMegabytes(bytes: number): string {
+  return `${Math.round(bytes / MEGABYTE)} MB`;
 }

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { changedPostgresLagStates } from '#src/asynchronous.js';
+import { changedPostgresLagStates, trackUnconfirmedWal } from '#src/asynchronous.js';
 import type { PostgresDataState } from '#src/election.js';
 
 type Given = {
@@ -7,11 +7,12 @@ type Given = {
   readonly lagBytes?: number;
   readonly states?: Record<string, PostgresDataState>;
   readonly isMember?: boolean;
+  readonly overdue?: readonly string[];
 };
 
-function changed({ lagBytes, states, isMember = true }: Given): object {
+function changed({ lagBytes, states, isMember = true, overdue = [] }: Given): object {
   const changes = changedPostgresLagStates({
-    ...{ self: 'haone', maxLagBytes: 100 },
+    ...{ self: 'haone', maxLagBytes: 100, overdue },
     states: new Map(Object.entries({ haone: 'complete', ...states })),
     nodes: new Map([['hatwo', isMember ? 'member' : 'down']]),
     standbys:
@@ -39,5 +40,21 @@ void t.test('only a standby that is close behind may take over', (t) => {
 
 void t.test('after a split, a primary that is not on record leaves the record alone', (t) => {
   t.same(changed({ states: { haone: 'outdated', hatwo: 'complete' } }), {});
+  t.end();
+});
+
+void t.test('a standby that leaves a little WAL unconfirmed for long is outdated', (t) => {
+  const states = { hatwo: 'complete' } as const;
+  t.same(changed({ lagBytes: 1, states, overdue: ['hatwo'] }), { hatwo: 'outdated' });
+  const at = (flushed: bigint): { node: string; flushed: bigint }[] => [{ node: 'hatwo', flushed }];
+  const first = trackUnconfirmedWal({}, at(5n), [9n, 1000]);
+  t.same(first, { hatwo: ['9', 1000] });
+  t.same(
+    trackUnconfirmedWal(first, at(8n), [20n, 2000]),
+    first,
+    'it is still behind that location',
+  );
+  t.same(trackUnconfirmedWal(first, at(9n), [20n, 2000]), { hatwo: ['20', 2000] });
+  t.same(trackUnconfirmedWal(first, at(9n), [9n, 99_000]), {}, 'an idle database does not lag');
   t.end();
 });

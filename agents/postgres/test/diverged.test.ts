@@ -14,6 +14,9 @@ const PRIMARY = {
   history: '1\t0/3000148\tno recovery target specified\n',
 };
 
+const RECORD = '<node uname="haone"><nvpair name="postgres-db-data" value="outdated"/></node>';
+const KEPT = '1-0-3000148';
+
 type Left = {
   readonly segment: string;
   /** In what is left of the log. */
@@ -21,18 +24,24 @@ type Left = {
   /** It led, and commits did not wait for another node. */
   readonly hasLedAlone: boolean;
   readonly isSynchronous: boolean;
+  readonly hasWeakCommits?: boolean;
+  readonly waldumpError?: string;
 };
 
-/** Starts it beside the primary; true where all its data is kept. */
-async function isSaved({ segment, commits, hasLedAlone, isSynchronous }: Left): Promise<boolean> {
+/** Starts the server while hatwo is the primary, and returns the name of the save. */
+async function savedAs(left: Left): Promise<string | undefined> {
+  const { segment, commits, hasLedAlone, isSynchronous, hasWeakCommits, waldumpError } = left;
   const host = createAgentTestHost({
     run: (command) => {
       const text = command.join(' ');
-      if (text.includes('select json_build_object')) return JSON.stringify(PRIMARY);
+      if (text.includes('select json_build_object'))
+        return JSON.stringify({ ...PRIMARY, hasWeakCommits });
+      if (command[0] === 'cibadmin') return RECORD;
       if (text.includes('pg_controldata')) return CONTROL;
       if (text.endsWith(`ls ${DATA}/pg_wal`)) return `${segment}\n`;
       if (text.includes('--rmgr=Transaction')) return `${commits}\n`;
-      return text.includes('pg_waldump') ? 'rmgr: Heap' : undefined;
+      if (!text.includes('pg_waldump')) return undefined;
+      return waldumpError === undefined ? 'rmgr: Heap' : { code: 1, stderr: waldumpError };
     },
   });
   host.nodeAttributes.set('postgres-db', new Map([['hatwo', 'primary 2']]));
@@ -46,7 +55,7 @@ async function isSaved({ segment, commits, hasLedAlone, isSynchronous }: Left): 
   const job = host.commands.find((command) => command.startsWith('setsid')) ?? '';
   t.match(outcome, { code: 0, reason: '' });
   t.match(job, /pg_rewind/);
-  return job.includes(`${DATA}.saved/1-0-3000148`);
+  return /main\.saved\/(1-[\w-]+)/.exec(job)?.[1];
 }
 
 const LEFT: Left = {
@@ -54,16 +63,16 @@ const LEFT: Left = {
   ...{ commits: 3, hasLedAlone: true, isSynchronous: true },
 };
 
-void t.test('what clients may have been told of is kept', async (t) => {
-  t.ok(await isSaved(LEFT));
-  t.notOk(await isSaved({ ...LEFT, hasLedAlone: false }), 'commits had waited for the others');
-  t.notOk(await isSaved({ ...LEFT, commits: 0 }));
-});
-
-void t.test('commits whose part of the log is gone already are kept, too', async (t) => {
-  t.ok(await isSaved({ ...LEFT, segment: '0000000100000000000000FF', commits: 0 }));
-});
-
-void t.test('without synchronous, a standby may have what was acknowledged', async (t) => {
-  t.ok(await isSaved({ ...LEFT, hasLedAlone: false, isSynchronous: false }));
+void t.test('diverged commits are always saved', async (t) => {
+  const waited = { ...LEFT, hasLedAlone: false };
+  const rows: readonly (readonly [string, Left, string | undefined])[] = [
+    ['they were acknowledged alone', LEFT, KEPT],
+    ['they were waiting for the standby', waited, `${KEPT}-unconfirmed`],
+    ['a role overrides synchronous_commit', { ...waited, hasWeakCommits: true }, KEPT],
+    ['replication is asynchronous', { ...waited, isSynchronous: false }, KEPT],
+    ['there are none', { ...LEFT, commits: 0 }, undefined],
+    ['their WAL is recycled', { ...LEFT, segment: '0000000100000000000000FF', commits: 0 }, KEPT],
+    ['pg_waldump fails', { ...LEFT, commits: 0, waldumpError: 'Input/output error' }, KEPT],
+  ];
+  for (const [why, left, expected] of rows) t.equal(await savedAs(left), expected, why);
 });

@@ -1,39 +1,11 @@
 /** The agent with real servers: whatever was acknowledged is on the next primary, or in what was saved. */
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
-import { type FakeCluster, fakeCluster, type NodeName, RealPair } from './real-pair.js';
+import { fakeCluster, type NodeName, PROBE, RealPair, removeMember, scoreOf } from './real-pair.js';
 
 const skip = missing({ root: true, packages: ['postgresql'] });
-
-const LIMIT_MS = 30_000;
-
-/** Monitors go on until it is so, as in a cluster. */
-async function untilRecorded(
-  pair: RealPair,
-  cluster: FakeCluster,
-  { node, state }: { readonly node: NodeName; readonly state: string },
-): Promise<void> {
-  const check = async (): Promise<unknown> => {
-    const codes = [];
-    for (const each of cluster.members)
-      codes.push((await pair.ask(cluster, each as NodeName, 'monitor')).reason);
-    const found = cluster.host.nodeAttributes.get('postgres-db-data')?.get(node);
-    return found === state || `${found ?? 'no record'}: ${codes.join('; ')}`;
-  };
-  await eventually(`${node} is recorded as ${state}`, check, {
-    timeoutMs: LIMIT_MS,
-    intervalMs: 200,
-    describe: () => pair.diagnostics(),
-  });
-}
-
-function readServerPid(pair: RealPair, node: NodeName): number {
-  return Number(readFileSync(join(pair.data(node), 'postmaster.pid'), 'utf8').split('\n')[0]);
-}
 
 void t.test('without synchronous replication', { skip }, async (t) => {
   const pair = new RealPair({});
@@ -45,23 +17,23 @@ void t.test('without synchronous replication', { skip }, async (t) => {
   };
   const scores = (): object =>
     Object.fromEntries(cluster.host.nodeAttributes.get('master-db') ?? []);
+  await pair.ask(cluster, 'hatwo', 'monitor', PROBE);
   await ask('haone', 'start', { code: 0 });
   await ask('haone', 'promote', { code: 0 });
   await pair.sql('haone', 'create table n (n int); insert into n values (1)');
   await ask('hatwo', 'start', { code: 0 });
-  await untilRecorded(pair, cluster, { node: 'hatwo', state: 'complete' });
+  await pair.untilRecorded(cluster, 'hatwo', 'complete');
   await ask('hatwo', 'monitor', { code: 0 });
   t.match(scores(), { haone: '1000', hatwo: '100' }, 'it may take over');
 
   await ask('hatwo', 'stop', { code: 0 });
-  await untilRecorded(pair, cluster, { node: 'hatwo', state: 'outdated' });
+  await pair.untilRecorded(cluster, 'hatwo', 'outdated');
   await pair.sql('haone', 'insert into n values (2)');
-  process.kill(readServerPid(pair, 'haone'), 'SIGKILL');
+  process.kill(pair.serverPid('haone'), 'SIGKILL');
   await ask('hatwo', 'start', { code: 0 });
   await ask('haone', 'monitor', { code: 7 });
   t.match(scores(), { haone: '1000' }, 'the killed primary is the one to go on');
-  cluster.members.delete('haone');
-  cluster.host.nodeAttributes.get('postgres-db')?.delete('haone');
+  removeMember(cluster, 'haone');
   await ask('hatwo', 'promote', { code: 1, reason: /hatwo lacks commits/ });
   const said = await pair.ask(cluster, 'hatwo', 'monitor');
   t.match(said, { code: 190, reason: /hatwo lacks commits/ });
@@ -77,7 +49,7 @@ void t.test('without synchronous replication', { skip }, async (t) => {
 
   cluster.members.add('haone');
   await ask('haone', 'start', { code: 0 });
-  await untilRecorded(pair, cluster, { node: 'haone', state: 'complete' });
+  await pair.untilRecorded(cluster, 'haone', 'complete');
   t.ok(existsSync(`${pair.data('haone')}.saved`), 'what only haone had is kept');
   await ask('haone', 'monitor', { code: 190, reason: /main\.saved has commits/ });
   rmSync(`${pair.data('haone')}.saved`, { recursive: true });
@@ -99,15 +71,13 @@ void t.test('a killed primary, and one that went on alone', { skip }, async (t) 
   await t.test('a new database is made on one node, and copied by the other', async () => {
     await ask('hatwo', 'start', 0);
     await ask('haone', 'start', 0);
-    // It goes through what initdb has written.
-    await sleep(500);
-    await ask('haone', 'monitor', 0);
+    await pair.monitorUntil(cluster, 'a score', () => scoreOf(cluster, 'haone') !== undefined);
     t.equal(cluster.host.nodeAttributes.get('master-db')?.get('haone'), '100');
     t.equal(cluster.host.nodeAttributes.get('master-db')?.get('hatwo'), undefined);
     await ask('haone', 'promote', 0);
     await ask('haone', 'monitor', 8);
     await pair.sql('haone', 'create table n (n int); insert into n values (1)');
-    await untilRecorded(pair, cluster, { node: 'hatwo', state: 'complete' });
+    await pair.untilRecorded(cluster, 'hatwo', 'complete');
     t.equal(await pair.sql('hatwo', 'select n from n'), '1');
     t.match(await pair.sql('haone', 'show synchronous_standby_names'), /hatwo/);
   });
@@ -126,35 +96,50 @@ void t.test('a killed primary, and one that went on alone', { skip }, async (t) 
       await ask('haone', 'monitor', 8);
     }
     await notify('post');
-    await untilRecorded(pair, cluster, { node: 'hatwo', state: 'complete' });
+    await pair.untilRecorded(cluster, 'hatwo', 'complete');
+  });
+
+  await t.test('commits keep waiting if the cluster refuses the record', async () => {
+    await ask('hatwo', 'stop', 0);
+    cluster.refusal = 'hatwo could not store the change (ENOSPC)';
+    const warnings = [{ code: 'commits-blocked', message: /ENOSPC/ }];
+    t.match(await pair.ask(cluster, 'haone', 'monitor'), { code: 8, warnings });
+    t.match(await pair.sql('haone', 'show synchronous_standby_names'), /hatwo/);
+    cluster.nodes.delete('hatwo');
+    await ask('haone', 'monitor', 8);
+    t.equal(await pair.sql('haone', 'show synchronous_standby_names'), '', 'the node was deleted');
+    cluster.refusal = undefined;
+    cluster.nodes.add('hatwo');
+    await pair.untilRecorded({ ...cluster, members: new Set(['haone']) }, 'hatwo', 'outdated');
+    await ask('hatwo', 'start', 0);
+    await pair.untilRecorded(cluster, 'hatwo', 'complete');
+    await ask('hatwo', 'monitor', 0);
   });
 
   await t.test('the standby takes over, and the old primary follows', async () => {
-    process.kill(readServerPid(pair, 'haone'), 'SIGKILL');
-    cluster.members.delete('haone');
-    cluster.host.nodeAttributes.get('postgres-db')?.delete('haone');
+    process.kill(pair.serverPid('haone'), 'SIGKILL');
+    removeMember(cluster, 'haone');
     await ask('hatwo', 'promote', 0);
     t.equal(cluster.host.nodeAttributes.get('postgres-db-data')?.get('haone'), 'outdated');
     await pair.sql('hatwo', 'insert into n values (2)');
     cluster.members.add('haone');
     await ask('haone', 'start', 0);
-    await untilRecorded(pair, cluster, { node: 'haone', state: 'complete' });
+    await pair.untilRecorded(cluster, 'haone', 'complete');
     t.equal(await pair.sql('haone', 'select count(*) from n'), '2');
-    t.notOk(existsSync(`${pair.data('haone')}.saved`), 'nothing was lost');
+    t.match(await pair.ask(cluster, 'haone', 'monitor'), { code: 0 }, 'nothing was lost');
   });
 
   await t.test('an outdated standby is not promoted', async () => {
     await ask('haone', 'stop', 0);
-    await untilRecorded(pair, cluster, { node: 'haone', state: 'outdated' });
+    await pair.untilRecorded(cluster, 'haone', 'outdated');
     await pair.sql('hatwo', 'insert into n values (3)');
-    cluster.members.delete('hatwo');
-    cluster.host.nodeAttributes.get('postgres-db')?.delete('hatwo');
+    removeMember(cluster, 'hatwo');
     await ask('haone', 'start', 0);
     t.match(await pair.ask(cluster, 'haone', 'monitor'), { code: 190, reason: /lacks commits/ });
     t.equal(cluster.host.nodeAttributes.get('master-db')?.get('haone'), undefined);
     t.match(await pair.ask(cluster, 'haone', 'promote'), { code: 1, reason: /lacks commits/ });
     cluster.members.add('hatwo');
-    await untilRecorded(pair, cluster, { node: 'haone', state: 'complete' });
+    await pair.untilRecorded(cluster, 'haone', 'complete');
   });
 
   await t.test('both lead, and the one that gives way has all its commits saved', async () => {
@@ -165,23 +150,17 @@ void t.test('a killed primary, and one that went on alone', { skip }, async (t) 
     half.host.nodeAttributes.set('postgres-db-data', new Map([['haone', 'complete']]));
     t.match(await pair.ask(half, 'haone', 'promote'), { code: 0 });
     for (let n = 100; n < 120; n += 1) await pair.sql('haone', `insert into n values (${n})`);
-    await untilRecorded(
-      pair,
-      { ...cluster, members: new Set(['hatwo']) },
-      {
-        node: 'haone',
-        state: 'outdated',
-      },
-    );
+    await pair.untilRecorded({ ...cluster, members: new Set(['hatwo']) }, 'haone', 'outdated');
     await pair.sql('hatwo', 'insert into n values (4)');
 
     t.match(await pair.ask(half, 'haone', 'stop'), { code: 0 });
     await ask('haone', 'start', 0);
-    await untilRecorded(pair, cluster, { node: 'haone', state: 'complete' });
+    await pair.untilRecorded(cluster, 'haone', 'complete');
     t.equal(await pair.sql('haone', 'select count(*) from n'), '4', 'as the primary has it');
-    const said = pair.logged.find((line) => line.includes('committed here since')) ?? '';
+    const said = pair.logged.findLast((line) => line.includes('committed here since')) ?? '';
     t.ok(Number(/(\d+) transactions/.exec(said)?.[1]) >= 20, said);
-    const [folder = ''] = readdirSync(`${pair.data('haone')}.saved`);
+    const folders = readdirSync(`${pair.data('haone')}.saved`);
+    const folder = folders.find((name) => !name.endsWith('unconfirmed')) ?? '';
     t.ok(existsSync(join(`${pair.data('haone')}.saved`, folder, 'data/PG_VERSION')));
   });
 });

@@ -1,10 +1,11 @@
 /** Two real servers on this host, each with an address of its own, and a cluster that consists of its attributes. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type AgentContext, hostAgentContext, type Outcome, type Ran } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import { type AgentTestHost, createAgentTestHost } from '@holdfast/agent/test-host';
+import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { agent } from '@holdfast/postgres';
 
@@ -12,12 +13,24 @@ const PORT = 5561;
 const ADDRESSES = { haone: '127.0.0.2', hatwo: '127.0.0.3' } as const;
 const RESOURCE = 'db';
 const PASSWORD = 'a "quoted" one';
+export const PROBE = { CRM_meta_interval: '0' };
+const DEBIAN = '/usr/lib/postgresql';
+const NEWEST = Math.max(...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map(Number) : [0]));
+/** `PG_BIN=DIR` tests another version. */
+const BINDIR = process.env['PG_BIN'] ?? `${DEBIAN}/${NEWEST}/bin`;
 
 export type NodeName = keyof typeof ADDRESSES;
 export const NODE_NAMES: readonly NodeName[] = ['haone', 'hatwo'];
 
 /** What members agree on. After a split there are two of them. */
-export type FakeCluster = { readonly host: AgentTestHost; readonly members: Set<string> };
+export type FakeCluster = {
+  readonly host: AgentTestHost;
+  readonly members: Set<string>;
+  /** The nodes in the configuration. */
+  readonly nodes: Set<string>;
+  /** The error with which every change of the configuration is refused. */
+  refusal?: string | undefined;
+};
 
 export class RealPair {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-postgres-'));
@@ -28,6 +41,7 @@ export class RealPair {
     const addresses = NODE_NAMES.map((name) => `${name}:${ADDRESSES[name]}`).join(' ');
     this.parameters = {
       ...{ create_on: 'haone', password: PASSWORD, port: String(PORT), addresses },
+      ...(process.env['PG_BIN'] === undefined ? {} : { bindir: BINDIR }),
       ...parameters,
     };
   }
@@ -69,11 +83,62 @@ export class RealPair {
     return agent.perform({ task, resource: RESOURCE, parameters }, this.#world(cluster, node));
   }
 
+  /** Runs the monitors of all members, as a cluster does, until `check` accepts what they report. */
+  async monitorUntil(
+    cluster: FakeCluster,
+    what: string,
+    check: (complaints: string) => boolean | Promise<boolean>,
+  ): Promise<string> {
+    const monitor = async (): Promise<{ readonly text: string; readonly isDone: boolean }> => {
+      const lines: string[] = [];
+      for (const node of NODE_NAMES.filter((each) => cluster.members.has(each)))
+        lines.push(complaintsOf(await this.ask(cluster, node, 'monitor')));
+      const text = lines.join('\n').trim();
+      return { text, isDone: await check(text) };
+    };
+    const options = { intervalMs: 100, describe: () => this.diagnostics() };
+    return (await eventuallyValue(what, monitor, ({ isDone }) => isDone, options)).text;
+  }
+
+  async untilRecorded(cluster: FakeCluster, node: NodeName, state: string): Promise<void> {
+    await this.monitorUntil(
+      cluster,
+      `${node} is ${state}`,
+      () => recordOf(cluster, node) === state,
+    );
+  }
+
+  /** Probes and starts both nodes. */
+  async startBoth(cluster: FakeCluster): Promise<void> {
+    for (const node of NODE_NAMES) await this.ask(cluster, node, 'monitor', PROBE);
+    for (const node of NODE_NAMES) await this.must(cluster, node, 'start');
+  }
+
+  async must(cluster: FakeCluster, node: NodeName, task: string): Promise<void> {
+    const { code, reason } = await this.ask(cluster, node, task);
+    if (code !== 0) throw new Error(`${task} on ${node}: ${reason}\n${await this.diagnostics()}`);
+  }
+
+  /** Runs one of PostgreSQL's programs as the database user. */
+  async runProgram(program: string, words: readonly string[], input = ''): Promise<string> {
+    const command = ['runuser', '-u', 'postgres', '--', join(BINDIR, program), ...words];
+    return this.#must(['sh', '-c', 'cd /; printf %s "$0" | "$@"', input, ...command]);
+  }
+
+  serverPid(node: NodeName): number {
+    return Number.parseInt(readFileSync(join(this.data(node), 'postmaster.pid'), 'utf8'), 10);
+  }
+
+  /** Forgets what a reboot forgets. The server must be stopped. */
+  reboot(node: NodeName): void {
+    rmSync(join(this.folder, node, 'state'), { recursive: true, force: true });
+  }
+
   /** By the server's own address, as a client does. */
   async sql(node: NodeName, sql: string, port = PORT): Promise<string> {
     const connection = `host=${ADDRESSES[node]} port=${port} user=postgres dbname=postgres`;
     const words = ['--no-psqlrc', '--tuples-only', '--no-align', '--quiet'];
-    const command = ['psql', ...words, `--dbname=${connection}`, `--command=${sql}`];
+    const command = [join(BINDIR, 'psql'), ...words, `--dbname=${connection}`, `--command=${sql}`];
     return this.#must(command, { ...process.env, PGPASSWORD: PASSWORD });
   }
 
@@ -106,29 +171,65 @@ export class RealPair {
 }
 
 export function fakeCluster(): FakeCluster {
-  return { host: createAgentTestHost(), members: new Set(NODE_NAMES) };
+  return { host: createAgentTestHost(), members: new Set(NODE_NAMES), nodes: new Set(NODE_NAMES) };
 }
 
-/** Undefined: it is no question to the cluster. */
+/** Returns undefined if the command is not addressed to the cluster. */
 function answerAsCluster(
-  { host, members }: FakeCluster,
+  cluster: FakeCluster,
   node: NodeName,
   command: readonly string[],
 ): Promise<Ran> | undefined {
   const [program = ''] = command;
   if (program === 'crm_attribute' || program === 'attrd_updater')
-    return host.run(command.includes('--node') ? command : [...command, '--node', node]);
+    return cluster.host.run(command.includes('--node') ? command : [...command, '--node', node]);
   if (program !== 'cibadmin') return undefined;
-  const data = host.nodeAttributes.get(`postgres-${RESOURCE}-data`);
-  const lines = NODE_NAMES.map((uname) => {
+  const ran = { code: 0, stdout: '', stderr: '', failure: undefined };
+  if (!command.includes('--patch'))
+    return Promise.resolve({ ...ran, stdout: formatCib(cluster, command.includes('nodes')) });
+  if (cluster.refusal !== undefined)
+    return Promise.resolve({ ...ran, code: 1, stderr: cluster.refusal });
+  const { nodeAttributes } = cluster.host;
+  const pairs = /<nvpair id="nodes-(\w+)-[^"]*" name="([^"]*)" value="([^"]*)"/g;
+  for (const [, id = '', name = '', value = ''] of (command.at(-1) ?? '').matchAll(pairs))
+    nodeAttributes.set(name, new Map(nodeAttributes.get(name)).set(id, value));
+  return Promise.resolve(ran);
+}
+
+function formatCib({ host, members, nodes }: FakeCluster, isConfiguration: boolean): string {
+  const lines = [...nodes].map((uname) => {
     const isMember = members.has(uname);
     const state = `in_ccm="${isMember}" crmd="${isMember ? 'online' : 'offline'}" expected="${isMember ? 'member' : 'down'}"`;
-    const value = data?.get(uname);
-    const pair =
-      value === undefined ? '' : `<nvpair name="postgres-${RESOURCE}-data" value="${value}"/>`;
-    return command.includes('nodes')
-      ? `<node uname="${uname}">${pair}</node>`
+    const pairs = ['data', 'system'].map((kind) => {
+      const name = `postgres-${RESOURCE}-${kind}`;
+      const value = host.nodeAttributes.get(name)?.get(uname);
+      return value === undefined
+        ? ''
+        : `<nvpair id="nodes-${uname}-${name}" name="${name}" value="${value}"/>`;
+    });
+    return isConfiguration
+      ? `<node id="${uname}" uname="${uname}">${pairs.join('')}</node>`
       : `<node_state uname="${uname}" ${state}/>`;
   });
-  return Promise.resolve({ code: 0, stdout: lines.join('\n'), stderr: '', failure: undefined });
+  return lines.join('\n');
+}
+
+export function recordOf({ host }: FakeCluster, node: NodeName): string | undefined {
+  return host.nodeAttributes.get(`postgres-${RESOURCE}-data`)?.get(node);
+}
+
+export function scoreOf({ host }: FakeCluster, node: NodeName): string | undefined {
+  return host.nodeAttributes.get(`master-${RESOURCE}`)?.get(node);
+}
+
+/** The node leaves the cluster, and its transient attributes with it. */
+export function removeMember({ host, members }: FakeCluster, node: NodeName): void {
+  members.delete(node);
+  for (const name of [`postgres-${RESOURCE}`, `postgres-${RESOURCE}-report`, `master-${RESOURCE}`])
+    host.nodeAttributes.get(name)?.delete(node);
+}
+
+/** Returns the reason and the warnings as one text. */
+export function complaintsOf({ reason, warnings = [] }: Outcome): string {
+  return [reason, ...warnings.map(({ code, message }) => `${code}: ${message}`)].join('\n').trim();
 }

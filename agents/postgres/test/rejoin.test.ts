@@ -4,17 +4,21 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
+  renameSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t, { type Test } from 'tap';
-import { type PostgresRejoin, rejoinPostgresLines } from '#src/rejoin.js';
-import { startPostgresLines } from '#src/server.js';
+import { type PostgresRejoin, rejoinPostgresLines } from '#src/rejoin-script.js';
+import { startPostgresLines } from '#src/start-script.js';
 import type { PostgresSettings, PostgresWorld } from '#src/world.js';
 
-type Programs = Readonly<Record<'psql' | 'pg_rewind' | 'pg_basebackup', string>>;
+type Programs = Readonly<
+  Record<'psql' | 'pg_rewind' | 'pg_basebackup' | 'pg_controldata' | 'postgres', string>
+>;
 
 /** The database, and scripts in the place of the programs; `$DATA` is its folder. */
 class Bench {
@@ -24,26 +28,24 @@ class Bench {
   constructor(t: Test, programs: Partial<Programs>) {
     this.folder = t.testdir({ bin: {}, main: { PG_VERSION: '15', pg_tblspc: {}, base: 'own' } });
     this.data = join(this.folder, 'main');
-    const all: Programs = { psql: 'exit 0', pg_rewind: 'exit 0', pg_basebackup: 'exit 1' };
+    const all: Programs = {
+      psql: 'exit 0',
+      pg_rewind: 'exit 0',
+      pg_basebackup: 'exit 1',
+      pg_controldata: 'echo state: shut down',
+      postgres: 'echo off',
+    };
     for (const [name, script] of Object.entries({ ...all, ...programs }))
       writeFileSync(join(this.folder, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 
   /** Answers with the exit code. */
   async rejoin(more: Partial<PostgresRejoin> = {}): Promise<number | null> {
-    const settings: PostgresSettings = {
-      ...{ data: this.data, binaries: join(this.folder, 'bin'), configFile: undefined },
-      ...{ logFile: `${this.data}.log`, port: 5432, user: 'postgres', password: undefined },
-      ...{
-        isSynchronous: false,
-        maxLagBytes: 0,
-        createsHere: false,
-        keepsDiverged: true,
-        stopMs: 0,
-      },
-      addresses: new Map<string, string>(),
+    const settings = { data: this.data, binaries: join(this.folder, 'bin') } as PostgresSettings;
+    const asked: PostgresRejoin = {
+      ...{ source: 'host=hatwo', method: 'rewind' },
+      ...{ save: undefined, keepsConfiguration: true },
     };
-    const asked: PostgresRejoin = { source: 'host=hatwo', method: 'rewind', saveTo: undefined };
     const lines = rejoinPostgresLines({ settings }, { ...asked, ...more });
     const env = { ...process.env, DATA: this.data };
     return (await runProgram(['sh', '-e', '-c', lines.join('\n')], { env })).code;
@@ -62,7 +64,7 @@ void t.test('what is saved has its own log and tablespaces', async (t) => {
     symlinkSync(join(bench.folder, place), join(bench.data, link));
   }
   const saveTo = `${bench.data}.saved/1-0-3000148`;
-  t.equal(await bench.rejoin({ saveTo }), 0);
+  t.equal(await bench.rejoin({ save: { directory: saveTo } }), 0);
   t.equal(readFileSync(join(bench.data, 'pg_wal/1'), 'utf8'), 'new\n');
   for (const path of ['base', 'pg_wal/1', 'pg_tblspc/16385/table'])
     t.equal(
@@ -103,14 +105,75 @@ void t.test('a primary that is gone before anything was changed leaves whole dat
 
 void t.test('a job starts the server again while a dead one holds its lock', async (t) => {
   const starts = async (status: string): Promise<string> => {
-    const { folder, data } = new Bench(t, {});
+    const control =
+      'for name in connections worker_processes wal_senders prepared_xacts locks_per_xact; do echo "max_$name setting: 1"; done';
+    const { folder, data } = new Bench(t, { pg_controldata: control, postgres: 'echo 1' });
     const pgCtl = `[ "$1" = start ] || exit ${status}\necho >>"$0.starts"\n[ "$(wc -l <"$0.starts")" = 3 ]`;
     writeFileSync(join(folder, 'bin/pg_ctl'), `#!/bin/sh\n${pgCtl}\n`, { mode: 0o755 });
     const settings = { data, binaries: join(folder, 'bin'), logFile: `${data}.log`, port: 5432 };
     const lines = startPostgresLines({ node: 'haone', settings } as PostgresWorld);
-    t.equal((await runProgram(['sh', '-e', '-c', lines.join('\n')])).code, 0);
+    t.equal(
+      (await runProgram(['sh', '-e', '-c', ['sleep() { :; }', ...lines].join('\n')])).code,
+      0,
+    );
     return readFileSync(join(folder, 'bin/pg_ctl.starts'), 'utf8');
   };
   t.equal((await starts('3')).length, 3, 'until it runs');
   t.equal((await starts('0')).length, 1, 'one that still recovers is left alone');
+});
+
+/** A pg_basebackup that writes one file to the data directory and one to the WAL directory. */
+const BASEBACKUP = `set -e
+for word; do case $word in --pgdata=*) to="\${word#*=}" ;; --waldir=*) wal="\${word#*=}" ;; esac; done
+mkdir -p "$to" "\${wal:=$to/pg_wal}"
+[ -e "$to/pg_wal" ] || ln -s "$wal" "$to/pg_wal"
+echo new >"$wal/2"; echo primary >"$to/postgresql.conf"; echo 15 >"$to/PG_VERSION"`;
+
+void t.test(
+  "a new copy keeps the WAL disk, a linked pgdata and the node's configuration",
+  async (t) => {
+    const bench = new Bench(t, { pg_basebackup: BASEBACKUP });
+    const [real, wal] = [join(bench.folder, 'real'), join(bench.folder, 'wal')];
+    renameSync(bench.data, real);
+    symlinkSync(real, bench.data);
+    mkdirSync(join(wal, 'lost+found'), { recursive: true });
+    writeFileSync(join(wal, '1'), 'old');
+    symlinkSync(wal, join(real, 'pg_wal'));
+    writeFileSync(join(real, 'postgresql.conf'), 'own');
+    t.equal(await bench.rejoin({ method: 'copy' }), 0);
+    t.equal(readlinkSync(bench.data), real);
+    t.equal(readlinkSync(join(real, 'pg_wal')), wal);
+    t.same(readdirSync(wal), ['2', 'lost+found']);
+    t.same(readdirSync(real), ['PG_VERSION', 'pg_wal', 'postgresql.conf', 'standby.signal']);
+    t.equal(readFileSync(join(real, 'postgresql.conf'), 'utf8'), 'own');
+  },
+);
+
+void t.test('nothing is copied while the WAL disk is not mounted', async (t) => {
+  const bench = new Bench(t, { pg_basebackup: BASEBACKUP });
+  symlinkSync(join(bench.folder, 'unmounted/wal'), join(bench.data, 'pg_wal'));
+  t.equal(await bench.rejoin({ method: 'copy' }), 1);
+  t.ok(existsSync(join(bench.data, 'base')));
+  t.notOk(existsSync(`${bench.data}.incomplete`));
+});
+
+void t.test('WAL that was not archived yet is archived before the rewind', async (t) => {
+  const postgres = `case "$*" in *archive_mode) echo on ;; *) echo 'cp %p ../%f.100%%' ;; esac`;
+  const bench = new Bench(t, { postgres, pg_rewind: 'rm -r "$DATA/pg_wal"' });
+  mkdirSync(join(bench.data, 'pg_wal/archive_status'), { recursive: true });
+  for (const name of ['A1', 'archive_status/A1.ready'])
+    writeFileSync(join(bench.data, 'pg_wal', name), 'segment');
+  t.equal(await bench.rejoin(), 0);
+  t.equal(readFileSync(join(bench.folder, 'A1.100%'), 'utf8'), 'segment');
+});
+
+void t.test('only the newest save of unconfirmed commits is kept', async (t) => {
+  const bench = new Bench(t, {});
+  const saved = `${bench.data}.saved`;
+  for (const name of ['1-0-1', '2-0-1-unconfirmed'])
+    mkdirSync(join(saved, name), { recursive: true });
+  const save = { directory: join(saved, '3-0-1-unconfirmed'), unconfirmedFrom: '03' };
+  t.equal(await bench.rejoin({ save }), 0);
+  t.same(readdirSync(saved), ['1-0-1', '3-0-1-unconfirmed']);
+  t.ok(existsSync(join(save.directory, 'data/base')));
 });

@@ -1,8 +1,7 @@
 import t from 'tap';
-import type { PostgresDataState } from '#src/election.js';
+import type { PostgresDataState, PostgresNodeState } from '#src/election.js';
 import {
   nextSynchronousStep,
-  type PostgresNodeState,
   type PostgresStandby,
   readSynchronousStandbyNames,
   synchronousStandbyNames,
@@ -99,5 +98,7 @@ void t.test('names are written so that all of them are waited for', (t) => {
   t.equal(text, 'FIRST 2 ("ha-one", "ha""two")');
   t.same(readSynchronousStandbyNames(text), names);
   t.same(readSynchronousStandbyNames(''), []);
+  for (const foreign of ['*', 'hatwo', 'ANY 1 ("hatwo", "hathree")', 'FIRST 1 ("hatwo", "other")'])
+    t.equal(readSynchronousStandbyNames(foreign), undefined, foreign);
   t.end();
 });

@@ -38,7 +38,8 @@ export function callAgent(
 }
 
 function commonMeta({ subject }: AgentTestFacts, action: string): Readonly<Record<string, string>> {
-  return { name: action, on_node: subject.node, on_node_uuid: '1' };
+  // The other nodes of the virtual cluster run no agent, so an agent must not wait for them.
+  return { name: action, on_node: subject.node, on_node_uuid: '1', simulated_peers: 'true' };
 }
 
 /** Only clones are promoted and notified. An agent that knows `notify` may run as something else, too. */

@@ -1,0 +1,47 @@
+/** State that one operation leaves for the next. It survives a restart of the daemon, but not a reboot. */
+import type { PostgresWorld } from './world.ts';
+
+/** Times are monotonic milliseconds, and WAL locations are decimal numbers. */
+export type PostgresMemory = {
+  /** Since it booted, this node has seen a primary or been one, so its copy of the record is up to date. */
+  readonly isCurrent?: boolean | undefined;
+  /** It has been the primary since it started alone. */
+  readonly hasLedAlone?: boolean | undefined;
+  /** There was no primary and this node was not complete: only an operator can have made it complete since. */
+  readonly wasRefused?: boolean | undefined;
+  /** The first and the latest time at which a primary existed and this standby did not stream from it. */
+  readonly disconnected?: readonly [number, number] | undefined;
+  /** The last monitor got no response, so a stop does not wait for a clean shutdown. */
+  readonly isHung?: boolean | undefined;
+  /** On an asynchronous primary, by standby: a WAL location that it has yet to confirm, and since when. */
+  readonly unconfirmed?: Readonly<Record<string, readonly [string, number]>> | undefined;
+  /** Commits are known to wait for the standbys once a checkpoint has started at or after this location. */
+  readonly barrier?: string | undefined;
+  /** When the login to the primary last succeeded. */
+  readonly loginCheckedAt?: number | undefined;
+};
+
+function memoryFile({ stateFolder, resource }: PostgresWorld): string {
+  return `${stateFolder}/postgres-${resource}.memory`;
+}
+
+export async function readPostgresMemory(world: PostgresWorld): Promise<PostgresMemory> {
+  const text = await world.files.read(memoryFile(world));
+  try {
+    // Only `rememberPostgres` writes this file.
+    return JSON.parse(text ?? '{}') as PostgresMemory;
+  } catch {
+    return {};
+  }
+}
+
+export async function rememberPostgres(
+  world: PostgresWorld,
+  changes: PostgresMemory,
+): Promise<PostgresMemory> {
+  const before = await readPostgresMemory(world);
+  const after = { ...before, ...changes };
+  const text = JSON.stringify(after);
+  if (text !== JSON.stringify(before)) await world.files.write(memoryFile(world), text);
+  return after;
+}

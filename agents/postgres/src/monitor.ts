@@ -1,0 +1,171 @@
+/** The monitor. A probe only reads and reports; a recurring monitor also keeps the servers replicating. */
+import { failed, notRunning, OCF, type Outcome, promoted, success } from '@holdfast/agent';
+import { checkPostgresCreateOn } from './checks.ts';
+import { readPostgresView } from './cluster.ts';
+import { readPostgresControl } from './control.ts';
+import { checkPostgresDisks, listDirectory } from './disk.ts';
+import { findPostgresPrimary, hasPromotablePostgresServer } from './election.ts';
+import { type PostgresFacts, readPostgresFacts } from './facts.ts';
+import { tendPostgresStandby } from './follow.ts';
+import { publishRunningPostgres, publishStoppedPostgres } from './inventory.ts';
+import { type PostgresJob, readPostgresJob } from './job.ts';
+import { postgresMarks } from './marks.ts';
+import { rememberPostgres } from './memory.ts';
+import { tendPostgresPrimary } from './primary.ts';
+import { closePostgresSession, isPostmasterResponsive, type PostgresProcess } from './query.ts';
+import { UNCONFIRMED_SUFFIX } from './rejoin-script.ts';
+import { findPostgresProcesses, findPostgresServer, readPostgresEnd } from './server.ts';
+import { launchPostgresStandby, mayCreatePostgres } from './standby.ts';
+import { POSTGRES_START_FAILED } from './start-script.ts';
+import { type PostgresWorld, warnOnError } from './world.ts';
+
+const UNREPORTED = ['cluster', 'cannot report to the cluster'] as const;
+
+export async function monitorPostgres(world: PostgresWorld, isProbe: boolean): Promise<Outcome> {
+  // In this order, because the job ends after the server has started.
+  const job = await readPostgresJob(world);
+  const server = await findPostgresServer(world);
+  if (job?.kind === 'running') world.watchProcess?.(job.pid);
+  const outcome =
+    server === undefined
+      ? await monitorWithoutServer(world, job, isProbe)
+      : await monitorServer(world, server, isProbe);
+  if (isProbe) return outcome;
+  if (outcome.code !== OCF.promoted)
+    await warnOnError(world, UNREPORTED, () => yieldToStandby(world));
+  return outcome.reason === '' ? withSavedData(world, outcome) : outcome;
+}
+
+async function monitorServer(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  isProbe: boolean,
+): Promise<Outcome> {
+  world.watchProcess?.(server.pid);
+  if (server.status !== 'ready') return monitorUnreadyServer(world, server, isProbe);
+  const [isResponsive, first] = await Promise.all([
+    isPostmasterResponsive(world, server),
+    readPostgresFacts(world, server),
+  ]);
+  const hasTimedOut = (read: typeof first): boolean => !read.ok && read.fault.kind === 'timeout';
+  const facts = isResponsive && hasTimedOut(first) ? await readPostgresFacts(world, server) : first;
+  const isHung = !isResponsive || hasTimedOut(facts);
+  await warnOnError(world, UNREPORTED, () => rememberPostgres(world, { isHung }));
+  if (isHung) return failed('the server does not respond');
+  if (!facts.ok) {
+    // It rejects the login, or has no free connection. A failover would not help.
+    world.warn(
+      'cannot-query',
+      `the server is running, but the agent cannot query it, and so cannot manage replication: ${facts.fault.message}`,
+    );
+    await checkPostgresDisks(world);
+    return (await readPostgresControl(world)).state === 'in production' ? promoted : success;
+  }
+  if (!isProbe) return tendPostgres(world, server, facts.value);
+  await warnOnError(world, UNREPORTED, async () =>
+    publishRunningPostgres(world, await readPostgresView(world), facts.value),
+  );
+  return facts.value.isStandby ? success : promoted;
+}
+
+async function monitorUnreadyServer(
+  world: PostgresWorld,
+  { status }: PostgresProcess,
+  isProbe: boolean,
+): Promise<Outcome> {
+  // A smart shutdown waits for the kept connection.
+  closePostgresSession(world);
+  if (isProbe) await warnOnError(world, UNREPORTED, () => publishStoppedPostgres(world));
+  else if (status === 'standby') {
+    world.log('notice', 'restarting the standby with hot_standby = on');
+    return launchPostgresStandby(world);
+  }
+  const state = status === 'stopping' ? 'shutting down' : 'recovering';
+  world.warn('not-ready', `the server is ${state}, and does not accept connections`);
+  return success;
+}
+
+/**
+ * The server is healthy even if the cluster refuses a change now, as it does while a member's disk is full. Commits
+ * keep waiting as before, and the next monitor tries again.
+ */
+export async function tendPostgres(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  facts: PostgresFacts,
+): Promise<Outcome> {
+  const tend = facts.isStandby ? tendPostgresStandby : tendPostgresPrimary;
+  let outcome = facts.isStandby ? success : promoted;
+  await warnOnError(world, ['cluster', 'cannot manage replication'], async () => {
+    outcome = await tend(world, server, facts);
+  });
+  return outcome;
+}
+
+/** Only an operator removes saved data, so it stays in the status until then. */
+async function withSavedData(world: PostgresWorld, outcome: Outcome): Promise<Outcome> {
+  if (outcome.code !== OCF.ok && outcome.code !== OCF.promoted) return outcome;
+  const { saved } = postgresMarks(world);
+  if ((await listDirectory(saved)).every((name) => name.endsWith(UNCONFIRMED_SUFFIX)))
+    return outcome;
+  return {
+    code: outcome.code === OCF.promoted ? OCF.promotedDegraded : OCF.degraded,
+    reason: `${saved} has commits that only this node had: recover what you need, then remove the directory`,
+  };
+}
+
+async function monitorWithoutServer(
+  world: PostgresWorld,
+  job: PostgresJob | undefined,
+  isProbe: boolean,
+): Promise<Outcome> {
+  if (isProbe) await warnOnError(world, UNREPORTED, () => publishStoppedPostgres(world));
+  switch (job?.kind) {
+    case 'running':
+      world.warn('not-replicating', 'the server is being started, rewound or copied');
+      return success;
+    case 'failed':
+      // The server starts by itself when there is space again.
+      if (await checkPostgresDisks(world)) return isProbe ? success : launchPostgresStandby(world);
+      return failed(await describeFailedPostgresJob(world, job.reason));
+    case 'deferred':
+      return isProbe ? success : launchPostgresStandby(world);
+    case 'waiting':
+      return isProbe ? success : waitForDatabase(world);
+    case undefined: {
+      const left = isProbe ? await findPostgresProcesses(world) : [];
+      if (left.length === 0) return notRunning();
+      return failed(`server processes are running without a postmaster.pid: ${left.join(', ')}`);
+    }
+  }
+}
+
+export async function describeFailedPostgresJob(
+  world: PostgresWorld,
+  reason: string,
+): Promise<string> {
+  const cause = reason === POSTGRES_START_FAILED ? await readPostgresEnd(world) : reason;
+  return `the server cannot be started: ${cause}`;
+}
+
+async function waitForDatabase(world: PostgresWorld): Promise<Outcome> {
+  const view = await readPostgresView(world);
+  const { data, createOn } = world.settings;
+  const hasPrimary = findPostgresPrimary(view.roles, view.self) !== undefined;
+  if (hasPrimary) return launchPostgresStandby(world);
+  world.warn('no-primary', `there is no database in ${data}; waiting for a primary to copy`);
+  if (await mayCreatePostgres(world, view)) return launchPostgresStandby(world);
+  const misnamed = checkPostgresCreateOn(world, view);
+  const willCreate = createOn !== undefined && misnamed === undefined && view.states.size === 0;
+  const mayHaveData = [...view.nodes.keys()].some((n) => view.roles.get(n)?.kind !== 'empty');
+  if (willCreate || mayHaveData) return success;
+  return failed(misnamed ?? `no node has a database in ${data}: create one, or set create_on`);
+}
+
+/** A failed primary gives way to a standby, which is faster than its own recovery. */
+async function yieldToStandby(world: PostgresWorld): Promise<void> {
+  const { self, roles, states } = await readPostgresView(world);
+  if (roles.get(self)?.kind !== 'primary') return;
+  const others = new Map([...roles].filter(([node]) => node !== self));
+  if (hasPromotablePostgresServer(others, states)) await world.promotionScore.remove();
+}

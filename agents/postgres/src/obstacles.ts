@@ -1,0 +1,143 @@
+/**
+ * Reasons not to promote a standby while there is no primary.
+ *
+ * The record alone is not enough. A node that was off has an old copy of it, in which it may still be complete, and
+ * that copy can even win when the nodes meet. So a node that has not seen a primary since it booted first hears from
+ * every node that may have continued without it, and a node's own mark (`PostgresAlone`) counts whatever the record is.
+ */
+import { isPromotablePostgresNode, type PostgresView } from './election.ts';
+import { isNewerWalPosition, type WalPosition } from './wal.ts';
+
+export type PostgresStanding = {
+  readonly view: PostgresView;
+  readonly system: string;
+  /** The end of this server's WAL. */
+  readonly position: WalPosition;
+  /** The other nodes that may hold a database. */
+  readonly peers: readonly string[];
+  readonly isSynchronous: boolean;
+  /** Since it booted, this node has seen a primary or been one. */
+  readonly isCurrent: boolean;
+  /** It has quorum without having met a peer, and has not been the primary since. */
+  readonly hasStartedAlone: boolean;
+  /** Without synchronous replication: it was disconnected from a running primary for longer than `max_lag_time`. */
+  readonly isLagging: boolean;
+  readonly isLossAccepted: boolean;
+};
+
+export type PostgresObstacle =
+  | { readonly kind: 'outdated' }
+  /** This node has another database than the recorded one. */
+  | { readonly kind: 'other-database' }
+  | { readonly kind: 'lagging' }
+  | { readonly kind: 'started-alone' }
+  /** These nodes may have more, and are absent or have not published their position. */
+  | { readonly kind: 'unheard'; readonly nodes: readonly string[] }
+  | { readonly kind: 'behind'; readonly node: string }
+  /** These nodes have data that this one cannot be compared with; an operator must choose. */
+  | { readonly kind: 'conflict'; readonly nodes: readonly string[] };
+
+type Comparison = 'unheard' | 'behind' | 'conflict' | undefined;
+
+/** Returns undefined if the standby may be promoted. */
+export function findPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
+  const own = findOwnPostgresObstacle(standing);
+  if (own !== undefined || standing.isLossAccepted) return own;
+  const { view, peers } = standing;
+  const isFirst = view.states.size === 0;
+  const others = isFirst ? peers : [...view.states.keys()].filter((node) => node !== view.self);
+  if (standing.hasStartedAlone && others.length > 0 && !isFirst) return { kind: 'started-alone' };
+  const compare = isFirst ? compareAtFirstStart : compareWithRecordedNode;
+  const having = (result: Comparison): readonly string[] =>
+    others.filter((node) => compare(standing, node) === result);
+  for (const kind of ['conflict', 'unheard'] as const) {
+    const nodes = having(kind);
+    if (nodes.length > 0) return { kind, nodes };
+  }
+  const [node] = having('behind');
+  return node === undefined ? undefined : { kind: 'behind', node };
+}
+
+/** The obstacles that also apply while a primary runs. */
+export function findOwnPostgresObstacle(standing: PostgresStanding): PostgresObstacle | undefined {
+  const { view, system, isLagging, isLossAccepted } = standing;
+  if (!isPromotablePostgresNode(view.self, view.states)) return { kind: 'outdated' };
+  if (isLossAccepted) return undefined;
+  if (view.system !== undefined && view.system !== system) return { kind: 'other-database' };
+  return isLagging ? { kind: 'lagging' } : undefined;
+}
+
+/** No node has been promoted yet. A small database is ready first, so every node must have answered. */
+function compareAtFirstStart(
+  { view, system, position }: PostgresStanding,
+  node: string,
+): Comparison {
+  const report = view.reports.get(node);
+  if (report === undefined) return view.roles.get(node)?.kind === 'empty' ? undefined : 'unheard';
+  if (report.system === undefined) return undefined;
+  if (report.system !== system) return 'conflict';
+  const other = publishedPosition(view, node);
+  if (other === undefined) return 'unheard';
+  const isNewer = isNewerWalPosition(other, position);
+  // Two clones of a machine can both have been primaries on one timeline, which their WAL positions do not show.
+  const wereBothPrimaries = [node, view.self].every((each) => view.reports.get(each)?.alone);
+  if (wereBothPrimaries && (isNewer || isNewerWalPosition(position, other))) return 'conflict';
+  return isNewer ? 'behind' : undefined;
+}
+
+function compareWithRecordedNode(standing: PostgresStanding, node: string): Comparison {
+  const { view, isCurrent } = standing;
+  const isComplete = view.states.get(node) === 'complete';
+  if (view.nodes.get(node) !== 'member')
+    return isComplete && !isCurrent && !hasMajority(view) ? 'unheard' : undefined;
+  // An older agent publishes only its role.
+  if (!view.reports.has(node) && !view.roles.has(node)) return isCurrent ? undefined : 'unheard';
+  return compareWithMember(standing, node, isComplete);
+}
+
+function compareWithMember(
+  standing: PostgresStanding,
+  node: string,
+  isComplete: boolean,
+): Comparison {
+  const { view } = standing;
+  const { system } = view.reports.get(node) ?? standing;
+  if (system === undefined || view.roles.get(node)?.kind === 'empty') return undefined;
+  if (system !== standing.system)
+    return isComplete && view.system === undefined ? 'conflict' : undefined;
+  if (!isComplete) return compareWithOutdated(standing, node);
+  // Whatever more the other node has was never acknowledged.
+  const isCovered = standing.isSynchronous && standing.isCurrent && !isLeftBehindBy(view, node);
+  return isCovered ? undefined : compareWithComplete(standing, node);
+}
+
+function compareWithComplete(
+  { view, position, isCurrent }: PostgresStanding,
+  node: string,
+): Comparison {
+  const other = publishedPosition(view, node);
+  if (other !== undefined) return isNewerWalPosition(other, position) ? 'behind' : undefined;
+  const checkpoint = view.reports.get(node)?.checkpoint;
+  if (checkpoint !== undefined && !isNewerWalPosition(position, checkpoint)) return 'behind';
+  return isLeftBehindBy(view, node) || (!isCurrent && view.roles.has(node)) ? 'unheard' : undefined;
+}
+
+function isLeftBehindBy({ reports, self }: PostgresView, node: string): boolean {
+  return reports.get(node)?.alone?.covered.includes(self) === false;
+}
+
+/** An outdated node that led on a later timeline was promoted by force, or by hand. */
+function compareWithOutdated({ view, position }: PostgresStanding, node: string): Comparison {
+  const timeline = view.reports.get(node)?.alone?.timeline ?? 0;
+  return timeline > position.timeline ? 'conflict' : undefined;
+}
+
+/** Every change of the record was stored by a majority, so one of these members has brought the latest. */
+function hasMajority({ nodes }: PostgresView): boolean {
+  return [...nodes.values()].filter((state) => state === 'member').length > nodes.size / 2;
+}
+
+function publishedPosition({ roles }: PostgresView, node: string): WalPosition | undefined {
+  const role = roles.get(node);
+  return role?.kind === 'standby' ? role.position : undefined;
+}

@@ -1,0 +1,148 @@
+/**
+ * The record: which nodes have complete data, and of which database. It consists of permanent node attributes.
+ *
+ * A change is one patch against the version of the configuration that was read, and is made only if the writer may
+ * be the primary in that version. A late write of a former primary therefore cannot outdate its successor.
+ */
+import { describeFailedCommand } from '@holdfast/agent';
+import {
+  isPromotablePostgresNode,
+  type PostgresDataState,
+  type PostgresDataStates,
+} from './election.ts';
+import type { PostgresWorld } from './world.ts';
+
+export type PostgresRecord = {
+  readonly states: PostgresDataStates;
+  /** The system identifier of the database; undefined before the first promotion. */
+  readonly system: string | undefined;
+  readonly nodes: readonly CibNode[];
+};
+
+type XmlAttributes = Readonly<Record<string, string>>;
+
+/** IDs are kept as the XML has them, escaped. */
+type CibNode = {
+  readonly name: string;
+  readonly id: string;
+  readonly sets: string[];
+  readonly pairs: Map<
+    string,
+    { readonly set: string; readonly id: string; readonly value: string }
+  >;
+};
+
+/** A monitor must finish even if a member does not store the change. */
+const CIB_TIMEOUT_MS = 8000;
+const ATTEMPTS = 10;
+/** The exit code of cibadmin if the configuration has changed in the meantime. */
+const OLD_VERSION = 103;
+
+export function postgresDataAttribute({ resource }: { readonly resource: string }): string {
+  return `postgres-${resource}-data`;
+}
+
+function systemAttribute({ resource }: PostgresWorld): string {
+  return `postgres-${resource}-system`;
+}
+
+export async function readPostgresRecord(world: PostgresWorld): Promise<PostgresRecord> {
+  const nodes = parseNodes(await queryCib(world, ['--scope', 'nodes']));
+  const states = new Map<string, PostgresDataState>();
+  let system: string | undefined;
+  for (const { name, pairs } of nodes) {
+    const value = pairs.get(postgresDataAttribute(world))?.value;
+    if (value !== 'complete' && value !== 'outdated') continue;
+    states.set(name, value);
+    system ??= pairs.get(systemAttribute(world))?.value;
+  }
+  return { states, system, nodes };
+}
+
+/** Throws if the change was refused or its result is unknown. `change` gets the states that it is applied to. */
+export async function changePostgresRecord(
+  world: PostgresWorld,
+  system: string,
+  change: (states: PostgresDataStates) => PostgresDataStates,
+): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const version = await readVersion(world);
+    const { states, nodes } = await readPostgresRecord(world);
+    if (!isPromotablePostgresNode(world.node, states))
+      throw new Error(`${world.node} is no longer recorded as complete`);
+    const after = new Map([...states, ...change(states)]);
+    const changes = nodes.flatMap((node) => {
+      const state = after.get(node.name);
+      if (state === undefined) return [];
+      const values = { [postgresDataAttribute(world)]: state, [systemAttribute(world)]: system };
+      return patchNode(node, values);
+    });
+    if (changes.length === 0) return;
+    const patch = `<diff format="2">${formatVersions(version)}${changes.join('')}</diff>`;
+    const command = ['cibadmin', '--patch', '--xml-text', patch];
+    const ran = await world.run(command, { timeoutMs: CIB_TIMEOUT_MS });
+    if (ran.code === 0) return;
+    if (ran.code !== OLD_VERSION || attempt === ATTEMPTS)
+      throw new Error(`cannot change the cluster's record: ${describeFailedCommand(ran)}`);
+  }
+}
+
+async function readVersion(world: PostgresWorld): Promise<XmlAttributes> {
+  const xml = await queryCib(world, ['--no-children', '--xpath', '/cib']);
+  return parseXmlAttributes(/<cib\b([^>]*)/.exec(xml)?.[1] ?? '');
+}
+
+function formatVersions(version: XmlAttributes): string {
+  const { admin_epoch: admin = '0', epoch = '0', num_updates: updates = '0' } = version;
+  const source = `<source admin_epoch="${admin}" epoch="${epoch}" num_updates="${updates}"/>`;
+  const target = `<target admin_epoch="${admin}" epoch="${Number(epoch) + 1}" num_updates="0"/>`;
+  return `<version>${source}${target}</version>`;
+}
+
+/** Uses the same IDs as crm_attribute, so that the operator's commands change the same elements. */
+function patchNode({ id, sets, pairs }: CibNode, values: XmlAttributes): readonly string[] {
+  const nodePath = `/cib/configuration/nodes/node[@id='${id}']`;
+  const setPath = (set: string): string => `${nodePath}/instance_attributes[@id='${set}']`;
+  const create = (path: string, xml: string): string =>
+    `<change operation="create" path="${path}" position="0">${xml}</change>`;
+  const ownSet = `nodes-${id}`;
+  const changes: string[] = [];
+  const added: string[] = [];
+  for (const [name, value] of Object.entries(values)) {
+    const old = pairs.get(name);
+    const pairId = old?.id ?? `${ownSet}-${name.replaceAll(/[^\w.-]/g, '.')}`;
+    const pair = `<nvpair id="${pairId}" name="${name}" value="${value}"/>`;
+    if (old === undefined) added.push(pair);
+    else if (old.value !== value)
+      changes.push(
+        `<change operation="modify" path="${setPath(old.set)}/nvpair[@id='${pairId}']"><change-list><change-attr name="value" operation="set" value="${value}"/></change-list><change-result>${pair}</change-result></change>`,
+      );
+  }
+  if (added.length === 0 || sets.includes(ownSet))
+    return [...changes, ...added.map((pair) => create(setPath(ownSet), pair))];
+  const set = `<instance_attributes id="${ownSet}">${added.join('')}</instance_attributes>`;
+  return [...changes, create(nodePath, set)];
+}
+
+function parseNodes(xml: string): readonly CibNode[] {
+  const nodes: CibNode[] = [];
+  for (const [, tag, words = ''] of xml.matchAll(/<(node|instance_attributes|nvpair)\b([^>]*)/g)) {
+    const { id = '', uname = '', name = '', value = '' } = parseXmlAttributes(words);
+    const node = nodes.at(-1);
+    if (tag === 'node') nodes.push({ name: uname, id, sets: [], pairs: new Map() });
+    else if (tag === 'instance_attributes') node?.sets.push(id);
+    else node?.pairs.set(name, { set: node.sets.at(-1) ?? '', id, value });
+  }
+  return nodes;
+}
+
+export async function queryCib({ run }: PostgresWorld, words: readonly string[]): Promise<string> {
+  const ran = await run(['cibadmin', '--query', ...words], { timeoutMs: CIB_TIMEOUT_MS });
+  if (ran.code !== 0) throw new Error(`cannot query the cluster: ${describeFailedCommand(ran)}`);
+  return ran.stdout;
+}
+
+export function parseXmlAttributes(words: string): XmlAttributes {
+  const pairs = [...words.matchAll(/([\w-]+)="([^"]*)"/g)];
+  return Object.fromEntries(pairs.map(([, name = '', value = '']) => [name, value]));
+}

@@ -1,0 +1,219 @@
+/**
+ * The shell script that makes this node's data a copy of the primary's. A power cut may interrupt it anywhere: the
+ * old data is saved before the mark `incomplete` is on disk, and that mark is on disk before the data changes.
+ */
+import { dirname } from 'node:path';
+import { postgresMarks } from './marks.ts';
+import { postgresCommand, postgresSettingFunction } from './start-script.ts';
+import { type PostgresWorld, quoteShellWord, shellLine } from './world.ts';
+
+export type PostgresSave = {
+  readonly directory: string;
+  /**
+   * Set if no client is known to have been told of the commits: the name of the first WAL segment after the fork.
+   * Only the newest such save is kept, and only its WAL if a whole copy would take too much space or time.
+   */
+  readonly unconfirmedFrom?: string;
+};
+
+export type PostgresRejoin = {
+  /** The connection to the primary. */
+  readonly source: string;
+  readonly method: 'copy' | 'rewind';
+  readonly save: PostgresSave | undefined;
+  /** False if the old data is another database, whose configuration does not fit. */
+  readonly keepsConfiguration: boolean;
+};
+
+export const UNCONFIRMED_SUFFIX = '-unconfirmed';
+const UNCONFIRMED_COPY_KB_MAX = 4 * 1024 * 1024;
+
+type Settings = Pick<PostgresWorld, 'settings'>;
+
+export function rejoinPostgresLines(
+  world: Settings,
+  { source, method, save, keepsConfiguration }: PostgresRejoin,
+): readonly string[] {
+  const { data, binaries } = world.settings;
+  const { incomplete, alone, walDirectory, configuration } = postgresMarks(world);
+  const variables = { data, binaries, source, incomplete, walfile: walDirectory, configuration };
+  return [
+    ...Object.entries(variables).map(([name, value]) => `${name}=${quoteShellWord(value)}`),
+    `parent=${quoteShellWord(dirname(data))}`,
+    postgresSettingFunction(world),
+    'mark_incomplete() { touch "$incomplete"; sync "$incomplete" "$parent"; }',
+    COPY_FUNCTION,
+    FIND_WAL_DIRECTORY,
+    ...(save === undefined ? [] : saveLines(world, save)),
+    ...(keepsConfiguration ? [KEEP_CONFIGURATION] : []),
+    ...(method === 'copy' ? ['copy'] : rewindLines(world)),
+    RESTORE_CONFIGURATION,
+    'touch "$data/standby.signal"',
+    'sync "$data"',
+    shellLine(['rm', '-f', alone]),
+    'rm -f "$incomplete"',
+    'sync "$parent"',
+    'rm -rf "$configuration"',
+  ];
+}
+
+function rewindLines(world: Settings): readonly string[] {
+  // pg_rewind's own crash recovery lacks these settings. It would reset wal_log_hints in the control file, and then
+  // refuse to work without checksums; and its checkpoint would remove the WAL that it needs.
+  const settings = ['wal_log_hints=on', 'wal_keep_size=1000GB', 'archive_mode=off'];
+  const recover = [...postgresCommand(world, '--single'), ...settings.flatMap((s) => ['-c', s])];
+  return [
+    // Until its first checkpoint, pg_rewind takes the primary for what it was before the promotion. If the primary
+    // is gone by now, the job ends here and this node keeps usable data.
+    '"$binaries/psql" --no-psqlrc --quiet --no-password --dbname="$source" --command=checkpoint',
+    ARCHIVE_PENDING_WAL,
+    'mark_incomplete',
+    'rm -f "$data/standby.signal" "$data/recovery.signal"',
+    `LC_ALL=C "$binaries/pg_controldata" "$data" | grep -q 'state: *shut down' || ${shellLine([...recover, 'template1'])} </dev/null || :`,
+    'rewound=yes',
+    '"$binaries/pg_rewind" --no-ensure-shutdown --target-pgdata="$data" --source-server="$source" || rewound=',
+    'if [ -z "$rewound" ]; then copy; fi',
+  ];
+}
+
+/** The new primary does not archive what it received as a standby, so these segments would be a gap in backups. */
+const ARCHIVE_PENDING_WAL = `for ready in "$data"/pg_wal/archive_status/*.ready; do
+  [ -e "$ready" ] && [ "$(setting archive_mode)" != off ] || break
+  name=$(basename "$ready" .ready)
+  archive=$(setting archive_command | sed "s|%%|\\x01|g; s|%p|pg_wal/$name|g; s|%f|$name|g; s|\\x01|%|g")
+  [ -n "$archive" ] && (cd "$data" && timeout 60 sh -c "$archive") || break
+  mv "$ready" "\${ready%.ready}.done"
+done`;
+
+/** A link that points nowhere means that the disk is not mounted; a copy would fill the wrong one. */
+const FIND_WAL_DIRECTORY = `wal=
+if [ -L "$data/pg_wal" ]; then wal=$(readlink -m "$data/pg_wal")
+elif [ ! -d "$data/pg_wal" ] && [ -s "$walfile" ]; then wal=$(cat "$walfile"); fi
+if [ -n "$wal" ] && [ ! -d "$wal" ]; then
+  echo "the WAL directory $wal does not exist: mount its disk, or create it"; exit 1
+fi`;
+
+/** Addresses, certificates and memory settings belong to the node, but a copy brings those of the primary. */
+const KEEP_CONFIGURATION = `if [ ! -e "$incomplete" ] && [ -e "$data/PG_VERSION" ]; then
+  rm -rf "$configuration"
+  mkdir -m 700 "$configuration"
+  for file in "$data"/*.conf "$data"/conf.d "$data"/*.crt "$data"/*.key "$data"/*.pem "$data"/*.crl; do
+    if [ -e "$file" ]; then cp -a "$file" "$configuration"; fi
+  done
+  find "$configuration" ! -type l -exec sync {} +
+fi`;
+
+const RESTORE_CONFIGURATION = `for file in "$configuration"/*; do
+  if [ -e "$file" ]; then
+    rm -rf "$data/\${file##*/}"
+    cp -a "$file" "$data"
+    find "$data/\${file##*/}" ! -type l -exec sync {} +
+  fi
+done`;
+
+/**
+ * $1: the data; $2: its copy; $3: where the copy keeps the targets of links. pg_rewind changes the originals, and so
+ * would a server that is started on the copy.
+ */
+const SAVE_DATA = `cp -a --reflink=auto "$1/." "$2"
+cd "$1"
+for link in pg_wal pg_tblspc/*; do
+  if [ -L "$link" ]; then
+    mkdir -p "$3/\${link%/*}"
+    cp -a -T --reflink=auto "$(readlink -f "$link")" "$3/$link"
+    ln -sfn "$3/$link" "$2/$link"
+  fi
+done`;
+
+function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave): string[] {
+  const { data } = world.settings;
+  const [part, linked] = [`${directory}/data.part`, `${directory}/linked`];
+  const discard = shellLine(['rm', '-rf', part, linked]);
+  const copy = [
+    shellLine(['sh', '-e', '-c', SAVE_DATA, 'save', data, part, linked]),
+    shellLine(['sync', '--file-system', part]),
+    shellLine(['mv', part, `${directory}/data`]),
+  ].join(' && ');
+  const create = shellLine(['mkdir', '-p', directory]);
+  if (unconfirmedFrom === undefined) {
+    const noSpace = `there is no space to save the data that only this node has: free some in ${directory}, or set keep_diverged=false to discard it`;
+    return [
+      `${discard} ${quoteShellWord(`${directory}/data`)}`,
+      create,
+      `${copy} || { ${discard}; ${shellLine(['echo', noSpace])}; exit 1; }`,
+    ];
+  }
+  const wal = quoteShellWord(`${directory}/pg_wal`);
+  return [
+    `rm -rf ${quoteShellWord(postgresMarks(world).saved)}/*${UNCONFIRMED_SUFFIX}`,
+    create,
+    'size=$(du -skL "$data" | cut -f 1)',
+    `free=$(df -Pk "$parent" | awk 'NR == 2 { print $4 }')`,
+    `[ "$size" -le ${UNCONFIRMED_COPY_KB_MAX} ] && [ "$size" -le $((free / 3)) ] && ${copy} || {`,
+    discard,
+    `mkdir ${wal} && ls "$data/pg_wal" | awk '/^[0-9A-F]+$/ && $0 "" >= "${unconfirmedFrom}"' | head -n 64 |`,
+    `while read -r name; do cp "$data/pg_wal/$name" ${wal} && sync ${wal}/"$name" || { rm -f ${wal}/"$name"; break; }; done || :`,
+    '}',
+  ];
+}
+
+/**
+ * Tablespaces are where the primary has them, and pg_wal is where this node had it. Each is copied into a
+ * subdirectory of the old one, on the same disk; so is the data directory if it is a link or a mount point. The old
+ * data stays until the copy is complete.
+ */
+const COPY_FUNCTION = `replace_content() {
+  find "$1/" -mindepth 1 -maxdepth 1 ! -name copy ! -name lost+found -exec rm -rf {} +
+  find "$1/copy" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
+  rmdir "$1/copy"
+  sync "$1/"
+}
+copy() {
+  fresh=$data.copy
+  if [ -L "$data" ] || mountpoint -q "$data"; then fresh=$data/copy; fi
+  rm -rf "$fresh" "$data.old"
+  places=$("$binaries/psql" --no-psqlrc --tuples-only --no-align --no-password --dbname="$source" --command="
+    select place from pg_tablespace, pg_tablespace_location(oid) place where place like '/%'")
+  set -- --dbname="$source" --pgdata="$fresh" --wal-method=stream --checkpoint=fast --no-password
+  if [ -n "$wal" ]; then
+    rm -rf "$wal/copy"
+    set -- "$@" --waldir="$wal/copy"
+  fi
+  while IFS= read -r place; do
+    if [ -n "$place" ]; then
+      mkdir -p "$place"
+      rm -rf "$place/copy"
+      escaped=$(printf %s "$place" | sed 's/=/\\\\=/g')
+      set -- "$@" --tablespace-mapping="$escaped=$escaped/copy"
+    fi
+  done <<END
+$places
+END
+  "$binaries/pg_basebackup" "$@"
+  mark_incomplete
+  for link in "$fresh"/pg_tblspc/*; do
+    if [ -L "$link" ]; then
+      copied=$(readlink "$link")
+      place=\${copied%/copy}
+      for part in "$copied"/*; do
+        rm -rf "$place/\${part##*/}"
+        mv "$part" "$place"
+      done
+      rmdir "$copied"
+      ln -sfn "$place" "$link"
+      sync "$place" "$fresh/pg_tblspc"
+    fi
+  done
+  if [ -n "$wal" ]; then
+    replace_content "$wal"
+    ln -sfn "$wal" "$fresh/pg_wal"
+  fi
+  if [ "$fresh" = "$data/copy" ]; then
+    replace_content "$data"
+    chmod 700 "$data"
+  else
+    if [ -e "$data" ]; then mv "$data" "$data.old"; fi
+    mv "$fresh" "$data"
+    rm -rf "$data.old"
+  fi
+}`;

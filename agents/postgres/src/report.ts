@@ -1,0 +1,50 @@
+/** What each node publishes about its data directory, whether or not its server runs. */
+import type { PostgresAlone } from './marks.ts';
+import { formatWalLocation, parseWalLocation, type WalPosition } from './wal.ts';
+
+export type PostgresReport = {
+  /** The system identifier; undefined if the node has no usable data. */
+  readonly system?: string | undefined;
+  /** The major version. */
+  readonly version?: string | undefined;
+  /** Of a stopped server: its latest checkpoint record. */
+  readonly checkpoint?: WalPosition | undefined;
+  /** The server was a primary and shut down cleanly, so that checkpoint is the end of its WAL. */
+  readonly isShutDown?: boolean | undefined;
+  readonly alone?: PostgresAlone | undefined;
+  /** Of a primary: the nodes for which it has a replication slot. */
+  readonly slots?: readonly string[] | undefined;
+  /** Its size and last write, for an operator who must choose between two databases. */
+  readonly description?: string | undefined;
+};
+
+/** Readers ignore unknown fields. */
+export function formatPostgresReport(report: PostgresReport): string {
+  const { system = 'none', version, checkpoint, isShutDown, alone, slots, description } = report;
+  const fields = Object.entries({
+    ...{ system, version, description },
+    checkpoint: checkpoint && `${checkpoint.timeline} ${formatWalLocation(checkpoint.location)}`,
+    shutdown: isShutDown === true ? 'true' : undefined,
+    alone: alone && [alone.timeline, ...alone.covered].join(' '),
+    slots: slots?.join(' '),
+  }).filter((field): field is [string, string] => field[1] !== undefined);
+  return new URLSearchParams(fields).toString().replaceAll('&', ' ');
+}
+
+export function parsePostgresReport(text: string): PostgresReport {
+  const fields = new URLSearchParams(text.replaceAll(' ', '&'));
+  const field = (name: string): string | undefined => fields.get(name) ?? undefined;
+  const words = (name: string): readonly string[] => field(name)?.split(' ') ?? [];
+  const [timeline, place = ''] = words('checkpoint');
+  const location = parseWalLocation(place);
+  const [led, ...covered] = words('alone');
+  return {
+    system: field('system') === 'none' ? undefined : field('system'),
+    version: field('version'),
+    checkpoint: location === undefined ? undefined : { timeline: Number(timeline), location },
+    isShutDown: fields.has('shutdown'),
+    alone: led === undefined ? undefined : { timeline: Number(led), covered },
+    slots: fields.has('slots') ? words('slots').filter((name) => name !== '') : undefined,
+    description: field('description'),
+  };
+}

@@ -1,0 +1,77 @@
+/** On the primary: which standbys count as present. */
+import type { PostgresView } from './election.ts';
+import { type PostgresFacts, type PostgresSender, requirePostgresFacts } from './facts.ts';
+import { readLeavingPostgresNodes } from './leaving.ts';
+import type { PostgresProcess } from './query.ts';
+import { findPostgresServer, pollPostgres } from './server.ts';
+import type { PostgresWorld } from './world.ts';
+
+/** A standby reconnects when its connection settings change, and is not outdated for that. */
+const RECONNECT_MS = 1500;
+
+/**
+ * Returns the facts with only the standbys that can be relied on. A complete standby that is missing gets a moment to
+ * reconnect. With synchronous replication, one that is behind must make progress within `replication_timeout`.
+ */
+export async function readPresentPostgresStandbys(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  view: PostgresView,
+): Promise<PostgresFacts> {
+  const { isSynchronous, replicationTimeoutMs } = world.settings;
+  const leaving = await readLeavingPostgresNodes(world);
+  const read = async (): Promise<PostgresFacts> =>
+    withKnownSenders(world, await requirePostgresFacts(world, server), view, leaving);
+  const first = await read();
+  const isAwaited = (node: string): boolean =>
+    (view.states.get(node) === 'complete' || first.standbyNames.includes(`"${node}"`)) &&
+    node !== view.self &&
+    !leaving.includes(node);
+  const members = [...view.nodes].filter(([, state]) => state === 'member').map(([node]) => node);
+  const hasProgressed = ({ node, flushed }: PostgresSender): boolean =>
+    !isSynchronous ||
+    flushed >= first.position.location ||
+    flushed > (senderOf(first, node)?.flushed ?? -1n);
+  const missingSince = new Map<string, number>();
+  let facts = first;
+  let pending = members.filter(isAwaited);
+  let isFirst = true;
+  await pollPostgres(world, replicationTimeoutMs, async () => {
+    if (!isFirst) facts = await read();
+    isFirst = false;
+    const now = world.monotonicNow();
+    pending = pending.filter((node) => {
+      const sender = senderOf(facts, node);
+      if (sender === undefined && !missingSince.has(node)) missingSince.set(node, now);
+      return sender === undefined || !hasProgressed(sender);
+    });
+    return pending.every((node) => now - (missingSince.get(node) ?? now) >= RECONNECT_MS);
+  });
+  // The WAL senders also exit when the postmaster dies, and then the standbys are needed most.
+  if (pending.length > 0 && (await findPostgresServer(world))?.status !== 'ready')
+    throw new Error('the server is shutting down');
+  return { ...facts, standbys: facts.standbys.filter(({ node }) => !pending.includes(node)) };
+}
+
+function senderOf({ standbys }: PostgresFacts, node: string): PostgresSender | undefined {
+  return standbys.find((each) => each.node === node && each.isStreaming);
+}
+
+/** A copy of a standby has its application_name too, and could confirm commits in its place. */
+function withKnownSenders(
+  world: PostgresWorld,
+  facts: PostgresFacts,
+  { nodes }: PostgresView,
+  leaving: readonly string[],
+): PostgresFacts {
+  const standbys = facts.standbys.filter(({ node, address }) => {
+    const twin = facts.standbys.find((each) => each.node === node && each.address !== address);
+    if (twin !== undefined && nodes.has(node))
+      world.warn(
+        'duplicate-standby',
+        `${address ?? 'a local client'} and ${twin.address ?? 'a local client'} both replicate under the name ${node}; change application_name on the server that is not a cluster node`,
+      );
+    return twin === undefined && !leaving.includes(node);
+  });
+  return { ...facts, standbys };
+}

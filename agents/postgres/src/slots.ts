@@ -1,0 +1,128 @@
+/** Replication slots, with which the primary retains a bounded amount of WAL for each other node. */
+import { createHash } from 'node:crypto';
+import { publishPostgresReport } from './cluster.ts';
+import type { PostgresConfiguration, PostgresSlot } from './configuration.ts';
+import { readDiskSpace } from './disk.ts';
+import type { PostgresView } from './election.ts';
+import type { PostgresFacts } from './facts.ts';
+import { changePostgresSettings, executePostgres, type PostgresProcess } from './query.ts';
+import { MEGABYTE, type PostgresWorld } from './world.ts';
+
+const PREFIX = 'holdfast_';
+const NAME_MAX = 63;
+const HASH_LENGTH = 8;
+const DISK_SHARE = 0.25;
+
+/** Slot names allow only lower-case letters, digits and underscores, so a hash keeps other names distinct. */
+export function postgresSlotName(node: string): string {
+  const plain = `${PREFIX}${node.toLowerCase().replaceAll(/[^a-z0-9_]/g, '_')}`;
+  if (plain === `${PREFIX}${node}` && plain.length <= NAME_MAX) return plain;
+  const hash = createHash('sha256').update(node).digest('hex').slice(0, HASH_LENGTH);
+  return `${plain.slice(0, NAME_MAX - HASH_LENGTH - 1)}_${hash}`;
+}
+
+export function isManagedPostgresSlot(name: string): boolean {
+  return name.startsWith(PREFIX);
+}
+
+/** Returns this node's slot on the primary, or an empty string if it has none there. */
+export function ownPostgresSlot({ self, reports }: PostgresView, primary: string): string {
+  return reports.get(primary)?.slots?.includes(self) === true ? postgresSlotName(self) : '';
+}
+
+/** On a standby, a new slot retains the WAL since the last restartpoint, which pg_rewind needs for the old primary. */
+export async function createPostgresSlots(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  nodes: readonly string[],
+): Promise<void> {
+  if (nodes.length === 0) return;
+  await executePostgres(
+    world,
+    server,
+    `select pg_create_physical_replication_slot(name, true)
+      from unnest(array['${nodes.map(postgresSlotName).join("', '")}']::name[]) name
+      where name not in (select slot_name from pg_replication_slots)`,
+  );
+}
+
+export async function dropPostgresSlots(
+  world: PostgresWorld,
+  server: PostgresProcess,
+  slots: readonly PostgresSlot[],
+): Promise<void> {
+  for (const { name, pid } of slots)
+    if (isManagedPostgresSlot(name) && pid === null)
+      await executePostgres(world, server, `select pg_drop_replication_slot('${name}')`);
+}
+
+export type SlotFacts = {
+  readonly slots: readonly PostgresSlot[];
+  readonly senders: readonly { readonly node: string; readonly pid: number }[];
+  /** The other nodes that have, or are getting, a copy of the database. */
+  readonly nodes: readonly string[];
+  /** Those of them on which the resource is running. */
+  readonly active: readonly string[];
+  readonly limitBytes: number;
+};
+
+export type SlotPlan = {
+  readonly drop: readonly PostgresSlot[];
+  readonly create: readonly string[];
+  readonly keep: readonly string[];
+};
+
+/** A node that streams through a slot of the operator's gets none from the agent. */
+export function planPostgresSlots(facts: SlotFacts): SlotPlan {
+  const { slots, senders, nodes, active, limitBytes } = facts;
+  const usesOtherSlot = (node: string): boolean =>
+    slots.some(
+      ({ name, pid }) =>
+        !isManagedPostgresSlot(name) &&
+        senders.some((sender) => sender.node === node && sender.pid === pid),
+    );
+  const wanted = nodes.filter((node) => !usesOtherSlot(node));
+  const isUsable = ({ pid, isLost, retainedBytes }: PostgresSlot): boolean =>
+    pid !== null || (isLost !== true && (retainedBytes ?? 0) <= limitBytes);
+  const keep = wanted.filter((node) =>
+    slots.some((slot) => slot.name === postgresSlotName(node) && isUsable(slot)),
+  );
+  const kept = keep.map(postgresSlotName);
+  return {
+    keep,
+    drop: slots.filter(({ name }) => isManagedPostgresSlot(name) && !kept.includes(name)),
+    create: wanted.filter((node) => active.includes(node) && !keep.includes(node)),
+  };
+}
+
+type Primary = {
+  readonly server: PostgresProcess;
+  readonly view: PostgresView;
+  readonly facts: PostgresFacts;
+  readonly configuration: PostgresConfiguration;
+};
+
+export async function tendPostgresSlots(world: PostgresWorld, primary: Primary): Promise<void> {
+  const { server, view, facts, configuration } = primary;
+  const slots = configuration.slots ?? [];
+  const space = await readDiskSpace(`${world.settings.data}/pg_wal`);
+  const limitBytes = world.settings.maxSlotBytes ?? (space?.totalBytes ?? Infinity) * DISK_SHARE;
+  const active = [...view.roles.keys()].filter((node) => node !== view.self);
+  const nodes = [...new Set([...view.states.keys(), ...active])].filter((n) => n !== view.self);
+  const plan = planPostgresSlots({ slots, senders: facts.standbys, nodes, active, limitBytes });
+  await dropPostgresSlots(world, server, plan.drop);
+  let existing = plan.keep;
+  try {
+    await createPostgresSlots(world, server, plan.create);
+    existing = [...plan.keep, ...plan.create];
+  } finally {
+    await publishPostgresReport(world, { slots: [...existing].sort() });
+  }
+  // This limit also holds while no monitor runs, but it would invalidate the operator's slots too.
+  const hasOtherSlots = slots.some((s) => !isManagedPostgresSlot(s.name) && !s.isTemporary);
+  const isUnlimited = configuration.settings['max_slot_wal_keep_size'] === '-1';
+  if (!isUnlimited || hasOtherSlots || !Number.isFinite(limitBytes)) return;
+  const limit = `${Math.ceil(limitBytes / MEGABYTE)}MB`;
+  await changePostgresSettings(world, server, { max_slot_wal_keep_size: limit });
+  world.log('notice', `max_slot_wal_keep_size was unlimited, and is now ${limit}`);
+}

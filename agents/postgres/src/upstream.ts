@@ -1,0 +1,126 @@
+/** A standby's connection to the primary: sets it up, and finds out why it does not stream. */
+import type { Outcome } from '@holdfast/agent';
+import type { PostgresView } from './election.ts';
+import {
+  findReplicationLoginError,
+  type PostgresFacts,
+  type PostgresUpstream,
+  readPostgresUpstream,
+} from './facts.ts';
+import { markPostgresAlone, readPostgresAlone } from './marks.ts';
+import { readPostgresMemory, rememberPostgres } from './memory.ts';
+import { changePostgresSettings, type PostgresProcess } from './query.ts';
+import { findPostgresFork, isUnrelatedPostgresData, readPostgresRemains } from './rejoin.ts';
+import { readPostgresEnd } from './server.ts';
+import { isManagedPostgresSlot, ownPostgresSlot } from './slots.ts';
+import { launchPostgresStandby, NEW_POSTGRES_COPY } from './standby.ts';
+import { postgresUpstreamConnection } from './start-script.ts';
+import { isNewerWalPosition, walSegmentName } from './wal.ts';
+import type { PostgresWorld } from './world.ts';
+
+type Following = {
+  readonly server: PostgresProcess;
+  readonly view: PostgresView;
+  readonly facts: PostgresFacts;
+  readonly primary: string;
+};
+
+/** An established connection survives a changed password or pg_hba.conf, so a new one is tried this often. */
+const LOGIN_CHECK_MS = 60_000;
+
+/** Returns an outcome if the server had to be stopped, to be rewound or copied. */
+export async function followPostgresPrimary(
+  world: PostgresWorld,
+  following: Following,
+): Promise<Outcome | undefined> {
+  const { facts, primary } = following;
+  await trackDisconnection(world, facts.isStreaming);
+  const alone = await readPostgresAlone(world);
+  const isConnected = facts.upstream === postgresUpstreamConnection(world, primary);
+  if (facts.isStreaming && (isConnected || alone === undefined)) {
+    await connectPostgresStandby(world, following);
+    // It follows a later timeline, so the primary has everything that was acknowledged here.
+    if (alone !== undefined && alone.timeline < facts.position.timeline)
+      await markPostgresAlone(world, undefined);
+    if (isConnected) await checkLogin(world, primary);
+    return undefined;
+  }
+  const notReplicating = (reason: string): void => {
+    world.warn('not-replicating', `${world.node} does not replicate from ${primary}: ${reason}`);
+  };
+  const upstream = await readPostgresUpstream(world, primary);
+  if (!upstream.ok) {
+    notReplicating(upstream.fault);
+    if (alone === undefined) await connectPostgresStandby(world, following);
+    return undefined;
+  }
+  const restart = await restartIfUnableToFollow(world, following, upstream.value);
+  if (restart !== undefined) return restart;
+  if (await connectPostgresStandby(world, following, upstream.value)) notReplicating('connecting');
+  else
+    notReplicating(
+      (await findReplicationLoginError(world, primary)) ?? (await readPostgresEnd(world)),
+    );
+  return undefined;
+}
+
+/** Returns true if a setting was changed. The operator's own slot is kept unless the primary is known to lack it. */
+export async function connectPostgresStandby(
+  world: PostgresWorld,
+  { server, view, facts, primary }: Following,
+  upstream?: PostgresUpstream,
+): Promise<boolean> {
+  const connection = postgresUpstreamConnection(world, primary);
+  const isOperators =
+    facts.slot !== '' &&
+    !isManagedPostgresSlot(facts.slot) &&
+    upstream?.slots.includes(facts.slot) !== false;
+  const slot = isOperators ? facts.slot : ownPostgresSlot(view, primary);
+  const changes = {
+    ...(facts.upstream === connection ? {} : { primary_conninfo: connection }),
+    ...(facts.slot === slot ? {} : { primary_slot_name: slot }),
+  };
+  await changePostgresSettings(world, server, changes);
+  return Object.keys(changes).length > 0;
+}
+
+async function restartIfUnableToFollow(
+  world: PostgresWorld,
+  { view, facts: { position } }: Following,
+  upstream: PostgresUpstream,
+): Promise<Outcome | undefined> {
+  const remains = await readPostgresRemains(world);
+  const isRecorded = view.states.has(view.self);
+  const found = await findPostgresFork(world, remains, upstream);
+  const hasDiverged =
+    (await isUnrelatedPostgresData(world, { remains, upstream, isRecorded })) ||
+    (found !== undefined && isNewerWalPosition(position, found.fork));
+  const isTooOld = walSegmentName(position, remains.segmentBytes).slice(8) < upstream.oldestPart;
+  if (!hasDiverged && !isTooOld) return undefined;
+  const reason = hasDiverged
+    ? `its data has diverged from that of ${upstream.node}`
+    : `${upstream.node} no longer has the WAL that it needs`;
+  world.log('warning', `this standby cannot follow: ${reason}`);
+  return launchPostgresStandby(world, hasDiverged ? undefined : NEW_POSTGRES_COPY);
+}
+
+/** The primary may be unable to record that this standby lags, for example in maintenance mode. */
+async function trackDisconnection(world: PostgresWorld, isStreaming: boolean): Promise<void> {
+  const now = world.monotonicNow();
+  const [since = now] = (await readPostgresMemory(world)).disconnected ?? [];
+  await rememberPostgres(world, { disconnected: isStreaming ? undefined : [since, now] });
+}
+
+async function checkLogin(world: PostgresWorld, primary: string): Promise<void> {
+  const now = world.monotonicNow();
+  const { loginCheckedAt = -Infinity } = await readPostgresMemory(world);
+  if (now - loginCheckedAt < LOGIN_CHECK_MS) return;
+  const upstream = await readPostgresUpstream(world, primary);
+  const error = upstream.ok ? await findReplicationLoginError(world, primary) : upstream.fault;
+  if (error === undefined) await rememberPostgres(world, { loginCheckedAt: now });
+  else
+    world.warn(
+      'login-fails',
+      `${world.node} replicates, but could not connect to ${primary} again: ${error}`,
+    );
+}

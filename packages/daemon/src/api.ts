@@ -150,8 +150,9 @@ const ANSWERS: Answers = {
     const { self } = world.parts.confFile.configured;
     const op = directOperation(reading.cib, self, params);
     if (!op.ok) return op;
-    const { rc, reason, output } = await runners.runDirectly(op.value);
-    return ok({ rc, reason, output: output.slice(-OUTPUT_MAX) });
+    const { rc, reason, output, warnings = [] } = await runners.runDirectly(op.value);
+    const messages = warnings.length === 0 ? {} : { warnings: warnings.map((w) => w.message) };
+    return ok({ rc, reason, output: output.slice(-OUTPUT_MAX), ...messages });
   },
   'resource.log': apiResourceLog,
   'alert.test': apiAlertTest,

@@ -244,6 +244,8 @@ export type RpcResourceRunEnd = {
   /** Why it failed, as far as anybody says; else empty. */
   readonly reason: string;
   readonly output: string;
+  /** The messages of the agent's warnings; absent if there are none, and from daemons before 0.3.0. */
+  readonly warnings?: readonly string[];
 };
 
 export type RpcResourceCleanup = {

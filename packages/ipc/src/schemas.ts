@@ -183,7 +183,7 @@ export const RPC_METHOD_SCHEMAS: {
       },
       ['level'],
     ),
-    result: record({ rc: count, reason: text, output: text }),
+    result: record({ rc: count, reason: text, output: text, warnings: list(text) }, ['warnings']),
   },
   'fence.request': {
     params: record({ node: word, action: oneOf('off', 'on', 'reboot'), user: word }),

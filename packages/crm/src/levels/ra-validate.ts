@@ -7,6 +7,7 @@ import { parseCrmObject } from '../language/parse.ts';
 import { fetchAgentMetadata } from '../shell/agents.ts';
 import {
   type CrmShell,
+  printShellWarning,
   reportShellError,
   SHELL_EXIT_FAILED,
   SHELL_EXIT_OK,
@@ -53,7 +54,12 @@ async function canValidate(shell: CrmShell, { attributes }: XmlElement): Promise
 async function runValidation(shell: CrmShell, element: XmlElement): Promise<ShellExitCode> {
   const { provider = '', type = '' } = element.attributes;
   const parameters = nvpairValues(element, 'instance_attributes');
-  const { rc, reason, output } = await withLocalAgents(shell.options.root, (agents) =>
+  const {
+    rc,
+    reason,
+    output,
+    warnings = [],
+  } = await withLocalAgents(shell.options.root, (agents) =>
     agents.runDirectly({
       resource: resourceId(ID),
       agent: { class: 'ocf', provider, type },
@@ -66,6 +72,7 @@ async function runValidation(shell: CrmShell, element: XmlElement): Promise<Shel
     }),
   );
   if (rc === 0) {
+    for (const { message } of warnings) printShellWarning(shell, message);
     shell.io.out('The agent takes these parameters.\n');
     return SHELL_EXIT_OK;
   }

@@ -21,6 +21,7 @@ import { optionsCommand } from './options.ts';
 import { reportCommand } from './report.ts';
 import { SIMULATE_OPTIONS } from './simulate-table.ts';
 import { type CrmStatusInput, STATUS_ARGUMENTS, STATUS_OPTIONS } from './status-table.ts';
+import { verifyAgentSetup } from './verify-agents.ts';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
 
 export const rootLevel: ShellLevel = {
@@ -114,6 +115,7 @@ async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
       status.value.quorum.device !== null,
     ),
     ...verifyCibBootUnits(configuration, status.value.node, boot.ok ? boot.value.units : []),
+    ...(await verifyAgentSetup(shell, configuration, status.value)),
   ];
   for (const fault of faults) {
     if (fault.severity === 'error') reportShellError(shell, describeCibFault(fault));

@@ -21,6 +21,7 @@ const peers = () =>
 const sharedCases = () => missing({ shared: ['cases'] });
 const peersAndCases = () => peers() || sharedCases();
 const pacemaker = () => peers() || missing({ packages: ['pacemaker', 'crmsh'] });
+const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
 const debootstrap = () =>
   peers() || (!existsSync('/usr/sbin/debootstrap') && 'needs Debian packages: debootstrap');
 
@@ -43,6 +44,7 @@ const STEPS = [
   ['accept:deb', debootstrap],
   ['accept:install', debootstrap],
   ['example:postgres', peers],
+  [`accept:postgres -- --seed ${seed}`, peers],
   ['example:nfs', missingForMachines],
   ['accept:vm', missingForMachines],
   ['accept:volume', missingForMachines],
@@ -53,6 +55,7 @@ const STEPS = [
   ['bench:ring -- --check', peers],
   ['bench:runtime -- --check', pacemaker],
   ['bench:cib -- --check', pacemaker],
+  ['bench:postgres -- --check --rounds 1', paf],
 ].map(([name, needs]) => ({
   name,
   needs,

@@ -4,7 +4,7 @@
 # ours: Corosync with its library and a C compiler, Pacemaker's simulator. For `npm run accept:agents` Debian's
 # resource agents, with what they manage.
 # Needs root; `npm run setup:peers` calls it, and so does .ci/run on a new machine.
-# With --nightly it also installs what `npm run test:nightly` needs: crmsh, debootstrap and QEMU.
+# With --nightly it also installs what `npm run test:nightly` needs: crmsh, PAF, debootstrap and QEMU.
 set -eu
 # The arbitrator's peers are unpacked, not installed: that would add users and services to this host.
 unpack_peers() {
@@ -58,6 +58,7 @@ command -v curl >/dev/null 2>&1 || missing="$missing curl"
 if [ "${1:-}" = --nightly ]; then
   [ -x /usr/sbin/pacemakerd ] || missing="$missing pacemaker"
   [ -x /usr/sbin/crm ] || missing="$missing crmsh"
+  [ -x /usr/lib/ocf/resource.d/heartbeat/pgsqlms ] || missing="$missing resource-agents-paf"
   [ -x /usr/sbin/debootstrap ] || missing="$missing debootstrap"
   command -v cpio >/dev/null 2>&1 || missing="$missing cpio"
   command -v qemu-system-x86_64 >/dev/null 2>&1 || missing="$missing qemu-system-x86"

@@ -29,6 +29,7 @@ export type MachineLab = {
   readonly pidOf: (machine: string) => Promise<number | undefined>;
   /** Somebody pulls the plug. */
   readonly cutPower: (machine: string) => Promise<void>;
+  readonly switchOn: (machine: string) => Promise<void>;
   readonly end: () => Promise<void>;
 };
 
@@ -41,6 +42,10 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
   const [program = '', ...rest] = network.enter;
   const words = [...rest, process.execPath, PROGRAM, file, '--ends-with-parent'];
   const lab = spawn(program, words, { stdio: ['pipe', 'ignore', 'inherit'] });
+  const switchOutlet = async (machine: string, command: 'on' | 'off'): Promise<void> => {
+    const outlet = machines.indexOf(machine) + 1;
+    await askLabControl(control, { do: 'switch', device: 'pdu', outlet, command }, SWITCH_MS_MAX);
+  };
   return {
     pidOf: async (machine) => {
       // While the lab is starting, nobody answers there.
@@ -50,11 +55,8 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
       );
       return found?.pid ?? undefined;
     },
-    cutPower: async (machine) => {
-      const outlet = machines.indexOf(machine) + 1;
-      const order = { do: 'switch', device: 'pdu', outlet, command: 'off' } as const;
-      await askLabControl(control, order, SWITCH_MS_MAX);
-    },
+    cutPower: (machine) => switchOutlet(machine, 'off'),
+    switchOn: (machine) => switchOutlet(machine, 'on'),
     end: async () => {
       if (lab.exitCode !== null || lab.signalCode !== null) return;
       const ended = new Promise((resolve) => lab.once('exit', resolve));

@@ -2,6 +2,7 @@
  * Two simulated computers, each with network, processes, host name and disk of its own, both plugged
  * into a simulated PDU: holdfastd runs there as after an installation, with fencing on.
  */
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -38,6 +39,8 @@ export type Machines = {
   readonly configure: (lines: string) => Promise<void>;
   /** Somebody pulls the plug. The cluster fences the machine, and that switches it on again. */
   readonly cutPower: (name: MachineName) => Promise<void>;
+  readonly switchOn: (name: MachineName) => Promise<void>;
+  readonly hasPower: (name: MachineName) => Promise<boolean>;
   /** Both are members, and nothing is left to do. */
   readonly settled: () => Promise<void>;
   readonly disk: (name: MachineName) => string;
@@ -55,20 +58,34 @@ export type MachineOptions = {
   readonly tokenMs?: number;
   /** A folder, as the machines see it, whose programs take the place of others with their names. */
   readonly programs?: string;
+  /** Makes /srv a filesystem of this size, which a test can fill. */
+  readonly srvMegabytes?: number;
 };
 
 export async function withMachines(
   act: (machines: Machines) => Promise<void>,
-  { tokenMs = 1000, programs }: MachineOptions = {},
+  { tokenMs = 1000, programs, srvMegabytes }: MachineOptions = {},
 ): Promise<void> {
   const path = programs === undefined ? PATH : `${programs}:${PATH}`;
   const folder = mkdtempSync(join(tmpdir(), 'hf-agents-'));
   chmodSync(folder, 0o755);
   const network = makeSwitchNetwork();
+  const mounts = MACHINE_NAMES.flatMap((name) =>
+    srvMegabytes === undefined ? [] : [join(folder, name, 'srv')],
+  );
   let lab: MachineLab | undefined;
   try {
     mkdirSync(join(folder, 'shared'));
     for (const name of MACHINE_NAMES) writeDisk(join(folder, name), tokenMs);
+    for (const srv of mounts)
+      execFileSync('mount', [
+        '-t',
+        'tmpfs',
+        '-o',
+        `size=${srvMegabytes ?? 0}m,mode=755`,
+        'srv',
+        srv,
+      ]);
     lab = startMachineLab({
       ...{ name: 'agents', folder, network, machines: MACHINE_NAMES, pduPort: PDU_PORT },
       script: MACHINE,
@@ -85,6 +102,7 @@ export async function withMachines(
   } finally {
     await lab?.end();
     network.close();
+    for (const srv of mounts) spawnSync('umount', ['--lazy', srv]);
     rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -161,6 +179,8 @@ function machinesOf(
       await must('haone', `crm configure <<'END'\n${lines}\ncommit\nEND`);
     },
     cutPower: lab.cutPower,
+    switchOn: lab.switchOn,
+    hasPower: async (name) => (await lab.pidOf(name)) !== undefined,
     settled,
     disk: (name) => join(folder, name),
   };

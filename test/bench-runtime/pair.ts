@@ -48,6 +48,8 @@ export type BenchmarkedPair = {
   /** It is `/mnt` on both machines. */
   readonly folder: string;
   readonly machines: readonly [string, string];
+  /** The start of a command line that runs on a host outside the cluster. */
+  readonly enterOutside: readonly string[];
   /** Runs a command as root would on that machine: what it said. Rejects where it fails. */
   readonly run: (machine: string, command: string) => Promise<string>;
   /** Lines for `crm configure`, in one commit. */
@@ -178,7 +180,7 @@ export function dummyLines(id: string): string {
   op monitor interval=10s timeout=60s op start interval=0 timeout=120s op stop interval=0 timeout=120s`;
 }
 
-function pairAt({ product, machines, folder }: Place, lab: MachineLab): BenchmarkedPair {
+function pairAt({ product, machines, folder, network }: Place, lab: MachineLab): BenchmarkedPair {
   const pidOf = async (machine: string): Promise<number> => {
     const pid = await lab.pidOf(machine);
     if (pid !== undefined) return pid;
@@ -198,6 +200,7 @@ function pairAt({ product, machines, folder }: Place, lab: MachineLab): Benchmar
     product,
     folder,
     machines,
+    enterOutside: network.enter,
     run,
     configure: async (lines) => {
       writeFileSync(join(folder, 'lines.crm'), `${lines}\n`);

@@ -59,4 +59,6 @@ reason_for_exit() {
 output_is_kept() { script 'echo greeting; exec sleep 700'; agent start && await has_worker && await grep -rqx greeting $D; }
 stop_with_invalid_parameter() { plain; agent start && EXTRA='stop_signal=none user=no/body' && agent stop && ! has_worker; }
 
+# A cgroup outlives the namespaces.
+trap 'is_debian || for RESOURCE in r other; do agent stop >/dev/null; done' EXIT
 "$SCENARIO" || exit 1

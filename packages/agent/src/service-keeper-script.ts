@@ -14,8 +14,13 @@ my $LOG_BYTES_MAX = 1024 * 1024;
 my $TAIL_BYTES_MAX = 2048;
 my $HANDOVER_TICKS_MAX = 60 * 100;
 my ($WNOHANG, $F_SETPIPE_SZ, $PR_SET_CHILD_SUBREAPER) = (1, 1031, 36);
-# The number of prctl(2) for each ELF machine type.
-my %PRCTL = (3 => 172, 20 => 171, 21 => 171, 22 => 172, 40 => 172, 62 => 157, 183 => 167, 243 => 167, 258 => 167);
+# The numbers of prctl(2) and setsid(2) for each ELF machine type. Loading POSIX would delay every start.
+my %SYSCALLS = (
+  62 => [157, 112],
+  (map { $_ => [172, 66] } 3, 22, 40),
+  (map { $_ => [171, 66] } 20, 21),
+  (map { $_ => [167, 157] } 183, 243, 258),
+);
 
 my (%setting, @command, @environment, %state, $output);
 my $tail = '';
@@ -76,11 +81,8 @@ sub copy_output {
 
 sub drain_output { for (1 .. 32) { copy_output(0) or last } }
 
-sub become_subreaper {
-  my $header = read_start('/proc/self/exe');
-  my $number = $PRCTL{unpack(ord(substr($header, 5)) == 2 ? 'x18 n' : 'x18 v', $header)};
-  syscall($number, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) if $number;
-}
+my $header = read_start('/proc/self/exe');
+my ($PRCTL, $SETSID) = @{ $SYSCALLS{unpack(ord(substr($header, 5)) == 2 ? 'x18 n' : 'x18 v', $header)} // [] };
 
 sub explain_exec_failure {
   my $error = "$!";
@@ -94,7 +96,7 @@ sub explain_exec_failure {
 sub exec_service {
   my ($pipe) = @_;
   # In a session of its own, "kill 0" in a start script does not reach the daemon.
-  eval { require POSIX; POSIX::setsid() } or setpgrp(0, 0);
+  $SETSID ? syscall($SETSID) : setpgrp(0, 0);
   if ($state{cgroup} && open(my $members, '>:raw', "$state{cgroup}/cgroup.procs")) { syswrite($members, '0') }
   # The service is also a reader of its pipe, so it gets no SIGPIPE if the keeper is killed.
   open(my $both, '+<', '/proc/self/fd/' . fileno($pipe)) or return "cannot open its output: $!";
@@ -144,7 +146,7 @@ sub on_main_exit {
 sub start_service {
   $state{keeper} = process_id($$);
   save_state() or return;
-  become_subreaper();
+  syscall($PRCTL, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) if $PRCTL;
   $state{cgroup} = $setting{cgroup} if $setting{cgroup} && (mkdir($setting{cgroup}) || -d $setting{cgroup});
   chmod(0755, $state{cgroup}) if $state{cgroup};
   my ($input, $errors, $errorsInput);

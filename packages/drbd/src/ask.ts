@@ -148,7 +148,10 @@ export function describeDrbdFailure(
   { code, stdout, stderr, failure }: DrbdCommandEnd,
 ): string {
   const lines = `${stdout}\n${stderr}`.split('\n').map((line) => line.trim());
-  const said = lines.filter((line) => line !== '' && !/^Command '|:$/.test(line));
+  const messages = lines.filter((line) => line !== '' && !/^Command '|:$/.test(line));
+  // drbdadm calls modinfo first and continues if that fails, so its error would hide the real one.
+  const own = messages.filter((line) => !line.startsWith('modinfo: '));
+  const said = own.length > 0 ? own : messages;
   // What was expected instead follows on a line of its own.
   const reason = said.find((line) => /fail|error/i.test(line))?.replace(/,$/, '') ?? said.at(-1);
   return `${command.join(' ')} failed: ${failure ?? reason ?? `exit code ${code ?? '?'}`}`;

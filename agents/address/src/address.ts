@@ -12,6 +12,7 @@ import {
   withWarnings,
 } from '@holdfast/agent';
 import {
+  findInterface,
   findInterfaceFor,
   type HostAddress,
   type HostNetwork,
@@ -48,13 +49,22 @@ const DOWN: readonly (string | undefined)[] = ['down', 'lowerlayerdown', 'notpre
 /** The record also serves as proof that the address is not a node's own, which saves monitors the lookup. */
 async function findResource(context: Context, settings: AddressSettings): Promise<Found> {
   const network = await readHostNetwork(context);
-  const record = await readRecord(context, settings.ip);
+  const stored = await readRecord(context, settings.ip);
+  const record = stored && { ...stored, nic: currentInterfaceName(network, stored) };
   const copies = copiesOfResource(network, settings, record?.nic);
   const isClaimed =
     copies.length > 0 &&
     record === undefined &&
     (await findNodeClaim(context, network, settings)) !== undefined;
   return { network, record, copies: isClaimed ? [] : copies };
+}
+
+/** The interface may have been renamed since the record was written. */
+function currentInterfaceName(
+  { interfaces }: HostNetwork,
+  { nic, nicIndex }: AddressRecord,
+): string {
+  return interfaces.find(({ index }) => index !== undefined && index === nicIndex)?.name ?? nic;
 }
 
 export async function validateAddress(
@@ -86,7 +96,7 @@ export async function startAddress(context: Context, settings: AddressSettings):
       `no interface of this node is in the network of ${ip}; set nic and cidr_netmask`,
       OCF.notInstalled,
     );
-  if (!network.interfaces.some(({ name }) => name === nic))
+  if (findInterface(network, nic) === undefined)
     return failed(`there is no interface ${nic} on this node`, OCF.notInstalled);
 
   return addAddress(context, { ...settings, nic }, network, present);
@@ -110,7 +120,7 @@ async function addAddress(
     (isIPv6(ip) ? await waitUntilUnique(context, ip, nic) : undefined);
   if (fault === undefined)
     return withWarnings(success, await announce(context, network, { ip, nic }, check));
-  await removeAddress(context, { ip, nic, prefix });
+  await removeAddress(context, { ip, nic, prefix, peer: undefined });
   return failed(fault);
 }
 
@@ -204,12 +214,13 @@ async function waitUntilUnique(
 
 async function removeAddress(
   { run }: Context,
-  { ip, nic, prefix }: Pick<HostAddress, 'ip' | 'nic' | 'prefix'>,
+  { ip, nic, prefix, peer }: Pick<HostAddress, 'ip' | 'nic' | 'prefix' | 'peer'>,
 ): Promise<string | undefined> {
   // The kernel would remove the other addresses of the subnet together with the first one.
   const keepOthers = 'echo 1 > "/proc/sys/net/ipv4/conf/$0/promote_secondaries"';
   if (!isIPv6(ip) && prefix < 32) await run(['sh', '-c', keepOthers, nic]);
-  const removed = await run(['ip', 'address', 'delete', `${ip}/${prefix}`, 'dev', nic]);
+  const address = peer === undefined ? [`${ip}/${prefix}`] : [ip, 'peer', `${peer}/${prefix}`];
+  const removed = await run(['ip', 'address', 'delete', ...address, 'dev', nic]);
   return removed.code === 0 ? undefined : describeFailedCommand(removed);
 }
 
@@ -250,6 +261,7 @@ async function announce(
   await storeRecord(context, {
     ip,
     nic,
+    nicIndex: findInterface(network, nic)?.index,
     announcedAtMs: context.monotonicNow(),
     linkChanges,
     warnings,

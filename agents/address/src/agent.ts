@@ -23,7 +23,6 @@ const PARAMETERS = {
     type: 'string',
     required: true,
     unique: true,
-    pattern: '^[0-9a-fA-F:.]+$',
     shortdesc: 'The address, IPv4 or IPv6',
     longdesc:
       'It must not be an address of a node: a ring address, or one from DHCP or SLAAC, is refused and never removed.',
@@ -113,7 +112,7 @@ function withAddress(
   act: (context: Asked, settings: AddressSettings) => Promise<Outcome>,
 ): Promise<Outcome> | Outcome {
   const { nic, cidr_netmask: prefix, ...rest } = context.parameters;
-  const ip = canonicalAddress(rest.ip);
+  const ip = rest.ip.includes('%') ? rest.ip : canonicalAddress(rest.ip);
   const fault = findAddressFault(ip);
   if (fault !== undefined) {
     // Such an address was never added, and a failed stop would get the node fenced.
@@ -138,7 +137,10 @@ const RESERVED =
   /^(?:0\.|127\.0\.0\.1$|2(?:2[4-9]|3\d)\.|255\.255\.255\.255$|::1?$|ff[0-9a-f]{2}:)/;
 
 function findAddressFault(ip: string): string | undefined {
-  if (isIP(ip) === 0) return `ip=${ip} is not an IPv4 or IPv6 address`;
+  const [, address = '', prefix = ''] = /^(.*)\/(\d+)$/.exec(ip) ?? [];
+  if (isIP(address) !== 0)
+    return `ip=${ip} includes a prefix length; set ip=${address} cidr_netmask=${prefix}`;
+  if (isIP(ip) === 0 || ip.includes('%')) return `ip=${ip} is not an IPv4 or IPv6 address`;
   return RESERVED.test(ip)
     ? `ip=${ip} is reserved; choose an unused address of the network`
     : undefined;

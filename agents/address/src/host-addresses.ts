@@ -8,6 +8,8 @@ export type HostAddress = {
   readonly ip: string;
   readonly nic: string;
   readonly prefix: number;
+  /** The other end of a point-to-point address. */
+  readonly peer: string | undefined;
   /** Duplicate address detection is still running (IPv6). */
   readonly isTentative: boolean;
   /** Duplicate address detection has found another host. */
@@ -20,6 +22,8 @@ export type HostAddress = {
 
 export type HostInterface = {
   readonly name: string;
+  /** Does not change when the interface is renamed. */
+  readonly index: number | undefined;
   readonly hardwareAddress: string;
   /** False for loopback, tunnels and other links without ARP or neighbor discovery. */
   readonly hasNeighbours: boolean;
@@ -32,10 +36,12 @@ export type HostNetwork = {
 
 type LinkJson = {
   readonly ifname?: string;
+  readonly ifindex?: number;
   readonly address?: string;
   readonly flags?: readonly string[];
   readonly addr_info?: readonly {
     readonly local?: string;
+    readonly address?: string;
     readonly prefixlen?: number;
     readonly tentative?: boolean;
     readonly dadfailed?: boolean;
@@ -53,19 +59,21 @@ export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
     throw new Error(`the addresses of this node cannot be read: ${describeFailedCommand(ran)}`);
   const links = JSON.parse(ran.stdout || '[]') as readonly LinkJson[];
   return {
-    interfaces: links.map(({ ifname = '', address = '', flags = [] }) => ({
+    interfaces: links.map(({ ifname = '', ifindex, address = '', flags = [] }) => ({
       name: ifname,
+      index: ifindex,
       hardwareAddress: address,
       hasNeighbours: !flags.includes('NOARP') && !flags.includes('LOOPBACK'),
     })),
     addresses: links.flatMap(({ ifname: nic = '', addr_info: entries = [] }) =>
-      entries.flatMap(({ local, prefixlen: prefix, ...flags }) =>
+      entries.flatMap(({ local, address: peer, prefixlen: prefix, ...flags }) =>
         local === undefined || prefix === undefined
           ? []
           : {
               ip: canonicalAddress(local),
               nic,
               prefix,
+              peer,
               isTentative: flags.tentative === true,
               hasConflict: flags.dadfailed === true,
               isDynamic: flags.dynamic === true,
@@ -79,6 +87,10 @@ export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
 /** Returns the one spelling of an address, so that addresses can be compared as text. */
 export function canonicalAddress(ip: string): string {
   return isIPv6(ip) ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip;
+}
+
+export function findInterface({ interfaces }: HostNetwork, nic: string): HostInterface | undefined {
+  return interfaces.find(({ name }) => name === nic);
 }
 
 export function hostPrefix(ip: string): number {

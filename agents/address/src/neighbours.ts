@@ -3,7 +3,7 @@
  * every Debian has, needs no module but its own for them.
  */
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
-import type { HostNetwork } from './host-addresses.ts';
+import { findInterface, type HostNetwork } from './host-addresses.ts';
 
 export type ConflictCheck =
   | { readonly kind: 'none' }
@@ -78,7 +78,7 @@ export async function checkForConflict(
     return { kind: 'none' };
   // Linux answers ARP requests on every interface, so a reply may come from this node.
   const local = network.interfaces.map(({ hardwareAddress }) => hardwareAddress);
-  const ran = await runScript(context, PROBE, place, [PROBES, forMs, ...local]);
+  const ran = await runScript(context, network, place, [PROBE, PROBES, forMs, ...local]);
   if (ran.code === CONFLICT)
     return { kind: 'conflict', host: `the host with the hardware address ${ran.stdout.trim()}` };
   return ran.code === 0
@@ -93,21 +93,21 @@ export async function announceAddress(
   place: NeighbourPlace,
 ): Promise<string | undefined> {
   if (!hasNeighbours(network, place)) return undefined;
-  const ran = await runScript(context, ANNOUNCE, place, [ANNOUNCEMENTS, ANNOUNCE_MS]);
+  const ran = await runScript(context, network, place, [ANNOUNCE, ANNOUNCEMENTS, ANNOUNCE_MS]);
   return ran.code === 0 ? undefined : describeFailedCommand(ran);
 }
 
-function hasNeighbours({ interfaces }: HostNetwork, { nic }: NeighbourPlace): boolean {
-  return interfaces.find(({ name }) => name === nic)?.hasNeighbours ?? true;
+function hasNeighbours(network: HostNetwork, { nic }: NeighbourPlace): boolean {
+  return findInterface(network, nic)?.hasNeighbours ?? true;
 }
 
-async function runScript(
-  { files, run }: TimedAgentContext,
-  script: string,
+/** /sys/class/net is not used, because it can show the interfaces of another network namespace. */
+function runScript(
+  { run }: TimedAgentContext,
+  network: HostNetwork,
   { ip, nic }: NeighbourPlace,
-  values: readonly (number | string)[],
+  [script, ...values]: readonly [string, ...(number | string)[]],
 ): Promise<Ran> {
-  const index = (await files.read(`/sys/class/net/${nic}/ifindex`))?.trim() ?? '0';
-  const mac = (await files.read(`/sys/class/net/${nic}/address`))?.trim() ?? '';
-  return run(['perl', '-e', script, ip, index, mac, ...values.map(String)]);
+  const { index = 0, hardwareAddress = '' } = findInterface(network, nic) ?? {};
+  return run(['perl', '-e', script, ip, String(index), hardwareAddress, ...values.map(String)]);
 }

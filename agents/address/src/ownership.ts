@@ -56,7 +56,7 @@ export async function findNodeClaim(
     return `${ip} was assigned to ${leased.nic} by DHCP or SLAAC; choose an unused address`;
   // With these parameters the agent could not add the address to a node that lacked it.
   const needsSubnet = nic === undefined && prefix === undefined;
-  const only = copies.find((each) => each.prefix < hostPrefix(ip));
+  const only = copies.find((each) => each.prefix < hostPrefix(ip) || each.peer !== undefined);
   if (only === undefined || !needsSubnet || addressesInSubnetOf(network, ip).length > 0)
     return undefined;
   return `${ip} is this node's only address in its subnet, on ${only.nic}; choose an unused address, or set nic and cidr_netmask if it is the service address`;

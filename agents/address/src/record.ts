@@ -6,6 +6,7 @@ type Context = TimedAgentContext & { readonly resource: string };
 export type AddressRecord = {
   readonly ip: string;
   readonly nic: string;
+  readonly nicIndex: number | undefined;
   /** When the address was last announced, on the monotonic clock. */
   readonly announcedAtMs: number;
   /** The link's `carrier_changes` at that time. */

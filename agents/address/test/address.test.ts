@@ -56,8 +56,6 @@ function network(): Network {
       },
     }),
   };
-  made.host.fileTexts.set(`${sys}/ifindex`, '2\n');
-  made.host.fileTexts.set(`${sys}/address`, '52:54:00:00:00:01\n');
   made.setLink('up', 1);
   return made;
 }
@@ -69,7 +67,12 @@ function shown(addresses: ReadonlyMap<string, string>, isTaken: boolean): string
     ...(ip.includes(':') && isTaken ? { tentative: true, dadfailed: true } : {}),
   }));
   return JSON.stringify([
-    { ifname: 'eth0', addr_info: [{ local: '10.0.0.1', prefixlen: 24 }, ...entries] },
+    {
+      ifname: 'eth0',
+      ifindex: 2,
+      address: '52:54:00:00:00:01',
+      addr_info: [{ local: '10.0.0.1', prefixlen: 24 }, ...entries],
+    },
   ]);
 }
 
@@ -199,3 +202,20 @@ void t.test(
     t.same(await codes('monitor'), ['address-conflict'], 'a conflict that arises later');
   },
 );
+
+void t.test('an address with a prefix length or a zone is refused in words', async (t) => {
+  t.match(await ask(network(), 'start', { ip: '10.0.0.9/24' }), {
+    code: 6,
+    reason: /set ip=10.0.0.9 cidr_netmask=24$/,
+  });
+  t.match(await ask(network(), 'start', { ip: 'fe80::9%eth0' }), { code: 6 });
+});
+
+void t.test('the announcement does not depend on /sys', async (t) => {
+  const made = network();
+  await ask(made, 'start');
+  t.match(
+    made.host.commands.findLast((each) => each.includes('@frames')),
+    / 2 52:54:00:00:00:01 /,
+  );
+});

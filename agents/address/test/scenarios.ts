@@ -119,6 +119,34 @@ export const SCENARIOS: readonly Scenario[] = [
     debian: [0, 'fd77::9', 0],
   },
   {
+    name: 'an address on a renamed interface is removed',
+    run: ({ ask, ip, has }) => {
+      const parameters = { ip: '10.77.0.9', nic: 'eth0' };
+      const started = ask('start', parameters);
+      for (const change of ['eth0 down', 'eth0 name lan', 'lan up']) ip(`link set ${change}`);
+      return [started, ask('stop', parameters), has('10.77.0.9', 'lan')];
+    },
+    expected: [0, 0, false],
+    debian: [0, 0, true],
+  },
+  {
+    name: "the node's end of a point-to-point link is left alone",
+    run: (host: Host): readonly unknown[] => {
+      host.ip('address add 10.99.0.1 peer 10.99.0.2 dev eth1');
+      return [host.ask('stop', { ip: '10.99.0.1' }), host.ip('address').includes('10.99.0.1')];
+    },
+    expected: [0, true],
+  },
+  {
+    name: 'a service address that was added with a peer is removed',
+    run: (host: Host): readonly unknown[] => {
+      host.ip('address add 10.77.0.9 peer 10.77.0.254 dev eth0');
+      return [host.ask('stop', { ip: '10.77.0.9' }), host.ip('address').includes('10.77.0.9')];
+    },
+    expected: [0, false],
+    debian: [0, true],
+  },
+  {
     name: 'an invalid address does not fail the stop',
     run: ({ ask }) => [
       ask('start', { ip: '10.77.0.900' }) !== 0,

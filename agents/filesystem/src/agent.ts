@@ -19,7 +19,7 @@ const PARAMETERS = {
     type: 'string',
     required: true,
     unique: true,
-    pattern: '^/.*[^/]$',
+    pattern: '^/',
     shortdesc: 'Mount point',
     longdesc: 'An absolute path. The directory is created if it does not exist.',
   },

@@ -2,7 +2,7 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { HostSystem } from '@holdfast/agent';
+import { describeFailedCommand, type HostSystem } from '@holdfast/agent';
 import type { Mount } from './mounts.ts';
 import type { FilesystemContext, FilesystemSettings } from './settings.ts';
 
@@ -49,12 +49,18 @@ export function isMountOf({ names }: Disk, { source, deviceNumber }: Mount): boo
   return names.includes(source) || names.includes(deviceNumber);
 }
 
-export async function detectFilesystemType(
+/** Without a `type` and an `error`, the device was read and has no known signature. */
+export async function probeDevice(
   { run }: FilesystemContext,
   path: string,
-): Promise<string | undefined> {
-  const { stdout } = await run(['blkid', '-p', '-o', 'value', '-s', 'TYPE', path]);
-  return stdout.trim() || undefined;
+): Promise<{ readonly type: string | undefined; readonly error: string | undefined }> {
+  const result = await run(['blkid', '-p', '-o', 'value', '-s', 'TYPE', path]);
+  // blkid has one exit code for an empty device and for an unreadable one.
+  const wasRead = result.code === 0 || (result.code === 2 && result.stderr.trim() === '');
+  return {
+    type: result.stdout.trim() || undefined,
+    error: wasRead ? undefined : describeFailedCommand(result),
+  };
 }
 
 export function listLoopDevices(system: HostSystem | undefined): readonly LoopDevice[] {

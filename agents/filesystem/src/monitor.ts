@@ -35,7 +35,7 @@ export async function monitorFilesystem(
     return failed(
       `${directory} is hidden by a mount of ${mount?.source ?? 'another filesystem'} on ${mount?.directory ?? directory}`,
     );
-  await writeMountRecord(context, describeMount(context, settings, mount));
+  await writeMountRecord(context, await describeMount(context, settings, mount));
   const outcome = await checkMount(context, settings, mount);
   return outcome.code === OCF.ok
     ? withWarnings(outcome, await findBootWarnings(context, settings))

@@ -1,28 +1,51 @@
 /** Records the resource's mount, because its device can lose its name while it is mounted. */
-import { loopBackingFile } from './devices.ts';
+import { blockAttribute, loopBackingFile } from './devices.ts';
 import type { Mount } from './mounts.ts';
-import { type FilesystemContext, type FilesystemSettings, hasDisk } from './settings.ts';
+import {
+  type FilesystemContext,
+  type FilesystemSettings,
+  hasDisk,
+  isBindMount,
+  isRemoteType,
+} from './settings.ts';
 
 export type MountRecord = Pick<Mount, 'directory' | 'source' | 'deviceNumber' | 'root'> & {
   readonly hasDisk: boolean;
   /** Loop device numbers are reused, so the source alone does not identify an image. */
   readonly backingFile: string | undefined;
+  /** Identifies an image that was renamed. Linux 5.15 and later count it up whenever a loop device is set up. */
+  readonly diskSequence: string | undefined;
+  /** Identifies the source of a bind mount that was renamed. */
+  readonly rootInode: string | undefined;
 };
 
-export function describeMount(
-  { system }: FilesystemContext,
+export async function describeMount(
+  context: FilesystemContext,
   settings: FilesystemSettings,
   mount: Mount,
-): MountRecord {
+): Promise<MountRecord> {
   const { directory, source, deviceNumber, root } = mount;
+  const backingFile = loopBackingFile(context.system, source);
   return {
     directory,
     source,
     deviceNumber,
     root,
     hasDisk: hasDisk(settings),
-    backingFile: loopBackingFile(system, source),
+    backingFile,
+    diskSequence:
+      backingFile === undefined ? undefined : blockAttribute(context.system, source, 'diskseq'),
+    rootInode: isBindMount(settings) ? await readRootInode(context, mount) : undefined,
   };
+}
+
+/** `mount` must be visible. A network filesystem is not accessed, because its server may be down. */
+export async function readRootInode(
+  { run }: FilesystemContext,
+  { directory, type }: Mount,
+): Promise<string | undefined> {
+  if (isRemoteType(type) || type.startsWith('fuse')) return undefined;
+  return (await run(['stat', '-c', '%i', directory])).stdout.trim() || undefined;
 }
 
 /** The mount can be found without the record, so a full state directory does not fail the operation. */
@@ -67,7 +90,14 @@ export async function removeMountRecord(context: FilesystemContext): Promise<voi
 
 /** Whether the recorded source still refers to the same device or image. */
 export function isSourceCurrent({ system }: FilesystemContext, record: MountRecord): boolean {
-  return loopBackingFile(system, record.source) === record.backingFile;
+  const { source, backingFile, diskSequence } = record;
+  const current = loopBackingFile(system, source);
+  if (current === backingFile) return true;
+  return (
+    current !== undefined &&
+    diskSequence !== undefined &&
+    diskSequence === blockAttribute(system, source, 'diskseq')
+  );
 }
 
 async function readRecordFile(

@@ -30,8 +30,9 @@ export async function readHostMounts({
 /** Resolves symbolic links, as the kernel does. A mount point is not touched, because its server may be down. */
 export async function findRealDirectory(
   context: Pick<TimedAgentContext, 'files' | 'run'>,
-  directory: string,
+  given: string,
 ): Promise<string> {
+  const directory = given.replace(/(?<=[^/])\/+$/, '');
   const mounts = await readHostMounts(context);
   if (mounts.some((mount) => mount.directory === directory)) return directory;
   const { code, stdout } = await context.run(['readlink', '-m', directory]);

@@ -1,7 +1,13 @@
 /** Finds the resource's mount at its directory, whoever mounted it and even if it is covered. */
 import { posix } from 'node:path';
 import { findDisk, isMountOf } from './devices.ts';
-import { isSourceCurrent, readMountRecord, readRecordedSource } from './mount-record.ts';
+import {
+  isSourceCurrent,
+  type MountRecord,
+  readMountRecord,
+  readRecordedSource,
+  readRootInode,
+} from './mount-record.ts';
 import { isBelow, type Mount, visibleMount } from './mounts.ts';
 import {
   type FilesystemContext,
@@ -30,7 +36,23 @@ export async function findOwnMounts(
         isSourceCurrent(context, record);
   if (there.every(isRecorded)) return there;
   const matches = await sourceMatcher(context, settings, mounts);
-  return there.filter((mount) => isRecorded(mount) || matches(mount));
+  const renamed = await findRenamedBindMount(
+    context,
+    record,
+    visibleMount(mounts, settings.directory),
+  );
+  return there.filter((mount) => isRecorded(mount) || matches(mount) || mount === renamed);
+}
+
+/** The kernel lists a bind mount with the current path of its source, which may have been renamed. */
+async function findRenamedBindMount(
+  context: FilesystemContext,
+  record: MountRecord | undefined,
+  visible: Mount | undefined,
+): Promise<Mount | undefined> {
+  if (record?.rootInode === undefined || visible?.deviceNumber !== record.deviceNumber)
+    return undefined;
+  return (await readRootInode(context, visible)) === record.rootInode ? visible : undefined;
 }
 
 async function sourceMatcher(

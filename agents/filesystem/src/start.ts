@@ -1,13 +1,6 @@
 /** Checks and mounts the filesystem, and applies changed options. */
-import {
-  describeFailedCommand,
-  failed,
-  OCF,
-  type Outcome,
-  type Ran,
-  success,
-} from '@holdfast/agent';
-import { detectFilesystemType, type Disk, findDisk, isMountOf, NO_DISK } from './devices.ts';
+import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
+import { type Disk, findDisk, isMountOf, NO_DISK, probeDevice } from './devices.ts';
 import { monitorFilesystem } from './monitor.ts';
 import { describeMount, writeMountRecord } from './mount-record.ts';
 import { readHostMounts, visibleMount } from './mounts.ts';
@@ -21,6 +14,11 @@ import {
   isMeantReadOnly,
   mountOptions,
 } from './settings.ts';
+import {
+  describeMissingFilesystem,
+  describeMountError,
+  describeMountFailure,
+} from './start-errors.ts';
 
 /** Other types repair themselves when they are mounted, or have no device. */
 const CHECKED: ReadonlySet<string> = new Set(['ext2', 'ext3', 'ext4', 'vfat', 'exfat', 'f2fs']);
@@ -51,14 +49,11 @@ export async function startFilesystem(
     return failed(`there is no ${device} on this node`, OCF.notInstalled);
   const type = await findType(context, settings, disk);
   if (type === undefined)
-    return failed(
-      `there is no filesystem on ${device}; create one, or set fstype`,
-      OCF.notInstalled,
-    );
+    return failed(await describeMissingFilesystem(context, settings, disk), OCF.notInstalled);
   return (
     refuseClone(settings, type) ??
     (await checkFilesystem(context, settings, disk, type)) ??
-    mountFilesystem(context, settings, type)
+    mountFilesystem(context, settings, disk, type)
   );
 }
 
@@ -127,12 +122,13 @@ async function findType(
   const { type } = settings;
   if (isBindMount(settings)) return type ?? 'none';
   if (path === undefined || (type !== undefined && type !== 'auto')) return type;
-  return (await detectFilesystemType(context, path)) ?? type;
+  return (await probeDevice(context, path)).type ?? type;
 }
 
 async function mountFilesystem(
   context: FilesystemContext,
   settings: FilesystemSettings,
+  disk: Disk,
   type: string,
 ): Promise<Outcome> {
   const { device, directory } = settings;
@@ -150,23 +146,17 @@ async function mountFilesystem(
   const mount = visibleMount(await readHostMounts(context), directory);
   // With the option nofail, mount(8) succeeds without mounting.
   if (result.code !== 0 || mount?.directory !== directory) {
-    const cause = created.code === 0 ? describeMountError(result) : describeFailedCommand(created);
+    const cause =
+      created.code === 0
+        ? await describeMountFailure(context, settings, disk, result)
+        : describeFailedCommand(created);
     return failed(`${device} cannot be mounted on ${directory}: ${cause}`);
   }
-  await writeMountRecord(context, describeMount(context, settings, mount));
+  await writeMountRecord(context, await describeMount(context, settings, mount));
   // mount(8) falls back to read-only if the device is write-protected.
   if (mount.options.includes('ro') && !isMeantReadOnly(settings, type))
     return failed(`${device} could only be mounted read-only; make it writable, or set options=ro`);
   return monitorFilesystem({ ...context, checkLevel: 0 }, settings);
-}
-
-/** The last line is often only a hint to read the kernel log. */
-function describeMountError(result: Ran): string {
-  const stderr = result.stderr
-    .split('\n')
-    .filter((line) => !/dmesg\(1\)|\(hint\)|daemon-reload/.test(line))
-    .join('\n');
-  return describeFailedCommand({ ...result, stderr });
 }
 
 /** Returns a failure if the damage needs an administrator. A shared disk is never written to. */

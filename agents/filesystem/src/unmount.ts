@@ -63,7 +63,7 @@ export async function stopFilesystem(
   const [mount] = holders.namespaces.flatMap(({ held }) => held);
   if (mount !== undefined && (await readMountRecord(context)) === undefined) {
     // The record stays until the device is free, so that a second stop cannot succeed by mistake.
-    await writeMountRecord(context, describeMount(context, settings, mount));
+    await writeMountRecord(context, await describeMount(context, settings, mount));
     holders = await findHolders(context, settings);
   }
   let obstacle = await attemptUnmount(context, settings, holders, false);

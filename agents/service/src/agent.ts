@@ -120,6 +120,9 @@ function readService({ parameters, stateFolder, resource }: ServiceAgentContext)
   };
   const command = valid('command', splitServiceWords(parameters.command));
   if (command.length === 0) errors.push('command is empty');
+  const [, variable] = /^([A-Za-z_]\w*)=/.exec(command[0] ?? '') ?? [];
+  if (variable !== undefined)
+    errors.push(`command: no shell is run, so move ${variable} to the parameter env`);
   const monitorCommand = valid(
     'monitor_command',
     splitServiceWords(parameters.monitor_command ?? ''),

@@ -34,6 +34,14 @@ void t.test('a failed start reports the cause', async (t) => {
       reason: /interpreter \/no\/such\/shell does not exist/,
     },
     { command: host.script('#!/bin/sh\r\n'), code: 5, reason: /carriage return/ },
+    {
+      command: host.script(
+        `printf 'Traceback (most recent call last):\\n  File "a.py", line 1, in f\\n    bind()\\nOSError: in use\\n'; exit 1`,
+      ),
+      code: 1,
+      reason: /exit code 1: OSError: in use$/,
+    },
+    { command: 'PORT=80 true', code: 6, reason: /move PORT to the parameter env/ },
     { command: '/etc/passwd', code: 5, reason: /Permission denied/ },
     {
       command: 'true',
@@ -46,6 +54,29 @@ void t.test('a failed start reports the cause', async (t) => {
     t.match(await host.perform('start', parameters), { code, reason }, String(reason));
     t.same(host.sleepers(), []);
   }
+});
+
+void t.test('a pidfile that names an unrelated file does not destroy it', async (t) => {
+  const host = realHost(t);
+  const pidfile = `${host.directory}/web.conf`;
+  writeFileSync(pidfile, '127.0.0.1 web\n');
+  const parameters = { command: host.sleep, pidfile };
+  for (const task of ['start', 'monitor', 'stop'])
+    t.match(await host.perform(task, parameters), { code: 0 }, task);
+  t.same(host.sleepers(), []);
+  t.equal(readFileSync(pidfile, 'utf8'), '127.0.0.1 web\n');
+});
+
+void t.test('a missing monitor_command is reported in words', async (t) => {
+  const host = realHost(t);
+  await host.perform('start', { command: host.sleep });
+  t.match(
+    await host.perform('monitor', { command: host.sleep, monitor_command: 'no-such-check' }),
+    {
+      code: 1,
+      reason: /no-such-check could not be started: no such file or directory$/i,
+    },
+  );
 });
 
 void t.test('the monitor reports how a daemonized service ended', async (t) => {

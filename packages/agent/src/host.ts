@@ -134,7 +134,12 @@ function run(
     };
     signal?.addEventListener('abort', cancel);
     child.once('error', (cause) => {
-      failure ??= `${program} could not be started: ${cause.message}`;
+      const reason = isErrno(cause, 'ENOENT')
+        ? 'No such file or directory'
+        : isErrno(cause, 'EACCES')
+          ? 'Permission denied'
+          : cause.message;
+      failure ??= `${program} could not be started: ${reason}`;
       end(undefined);
     });
     child.once('exit', (code, endedBy) => {

@@ -26,11 +26,16 @@ export type ServiceRecord = KeeperRecord & {
   readonly written: ProcessId | undefined;
   /** The PID file, if the program wrote it. */
   readonly barePid: number | undefined;
+  /** The PID file contains something else, so its path is probably a mistake. */
+  readonly isPidFileForeign: boolean;
   readonly known: readonly ProcessId[];
 };
 
 const OUTPUT_LINES_MAX = 5;
 const OUTPUT_CHARACTERS_MAX = 400;
+
+const PYTHON_FRAME =
+  /^Traceback \(most recent call last\):$|^ {2}File ".*", line \d+, in .*(\n {4}.*)*/gm;
 
 const SIGNALS = 'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM'.split(' ');
 
@@ -61,6 +66,7 @@ export function describeServiceEnd({ status, output }: KeeperRecord): string | u
       ? `exit code ${status >> 8}`
       : `signal ${signal}${name === undefined ? '' : ` (SIG${name})`}`;
   const lines = output
+    .replaceAll(PYTHON_FRAME, '')
     .split(/[\r\n]+/)
     .map((line) => line.replaceAll(/\x1b\[[\d;]*[A-Za-z]|[\x00-\x1f\x7f]/g, ' ').trim())
     .filter((line) => line !== '');
@@ -92,9 +98,13 @@ function parseRecord(
   const text = (name: string): string | undefined =>
     new RegExp(`^${name} (.*)$`, 'm').exec(keeperText)?.[1];
   const error = text('error');
+  const written = parseProcessId(pidText);
+  const barePid = optionalNumber(/^\s*(\d{1,10})[ \t\r]*(\n|$)/.exec(pidText ?? '')?.[1]);
   return {
-    written: parseProcessId(pidText),
-    barePid: optionalNumber(/^\s*(\d{1,10})[ \t\r]*(\n|$)/.exec(pidText ?? '')?.[1]),
+    written,
+    barePid,
+    isPidFileForeign:
+      written === undefined && barePid === undefined && /[^\s\0]/.test(pidText ?? ''),
     known: membersText.split('\n').flatMap((line) => parseProcessId(line) ?? []),
     keeper: parseProcessId(text('keeper')),
     main: parseProcessId(text('main')),

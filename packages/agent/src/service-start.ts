@@ -96,6 +96,11 @@ async function writePidFile(
 ): Promise<Outcome> {
   const record = await readServiceRecord(context, service);
   if (record.main !== undefined && (await namesLivingProcess(context, record))) return success;
+  // The keeper's record is enough to find the service.
+  if (record.main !== undefined && record.isPidFileForeign) {
+    context.log('warning', `${service.pidFile} is not a PID file, and is not overwritten`);
+    return success;
+  }
   try {
     await context.files.write(service.pidFile, formatProcessId(main));
     return success;

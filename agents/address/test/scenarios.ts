@@ -120,7 +120,7 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'an address on a renamed interface is removed',
-    run: ({ ask, ip, has }) => {
+    run: ({ ask, ip, has }: Host): readonly unknown[] => {
       const parameters = { ip: '10.77.0.9', nic: 'eth0' };
       const started = ask('start', parameters);
       for (const change of ['eth0 down', 'eth0 name lan', 'lan up']) ip(`link set ${change}`);

@@ -1,4 +1,5 @@
 /** A host with one device, whose commands mount and unmount it, and users that keep it. */
+import type { Ran } from '@holdfast/agent';
 import { type AgentTestHost, createAgentTestHost } from '@holdfast/agent/test-host';
 import { readMounts, visibleMount } from '#src/mounts.js';
 
@@ -9,7 +10,7 @@ export type FakeMounts = {
   /** Processes that use the directory; they end by the signal that stands there. */
   readonly users: Map<number, 'SIGTERM' | 'SIGKILL' | 'never'>;
   /** What these programs answer from now on. */
-  readonly answers: Map<string, { readonly code: number; readonly stderr?: string }>;
+  readonly answers: Map<string, Partial<Ran>>;
   /** Devices that are not there, or no longer. */
   readonly gone: Set<string>;
   readonly mountedOn: (directory: string) => string | undefined;

@@ -1,4 +1,5 @@
 /** The reason for a failed start names the mistake, and never advises overwriting data. */
+import type { Ran } from '@holdfast/agent';
 import { agent } from '@holdfast/filesystem';
 import t from 'tap';
 import { fakeMounts } from './fake-mounts.js';
@@ -11,7 +12,13 @@ const REJECTED = {
     'mount: /srv/data: wrong fs type, bad option, bad superblock on /dev/drbd0, or other error.\n',
 };
 
-const ROWS = [
+type Row = {
+  readonly answers: Readonly<Record<string, Partial<Ran>>>;
+  readonly parameters?: Readonly<Record<string, string>>;
+  readonly reason: RegExp;
+};
+
+const ROWS: readonly Row[] = [
   {
     answers: { blkid: { code: 2, stderr: 'blkid: error: /dev/drbd0: Wrong medium type\n' } },
     reason: /^\/dev\/drbd0 cannot be read: .*Wrong medium type; .*promoted/,

@@ -1,6 +1,7 @@
 /** Finds everything on this host that keeps the resource's filesystem mounted. */
 import type { HostSystem } from '@holdfast/agent';
 import { type Disk, findDisk, isDeviceClaimed, isMountOf, NO_DISK } from './devices.ts';
+import { readBootMounts } from './fstab.ts';
 import {
   isSourceCurrent,
   type MountRecord,
@@ -89,7 +90,11 @@ async function hasOtherOwner(
   const elsewhere = ofDisk.filter(({ directory }) => directory !== settings.directory);
   if (elsewhere.length === 0) return false;
   const records = (await readOtherMountRecords(context)).filter((record) => record.hasDisk);
-  const owned = [...HOST_DIRECTORIES, ...records.map(({ directory }) => directory)];
+  const owned = [
+    ...HOST_DIRECTORIES,
+    ...(await readBootMounts(context)),
+    ...records.map(({ directory }) => directory),
+  ];
   return elsewhere.some(({ directory }) => owned.includes(directory));
 }
 

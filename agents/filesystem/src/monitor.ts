@@ -10,9 +10,10 @@ import {
   type Warning,
   withWarnings,
 } from '@holdfast/agent';
+import { findBootMountConflict, readBootMounts } from './fstab.ts';
 import { describeHolders, findHolders } from './holders.ts';
 import { describeMount, removeMountRecord, writeMountRecord } from './mount-record.ts';
-import { type Mount, readHostMounts, unescapeMountField, visibleMount } from './mounts.ts';
+import { type Mount, readHostMounts, visibleMount } from './mounts.ts';
 import { findOwnMounts } from './own-mount.ts';
 import { type FilesystemContext, type FilesystemSettings, isMeantReadOnly } from './settings.ts';
 
@@ -30,7 +31,7 @@ export async function monitorFilesystem(
   const mounts = await readHostMounts(context);
   const own = await findOwnMounts(context, settings, mounts);
   const mount = visibleMount(mounts, directory);
-  if (own.length === 0) return monitorUnmounted(context, settings);
+  if (own.length === 0) return monitorUnmounted(context, settings, mounts);
   if (mount === undefined || !own.includes(mount))
     return failed(
       `${directory} is hidden by a mount of ${mount?.source ?? 'another filesystem'} on ${mount?.directory ?? directory}`,
@@ -45,7 +46,10 @@ export async function monitorFilesystem(
 async function monitorUnmounted(
   context: FilesystemContext,
   settings: FilesystemSettings,
+  mounts: readonly Mount[],
 ): Promise<Outcome> {
+  const conflict = await findBootMountConflict(context, settings, mounts);
+  if (conflict !== undefined) return failed(conflict, OCF.notConfigured);
   const holder = describeHolders(await findHolders(context, settings));
   if (holder !== undefined) return failed(`${settings.directory} is not mounted, but ${holder}`);
   await removeMountRecord(context);
@@ -115,18 +119,10 @@ async function testWrite(context: FilesystemContext, directory: string): Promise
 }
 
 async function findBootWarnings(
-  { files }: FilesystemContext,
+  context: FilesystemContext,
   { directory, isShared }: FilesystemSettings,
 ): Promise<readonly Warning[]> {
-  const fstab = (await files.read('/etc/fstab').catch(() => undefined)) ?? '';
-  const isMountedAtBoot = fstab.split('\n').some((line) => {
-    const [source = '', target = '', , options = ''] = line.trim().split(/\s+/);
-    return (
-      !source.startsWith('#') &&
-      unescapeMountField(target).replace(/\/$/, '') === directory &&
-      !options.split(',').includes('noauto')
-    );
-  });
+  const isMountedAtBoot = (await readBootMounts(context)).includes(directory);
   const message = `/etc/fstab mounts ${directory} at boot, even while another node has it; remove the entry or add noauto`;
   return isMountedAtBoot && !isShared ? [{ code: 'mounted-at-boot', message }] : [];
 }

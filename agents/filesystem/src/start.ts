@@ -1,6 +1,7 @@
 /** Checks and mounts the filesystem, and applies changed options. */
 import { describeFailedCommand, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { type Disk, findDisk, isMountOf, NO_DISK, probeDevice } from './devices.ts';
+import { findBootMountConflict } from './fstab.ts';
 import { monitorFilesystem } from './monitor.ts';
 import { describeMount, writeMountRecord } from './mount-record.ts';
 import { readHostMounts, visibleMount } from './mounts.ts';
@@ -44,6 +45,8 @@ export async function startFilesystem(
   const other = visibleMount(mounts, directory);
   if (other?.directory === directory)
     return failed(`${other.source} is mounted on ${directory} already`);
+  const conflict = await findBootMountConflict(context, settings, mounts);
+  if (conflict !== undefined) return failed(conflict, OCF.notConfigured);
   const disk = hasDisk(settings) ? await waitForDisk(context, settings) : NO_DISK;
   if (hasDisk(settings) && disk.path === undefined)
     return failed(`there is no ${device} on this node`, OCF.notInstalled);

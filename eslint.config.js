@@ -12,7 +12,7 @@ const WALL_CLOCK = [
   {
     object: 'Date',
     property: 'now',
-    message: 'Take monotonicNow() for a length of time, wallClockNow() for the time of day.',
+    message: 'Use monotonicNow() for durations and wallClockNow() for the time of day.',
   },
 ];
 const RESTRICTED_SYNTAX = [
@@ -20,7 +20,7 @@ const RESTRICTED_SYNTAX = [
   { selector: 'TSEnumDeclaration', message: 'Use a union of string literals.' },
   {
     selector: "CallExpression[callee.name='instant'] MemberExpression[object.name='performance']",
-    message: 'Take monotonicNow(): it counts the time for which a machine was suspended.',
+    message: 'Use monotonicNow(), which also counts the time that a machine was suspended.',
   },
 ];
 const RESTRICTED_IN_TESTS = [

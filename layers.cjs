@@ -17,7 +17,7 @@ module.exports = {
     {
       name: 'faces-only',
       severity: 'error',
-      comment: 'Enter another room by its face.',
+      comment: 'Import another package only through its entry point.',
       from: { path: '^(packages|agents)/([^/]+)/src/' },
       to: {
         path: '^(packages|agents)/[^/]+/src/',
@@ -31,7 +31,7 @@ module.exports = {
     {
       name: 'no-own-face',
       severity: 'error',
-      comment: 'A face hands names out; nobody inside its room imports it.',
+      comment: 'A package does not import its own entry point.',
       from: { path: '^packages/([^/]+)/src/' },
       to: { path: '^packages/$1/src/index\\.ts$' },
     },
@@ -50,7 +50,7 @@ module.exports = {
     {
       name: 'no-dead-files',
       severity: 'error',
-      comment: 'Every file is imported, or is an entrance.',
+      comment: 'Every file is imported, or is an entry point.',
       from: { orphan: true, path: '/src/', pathNot: ['(main|index|thread)\\.ts$', '\\.d\\.ts$'] },
       to: {},
     },
@@ -64,7 +64,7 @@ module.exports = {
     {
       name: 'layer-agents',
       severity: 'error',
-      comment: 'Agents know the contract, never the cluster.',
+      comment: 'Agents import the SDK and device libraries, never the cluster packages.',
       from: { path: '^agents/([^/]+)/src/' },
       to: {
         path: '^(packages|agents)/',

@@ -9,7 +9,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 const program = basename(process.argv[1]);
 const folder = `${process.env.HOLDFAST_ROOT ?? ''}/run/holdfast`;
 const SENT = /^(CIB_|OCF_RESOURCE_INSTANCE$|OCF_RESKEY_(CRM_meta_|crm_feature_set$))/;
-/** Set for the process in the background: it does not go there again. */
+/** Set in the background process, to the path of its PID file, or empty if it has none. */
 const BACKGROUND = 'HOLDFAST_TOOL_BACKGROUND';
 
 function message(kind, content) {
@@ -108,7 +108,7 @@ async function call() {
 }
 
 function toBackground(pidFile) {
-  const env = { ...process.env, [BACKGROUND]: pidFile || '-' };
+  const env = { ...process.env, [BACKGROUND]: pidFile ?? '' };
   const child = spawn(process.execPath, process.argv.slice(1), {
     detached: true,
     stdio: 'ignore',
@@ -120,7 +120,7 @@ function toBackground(pidFile) {
 
 for (const signal of ['SIGTERM', 'SIGINT'])
   process.on(signal, () => {
-    rmSync(process.env[BACKGROUND] ?? '-', { force: true });
+    if (process.env[BACKGROUND]) rmSync(process.env[BACKGROUND], { force: true });
     process.exit(0);
   });
 

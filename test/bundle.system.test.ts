@@ -160,8 +160,8 @@ void t.test('its other programs find their files too', (t) => {
   t.match(run('sbin/holdfast', ['--help']), /keygen/);
   t.match(run('sbin/holdfast', ['arbiter', '--help']), /^holdfast arbiter: /);
   t.match(run('sbin/holdfast', ['lab']), /usage: holdfast lab FILE/);
-  t.match(run('agents/alerts/alert_webhook', []), /name it as the recipient/);
-  t.match(run('agents/alerts/alert_smtp', []), /name it as the recipient/);
+  t.match(run('agents/alerts/alert_webhook', []), /set one as the alert recipient/);
+  t.match(run('agents/alerts/alert_smtp', []), /set one as the alert recipient/);
   t.match(run('agents/alerts/alert_file', []), /name it as the recipient/);
   for (const device of ['console', 'ipmi', 'pdu']) {
     t.match(run(`agents/sbin/fence_holdfast_${device}`, ['-o', 'metadata']), /<resource-agent/);

@@ -42,9 +42,15 @@ void t.test(
 
     const third = `${way} --node hathree ${fence(3)}`;
     const unknown = await crm('three', third, 'secret\n');
-    t.match(unknown, { code: 1, err: /hatwo needs the new corosync\.conf, too: the host key of/ });
+    t.match(unknown, {
+      code: 1,
+      err: /hatwo, which also needs the new corosync\.conf: the host key of/,
+    });
     const joined = await crm('three', `${third} --host-key ${hostKey}`, 'secret\n');
-    t.match(joined, { code: 0, out: /hathree is in the cluster: haone and hatwo and hathree/ });
+    t.match(joined, {
+      code: 0,
+      out: /hathree has joined the cluster: haone and hatwo and hathree/,
+    });
     t.match(joined.out, /hathree +by hatwo +with fence-hathree +proven/);
     t.match(await crm('two', 'cluster status'), { out: /Members: +haone hatwo hathree/ });
   },
@@ -55,7 +61,10 @@ void t.test('a shared disk fences two hosts', async (t) => {
   const disk = join(folder, 'disk');
   writeFileSync(disk, Buffer.alloc(1024 * 1024));
   const init = `cluster init --node haone --address 127.86.1.1 --fence sbd --fence-disk ${disk}`;
-  t.match(await crm('one', init), { code: 64, err: /it has no SBD header; holdfast sbd create/ });
+  t.match(await crm('one', init), {
+    code: 64,
+    err: /it has no SBD header; create one with holdfast sbd create/,
+  });
   t.notOk(existsSync(join(folder, 'one/etc')), 'nothing was begun');
   const create = ['sbd', 'create', '--device', disk, '--force'];
   succeeds(t, await runProgram([HOLDFAST, ...create]));
@@ -76,7 +85,7 @@ void t.test('the second host brings the first fence device', async (t) => {
   const join2 = `cluster join --code - --node hatwo --address 127.89.1.2 --fence sbd --fence-disk ${disk}`;
   const joined = await crm('two', join2, `${await invite('one')}\n`);
   t.match(joined.out, /hatwo +by haone +with fence-sbd +proven/, joined.err);
-  t.match(joined.out, /haone cannot be fenced that way yet: copy \/etc\/holdfast\/sbd/);
+  t.match(joined.out, /haone cannot be fenced with this method yet: copy \/etc\/holdfast\/sbd/);
   t.match(await crm('two', 'configure show fence-sbd'), { out: /pcmk_delay_base="?haone:10s/ });
   t.notMatch((await crm('one', 'fence race')).out, /DANGER/);
 });

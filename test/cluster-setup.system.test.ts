@@ -14,7 +14,7 @@ void t.test(
       err: /--fence-address: .*\n.*--fence-user: .*\n.*--password-file: /,
     });
     const wrong = await crm('one', 'cluster init --fence manual --fence-plug 1');
-    t.match(wrong, { code: 64, err: /--fence-plug has no meaning with --fence manual/ });
+    t.match(wrong, { code: 64, err: /--fence-plug does not apply to --fence manual/ });
     const foreign = await crm('one', 'cluster init --fence manual --address 203.0.113.9');
     t.match(foreign, { code: 64, err: /this host does not have 203\.0\.113\.9/ });
     t.notOk(existsSync(join(folder, 'one/etc')));
@@ -30,7 +30,7 @@ void t.test('two commands make a cluster, and a service runs through the second'
   const secret = readFileSync(key);
   t.match(await crm('one', init), {
     code: 0,
-    err: /haone is in the cluster ha-[0-9a-f]{8} already/,
+    err: /haone is already in cluster ha-[0-9a-f]{8}/,
   });
   t.ok(readFileSync(key).equals(secret), 'the key stays');
   const service = 'configure primitive shop ocf:holdfast:dummy op monitor interval=10s';
@@ -48,7 +48,7 @@ void t.test('two commands make a cluster, and a service runs through the second'
   const join2 = `${way} --host-key ${shown} --node hatwo --address 127.81.1.2`;
   t.match(await crm('two', join2), { code: 1, err: /files of another cluster: .*corosync\.conf/ });
   const joined = await crm('two', `${join2} --force`);
-  t.match(joined, { code: 0, out: /hatwo is in the cluster: haone and hatwo/ });
+  t.match(joined, { code: 0, out: /hatwo has joined the cluster: haone and hatwo/ });
   t.ok(readFileSync(join(folder, 'two/etc/holdfast/authkey')).equals(secret));
   t.notMatch(host.commands.join('\n'), secret.toString('base64').slice(0, 20));
 
@@ -56,7 +56,10 @@ void t.test('two commands make a cluster, and a service runs through the second'
   t.match(explained.out, /^shop runs on haone$/m);
   t.notMatch(explained.out, /shop_stop/, 'it was never stopped');
   t.match(await crm('two', 'cluster init --undo'), { code: 107, err: /in a cluster with haone/ });
-  t.match(await crm('two', '--force cluster restart'), { code: 0, err: /holdfastd runs on hatwo/ });
+  t.match(await crm('two', '--force cluster restart'), {
+    code: 0,
+    err: /holdfastd is running on hatwo/,
+  });
 });
 
 void t.test('a setup is taken back with one command, and old files come back', async (t) => {
@@ -79,7 +82,7 @@ void t.test('codes let hosts in without ssh, one of each member', async (t) => {
   const join2 = 'cluster join --code - --node hatwo --address 127.83.1.2';
   const code = await invite('one');
   const wrong = await crm('two', join2, `${code.slice(0, -1)}${code.endsWith('0') ? '1' : '0'}\n`);
-  t.match(wrong, { code: 1, err: /this is not the code/ });
+  t.match(wrong, { code: 1, err: /invalid join code/ });
   t.match(await crm('two', join2, `${code}\n`), { code: 0, out: /haone and hatwo/ });
 
   const third = 'cluster join --code - --node hathree --address 127.83.1.3';
@@ -87,7 +90,7 @@ void t.test('codes let hosts in without ssh, one of each member', async (t) => {
   const refused = await crm('three', third, `${first}\n`);
   t.match(refused, {
     code: 1,
-    err: /hatwo needs the new corosync\.conf, too: run crm cluster inv/,
+    err: /hatwo, which also needs the new corosync\.conf: also run crm cluster inv/,
   });
   t.notOk(existsSync(join(folder, 'three/etc')), 'nothing was begun');
   const joined = await crm('three', third, `${first}\n${await invite('two')}\n`);
@@ -120,7 +123,7 @@ void t.test('a replacement that was interrupted goes on with the same address', 
   await killCrm('three', replace, `${await invite('one')}\n`, isStarted);
   t.match(readFileSync(record, 'utf8'), '"isComplete": false', 'it was interrupted');
   const replaced = await crm('three', replace, `${await invite('one')}\n`);
-  t.match(replaced, { code: 0, out: /hatwo is in the cluster: haone and hatwo/ });
+  t.match(replaced, { code: 0, out: /hatwo has joined the cluster: haone and hatwo/ });
   t.match(readFileSync(record, 'utf8'), '"isComplete": true');
 });
 
@@ -133,7 +136,7 @@ void t.test('an interrupted join goes on with another address', async (t) => {
   const join2 = 'cluster join --code - --node hatwo --address';
   await killCrm('two', `${join2} 127.88.1.2`, `${await invite('one')}\n`, isStarted);
   const joined = await crm('two', `${join2} 127.88.1.5`, `${await invite('one')}\n`);
-  t.match(joined, { code: 0, out: /hatwo is in the cluster: haone and hatwo/ }, joined.err);
+  t.match(joined, { code: 0, out: /hatwo has joined the cluster: haone and hatwo/ }, joined.err);
   const status = await crm('two', 'cluster status --json');
   t.match(JSON.parse(status.out), { ring: { addresses: ['127.88.1.5', '127.88.1.1'] } });
 
@@ -145,5 +148,9 @@ void t.test('an interrupted join goes on with another address', async (t) => {
   // With the address of the old one it is in the ring at once.
   await killCrm('three', `${replace} 127.88.1.5`, `${await invite('one')}\n`, isThirdStarted);
   const replaced = await crm('three', `${replace} 127.88.1.6`, `${await invite('one')}\n`);
-  t.match(replaced, { code: 0, out: /hatwo is in the cluster: haone and hatwo/ }, replaced.err);
+  t.match(
+    replaced,
+    { code: 0, out: /hatwo has joined the cluster: haone and hatwo/ },
+    replaced.err,
+  );
 });

@@ -27,7 +27,7 @@ for (const tls of ['off', 'required'] as const) {
     t.match(await pair.waitForCount(1, ALL), ALL, 'S118: node 2 without its device');
     pair.startDevice(2);
     t.match(await pair.waitForCount(2, ALL), ALL, 'S119: both vote');
-    const secured = tls === 'off' ? /TLS: +no/ : /TLS: +yes, with a certificate/;
+    const secured = tls === 'off' ? /TLS: +no/ : /TLS: +yes, with a cluster certificate/;
     t.match(pair.arbiterStatus(), secured, 'what the status says');
 
     pair.cutNodes(true);

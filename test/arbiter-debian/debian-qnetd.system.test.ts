@@ -94,7 +94,7 @@ void t.test(
     await counts('haone', LOSER, 'its heuristics fail');
     await counts('hatwo', WINNER, 'its heuristics pass');
     const status = await must('haone', 'crm corosync status qdevice');
-    t.match(status, 'Heuristics:  fail (mode sync): exec_well ended with 1');
+    t.match(status, 'Heuristics:  fail (mode sync): exec_well exited with status 1');
     cut();
     await counts('haone', ALL, 'healed');
     await stopServer(t, pair);

@@ -28,7 +28,7 @@ export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> 
     // Stickiness keeps it there only once it runs.
     await says('haone', 'crm explain shop', /shop runs on haone/);
     await must('hatwo', `crm cluster join ${addressOf('haone')} --node hatwo`);
-    await says('hatwo', 'crm corosync status qdevice', /Answer: +yes/);
+    await says('hatwo', 'crm corosync status qdevice', /Response: +yes/);
     await says('hatwo', 'crm explain shop', /shop runs on haone/);
     await must('haone', 'crm verify && touch "$HOLDFAST_ROOT/unwell"');
     hosts.cut(['haone', 'hatwo']);

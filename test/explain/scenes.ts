@@ -39,17 +39,17 @@ async function pullPlug(session: OperatorSession): Promise<void> {
   await pair.plugPower('hatwo', false);
   await session.waitFor('haone', 'crm status', RECOVERED);
   await session.status('haone', /hatwo is offline: it was fenced/);
-  await session.explain('haone', 'failover', /web ran again on haone/, STEPS);
+  await session.explain('haone', 'failover', /web recovered on haone/, STEPS);
   await checkFailoverTime(session, pulledAtMs);
   const answer = await session.explain(
     'haone',
     'fence',
-    /stopped answering/,
+    /stopped responding/,
     /by haone with fence-hatwo/,
   );
   session.tell('hatwo is plugged in again; holdfastd is not enabled at boot there');
   await pair.plugPower('hatwo', true);
-  await session.follow(answer, 'Way out');
+  await session.follow(answer, 'Fix');
   await session.showAllWell('haone');
 }
 
@@ -73,19 +73,19 @@ async function cutLink(session: OperatorSession): Promise<void> {
   session.tell('the cluster cable of hatwo is pulled; both nodes still reach the PDU');
   session.pair.plugRingCable('hatwo', false);
   await session.waitFor('haone', 'crm status', RECOVERED);
-  await session.waitFor('hatwo', 'crm status', /wait for its network/);
+  await session.waitFor('hatwo', 'crm status', /waiting for its network/);
   await session.status('haone', /hatwo is offline: it was fenced/);
-  const answer = await session.explain('haone', 'hatwo', /nothing answers on link 0/);
+  const answer = await session.explain('haone', 'hatwo', /no response on link 0/);
   session.tell('hatwo is on');
   const there = await session.follow(answer, 'Or', { code: 102 });
-  assert.match(there.text, /eth0 of hatwo .* has no carrier\nWay out: reconnect eth0/);
+  assert.match(there.text, /eth0 of hatwo .* has no carrier\nFix: reconnect eth0/);
   session.tell('the cable is plugged in again');
   session.pair.plugRingCable('hatwo', true);
   await session.seeAllWell('haone');
   await session.explain(
     'hatwo',
     'fence',
-    /hatwo was fenced \(reboot\).*a member now/,
+    /hatwo was fenced \(reboot\).*now a member/,
     /by haone with fence-hatwo/,
   );
   await session.explain('hatwo', 'quorum', /has quorum/);
@@ -102,25 +102,25 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
   await session.waitFor(
     'haone',
     'crm status',
-    /given up until something changes\n[^]*fence-haone_start_0 failed/,
+    /stopped retrying until its state changes\n[^]*fence-haone_start_0 failed/,
   );
-  await session.status('haone', /hatwo is not proven off, so web cannot be recovered/);
+  await session.status('haone', /hatwo is not confirmed off, so web cannot be recovered/);
   const answer = await session.explain('haone', 'web', /fence-hatwo: /, /crm fence confirm hatwo/);
   session.tell('the PDU is restarted');
   await pair.silencePdu(false);
-  assert.equal((await session.follow(answer, 'Way out')).text, '');
+  assert.equal((await session.follow(answer, 'Fix')).text, '');
   await session.waitFor('haone', 'crm status', RECOVERED);
-  await session.explain('haone', 'failover', STEPS, /failed fence/);
+  await session.explain('haone', 'failover', STEPS, /failed fencing attempt/);
   const rest = await session.explain('haone', 'hatwo', /hatwo is offline/);
   session.tell('hatwo has power again');
   await pair.plugPower('hatwo', true);
-  await session.follow(rest, 'Way out');
+  await session.follow(rest, 'Fix');
   await session.waitFor(
     'haone',
     'crm status',
     /Online: \[ haone hatwo \][^]*fence-haone\s.*Started/,
   );
-  await session.follow(await session.status('haone', /fence-haone_start_0 failed/), 'Way out');
+  await session.follow(await session.status('haone', /fence-haone_start_0 failed/), 'Fix');
   await session.showAllWell('haone');
 }
 
@@ -141,11 +141,11 @@ async function fillDisk(session: OperatorSession): Promise<void> {
   );
   const history = await session.run('hatwo', 'crm history events --local');
   assert.equal(history.code, 0, history.text);
-  assert.match(history.text, /keeps no decisions while its disk[^]*web start on hatwo/);
-  assert.match((await session.follow(answer, 'Way out')).text, /shop\.dump/);
+  assert.match(history.text, /cannot record decisions while its disk[^]*web start on hatwo/);
+  assert.match((await session.follow(answer, 'Fix')).text, /shop\.dump/);
   await session.type('hatwo', `rm ${dump}`);
   await session.seeAllWell('hatwo');
-  await session.follow(await session.explain('haone', 'commit'), 'Way out');
+  await session.follow(await session.explain('haone', 'commit'), 'Fix');
   assert.match(
     (await session.type('hatwo', 'crm configure show | grep migration')).text,
     /migration-threshold=3/,
@@ -163,7 +163,7 @@ async function askWhy(session: OperatorSession): Promise<void> {
   const answer = await session.explain('haone', 'stop', /a backup still has/, /on-fail=block/);
   session.tell('the backup on hatwo is ended');
   rmSync(busy);
-  await session.follow(answer, 'Way out');
+  await session.follow(answer, 'Fix');
   await session.waitFor('haone', 'crm status', RECOVERED);
   session.tell('later: why is web not on hatwo?');
   await session.follow(await session.explain('haone', 'web', /standby/), 'To have it on hatwo');

@@ -80,7 +80,7 @@ export class OperatorSession {
     this.#record(node, 'crm status', `…\n${text}`);
     assert.match(text, /^What Is Wrong:(\n {2,}\* .*)+$/);
     for (const problem of text.split('\n  * ').slice(1))
-      assert.match(problem, /^.+: .+ \(since .+\)\n[^]* \* Way out: /);
+      assert.match(problem, /^.+: .+ \(since .+\)\n[^]* \* Fix: /);
     for (const each of wanted) assert.match(text, each);
     return { node, text };
   }
@@ -125,7 +125,7 @@ export class OperatorSession {
   }
 }
 
-/** Of the first line with this label: `Way out: …; then on hatwo: COMMAND`. */
+/** Of the first line with this label: `Fix: …; then on hatwo: COMMAND`. */
 function namedCommand(text: string, label: string): NamedCommand {
   const line = text.split('\n').find((each) => each.replace(/^\s*\* /, '').startsWith(label)) ?? '';
   const place = line.lastIndexOf(': ');

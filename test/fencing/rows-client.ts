@@ -55,7 +55,7 @@ async function oneByOne(pair: Pair): Promise<void> {
     (seen) => seen === 'pending',
   );
   const answer = await fenced;
-  assert.match(answer.ok ? answer.value.outcome : '', /^hatwo is off, proven/);
+  assert.match(answer.ok ? answer.value.outcome : '', /^hatwo confirmed off in/);
   assert.equal((await lastFence(client))?.state, 'done');
   const ghost = await client.call('fence.request', { ...OFF, node: 'ghost' });
   assert.equal(ghost.ok ? '' : ghost.fault.code, 'unknown-node');

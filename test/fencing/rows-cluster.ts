@@ -21,7 +21,7 @@ export const CLUSTER: readonly Row[] = [
     run: () =>
       withStand(config([device('a', { pcmk_delay_base: 'n1:0;n2:400ms' })]), async (made) => {
         for (const target of ['n1', 'n3', 'n2']) await made.fence(target, 'off');
-        assert.deepEqual(made.notes(), ['a waits 400 ms before it fences n2']);
+        assert.deepEqual(made.notes(), ['a is waiting 400 ms before fencing n2']);
       }),
   },
   {
@@ -32,7 +32,7 @@ export const CLUSTER: readonly Row[] = [
       return withStand(config([device('a', given)]), async ({ fence, notes }) => {
         assert.equal(await fence('n3', 'off'), 'fenced n3 by a');
         assert.match(notes()[0] ?? '', /pcmk_delay_base is longer than pcmk_delay_max/);
-        assert.equal(notes()[1], 'a waits 200 ms before it fences n3');
+        assert.equal(notes()[1], 'a is waiting 200 ms before fencing n3');
       });
     },
   },
@@ -134,7 +134,10 @@ function withoutQuorum(): Promise<void> {
   form(c, [d]);
   pass(c, 30_000);
   assert.deepEqual(shots(c), []);
-  assert.match(words(ask(c, d, { kind: 'fence', node: a.name, action: 'off' })()), /a is off/);
+  assert.match(
+    words(ask(c, d, { kind: 'fence', node: a.name, action: 'off' })()),
+    /a confirmed off/,
+  );
   assert.deepEqual(shots(c), ['c shoots a']);
 
   const names = ['a', 'b', 'c', 'd', 'e'];

@@ -153,7 +153,7 @@ async function twoSupplies(): Promise<void> {
     const devices = [pdu(made, 'left', 1161), pdu(made, 'right', 1162)];
     await withStand(config(devices, [level(1, 'left', 'right')]), async ({ fence }) => {
       made.lab.bank('right').plant({ silent: true });
-      assert.match(await fence('n3', 'off'), /^failed: right: .*no answer/);
+      assert.match(await fence('n3', 'off'), /^failed: right: .*no response/);
       assert.equal(made.machine('n3')?.power, 'on', 'it lives on its second supply');
       made.lab.bank('right').plant({ silent: false });
       assert.equal(await fence('n3', 'off'), 'fenced n3 by left+right');
@@ -171,7 +171,7 @@ async function cable(): Promise<void> {
     const first = real('bmc', 'ipmi', { ...at, ...login });
     await made.lab.bank('pdu').switch(1, 'off');
     await withStand(config([first], [level(1, 'bmc')]), async ({ fence }) => {
-      assert.match(await fence('n3', 'off'), /^failed: bmc: .*no answer from BMC/);
+      assert.match(await fence('n3', 'off'), /^failed: bmc: .*no response from BMC/);
     });
     const both = config([first, pdu(made, 'pdu', 1161)], [level(1, 'bmc'), level(2, 'pdu')]);
     await withStand(both, async ({ fence }) => {

@@ -120,7 +120,9 @@ async function delays(): Promise<void> {
     const from = performance.now();
     const end = await fence('n3', { action: 'off', delayMs: milliseconds(100) });
     assert.equal(end, 'fenced n3 by c+d+e');
-    const said = notes().flatMap((text) => /^(\w) waits (\d+) ms/.exec(text)?.slice(1, 3) ?? []);
+    const said = notes().flatMap(
+      (text) => /^(\w) is waiting (\d+) ms/.exec(text)?.slice(1, 3) ?? [],
+    );
     const [chance = ''] = said.splice(5, 1);
     assert.deepEqual(said, ['a', '200', 'b', '100', 'c', 'd', '100'], 'and e does not wait');
     assert.ok(Number(chance) >= 100 && Number(chance) <= 200, `c waits ${chance} ms`);

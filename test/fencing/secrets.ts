@@ -105,7 +105,7 @@ export async function secretsStaySecret(): Promise<void> {
         assert.ok(/exit code 0$/.test(configured), configured.slice(-600));
         const said = [configured, await pair.crm('', `${COMMANDS.join('\n')}\n`)];
         for (const words of ONE_BY_ONE) said.push(await pair.crm(words));
-        assert.match(said.join('\n'), /hatwo is off, proven/, 'the last device has fenced it');
+        assert.match(said.join('\n'), /hatwo confirmed off in/, 'the last device has fenced it');
         for (const text of said) clean(text, 'crm');
         await answers(pair);
         files(pair.folder);

@@ -101,7 +101,7 @@ async function actOut(place: Place): Promise<boolean> {
   const startedAt = performance.now();
   const fence = (outlet: number): readonly TypedAnswer[] => [
     [/Addresses .*: $/, ''],
-    [/Number or word.*: $/, outlet === 1 ? 'pdu' : ''],
+    [/Number or name.*: $/, outlet === 1 ? 'pdu' : ''],
     [/Address of the PDU.*: $/, outlet === 1 ? network.outside : ''],
     [/outlets.*: $/, `${outlet}`],
     [/SNMP community.*: $/, ''],
@@ -109,7 +109,7 @@ async function actOut(place: Place): Promise<boolean> {
   const own = [
     await type(place, 'haone', 'crm cluster init', fence(1)),
     await type(place, 'hatwo', `crm cluster join anna@${networkAddress(1)}`, [
-      [/Is it the same\? \(y\/n\) $/, 'y'],
+      [/Do the fingerprints match\? \(y\/n\) $/, 'y'],
       [/[Pp]assword .*: $/, 'tea'],
       ...fence(2),
     ]),

@@ -43,13 +43,16 @@ const DEBIAN: readonly AgentCase[] = [
   { agent: 'ocf:heartbeat:Dummy' },
   {
     agent: 'ocf:pacemaker:Dummy',
-    faults: [/OCF_RESKEY_migrate_source, which nobody/, /OCF_RESKEY_migrate_target, which nobody/],
+    faults: [
+      /OCF_RESKEY_migrate_source, which is never set/,
+      /OCF_RESKEY_migrate_target, which is never set/,
+    ],
   },
-  { agent: 'ocf:pacemaker:Stateful', faults: [/^stop of what is promoted ended with 8/] },
+  { agent: 'ocf:pacemaker:Stateful', faults: [/^stop of a promoted resource exited with 8/] },
   {
     agent: 'ocf:heartbeat:Delay',
     parameters: { startdelay: '0', stopdelay: '0', mondelay: '0' },
-    faults: [/^an action that it does not know ended with 2/],
+    faults: [/^an unknown action exited with 2/],
   },
   {
     agent: 'ocf:heartbeat:IPaddr2',
@@ -67,15 +70,15 @@ const DEBIAN: readonly AgentCase[] = [
     parameters: nginxParameters,
     faults: [
       /OCF_RESKEY_client, but its metadata/,
-      /^monitor with OCF_CHECK_LEVEL=10 ended with 1/,
-      /^validate-all ended with 2 .*Invalid STATUSURL/,
-      /^stop of a service that hangs ended with 0 while process/,
+      /^monitor with OCF_CHECK_LEVEL=10 exited with 1/,
+      /^validate-all exited with 2 .*Invalid STATUSURL/,
+      /^stop of a hung service exited with 0 while process/,
     ],
   },
   {
     agent: 'ocf:heartbeat:anything',
     parameters: { binfile: '/bin/sleep', cmdline_options: '600' },
-    faults: [/^validate-all ended with 0 without the required parameter binfile/],
+    faults: [/^validate-all exited with 0 without the required parameter binfile/],
   },
   {
     agent: 'ocf:heartbeat:symlink',

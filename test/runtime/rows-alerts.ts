@@ -145,7 +145,7 @@ async function hangingProgram({ root, configure, result, log }: OneNode): Promis
   await eventually('both are called', () => ['next100', 'slow100'].every((file) => told(file)));
   const { started, timestamp_epoch: happened } = told('next100') ?? {};
   assert.ok(Number(started) - Number(happened) < 8, 'it did not wait for the other');
-  const killed = /alert slow100 \(.*?\) was killed: it took longer than its timeout of 8s/;
+  const killed = /alert slow100 \(.*?\) was killed after exceeding its timeout of 8s/;
   await eventuallyValue(
     'it is killed',
     () => log(),

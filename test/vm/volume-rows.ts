@@ -127,7 +127,9 @@ async function endsSplitBrain(pair: VolumePair): Promise<void> {
   for (const name of MACHINE_NAMES)
     assert.match(
       status.said,
-      new RegExp(`${name}: .* out of sync\\n +(is|was) primary alone (since|from) 20`),
+      new RegExp(
+        `${name}: .* out of sync\\n +(has been|was) primary without a peer (since|from) 20`,
+      ),
     );
   const resolve = `${CRM_VOLUME} resolve r0 --keep ${kept}`;
   const refused = await lab.run(kept, resolve);

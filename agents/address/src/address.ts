@@ -86,18 +86,18 @@ export async function startAddress(context: Context, settings: AddressSettings):
   );
   if (stray !== undefined)
     return failed(
-      `${ip} is on ${stray.nic} of this node already; remove it there, or set nic=${stray.nic}`,
+      `${ip} is already configured on ${stray.nic} of this node; remove it, or set nic=${stray.nic}`,
     );
 
   const [present] = copies;
   const nic = present?.nic ?? settings.nic ?? (await findInterfaceFor(context, network, ip));
   if (nic === undefined)
     return failed(
-      `no interface of this node is in the network of ${ip}; set nic and cidr_netmask`,
+      `no interface on this node is in the subnet of ${ip}; set nic and cidr_netmask`,
       OCF.notInstalled,
     );
   if (findInterface(network, nic) === undefined)
-    return failed(`there is no interface ${nic} on this node`, OCF.notInstalled);
+    return failed(`interface ${nic} does not exist on this node`, OCF.notInstalled);
 
   return addAddress(context, { ...settings, nic }, network, present);
 }
@@ -135,7 +135,7 @@ export async function stopAddress(context: Context, settings: AddressSettings): 
       : copiesOfResource(await readHostNetwork(context), settings, record?.nic);
   if (left !== undefined)
     return failed(
-      `could not remove ${left.ip} from ${left.nic}: ${faults.find(Boolean) ?? 'another program adds it again'}`,
+      `could not remove ${left.ip} from ${left.nic}: ${faults.find(Boolean) ?? 'another program added it again'}`,
     );
   await storeRecord(context, undefined);
   return success;
@@ -203,7 +203,7 @@ async function waitUntilUnique(
   for (;;) {
     const { addresses } = await readHostNetwork(context);
     const present = addresses.find((each) => each.ip === ip && each.nic === nic);
-    if (present === undefined) return `${ip} was removed again by another program`;
+    if (present === undefined) return `${ip} was removed by another program`;
     if (present.hasConflict) return inUse(ip, 'another host');
     if (!present.isTentative) return undefined;
     if (context.monotonicNow() >= until)

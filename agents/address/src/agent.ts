@@ -23,41 +23,41 @@ const PARAMETERS = {
     type: 'string',
     required: true,
     unique: true,
-    shortdesc: 'The address, IPv4 or IPv6',
+    shortdesc: 'IPv4 or IPv6 address',
     longdesc:
-      'It must not be an address of a node: a ring address, or one from DHCP or SLAAC, is refused and never removed.',
+      "Must not be a node's own address. A ring address, or one assigned by DHCP or SLAAC, is rejected and never removed.",
   },
   nic: {
     type: 'string',
     pattern: '^[^/\\s]{1,15}$',
-    shortdesc: 'The interface that gets it',
+    shortdesc: 'Interface to add the address to',
     longdesc:
-      'By default, the one that is in the network of the address. The same address on another interface is not part of the resource.',
+      'Defaults to the interface in the same subnet as the address. The same address on another interface is not part of the resource.',
   },
   cidr_netmask: {
     type: 'integer',
     minimum: 1,
     maximum: 128,
     unit: 'bits',
-    shortdesc: 'Length of the network part',
+    shortdesc: 'Network prefix length',
     longdesc:
-      'Only where the node has no other address in that network. By default the address comes alone: it changes no route, and other addresses stay when it goes.',
+      'Needed only if the node has no other address in that subnet. By default the address is added as a host address, so adding it changes no routes and removing it does not affect other addresses.',
   },
   conflict_check: {
     type: 'duration',
     default: '200ms',
     reloadable: true,
-    shortdesc: 'How long a start asks whether another host has the address',
+    shortdesc: 'How long to check for a duplicate address on start',
     longdesc:
-      'A start fails when one answers. 0: it is not asked, as in a network whose router answers for all addresses. For IPv6 the kernel asks, which takes a second.',
+      'The start fails if another host responds. 0 disables the check, for example if the router answers ARP requests for all addresses. For IPv6 the kernel performs the check, which takes a second.',
   },
   announce_interval: {
     type: 'duration',
     default: '60s',
     reloadable: true,
-    shortdesc: 'How often other hosts are told where the address is',
+    shortdesc: 'Interval between announcements of the address to other hosts',
     longdesc:
-      'Also at every start, and when the link was gone. It is done by the monitor, so not more often than that. 0: no more often than that.',
+      'The address is also announced on every start and after a link failure. The monitor sends the announcements, so its interval limits their frequency. 0 disables periodic announcements.',
   },
   watch_link: {
     type: 'boolean',
@@ -82,9 +82,9 @@ export const agent = defineAgent({
   name: 'address',
   provider: 'holdfast',
   version: '1.0.0',
-  shortdesc: 'A service address',
+  shortdesc: 'Floating IP address',
   longdesc:
-    'Adds an IP address to an interface of the node where it is started. Before that it asks whether another host has it; after that it tells all others, again when the network was cut.',
+    'Adds an IP address to an interface of the node that runs the resource. The agent first checks that no other host uses the address. It then announces the address, and announces it again after a network outage.',
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '20s', run: (context) => withAddress(context, startAddress) },
@@ -120,7 +120,10 @@ function withAddress(
     return context.isProbe ? notRunning(fault) : failed(fault, OCF.notConfigured);
   }
   if (context.task !== 'stop' && context.task !== 'monitor' && isIPv4(ip) && (prefix ?? 0) > 32)
-    return failed(`cidr_netmask=${prefix ?? ''}: an IPv4 address has 32 bits`, OCF.notConfigured);
+    return failed(
+      `cidr_netmask=${prefix ?? ''} is invalid: the maximum for IPv4 is 32`,
+      OCF.notConfigured,
+    );
   return act(context, {
     ip,
     nic,
@@ -142,6 +145,6 @@ function findAddressFault(ip: string): string | undefined {
     return `ip=${ip} includes a prefix length; set ip=${address} cidr_netmask=${prefix}`;
   if (isIP(ip) === 0 || ip.includes('%')) return `ip=${ip} is not an IPv4 or IPv6 address`;
   return RESERVED.test(ip)
-    ? `ip=${ip} is reserved; choose an unused address of the network`
+    ? `ip=${ip} is reserved; choose an unused address in the subnet`
     : undefined;
 }

@@ -56,7 +56,7 @@ type RouteJson = { readonly dev?: string; readonly gateway?: string; readonly ty
 export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
   const ran = await run(['ip', '-json', 'address', 'show']);
   if (ran.code !== 0)
-    throw new Error(`the addresses of this node cannot be read: ${describeFailedCommand(ran)}`);
+    throw new Error(`could not read the addresses of this node: ${describeFailedCommand(ran)}`);
   const links = JSON.parse(ran.stdout || '[]') as readonly LinkJson[];
   return {
     interfaces: links.map(({ ifname = '', ifindex, address = '', flags = [] }) => ({

@@ -80,7 +80,7 @@ export async function checkForConflict(
   const local = network.interfaces.map(({ hardwareAddress }) => hardwareAddress);
   const ran = await runScript(context, network, place, [PROBE, PROBES, forMs, ...local]);
   if (ran.code === CONFLICT)
-    return { kind: 'conflict', host: `the host with the hardware address ${ran.stdout.trim()}` };
+    return { kind: 'conflict', host: `the host with MAC address ${ran.stdout.trim()}` };
   return ran.code === 0
     ? { kind: 'none' }
     : { kind: 'unknown', reason: describeFailedCommand(ran) };

@@ -137,14 +137,17 @@ void t.test('it is announced again after a cut, and from time to time', async (t
 void t.test('a wrong place or address is named', async (t) => {
   const table = [
     { given: { ip: '10.0.0.900' }, outcome: { code: 6, reason: /not an IPv4 or IPv6 address/ } },
-    { given: { cidr_netmask: '64' }, outcome: { code: 6, reason: /has 32 bits/ } },
-    { given: { nic: 'eth7' }, outcome: { code: 5, reason: /there is no interface eth7/ } },
+    { given: { cidr_netmask: '64' }, outcome: { code: 6, reason: /the maximum for IPv4 is 32/ } },
+    { given: { nic: 'eth7' }, outcome: { code: 5, reason: /interface eth7 does not exist/ } },
     { given: { ip: '192.168.1.9' }, outcome: { code: 5, reason: /set nic and cidr_netmask/ } },
   ];
   for (const { given, outcome } of table) t.match(await ask(network(), 'start', given), outcome);
   const net = network();
   await ask(net, 'start');
-  t.match(await ask(net, 'start', { nic: 'eth1' }), { code: 1, reason: /is on eth0 of this node/ });
+  t.match(await ask(net, 'start', { nic: 'eth1' }), {
+    code: 1,
+    reason: /is already configured on eth0 of this node/,
+  });
 });
 
 void t.test('addresses that cannot be read are not taken for none', async (t) => {
@@ -155,7 +158,7 @@ void t.test('addresses that cannot be read are not taken for none', async (t) =>
   };
   for (const task of ['monitor', 'stop', 'start']) {
     const asked = { task, resource: 'vip', parameters: { ip: '10.0.0.9' } };
-    t.match(await agent.perform(asked, blind), { code: 1, reason: /cannot be read/ }, task);
+    t.match(await agent.perform(asked, blind), { code: 1, reason: /could not read/ }, task);
   }
 });
 

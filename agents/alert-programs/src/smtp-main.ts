@@ -13,7 +13,7 @@ const TLS_FROM_THE_START = 465;
 await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput) => {
   if (!recipient.includes('@'))
     throw new Error(
-      'there is no address to write to; name it as the recipient: … to ops@example.com',
+      'no email address is configured; set one as the alert recipient: … to ops@example.com',
     );
   const { smtp_server: host = 'localhost', smtp_user: user, smtp_password: pass = '' } = parameters;
   const port = Number(parameters['smtp_port'] ?? 25);

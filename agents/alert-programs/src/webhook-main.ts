@@ -8,7 +8,7 @@ import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, runAlertProgram } from './
 await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput) => {
   if (!/^https?:\/\//.test(recipient) || !URL.canParse(recipient))
     throw new Error(
-      'there is no address to post to; name it as the recipient: … to https://chat.example.com/hook',
+      'no valid URL is configured; set one as the alert recipient: … to https://chat.example.com/hook',
     );
   const token = parameters['webhook_token'];
   const answer = await fetch(recipient, {
@@ -23,5 +23,5 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
     signal: AbortSignal.timeout(ALERT_ANSWER_MS_MAX),
   });
   // Its path may be a secret.
-  if (!answer.ok) throw new Error(`${new URL(recipient).host} answered ${answer.status}`);
+  if (!answer.ok) throw new Error(`${new URL(recipient).host} returned HTTP ${answer.status}`);
 });

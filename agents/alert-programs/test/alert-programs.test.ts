@@ -67,9 +67,9 @@ void t.test('alert_webhook posts JSON', async (t) => {
   t.match(got[0]?.body, { text: SUMMARY, kind: 'resource', rsc: 'web' });
   t.notOk('recipient' in (got[0]?.body ?? {}), 'the address may be a secret');
   const away = await run('alert_webhook', { CRM_alert_recipient: `${hook}/gone` });
-  t.same(away, { code: 1, stderr: `127.0.0.1:${port} answered 404` });
+  t.same(away, { code: 1, stderr: `127.0.0.1:${port} returned HTTP 404` });
   const none = await run('alert_webhook', { CRM_alert_recipient: 'ops' });
-  t.match(none.stderr, /name it as the recipient/);
+  t.match(none.stderr, /set one as the alert recipient/);
 });
 
 /** What it answers to each word of SMTP; it keeps every line it is told. */
@@ -120,5 +120,5 @@ void t.test('alert_smtp sends a message', async (t) => {
   const secret = Buffer.from('\0me\0mine').toString('base64');
   t.ok(lines.includes(`AUTH PLAIN ${secret}`));
   const none = await run('alert_smtp', { ...given, CRM_alert_recipient: '' });
-  t.match(none, { code: 1, stderr: /name it as the recipient/ });
+  t.match(none, { code: 1, stderr: /set one as the alert recipient/ });
 });

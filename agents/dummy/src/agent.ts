@@ -26,37 +26,39 @@ export const agent = defineAgent({
   name: 'dummy',
   provider: 'holdfast',
   version: '1.0.0',
-  shortdesc: 'A resource that pretends',
+  shortdesc: 'Dummy resource',
   longdesc:
-    'Keeps a file while it is started, and does nothing else. It shows what the cluster does with a resource without a service that could come to harm.',
+    'Keeps a state file while the resource is started, and does nothing else. Use it to see how the cluster handles a resource without putting a real service at risk.',
   parameters: {
     state: {
       type: 'string',
       unique: true,
       shortdesc: 'State file',
       longdesc:
-        'The file that exists while the resource is started. By default one named after the resource, in the folder for run-time state.',
+        'The file that exists while the resource is started. Defaults to a file named after the resource in the runtime state directory.',
     },
     delay: {
       type: 'duration',
       default: '0',
       reloadable: true,
-      shortdesc: 'How long every action takes',
+      shortdesc: 'Time that each action takes',
     },
     fail_start_on: {
       type: 'string',
       shortdesc: 'Nodes on which a start fails',
-      longdesc: 'Node names separated by commas, or * for all: to try what the cluster does then.',
+      longdesc:
+        'Comma-separated node names, or * for all nodes. Use this to test how the cluster handles a failed start.',
     },
     fail_stop_on: {
       type: 'string',
       shortdesc: 'Nodes on which a stop fails',
-      longdesc: 'Node names separated by commas, or * for all. A failed stop gets the node fenced.',
+      longdesc:
+        'Comma-separated node names, or * for all nodes. A failed stop gets the node fenced.',
     },
     fail_monitor_on: {
       type: 'string',
       shortdesc: 'Nodes on which a recurring monitor fails',
-      longdesc: 'Node names separated by commas, or * for all. Probes are not affected.',
+      longdesc: 'Comma-separated node names, or * for all nodes. Probes are not affected.',
     },
   },
   actions: {
@@ -70,7 +72,8 @@ export const agent = defineAgent({
 async function start(context: Asked): Promise<Outcome> {
   const { files, parameters, sleep, resource } = context;
   await sleep(parameters.delay);
-  if (isNamed(context, parameters.fail_start_on)) return failed('fail_start_on names this node');
+  if (isNamed(context, parameters.fail_start_on))
+    return failed('this node is listed in fail_start_on');
   if ((await readState(context)) === 'foreign')
     return failed(
       `state=${stateFile(context)} is not a state file of ${resource}; choose another path`,
@@ -83,7 +86,8 @@ async function start(context: Asked): Promise<Outcome> {
 async function stop(context: Asked): Promise<Outcome> {
   const { files, parameters, sleep } = context;
   await sleep(parameters.delay);
-  if (isNamed(context, parameters.fail_stop_on)) return failed('fail_stop_on names this node');
+  if (isNamed(context, parameters.fail_stop_on))
+    return failed('this node is listed in fail_stop_on');
   if ((await readState(context)) === 'started') await files.remove(stateFile(context));
   return success;
 }
@@ -94,7 +98,7 @@ async function monitor(context: Asked): Promise<Outcome> {
   if ((await readState(context)) !== 'started') return notRunning();
   const isProbe = (meta['interval'] ?? '0') === '0';
   if (!isProbe && isNamed(context, parameters.fail_monitor_on)) {
-    return failed('fail_monitor_on names this node');
+    return failed('this node is listed in fail_monitor_on');
   }
   return success;
 }

@@ -12,7 +12,7 @@ void t.test('the dummy says which parameters it has, and finds misspelt ones', (
     'fail_monitor_on',
   ]);
   const faults = checkParameters(agent, { deley: '1', delay: '1' });
-  t.same(faults.map(describeParameterFault), ['there is no parameter deley; did you mean delay?']);
+  t.same(faults.map(describeParameterFault), ['unknown parameter deley; did you mean delay?']);
   t.match(agent.metadata(), '<action name="reload-agent" timeout="20s"/>');
   t.end();
 });

@@ -21,35 +21,35 @@ const PARAMETERS = {
     default: 22,
     minimum: 1,
     maximum: 65_535,
-    shortdesc: 'TCP port of its SSH service',
+    shortdesc: 'TCP port of the SSH service',
   },
   username: { type: 'string', required: true, aliases: ['login'], shortdesc: 'Login name' },
   password: { type: 'string', isPrivate: true, aliases: ['passwd'], shortdesc: 'Password' },
-  identity_file: { type: 'string', shortdesc: 'File with the private key to log in with' },
+  identity_file: { type: 'string', shortdesc: 'Private key file for SSH login' },
   host_key: {
     type: 'string',
     pattern: '^SHA256:[A-Za-z0-9+/]{43}$',
-    shortdesc: 'Fingerprint of the console, as ssh-keygen prints it; without it any is taken',
+    shortdesc: 'SSH host key fingerprint, as printed by ssh-keygen; if unset, any key is accepted',
   },
   legacy_ssh: {
     type: 'boolean',
     default: false,
-    shortdesc: 'Allow weak old ciphers, for consoles that know no others',
+    shortdesc: 'Allow weak legacy ciphers, for consoles that support no others',
   },
   login_timeout: {
     type: 'duration',
     default: '5s',
-    shortdesc: 'How long connecting and logging in may take',
+    shortdesc: 'Timeout for connecting and logging in',
   },
   shell_timeout: {
     type: 'duration',
     default: '3s',
-    shortdesc: 'How long the answer to one line may take',
+    shortdesc: 'Timeout for the response to a command',
   },
   busy_timeout: {
     type: 'duration',
     default: '10s',
-    shortdesc: 'How long to try again while somebody else is logged in',
+    shortdesc: 'How long to retry while another user is logged in',
   },
 } as const;
 
@@ -61,9 +61,9 @@ const POLL_MS = 100;
 export const agent = defineFenceAgent({
   name: 'fence-console',
   version: '1.0.0',
-  shortdesc: 'Fences at the SSH console of an APC rack PDU',
+  shortdesc: 'Fence agent for APC rack PDUs over SSH',
   longdesc:
-    'Logs in at the console of an APC rack PDU and switches outlets, by its command line or its menus. Such consoles serve one login at a time: where somebody else is in, the agent tries again until busy_timeout, and it stays in until the outlet it switched off says so. A wrong password is tried once, since three of them lock everybody out.',
+    'Logs in to the console of an APC rack PDU and switches outlets through its command line or menus. These consoles allow one session at a time. If another user is logged in, the agent retries until busy_timeout expires. After switching an outlet off, it stays logged in until the outlet is reported off. A rejected password is not retried, because three failed logins lock out all users.',
   parameters: PARAMETERS,
   actions: {
     set: (context, plug, wanted) =>
@@ -80,7 +80,7 @@ export const agent = defineFenceAgent({
         const row = await find(console, plug);
         if (!row.ok) return row;
         if (row.value.power !== 'switching') return ok(row.value.power);
-        return fail(`outlet ${plug} is still switching, which is neither on nor off`);
+        return fail(`outlet ${plug} is still switching and is neither on nor off`);
       }),
     list: (context) =>
       inside(context, async (console) => {
@@ -92,7 +92,7 @@ export const agent = defineFenceAgent({
       inside(context, async (console) => {
         const rows = await console.rows();
         if (!rows.ok) return rows;
-        return rows.value.length > 0 ? ok(undefined) : fail('the console shows no outlets');
+        return rows.value.length > 0 ? ok(undefined) : fail('the console lists no outlets');
       }),
   },
 });
@@ -109,8 +109,8 @@ async function find(
     isNumber ? outlet === Number(plug) : name === plug,
   );
   const [row] = fits;
-  if (row === undefined) return fail(`the console shows no outlet ${plug}`);
-  return fits.length === 1 ? ok(row) : fail(`the console shows ${fits.length} outlets ${plug}`);
+  if (row === undefined) return fail(`outlet ${plug} not found on the console`);
+  return fits.length === 1 ? ok(row) : fail(`${fits.length} outlets on the console match ${plug}`);
 }
 
 /** Stays logged in until the outlet has switched, so that the node just fenced cannot log in next. */
@@ -173,13 +173,13 @@ async function enter(
 function describe({ kind, said }: LoginFault, { parameters }: Asked): string {
   switch (kind) {
     case 'denied':
-      return 'login denied: wrong user name, password or key (after three such tries consoles lock everybody out)';
+      return 'login denied: wrong user name, password or key (three failed logins lock out all users)';
     case 'busy':
-      return `the console is busy: somebody else is logged in, or it is locked after wrong passwords; tried for ${parameters.busy_timeout} ms`;
+      return `the console is busy: another user is logged in, or it is locked after failed logins; retried for ${parameters.busy_timeout} ms`;
     case 'no-answer':
-      return `no answer: ${said}`;
+      return `no response: ${said}`;
     case 'stranger':
-      return `this is not the expected console: ${said}`;
+      return `could not verify the console's identity: ${said}`;
   }
 }
 
@@ -190,7 +190,7 @@ async function loginOf({ parameters, files }: Asked): Promise<DeviceAnswer<Conso
   }
   const key = identity_file === undefined ? undefined : await files.read(identity_file);
   if (identity_file !== undefined && key === undefined) {
-    return fail(`identity_file=${identity_file}: there is no such file`);
+    return fail(`identity_file=${identity_file}: no such file`);
   }
   return ok({
     ip,

@@ -60,13 +60,14 @@ export async function logIn(login: ConsoleLogin): Promise<Result<ConsoleConnecti
       client.destroy();
     });
     client.on('close', () => {
-      resolve(fail({ kind: 'busy', said: 'the console ended the connection before the login' }));
+      resolve(fail({ kind: 'busy', said: 'the console closed the connection before login' }));
     });
     client.on('ready', () => {
       client.setNoDelay(true);
       client.shell({ term: 'vt100', cols: 120, rows: 60 }, (cause, channel) => {
         if ((cause ?? undefined) === undefined) resolve(ok(talkOver(client, channel)));
-        else resolve(fail({ kind: 'busy', said: `it opens no shell: ${cause?.message ?? ''}` }));
+        else
+          resolve(fail({ kind: 'busy', said: `could not open a shell: ${cause?.message ?? ''}` }));
       });
     });
     connect(client, login, verify);
@@ -99,7 +100,7 @@ function faultOf(
   isStranger: boolean,
   login: ConsoleLogin,
 ): LoginFault {
-  if (isStranger) return { kind: 'stranger', said: 'its host key is another one than host_key' };
+  if (isStranger) return { kind: 'stranger', said: 'the host key does not match host_key' };
   if (cause.level === 'client-authentication') return { kind: 'denied', said: cause.message };
   if (/ended|reset|lost|ECONNRESET|EPIPE/i.test(cause.message)) {
     return { kind: 'busy', said: cause.message };
@@ -138,7 +139,7 @@ function talkOver(client: Client, channel: Channel): ConsoleConnection {
         } else if (isOver) done(fail(overFault(text)));
       };
       const timer = setTimeout(() => {
-        done(fail(`it did not say ${pattern.source} within ${timeoutMs} ms`));
+        done(fail(`the console did not print ${pattern.source} within ${timeoutMs} ms`));
       }, timeoutMs);
       look();
     });
@@ -162,5 +163,5 @@ export const CONSOLE_BUSY = 'busy';
 
 function overFault(text: string): string {
   if (TURNED_AWAY.test(text)) return CONSOLE_BUSY;
-  return `it ended the connection${text.trim() === '' ? '' : ` after saying ${JSON.stringify(text.trim().slice(-80))}`}`;
+  return `the console closed the connection${text.trim() === '' ? '' : ` after printing ${JSON.stringify(text.trim().slice(-80))}`}`;
 }

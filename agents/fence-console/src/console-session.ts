@@ -43,7 +43,7 @@ function commandLine(talk: ConsoleConnection, timeoutMs: number): ConsoleSession
     if (!said.ok) return said;
     const code = /\b(E\d{3}): *([^\r\n]*)/.exec(said.value);
     if (code === null || /^E00/.test(code[1] ?? '')) return said;
-    return fail(`the console refuses ${line}: ${code[0].trim()}`);
+    return fail(`the console rejected ${line}: ${code[0].trim()}`);
   };
   return {
     rows: async () => {
@@ -79,7 +79,7 @@ function menus(talk: ConsoleConnection, timeoutMs: number, firstScreen: string):
   };
   const toTop = async (): Promise<DeviceAnswer<void>> => {
     for (let pressed = 0; !isTop(screen); pressed += 1) {
-      if (pressed === ESCAPES_MAX) return fail('the way back to the first menu was not found');
+      if (pressed === ESCAPES_MAX) return fail('could not return to the main menu');
       const back = await press(ESCAPE);
       if (!back.ok) return back;
     }
@@ -100,9 +100,12 @@ function menus(talk: ConsoleConnection, timeoutMs: number, firstScreen: string):
         () => press(`${outlet}${ENTER}`),
         () => (hasEntry(screen, word) ? ok(undefined) : choose(/^Control Outlet/i)),
         () => choose(word),
-        () => (/YES/.test(screen) ? press(`YES${ENTER}`) : fail('it does not ask for YES')),
         () =>
-          /success/i.test(screen) ? press(ENTER) : fail(`the console says ${lastWords(screen)}`),
+          /YES/.test(screen) ? press(`YES${ENTER}`) : fail('the console did not prompt for YES'),
+        () =>
+          /success/i.test(screen)
+            ? press(ENTER)
+            : fail(`the console reported ${lastWords(screen)}`),
       ]);
     },
     leave: async () => {
@@ -136,7 +139,7 @@ async function walkToOutlets({ toTop, choose, seen }: Walker): Promise<DeviceAns
     () => (rowsIn(seen(), OUTLET_ROW).length > 0 ? ok(undefined) : choose(/^Outlet Control/i)),
   ]);
   if (!there.ok || rowsIn(seen(), OUTLET_ROW).length > 0) return there;
-  return fail('no list of outlets was found in its menus');
+  return fail('no outlet list found in the console menus');
 }
 
 type Step = () => DeviceAnswer<void> | Promise<DeviceAnswer<void>>;

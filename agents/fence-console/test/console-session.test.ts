@@ -56,7 +56,7 @@ void t.test('the command line is believed only in what it says now', async (t) =
   }
   const { talk } = talking(CLI, (typed) => `${typed}\nE102: Parameter Error\r\n\r\napc>`);
   const refused = await (await entered(talk)).order(9, 'off');
-  t.match(refused, { ok: false, fault: 'the console refuses olOff 9: E102: Parameter Error' });
+  t.match(refused, { ok: false, fault: 'the console rejected olOff 9: E102: Parameter Error' });
 
   const stale = talking(CLI, (typed) =>
     typed === 'olOff 1\r'
@@ -97,7 +97,7 @@ void t.test('a menu that lacks a step, or says that it failed, ends in an error'
   const endless = talking('\r\n 1- Device Manager\r\n> ', () => '\r\nno way back\r\n> ');
   const dialogue = await entered(endless.talk);
   await dialogue.rows();
-  t.match(await dialogue.rows(), { ok: false, fault: /way back/ });
+  t.match(await dialogue.rows(), { ok: false, fault: /could not return to the main menu/ });
   t.ok(endless.typed.length < 20, 'it does not press for ever');
 
   const order: Readonly<Record<string, string>> = {

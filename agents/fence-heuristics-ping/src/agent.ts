@@ -14,24 +14,31 @@ const PARAMETERS = {
   ping_targets: {
     type: 'string',
     required: true,
-    shortdesc: 'Addresses to ping, separated by commas; inet: or inet6: before one chooses how',
+    shortdesc:
+      'Comma-separated addresses to ping; prefix one with inet: or inet6: to force IPv4 or IPv6',
   },
-  ping_count: { type: 'integer', default: 3, minimum: 1, maximum: 100, shortdesc: 'Pings to each' },
+  ping_count: {
+    type: 'integer',
+    default: 3,
+    minimum: 1,
+    maximum: 100,
+    shortdesc: 'Number of pings per target',
+  },
   ping_good_count: {
     type: 'integer',
     default: 2,
     minimum: 1,
     maximum: 100,
-    shortdesc: 'Answers that a target must give to count as reached',
+    shortdesc: 'Number of replies required for a target to count as reachable',
   },
-  ping_interval: { type: 'duration', default: '200ms', shortdesc: 'Time between two pings' },
-  ping_timeout: { type: 'duration', default: '1s', shortdesc: 'How long to wait for an answer' },
+  ping_interval: { type: 'duration', default: '200ms', shortdesc: 'Interval between pings' },
+  ping_timeout: { type: 'duration', default: '1s', shortdesc: 'How long to wait for a reply' },
   ping_maxfail: {
     type: 'integer',
     default: 0,
     minimum: 0,
     maximum: 100,
-    shortdesc: 'Targets that may be out of reach',
+    shortdesc: 'Number of targets that may be unreachable',
   },
 } as const;
 
@@ -43,9 +50,9 @@ const wishes = new WeakMap<Asked, PowerState>();
 export const agent = defineFenceAgent({
   name: 'fence-heuristics-ping',
   version: '1.0.0',
-  shortdesc: 'No power switch: lets a fencing level go on only where the network answers',
+  shortdesc: 'Ping heuristic: lets a fencing level proceed only if the network is reachable',
   longdesc:
-    'Succeeds where enough ping_targets answer, and switches nothing. It belongs before a power device in the same fencing level: with it, a node that has lost its uplink does not fence others. ALONE IN A LEVEL IT WOULD CALL A RUNNING NODE OFF: never use it alone.',
+    'Succeeds if enough ping_targets reply, and does not switch power. Place it before a power device in the same fencing level, so that a node that has lost its uplink does not fence other nodes. NEVER USE IT ALONE IN A LEVEL: it would report a running node as off.',
   parameters: PARAMETERS,
   actions: {
     set: (context, _plug, wanted) => {
@@ -65,13 +72,15 @@ export const agent = defineFenceAgent({
 
 async function reach(context: Asked): Promise<DeviceAnswer<void>> {
   const { ping_maxfail: most, ping_good_count: good, ping_count: count } = context.parameters;
-  if (good > count) return fail(`ping_good_count=${good} is more than ping_count=${count}`);
+  if (good > count) return fail(`ping_good_count=${good} exceeds ping_count=${count}`);
   const targets = targetsOf(context);
-  if (targets.length === 0) return fail('ping_targets names no address');
+  if (targets.length === 0) return fail('ping_targets contains no address');
   const answers = await Promise.all(targets.map((target) => ping(context, target)));
   const lost = answers.flatMap((answer) => (answer.ok ? [] : [answer.fault]));
   if (lost.length <= most) return ok(undefined);
-  return fail(`the ping targets do not answer, so this node fences no other: ${lost.join('; ')}`);
+  return fail(
+    `the ping targets are unreachable, so this node will not fence other nodes: ${lost.join('; ')}`,
+  );
 }
 
 async function ping(context: Asked, target: string): Promise<DeviceAnswer<void>> {
@@ -79,7 +88,7 @@ async function ping(context: Asked, target: string): Promise<DeviceAnswer<void>>
   const found = /^(inet6?):(.+)$/.exec(target);
   const [kind, address] = found === null ? [undefined, target] : [found[1], found[2] ?? ''];
   if (!/^[\w.:%-]+$/.test(address) || address.startsWith('-'))
-    return fail(`${address} is no address`);
+    return fail(`${address} is not a valid address`);
   const ran = await context.run(
     [
       'ping',
@@ -97,7 +106,7 @@ async function ping(context: Asked, target: string): Promise<DeviceAnswer<void>>
   const received = Number(/(\d+) (?:packets )?received/.exec(ran.stdout)?.[1] ?? 0);
   if (received >= ping_good_count) return ok(undefined);
   return fail(
-    `${address} gave ${received} of ${ping_count} answers, ${ping_good_count} are wanted`,
+    `${address} replied to ${received} of ${ping_count} pings, ${ping_good_count} required`,
   );
 }
 

@@ -53,14 +53,20 @@ void t.test('a level goes on only where the network answers', async (t) => {
         { '192.0.2.1': 3 },
         {},
         1,
-        /this node fences no other: 192.0.2.2 gave 0 of 3/,
+        /this node will not fence other nodes: 192.0.2.2 replied to 0 of 3/,
       ],
       ['one may be lost', { '192.0.2.1': 3 }, { ping_maxfail: '1' }, 0, /off/],
-      ['both are lost', {}, { ping_maxfail: '1' }, 1, /192.0.2.1 gave 0/],
-      ['too few answers', { '192.0.2.1': 1, '192.0.2.2': 3 }, {}, 1, /gave 1 of 3 answers, 2 are/],
-      ['impossible', { '192.0.2.1': 3 }, { ping_good_count: '4' }, 1, /more than ping_count=3/],
-      ['an option is no address', {}, { ping_targets: '-f' }, 1, /-f is no address/],
-      ['no target', {}, { ping_targets: ' , ' }, 1, /names no address/],
+      ['both are lost', {}, { ping_maxfail: '1' }, 1, /192.0.2.1 replied to 0/],
+      [
+        'too few answers',
+        { '192.0.2.1': 1, '192.0.2.2': 3 },
+        {},
+        1,
+        /replied to 1 of 3 pings, 2 required/,
+      ],
+      ['impossible', { '192.0.2.1': 3 }, { ping_good_count: '4' }, 1, /exceeds ping_count=3/],
+      ['an option is no address', {}, { ping_targets: '-f' }, 1, /-f is not a valid address/],
+      ['no target', {}, { ping_targets: ' , ' }, 1, /contains no address/],
     ];
   for (const [why, answers, more, code, output] of rows) {
     for (const action of ['off', 'on', 'reboot']) {

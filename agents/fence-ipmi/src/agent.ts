@@ -22,9 +22,9 @@ const SUITES_AUTO: readonly number[] = [17, 3];
 export const agent = defineFenceAgent({
   name: 'fence-ipmi',
   version: '1.0.0',
-  shortdesc: 'Fences with a BMC over IPMI 2.0',
+  shortdesc: 'Fence agent for BMCs over IPMI 2.0',
   longdesc:
-    'Switches a machine by its BMC (iLO, iDRAC, IMM, XCC and others that speak IPMI 2.0 over LAN). The machine counts as off only when the BMC itself says so after the order. A BMC that shares its power with the machine is silent when the power is gone: silence is an error and never off, so that a second level, a PDU, is needed. A device is for one machine: give pcmk_host_list.',
+    "Controls a machine's power through its BMC (iLO, iDRAC, IMM, XCC or any other that supports IPMI 2.0 over LAN). The machine counts as off only if the BMC confirms this after the command. A BMC that shares the machine's power supply stops responding when power is lost. A missing response is an error and is never treated as off, so you need a second fencing level with a PDU. Each device controls one machine, so set pcmk_host_list.",
   parameters: IPMI_PARAMETERS,
   isSingle: true,
   actions: {
@@ -33,7 +33,7 @@ export const agent = defineFenceAgent({
         const told = await session.ask(chassisPowerCommand(wanted), true);
         if (told.ok) return ok(undefined);
         if (!isUndecided(told.fault)) return told;
-        context.log('warning', `${tell(context, told.fault)}; its status will tell`);
+        context.log('warning', `${tell(context, told.fault)}; checking the power status`);
         return ok(undefined);
       }),
     status: (context) =>
@@ -42,7 +42,7 @@ export const agent = defineFenceAgent({
         if (!answer.ok) return answer;
         const status = readChassisStatus(answer.value);
         if (status === undefined)
-          return fail({ kind: 'useless-answer', what: 'its chassis status is too short' });
+          return fail({ kind: 'useless-answer', what: 'the chassis status response is too short' });
         if (status.troubles.length > 0)
           context.log('warning', `${where(context)} reports ${status.troubles.join(', ')}`);
         return ok(status.power);
@@ -98,9 +98,10 @@ type Secrets = { readonly password: string; readonly kg: Uint8Array | undefined 
 
 async function readSecrets(context: Asked): Promise<DeviceAnswer<Secrets>> {
   const { kg, hexadecimal_kg: digits, lanplus, password_script: script } = context.parameters;
-  if (!lanplus) return fail('lanplus=false: only IPMI 2.0 is spoken here; leave lanplus out');
+  if (!lanplus)
+    return fail('lanplus=false: only IPMI 2.0 is supported; remove the lanplus parameter');
   if (kg !== undefined && digits !== undefined)
-    return fail('both kg and hexadecimal_kg are given; give one of them');
+    return fail('kg and hexadecimal_kg are both set; set only one of them');
   const group = digits === undefined ? utf8(kg) : bytesOf(digits);
   if (script === undefined) return ok({ password: context.parameters.password ?? '', kg: group });
   // Its output is the password: whatever goes wrong, none of it is repeated.

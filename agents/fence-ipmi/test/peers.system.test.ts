@@ -31,7 +31,7 @@ function simTests(): void {
       t.match(await peer.act({ action: 'on', cipher }), { code: 0 }, `on, suite ${cipher}`);
       t.equal(peer.power(), 'on');
     }
-    t.match(await peer.run({ action: 'reboot' }), { code: 0, output: /was off and is on again/ });
+    t.match(await peer.run({ action: 'reboot' }), { code: 0, output: /powered off and on again/ });
     t.match(await peer.run({ action: 'monitor' }), { code: 0 });
     t.match(await peer.run({ action: 'off', cipher: '3' }), { code: 0 }, 'as an executable');
     t.match(await peer.run({ action: 'status' }), { code: 2, output: 'Status: OFF' });
@@ -47,7 +47,7 @@ function simTests(): void {
         why: 'a suite it does not have',
         given: { ...off, cipher: '17' },
         code: 1,
-        output: /refuses cipher suite 17/,
+        output: /rejects cipher suite 17/,
       },
       {
         why: 'a wrong password',
@@ -59,7 +59,7 @@ function simTests(): void {
         why: 'an unknown user',
         given: { ...off, username: 'nobody' },
         code: 1,
-        output: /login denied: it has no user nobody/,
+        output: /login denied: user nobody does not exist/,
       },
       { why: 'a viewer may look', given: viewer, code: 0, output: /ON/ },
       {
@@ -72,7 +72,7 @@ function simTests(): void {
         why: 'an operator may switch',
         given: { ...off, username: 'operator', password: 'oppass', privlvl: 'operator' },
         code: 0,
-        output: /is off/,
+        output: /powered off/,
       },
       {
         why: 'sixteen bytes of password',
@@ -90,8 +90,8 @@ function simTests(): void {
     await check(t, peer, [
       { why: 'as text', given: { kg: 'abcdefghijklmnopqrs' }, code: 0, output: /ON/ },
       { why: 'in digits', given: { hexadecimal_kg }, code: 0, output: /ON/ },
-      { why: 'none', given: {}, code: 1, output: /this BMC has a group key; set kg/ },
-      { why: 'another', given: { kg: 'guess' }, code: 1, output: /kg is not the one/ },
+      { why: 'none', given: {}, code: 1, output: /this BMC requires a group key; set kg/ },
+      { why: 'another', given: { kg: 'guess' }, code: 1, output: /kg does not match/ },
     ]);
     t.match(await peer.act({ action: 'off', kg: 'abcdefghijklmnopqrs' }), { code: 0 });
     t.equal(peer.power(), 'off');
@@ -103,12 +103,12 @@ function simTests(): void {
     const off = { action: 'off', power_timeout: '1s' };
     peer.plant('ipmi-stuck', '');
     await check(t, peer, [
-      { why: 'acknowledges', given: off, code: 1, output: /not proven off within 1000 ms/ },
+      { why: 'acknowledges', given: off, code: 1, output: /not confirmed off within 1000 ms/ },
     ]);
     t.equal(peer.power(), 'on');
     peer.plant('ipmi-stuck', undefined);
     peer.plant('ipmi-fail', '');
-    await check(t, peer, [{ why: 'fails', given: off, code: 1, output: /refused|not proven/ }]);
+    await check(t, peer, [{ why: 'fails', given: off, code: 1, output: /refused|not confirmed/ }]);
     t.equal(peer.power(), 'on');
     peer.plant('ipmi-fail', undefined);
     // Every call takes this long, and meanwhile the whole BMC hears nobody.
@@ -144,7 +144,7 @@ function pyghmiTests(): void {
         why: 'a suite it does not have',
         given: { ...quick, cipher: '17' },
         code: 1,
-        output: /refuses cipher suite 17/,
+        output: /rejects cipher suite 17/,
       },
       {
         why: 'a wrong password',
@@ -156,7 +156,7 @@ function pyghmiTests(): void {
         why: 'an unknown user is met with silence',
         given: { ...quick, username: 'nobody' },
         code: 1,
-        output: /no answer .* to the login .* unknown user \(nobody\)/,
+        output: /no response .* to the login .* unknown users \(nobody\)/,
       },
     ]);
     t.equal(peer.power(), 'on', 'and nobody has switched');
@@ -169,6 +169,6 @@ function pyghmiTests(): void {
     t.match(await peer.act({ action: 'off', kg: 'groupkey' }), { code: 0 });
     t.equal(peer.power(), 'off');
     const without = await peer.act({ action: 'status' });
-    t.match(without, { code: 1, output: /has a group key/ });
+    t.match(without, { code: 1, output: /requires a group key/ });
   });
 }

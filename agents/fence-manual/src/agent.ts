@@ -8,7 +8,7 @@ import { fail, ok } from '@holdfast/base';
 function unproven(node: string): Promise<DeviceAnswer<never>> {
   return Promise.resolve(
     fail(
-      `no device can tell whether ${node} is off: look at it, switch it off, then: crm fence confirm ${node}`,
+      `no device can confirm that ${node} is off; check the node, power it off, then run: crm fence confirm ${node}`,
     ),
   );
 }
@@ -16,9 +16,9 @@ function unproven(node: string): Promise<DeviceAnswer<never>> {
 export const agent = defineFenceAgent({
   name: 'fence-manual',
   version: '1.0.0',
-  shortdesc: 'Stands for a person who confirms that a node is off',
+  shortdesc: 'Manual fencing: an administrator confirms that a node is off',
   longdesc:
-    'For clusters without power switches. When a node is lost, the others keep what they run and start nothing of what ran there, until a person has made sure that it is off and says so: crm fence confirm NODE.',
+    'For clusters without power switches. When a node is lost, the other nodes keep running their own resources. They do not recover those of the lost node until an administrator has verified that it is off and runs crm fence confirm NODE.',
   parameters: {},
   actions: {
     set: (_context, plug) => unproven(plug),

@@ -16,7 +16,7 @@ void t.test('it is well, and never calls anything off: it tells what to do', (t)
   for (const action of ['off', 'reboot', 'on', 'status'])
     t.match(
       run(`action=${action}\nplug=haone\n`),
-      { code: 1, said: /then: crm fence confirm haone/ },
+      { code: 1, said: /then run: crm fence confirm haone/ },
       action,
     );
   t.end();

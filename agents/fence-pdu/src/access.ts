@@ -16,13 +16,13 @@ export const ACCESS_PARAMETERS = {
     minimum: 1,
     maximum: 65_535,
     aliases: ['udpport'],
-    shortdesc: 'UDP port of its SNMP service',
+    shortdesc: 'UDP port of the SNMP service',
   },
   community: {
     type: 'string',
     default: 'private',
     isPrivate: true,
-    shortdesc: 'SNMP community that may write (versions 1 and 2c)',
+    shortdesc: 'SNMP community with write access (versions 1 and 2c)',
   },
   snmp_version: {
     type: 'string',
@@ -33,7 +33,7 @@ export const ACCESS_PARAMETERS = {
   username: {
     type: 'string',
     aliases: ['login'],
-    shortdesc: 'User that may write (version 3)',
+    shortdesc: 'SNMP user with write access (version 3)',
   },
   password: {
     type: 'string',
@@ -45,13 +45,13 @@ export const ACCESS_PARAMETERS = {
     type: 'string',
     default: 'SHA',
     values: ['MD5', 'SHA', 'SHA-224', 'SHA-256', 'SHA-384', 'SHA-512'],
-    shortdesc: 'How the user is authenticated',
+    shortdesc: 'Authentication protocol',
   },
   snmp_priv_prot: {
     type: 'string',
     default: 'AES',
     values: ['AES', 'AES-256', 'AES-256-Reeder'],
-    shortdesc: 'How questions and answers are sealed',
+    shortdesc: 'Privacy (encryption) protocol',
   },
   snmp_priv_passwd: {
     type: 'string',
@@ -61,19 +61,19 @@ export const ACCESS_PARAMETERS = {
   snmp_sec_level: {
     type: 'string',
     values: ['noAuthNoPriv', 'authNoPriv', 'authPriv'],
-    shortdesc: 'Security level; by default, as high as the passwords given allow',
+    shortdesc: 'Security level; defaults to the highest that the given passwords allow',
   },
   snmp_timeout: {
     type: 'duration',
     default: '1s',
-    shortdesc: 'How long to wait for the answer to one question',
+    shortdesc: 'Timeout for each SNMP request',
   },
   snmp_retries: {
     type: 'integer',
     default: 2,
     minimum: 0,
     maximum: 20,
-    shortdesc: 'How often an unanswered question is asked again',
+    shortdesc: 'Number of retries for an unanswered request',
   },
 } as const;
 
@@ -157,5 +157,5 @@ function credentialsOf(values: AccessValues): Result<SnmpCredentials, string> {
 function goodPassword(name: string, given: string | undefined): Result<string, string> {
   if (given === undefined) return fail(`this snmp_sec_level needs ${name}`);
   if (given.length >= PASSWORD_MIN) return ok(given);
-  return fail(`${name} is too short: SNMP version 3 wants at least ${PASSWORD_MIN} characters`);
+  return fail(`${name} is too short: SNMP version 3 requires at least ${PASSWORD_MIN} characters`);
 }

@@ -30,25 +30,33 @@ const PARAMETERS = {
     type: 'string',
     default: AUTO_FAMILY,
     values: FAMILY_WORDS,
-    shortdesc: 'Kind of PDU; auto asks it, generic is told by the parameters below',
+    shortdesc: 'PDU family; auto detects it, and generic uses the parameters below',
   },
   oid_state: {
     type: 'string',
     pattern: OID_PATTERN,
-    shortdesc: 'family=generic: object id of the state, {n} standing for the outlet',
+    shortdesc: 'family=generic: OID of the outlet state, with {n} for the outlet number',
   },
   oid_control: {
     type: 'string',
     pattern: OID_PATTERN,
-    shortdesc: 'family=generic: object id that takes orders; default is oid_state',
+    shortdesc: 'family=generic: OID that switches the outlet; defaults to oid_state',
   },
-  state_on: { type: 'integer', default: 1, shortdesc: 'family=generic: the state that says on' },
-  state_off: { type: 'integer', default: 2, shortdesc: 'family=generic: the state that says off' },
-  control_on: { type: 'integer', default: 1, shortdesc: 'family=generic: the order to switch on' },
+  state_on: { type: 'integer', default: 1, shortdesc: 'family=generic: state value that means on' },
+  state_off: {
+    type: 'integer',
+    default: 2,
+    shortdesc: 'family=generic: state value that means off',
+  },
+  control_on: {
+    type: 'integer',
+    default: 1,
+    shortdesc: 'family=generic: control value that switches the outlet on',
+  },
   control_off: {
     type: 'integer',
     default: 2,
-    shortdesc: 'family=generic: the order to switch off',
+    shortdesc: 'family=generic: control value that switches the outlet off',
   },
 } as const;
 
@@ -60,9 +68,9 @@ type Device = { readonly access: SnmpTarget; readonly family: PduFamily };
 export const agent = defineFenceAgent({
   name: 'fence-pdu',
   version: '2.0.0',
-  shortdesc: 'Fences with a rack PDU over SNMP',
+  shortdesc: 'Fence agent for rack PDUs over SNMP',
   longdesc:
-    'Switches outlets of APC, CyberPower, Eaton, Emerson (Liebert, Vertiv), Raritan, Server Technology and Tripp Lite PDUs, and of others whose object ids are given. A plug is the number of an outlet, behind those of its unit and bank where there are several (2:5, 1:2:5), or its name. An outlet counts as off only when the PDU itself says so: an outlet it does not have, an answer of another kind, an unknown state and silence are errors.',
+    'Switches outlets of APC, CyberPower, Eaton, Emerson (Liebert, Vertiv), Raritan, Server Technology and Tripp Lite PDUs, and of other PDUs if you specify their OIDs. A plug is an outlet name or number. If there are several units or banks, prefix the number with them (2:5, 1:2:5). An outlet counts as off only if the PDU confirms it. A nonexistent outlet, a response of the wrong type, an unknown state and a timeout are all errors.',
   parameters: PARAMETERS,
   actions: {
     set: async (context, plug, wanted) => {
@@ -95,7 +103,7 @@ export const agent = defineFenceAgent({
       const next = await nextOid(access, column);
       if (!next.ok) return next;
       if (next.value.startsWith(`${column}.`)) return ok(undefined);
-      return fail(`the device answers, but it has no outlets of the family ${family.name}`);
+      return fail(`the device responds, but has no outlets of PDU family ${family.name}`);
     },
   },
 });
@@ -144,7 +152,9 @@ async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Locate
   const place = placeOf(family, plug);
   if (place !== undefined) return ok({ device: device.value, place });
   if (family.names === undefined) {
-    return fail(`outlets of the family ${family.name} go by number, and ${plug} is none`);
+    return fail(
+      `${plug} is not a valid outlet number, and PDU family ${family.name} does not support outlet names`,
+    );
   }
   const outlets = await list(context);
   if (!outlets.ok) return outlets;
@@ -200,11 +210,12 @@ async function familyOf(
 function genericFamily(values: Asked['parameters']): DeviceAnswer<PduFamily> {
   const { oid_state: state, oid_control: control = state, state_on: on, state_off: off } = values;
   if (state === undefined || control === undefined) return fail('family=generic needs oid_state');
-  if (on === off) return fail(`state_on and state_off are both ${on}: nothing could be proven off`);
-  if (values.control_on === values.control_off) {
+  if (on === off)
     return fail(
-      `control_on and control_off are both ${values.control_on}: one order cannot do two things`,
+      `state_on and state_off are both ${on}; they must differ so that an outlet can be confirmed off`,
     );
+  if (values.control_on === values.control_off) {
+    return fail(`control_on and control_off are both ${values.control_on}; they must differ`);
   }
   return ok({
     name: GENERIC_FAMILY,

@@ -185,7 +185,7 @@ export function familyCalled(sysObjectId: string): Result<PduFamily, string> {
   const [best] = fits;
   if (best !== undefined) return ok(best.family);
   return fail(
-    `the device reports ${sysObjectId}, which belongs to no known family; set family=NAME, or family=generic with its object ids`,
+    `the device reports ${sysObjectId}, which belongs to no known family; set family=NAME, or family=generic and the device's OIDs`,
   );
 }
 

@@ -56,7 +56,7 @@ type Span = { readonly from: number; readonly to: number };
 
 /** The content of the element at `at`; throws where there is none of that kind. */
 function inside(data: Buffer, at: number, tag: number): Span {
-  if (data[at] !== tag) throw new Error(`no element ${tag} at ${at}`);
+  if (data[at] !== tag) throw new Error(`expected tag ${tag} at offset ${at}`);
   const first = data[at + 1] ?? 0;
   const more = first > 0x7f ? first & 0x7f : 0;
   const from = at + 2 + more;

@@ -39,7 +39,7 @@ export function getOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<st
       if (error !== null) done(fail(describe(error, access)));
       else if (varbind?.type === snmp.ObjectType.OID && typeof varbind.value === 'string')
         done(ok(varbind.value));
-      else done(fail(`the device does not say what it is (${oid})`));
+      else done(fail(`the device does not report its type (${oid})`));
     });
   });
 }
@@ -51,7 +51,7 @@ export function nextOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<s
       const next = varbinds?.[0];
       if (error !== null) done(fail(describe(error, access)));
       else if (next === undefined || snmp.isVarbindError(next))
-        done(fail(`nothing comes after ${oid}`));
+        done(fail(`the device has no object after ${oid}`));
       else done(ok(next.oid));
     });
   });
@@ -94,13 +94,12 @@ export function getColumn(
 }
 
 function integerOf(varbind: Varbind | undefined, oid: string): DeviceAnswer<number> {
-  if (varbind === undefined) return fail(`the device answered nothing about ${oid}`);
+  if (varbind === undefined) return fail(`the device returned no value for ${oid}`);
   if (snmp.isVarbindError(varbind))
     return fail(`the device has no ${oid} (${snmp.varbindError(varbind)})`);
-  if (varbind.oid !== oid)
-    return fail(`the device answered about ${varbind.oid} instead of ${oid}`);
+  if (varbind.oid !== oid) return fail(`the device returned ${varbind.oid} instead of ${oid}`);
   if (varbind.type !== snmp.ObjectType.Integer || typeof varbind.value !== 'number') {
-    return fail(`the device answered about ${oid} with something that is no number`);
+    return fail(`the device returned a non-integer value for ${oid}`);
   }
   return ok(varbind.value);
 }
@@ -142,16 +141,16 @@ const VERSIONS = { '1': snmp.Version1, '2c': snmp.Version2c, '3': snmp.Version3 
 
 /** What devices say of those they do not let in, in our words; a wrong privacy key is met with silence. */
 const DENIALS: readonly (readonly [RegExp, string])[] = [
-  [
-    /wrong digest|does not match digest/i,
-    'login denied: wrong password, or a wrong snmp_auth_prot',
-  ],
-  [/unknown user/i, 'login denied: the device knows no such user'],
+  [/wrong digest|does not match digest/i, 'login denied: wrong password or snmp_auth_prot'],
+  [/unknown user/i, 'login denied: unknown user'],
   [
     /unsupported security level/i,
-    'login denied: the device does not offer this snmp_sec_level to the user',
+    'login denied: the device does not support this snmp_sec_level for the user',
   ],
-  [/noaccess|authorizationerror/i, 'not allowed: this community or user may not switch'],
+  [
+    /noaccess|authorizationerror/i,
+    'permission denied: this community or user may not switch outlets',
+  ],
 ];
 
 function describe(
@@ -160,7 +159,7 @@ function describe(
 ): string {
   if (error.name === 'RequestTimedOutError') {
     const hint = credentials.version === '3' ? 'wrong privacy password' : 'wrong community';
-    return `no answer from ${ip} port ${udpPort} to ${retries + 1} questions of ${timeoutMs} ms (a ${hint} gets none either)`;
+    return `no response from ${ip} port ${udpPort} after ${retries + 1} attempts of ${timeoutMs} ms (a ${hint} also causes this)`;
   }
   const denial = DENIALS.find(([said]) => said.test(error.message));
   return `${ip}: ${denial?.[1] ?? error.message}`;

@@ -59,7 +59,7 @@ for (const [form, perform] of Object.entries(FORMS)) {
     const pdu = await device();
     const act = asked(pdu, perform);
     t.same(await act({ action: 'status', plug: '1' }), { code: 0, output: 'Status: ON' });
-    t.match(await act({ action: 'off', plug: '1' }), { code: 0, output: /is off/ });
+    t.match(await act({ action: 'off', plug: '1' }), { code: 0, output: /powered off/ });
     t.equal(pdu.value(1), 2);
     t.equal(pdu.value(2), 1, 'and no other');
     t.same(await act({ action: 'status', port: '1' }), { code: 2, output: 'Status: OFF' });
@@ -87,7 +87,7 @@ for (const [form, perform] of Object.entries(FORMS)) {
     const stuck = await act({ action: 'off', plug: '1', power_timeout: '400ms' });
     t.match(stuck, {
       code: 1,
-      output: /outlet 1 is not proven off within 400 ms: it says it is on/,
+      output: /outlet 1 was not confirmed off within 400 ms: the device reports on/,
     });
     pdu.obeysAfterMs = 300;
     t.match(await act({ action: 'off', plug: '1' }), { code: 0 }, 'slow is waited for');
@@ -100,11 +100,11 @@ for (const [form, perform] of Object.entries(FORMS)) {
       why: string;
     }[] = [
       { why: 'no such outlet', given: { action: 'status', plug: '9' }, output: /has no .*\.9/ },
-      { why: 'no such outlet', given: { action: 'off', plug: '9' }, output: /could not be told/ },
+      { why: 'no such outlet', given: { action: 'off', plug: '9' }, output: /could not switch/ },
       {
         why: 'in version 1 too',
         given: { action: 'off', plug: '9', snmp_version: '1' },
-        output: /could not be told/,
+        output: /could not switch/,
       },
       {
         why: 'no such name',
@@ -114,12 +114,12 @@ for (const [form, perform] of Object.entries(FORMS)) {
       {
         why: 'may only read',
         given: { action: 'off', plug: '1', community: 'public' },
-        output: /could not be told/,
+        output: /could not switch/,
       },
       {
         why: 'silence',
         given: { action: 'status', plug: '1', community: 'wrong' },
-        output: /no answer/,
+        output: /no response/,
       },
       { why: 'no plug', given: { action: 'off' }, output: /plug is required/ },
       {
@@ -138,7 +138,7 @@ for (const [form, perform] of Object.entries(FORMS)) {
     const ipport = String(await freePort());
     const given = { ip: '127.0.0.1', ipport, snmp_timeout: '100ms', snmp_retries: '0', plug: '1' };
     for (const action of ['status', 'off', 'reboot', 'monitor', 'list']) {
-      t.match(await perform({ ...given, action }), { code: 1, output: /no answer/ }, action);
+      t.match(await perform({ ...given, action }), { code: 1, output: /no response/ }, action);
     }
     t.match(await perform({ ...given, ip: 'no-such-host.invalid', action: 'off' }), { code: 1 });
   });
@@ -160,7 +160,7 @@ void t.test('a misspelt parameter is found before it matters', (t) => {
     udpport: '161',
   });
   t.same(faults.map(describeParameterFault), [
-    'there is no parameter comunity; did you mean community?',
+    'unknown parameter comunity; did you mean community?',
   ]);
   t.end();
 });

@@ -82,11 +82,15 @@ void t.test("snmpd's outlets are switched by every version and user", { skip }, 
   t.same(await peer.act({ ...v3, action: 'list' }), { code: 0, output: '1,n1\n2,n2' });
   const table: readonly [string, Record<string, string>, RegExp][] = [
     ['wrong password', { ...v3, password: 'wrongpass' }, /login denied: wrong password/],
-    ['unknown user', { ...v3, username: 'nobody' }, /login denied: the device knows no such user/],
-    ['wrong privacy key', { ...v3, snmp_priv_passwd: 'wrongpass' }, /no answer.*privacy password/],
-    ['unknown community', { community: 'guess' }, /no answer.*wrong community/],
-    ['may only read', { community: 'public' }, /not allowed/],
-    ['no such outlet', { ...v3, plug: '9' }, /could not be told/],
+    ['unknown user', { ...v3, username: 'nobody' }, /login denied: unknown user/],
+    [
+      'wrong privacy key',
+      { ...v3, snmp_priv_passwd: 'wrongpass' },
+      /no response.*privacy password/,
+    ],
+    ['unknown community', { community: 'guess' }, /no response.*wrong community/],
+    ['may only read', { community: 'public' }, /permission denied/],
+    ['no such outlet', { ...v3, plug: '9' }, /could not switch/],
   ];
   for (const [why, given, output] of table) {
     const fast = { action: 'off', plug: '1', snmp_timeout: '400ms', snmp_retries: '0' };

@@ -75,9 +75,7 @@ async function list(
 /** Succeeds if a message could be written: to one disk of one, both of two, or two of three. */
 async function monitor(disks: readonly string[]): Promise<DeviceAnswer<void>> {
   if (disks.length > DISKS_MAX || new Set(disks).size < disks.length)
-    return fail(
-      `the device names ${disks.length} disks; expected one, two or three different ones`,
-    );
+    return fail(`${disks.length} disks are configured; expected one, two or three distinct disks`);
   const opened = await Promise.all(disks.map(openSbdDisk));
   const lost = opened.flatMap((each) => (each.ok ? [] : [each.fault]));
   for (const each of opened) if (each.ok) await each.value.close();

@@ -9,22 +9,22 @@ const PARAMETERS = {
   devices: {
     type: 'string',
     required: true,
-    shortdesc: 'The shared disks, one to three, separated by commas, as in SBD_DEVICE',
+    shortdesc: 'One to three shared disks, separated by commas, as in SBD_DEVICE',
   },
   message: {
     type: 'string',
     values: ['reset', 'off', 'crashdump'],
     shortdesc:
-      'What a node is told to do, whatever is asked for; without it "reset" for a reboot and "off" for an off, after which somebody must switch it on again',
+      'Message to send regardless of the requested action; by default "reset" for reboot and "off" for off, after which the node must be powered on manually',
   },
 } as const;
 
 export const agent = defineFenceAgent({
   name: 'fence-sbd',
   version: '1.0.0',
-  shortdesc: 'Fences a node through a shared disk, in the format of SBD',
+  shortdesc: 'Fence agent for shared disks in SBD format',
   longdesc:
-    'Writes a message into the slot that the node has on one to three shared disks, and waits msgwait, after which the node has obeyed or was reset by its own watchdog. Every node needs a watchdog and the same disks in /etc/holdfast/sbd. stonith-timeout must be more than 1.2 times msgwait. The plug is the name of the node.',
+    "Writes a message to the node's slot on one to three shared disks and waits for msgwait. By then the node has acted on the message or has been reset by its own watchdog. Every node needs a watchdog and the same disks in /etc/holdfast/sbd. stonith-timeout must be more than 1.2 times msgwait. The plug is the node name.",
   parameters: PARAMETERS,
   actions: sbdFenceActions<typeof PARAMETERS>(({ devices, message }) => ({ devices, message })),
 });
@@ -32,8 +32,7 @@ export const agent = defineFenceAgent({
 const EXTERNAL_PARAMETERS = {
   sbd_device: {
     type: 'string',
-    shortdesc:
-      'The shared disks, separated by semicolons; default: SBD_DEVICE of /etc/holdfast/sbd',
+    shortdesc: 'Shared disks, separated by semicolons; default: SBD_DEVICE in /etc/holdfast/sbd',
   },
   crashdump: {
     type: 'boolean',
@@ -43,7 +42,7 @@ const EXTERNAL_PARAMETERS = {
   timeout_bypass: {
     type: 'boolean',
     default: false,
-    shortdesc: 'Has no effect: a stonith-timeout that is too short for msgwait is always refused',
+    shortdesc: 'Ignored: a stonith-timeout that is too short for msgwait is always rejected',
   },
 } as const;
 
@@ -53,7 +52,7 @@ export const externalAgent = defineFenceAgent({
   version: '1.0.0',
   shortdesc: 'fence-sbd with the parameters of the cluster-glue plugin',
   longdesc:
-    'Works as fence-sbd does. Without sbd_device it uses the disks that the executing node watches.',
+    'Works like fence-sbd. If sbd_device is not set, it uses the disks that the executing node monitors.',
   parameters: EXTERNAL_PARAMETERS,
   actions: sbdFenceActions<typeof EXTERNAL_PARAMETERS>((given) => ({
     devices: given.sbd_device ?? '',

@@ -49,7 +49,7 @@ void t.test('off is said after msgwait, and not where the disks are lost', async
   t.match(run({ ...all, action: 'status' }), { code: 0, said: /ON/ });
   rmSync(three);
   const off = run({ ...all, action: 'off' });
-  t.match(off, { code: 0, said: /it is off/ }, 'two of three disks will do');
+  t.match(off, { code: 0, said: /powered off/ }, 'two of three disks will do');
   t.ok(off.tookMs >= MSGWAIT_MS, `after ${off.tookMs} ms`);
   t.match(run({ ...all, action: 'status' }), { code: 2, said: /OFF/ }, 'until it starts anew');
   t.match(run({ ...all, action: 'on' }), { code: 0 }, 'a clear slot lets it start');

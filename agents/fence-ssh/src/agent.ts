@@ -9,22 +9,22 @@ const PARAMETERS = {
   ip: {
     type: 'string',
     aliases: ['ipaddr'],
-    shortdesc: 'Address of the node; default is the plug itself',
+    shortdesc: 'Address of the node; defaults to the plug',
   },
   ipport: {
     type: 'integer',
     default: 22,
     minimum: 1,
     maximum: 65_535,
-    shortdesc: 'Port of its ssh',
+    shortdesc: 'SSH port of the node',
   },
   username: { type: 'string', default: 'root', aliases: ['login'], shortdesc: 'Login name' },
-  identity_file: { type: 'string', shortdesc: 'File with the private key; no passwords are used' },
-  login_timeout: { type: 'duration', default: '5s', shortdesc: 'How long connecting may take' },
+  identity_file: { type: 'string', shortdesc: 'Private key file; passwords are not supported' },
+  login_timeout: { type: 'duration', default: '5s', shortdesc: 'Connection timeout' },
   command_off: {
     type: 'string',
     default: '(sleep 1; echo o >/proc/sysrq-trigger) >/dev/null 2>&1 </dev/null &',
-    shortdesc: 'What the node is told to do; it must answer before it goes',
+    shortdesc: 'Command that powers the node off; it must return before the node goes down',
   },
 } as const;
 
@@ -34,19 +34,19 @@ type Asked = FenceContext<typeof PARAMETERS>;
 const ORDER_COUNTS_MS = 60_000;
 
 const WARNING =
-  'fence-ssh is for test clusters only: the node is asked to switch itself off, which a node that hangs cannot do';
+  'fence-ssh is for test clusters only: it tells the node to power itself off, which a hung node cannot do';
 
 export const agent = defineFenceAgent({
   name: 'fence-ssh',
   version: '1.0.0',
-  shortdesc: 'For test clusters only: asks the node itself to switch off, over ssh',
+  shortdesc: 'For test clusters only: tells the node over SSH to power itself off',
   longdesc:
-    'FOR TEST CLUSTERS ONLY. The node is told over ssh to switch itself off. It counts as off where it took the order within the last minute and has not answered since; silence without an order taken is an error. A node that hangs, or whose network is down, cannot be fenced by this. It cannot switch a node on.',
+    'FOR TEST CLUSTERS ONLY. Tells the node over SSH to power itself off. The node counts as off if it accepted the command within the last minute and has stopped responding. A node that does not respond and has not accepted a command causes an error. This agent cannot fence a node that is hung or has lost its network, and cannot power a node on.',
   parameters: PARAMETERS,
   actions: {
     set: async (context, plug, wanted) => {
       context.log('warning', WARNING);
-      if (wanted === 'on') return fail('over ssh a node that is off cannot be switched on');
+      if (wanted === 'on') return fail('a node cannot be powered on over SSH');
       const told = await ssh(context, plug, context.parameters.command_off);
       if (told.kind === 'done') {
         await keepOrder(context, plug, { takenAt: context.monotonicNow(), wasSilent: false });
@@ -67,7 +67,7 @@ export const agent = defineFenceAgent({
       }
       if (order === undefined)
         return fail(
-          `${asked.said}; it had not accepted a power-off from this node, so silence does not prove that it is off`,
+          `${asked.said}; the target has not accepted a power-off command from this node, so it cannot be confirmed off`,
         );
       await keepOrder(context, plug, { ...order, wasSilent: true });
       return ok('off');
@@ -100,7 +100,7 @@ async function ssh(context: Asked, plug: string, command: string): Promise<Heard
   const { ipport, username, identity_file, login_timeout } = context.parameters;
   const host = hostOf(context, plug);
   if (!/^[\w.:%-]+$/.test(host) || host.startsWith('-')) {
-    return { kind: 'not-asked', said: `${host} is no address or host name` };
+    return { kind: 'not-asked', said: `${host} is not a valid address or host name` };
   }
   const seconds = Math.max(1, Math.ceil(login_timeout / 1000));
   const ran = await context.run(

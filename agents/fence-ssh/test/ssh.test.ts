@@ -96,10 +96,10 @@ void t.test(
     host.mood = 'silent';
     t.match(
       await ask('status'),
-      { code: 1, output: /does not prove that it is off/ },
+      { code: 1, output: /so it cannot be confirmed off/ },
       'the old order is void',
     );
-    t.match(await ask('off'), { code: 1, output: /could not be told/ });
+    t.match(await ask('off'), { code: 1, output: /could not switch/ });
     host.mood = 'obeys';
     t.match(await ask('off'), { code: 0 });
     pass(61_000);
@@ -114,11 +114,11 @@ void t.test('silence is never off, and nobody is switched on', async (t) => {
   t.match(await agent.perform({ action: 'off', plug: 'haone' }, world), { code: 1 });
   t.match(await agent.perform({ action: 'on', plug: 'haone', retry_on: '0' }, world), {
     code: 1,
-    output: /cannot be switched on/,
+    output: /cannot be powered on/,
   });
   t.match(
     await agent.perform({ action: 'off', plug: '-oProxyCommand=x' }, world),
-    { code: 1, output: /no address or host name/ },
+    { code: 1, output: /not a valid address or host name/ },
     'a plug is no option',
   );
   t.match(agent.longdesc, /FOR TEST CLUSTERS ONLY/);
@@ -132,7 +132,7 @@ void t.test('a host that refuses, resets or hangs is alive, and is waited for', 
     host.mood = 'obeys';
     host.lastWords = Array<Mood>(100).fill(mood);
     const off = { action: 'off', plug: 'haone', power_timeout: '2s' };
-    t.match(await agent.perform(off, world), { code: 1, output: /not proven off/ }, mood);
+    t.match(await agent.perform(off, world), { code: 1, output: /not confirmed off/ }, mood);
   }
 });
 

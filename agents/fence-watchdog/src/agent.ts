@@ -11,9 +11,9 @@ const MUTE =
 export const agent = defineFenceAgent({
   name: 'fence-watchdog',
   version: '1.0.0',
-  shortdesc: 'Marks nodes that their own watchdog fences',
+  shortdesc: 'Marks nodes that are fenced by their own watchdog',
   longdesc:
-    'Stands in a fencing level for the watchdog of the node itself. A node that has lost its quorum is reset by it, so that after stonith-watchdog-timeout it counts as off, if it said before that it has one armed. In a cluster of two it proves nothing. pcmk_host_list says which nodes are meant.',
+    "Represents the node's own watchdog in a fencing level. The watchdog resets a node that has lost quorum, so the node counts as off after stonith-watchdog-timeout, provided that it had reported an armed watchdog. In a two-node cluster, this does not confirm that a node is off. pcmk_host_list selects the nodes.",
   parameters: {},
   actions: {
     set: () => Promise.resolve(fail(MUTE)),

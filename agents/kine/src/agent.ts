@@ -8,22 +8,22 @@ const PARAMETERS = {
     type: 'string',
     required: true,
     pattern: '^[a-z0-9]+://\\S*$',
-    shortdesc: 'Where the database is',
+    shortdesc: 'Database URL',
     longdesc:
-      'As Kine takes it: postgres://kine@10.0.0.10/kubernetes. Name the address that follows the leader of the database, not a node. The password has a parameter of its own.',
+      "In Kine's format, for example postgres://kine@10.0.0.10/kubernetes. Use the address that follows the database leader, not the address of a node. Set the password in the password parameter.",
   },
   password: {
     type: 'string',
     isPrivate: true,
     shortdesc: 'Password for PostgreSQL',
-    longdesc: 'Kine gets it in its environment, where no list of processes shows it.',
+    longdesc: 'Passed to Kine in its environment, so it does not appear in process listings.',
   },
   listen_address: {
     type: 'string',
     default: '127.0.0.1:2379',
     unique: true,
     pattern: '^(unix:///.+|.*:\\d{1,5})$',
-    shortdesc: 'Where Kubernetes finds it',
+    shortdesc: 'Address on which Kine listens for Kubernetes',
     longdesc:
       'HOST:PORT, or unix:///PATH. Without client_ca_file, anyone who can reach it can read and write everything.',
   },
@@ -35,7 +35,7 @@ const PARAMETERS = {
   key_file: { type: 'string', shortdesc: 'The private key of cert_file' },
   client_ca_file: {
     type: 'string',
-    shortdesc: 'The certificate authority of the clients',
+    shortdesc: 'CA certificate for verifying clients',
     longdesc:
       'Clients must present a certificate from this authority. The start fails if Kine does not enforce that.',
   },
@@ -43,21 +43,22 @@ const PARAMETERS = {
     type: 'string',
     reloadable: true,
     shortdesc: "The agent's client certificate",
-    longdesc: 'By default cert_file, which must then be valid for client authentication.',
+    longdesc: 'Defaults to cert_file, which must then be valid for client authentication.',
   },
   monitor_key_file: {
     type: 'string',
     reloadable: true,
     shortdesc: 'The private key of monitor_cert_file',
   },
-  program: { type: 'string', default: 'kine', shortdesc: 'The program, by name or path' },
+  program: { type: 'string', default: 'kine', shortdesc: 'Name or path of the Kine executable' },
   options: {
     type: 'string',
     default: '',
-    shortdesc: 'More options for Kine',
-    longdesc: 'With blanks between them: --compact-interval=10m --ca-file=/etc/kine/ca.crt',
+    shortdesc: 'Additional options for Kine',
+    longdesc:
+      'Separate options with spaces, for example: --compact-interval=10m --ca-file=/etc/kine/ca.crt',
   },
-  user: { type: 'string', shortdesc: 'Who runs it', longdesc: 'By default root.' },
+  user: { type: 'string', shortdesc: 'User that runs Kine', longdesc: 'Defaults to root.' },
   log_file: {
     type: 'string',
     shortdesc: "A file for Kine's output",
@@ -67,15 +68,15 @@ const PARAMETERS = {
     type: 'duration',
     default: '60s',
     reloadable: true,
-    shortdesc: 'How long the database may be away',
+    shortdesc: 'How long the database may be unavailable',
     longdesc:
-      'A monitor with OCF_CHECK_LEVEL=10 fails only when no key could be read for so long: a failover of the database must fit in.',
+      'A monitor with OCF_CHECK_LEVEL=10 fails only after reads have failed for this long. Allow enough time for a database failover.',
   },
   stop_timeout: {
     type: 'duration',
     default: '10s',
     reloadable: true,
-    shortdesc: 'How long it may take to end before it is killed',
+    shortdesc: 'How long to wait for Kine to exit before killing it',
     longdesc: 'Keep it shorter than the timeout of the stop operation.',
   },
 } as const;
@@ -88,7 +89,7 @@ export const agent = defineAgent({
   version: '1.0.0',
   shortdesc: 'Runs Kine, the etcd interface to a database',
   longdesc:
-    'Kubernetes keeps its objects in etcd. Kine answers in its place and keeps them in PostgreSQL, which two nodes are enough for. A start succeeds when keys can be read; a monitor looks for the process, and with OCF_CHECK_LEVEL=10 it also reads a key.',
+    'Kubernetes stores its objects in etcd. Kine replaces etcd and stores them in PostgreSQL, which needs only two nodes. A start succeeds once keys can be read. A monitor checks the process, and with OCF_CHECK_LEVEL=10 it also reads a key.',
   parameters: PARAMETERS,
   actions: {
     start: { timeout: '60s', run: (context) => withKine(context, startKine) },
@@ -147,7 +148,7 @@ function findParameterFault(
   command: readonly string[],
 ): string | undefined {
   if (/^postgres\w*:\/\/[^/@]*:[^/]*@/.test(parameters.endpoint))
-    return 'endpoint has a password in it: move it to password=';
+    return 'endpoint contains a password; move it to password=';
   const has = (option: string): boolean => findKineOption(command, option) !== undefined;
   if (has('server-cert-file') !== has('server-key-file'))
     return 'TLS needs both cert_file and key_file';

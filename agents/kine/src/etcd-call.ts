@@ -51,7 +51,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
     const giveUp = (reason: string): void => {
       end({ kind: isThere ? 'refused' : 'silent', reason });
     };
-    const timer = setTimeout(giveUp, limitMs, `no answer within ${limitMs / 1000} s`);
+    const timer = setTimeout(giveUp, limitMs, `no response within ${limitMs / 1000} s`);
     // A process that hangs has a socket, too; but the first words are the server's own.
     session.once('remoteSettings', () => {
       isThere = true;
@@ -118,7 +118,7 @@ function socketTarget(address: string): { path: string } | { host: string; port:
 function refusalOf(headers: IncomingHttpHeaders): string | undefined {
   const status = headers['grpc-status'];
   if (status === '0') return undefined;
-  if (status === undefined) return `it answers with HTTP status ${String(headers[':status'])}`;
+  if (status === undefined) return `the server returned HTTP status ${String(headers[':status'])}`;
   const said = headers['grpc-message'];
   return typeof said === 'string' ? decodeMessage(said) : `gRPC status ${String(status)}`;
 }

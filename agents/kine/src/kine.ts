@@ -92,11 +92,16 @@ async function startOnce(
     const running = await monitorServiceProcess(world, process);
     if (running.code !== OCF.ok)
       return failed(
-        withLog(`Kine has ended: ${running.reason || 'check that the database answers'}`, settings),
+        withLog(
+          `Kine exited: ${running.reason || 'check that the database is reachable'}`,
+          settings,
+        ),
       );
     if (health.kind === 'answered') return success;
     if (world.monotonicNow() >= until)
-      return failed(`Kine runs, but no key can be read at ${listenAddress}: ${health.reason}`);
+      return failed(
+        `Kine is running, but no key can be read at ${listenAddress}: ${health.reason}`,
+      );
     await world.sleep(START_POLL_MS);
   }
 }
@@ -132,7 +137,7 @@ async function checkHealth(world: Asked, settings: KineSettings): Promise<Outcom
       await world.files.remove(failingSinceFile(world));
       return success;
     case 'silent':
-      return failed(`Kine runs, but does not answer at ${listenAddress}: ${health.reason}`);
+      return failed(`Kine is running, but does not respond at ${listenAddress}: ${health.reason}`);
     case 'refused':
       return waitForDatabase(world, settings, health.reason);
   }
@@ -148,7 +153,7 @@ async function waitForDatabase(
   const since = Number((await world.files.read(file)) ?? Number.NaN);
   if (Number.isNaN(since)) await world.files.write(file, `${world.monotonicNow()}\n`);
   const failingMs = Number.isNaN(since) ? 0 : world.monotonicNow() - since;
-  const text = `Kine can read no key for ${Math.round(failingMs / 1000)} s: ${reason}`;
+  const text = `Kine has been unable to read keys for ${Math.round(failingMs / 1000)} s: ${reason}`;
   if (failingMs >= databaseTimeoutMs) return failed(text);
   return withWarnings(success, [{ code: 'database-unavailable', message: text }]);
 }

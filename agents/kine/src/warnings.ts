@@ -26,12 +26,12 @@ export async function kineWarnings(
   const { listenAddress, tls } = settings;
   const warnings = [...(await certificateWarnings(context, tls))];
   if (!LOCAL.test(listenAddress) && tls?.clientCa === undefined) {
-    const message = `anyone who can reach ${listenAddress} can read and change all data of Kubernetes; listen on 127.0.0.1, or set cert_file, key_file and client_ca_file`;
+    const message = `anyone who can reach ${listenAddress} can read and change all Kubernetes data; listen on 127.0.0.1, or set cert_file, key_file and client_ca_file`;
     warnings.push({ code: 'unauthenticated', message });
   }
   const problem = await findDatabaseProblem(context, settings);
   if (problem !== '') {
-    const message = `the database is not synchronous (${problem}), so a failover can lose changes that Kubernetes has confirmed`;
+    const message = `database replication is not synchronous (${problem}), so a failover can lose changes that Kubernetes has acknowledged`;
     warnings.push({ code: 'database-not-synchronous', message });
   }
   return warnings;

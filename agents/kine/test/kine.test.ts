@@ -63,10 +63,10 @@ void t.test('a database that fails over is waited for, and not for ever', async 
   await host.sleep(19_000);
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), {
     code: 0,
-    warnings: [{ message: 'Kine can read no key for 19 s: no database' }],
+    warnings: [{ message: 'Kine has been unable to read keys for 19 s: no database' }],
   });
   await host.sleep(1000);
-  const reason = 'Kine can read no key for 20 s: no database';
+  const reason = 'Kine has been unable to read keys for 20 s: no database';
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 1, reason });
   t.match(await ask(host, 'monitor', at), { code: 0 }, 'a shallow one does not ask');
 
@@ -79,7 +79,7 @@ void t.test('a database that fails over is waited for, and not for ever', async 
 void t.test('a start without a database says so before its time is over', async (t) => {
   const host = createAgentTestHost();
   const at = { listen_address: await etcdWith(t, () => 14) };
-  const reason = `Kine runs, but no key can be read at ${at.listen_address}: no database`;
+  const reason = `Kine is running, but no key can be read at ${at.listen_address}: no database`;
   t.match(await ask(host, 'start', at), { code: 1, reason });
   t.ok(host.monotonicNow() < 2000, `${host.monotonicNow()} ms`);
   t.match(await ask(host, 'stop', at), { code: 0 });
@@ -104,7 +104,7 @@ void t.test('Kine is started again where its database refused it at first', asyn
   await ask(host, 'stop', at);
 
   refusals = Infinity;
-  t.match(await ask(host, 'start', at), { code: 1, reason: /^Kine has ended/ });
+  t.match(await ask(host, 'start', at), { code: 1, reason: /^Kine exited/ });
   t.ok(launches(host).length < 30, 'it gives up long before the time is over');
   t.equal(host.running.size, 0);
 });
@@ -118,7 +118,9 @@ void t.test('what speaks no gRPC is a failure at once', async (t) => {
   const closed = await listenOn({ teardown: endAtOnce }, createServer());
   const failures = { [await listenOn(t, other)]: '.', [closed]: 'connect ECONNREFUSED' };
   for (const [listen_address, why] of Object.entries(failures)) {
-    const reason = new RegExp(`^Kine runs, but does not answer at ${listen_address}: ${why}`);
+    const reason = new RegExp(
+      `^Kine is running, but does not respond at ${listen_address}: ${why}`,
+    );
     t.match(await ask(host, 'monitor', { listen_address, ...DEEP }), { code: 1, reason });
   }
 });

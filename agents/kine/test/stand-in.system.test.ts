@@ -49,7 +49,10 @@ void t.test('Kine runs, hangs, is killed and started again', async (t) => {
 
   process.kill(pid(), 'SIGSTOP');
   t.match(ask('monitor'), { code: 0 }, 'the process is there');
-  t.match(ask('monitor', deep), { code: 1, said: /does not answer at .*: no answer within 5 s/ });
+  t.match(ask('monitor', deep), {
+    code: 1,
+    said: /does not respond at .*: no response within 5 s/,
+  });
   process.kill(pid(), 'SIGKILL');
   t.match(ask('monitor'), { code: 7 });
   t.match(ask('start'), { code: 0 });

@@ -70,7 +70,7 @@ void t.test('Kine is started and monitored with client certificates', { skip }, 
   t.match(ask('monitor', all, deep), { status: 0 });
   t.match(
     ask('monitor', server, deep),
-    { status: 1, stderr: /does not answer/ },
+    { status: 1, stderr: /does not respond/ },
     'an untrusted certificate',
   );
   t.match(ask('stop', all), { status: 0 });

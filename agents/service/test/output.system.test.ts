@@ -89,7 +89,7 @@ void t.test('the monitor reports how a daemonized service ended', async (t) => {
     () => host.perform('monitor', parameters),
     ({ code }) => code !== 0,
   );
-  t.match(result, { code: 7, reason: /ended with exit code 4: .*lost the database$/ });
+  t.match(result, { code: 7, reason: /exited with exit code 4: .*lost the database$/ });
 });
 
 void t.test('the log is private and bounded', async (t) => {

@@ -21,9 +21,9 @@ export const agent = defineAgent({
   name: 'volume',
   provider: 'holdfast',
   version: '1.0.0',
-  shortdesc: 'A disk that DRBD replicates',
+  shortdesc: 'Disk replicated by DRBD',
   longdesc:
-    'Brings up a resource of DRBD 8.4 or 9 on each node, and promotes the copy with the newest data. Make it a clone with promotable=true and notify=true, and have what uses the disk run where it is promoted, after that. A copy that is outdated, not whole, or in a split brain is never promoted: crm volume status says which are, and crm volume resolve ends a split brain.',
+    'Brings up a DRBD 8.4 or 9 resource on each node and promotes the copy with the newest data. Configure it as a clone with promotable=true and notify=true. Colocate the resources that use the disk with the promoted instance, and order them after the promotion. A copy that is outdated, inconsistent or in a split brain is never promoted. Use crm volume status to find such copies and crm volume resolve to resolve a split brain.',
   parameters: VOLUME_PARAMETERS,
   actions: {
     start: { timeout: '60s', run: (context) => withResource(context, ifSafe(startCopy)) },
@@ -69,7 +69,8 @@ function isAll({ parameters }: VolumeContext): boolean {
 
 async function withResource(context: VolumeContext, act: Act): Promise<Outcome> {
   if (isAll(context)) {
-    const reason = 'drbd_resource=all would control every DRBD resource of the host; name one';
+    const reason =
+      'drbd_resource=all would control every DRBD resource on the host; specify a single resource';
     return context.isProbe ? notRunning(reason) : failed(reason, OCF.notConfigured);
   }
   const name = context.parameters.drbd_resource;
@@ -77,7 +78,7 @@ async function withResource(context: VolumeContext, act: Act): Promise<Outcome> 
   if (!found.ok) return failed(found.fault, OCF.notInstalled);
   const [resource] = found.value;
   if (resource === undefined)
-    return failed(`drbd.conf has no copy of ${name} on this node`, OCF.notInstalled);
+    return failed(`drbd.conf does not configure ${name} for this node`, OCF.notInstalled);
   // A replication link can lose its address just when the peer dies. That must not block the failover.
   const { commonFault } = resource;
   const known = commonFault === undefined ? undefined : await readKnownResource(context);

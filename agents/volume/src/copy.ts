@@ -27,7 +27,7 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
     if (failure !== undefined) return failed(`${failure}${describeWayOut(failure, resource)}`);
   }
   const status = await readStatusAfter(context, resource, isComingUp, pacer(context, CONNECT_MS));
-  if (status === undefined) return failed(`${resource.name} does not stay up`);
+  if (status === undefined) return failed(`${resource.name} did not stay up`);
   const lost = describeLostDisk(status);
   if (lost !== undefined) return failed(lost);
   await rate(context, resource, status);
@@ -36,7 +36,7 @@ export async function startCopy(context: VolumeContext, resource: DrbdResource):
 
 function describeWayOut(failure: string, { name }: DrbdResource): string {
   return failure.includes('No valid meta data')
-    ? `: on a new disk, drbdadm create-md ${name} makes them, and what the other node has is copied to it`
+    ? `: on a new disk, create the metadata with drbdadm create-md ${name}; the data is then copied from the other node`
     : '';
 }
 
@@ -84,7 +84,7 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
       (await runDrbdsetup(context, 'down', resource, status));
     if (failure !== undefined) return failed(failure);
     if ((await readCopyStatus(context, resource)) !== undefined)
-      return failed(`${resource.name} is still up, although drbdsetup down has ended well`);
+      return failed(`${resource.name} is still up, although drbdsetup down succeeded`);
     await noteAloneTime(context, resource, undefined);
   } else {
     // DRBD 8.4 lists no resource that has no device yet, as after a start that failed halfway.
@@ -118,5 +118,5 @@ async function tellScore(
 
 function describeLostDisk({ volumes }: DrbdStatus): string | undefined {
   const lost = volumes.find(({ disk, isClient }) => !isClient && /^(Diskless|Failed)$/.test(disk));
-  return lost && `the disk of volume ${lost.volume} is ${lost.disk}: the kernel log tells why`;
+  return lost && `the disk of volume ${lost.volume} is ${lost.disk}; see the kernel log`;
 }

@@ -69,6 +69,6 @@ export async function noteAloneTime(
     const after = noteDrbdAloneTime(before, status, context.now());
     if (after !== before) await context.files.write(path, `${JSON.stringify(after)}\n`);
   } catch (cause) {
-    context.log('warning', `${path} cannot be written: ${errorMessage(cause)}`);
+    context.log('warning', `could not write ${path}: ${errorMessage(cause)}`);
   }
 }

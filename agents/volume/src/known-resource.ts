@@ -19,7 +19,7 @@ export async function keepKnownResource(
   try {
     if ((await context.files.read(path)) !== text) await context.files.write(path, text);
   } catch (cause) {
-    context.log('warning', `${path} cannot be written: ${errorMessage(cause)}`);
+    context.log('warning', `could not write ${path}: ${errorMessage(cause)}`);
   }
 }
 

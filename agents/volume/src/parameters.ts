@@ -8,15 +8,16 @@ export const VOLUME_PARAMETERS = {
     required: true,
     unique: true,
     pattern: String.raw`^\w[\w.-]*$`,
-    shortdesc: 'The resource of drbd.conf',
-    longdesc: 'With all its volumes. It must not be started at boot: systemctl disable drbd.',
+    shortdesc: 'Name of the resource in drbd.conf',
+    longdesc:
+      'All volumes of the resource are managed. The resource must not be started at boot, so run systemctl disable drbd.',
   },
   allow_data_loss: {
     type: 'boolean',
     default: false,
-    shortdesc: 'Take over also where the other node may have newer data',
+    shortdesc: 'Take over even if the other node may have newer data',
     longdesc:
-      'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default such a resource is not started. With yes, it is started and fails over.',
+      'A failover can lose acknowledged writes unless drbd.conf uses protocol C, no on-congestion policy, and either "fencing resource-and-stonith" with a fence-peer handler or a majority quorum. By default, a resource without these settings is not started. If set to yes, it is started and can fail over.',
   },
 } as const;
 

@@ -25,7 +25,7 @@ export async function promoteCopy(
     const score = scoreDrbdPromotion(status, { isGuarded, allowsDataLoss });
     if (!score.ok) {
       await context.promotionScore.remove();
-      return failed(`${resource.name} is not promoted: ${score.fault}`);
+      return failed(`cannot promote ${resource.name}: ${score.fault}`);
     }
     const failure = await runDrbdadm(context, 'primary', resource);
     if (failure === undefined) {

@@ -10,7 +10,7 @@ const SUSPENSIONS: Readonly<Record<NonNullable<DrbdStatus['suspended']>, string>
   'no-data': 'is suspended, because no current copy is reachable',
   'io-failures': 'fails, because the device was demoted by force; close it',
   fencing: 'is suspended until the fence-peer handler succeeds; see the kernel log',
-  user: 'was suspended by hand; drbdadm resume-io resumes it',
+  user: 'was suspended manually; resume it with drbdadm resume-io',
   unknown: 'is suspended; see the kernel log',
 };
 

@@ -128,7 +128,7 @@ void t.test('after a split brain nobody is promoted who lacks data', async (t) =
   t.same(NODES.map(score), ['10000', undefined]);
   t.match(await ask('hatwo', 'promote'), {
     code: OCF.error,
-    reason: /r0 is not promoted: it does not replicate with haone/,
+    reason: /cannot promote r0: it is not replicating with haone/,
   });
   t.same(drbd.node('hatwo').writes, ['hatwo'], 'nothing was dropped');
   for (const node of NODES) t.match(hosts[node].fileTexts.get(RECORD), /"from":"1970/, node);
@@ -278,6 +278,7 @@ void t.test('a disk without metadata is told what makes them', async (t) => {
   const asked = { task: 'start', resource: 'disk', parameters: { drbd_resource: 'r0' } };
   t.match(await agent.perform(asked, host), {
     code: OCF.error,
-    reason: /No valid meta data found: on a new disk, drbdadm create-md r0 makes them/,
+    reason:
+      /No valid meta data found: on a new disk, create the metadata with drbdadm create-md r0/,
   });
 });

@@ -10,9 +10,9 @@ const WAYS: readonly (readonly [RegExp, (name: string) => string])[] = [
   [
     /Cannot find package '(@holdfast\/agent)'/,
     () =>
-      'call the file NAME.js, as in /etc/holdfast/agents, where it is found, or install what "npm run package:npm" makes in a checkout of Holdfast',
+      'name the file NAME.js, as in /etc/holdfast/agents, so that the package is found, or install the package built by "npm run package:npm" in a Holdfast checkout',
   ],
-  [/Cannot find package '([^']+)'/, (name) => `npm install ${name} in the agent's folder`],
+  [/Cannot find package '([^']+)'/, (name) => `run npm install ${name} in the agent's directory`],
   [/No module named '([^']+)'/, (name) => `install the Python module ${name}`],
 ];
 

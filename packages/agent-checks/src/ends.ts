@@ -5,15 +5,16 @@ import type { AgentTestCall, AgentTestCallEnd } from './protocol.ts';
 
 /** What a shell ends with that could not run a command. */
 const SHELL_HINTS: ReadonlyMap<number, string> = new Map([
-  [126, '; a command in it is not executable'],
-  [127, '; a command in it was not found, with the PATH that the cluster gives to agents'],
+  [126, '; a command that it runs is not executable'],
+  [127, '; a command that it runs was not found in the PATH that the cluster gives to agents'],
 ]);
 
 const TOO_LONG: Readonly<Record<string, string>> = {
-  start: 'put the service into the background',
-  stop: 'send KILL where TERM has no effect',
-  monitor: 'give its questions to the service a time limit of their own',
-  demote: 'give its questions to the service a time limit, and kill what does not answer',
+  start: 'run the service in the background',
+  stop: 'send KILL if TERM has no effect',
+  monitor: 'set a timeout on its requests to the service',
+  demote:
+    'set a timeout on its requests to the service and kill the service if it does not respond',
 };
 
 /** Beyond this part of its timeout an action is called slow. */
@@ -30,10 +31,10 @@ export function exitCodeOfCall({ how }: AgentTestCallEnd): number | undefined {
 
 /** `ended with 1 (error): no such file`. */
 export function describeCallEnd(end: AgentTestCallEnd | undefined): string {
-  if (end?.how.kind !== 'exited') return 'did not end by itself';
+  if (end?.how.kind !== 'exited') return 'did not exit normally';
   const { code } = end.how;
   const said = code === OCF.ok ? '' : agentWords(end);
-  return `ended with ${code} (${ocfExitCodeText(code) ?? 'unknown'})${said === '' ? '' : `, saying "${said}"`}`;
+  return `exited with ${code} (${ocfExitCodeText(code) ?? 'unknown'})${said === '' ? '' : `, saying "${said}"`}`;
 }
 
 /** All that it gives as reasons. */
@@ -60,12 +61,12 @@ export function findCallFaults(call: AgentTestCall, end: AgentTestCallEnd): Chec
       const way = TOO_LONG[action];
       const hint = way === undefined ? '' : `${way}, or `;
       return checkFault(
-        `${action} did not end within ${limit}: ${hint}raise its timeout in the metadata`,
+        `${action} did not finish within ${limit}: ${hint}raise its timeout in the metadata`,
       );
     }
     case 'signalled':
       return checkFault(
-        `${action} was ended by ${end.how.signal}: find out who sends it that signal`,
+        `${action} was killed by ${end.how.signal}: find out which process sends that signal`,
       );
     case 'not-started':
       return checkFault(whyNotStarted(end.how.errno));
@@ -74,13 +75,13 @@ export function findCallFaults(call: AgentTestCall, end: AgentTestCallEnd): Chec
       if (ocfExitCodeText(code) === undefined) {
         const hint = SHELL_HINTS.get(code) ?? '';
         return checkFault(
-          `${action} ended with ${code}, which is no exit code of OCF (0 to 9)${hint}${quoted(end)}`,
+          `${action} exited with ${code}, which is not a valid OCF exit code (0 to 9)${hint}${quoted(end)}`,
         );
       }
       if (end.tookMs <= timeoutMs * SLOW_PART) return NO_FINDINGS;
       const took = formatDuration(end.tookMs);
       return checkAdvice(
-        `${action} took ${took} of its ${limit}: raise its timeout in the metadata, a busy host is slower`,
+        `${action} took ${took} of its ${limit} timeout: raise the timeout in the metadata, because a busy host is slower`,
       );
     }
   }
@@ -90,16 +91,16 @@ export function findCallFaults(call: AgentTestCall, end: AgentTestCallEnd): Chec
 const SCRIPT_ERRORS: readonly (readonly [RegExp, string])[] = [
   [
     /unexpected operator|too many arguments|(?:unary|binary) operator expected/,
-    'put "…" around each variable there, for it may be empty or have blanks',
+    'quote each variable on that line with "…", because it may be empty or contain spaces',
   ],
-  [/not found$/, 'install that command, or do without it'],
+  [/not found$/, 'install that command, or avoid using it'],
   [
     /unbound variable|parameter not set/,
-    'give it a value first, for the cluster hands on no environment of a user',
+    "set the variable first, because the cluster does not pass on a user's environment",
   ],
   [
     /integer expression expected|integer expected|[Ii]llegal number|[Ss]yntax error|[Bb]ad substitution/,
-    'correct that line',
+    'fix that line',
   ],
 ];
 
@@ -109,7 +110,7 @@ export function findScriptErrors({ stderr }: AgentTestCallEnd): readonly string[
     ([, file = '', line = '', said = '']) => {
       const way = SCRIPT_ERRORS.find(([pattern]) => pattern.test(said))?.[1];
       if (way === undefined) return [];
-      return [`line ${line} of ${file.replace(/.*\//, '')} says "${said}": ${way}`];
+      return [`line ${line} of ${file.replace(/.*\//, '')} reports "${said}": ${way}`];
     },
   );
 }
@@ -121,8 +122,8 @@ function quoted(end: AgentTestCallEnd): string {
 
 function whyNotStarted(errno: string): string {
   if (errno === 'EACCES' || errno === 'EPERM')
-    return 'the agent is not executable: chmod +x makes it so';
+    return 'the agent is not executable: run chmod +x on it';
   if (errno === 'ENOENT' || errno === 'ENOEXEC')
-    return 'the agent cannot be started: its first line must name a program of this host, such as #!/bin/sh';
+    return 'the agent cannot be started: its first line must name an interpreter on this host, such as #!/bin/sh';
   return `the agent cannot be started: ${errno}`;
 }

@@ -11,7 +11,7 @@ export const NO_FINDINGS: CheckFindings = { faults: [], advice: [] };
 /** The agent has looked at the host or at its parameters, and cannot work with them. */
 export const NOT_USABLE_HERE: CheckFindings = {
   ...NO_FINDINGS,
-  undecided: 'not on this host, or not with these parameters',
+  undecided: 'the agent does not work on this host or with these parameters',
 };
 
 export function checkFault(...faults: readonly string[]): CheckFindings {

@@ -111,7 +111,7 @@ function whySkipped({ needs, skip }: AgentCheck, facts: AgentTestFacts): string 
   if (obstacle !== undefined) return obstacle;
   const reason = skip?.(facts);
   if (reason !== undefined || needs === undefined || needs === role) return reason;
-  return `it takes a resource that is ${needs}`;
+  return `requires a resource that is ${needs}`;
 }
 
 type Done = Extract<AgentTestInput, { kind: 'done' }>;
@@ -119,7 +119,7 @@ type Done = Extract<AgentTestInput, { kind: 'done' }>;
 function finishCheck(state: AgentTestState, done: Done): AgentTestEffect[] {
   const { facts, acting } = state;
   const check = state.checks[state.at];
-  assert(check !== undefined && acting !== undefined, 'a step is done that was not begun');
+  assert(check !== undefined && acting !== undefined, 'a step finished that was never started');
   const general = generalFindings(check, acting, done);
   const codes = done.ends.map(exitCodeOfCall);
   const run: AgentCheckRun = {
@@ -166,13 +166,13 @@ function generalFindings(
   const all = joinFindings(
     ...acting.calls.map((call, index) => {
       const end = ends[index];
-      assert(end !== undefined, 'every call has an end');
+      assert(end !== undefined, 'every call has a result');
       return findCallFaults(call, end);
     }),
   );
   const unanswered = observed.unanswered.map(
     (program) =>
-      `the agent calls ${program}, which needs a real cluster here: test what depends on it in one`,
+      `the agent calls ${program} in a way that needs a real cluster: test that functionality in a cluster`,
   );
   const slow = mayBeSlow === true || observed.isHostBusy ? [] : all.advice.slice(0, 1);
   return { faults: all.faults.slice(0, 1), advice: [...slow, ...unanswered] };

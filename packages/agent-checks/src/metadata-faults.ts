@@ -44,13 +44,11 @@ function actionFaults(metadata: AgentMetadata): readonly string[] {
     .filter(([name]) => !hasTestedAction(metadata, name))
     .map(
       ([name, marks]) =>
-        `the metadata lists no action ${name}: add <action name="${name}" ${marks}/>`,
+        `the metadata does not list the action ${name}: add <action name="${name}" ${marks}/>`,
     );
   const alone = PAIRS.filter(
     ([one, other]) => hasTestedAction(metadata, one) && !hasTestedAction(metadata, other),
-  ).map(
-    ([one, other]) => `the metadata lists ${one} without ${other}: an agent has both or neither`,
-  );
+  ).map(([one, other]) => `the metadata lists ${one} without ${other}: list both or neither`);
   return [...missing, ...alone, ...timeoutFaults(metadata), ...reloadFaults(metadata)];
 }
 
@@ -60,12 +58,12 @@ function timeoutFaults({ actions }: AgentMetadata): readonly string[] {
       // Who only asks for the metadata has a limit of his own.
       if (name === 'meta-data') return [];
       return [
-        `the action ${name} has no timeout in the metadata: add timeout="20s", or what it needs`,
+        `the action ${name} has no timeout in the metadata: add timeout="20s", or as long as it needs`,
       ];
     }
     const read = parseDuration(timeout);
     if (read.ok && read.value > 0) return [];
-    return [`the timeout of ${name} in the metadata is "${timeout}": write a time, such as 20s`];
+    return [`the timeout of ${name} in the metadata is "${timeout}": use a duration, such as 20s`];
   });
   return [...new Set(found)];
 }
@@ -75,7 +73,7 @@ function reloadFaults(metadata: AgentMetadata): readonly string[] {
   const canReload = hasTestedAction(metadata, 'reload-agent');
   if (reloadable !== undefined && !canReload) {
     return [
-      `the parameter ${reloadable.name} is marked as reloadable, but there is no action reload-agent: add it, or take reloadable="1" away`,
+      `the parameter ${reloadable.name} is marked as reloadable, but there is no reload-agent action: add it, or remove reloadable="1"`,
     ];
   }
   return [];
@@ -91,7 +89,9 @@ function parameterFaults({
   const faults: string[] = [];
   if (!/^[A-Za-z_]\w*$/.test(name)) {
     const better = name.replace(/\W/g, '_');
-    faults.push(`no shell can read OCF_RESKEY_${name}: call the parameter ${better}`);
+    faults.push(
+      `OCF_RESKEY_${name} is not a valid shell variable name: rename the parameter to ${better}`,
+    );
   }
   if (type === undefined)
     faults.push(`the parameter ${name} has no type in the metadata: add <content type="string"/>`);
@@ -101,9 +101,9 @@ function parameterFaults({
     );
   else if (!isValueOf(type, initial))
     faults.push(
-      `the default of the parameter ${name} is "${initial}", which is no ${type}: correct one of them`,
+      `the default of the parameter ${name} is "${initial}", which is not a valid ${type}: correct the default or the type`,
     );
-  if (!isDescribed) faults.push(`the parameter ${name} is not explained: add a <shortdesc>`);
+  if (!isDescribed) faults.push(`the parameter ${name} has no description: add a <shortdesc>`);
   return faults;
 }
 
@@ -138,8 +138,8 @@ function undescribedParameters(
       .filter((name) => !/_default$/.test(name))
       .map((name) =>
         WORDS_OF_CLUSTER.test(name)
-          ? `the agent reads OCF_RESKEY_${name}, which nobody sets: the cluster calls it OCF_RESKEY_CRM_meta_${name}`
-          : `the agent reads OCF_RESKEY_${name}, but its metadata has no parameter ${name}: describe it there, or nobody can set it`,
+          ? `the agent reads OCF_RESKEY_${name}, which is never set: the cluster passes it as OCF_RESKEY_CRM_meta_${name}`
+          : `the agent reads OCF_RESKEY_${name}, but its metadata has no parameter ${name}: declare it there so that it can be set`,
       )
   );
 }
@@ -159,11 +159,11 @@ function advice(metadata: AgentMetadata, { type }: AgentTestSubject): readonly s
     .filter(({ isRequired, initial = '' }) => isRequired && initial !== '')
     .map(
       ({ name, initial = '' }) =>
-        `the parameter ${name} is required and has the default "${initial}": one of the two is too much`,
+        `the parameter ${name} is required but has the default "${initial}": remove one of the two`,
     );
   if (type === undefined || metadata.name === type) return found;
   return [
     ...found,
-    `the metadata calls the agent "${metadata.name}", but the cluster knows it by the name of its file, ${type}`,
+    `the metadata names the agent "${metadata.name}", but the cluster uses its file name, ${type}`,
   ];
 }

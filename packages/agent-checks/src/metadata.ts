@@ -46,21 +46,23 @@ export function readTestedMetadata(text: string): Result<AgentMetadata, string> 
   const before = text.slice(0, Math.max(0, text.indexOf('<'))).trim();
   if (before !== '')
     return fail(
-      `meta-data prints "${before.slice(0, WORDS_MAX)}" before the XML: print nothing else`,
+      `meta-data prints "${before.slice(0, WORDS_MAX)}" before the XML: print only the XML`,
     );
   const bare = text.split('\n').findIndex((line) => BARE_AMPERSAND.test(line));
   if (bare >= 0 && !text.includes('<![CDATA['))
     return fail(
-      `line ${bare + 1} of the metadata has a bare &, which XML does not know: write &amp;`,
+      `line ${bare + 1} of the metadata has a bare &, which is invalid in XML: write &amp;`,
     );
   const parsed = parseXml(text.replace(/<!DOCTYPE[^>]*>/, ''));
   if (!parsed.ok) {
     const { line, column, what } = parsed.fault;
-    return fail(`the metadata is no XML: line ${line}, column ${column + 1}: ${what}`);
+    return fail(`the metadata is not valid XML: line ${line}, column ${column + 1}: ${what}`);
   }
   const root = parsed.value;
   if (root.name !== 'resource-agent')
-    return fail(`the metadata begins with <${root.name}>: it must be <resource-agent name="…">`);
+    return fail(
+      `the root element of the metadata is <${root.name}>: it must be <resource-agent name="…">`,
+    );
   return ok({
     name: root.attributes['name'] ?? '',
     actions: listOf(root, 'actions', 'action').map(({ attributes }) => ({

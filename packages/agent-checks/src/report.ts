@@ -16,7 +16,7 @@ export function agentCheckText(check: AgentCheckResult): string {
   const why = check.reason === undefined ? '' : `: ${check.reason}`;
   const lines = [
     `${WORDS[outcome].padEnd(WIDTH)}${title}${why}`,
-    ...(outcome === 'failed' && faults.length === 0 ? [`${indent}for a reason given above`] : []),
+    ...(outcome === 'failed' && faults.length === 0 ? [`${indent}same cause as above`] : []),
     ...faults.map((fault) => `${indent}${fault}`),
     ...advice.map((text) => `${indent}advice: ${text}`),
   ];
@@ -34,15 +34,15 @@ export function agentTestReportText({
     checks.filter((check) => check.outcome === wanted).length;
   const faults = checks.reduce((sum, check) => sum + check.faults.length, 0);
   const skipped = count('skipped');
-  const untried = skipped === 0 ? '' : `, ${skipped} could not be tried`;
+  const untried = skipped === 0 ? '' : `, ${skipped} skipped`;
   const passes = count('passed');
   const passed = `${passes} ${passes === 1 ? 'check' : 'checks'} passed${untried}, in ${formatDuration(tookMs)}`;
-  const rest = obstacle === undefined ? '' : `The rest was not tried: ${obstacle}.\n`;
+  const rest = obstacle === undefined ? '' : `The remaining checks were skipped: ${obstacle}.\n`;
   switch (outcome) {
     case 'passed':
       return `No fault found: ${passed}.\n`;
     case 'incomplete':
-      return `${rest}No fault found until then: ${passed}.\n`;
+      return `${rest}No fault found so far: ${passed}.\n`;
     case 'failed':
       return `${rest}${faults} ${faults === 1 ? 'fault' : 'faults'} found; ${passed}.\n`;
   }

@@ -108,7 +108,7 @@ void t.test('a service that runs already is not touched', (t) => {
   const agent = new AgentInMemory(({ action }) => (action === 'monitor' ? { code: 0 } : undefined));
   const report = test(agent);
   t.equal(report.outcome, 'failed');
-  t.match(faultsOf(report), [/if the service does run on this host, stop it and test again/]);
+  t.match(faultsOf(report), [/if it is running on this host, stop it and test again/]);
   t.same(agent.calls, ['meta-data', 'monitor']);
   t.end();
 });
@@ -117,7 +117,7 @@ void t.test('where the probe gives no answer, nothing is stopped either', (t) =>
   const agent = new AgentInMemory(({ action }) =>
     action === 'monitor' ? { code: 0, how: { kind: 'timed-out' } } : undefined,
   );
-  t.match(faultsOf(test(agent)), [/^monitor did not end within 20s/]);
+  t.match(faultsOf(test(agent)), [/^monitor did not finish within 20s/]);
   t.notOk(agent.calls.includes('stop'));
   t.end();
 });
@@ -126,9 +126,9 @@ void t.test('what the host lacks is no fault of the agent', (t) => {
   const report = test(
     new AgentInMemory(({ action }) => (action === 'monitor' ? { code: 5 } : undefined)),
   );
-  t.match(report, { outcome: 'incomplete', obstacle: /ended with 5 \(not installed\)/ });
+  t.match(report, { outcome: 'incomplete', obstacle: /exited with 5 \(not installed\)/ });
   const probe = report.checks.find(({ name }) => name === 'probe');
-  t.match(probe, { outcome: 'skipped', reason: /^not on this host/ });
+  t.match(probe, { outcome: 'skipped', reason: /^the agent does not work on this host/ });
   t.same(faultsOf(report), []);
   t.end();
 });
@@ -159,8 +159,8 @@ void t.test('a demote that waits for a service that hangs is named', (t) => {
     }
   });
   t.match(faultsOf(test(agent)), [
-    /has set a promotion score/,
-    /^demote did not end within 9s: give its questions to the service a time limit, and kill/,
+    /nor monitor set a promotion score/,
+    /^demote did not finish within 9s: set a timeout on its requests to the service and kill/,
   ]);
   t.end();
 });
@@ -168,7 +168,7 @@ void t.test('a demote that waits for a service that hangs is named', (t) => {
 void t.test('a start that fails is stopped again, and told once', (t) => {
   const agent = new AgentInMemory(({ action }) => (action === 'start' ? { code: 1 } : undefined));
   const report = test(agent);
-  t.match(faultsOf(report), [/^start ended with 1 \(error\): let it print the reason/]);
+  t.match(faultsOf(report), [/^start exited with 1 \(error\): make it print the reason/]);
   t.equal(agent.calls.filter((action) => action === 'start').length, 1);
   t.match(agent.calls.slice(agent.calls.indexOf('start')), ['start', 'stop']);
   t.end();

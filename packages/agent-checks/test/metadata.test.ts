@@ -30,7 +30,9 @@ const TABLE: readonly {
   {
     why: 'every agent can be stopped',
     text: metadata('', ACTIONS.replace(/<action name="stop"[^>]*>/, '')),
-    faults: [/^the metadata lists no action stop: add <action name="stop" timeout="20s"\/>$/],
+    faults: [
+      /^the metadata does not list the action stop: add <action name="stop" timeout="20s"\/>$/,
+    ],
   },
   {
     why: 'a timeout must be there and be a time',
@@ -51,7 +53,9 @@ const TABLE: readonly {
   {
     why: 'a shell reads no name with a dash',
     text: metadata(parameter('name="listen-port"')),
-    faults: [/^no shell can read OCF_RESKEY_listen-port: call the parameter listen_port$/],
+    faults: [
+      /^OCF_RESKEY_listen-port is not a valid shell variable name: rename the parameter to listen_port$/,
+    ],
   },
   {
     why: 'a type and a default that contradict each other, and no type',
@@ -85,7 +89,7 @@ const TABLE: readonly {
     why: 'the cluster has names of its own for what it says',
     text: metadata(''),
     script: 'echo "from $OCF_RESKEY_migrate_source"',
-    faults: [/nobody sets: the cluster calls it OCF_RESKEY_CRM_meta_migrate_source$/],
+    faults: [/is never set: the cluster passes it as OCF_RESKEY_CRM_meta_migrate_source$/],
   },
 ];
 
@@ -109,7 +113,10 @@ void t.test('what is no metadata is refused with its place', (t) => {
     ok: false,
     fault: /^line 2 of the metadata has a bare &.*: write &amp;$/,
   });
-  t.match(readTestedMetadata('<agent'), { ok: false, fault: /no XML: line 1, column/ });
-  t.match(readTestedMetadata('<agent/>'), { ok: false, fault: /begins with <agent>/ });
+  t.match(readTestedMetadata('<agent'), { ok: false, fault: /not valid XML: line 1, column/ });
+  t.match(readTestedMetadata('<agent/>'), {
+    ok: false,
+    fault: /root element of the metadata is <agent>/,
+  });
   t.end();
 });

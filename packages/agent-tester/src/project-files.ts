@@ -45,10 +45,10 @@ function json(value: unknown): string {
 function readme(name: string): string {
   return `# ocf:local:${name}
 
-- \`npm install\` brings the compiler, once.
-- \`npm test\` runs the agent without a cluster, and says what to change. It takes \`crm\` of Holdfast on this host.
-- \`npm run build\` writes \`agent.js\`. With \`package.json\`, in a folder \`/etc/holdfast/agents/${name}\` on every node, it is the agent \`ocf:local:${name}\`; \`node_modules\` is not needed there.
-- \`crm configure primitive my-${name} ocf:local:${name}\` uses it.
+- \`npm install\` installs the compiler. Run it once.
+- \`npm test\` tests the agent without a cluster and reports what to change. It requires Holdfast's \`crm\` on this host.
+- \`npm run build\` creates \`agent.js\`. Copy it and \`package.json\` to \`/etc/holdfast/agents/${name}\` on every node to install the agent \`ocf:local:${name}\`; \`node_modules\` is not needed there.
+- \`crm configure primitive my-${name} ocf:local:${name}\` creates a resource that uses the agent.
 `;
 }
 
@@ -79,10 +79,10 @@ export const agent = defineAgent({
   provider: 'local',
   version: '0.1.0',
   shortdesc: 'Runs a program',
-  longdesc: 'Starts a program, watches its process, and ends it.',
+  longdesc: 'Starts, monitors and stops a program.',
   parameters,
   actions: {
-    // The cluster may start what runs already, and stop what is stopped. A stop that fails costs the node its power.
+    // Start and stop must be idempotent. A failed stop gets the node fenced.
     start: { timeout: '20s', run: (context) => startServiceProcess(context, serviceOf(context)) },
     stop: { timeout: '20s', run: (context) => stopServiceProcess(context, serviceOf(context)) },
     monitor: {
@@ -97,7 +97,7 @@ function serviceOf(context: Context<typeof parameters>): ServiceProcess {
   return {
     command: context.parameters.command.split(' '),
     env: {},
-    // Two resources of this agent do not share it; after a boot it is gone.
+    // Each resource has its own PID file, which does not survive a reboot.
     pidFile: \`\${context.stateFolder}/NAME-\${context.resource}.pid\`,
     stopTimeoutMs: 10_000,
   };

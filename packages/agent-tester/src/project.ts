@@ -13,20 +13,20 @@ export function createAgentProject(
 ): Result<{ readonly folder: string; readonly files: readonly string[] }, string> {
   if (!NAME.test(name)) {
     return fail(
-      `an agent cannot be called "${name}": take letters, digits, - and _, a letter first`,
+      `"${name}" is not a valid agent name: use letters, digits, - and _, starting with a letter`,
     );
   }
   const folder = resolve(parent, name);
   try {
     mkdirSync(folder, { recursive: true });
     if (readdirSync(folder).length > 0)
-      return fail(`${folder} is not empty: take another name, or move what is there`);
+      return fail(`${folder} is not empty: choose another name, or move its contents`);
     const files = Object.entries(agentProjectFiles(name));
     for (const [file, text] of files) writeFileSync(join(folder, file), text);
     chmodSync(join(folder, 'agent.ts'), 0o755);
     return ok({ folder, files: files.map(([file]) => file) });
   } catch (cause) {
     const why = errorMessage(cause);
-    return fail(`${folder} cannot be written: ${why}`);
+    return fail(`could not write to ${folder}: ${why}`);
   }
 }

@@ -35,11 +35,15 @@ const SCRIPT_BYTES_MAX = 4 * 1024 * 1024;
 export function findTestedAgent(file: string, folder: string): Result<TestedAgent, string> {
   const path = file.startsWith('ocf:') ? installedAgent(file) : resolve(file);
   if (path === undefined)
-    return fail(`there is no agent ${file} on this host: crm ra list ocf names those of a cluster`);
+    return fail(
+      `agent ${file} is not installed on this host: crm ra list ocf lists the agents of a cluster`,
+    );
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return fail(`there is no file ${file}${installedHint(file)}`);
   if (!stat.isFile())
-    return fail(`${file} is no file: name the agent's own, such as ${join(file, 'agent.ts')}`);
+    return fail(
+      `${file} is not a regular file: specify the agent's file, such as ${join(file, 'agent.ts')}`,
+    );
   const text = stat.size > SCRIPT_BYTES_MAX ? '' : readFileSync(path, 'latin1');
   const isScript = text.startsWith('#!');
   const isProgram =

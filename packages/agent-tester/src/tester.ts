@@ -58,7 +58,9 @@ export async function testAgent(
   const root = mkdtempSync(join(tmpdir(), 'holdfast-ra-test-'));
   try {
     if (Buffer.byteLength(toolSocketUnder(root)) > SOCKET_PATH_MAX)
-      return fail(`a socket has no room below ${tmpdir()}: set TMPDIR to a shorter path, as /tmp`);
+      return fail(
+        `a socket path under ${tmpdir()} would be too long: set TMPDIR to a shorter path, such as /tmp`,
+      );
     const found = findTestedAgent(options.file, join(root, 'agent'));
     return found.ok ? await testFound(found.value, root, options) : found;
   } finally {
@@ -104,7 +106,7 @@ async function testFound(
       input = await carryOut(world, effects);
       if (report !== undefined) return ok(report.report);
     }
-    return fail('the test was ended early');
+    return fail('the test was aborted');
   } finally {
     await endAll(world);
     await tools.close();

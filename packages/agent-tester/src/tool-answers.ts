@@ -57,7 +57,7 @@ async function runCall(
   return step.value;
 }
 
-const UNANSWERED = 'crm ra test has no cluster that could answer this';
+const UNANSWERED = 'this request needs a real cluster, which crm ra test does not provide';
 
 /** Undefined: only a real cluster can say it. */
 function answerRequest(

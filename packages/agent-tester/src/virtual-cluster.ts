@@ -72,7 +72,7 @@ export class VirtualCluster {
   replaceCib({ base, xml }: Methods['cib.replace']['params']): Answer<'cib.replace'> {
     const { version } = this.#read();
     if (formatCibVersion(version) !== base)
-      return fail({ code: 'stale', message: `the configuration is not ${base} any more` });
+      return fail({ code: 'stale', message: `the configuration is no longer at version ${base}` });
     const sent = parseXml(xml);
     const configuration = sent.ok ? firstChild(sent.value, 'configuration') : undefined;
     if (configuration === undefined) return fail(UNREADABLE);

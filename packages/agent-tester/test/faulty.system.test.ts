@@ -16,49 +16,58 @@ t.teardown(() => {
 });
 
 /** Only root can give its number to another process. */
-const OLD_PID_FILE = /^monitor after a power cut ended with 0 .*: keep the pid file below/;
+const OLD_PID_FILE = /^monitor after a power cut exited with 0 .*: keep the PID file in/;
 
 /** On a slow host it has ended before the first monitor. */
 const ENDED_SOON =
-  /^(start ended with 0, and the service .* ended right after it: |monitor right after the start ended with 7 .*fail where the service does not come up)/;
+  /^(start exited with 0, but the service .* exited right afterward: |monitor right after the start exited with 7 .*fail if the service does not come up)/;
 
 /** What each of them does wrong, as the report must say it. */
 const FAULTS: Readonly<Record<string, readonly RegExp[]>> = {
   webcache: [
-    /^stop of what is stopped ended with 1 .*: end with 0/,
-    /^the service .* still has the output of start, .*: send its output to a log/,
+    /^stop of a stopped resource exited with 1 .*: exit with 0/,
+    /^the service .* inherited the output of start, .*: redirect its output to a log/,
   ],
   queue: [
-    /^monitor ended with 0 .* after the service's process was killed: ask for the process itself/,
+    /^monitor exited with 0 .* after the service's process was killed: check the process itself/,
   ],
-  mailer: [/^stop ended with 0 while process \d+ .* still ran: wait until it is gone/],
-  index: [/^start of what runs has started it a second time/],
-  reports: [/^monitor before the first start ended with 1 .*: end with 7/],
-  ledger: [/^monitor of a second resource .* ended with 0 .*: name its files after/],
-  stream: [/^stop did not end within 3s: send KILL where TERM has no effect/],
+  mailer: [/^stop exited with 0 while process \d+ .* was still running: wait for it to exit/],
+  index: [/^start of a running resource started a second copy of the service/],
+  reports: [/^monitor before the first start exited with 1 .*: exit with 7/],
+  ledger: [/^monitor of a second resource .* exited with 0 .*: name its files after/],
+  stream: [/^stop did not finish within 3s: send KILL if TERM has no effect/],
   ticker: [
     /^the action stop has no timeout in the metadata/,
     /^the agent reads OCF_RESKEY_port, but its metadata has no parameter port/,
   ],
-  pair: [/^neither start nor monitor has set a promotion score/],
-  proxy: [/^stop of one resource has stopped another of the same agent/],
+  pair: [/^neither start nor monitor set a promotion score/],
+  proxy: [/^stopping one resource also stopped another of the same agent/],
   radio: [ENDED_SOON],
   relay: [ENDED_SOON],
-  gauge: [/^monitor without an interval ended with 7 .* while the service runs: answer a probe/],
-  'notebook.ts': [/^monitor right after the start ended with 7 .*keep in a file what the next one/],
+  gauge: [
+    /^monitor without an interval exited with 7 .* while the service is running: treat a probe/,
+  ],
+  'notebook.ts': [
+    /^monitor right after the start exited with 7 .*store any state for the next action in a file/,
+  ],
   shelf: [
-    /^line 7 of shelf says ".*unexpected operator": put "…" around each variable/,
-    /^monitor right after the start ended with 7/,
+    /^line 7 of shelf reports ".*unexpected operator": quote each variable on that line with "…"/,
+    /^monitor right after the start exited with 7/,
   ],
-  courier: [/^stop after migrate_to ended with 1 .*: end with 0 whether or not it has moved/],
-  census: [/^stop of what is promoted ended with 1 .*: end it in every role/],
+  courier: [
+    /^stop after migrate_to exited with 1 .*: exit with 0 whether or not the service has migrated/,
+  ],
+  census: [/^stop of a promoted resource exited with 1 .*: stop the service in any role/],
   library: [
-    /^monitor after a power cut and a start ended with 8 .*: let start forget the old role/,
+    /^monitor after a power cut and a start exited with 8 .*: make start discard the old role/,
   ],
-  diary: [/^monitor in another working directory ended with 7 .*: write full paths/, OLD_PID_FILE],
-  garden: [/^monitor with a HOME ended with 7 .*: keep nothing there/, OLD_PID_FILE],
+  diary: [
+    /^monitor in a different working directory exited with 7 .*: use absolute paths/,
+    OLD_PID_FILE,
+  ],
+  garden: [/^monitor with a HOME exited with 7 .*: store nothing in HOME/, OLD_PID_FILE],
   pager: [OLD_PID_FILE],
-  seen: [/^a second stop, right after the first, ended with 1/],
+  seen: [/^a second stop, right after the first, exited with 1/],
 };
 
 const PARAMETERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {

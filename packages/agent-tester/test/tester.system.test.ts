@@ -77,7 +77,7 @@ void t.test('what keeps an agent from being tried is told once', async (t) => {
   const module = join(folder(), 'needy.js');
   writeFileSync(module, "import 'no-such-package';\n");
   t.match(await faultsOf(module), [
-    /cannot be loaded: .*Cannot find package 'no-such-package'.*: npm install no-such-package/,
+    /cannot be loaded: .*Cannot find package 'no-such-package'.*: run npm install no-such-package/,
     /cannot be loaded/,
   ]);
   const file = join(folder(), 'asking');
@@ -118,13 +118,13 @@ void t.test('a module is tried in the same way with and without the right to run
 
 void t.test('what is wrong with a definition is told in its own words', async (t) => {
   const table = [
-    { from: 'stop:', to: 'stopp:', fault: 'there is no action stopp: call it stop' },
+    { from: 'stop:', to: 'stopp:', fault: 'unknown action stopp: rename it to stop' },
     { from: "'integer'", to: "'int'", fault: /size has the type "int": use string, integer, / },
   ];
   for (const { from, to, fault } of table) {
     const file = join(folder(), 'sign.js');
     writeFileSync(file, moduleText(from, to));
-    t.match(await faultsOf(file), [fault, 'a cluster does not run it']);
+    t.match(await faultsOf(file), [fault, 'a cluster would not run this agent']);
   }
 });
 
@@ -141,8 +141,8 @@ void t.test('a new project is an agent without a fault', async (t) => {
 void t.test('a project never takes the place of something else', (t) => {
   const parent = folder();
   writeFileSync(join(parent, 'file'), '');
-  t.match(createAgentProject('../tea', parent), { ok: false, fault: /cannot be called/ });
-  t.match(createAgentProject('file', parent), { ok: false, fault: /cannot be written/ });
+  t.match(createAgentProject('../tea', parent), { ok: false, fault: /is not a valid agent name/ });
+  t.match(createAgentProject('file', parent), { ok: false, fault: /could not write to/ });
   t.ok(createAgentProject('tea', parent).ok);
   t.match(createAgentProject('tea', parent), { ok: false, fault: /is not empty/ });
   t.end();
@@ -168,9 +168,12 @@ void t.test(
 void t.test('what is no agent is refused in one sentence', async (t) => {
   const text = join(folder(), 'notes');
   writeFileSync(text, 'Buy milk.\n');
-  t.match(await faultsOf(text), [/not executable: chmod \+x/, /cannot be started/]);
+  t.match(await faultsOf(text), [/not executable: run chmod \+x/, /cannot be started/]);
   const test = (file: string): ReturnType<typeof testAgent> =>
     testAgent({ file, parameters: {}, onCheck: () => undefined });
   t.match(await test('/no/such'), { ok: false, fault: 'there is no file /no/such' });
-  t.match(await test('ocf:none:such'), { ok: false, fault: /no agent ocf:none:such/ });
+  t.match(await test('ocf:none:such'), {
+    ok: false,
+    fault: /agent ocf:none:such is not installed/,
+  });
 });

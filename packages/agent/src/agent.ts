@@ -145,7 +145,7 @@ async function perform<Specs extends ParameterSpecs>(
   const task = asked.task === 'status' ? 'monitor' : asked.task;
   const action = table.get(task);
   if (action === undefined && task !== 'validate-all') {
-    return failed(`this agent has no action ${asked.task}`, OCF.unimplemented);
+    return failed(`this agent does not support the action ${asked.task}`, OCF.unimplemented);
   }
   const checked = readAgentActionParameters(
     specs,

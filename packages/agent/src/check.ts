@@ -167,19 +167,19 @@ export function isAgentParameterValue(spec: ParameterSpec, value: ParameterValue
 export function expectedAgentParameterValue(spec: ParameterSpec): string {
   switch (spec.type) {
     case 'string':
-      if (spec.values !== undefined) return `one of ${spec.values.join(', ')} is expected`;
+      if (spec.values !== undefined) return `expected one of ${spec.values.join(', ')}`;
       return spec.pattern === undefined
-        ? 'text is expected'
-        : `text like ${spec.pattern} is expected`;
+        ? 'expected a string'
+        : `expected a string that matches ${spec.pattern}`;
     case 'integer': {
       const from = spec.minimum === undefined ? '' : ` from ${spec.minimum}`;
       const to = spec.maximum === undefined ? '' : ` to ${spec.maximum}`;
-      return `a whole number${from}${to} is expected`;
+      return `expected an integer${from}${to}`;
     }
     case 'boolean':
-      return 'true or false is expected';
+      return 'expected true or false';
     case 'duration':
-      return 'a length of time is expected, as in 20s or 1500ms';
+      return 'expected a duration, such as 20s or 1500ms';
     default:
       // Of an author whom no compiler has checked.
       return 'its type in the definition must be string, integer, boolean or duration';

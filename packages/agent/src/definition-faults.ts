@@ -29,7 +29,7 @@ function requireTables(definition: Written): void {
   for (const name of ['parameters', 'actions']) {
     const value = definition[name];
     if (typeof value !== 'object' || value === null)
-      throw new Error(`the agent has no ${name}: write ${name}: { … }`);
+      throw new Error(`the agent has no ${name}: add ${name}: { … }`);
   }
 }
 
@@ -51,7 +51,7 @@ export function findFenceAgentDefinitionFaults(definition: Written): readonly st
     ...descriptionFaults(definition, DESCRIPTIONS),
     ...['set', 'status', 'monitor']
       .filter((name) => typeof actions[name] !== 'function')
-      .map((name) => `there is no action ${name}: write a function of that name into actions`),
+      .map((name) => `the action ${name} is missing: add a function of that name to actions`),
     ...parameterFaults(definition),
   ];
 }
@@ -63,7 +63,7 @@ function written(value: unknown): Written {
 function descriptionFaults(definition: Written, names: readonly string[]): readonly string[] {
   return names
     .filter((name) => typeof definition[name] !== 'string' || definition[name] === '')
-    .map((name) => `the agent has no ${name}: write ${name}: '…'`);
+    .map((name) => `the agent has no ${name}: add ${name}: '…'`);
 }
 
 /** A misspelt action is told once, and not as a missing one too. */
@@ -76,12 +76,14 @@ function actionNameFaults(names: readonly string[]): readonly string[] {
   }
   const isMissing = (name: string): boolean => missing.includes(name) && !misspelt.has(name);
   return [
-    ...[...misspelt].map(([meant, name]) => `there is no action ${name}: call it ${meant}`),
+    ...[...misspelt].map(([meant, name]) => `unknown action ${name}: rename it to ${meant}`),
     ...REQUIRED_ACTIONS.filter(isMissing).map(
-      (name) => `there is no action ${name}: write ${name}: { timeout: '20s', run } into actions`,
+      (name) => `the action ${name} is missing: add ${name}: { timeout: '20s', run } to actions`,
     ),
     ...PAIRS.flatMap((pair) =>
-      pair.filter(isMissing).length === 1 ? [`${pair.join(' and ')} go together: write both`] : [],
+      pair.filter(isMissing).length === 1
+        ? [`${pair.join(' and ')} require each other: define both`]
+        : [],
     ),
   ];
 }
@@ -89,9 +91,9 @@ function actionNameFaults(names: readonly string[]): readonly string[] {
 function actionFaults(name: string, action: Written): readonly string[] {
   const { timeout, interval, operations, run } = action;
   const found: string[] = [];
-  if (typeof run !== 'function') found.push(`the action ${name} has no function run: write one`);
+  if (typeof run !== 'function') found.push(`the action ${name} has no run function: add one`);
   if (timeout === undefined)
-    found.push(`the action ${name} has no timeout: write timeout: '20s', or what it needs`);
+    found.push(`the action ${name} has no timeout: add timeout: '20s', or as long as it needs`);
   const more = Array.isArray(operations) ? operations.map(written) : [];
   const times = [
     ...[timeout, ...more.map((each) => each['timeout'])].map((time) => ['timeout', time] as const),
@@ -102,7 +104,7 @@ function actionFaults(name: string, action: Written): readonly string[] {
   for (const [what, time] of times) {
     if (time === undefined || (typeof time === 'string' && parseDuration(time).ok)) continue;
     const shown = JSON.stringify(time);
-    found.push(`the ${what} of ${name} is ${shown}: write a time as text, such as '20s'`);
+    found.push(`the ${what} of ${name} is ${shown}: use a duration string, such as '20s'`);
   }
   return found;
 }
@@ -118,7 +120,7 @@ function parameterFaults(definition: Written): readonly string[] {
     const unexplained =
       typeof shortdesc === 'string'
         ? []
-        : [`the parameter ${name} is not explained: write shortdesc: '…'`];
+        : [`the parameter ${name} has no description: add shortdesc: '…'`];
     // Its type is one of the four.
     return [...unexplained, ...valueFaults(name, spec as ParameterSpec)];
   });
@@ -130,7 +132,7 @@ function valueFaults(name: string, spec: ParameterSpec): readonly string[] {
   try {
     if (spec.type === 'string') new RegExp(spec.pattern ?? '', 'u');
   } catch (cause) {
-    return [`the pattern of ${name} is no regular expression: ${errorMessage(cause)}`];
+    return [`the pattern of ${name} is not a valid regular expression: ${errorMessage(cause)}`];
   }
   if (initial === undefined || isAgentParameterValue(spec, initial)) return [];
   return [

@@ -37,11 +37,11 @@ function parameterRow(name: string, spec: ParameterSpec): string {
     spec.type === 'string' && spec.values !== undefined ? spec.values.join(', ') : spec.type,
     ...(spec.required === true ? ['**required**'] : []),
     ...(spec.default === undefined ? [] : [`default \`${spec.default}\``]),
-    ...(spec.unique === true ? ['differs between resources'] : []),
+    ...(spec.unique === true ? ['unique per resource'] : []),
     ...(spec.uniqueGroup === undefined
       ? []
-      : [`differs between resources, with all others of \`${spec.uniqueGroup}\``]),
-    ...(spec.reloadable === true ? ['changed without a restart'] : []),
+      : [`unique per resource in combination with the rest of \`${spec.uniqueGroup}\``]),
+    ...(spec.reloadable === true ? ['can be changed without a restart'] : []),
   ];
   return `| \`${name}\` | ${cell(traits.join('; '))} | ${cell(parameterDescription(spec))} |`;
 }

@@ -70,7 +70,7 @@ export type FenceAgent = Parametrised &
 const STANDARD = {
   action: {
     type: 'string',
-    shortdesc: 'What to do',
+    shortdesc: 'Fencing action',
     default: 'reboot',
     values: [
       'on',
@@ -88,12 +88,12 @@ const STANDARD = {
   power_wait: {
     type: 'duration',
     default: '0',
-    shortdesc: 'How long to wait between a switch and the first question whether it was done',
+    shortdesc: 'How long to wait after a power command before checking the status',
   },
   power_timeout: {
     type: 'duration',
     default: '20',
-    shortdesc: 'How long the device may take until it says it has switched',
+    shortdesc: 'How long to wait for the device to report the new power state',
   },
   delay: { type: 'duration', default: '0', shortdesc: 'How long to wait before switching off' },
   retry_on: {
@@ -101,7 +101,7 @@ const STANDARD = {
     default: 1,
     minimum: 0,
     maximum: 10,
-    shortdesc: 'How often to try again to switch on',
+    shortdesc: 'Number of retries for switching on',
   },
 } as const satisfies ParameterSpecs;
 
@@ -197,10 +197,10 @@ async function act<Specs>(
   switch (standard.action) {
     case 'metadata':
     case 'validate-all':
-      return done('the parameters are right');
+      return done('the parameters are valid');
     case 'monitor': {
       const reached = await actions.monitor(context);
-      return reached.ok ? done('the device answers') : error(reached.fault);
+      return reached.ok ? done('the device is reachable') : error(reached.fault);
     }
     case 'list':
     case 'list-status':
@@ -239,7 +239,7 @@ async function power<Specs>(
   standard: Standard,
 ): Promise<FenceOutcome> {
   const { plugs } = standard;
-  if (plugs.length === 0) return error('the parameter plug is required: which outlet is meant?');
+  if (plugs.length === 0) return error('the parameter plug is required to select an outlet');
   const device: PowerSwitch = {
     plugs,
     nameOf: (plug) => (plug === MACHINE ? plug : `outlet ${plug}`),
@@ -253,7 +253,7 @@ async function power<Specs>(
   if (standard.action === 'status') return status(device);
   if (standard.action === 'on') {
     const on = await provePowerOn(device);
-    return on.ok ? done('Success: it is on') : error(on.fault);
+    return on.ok ? done('Success: powered on') : error(on.fault);
   }
   if (standard.delay > 0) await context.sleep(standard.delay);
   const { reboot } = actions;
@@ -261,9 +261,9 @@ async function power<Specs>(
     return restart(plugs, (plug) => reboot(context, plug));
   const off = await provePowerOff(device);
   if (!off.ok) return error(off.fault);
-  if (standard.action === 'off') return done('Success: it is off');
+  if (standard.action === 'off') return done('Success: powered off');
   const on = await provePowerOn(device);
-  return done(on.ok ? 'Success: it was off and is on again' : `Success: it is off. ${on.fault}`);
+  return done(on.ok ? 'Success: powered off and on again' : `Success: powered off. ${on.fault}`);
 }
 
 async function restart(
@@ -274,7 +274,7 @@ async function restart(
     const restarted = await reboot(plug);
     if (!restarted.ok) return error(restarted.fault);
   }
-  return done('Success: it was restarted');
+  return done('Success: rebooted');
 }
 
 /** Off only where every outlet is: one of two supplies keeps a machine alive. */

@@ -128,7 +128,7 @@ function run(
     };
     // Even one that hangs in the kernel holds nobody up.
     const cancel = (): void => {
-      failure = `${program} was ended with its operation`;
+      failure = `${program} was killed because its operation was canceled`;
       child.kill('SIGKILL');
       end(undefined);
     };
@@ -143,7 +143,7 @@ function run(
       end(undefined);
     });
     child.once('exit', (code, endedBy) => {
-      if (code === null) failure ??= `${program} was ended by ${endedBy ?? 'a signal'}`;
+      if (code === null) failure ??= `${program} was killed by ${endedBy ?? 'a signal'}`;
       const finish = (): void => {
         end(code ?? undefined);
       };
@@ -194,7 +194,7 @@ function launch(
     });
     child.once('spawn', () => {
       child.unref();
-      resolve(child.pid === undefined ? fail('it has no process id') : ok(child.pid));
+      resolve(child.pid === undefined ? fail('the process has no PID') : ok(child.pid));
     });
   });
 }

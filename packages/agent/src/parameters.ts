@@ -83,7 +83,7 @@ export function describeParameterFault(fault: ParameterFault): string {
   switch (fault.kind) {
     case 'unknown-parameter': {
       const hint = fault.suggestion === undefined ? '' : `; did you mean ${fault.suggestion}?`;
-      return `there is no parameter ${fault.name}${hint}`;
+      return `unknown parameter ${fault.name}${hint}`;
     }
     case 'missing-parameter':
       return `the parameter ${fault.name} is required`;

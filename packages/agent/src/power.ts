@@ -39,8 +39,7 @@ export async function provePowerOn(device: PowerSwitch): Promise<DeviceAnswer<vo
 async function prove(device: PowerSwitch, wanted: PowerState): Promise<DeviceAnswer<void>> {
   for (const plug of device.plugs) {
     const told = await device.set(plug, wanted);
-    if (!told.ok)
-      return fail(`${device.nameOf(plug)} could not be told to switch ${wanted}: ${told.fault}`);
+    if (!told.ok) return fail(`could not switch ${device.nameOf(plug)} ${wanted}: ${told.fault}`);
   }
   if (device.waitMs > 0) await device.world.sleep(device.waitMs);
   const until = device.world.monotonicNow() + device.timeoutMs;
@@ -61,10 +60,10 @@ async function waitFor(
   for (;;) {
     const state = await device.status(plug);
     if (state.ok && state.value === wanted) return ok(undefined);
-    const said = state.ok ? `it says it is ${state.value}` : state.fault;
+    const said = state.ok ? `the device reports ${state.value}` : state.fault;
     if (device.world.monotonicNow() >= until) {
       return fail(
-        `${device.nameOf(plug)} is not proven ${wanted} within ${device.timeoutMs} ms: ${said}`,
+        `${device.nameOf(plug)} was not confirmed ${wanted} within ${device.timeoutMs} ms: ${said}`,
       );
     }
     await device.world.sleep(pauseMs);

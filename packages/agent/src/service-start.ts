@@ -70,7 +70,7 @@ async function watchKeeper(
   const state = await readServiceState(context, service);
   if (state.kind === 'running') return writePidFile(context, service, state.main);
   const end = describeServiceEnd(await readServiceRecord(context, service));
-  return failed(`${program} ended at once${end === undefined ? '' : ` with ${end}`}`);
+  return failed(`${program} exited immediately${end === undefined ? '' : ` with ${end}`}`);
 }
 
 async function watchProcess(
@@ -85,7 +85,7 @@ async function watchProcess(
   const hasForked = (await readServiceState(context, service)).kind !== 'stopped';
   const advice =
     '; a program that daemonizes needs /usr/bin/perl, or an option to stay in the foreground';
-  return failed(`${service.command[0] ?? ''} ended at once${hasForked ? advice : ''}`);
+  return failed(`${service.command[0] ?? ''} exited immediately${hasForked ? advice : ''}`);
 }
 
 /** A PID file that the program has written itself is left as it is. */
@@ -108,7 +108,7 @@ async function writePidFile(
     if (await isProcessAlive(context, main)) await context.processes.signal(main.pid, 'SIGKILL');
     const [program = ''] = service.command;
     return failed(
-      `${service.pidFile} cannot be written: ${errorMessage(cause)}; ${program} was ended again`,
+      `could not write ${service.pidFile}: ${errorMessage(cause)}; ${program} was killed`,
     );
   }
 }

@@ -66,7 +66,7 @@ export async function readServiceState(
   const [oldest] = found.members;
   const program = service.command?.[0] ?? 'the service';
   const end = describeServiceEnd(record);
-  const reason = end === undefined ? '' : `${program} ended with ${end}`;
+  const reason = end === undefined ? '' : `${program} exited with ${end}`;
   if (oldest === undefined) return { kind: 'stopped', reason };
   await compensateForKeeper(context, service, record, found);
   const main = mainProcess(record, found);

@@ -16,7 +16,7 @@ export async function lookUpServiceUser(
   const { code, stdout } = await run(['getent', 'passwd', user]);
   const [name = user, , uid, gid, , home = '/', shell = ''] = stdout.trim().split(':');
   if (code !== 0 || uid === undefined || gid === undefined)
-    return fail(`there is no user ${user} on this node`);
+    return fail(`user ${user} does not exist on this node`);
   const env = { HOME: home, USER: name, LOGNAME: name, SHELL: shell || '/bin/sh' };
   return ok({ uid: Number(uid), gid: Number(gid), env });
 }

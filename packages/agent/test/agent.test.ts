@@ -81,7 +81,7 @@ void t.test('what an agent cannot do is a failure with a reason, never a rejecti
       task: 'start',
       parameters: { path: '/x', port: '70000' },
       code: OCF.notConfigured,
-      reason: /port=70000: a whole number from 1 to 65535/,
+      reason: /port=70000: expected an integer from 1 to 65535/,
     },
     {
       why: 'unknown action',
@@ -126,25 +126,25 @@ void t.test('a wrong parameter is named with what was probably meant', (t) => {
     { given: { path: '/x', port: '8080', CRM_meta_timeout: '1' }, faults: [] },
     {
       given: { path: '/x', prot: '8080' },
-      faults: ['there is no parameter prot; did you mean port?'],
+      faults: ['unknown parameter prot; did you mean port?'],
     },
     {
       given: { path: '/x', zzzzzzzzzzzz: '1' },
-      faults: ['there is no parameter zzzzzzzzzzzz'],
+      faults: ['unknown parameter zzzzzzzzzzzz'],
     },
     {
       given: { port: 'many', wait: 'soon', mode: 'c', is_fast: 'perhaps' },
       faults: [
         'the parameter path is required',
-        'port=many: a whole number from 1 to 65535 is expected',
-        'is_fast=perhaps: true or false is expected',
-        'wait=soon: a length of time is expected, as in 20s or 1500ms',
-        'mode=c: one of a, b is expected',
+        'port=many: expected an integer from 1 to 65535',
+        'is_fast=perhaps: expected true or false',
+        'wait=soon: expected a duration, such as 20s or 1500ms',
+        'mode=c: expected one of a, b',
       ],
     },
     {
       given: { path: '/x', passwd: 'abc' },
-      faults: ['password=******: text like ^.{4,}$ is expected'],
+      faults: ['password=******: expected a string that matches ^.{4,}$'],
     },
   ];
   for (const { given, faults } of table) {

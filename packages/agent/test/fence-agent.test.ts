@@ -88,7 +88,7 @@ void t.test('what is not proven off is an error', async (t) => {
   const answer = await stuck.agent.perform(given, world());
   t.match(answer, {
     code: 1,
-    output: /outlet 1 is not proven off within 3000 ms: it says it is on/,
+    output: /outlet 1 was not confirmed off within 3000 ms: the device reports on/,
   });
 
   const silent = device();
@@ -131,7 +131,7 @@ void t.test('a reboot whose "on" fails has fenced all the same', async (t) => {
     { ip: 'x', action: 'reboot', plug: '1', power_timeout: '1', retry_on: '0' },
     world(),
   );
-  t.match(answer, { code: 0, output: /it is off\. outlet 1 is not proven on/ });
+  t.match(answer, { code: 0, output: /powered off\. outlet 1 was not confirmed on/ });
 });
 
 void t.test('fence metadata and input as fence agents have them', async (t) => {
@@ -156,8 +156,8 @@ void t.test('fence metadata and input as fence agents have them', async (t) => {
     plgu: '1',
   });
   t.same(faults.map(describeParameterFault), [
-    'there is no parameter comunity',
-    'there is no parameter plgu; did you mean plug?',
+    'unknown parameter comunity',
+    'unknown parameter plgu; did you mean plug?',
   ]);
 });
 
@@ -187,7 +187,7 @@ void t.test('a device without outlets asks for no plug, and is not confused by o
   isDeaf = true;
   t.match(await agent.perform({ action: 'on' }, world()), {
     code: 1,
-    output: 'the machine could not be told to switch on: no answer',
+    output: 'could not switch the machine on: no answer',
   });
 });
 

@@ -72,7 +72,7 @@ function begin({ queues }: AlertState, call: AlertCall): readonly AlertEffect[] 
   }
   queue.dropped += 1;
   if (queue.dropped > 1) return [];
-  const text = `${nameOf(call)} is too slow: ${RUNNING_MAX} calls run, ${WAITING_MAX} wait, and further events are not told`;
+  const text = `${nameOf(call)} is too slow: ${RUNNING_MAX} calls are running and ${WAITING_MAX} are queued; further events are dropped`;
   return [note('warning', 'alert-dropped', text)];
 }
 
@@ -85,7 +85,7 @@ function beginNextCall({ queues }: AlertState, ended: AlertCall): readonly Alert
   if (queue.running > 0) return [];
   queues.delete(queueKey(ended));
   if (queue.dropped === 0) return [];
-  const text = `${nameOf(ended)} is done with what waited; it was not told of ${queue.dropped} events`;
+  const text = `${nameOf(ended)} has caught up; ${queue.dropped} events were dropped`;
   return [note('warning', 'alert-dropped', text)];
 }
 
@@ -103,10 +103,10 @@ export function alertFailureText(call: AlertCall, end: AlertCallEnd): string | u
   switch (end.kind) {
     case 'exited': {
       const { code, words } = end;
-      return code === 0 ? undefined : `ended with ${code}${words === '' ? '' : `: ${words}`}`;
+      return code === 0 ? undefined : `exited with code ${code}${words === '' ? '' : `: ${words}`}`;
     }
     case 'timed-out':
-      return `was killed: it took longer than its timeout of ${formatDuration(call.timeoutMs)}`;
+      return `was killed after exceeding its timeout of ${formatDuration(call.timeoutMs)}`;
     case 'failed':
       return end.what;
   }

@@ -69,7 +69,7 @@ export function makeClusterCertificate(folder: string, cluster: string): string 
 export function importCertificateSet(folder: string, database: string): string | undefined {
   const authority = join(database, 'qnetd-cacert.crt');
   if (!existsSync(authority)) {
-    return `${database}: there is no qnetd-cacert.crt; is this the database of corosync-qnetd?`;
+    return `${database}: qnetd-cacert.crt not found; check that this is the corosync-qnetd database`;
   }
   const passphrase = randomBytes(24).toString('hex');
   const { imported } = pathsIn(folder);

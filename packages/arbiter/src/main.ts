@@ -74,7 +74,7 @@ async function main(argv: readonly string[]): Promise<number> {
         say(fault);
         return EXIT.failed;
       }
-      process.stdout.write('A running arbitrator uses them after its next start.\n');
+      process.stdout.write('Restart the arbitrator to use the imported certificates.\n');
       return EXIT.ok;
     }
   }

@@ -35,7 +35,7 @@ const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
 
 export const ARBITER_HELP: ProgramHelp = {
   name: 'holdfast arbiter',
-  summary: 'give one half of a split cluster the vote that it lacks',
+  summary: 'provide a tie-breaking vote to one partition of a split cluster',
   uses: [
     'holdfast arbiter [--port 5403] [--tls on|off|required] …',
     'holdfast arbiter certificate CLUSTER',
@@ -45,24 +45,24 @@ export const ARBITER_HELP: ProgramHelp = {
   rows: [
     [
       'certificate',
-      'print a key and a certificate with which nodes of CLUSTER prove who they are, and the certificate of the authority that signed the server; makes the authority the first time',
+      "print a key and certificate that authenticate the nodes of CLUSTER, and the server's CA certificate; creates the CA on first use",
     ],
     [
       'import',
-      `take over the certificates of corosync-qnetd from its database (default: ${QNETD_DATABASE}), so that its clusters need no new ones; needs pk12util`,
+      `import the certificates from the corosync-qnetd database (default: ${QNETD_DATABASE}), so that its clusters need no new ones; requires pk12util`,
     ],
-    ['status', 'tell which nodes are connected, and which of them have the vote'],
-    ['--listen ADDRESS', 'listen there only (default: all addresses)'],
+    ['status', 'show which nodes are connected and which of them have the vote'],
+    ['--listen ADDRESS', 'listen only on this address (default: all addresses)'],
     ['--port PORT', 'TCP port (default: 5403)'],
-    ['--tls on|off|required', 'offer TLS, do not, or refuse nodes without it (default: on)'],
+    ['--tls on|off|required', 'offer, disable or require TLS (default: on)'],
     [
       '--client-certificates on|off',
-      'over TLS, a node must have a certificate of its cluster (default: on)',
+      "require TLS clients to present their cluster's certificate (default: on)",
     ],
-    ['--max-connections N', 'one for each node (default: 2000)'],
-    ['--folder DIR', 'certificates and votes (default: /var/lib/holdfast-arbiter)'],
-    ['--socket FILE', 'where status is asked for (default: /run/holdfast-arbiter/status.sock)'],
-    ['-h, --help', 'this text'],
+    ['--max-connections N', 'connection limit; each node uses one (default: 2000)'],
+    ['--folder DIR', 'directory for certificates and votes (default: /var/lib/holdfast-arbiter)'],
+    ['--socket FILE', 'socket for status queries (default: /run/holdfast-arbiter/status.sock)'],
+    ['-h, --help', 'show this help'],
   ],
 };
 
@@ -99,17 +99,17 @@ function commandOf(
   options: ArbiterOptions,
   isJson: boolean,
 ): Result<ArbiterCommand, string> {
-  if (more.length > 0) return fail(`"${more.join(' ')}" is too much`);
+  if (more.length > 0) return fail(`unexpected arguments "${more.join(' ')}"`);
   if (command === undefined) return ok({ kind: 'serve', options });
   if (command === 'status') return ok({ kind: 'status', cluster: name, isJson, options });
   if (command === 'import') {
     return ok({ kind: 'import', database: name ?? QNETD_DATABASE, options });
   }
   if (command !== 'certificate') {
-    return fail(`there is no command "${command}"; there are certificate, import and status`);
+    return fail(`unknown command "${command}"; use certificate, import or status`);
   }
   if (name === undefined || name === '') {
-    return fail('which cluster is the certificate for? Its name is totem.cluster_name');
+    return fail('certificate requires a cluster name; use the value of totem.cluster_name');
   }
   return ok({ kind: 'certificate', cluster: name, options });
 }

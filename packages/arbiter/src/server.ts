@@ -56,7 +56,7 @@ export class ArbiterServer {
     });
     this.#server.maxConnections = options.maxConnections;
     this.#server.on('drop', () => {
-      const text = `A connection was refused: there are ${options.maxConnections} (--max-connections).`;
+      const text = `A connection was refused: the limit of ${options.maxConnections} is reached (--max-connections).`;
       this.#log(note('warning', 'arbiter-full', text));
     });
   }
@@ -89,7 +89,7 @@ export class ArbiterServer {
     const reading = readRecordFile(this.#options.folder);
     if (reading.kind === 'read') return reading.clusters;
     if (reading.kind === 'broken') {
-      const text = `${reading.path} cannot be read. Old votes are unknown: a part of a cluster waits for up to two heartbeats.`;
+      const text = `${reading.path} cannot be read. Earlier votes are unknown, so a partition of a cluster must wait for up to two heartbeats.`;
       this.#log(note('warning', 'arbiter-records-broken', text));
     }
     return undefined;
@@ -219,7 +219,7 @@ export class ArbiterServer {
       try {
         await writeRecordFile(this.#options.folder, clusters);
       } catch (cause) {
-        const text = `Votes cannot be written, and new ones may have to wait: ${errorMessage(cause)}`;
+        const text = `Could not write the votes to disk, so new votes may be delayed: ${errorMessage(cause)}`;
         this.#log(note('error', 'arbiter-disk-failed', text));
         await sleep(milliseconds(DISK_RETRY_MS));
         continue;

@@ -25,7 +25,7 @@ export function arbiterStatus(
   return { clusters };
 }
 
-const TLS_TEXTS = { off: 'no', on: 'yes', verified: 'yes, with a certificate of the cluster' };
+const TLS_TEXTS = { off: 'no', on: 'yes', verified: 'yes, with a cluster certificate' };
 
 export function formatArbiterStatus({ clusters }: ArbiterStatus): string {
   if (clusters.length === 0) return 'No cluster is connected.\n';
@@ -39,7 +39,7 @@ function formatCluster(cluster: ArbiterClusterStatus): string {
     ['Algorithm', algorithm],
     ['Tie-breaker', keepsActivePartition ? `the active partition, then the ${half}` : half],
     ...(oldVotes.length > 0
-      ? [['Lost, perhaps with a vote', `nodes ${oldVotes.join(', ')}`] satisfies [string, string]]
+      ? [['Lost, may hold a vote', `nodes ${oldVotes.join(', ')}`] satisfies [string, string]]
       : []),
   ];
   return [`Cluster ${name}`, ...formatRows(rows, 2), ...nodes.flatMap(formatNode), ''].join('\n');
@@ -50,7 +50,7 @@ function formatNode(node: NodeStatus): readonly string[] {
   const rows: [string, string][] = [
     ['Address', node.address],
     ['Vote', vote],
-    ['Members of its partition', members.join(', ')],
+    ['Partition members', members.join(', ')],
     ['Configured nodes', configured.join(', ')],
     ['Ring', `${ringId.nodeId}.${ringId.seq.toString(16)}`],
     ['Heuristics', heuristics],

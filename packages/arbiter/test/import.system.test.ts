@@ -37,7 +37,7 @@ void t.test('certificates of corosync-qnetd', { skip }, async (t) => {
   process.env['PATH'] = `${PEERS}/usr/bin:${process.env['PATH'] ?? ''}`;
   execFileSync('unshare', ['-m', 'bash', '-c', MAKE_SET, 'bash', folder], { stdio: 'pipe' });
   const database = join(folder, 'nssdb');
-  t.match(importCertificateSet(folder, folder), /there is no qnetd-cacert.crt/);
+  t.match(importCertificateSet(folder, folder), /qnetd-cacert.crt not found/);
   t.equal(importCertificateSet(folder, database), undefined);
 
   const port = await findFreePort();

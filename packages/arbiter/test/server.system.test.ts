@@ -51,7 +51,10 @@ void t.test('a node with the certificate of its cluster gets the vote', async (t
   node.introduce(1);
   t.match(await node.receive('init-reply'), { error: 0 });
   t.match(await node.receive('vote-info'), { vote: 'ack' }, 'after the old votes have run out');
-  t.match(formatArbiterStatus(server.status()), /Node 1\n.*\n +Vote: +ack[^]*with a certificate/);
+  t.match(
+    formatArbiterStatus(server.status()),
+    /Node 1\n.*\n +Vote: +ack[^]*with a cluster certificate/,
+  );
   t.match(readFileSync(join(folder, 'votes.json'), 'utf8'), '"name":"ha","partition":[1]');
   node.socket.destroy();
 });

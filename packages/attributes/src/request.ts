@@ -74,15 +74,18 @@ function namesFor(
   if ('pattern' in name) {
     const regex = compilePosixRegex(name.pattern);
     if (regex === undefined)
-      return fail(`"${name.pattern}" is no extended regular expression (${POSIX_REGEX_LIMITS})`);
+      return fail(
+        `"${name.pattern}" is not a valid extended regular expression (${POSIX_REGEX_LIMITS})`,
+      );
     const matching = namesMatchingPattern(regex, known);
     if (matching !== undefined) return ok(matching);
     return fail(`the pattern is too expensive (limit: ${PATTERN_STEPS_MAX} steps); simplify it`);
   }
   if (known.includes(name.exact)) return ok([name.exact]);
-  if (value === undefined) return fail(`there is no attribute ${name.exact}; give it a value too`);
+  if (value === undefined)
+    return fail(`attribute ${name.exact} does not exist; specify a value to create it`);
   if (known.length < NAMES_MAX || value === null) return ok([name.exact]);
-  return fail(`there are ${NAMES_MAX} names of attributes already; nothing more is taken`);
+  return fail(`cannot add an attribute: the limit of ${NAMES_MAX} attribute names is reached`);
 }
 
 /** The table as it will be after these; the one given stays as it is. */

@@ -53,5 +53,5 @@ function expectedOf(kind: ProgramOptionKind, value: string): string | undefined 
     return kind.oneOf.includes(value) ? undefined : `one of ${kind.oneOf.join(', ')}`;
   const number = /^\d{1,15}$/.test(value) ? Number(value) : NaN;
   const { from, to } = kind;
-  return number >= from && number <= to ? undefined : `a whole number from ${from} to ${to}`;
+  return number >= from && number <= to ? undefined : `an integer from ${from} to ${to}`;
 }

@@ -17,7 +17,7 @@ export type CallId = Brand<number, 'CallId'>;
 export function nodeId(value: number): NodeId {
   assert(Number.isInteger(value), 'a node id is an integer');
   assert(value > 0, 'a node id is positive');
-  assert(value <= 0xffff_ffff, 'a node id fits 32 bits');
+  assert(value <= 0xffff_ffff, 'a node id fits in 32 bits');
   return value as NodeId;
 }
 

@@ -38,7 +38,7 @@ function encodingOf(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
 
 function brokenUtf16(bytes: Uint8Array, encoding: string): string {
   const [sound = ''] = new TextDecoder(encoding).decode(bytes).split('\ufffd');
-  return `line ${sound.split('\n').length}: the file is in UTF-16, and these bytes are not; save it again, as UTF-8`;
+  return `line ${sound.split('\n').length}: invalid bytes in a UTF-16 file; save the file again as UTF-8`;
 }
 
 /** Undefined where the bytes are none of it, or nobody knows the name. */
@@ -73,7 +73,7 @@ function decodeCodePage(bytes: Uint8Array): Result<string, string> {
     const byte = line.charCodeAt(column);
     const likely = windows(line.charAt(column));
     return fail(
-      `line ${index + 1}, column ${column + 1}: the byte 0x${byte.toString(16)} is no UTF-8; it may be "${likely}" of Windows-1252, or another character of another code page. Save the file as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8`,
+      `line ${index + 1}, column ${column + 1}: the byte 0x${byte.toString(16)} is not valid UTF-8; it may be "${likely}" in Windows-1252, or a character in another code page. Save the file as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8`,
     );
   }
   return ok(windows(all));

@@ -24,7 +24,7 @@ void t.test('what a file marks is read', (t) => {
 
 void t.test('a code page is guessed only where that cannot matter', (t) => {
   const refused = decodeTextFile(Buffer.from(TEXT, 'latin1'));
-  t.match(refused, { ok: false, fault: /^line 2, column 32: the byte 0xe9 .*"é" of Windows-1252/ });
+  t.match(refused, { ok: false, fault: /^line 2, column 32: the byte 0xe9 .*"é" in Windows-1252/ });
   t.match(decodeTextFile(Buffer.from('# für\na\n', 'latin1')), { value: '# für\na\n' });
   t.match(decodeTextFile(Uint8Array.of(0x61, 0x93, 0x62, 0x94)), { value: 'a“b”' });
   t.end();
@@ -40,7 +40,7 @@ void t.test('a damaged file of Windows is refused by its line', (t) => {
   const bytes = Buffer.from('\ufeffa\nb\nc', 'utf16le');
   // Half of a character.
   bytes.writeUInt16LE(0xd800, 6);
-  t.match(decodeTextFile(bytes), { ok: false, fault: /^line 2: the file is in UTF-16/ });
+  t.match(decodeTextFile(bytes), { ok: false, fault: /^line 2: invalid bytes in a UTF-16 file/ });
   t.match(decodeTextFile(Buffer.from('a\0bc')), { ok: true, value: 'a\0bc' });
   t.end();
 });

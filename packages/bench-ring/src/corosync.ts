@@ -141,7 +141,7 @@ export async function startBenchmarkedCorosync(
     if (benchmarkNowUs() - begunUs > FORM_MS_MAX * 1000) {
       await close();
       throw new Error(
-        `${choice.nodes} nodes of Corosync did not form within ${FORM_MS_MAX / 1000} s`,
+        `${choice.nodes} Corosync nodes did not form a cluster within ${FORM_MS_MAX / 1000} s`,
       );
     }
     await sleep(5);
@@ -154,7 +154,7 @@ export async function startBenchmarkedCorosync(
       Promise.all(
         nodes.map((node, index) => {
           const order = orders[index];
-          if (order === undefined) throw new Error('every node has an order');
+          if (order === undefined) throw new Error('every node has a command');
           return node.run(order);
         }),
       ),

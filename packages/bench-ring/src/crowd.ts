@@ -34,7 +34,11 @@ export async function measureManyNodes(): Promise<readonly BenchmarkTimeTarget[]
       const atMostMs = tokenMs + consensusMs + AGREED_MS_MAX;
       return [
         { what: `${NODES} nodes form one ring`, ms: formedMs, atMostMs: FORMED_MS_MAX },
-        { what: `${half.length} killed at once: one ring of the others`, ms: survivedMs, atMostMs },
+        {
+          what: `${half.length} nodes killed at once: the rest form a new ring`,
+          ms: survivedMs,
+          atMostMs,
+        },
       ];
     } finally {
       await close();

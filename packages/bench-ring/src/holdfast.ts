@@ -162,7 +162,7 @@ function runAll(
   return Promise.all(
     nodes.map((node, index) => {
       const order = orders[index];
-      if (order === undefined) throw new Error('every node has an order');
+      if (order === undefined) throw new Error('every node has a command');
       return node.run(order);
     }),
   );

@@ -43,7 +43,7 @@ export function missingBenchmarkFilterTools(): string | undefined {
   const missing = missingBenchmarkHostTools();
   if (missing !== undefined) return missing;
   const canFilter = spawnSync('nft', ['--version']).status === 0;
-  return canFilter ? undefined : 'nftables are not installed (npm run setup:peers)';
+  return canFilter ? undefined : 'nftables is not installed (npm run setup:peers)';
 }
 
 let made = 0;

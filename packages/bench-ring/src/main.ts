@@ -15,11 +15,11 @@ import { comparisonTable, benchmarkTimeTargetLines, benchmarkSurveyTable } from 
 
 const USAGE = `npm run bench:ring -- [options]
 
-  --check        only what is promised beside Corosync; exit code 1 where a promise is missed
-  --nodes LIST   node counts to measure alone (default 2,3,8,16; with --check none)
-  --turns N      turns of each side, of which the median counts (default 5)
-  --for MS       how long one turn takes (default 700)
-  --json         one JSON object as the last line
+  --check        check only the targets against Corosync; exit with 1 if one is missed
+  --nodes LIST   node counts for Holdfast-only runs (default 2,3,8,16; none with --check)
+  --turns N      rounds per product; the median is reported (default 5)
+  --for MS       duration of one round (default 700)
+  --json         print a JSON object as the last line
 `;
 
 type Options = {
@@ -51,7 +51,7 @@ function readOptions(): Result<Options | 'help', string> {
   const list = words.text('--nodes') ?? (isCheck ? '' : '2,3,8,16');
   const nodes = list.split(',').filter(Boolean).map(Number);
   if (!nodes.every((each) => Number.isInteger(each) && each >= 2))
-    return fail(`--nodes ${list}: expected whole numbers from 2 on, with commas`);
+    return fail(`--nodes ${list}: expected comma-separated integers of at least 2`);
   const effort = { turns: words.number('--turns') ?? 5, forMs: words.number('--for') ?? 700 };
   return ok({ isCheck, isJson: words.has('--json'), nodes, effort });
 }
@@ -72,7 +72,9 @@ async function compareAll(
   if (missing !== undefined) return missing;
   const corosync = findCorosync();
   if ('missing' in corosync) return corosync.missing;
-  say(`beside Corosync ${corosync.version}; load of the host ${loadavg()[0]?.toFixed(1) ?? '?'}\n`);
+  say(
+    `comparing with Corosync ${corosync.version}; host load ${loadavg()[0]?.toFixed(1) ?? '?'}\n`,
+  );
   const client = buildCorosyncCpgClient();
   try {
     const both: CorosyncComparison[] = [];
@@ -123,7 +125,7 @@ async function main(): Promise<number> {
   const missed =
     rows.filter((row) => !isBenchmarkComparisonMet(row)).length +
     promised.filter((each) => !isBenchmarkTimeTargetMet(each)).length;
-  if (isCompared) say(missed === 0 ? 'Every promise held.' : `${missed} promises were missed.`);
+  if (isCompared) say(missed === 0 ? 'All targets were met.' : `${missed} targets were missed.`);
   if (options.isJson) say(JSON.stringify({ compared, promised, surveys, missed }));
   return options.isCheck && (missed > 0 || !isCompared) ? 1 : 0;
 }

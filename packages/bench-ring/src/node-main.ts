@@ -146,7 +146,7 @@ const { thread, ...opened } = await startRingThread(options(), {
     throw cause;
   },
 });
-if (!opened.ok) throw new Error(`the ring does not open: ${opened.fault.kind}`);
+if (!opened.ok) throw new Error(`could not open the ring: ${opened.fault.kind}`);
 
 process.on('message', (order: BenchmarkOrder) => {
   switch (order.kind) {

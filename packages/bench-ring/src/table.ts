@@ -37,10 +37,12 @@ export function comparisonTable({
   formedMs,
   memoryKb,
 }: CorosyncComparison): string {
-  const head = [isSealed ? 'sealed, 2 nodes in namespaces' : 'plain, 2 nodes in namespaces'];
+  const head = [
+    isSealed ? 'encrypted, 2 nodes in namespaces' : 'unencrypted, 2 nodes in namespaces',
+  ];
   const body = rows.map(comparisonRow);
   const more = [
-    ['forming, ms', number(formedMs.ours), number(formedMs.theirs), '', '', ''],
+    ['ring formation, ms', number(formedMs.ours), number(formedMs.theirs), '', '', ''],
     [
       'memory of both nodes, MB',
       number(memoryKb.ours / 1024),
@@ -51,7 +53,7 @@ export function comparisonTable({
     ],
   ];
   return alignBenchmarkTable([
-    [...head, 'Holdfast', 'Corosync', 'ratio', 'promised', 'held'],
+    [...head, 'Holdfast', 'Corosync', 'ratio', 'target', 'met'],
     ...body,
     ...more,
   ]);
@@ -68,18 +70,25 @@ function comparisonRow(row: ComparisonRow): readonly string[] {
 /** One line for each promise. */
 export function benchmarkTimeTargetLines(all: readonly BenchmarkTimeTarget[]): string {
   const line = (each: BenchmarkTimeTarget): string =>
-    `${each.what}: ${number(each.ms)} ms, promised ≤ ${number(each.atMostMs)}, held: ${isBenchmarkTimeTargetMet(each) ? 'yes' : 'NO'}`;
+    `${each.what}: ${number(each.ms)} ms, target ≤ ${number(each.atMostMs)}, met: ${isBenchmarkTimeTargetMet(each) ? 'yes' : 'NO'}`;
   return all.map(line).join('\n');
 }
 
 export function benchmarkSurveyTable(surveys: readonly BenchmarkSurvey[]): string {
   const sizes = surveys[0]?.rates.map(({ size }) => size) ?? [];
-  const head = ['Holdfast alone, msg/s one / all', ...sizes.map((size) => `${size} B`)];
+  const head = ['Holdfast only, msg/s with one / all senders', ...sizes.map((size) => `${size} B`)];
   const rates = surveys.map((each) => [
     nameOf(each),
     ...each.rates.map(({ one, all }) => `${number(one)} / ${number(all)}`),
   ]);
-  const more = ['', 'form ms', 'MB', 'turn ms', 'idle p50/p99/p99.9 µs', 'loaded p50/p99/p99.9 µs'];
+  const more = [
+    '',
+    'formation ms',
+    'MB',
+    'rotation ms',
+    'idle p50/p99/p99.9 µs',
+    'loaded p50/p99/p99.9 µs',
+  ];
   const others = surveys.map((each) => [
     nameOf(each),
     number(each.formedMs),
@@ -92,7 +101,7 @@ export function benchmarkSurveyTable(surveys: readonly BenchmarkSurvey[]): strin
 }
 
 function nameOf({ nodes, network, isSealed }: BenchmarkSurvey): string {
-  return `${nodes} nodes, ${network}, ${isSealed ? 'sealed' : 'plain'}`;
+  return `${nodes} nodes, ${network}, ${isSealed ? 'encrypted' : 'unencrypted'}`;
 }
 
 function three({ p50, p99, p999 }: BenchmarkSurvey['idle']['sender']): string {

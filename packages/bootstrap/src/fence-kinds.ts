@@ -35,7 +35,7 @@ export function ownFenceDeviceId(node: string): string {
 }
 
 const BY_A_PERSON =
-  'when a node is lost, what ran there starts elsewhere only after: crm fence confirm NODE';
+  'when a node is lost, its resources are recovered only after you run: crm fence confirm NODE';
 
 function communityQuestion(known: string | undefined): SetupQuestion {
   // The file is for the device of the node before this one, and no other device can read it.
@@ -43,21 +43,25 @@ function communityQuestion(known: string | undefined): SetupQuestion {
   const enter = isInFile ? '' : ` (Enter: ${known === undefined ? 'private' : 'as before'})`;
   return {
     option: 'password-file',
-    text: `SNMP community that may switch it${enter}`,
+    text: `SNMP community with write access${enter}`,
     isSecret: true,
     proposal: isInFile ? undefined : (known ?? 'private'),
   };
 }
 
 const PDU: FenceKind = {
-  help: 'a power strip that is switched over the network (PDU, by SNMP)',
+  help: 'a network-controlled power strip (PDU, over SNMP)',
   questions: (node, known) => [
     {
       option: 'fence-address',
-      text: `Address of the PDU that feeds ${node}`,
+      text: `Address of the PDU that powers ${node}`,
       proposal: known['fence-address'],
     },
-    { option: 'fence-plug', text: `Its outlets for ${node}, with commas`, check: faultOfPlugs },
+    {
+      option: 'fence-plug',
+      text: `PDU outlets for ${node}, separated by commas`,
+      check: faultOfPlugs,
+    },
     communityQuestion(known['password-file']),
   ],
   device: (node, answers) => ({
@@ -78,11 +82,11 @@ const PDU: FenceKind = {
 };
 
 const IPMI: FenceKind = {
-  help: 'the management board of each host (BMC: iLO, iDRAC, IPMI)',
+  help: 'the management controller of each host (BMC: iLO, iDRAC, IPMI)',
   questions: (node, known) => [
     { option: 'fence-address', text: `Address of the BMC of ${node}` },
-    { option: 'fence-user', text: 'Its user', proposal: known['fence-user'] },
-    { option: 'password-file', text: 'Its password', isSecret: true },
+    { option: 'fence-user', text: 'BMC user', proposal: known['fence-user'] },
+    { option: 'password-file', text: 'BMC password', isSecret: true },
   ],
   device: (node, answers) => ({
     id: ownFenceDeviceId(node),
@@ -100,11 +104,11 @@ const IPMI: FenceKind = {
   delay: '20s',
   isProvable: true,
   caveat:
-    'a BMC loses its power with its host; where that matters, add a PDU behind it (fencing_topology)',
+    'a BMC loses power together with its host; if that matters, add a PDU as a second level (fencing_topology)',
 };
 
 const MANUAL: FenceKind = {
-  help: 'no device: a person looks, and confirms that a lost node is off',
+  help: 'no device: an administrator checks and confirms that a lost node is off',
   questions: () => [],
   device: () => ({
     id: 'fence-by-hand',
@@ -120,7 +124,7 @@ const MANUAL: FenceKind = {
 };
 
 const WATCHDOG: FenceKind = {
-  help: 'the watchdog of each host: for two nodes with an arbitrator, or for three and more',
+  help: 'the watchdog of each host: for two nodes with an arbitrator, or for three or more',
   questions: () => [],
   device: () => ({
     id: 'fence-watchdog',
@@ -136,11 +140,11 @@ const WATCHDOG: FenceKind = {
 };
 
 const SBD: FenceKind = {
-  help: 'a shared disk that every host can write to (SBD), beside the watchdog of each host',
+  help: 'a shared disk that every host can write to (SBD), plus the watchdog of each host',
   questions: (_node, known) => [
     {
       option: 'fence-disk',
-      text: 'The shared disk, or up to three with commas, as every host names them (/dev/disk/by-id/…)',
+      text: 'One to three shared disks, separated by commas, with the same path on every host (/dev/disk/by-id/…)',
       proposal: known['fence-disk'],
       isSettled: known['fence-disk'] !== undefined,
       check: (answer) => faultOfDisks(answer, known['fence-disk']),
@@ -157,11 +161,11 @@ const SBD: FenceKind = {
   delay: '10s',
   isProvable: true,
   caveat:
-    'without the shared disk no lost node can be fenced; three disks on independent storage outlive the loss of one',
+    'a lost node cannot be fenced without the shared disk; three disks on independent storage survive the loss of one',
 };
 
 const NONE: FenceKind = {
-  help: 'no fencing, to try things out: a cut cable can destroy data',
+  help: 'no fencing, for testing only: a cut cable can destroy data',
   questions: () => [],
   device: () => undefined,
   isShared: true,
@@ -248,14 +252,16 @@ function faultOfDisks(answer: string, known: string | undefined): string | undef
   const disks = splitWatchdogDisks(answer);
   const isUsable = [1, 2, 3].includes(disks.length) && new Set(disks).size === disks.length;
   if (!isUsable || disks.some((each) => !each.startsWith('/')))
-    return 'write the absolute paths of one to three different disks, separated by commas';
+    return 'enter the absolute paths of one to three distinct disks, separated by commas';
   return known === undefined || disks.join(',') === known
     ? undefined
-    : `the cluster fences through ${known}, and every host needs it under that name`;
+    : `the cluster fences through ${known}, and every host must use the same path`;
 }
 
 function faultOfPlugs(answer: string): string | undefined {
-  return /^[^\s;]+$/.test(answer) ? undefined : 'write 5, or 5,6 for two supplies';
+  return /^[^\s;]+$/.test(answer)
+    ? undefined
+    : 'enter an outlet such as 5, or 5,6 for two power supplies';
 }
 
 /** What is still unsafe with this way to fence; undefined: nothing. */

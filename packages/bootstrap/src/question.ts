@@ -21,7 +21,7 @@ export type SetupQuestion = {
 /** What is wrong with an answer, in a sentence; undefined: nothing. */
 export function checkSetupAnswer(question: SetupQuestion, answer: string): string | undefined {
   const { choices, check, option } = question;
-  if (answer === '') return `--${option}: an answer is needed`;
+  if (answer === '') return `--${option}: a value is required`;
   if (choices !== undefined && !choices.some(({ word }) => word === answer)) {
     const words = choices.map(({ word }) => word).join(', ');
     return `--${option} ${answer}: choose one of ${words}`;

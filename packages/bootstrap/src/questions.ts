@@ -33,10 +33,10 @@ export const NO_ARBITRATOR = 'none';
 function arbitratorQuestion(answers: SetupAnswers): SetupQuestion {
   return {
     option: 'qnetd-hostname',
-    text: 'Host of the arbitrator, without which the watchdogs of two nodes prove nothing',
+    text: 'Arbitrator host (two nodes need one for watchdog fencing)',
     proposal: NO_ARBITRATOR,
     isSettled: answers['fence'] !== 'watchdog',
-    check: (answer) => (/^[\w.:%-]+$/.test(answer) ? undefined : 'write a host name or an address'),
+    check: (answer) => (/^[\w.:%-]+$/.test(answer) ? undefined : 'enter a host name or an address'),
   };
 }
 
@@ -51,7 +51,7 @@ export function joiningNodeQuestions(
   const links = cluster.addresses.length;
   const isWhole = found.length === links;
   const question = addressQuestion(host, isWhole ? found : []);
-  const text = `Addresses of this host, one for each link (the other side: ${cluster.addresses.join(', ')})`;
+  const text = `Addresses of this host, one for each link (peer addresses: ${cluster.addresses.join(', ')})`;
   const check = (answer: string): string | undefined =>
     question.check?.(answer) ??
     (answer.split(',').length === links ? undefined : `the cluster has ${links} links`);
@@ -64,7 +64,7 @@ export function joiningNodeQuestions(
 function addressQuestion(host: readonly HostAddress[], found: readonly string[]): SetupQuestion {
   return {
     option: 'address',
-    text: 'Addresses the nodes talk over, one for each network, with commas',
+    text: 'Addresses for cluster communication, one per network, separated by commas',
     proposal: found.length === 0 ? undefined : found.join(','),
     check: (answer) => {
       const given = answer.split(',');
@@ -72,7 +72,8 @@ function addressQuestion(host: readonly HostAddress[], found: readonly string[])
         given.slice(0, index).some((before) => isSameAddress(before, each)),
       );
       // Two links over one cable fail together.
-      if (twice !== undefined) return `${twice} stands there twice; each link needs another one`;
+      if (twice !== undefined)
+        return `${twice} is listed twice; each link needs a different address`;
       const strange = given.find((each) => !isOfHost(host, each));
       if (strange === undefined) return undefined;
       const known = proposeRingAddresses(host).map(({ address, name }) => `${address} (${name})`);
@@ -95,7 +96,7 @@ function fenceQuestions(
   return [
     {
       option: 'fence',
-      text: `What can switch ${node} off when it hangs?`,
+      text: `How can ${node} be powered off if it hangs?`,
       proposal: known['fence'],
       choices: FENCE_KIND_NAMES.map((word) => ({ word, help: FENCE_KINDS[word].help })),
     },

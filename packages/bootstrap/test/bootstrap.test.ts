@@ -175,7 +175,7 @@ void t.test('the second host is asked only for what the first one does not tell'
   const inFile = { ...cluster, known: { ...known, 'password-file': 'lrm://' } };
   const asked = joiningNodeQuestions(host, 'hatwo', inFile, answers);
   const community = asked.find(({ option }) => option === 'password-file');
-  t.match(community, { text: /community that may switch it$/ });
+  t.match(community, { text: /community with write access$/ });
   t.equal(community?.proposal, undefined, 'its file is for one device');
   // Another kind has other answers.
   const ipmi = joiningNodeQuestions(host, 'hatwo', cluster, { fence: 'ipmi' });
@@ -233,14 +233,14 @@ void t.test('a wrong answer is told with the option, the value and the way out',
     fault('address', '192.0.2.7'),
     '--address 192.0.2.7: this host does not have 192.0.2.7; it has 192.0.2.1 (eth0)',
   );
-  t.match(fault('address', '192.0.2.1,192.0.2.1'), /192\.0\.2\.1 stands there twice; each link/);
+  t.match(fault('address', '192.0.2.1,192.0.2.1'), /192\.0\.2\.1 is listed twice; each link/);
   t.match(fault('fence', 'apc'), /choose one of pdu, ipmi/);
-  t.match(fault('fence-plug', '1 2', { fence: 'pdu' }), /write 5, or 5,6/);
-  t.match(fault('fence-plug', '', { fence: 'pdu' }), /an answer is needed/);
+  t.match(fault('fence-plug', '1 2', { fence: 'pdu' }), /enter an outlet such as 5, or 5,6/);
+  t.match(fault('fence-plug', '', { fence: 'pdu' }), /a value is required/);
   for (const disks of ['/dev/a', '/dev/a,/dev/b', '/dev/a,/dev/b,/dev/c'])
     t.equal(fault('fence-disk', disks, { fence: 'sbd' }), undefined);
   for (const disks of ['sda', '/a,/b,/c,/d', '/dev/a,/dev/a,/dev/a'])
-    t.match(fault('fence-disk', disks, { fence: 'sbd' }), /one to three different disks/);
+    t.match(fault('fence-disk', disks, { fence: 'sbd' }), /one to three distinct disks/);
   t.end();
 });
 

@@ -42,6 +42,6 @@ void t.test('a typing error is noticed', (t) => {
     t.match(parseJoinCode(wrong), { ok: false }, wrong);
   }
   for (const wrong of ['', 'haone', text.slice(1), `${text}2`, `!${text.slice(1)}`])
-    t.match(parseJoinCode(wrong), { ok: false, fault: /typing error/ }, wrong);
+    t.match(parseJoinCode(wrong), { ok: false, fault: /check for a typo/ }, wrong);
   t.end();
 });

@@ -62,7 +62,7 @@ export function isNewerCibFile(a: CibFile, b: CibFile): boolean {
 export function describeCibFileFault(fault: CibFileFault): string {
   switch (fault.kind) {
     case 'checksum':
-      return `its checksum is ${fault.found.slice(0, 12)}…, written was ${fault.expected.slice(0, 12)}…`;
+      return `its checksum is ${fault.found.slice(0, 12)}…, expected ${fault.expected.slice(0, 12)}…`;
     case 'not-xml':
       return `line ${fault.line}, column ${fault.column}: ${fault.what}`;
     case 'not-a-cib':

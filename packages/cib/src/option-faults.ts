@@ -23,7 +23,7 @@ export function optionValueFault(
         ? undefined
         : durationFault(value);
     case 'integer':
-      return /^[+-]?\d+$/.test(value) ? undefined : expected('a whole number');
+      return /^[+-]?\d+$/.test(value) ? undefined : expected('an integer');
     case 'score':
       return parseScore(value).ok ? undefined : expected('a number, INFINITY or -INFINITY');
     case 'boolean':
@@ -52,13 +52,13 @@ function wordsOf(type: OptionType): string {
 
 function durationFault(value: string): OptionValueFault | undefined {
   const counted = parseDurationLeniently(value);
-  if (counted === undefined) return expected('a length of time such as 20s or 2min');
+  if (counted === undefined) return expected('a duration such as 20s or 2min');
   const meant = parseDuration(value);
   if (meant.ok && meant.value === counted) return undefined;
   const taken = counted === 0 ? 'nothing' : formatDuration(counted);
   if (!meant.ok) {
-    return expected(`one number and one unit, such as 90s; of this ${taken} would count`);
+    return expected(`one number and one unit, such as 90s; this value would be read as ${taken}`);
   }
-  const what = `fractions are dropped, so that ${taken} counts; write ${meant.value}ms`;
+  const what = `fractions are dropped, so this is read as ${taken}; write ${meant.value}ms`;
   return { severity: 'warning', what };
 }

@@ -127,7 +127,7 @@ function readAmount(
   const least = Number(match[1]);
   if (match[2] === undefined) return { least, most: least };
   const most = match[3] === '' ? undefined : Number(match[3]);
-  if (most !== undefined && most < least) throw new Unreadable('amounts the wrong way round');
+  if (most !== undefined && most < least) throw new Unreadable('repetition bounds out of order');
   return { least, most };
 }
 
@@ -201,7 +201,7 @@ const ESCAPES: ReadonlyMap<string, Test> = new Map([
 
 function escaped(reader: Reader): Test {
   const character = reader.text[reader.at];
-  if (character === undefined) throw new Unreadable('a backslash at the end');
+  if (character === undefined) throw new Unreadable('trailing backslash');
   reader.at += 1;
   return ESCAPES.get(character) ?? exactly(character);
 }
@@ -253,7 +253,7 @@ function bracketPart(reader: Reader): Test {
   const from = text.charCodeAt(reader.at);
   const isRange = text[reader.at + 1] === '-' && (text[reader.at + 2] ?? ']') !== ']';
   const to = isRange ? text.charCodeAt(reader.at + 2) : from;
-  if (to < from) throw new Unreadable('a range the wrong way round');
+  if (to < from) throw new Unreadable('range out of order');
   reader.at += isRange ? 3 : 1;
   return (code) => code >= from && code <= to;
 }

@@ -13,7 +13,7 @@ export function readCibAlerts(
   return childElements(section, 'alert').flatMap((alert) => {
     const { id = '', path = '' } = alert.attributes;
     if (path === '') {
-      const what = 'is missing: without a program, nothing is called';
+      const what = 'is missing: an alert needs a program to call';
       context.faults.push(cibAttributeFault(alert, 'path', what));
       return [];
     }

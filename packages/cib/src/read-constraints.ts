@@ -46,7 +46,7 @@ const readConstraintOnce = readOnce(
 function readConstraint(context: CibReadContext, element: XmlElement): readonly Constraint[] {
   if (element.name !== 'rsc_location' && firstChild(element, 'lifetime') !== undefined) {
     const what =
-      'a lifetime counts in location constraints only, and this one always holds; delete it when its time is over';
+      'lifetime applies only to location constraints, so this constraint never expires; delete it when it is no longer needed';
     context.faults.push(cibAttributeFault(element, '', what, 'warning'));
   }
   switch (element.name) {
@@ -60,7 +60,7 @@ function readConstraint(context: CibReadContext, element: XmlElement): readonly 
       return readTicket(context, element);
     default:
       context.faults.push(
-        cibAttributeFault(element, '', `<${element.name}> is no kind of constraint`),
+        cibAttributeFault(element, '', `<${element.name}> is not a valid constraint type`),
       );
       return [];
   }

@@ -70,7 +70,7 @@ export function newCibReadContext(configuration: XmlElement): CibReadContext {
   const faults: CibFault[] = [];
   for (const { own, key, element } of namedElements(configuration)) {
     if (ids.has(own))
-      faults.push(cibAttributeFault(element, 'id', 'is used twice; every id must be its own'));
+      faults.push(cibAttributeFault(element, 'id', 'is used twice; every id must be unique'));
     ids.add(own);
     byKey.set(key, byKey.has(key) ? undefined : element);
   }
@@ -130,13 +130,13 @@ export function resolveIdRef(context: CibReadContext, element: XmlElement): XmlE
     if (reference === undefined) return current;
     const found = findUniqueElement(context, element.name, reference);
     if (found === undefined) {
-      const what = `there is not exactly one <${element.name}> with this id`;
+      const what = `must refer to exactly one <${element.name}>`;
       context.faults.push(cibAttributeFault(element, 'id-ref', what));
       return undefined;
     }
     current = found;
   }
-  context.faults.push(cibAttributeFault(element, 'id-ref', 'the reference leads in a circle'));
+  context.faults.push(cibAttributeFault(element, 'id-ref', 'the reference is circular'));
   return undefined;
 }
 

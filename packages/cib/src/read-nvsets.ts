@@ -33,7 +33,7 @@ function readNvSet(context: CibReadContext, set: XmlElement): NvSet {
   const [rule] = rules;
   if (rules.length > 1) {
     context.faults.push(
-      cibAttributeFault(set, '', 'has several rules at its top; only the first counts'),
+      cibAttributeFault(set, '', 'has several top-level rules; only the first is used'),
     );
   }
   return {
@@ -84,7 +84,8 @@ export function readRule(
   if (rule === undefined) return undefined;
   const booleanOp = rule.attributes['boolean-op'] ?? 'and';
   const isKnown = booleanOp === 'and' || booleanOp === 'or';
-  if (!isKnown) context.faults.push(cibAttributeFault(rule, 'boolean-op', 'expected and, or'));
+  if (!isKnown)
+    context.faults.push(cibAttributeFault(rule, 'boolean-op', 'expected "and" or "or"'));
   return {
     id: rule.attributes['id'] ?? '',
     booleanOp: booleanOp === 'or' ? 'or' : 'and',
@@ -106,9 +107,7 @@ function readExpression(
   budget.conditionsLeft -= 1;
   if (budget.conditionsLeft <= 0) {
     if (budget.conditionsLeft === 0) {
-      context.faults.push(
-        cibAttributeFault(element, '', 'the rule leads in a circle, or is too long'),
-      );
+      context.faults.push(cibAttributeFault(element, '', 'the rule is circular or too long'));
     }
     return { kind: 'unreadable' };
   }
@@ -138,7 +137,9 @@ function readExpression(
         type: attributes['type'],
       };
     default:
-      context.faults.push(cibAttributeFault(element, '', `<${element.name}> is no part of a rule`));
+      context.faults.push(
+        cibAttributeFault(element, '', `<${element.name}> is not valid in a rule`),
+      );
       return { kind: 'unreadable' };
   }
 }

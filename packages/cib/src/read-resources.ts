@@ -54,7 +54,7 @@ function readResource(context: CibReadContext, element: XmlElement): Resource | 
       return readBundle(context, element);
     default:
       context.faults.push(
-        cibAttributeFault(element, '', `<${element.name}> is no kind of resource`),
+        cibAttributeFault(element, '', `<${element.name}> is not a valid resource type`),
       );
       return undefined;
   }
@@ -133,12 +133,14 @@ function readAgent(
   }
   if (GONE_CLASSES.includes(standard)) {
     context.faults.push(
-      cibAttributeFault(element, 'class', 'there are no agents of this class any more'),
+      cibAttributeFault(element, 'class', 'this agent class is no longer supported'),
     );
     return undefined;
   }
   if (standard === 'ocf' && provider === '') {
-    context.faults.push(cibAttributeFault(element, 'provider', 'is missing; class ocf needs one'));
+    context.faults.push(
+      cibAttributeFault(element, 'provider', 'is missing; class ocf requires a provider'),
+    );
   }
   return { class: standard, provider, type };
 }

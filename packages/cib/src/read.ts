@@ -172,7 +172,7 @@ function readLevels(
     const index = Number(attributes['index'] ?? '');
     if (target === undefined || !Number.isInteger(index) || index < 1 || index > LEVEL_MAX) {
       const what =
-        target === undefined ? 'names no target' : `expected a level from 1 to ${LEVEL_MAX}`;
+        target === undefined ? 'specifies no target' : `expected a level from 1 to ${LEVEL_MAX}`;
       context.faults.push(
         cibAttributeFault(child, target === undefined ? 'target' : 'index', what),
       );

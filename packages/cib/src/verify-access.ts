@@ -19,7 +19,7 @@ export function verifyCibAccessRules(cib: XmlElement): readonly CibFault[] {
     ...childElements(acls, 'acl_target').flatMap((each) => checkRoles(each, known)),
     ...childElements(acls, 'acl_group').flatMap((each) => checkRoles(each, known)),
     ...childElements(acls, 'acl_user').map(({ attributes: { id = '' } }) =>
-      fault('warning', id, ['', ''], 'the old acl_user gives no rights; use acl_target'),
+      fault('warning', id, ['', ''], 'the legacy acl_user grants no rights; use acl_target'),
     ),
   ];
 }

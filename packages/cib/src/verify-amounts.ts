@@ -32,6 +32,6 @@ function tooMany(
   most: number,
 ): readonly CibFault[] {
   if (value === undefined || (integerPrefix(value) ?? 0) <= most) return [];
-  const what = `only ${most} are made, and the others are left out; use ${most} at most`;
+  const what = `only ${most} are created and the rest are ignored; use at most ${most}`;
   return [{ severity: 'warning', element, attribute, value, what }];
 }

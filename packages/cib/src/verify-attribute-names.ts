@@ -67,8 +67,8 @@ const unreadIn = verifyObjectsOnce((element, around): readonly CibFault[] => {
   );
   const faults = unread.map(([attribute, value]): CibFault => {
     const near = nearestWord(attribute, known ?? []);
-    const hint = near === undefined ? 'leave it out' : `did you mean ${near}?`;
-    const what = `the cluster does not read this attribute of <${element.name}>; ${hint}`;
+    const hint = near === undefined ? 'remove it' : `did you mean ${near}?`;
+    const what = `the cluster ignores this attribute of <${element.name}>; ${hint}`;
     return { severity: 'warning', element: id ?? element.name, attribute, value, what };
   });
   return [...faults, ...childElements(element).flatMap((child) => unreadIn(child, id))];

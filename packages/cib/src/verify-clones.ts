@@ -33,19 +33,19 @@ function checkNumbers(configuration: Configuration, clone: Clone): readonly CibF
   const faults: CibFault[] = [];
   const perNode = metaOption(meta, 'clone-node-max');
   if (perNode > 1 && !metaOption(meta, 'globally-unique')) {
-    const what = 'only with globally-unique=true can a node run several instances';
+    const what = 'a node can run several instances only with globally-unique=true';
     faults.push(...at(clone, 'clone-node-max', what));
   }
   const most = metaOption(meta, 'clone-max') ?? configuration.nodes.length * perNode;
   const least = metaOption(meta, 'clone-min');
   if (least > most && most > 0) {
-    const what = `there are only ${most} instances: what is ordered after ${clone.id} never starts`;
+    const what = `there are only ${most} instances, so resources ordered after ${clone.id} will never start`;
     faults.push(...at(clone, 'clone-min', what));
   }
   if (clone.promotable) return faults;
   for (const name of ['promoted-max', 'promoted-node-max'] as const) {
     if ((writtenMetaOption(meta, name) ?? 1) !== 1)
-      faults.push(...at(clone, name, 'it counts only with promotable=true'));
+      faults.push(...at(clone, name, 'has no effect without promotable=true'));
   }
   return faults;
 }
@@ -54,7 +54,7 @@ function checkNumbers(configuration: Configuration, clone: Clone): readonly CibF
 function checkBundle({ id, network, child }: Bundle): readonly CibFault[] {
   const { 'ip-range-start': address, 'control-port': port } = network?.attributes ?? {};
   if (child === undefined || address !== undefined || port !== undefined) return [];
-  const what = `nobody can reach ${child.id} inside, and the bundle never runs; give its network an ip-range-start or a control-port`;
+  const what = `${child.id} is unreachable inside the container, so the bundle will never run; set ip-range-start or control-port on its network`;
   return [{ severity: 'error', element: id, attribute: 'network', value: '', what }];
 }
 
@@ -72,6 +72,6 @@ function checkInterleave(
   return at(
     then,
     'interleave',
-    `when one node restarts ${what.first}, ${then.id} restarts on all of them; set interleave=true`,
+    `when ${what.first} restarts on one node, ${then.id} restarts on all nodes; set interleave=true`,
   );
 }

@@ -33,7 +33,7 @@ function checkSelf(constraint: Constraint): readonly CibFault[] {
       constraint,
       attribute,
       one,
-      'a resource related to itself has no effect; name the other one',
+      'a constraint between a resource and itself has no effect; specify a different resource',
     ),
   ];
 }
@@ -54,9 +54,7 @@ function checkOpposites(constraints: readonly Constraint[]): readonly CibFault[]
     if (other === undefined || other === constraint.id) return [];
     const [attribute, value] =
       constraint.kind === 'order' ? ['then', keys.value] : ['score', keys.value];
-    return [
-      at(constraint, attribute, value, `${other} demands the opposite; remove one of the two`),
-    ];
+    return [at(constraint, attribute, value, `contradicts ${other}; remove one of the two`)];
   });
 }
 
@@ -102,7 +100,7 @@ function checkRoles({ constraints, resources }: Configuration): readonly CibFaul
             constraint,
             attribute,
             role ?? '',
-            `${id} cannot be promoted, so that this never applies; make it a promotable clone, or leave the role out`,
+            `${id} cannot be promoted, so this constraint never applies; make it a promotable clone, or remove the role`,
           ),
         ]
       : [];
@@ -131,12 +129,12 @@ function checkRules(configuration: Configuration): readonly CibFault[] {
       if (rule.booleanOp === 'or' && names.length > 1) return [];
       if (foreign !== undefined) {
         return [
-          at(constraint, '#uname', foreign, 'no node is called so, and the rule never applies'),
+          at(constraint, '#uname', foreign, 'no node has this name, so the rule never applies'),
         ];
       }
       const [one, two] = [...new Set(names.map((name) => name.toLowerCase()))];
       if (one === undefined || two === undefined) return [];
-      const what = `no node is ${one} and ${two} at once: the rule never applies; join the conditions with or`;
+      const what = `no node can be both ${one} and ${two}, so the rule never applies; combine the conditions with or`;
       return [at(constraint, '#uname', two, what)];
     });
   });
@@ -170,7 +168,7 @@ function checkForbidden(configuration: Configuration): readonly CibFault[] {
     const own = bans.get(id);
     if (own === undefined || names.length < 2 || !names.every((name) => own.has(name))) return [];
     const ids = [...own.values()].map((each) => each.id).join(', ');
-    const what = `it is banned from every node (${ids}), and runs nowhere; remove one ban (crm resource clear ${id})`;
+    const what = `is banned from every node (${ids}) and cannot run; remove a ban (crm resource clear ${id})`;
     return [{ severity: 'warning', element: id, attribute: '', value: '', what }];
   });
 }

@@ -20,7 +20,8 @@ function checkQuorumPolicy(configuration: Configuration): readonly CibFault[] {
   const policy = clusterOption(configuration, 'no-quorum-policy');
   const members = configuration.nodes.filter(({ kind }) => kind === 'member');
   if (policy !== 'ignore' || members.length < 3) return [];
-  const what = 'with more than two nodes, both halves of a split would run everything; use stop';
+  const what =
+    'with more than two nodes, both partitions of a split cluster would run all resources; use stop';
   return [atProperty('no-quorum-policy', 'ignore', what)];
 }
 
@@ -36,6 +37,6 @@ const checkStops = verifyPartOnce(({ operations }: Primitive): readonly CibFault
       element: id,
       attribute: 'on-fail',
       value: 'ignore',
-      what: 'a failed stop is taken for a stop: the resource can run on two nodes at once',
+      what: 'a failed stop is treated as successful, so the resource can run on two nodes at once',
     })),
 );

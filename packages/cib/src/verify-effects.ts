@@ -29,7 +29,7 @@ function warningOf({ id, name, value }: NvPair, what: string | undefined): reado
 type Options = <Name extends CibClusterOptionName>(name: Name) => CibClusterOption<Name>;
 
 const needsStrategy = (...strategies: readonly string[]) => {
-  const what = `it counts only with node-health-strategy=${strategies.join(' or ')}`;
+  const what = `has effect only with node-health-strategy=${strategies.join(' or ')}`;
   return (of: Options) => (strategies.includes(of('node-health-strategy')) ? undefined : what);
 };
 
@@ -37,19 +37,19 @@ const OF_CLUSTER: Readonly<
   Partial<Record<CibClusterOptionName, (of: Options) => string | undefined>>
 > = {
   'shutdown-lock-limit': (of) =>
-    of('shutdown-lock') ? undefined : 'it counts only with shutdown-lock=true',
+    of('shutdown-lock') ? undefined : 'has effect only with shutdown-lock=true',
   'node-health-base': needsStrategy('progressive'),
   'node-health-green': needsStrategy('progressive', 'custom'),
   'node-health-yellow': needsStrategy('progressive', 'custom'),
   'node-health-red': needsStrategy('progressive', 'custom'),
   'no-quorum-policy': (of) =>
     of('no-quorum-policy') === 'fence' && !of('stonith-enabled')
-      ? 'without fencing (stonith-enabled) resources are stopped instead; write stop'
+      ? 'fencing is disabled (stonith-enabled), so resources are stopped instead; use stop'
       : undefined,
   'startup-fencing': (of) =>
     of('startup-fencing') || !of('stonith-enabled')
       ? undefined
-      : 'a node that was not seen yet counts as off, and what it runs is started a second time; leave this out',
+      : 'a node that has not been seen yet is assumed to be off, so its resources can be started twice; remove this option',
 };
 
 /** No warning where the value is the default. */
@@ -67,7 +67,7 @@ function checkUtilization(configuration: Configuration): readonly CibFault[] {
   );
   const [pair] = needed.flatMap(({ pairs }) => pairs);
   const what =
-    'nobody looks at utilization, and nodes are filled beyond their capacity; set placement-strategy=balanced, or leave utilization out';
+    'utilization is ignored, so nodes can be filled beyond their capacity; set placement-strategy=balanced, or remove the utilization attributes';
   return pair === undefined ? [] : warningOf(pair, what);
 }
 
@@ -76,6 +76,6 @@ const NO_DEFAULTS: ReadonlySet<string> = new Set(['name', 'interval', 'role']);
 
 function checkDefault(pair: NvPair): readonly CibFault[] {
   const name = findOption(OP_ATTRIBUTES, pair.name)?.name ?? '';
-  const what = 'there is no default for this: write it to each operation (op)';
+  const what = 'cannot be set as a default; set it on each operation (op)';
   return NO_DEFAULTS.has(name) ? warningOf(pair, what) : [];
 }

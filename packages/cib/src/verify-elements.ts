@@ -79,10 +79,10 @@ function misplaced(
   known: readonly string[],
 ): readonly CibFault[] {
   if (READ_STRICTLY.has(parent.name)) return [];
-  const place = `<${child.name}> does nothing in a <${parent.name}>`;
+  const place = `<${child.name}> has no effect inside <${parent.name}>`;
   const what =
     known.length === 0
-      ? `${place}, which holds no elements: take it out`
+      ? `${place}, which cannot contain elements: remove it`
       : `${place}: expected ${known.join(', ')}`;
   return [{ severity: 'error', element, attribute: '', value: '', what }];
 }

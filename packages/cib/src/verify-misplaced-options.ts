@@ -85,7 +85,7 @@ function checkParameters({ instance }: Resource): readonly CibFault[] {
       .filter(({ name }) => name.includes('-') && findOption(META_ATTRIBUTES, name)?.name === name)
       .map((pair) => {
         const what =
-          'this is a meta-attribute, and among the parameters (params) only the agent is told of it; write it behind meta';
+          'this is a meta-attribute, but under params it is only passed to the agent; set it under meta';
         return warning(pair, what);
       }),
   );
@@ -93,8 +93,8 @@ function checkParameters({ instance }: Resource): readonly CibFault[] {
 
 function checkCloneOptions(resource: Resource, { isInClone }: Around): readonly CibFault[] {
   const what = isInClone
-    ? 'only the clone around it is asked for this; write it there'
-    : 'only a clone has this, and it is none; put a clone around it, or leave this out';
+    ? 'this option is read only from the enclosing clone; set it there'
+    : 'this option applies only to clones; clone the resource, or remove the option';
   return resource.meta.flatMap(({ pairs }) =>
     pairs.filter(({ name }) => OF_CLONES.has(name)).map((pair) => warning(pair, what)),
   );
@@ -105,7 +105,7 @@ function checkRole(resource: Resource, around: Around): readonly CibFault[] {
   const role = metaOption(mergeNvSets(resource.meta), 'target-role');
   const can = around.isPromotable || isPromotableCibResource(resource);
   if (can || (role !== 'Promoted' && role !== 'Unpromoted')) return [];
-  const what = `it cannot be promoted, so that ${role} means Started; write that, or make it a promotable clone`;
+  const what = `the resource cannot be promoted, so ${role} means Started; use Started, or make it a promotable clone`;
   return resource.meta.flatMap(({ pairs }) =>
     pairs.filter(({ name }) => name === 'target-role').map((pair) => warning(pair, what)),
   );

@@ -26,17 +26,17 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
       primitivesOf(resources)
         .filter(({ agent: { provider, type } }) => provider === 'pacemaker' && type === 'remote')
         .map(({ id }) => ({ element: id, attribute: 'type', value: 'remote' })),
-    what: 'nothing is carried out on remote nodes yet; run holdfastd there, and add the node to corosync.conf',
+    what: 'remote nodes are not supported yet; run holdfastd on that host, and add the node to corosync.conf',
   },
   {
     missing: 'remote and guest nodes',
     find: ({ resources }) => metaPairs(resources, 'remote-node'),
-    what: 'the machine runs, and nothing is carried out inside it yet; run holdfastd there, and add the node to corosync.conf',
+    what: 'guest nodes are not supported yet, so the machine runs but no resources run inside it; run holdfastd in it, and add the node to corosync.conf',
   },
   {
     missing: 'remote and guest nodes',
     find: (configuration) => changedProperties(configuration, 'fence-remote-without-quorum'),
-    what: 'there are no remote nodes yet, and it does nothing; leave it out',
+    what: 'has no effect, because remote nodes are not supported yet; remove it',
   },
   {
     missing: 'remote and guest nodes',
@@ -44,7 +44,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
       bundlesOf(resources).flatMap(({ id, child }) =>
         child === undefined ? [] : [{ element: id, attribute: 'primitive', value: child.id }],
       ),
-    what: 'nothing is carried out inside bundles yet: the containers run without it; have their image start it (run-command)',
+    what: 'resources inside bundles are not supported yet, so the containers run without this one; have their image start it (run-command)',
   },
   {
     missing: 'tickets',
@@ -54,7 +54,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
           ? [{ element: constraint.id, attribute: 'ticket', value: constraint.ticket }]
           : [],
       ),
-    what: 'nobody can grant a ticket yet, and what needs this one is not started; delete the constraint',
+    what: 'tickets cannot be granted yet, so resources that require this one will not start; delete the constraint',
   },
   {
     missing: 'unfencing that',
@@ -63,12 +63,12 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
         .filter(({ agent }) => agent.class === 'stonith' && NEEDS_UNFENCING.test(agent.type))
         .filter(({ meta }) => !hasPair([...meta, ...resourceDefaults], 'provides'))
         .map(({ id, agent }) => ({ element: id, attribute: 'type', value: agent.type })),
-    what: 'nodes have access to the disk only once they are unfenced, and that is not read from the metadata yet; write meta provides=unfencing',
+    what: 'nodes can access the disk only after unfencing, which is not yet detected from the metadata; set meta provides=unfencing',
   },
   {
     missing: '`shutdown-lock`',
     find: (configuration) => changedProperties(configuration, 'shutdown-lock'),
-    what: 'resources of a node that is shut down are started elsewhere at once; stop them before (crm resource stop), and leave this out',
+    what: 'not supported yet, so the resources of a node that shuts down start elsewhere immediately; stop them first (crm resource stop), and remove this option',
   },
   {
     find: (configuration) =>
@@ -77,11 +77,11 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
         ...['dc-deadtime', 'election-timeout', 'node-pending-timeout'],
         ...['join-integration-timeout', 'join-finalization-timeout'],
       ),
-    what: 'it does nothing, since no DC is elected, and members join together; leave it out',
+    what: 'has no effect, because there is no DC election and members join together; remove it',
   },
   {
     find: (configuration) => changedProperties(configuration, 'load-threshold'),
-    what: 'it does nothing, since a recovery is what raises the load; set node-action-limit',
+    what: 'has no effect, because a recovery itself raises the load; set node-action-limit instead',
   },
   {
     find: (configuration) =>
@@ -89,28 +89,28 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
         configuration,
         ...['pe-error-series-max', 'pe-warn-series-max', 'pe-input-series-max'],
       ),
-    what: 'it does nothing, since the inputs of decisions are not kept; leave it out',
+    what: 'has no effect, because the number of stored scheduler inputs is fixed; remove it',
   },
   {
     find: (configuration) =>
       changedProperties(configuration, 'remove-after-stop', 'cluster-ipc-limit'),
-    what: 'it does nothing here; leave it out',
+    what: 'has no effect in Holdfast; remove it',
   },
   {
     find: ({ resources }) => operationOptions(resources, 'depth'),
-    what: 'agents are not told of it; write OCF_CHECK_LEVEL',
+    what: 'is not passed to agents; use OCF_CHECK_LEVEL',
   },
   {
     find: ({ resources }) => operationOptions(resources, 'trace_ra'),
-    what: 'agents look for it among the parameters of the operation; write op_params trace_ra=1',
+    what: "agents read it from the operation's parameters; use op_params trace_ra=1",
   },
   {
     find: ({ resources }) => deviceParameters(resources, 'priority'),
-    what: 'it does nothing; say in fencing_topology which device is tried first',
+    what: 'has no effect; use fencing_topology to set the order in which devices are tried',
   },
   {
     find: ({ resources }) => deviceParameters(resources, 'stonith-timeout'),
-    what: 'it does nothing among the parameters of a device; write pcmk_reboot_timeout or pcmk_off_timeout',
+    what: 'has no effect as a device parameter; use pcmk_reboot_timeout or pcmk_off_timeout',
   },
 ];
 

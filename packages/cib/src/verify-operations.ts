@@ -48,19 +48,21 @@ function checkTwins(operations: readonly OpEntry[]): readonly CibFault[] {
     const twin = seen.get(key);
     seen.set(key, op);
     if (twin !== undefined) {
-      const what = `${twin.id} is the same operation with the same interval, and only that is done; make it differ by a second`;
+      const what = `${twin.id} has the same name and interval, and only that operation runs; change the interval by a second`;
       return [at(op, 'interval', op.interval, what)];
     }
     const known = KNOWN_TASKS.includes(op.name) ? undefined : nearestWord(op.name, KNOWN_TASKS);
     if (known !== undefined) {
-      return [at(op, 'name', op.name, `no agent is asked for this; did you mean ${known}?`)];
+      return [
+        at(op, 'name', op.name, `the cluster never calls this action; did you mean ${known}?`),
+      ];
     }
     if (op.name === 'monitor' && intervalOf(op) > 0 && intervalOf(op) < 1000) {
-      const what = 'that is several times a second; write a unit that is meant, such as 10s';
+      const what = 'this runs several times per second; check the unit, for example 10s';
       return [at(op, 'interval', op.interval, what)];
     }
     if (intervalOf(op) === 0 || op.name === 'monitor') return [];
-    const what = `only a monitor recurs; ${op.name} should have 0`;
+    const what = `only monitor can be recurring; ${op.name} should have an interval of 0`;
     return [at(op, 'interval', op.interval, what)];
   });
 }
@@ -79,15 +81,15 @@ function checkTimes(op: OpEntry): readonly CibFault[] {
     const number = /^\d+000$/.test(text) ? Number(text) : 0;
     if (number < LIKELY_MS) return [];
     const taken = formatDuration(milliseconds(number * 1000));
-    const what = `a number without a unit is seconds, which makes ${taken}; write ${number / 1000}s, or ${number}s if that is meant`;
+    const what = `a number without a unit is in seconds, so this is ${taken}; write ${number / 1000}s, or ${number}s if that is intended`;
     return [at(op, name, text, what)];
   });
   const ms = parseDurationLeniently(timeout);
   if (timeout === undefined || ms === undefined || ms >= 1000) return faults;
   const what =
     ms === 0
-      ? 'no time at all is not "without a limit": the default of 20s counts; write how long it may take'
-      : 'hardly any agent ends within less than a second, and one that does not has failed';
+      ? '0 does not mean unlimited, and the default of 20s applies; set an explicit timeout'
+      : 'few agents finish in less than a second, and a timeout counts as a failure';
   return [...faults, at(op, 'timeout', timeout, what)];
 }
 
@@ -101,14 +103,16 @@ function checkOnFail(
   if (written === undefined || onFail === undefined) return [];
   const fault = (what: string): readonly CibFault[] => [at(op, 'on-fail', written, what)];
   if (op.name === 'stop' && ['standby', 'demote', 'stop'].includes(onFail)) {
-    return fault('that cannot follow from a failed stop, and does not count; write fence or block');
+    return fault('is not valid for a stop and is ignored; use fence or block');
   }
   const isPromoted = op.name === 'promote' || operationOptionValue('role', op.role) === 'Promoted';
   if (onFail === 'demote' && !isPromoted && op.name !== 'demote') {
-    return fault('only promote and a monitor with role=Promoted can lead to a demote; not counted');
+    return fault(
+      'is valid only for promote and for a monitor with role=Promoted, and is ignored here',
+    );
   }
   if (onFail !== 'fence' || isFencingEnabled) return [];
-  return fault('fencing is off (stonith-enabled): the resource is stopped instead');
+  return fault('fencing is disabled (stonith-enabled), so the resource is stopped instead');
 }
 
 /** A monitor without a role looks at what is started or unpromoted, never at what is promoted. */
@@ -118,7 +122,7 @@ function checkWatching({ id, operations }: Primitive, isPromotable: boolean): re
   const [first] = monitors;
   if (first === undefined) return [];
   if (recurring.length === 0) {
-    const what = `without an interval it is not repeated: nobody notices when ${id} fails; write how often, such as interval=10s`;
+    const what = `a monitor without an interval does not recur, so failures of ${id} go undetected; set one, such as interval=10s`;
     return parseDurationLeniently(first.interval) === undefined
       ? []
       : [at(first, 'interval', first.interval, what)];
@@ -126,7 +130,7 @@ function checkWatching({ id, operations }: Primitive, isPromotable: boolean): re
   const roles = recurring.map((op) => operationOptionValue('role', op.role) ?? 'Unpromoted');
   const [watched] = recurring;
   if (!isPromotable || watched === undefined || roles.includes('Promoted')) return [];
-  const what = `no monitor looks at ${id} where it is promoted; add one with role=Promoted and another interval`;
+  const what = `${id} is not monitored while it is promoted; add a monitor with role=Promoted and a different interval`;
   return [at(watched, 'role', watched.role ?? '', what)];
 }
 
@@ -147,6 +151,6 @@ function checkForgetting(
   if (threshold < 2 || threshold >= 1_000_000) return [];
   const [element, attribute] = [primitive.id, 'failure-timeout'];
   const value = meta.get(attribute) ?? '';
-  const what = `a failure is forgotten before the next monitor, so that migration-threshold=${threshold} is never reached; make it several times the interval`;
+  const what = `a failure expires before the next monitor, so migration-threshold=${threshold} is never reached; use several times the monitor interval`;
   return [{ severity: 'warning', element, attribute, value, what }];
 }

@@ -23,22 +23,22 @@ type Table = {
 const CLUSTER: Table = {
   options: CLUSTER_PROPERTIES,
   word: 'property',
-  place: 'an option of the cluster; set it with crm configure property',
+  place: 'a cluster option; set it with crm configure property',
 };
 const META: Table = {
   options: META_ATTRIBUTES,
   word: 'meta-attribute',
-  place: 'an option of resources; set it there (meta) or for all of them with rsc_defaults',
+  place: 'a resource option; set it on a resource (meta), or for all resources with rsc_defaults',
 };
 const OPERATION: Table = {
   options: OP_ATTRIBUTES,
-  word: 'attribute of an operation',
-  place: 'an option of operations; set it there (op) or for all of them with op_defaults',
+  word: 'operation attribute',
+  place: 'an operation option; set it on an operation (op), or for all operations with op_defaults',
 };
 const ALERT: Table = {
   options: ALERT_ATTRIBUTES,
-  word: 'meta-attribute of an alert',
-  place: 'an option of alerts; set it there (meta)',
+  word: 'alert meta-attribute',
+  place: 'an alert option; set it on the alert (meta)',
 };
 
 export function verifyCibOptionValues(configuration: Configuration): readonly CibFault[] {
@@ -67,7 +67,7 @@ function checkValue(
   const { element, name: attribute, value } = what;
   const option = findOption(table.options, attribute);
   if (option === undefined) {
-    const said = `there is no such ${table.word}${hint(table, attribute)}`;
+    const said = `unknown ${table.word}${hint(table, attribute)}`;
     return [{ severity: 'warning', element, attribute, value, what: said }];
   }
   const fault = optionValueFault(option, value);

@@ -23,11 +23,12 @@ function warning(element: string, attribute: string, value: string, what: string
 function checkConstraint(constraint: Constraint): readonly CibFault[] {
   const { id, kind } = constraint;
   if (kind === 'colocation' && constraint.score === 0 && constraint.what.kind === 'pair') {
-    const what = 'a colocation of 0 says nothing; write INFINITY, or how much it is worth';
+    const what =
+      'a colocation with a score of 0 has no effect; use INFINITY or another nonzero score';
     return [warning(id, 'score', '0', what)];
   }
   if (kind === 'order' && constraint.orderKind === 'Serialize' && constraint.symmetrical === true) {
-    const what = 'Serialize has no order that could be turned round; leave symmetrical out';
+    const what = 'Serialize has no order that could be reversed; remove symmetrical';
     return [warning(id, 'symmetrical', 'true', what)];
   }
   return kind === 'location' ? checkLocation(constraint) : [];
@@ -38,11 +39,11 @@ function checkLocation(constraint: LocationConstraint): readonly CibFault[] {
   const { node = '', score, discovery, what: target, rules } = constraint;
   const isBan = score === MINUS_INFINITY && rules.length === 0;
   if (discovery === 'never' && score !== undefined && !isBan) {
-    const what = `it may run on ${node}, and nobody looks whether it does already: it can run twice`;
+    const what = `the resource may run on ${node} but is never probed there, so it can run twice`;
     return [warning(id, 'resource-discovery', discovery, what)];
   }
   if (!isBan || !id.startsWith('cli-ban-') || target.kind !== 'resource') return [];
-  const what = `left by a move or ban: ${target.id} never runs on ${node}, even when no other node is left; end it with crm resource clear ${target.id}`;
+  const what = `left over from a move or ban: ${target.id} never runs on ${node}, even if no other node is available; remove it with crm resource clear ${target.id}`;
   return [warning(id, 'node', node, what)];
 }
 
@@ -62,7 +63,7 @@ function checkOptIn(configuration: Configuration): readonly CibFault[] {
     .filter((top) => top.kind !== 'primitive' || top.agent.class !== 'stonith')
     .filter((top) => ![...everyResource([top])].some(({ id }) => allowed.has(id)))
     .map(({ id }) => {
-      const what = `with symmetric-cluster=false ${id} runs nowhere before a location allows it; add one, or set it to true`;
+      const what = `with symmetric-cluster=false, ${id} cannot run until a location constraint allows it; add one, or set symmetric-cluster=true`;
       return warning(id, '', '', what);
     });
 }
@@ -78,7 +79,7 @@ const negativeStickiness = verifyPartOnce((sets: readonly NvSet[]): readonly Cib
     .flatMap(({ pairs }) => pairs)
     .find(({ name }) => name === 'resource-stickiness');
   if (pair === undefined || stickiness >= 0) return [];
-  const what = 'less than 0 drives it away from wherever it runs, again and again; write 0';
+  const what = 'a negative value makes the resource keep moving away from its current node; use 0';
   return [warning(pair.id, pair.name, pair.value, what)];
 });
 
@@ -94,7 +95,7 @@ function checkTwins({ resources }: Configuration): readonly CibFault[] {
     const other = seen.get(key);
     seen.set(key, each.id);
     if (other === undefined) return [];
-    const what = `${other} is the same service (${key}): each of them stops what the other starts; remove one`;
+    const what = `${other} manages the same service (${key}), so each resource stops what the other starts; remove one`;
     return [warning(each.id, '', '', what)];
   });
 }

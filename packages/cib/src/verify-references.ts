@@ -90,8 +90,8 @@ function checkPattern(
   }
   const matching = namesMatchingPattern(pattern, names, budget);
   if (matching?.length !== 0 || names.length === 0) return [];
-  const kind = place.attribute === 'target-pattern' ? 'node' : 'resource outside of groups';
-  const what = `it is found in the name of no ${kind}, and so does nothing`;
+  const kind = place.attribute === 'target-pattern' ? 'node' : 'top-level resource';
+  const what = `matches no ${kind} and has no effect`;
   return [{ ...place, severity: 'warning', what }];
 }
 

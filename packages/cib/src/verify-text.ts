@@ -17,11 +17,11 @@ const textFaultsIn = verifyObjectsOnce((element, around): readonly CibFault[] =>
     const place = id ?? element.name;
     faults.push({ severity: 'error', element: place, attribute, value, what });
   };
-  if (!NAME.test(element.name)) add('', '', `<${element.name}> is no name for an element`);
+  if (!NAME.test(element.name)) add('', '', `<${element.name}> is not a valid element name`);
   for (const [name, value] of Object.entries(element.attributes)) {
-    if (!NAME.test(name)) add(name, value, `is no name for an attribute of <${element.name}>`);
+    if (!NAME.test(name)) add(name, value, `is not a valid attribute name in <${element.name}>`);
     if (value.search(INVALID_XML_CHARACTERS) >= 0)
-      add(name, value, 'holds characters that XML has not');
+      add(name, value, 'contains characters that are not allowed in XML');
   }
   for (const child of element.children) {
     if (child.kind === 'element') {
@@ -29,8 +29,9 @@ const textFaultsIn = verifyObjectsOnce((element, around): readonly CibFault[] =>
       continue;
     }
     if (child.text.search(INVALID_XML_CHARACTERS) >= 0)
-      add('', '', 'holds characters that XML has not');
-    if (child.kind === 'comment' && /--|-$/.test(child.text)) add('', '', 'a comment holds --');
+      add('', '', 'contains characters that are not allowed in XML');
+    if (child.kind === 'comment' && /--|-$/.test(child.text))
+      add('', '', 'a comment must not contain --');
   }
   return faults;
 });

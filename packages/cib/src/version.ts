@@ -31,7 +31,7 @@ export function staleCibBase(current: CibVersion, base: string): string | undefi
   const [adminEpoch, epoch] = base.split('.');
   return `${adminEpoch ?? ''}.${epoch ?? ''}` === `${current.adminEpoch}.${current.epoch}`
     ? undefined
-    : `the configuration is now ${formatCibVersion(current)}, the change was made from ${base}; read it again and repeat the change`;
+    : `the configuration is now at version ${formatCibVersion(current)}, but the change is based on ${base}; read it again and repeat the change`;
 }
 
 /** The version a `<cib>` element carries; what is missing or no number counts as 0. */

@@ -35,7 +35,7 @@ export function parseXml(
     return fail({ line: 1, column: 0, what: `longer than ${limits.lengthMax} characters` });
   }
   if (text.trim() === '')
-    return fail({ line: 1, column: 0, what: 'it is empty: there is no root element' });
+    return fail({ line: 1, column: 0, what: 'the document is empty and has no root element' });
   const plain = parsePlainXml(text, limits.depthMax, extract);
   return plain === undefined ? parseXmlStrictly(text, limits) : ok(plain);
 }
@@ -53,7 +53,8 @@ export function parseXmlStrictly(text: string, limits: XmlLimits): Result<XmlEle
     throw new Refused('a document type declaration is not allowed');
   });
   parser.on('xmldecl', ({ version }) => {
-    if (version !== '1.0') throw new Refused(`XML ${version ?? 'without a version'} is not read`);
+    if (version !== '1.0')
+      throw new Refused(`XML ${version ?? 'without a version'} is not supported`);
   });
   parser.on('processinginstruction', ({ target }) => {
     throw new Refused(`a processing instruction (${target}) is not allowed`);
@@ -92,7 +93,9 @@ export function parseXmlStrictly(text: string, limits: XmlLimits): Result<XmlEle
     const why = what.replace(/^\d+:\d+: /, '').replace(/\.$/, '');
     return fail({ line, column, what: `${why}${explainOddCharacter(found)}` });
   }
-  return root === undefined ? fail({ line: 1, column: 0, what: 'no element at all' }) : ok(root);
+  return root === undefined
+    ? fail({ line: 1, column: 0, what: 'the document has no root element' })
+    : ok(root);
 }
 
 /** Text and CDATA side by side are one text. */

@@ -76,7 +76,7 @@ void t.test('the first thing that is not allowed is named', (t) => {
     ],
   ] as const;
   for (const [from, to, what] of rows)
-    t.equal(refusalOf(from, to), `no access rule lets you ${what}`);
+    t.equal(refusalOf(from, to), `no ACL rule allows you to ${what}`);
   t.end();
 });
 
@@ -115,7 +115,7 @@ void t.test('what is wrong with a rule is said before it holds', (t) => {
     ['<acl_permission id="p" kind="read"/>', TARGET, /expected one of xpath, reference/],
     ['<acl_permission id="p" kind="read" xpath="//a["/>', TARGET, /p: xpath="\/\/a\[": character/],
     ['', '<acl_group id="staff"><role id="x"/></acl_group>', /role="x": there is no such role/],
-    ['', '<acl_user id="ann"><role_ref id="r"/></acl_user>', /old acl_user gives no rights/],
+    ['', '<acl_user id="ann"><role_ref id="r"/></acl_user>', /legacy acl_user grants no rights/],
   ];
   for (const [permission, holder, expected] of rows) {
     const faults = verifyConfiguration(cibWith(permission, holder)).map(describeCibFault);

@@ -139,7 +139,7 @@ void t.test('what one of two has touched is kept, what both have touched is name
     else
       t.equal(
         changed.ok ? formatXml(changed.value) : describeCibChangeConflict(changed.fault),
-        `somebody else changed ${want.conflict}, too`,
+        `${want.conflict} was also changed by another client`,
         why,
       );
   }
@@ -151,12 +151,7 @@ void t.test('changes that do not go together are found by their ids', (t) => {
   const order = (first: string): string =>
     `<constraints><rsc_order id="o" first="${first}" then="b"/></constraints>`;
   const rows: readonly (readonly [string, string, string, string | undefined])[] = [
-    [
-      'ordered, and gone',
-      START.replace('<constraints/>', order('a')),
-      'a',
-      'a does not exist any more',
-    ],
+    ['ordered, and gone', START.replace('<constraints/>', order('a')), 'a', 'a no longer exists'],
     ['ordered, and there', START.replace('<constraints/>', order('b')), 'a', undefined],
     ['gone, and ordered', START.replace('<primitive id="a"/>', ''), order('a'), 'o refers to a'],
     ['gone, and another ordered', START.replace('<primitive id="a"/>', ''), order('b'), undefined],
@@ -173,7 +168,7 @@ void t.test('changes that do not go together are found by their ids', (t) => {
         '<constraints><rsc_order id="x" first="a" then="b"/></constraints>',
       ),
       '<tags><tag id="x"/></tags>',
-      'there is another x',
+      'the ID x is already in use',
     ],
   ];
   for (const [why, ours, others, want] of rows) {
@@ -205,7 +200,12 @@ void t.test('nodes and targets of access rules may be called like resources', (t
       NODE + START.replace('<primitive id="a"/>', ''),
       'o refers to a',
     ],
-    ['a role comes', START, `${START}<acls><acl_role id="a"/></acls>`, 'there is another a'],
+    [
+      'a role comes',
+      START,
+      `${START}<acls><acl_role id="a"/></acls>`,
+      'the ID a is already in use',
+    ],
   ];
   for (const [why, before, after, want] of rows) {
     const change = changeFrom(read(before), read(after));

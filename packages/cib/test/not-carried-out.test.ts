@@ -53,35 +53,38 @@ const monitor = (options: string): string =>
 const NAMED: readonly [configuration: string, fault: RegExp][] = [
   [
     resources('<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>'),
-    /^far: type="remote": nothing is carried out on remote nodes yet/,
+    /^far: type="remote": remote nodes are not supported yet/,
   ],
   [
     resources(primitive('vm', pairs('meta_attributes', { 'remote-node': 'guest' }))),
-    /remote-node="guest": .*nothing is carried out inside it/,
+    /remote-node="guest": .*no resources run inside it/,
   ],
-  [properties({ 'fence-remote-without-quorum': 'true' }), /no remote nodes yet/],
+  [
+    properties({ 'fence-remote-without-quorum': 'true' }),
+    /because remote nodes are not supported yet/,
+  ],
   [
     resources(
       `<bundle id="b"><podman image="i"/><network ip-range-start="10.0.0.9"/>${primitive('in')}</bundle>`,
     ),
-    /^b: primitive="in": nothing is carried out inside bundles/,
+    /^b: primitive="in": resources inside bundles are not supported/,
   ],
   [
     `${resources(primitive('web'))}<constraints><rsc_ticket id="t" rsc="web" ticket="T"/></constraints>`,
-    /^t: ticket="T": nobody can grant a ticket yet/,
+    /^t: ticket="T": tickets cannot be granted yet/,
   ],
-  [device('fence_scsi'), /^shot: type="fence_scsi": .*write meta provides=unfencing/],
-  [properties({ 'shutdown-lock': 'true' }), /are started elsewhere at once/],
-  [properties({ 'dc-deadtime': '5s' }), /no DC is elected/],
+  [device('fence_scsi'), /^shot: type="fence_scsi": .*set meta provides=unfencing/],
+  [properties({ 'shutdown-lock': 'true' }), /start elsewhere immediately/],
+  [properties({ 'dc-deadtime': '5s' }), /there is no DC election/],
   [properties({ 'load-threshold': '50%' }), /set node-action-limit/],
   [properties({ 'pe-input-series-max': '5' }), /are not kept/],
-  [properties({ 'cluster-ipc-limit': '1000' }), /it does nothing here/],
-  [monitor('depth="10"'), /write OCF_CHECK_LEVEL/],
-  [monitor('trace_ra="1"'), /write op_params trace_ra=1/],
+  [properties({ 'cluster-ipc-limit': '1000' }), /has no effect in Holdfast/],
+  [monitor('depth="10"'), /use OCF_CHECK_LEVEL/],
+  [monitor('trace_ra="1"'), /use op_params trace_ra=1/],
   [device('fence_x', pairs('instance_attributes', { priority: '5' })), /fencing_topology/],
   [
     device('fence_x', pairs('instance_attributes', { 'stonith-timeout': '90s' })),
-    /write pcmk_reboot_timeout/,
+    /use pcmk_reboot_timeout/,
   ],
 ];
 
@@ -131,7 +134,7 @@ void t.test('a constraint that is to hold for a time, and always holds, is named
   const both = resources(primitive('a'), primitive('b'));
   const order = `<rsc_order id="o" first="a" then="b">${lifetime}</rsc_order>`;
   const faults = verifyConfiguration(cibWith(`${both}<constraints>${order}</constraints>`));
-  t.ok(faults.map(describeCibFault).some((each) => /^o: a lifetime counts in/.test(each)));
+  t.ok(faults.map(describeCibFault).some((each) => /^o: lifetime applies only to/.test(each)));
   t.end();
 });
 
@@ -147,7 +150,7 @@ for (const { name: collection, skip, cases } of COLLECTIONS) {
   void t.test(`whatever stands in ${collection} CIBs is known`, { skip }, (t) => {
     const unread = cases().flatMap(({ name, text }) =>
       verifyConfiguration(parsed(text))
-        .filter(({ what }) => what.includes('does not read'))
+        .filter(({ what }) => what.includes('ignores this attribute'))
         .map((fault) => `${name}: ${describeCibFault(fault)}`),
     );
     t.same(unread, []);

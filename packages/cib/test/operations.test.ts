@@ -42,7 +42,7 @@ void t.test('one step of the version for each change (C8.2)', (t) => {
   t.equal(after(create, erase), `0.5.3 ${L1}`, 'together they change nothing');
   t.equal(after({ kind: 'bump' }), `0.6.4 ${L1}`);
   t.equal(after({ kind: 'erase' }), '1.6.0');
-  t.equal(after(create, create), 'there is a <rsc_location id="l2"> already: modify or replace it');
+  t.equal(after(create, create), '<rsc_location id="l2"> already exists: modify or replace it');
   t.end();
 });
 
@@ -51,7 +51,7 @@ void t.test('adding creates what was missing, and counts as a change of the conf
   t.equal(after({ kind: 'modify', scope: at('alerts'), data, mayCreate: true }), `0.6.0 ${L1}`);
   t.equal(
     after({ kind: 'modify', scope: at('alerts'), data, mayCreate: false }),
-    'there is no <alert id="a">',
+    'could not find <alert id="a">',
   );
   t.end();
 });
@@ -90,7 +90,7 @@ void t.test('an unknown section is named with those there are', (t) => {
   const answer = queryCib(CIB, at('resource'));
   t.match(
     answer.ok ? '' : describeCibOperationFault(answer.fault),
-    /^there is no section "resource": expected cib, all, configuration, .*tags$/,
+    /^unknown section "resource": expected cib, all, configuration, .*tags$/,
   );
   t.end();
 });

@@ -76,16 +76,24 @@ void t.test('a value is faulty only where the cluster reads something else than 
     ['stonith-timeout', '15seconds', undefined],
     ['stonith-timeout', '2 Minutes', undefined],
     ['stonith-timeout', 'PT1M30S', undefined],
-    ['stonith-timeout', '1m30s', /error one number and one unit, such as 90s; of this 1m would/],
+    [
+      'stonith-timeout',
+      '1m30s',
+      /error one number and one unit, such as 90s; this value would be read as 1m\b/,
+    ],
     ['stonith-timeout', '500milliseconds', /error one number and one unit/],
-    ['stonith-timeout', '1d', /error a length of time/],
-    ['stonith-timeout', '1.5s', /warning fractions are dropped, so that 1s counts; write 1500ms/],
+    ['stonith-timeout', '1d', /error a duration/],
+    [
+      'stonith-timeout',
+      '1.5s',
+      /warning fractions are dropped, so this is read as 1s; write 1500ms/,
+    ],
     ['stonith-watchdog-timeout', '-1', undefined],
-    ['stonith-watchdog-timeout', 'ten', /error a length of time/],
+    ['stonith-watchdog-timeout', 'ten', /error a duration/],
     ['no-quorum-policy', 'Suicide', undefined],
     ['no-quorum-policy', 'halt', /error one of stop, freeze/],
     ['stonith-action', 'poweroff', undefined],
-    ['batch-limit', '4x', /error a whole number/],
+    ['batch-limit', '4x', /error an integer/],
   ];
   for (const [name, written, fault] of table) {
     const [found] = verifyConfiguration(cibWith(section({ [name]: written }))).filter(

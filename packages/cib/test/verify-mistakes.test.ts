@@ -30,28 +30,31 @@ const unit = (id: string, type: string): string =>
 
 /** Options beside others, and where resources may run. */
 const MORE: readonly [configuration: string, fault: RegExp][] = [
-  [property({ 'shutdown-lock-limit': '5min' }), /counts only with shutdown-lock=true/],
+  [property({ 'shutdown-lock-limit': '5min' }), /has effect only with shutdown-lock=true/],
   [property({ 'node-health-red': '-5' }), /node-health-strategy=progressive or custom/],
   [property({ 'no-quorum-policy': 'suicide', 'stonith-enabled': 'no' }), /stopped instead/],
-  [property({ 'startup-fencing': 'off' }), /started a second time/],
-  [web('<utilization id="u"><nvpair id="n" name="cpu" value="2"/></utilization>'), /nobody looks/],
+  [property({ 'startup-fencing': 'off' }), /can be started twice/],
+  [
+    web('<utilization id="u"><nvpair id="n" name="cpu" value="2"/></utilization>'),
+    /utilization is ignored/,
+  ],
   [
     `<op_defaults>${pairs('meta_attributes', { interval: '10s' })}</op_defaults>`,
-    /there is no default for this/,
+    /cannot be set as a default/,
   ],
   [web(ops('<op id="m" name="monitr" interval="10s"/>')), /did you mean monitor/],
-  [web(ops('<op id="m" name="monitor" interval="10ms"/>')), /several times a second/],
+  [web(ops('<op id="m" name="monitor" interval="10ms"/>')), /several times per second/],
   [clone({ 'clone-node-max': '2' }, ''), /only with globally-unique=true/],
-  [clone({ 'clone-min': '3', 'clone-max': '2' }, ''), /what is ordered after c never starts/],
-  [clone({ 'master-max': '2' }, ''), /counts only with promotable=true/],
+  [clone({ 'clone-min': '3', 'clone-max': '2' }, ''), /resources ordered after c will never start/],
+  [clone({ 'master-max': '2' }, ''), /has no effect without promotable=true/],
   [
     `${resources(cloned('a'), cloned('b'))}<constraints><rsc_order id="o" first="a" then="b"/></constraints>`,
     /^b: .*set interleave=true/,
   ],
-  [between('<rsc_colocation id="x" rsc="a" with-rsc="b" score="0"/>'), /of 0 says nothing/],
+  [between('<rsc_colocation id="x" rsc="a" with-rsc="b" score="0"/>'), /of 0 has no effect/],
   [
     between('<rsc_order id="x" first="a" then="b" kind="Serialize" symmetrical="true"/>'),
-    /leave symmetrical out/,
+    /remove symmetrical/,
   ],
   [
     between('<rsc_location id="x" rsc="a" node="haone" score="5" resource-discovery="never"/>'),
@@ -59,29 +62,32 @@ const MORE: readonly [configuration: string, fault: RegExp][] = [
   ],
   [
     between('<rsc_location id="cli-ban-a-on-haone" rsc="a" node="haone" score="-INFINITY"/>'),
-    /end it with crm resource clear a/,
+    /remove it with crm resource clear a/,
   ],
-  [property({ 'symmetric-cluster': 'false' }) + web(''), /^web: .*runs nowhere before/],
-  [web(pairs('meta_attributes', { 'resource-stickiness': '-1' })), /drives it away/],
-  [resources(unit('a', 'nginx'), unit('b', 'nginx.service')), /^b: .*a is the same service/],
+  [property({ 'symmetric-cluster': 'false' }) + web(''), /^web: .*cannot run until/],
+  [web(pairs('meta_attributes', { 'resource-stickiness': '-1' })), /keep moving away/],
+  [resources(unit('a', 'nginx'), unit('b', 'nginx.service')), /^b: .*a manages the same service/],
 ];
 
 void t.test('what is legal and can only be a mistake is named', (t) => {
   const table: [configuration: string, fault: RegExp][] = [
-    [web(ops('<op id="m" name="monitor" interval="0" timeout="30s"/>')), /nobody notices when web/],
+    [
+      web(ops('<op id="m" name="monitor" interval="0" timeout="30s"/>')),
+      /failures of web go undetected/,
+    ],
     [
       web(ops('<op id="m" name="monitor" interval="10" timeout="20000"/>')),
-      /makes 5h33m20s; write 20s/,
+      /so this is 5h33m20s; write 20s/,
     ],
-    [web(ops('<op id="m" name="start" interval="0" timeout="0"/>')), /default of 20s counts/],
+    [web(ops('<op id="m" name="start" interval="0" timeout="0"/>')), /default of 20s applies/],
     [web(ops('<op id="m" name="start" interval="0" timeout="20ms"/>')), /less than a second/],
     [
       web(ops('<op id="m" name="stop" interval="0" on-fail="Standby"/>')),
-      /cannot follow from a failed stop/,
+      /is not valid for a stop/,
     ],
     [
       web(ops('<op id="m" name="monitor" interval="9" on-fail="demote"/>')),
-      /only promote and a monitor/,
+      /only for promote and for a monitor/,
     ],
     [
       web(
@@ -91,23 +97,23 @@ void t.test('what is legal and can only be a mistake is named', (t) => {
       /migration-threshold=3 is never reached/,
     ],
     [web(pairs('instance_attributes', { 'resource-stickiness': '5' })), /this is a meta-attribute/],
-    [web(pairs('meta_attributes', { 'clone-max': '2' })), /only a clone has this/],
+    [web(pairs('meta_attributes', { 'clone-max': '2' })), /applies only to clones/],
     [web(pairs('meta_attributes', { 'target-role': 'master' })), /cannot be promoted/],
-    [clone({ promotable: 'yes' }, ops(MONITOR)), /no monitor looks at db where it is promoted/],
+    [clone({ promotable: 'yes' }, ops(MONITOR)), /db is not monitored while it is promoted/],
     [
       `<crm_config>${pairs('cluster_property_set', { 'resource-stickiness': '1' })}</crm_config>`,
-      /an option of resources; set it there/,
+      /a resource option; set it on a resource/,
     ],
-    [between('<rsc_order id="x" first="a" then="a"/>'), /related to itself/],
+    [between('<rsc_order id="x" first="a" then="a"/>'), /between a resource and itself/],
     [
       between('<rsc_order id="x" first="a" then="b"/><rsc_order id="y" first="b" then="a"/>'),
-      /^y: .*x demands the opposite/,
+      /^y: .*contradicts x;/,
     ],
     [
       between(
         '<rsc_colocation id="x" rsc="a" with-rsc="b" score="INFINITY"/><rsc_colocation id="y" rsc="a" with-rsc="b" score="-INFINITY"/>',
       ),
-      /^y: .*x demands the opposite/,
+      /^y: .*contradicts x;/,
     ],
     [
       between('<rsc_colocation id="x" rsc="a" with-rsc="b" with-rsc-role="Master" score="1"/>'),
@@ -123,17 +129,17 @@ void t.test('what is legal and can only be a mistake is named', (t) => {
       between(
         '<rsc_location id="x" rsc="a" node="haone" score="-INFINITY"/><rsc_location id="y" rsc="a" node="hatwo" score="-INFINITY"/>',
       ),
-      /^a: it is banned from every node \(x, y\)/,
+      /^a: is banned from every node \(x, y\)/,
     ],
   ];
   table.push(
     [
       between('<rsc_location id="x" rsc-pattern="^w[[:digit:]]" node="haone" score="1"/>'),
-      /^x: .*it is found in the name of no resource outside of groups/,
+      /^x: .*matches no top-level resource/,
     ],
     [
       `${NODES}<fencing-topology><fencing-level id="l" index="1" target-pattern="hathree" devices="shot"/></fencing-topology>`,
-      /^l: .*it is found in the name of no node/,
+      /^l: .*matches no node/,
     ],
   );
   for (const [configuration, fault] of [...table, ...MORE]) {
@@ -168,7 +174,7 @@ void t.test('nothing is said of what is usual', (t) => {
     <rsc_location id="r" rsc="a"><rule id="ru" score="1" boolean-op="or"><expression id="e" attribute="#uname" operation="eq" value="haone"/><expression id="f" attribute="#uname" operation="eq" value="far"/></rule></rsc_location>
   </constraints>`;
   const faults = verifyConfiguration(cibWith(usual)).map(describeCibFault);
-  t.match(faults, [/^far: type="remote": nothing is carried out on remote nodes yet/]);
+  t.match(faults, [/^far: type="remote": remote nodes are not supported yet/]);
   t.equal(faults.length, 1);
   t.end();
 });
@@ -185,9 +191,9 @@ void t.test('an element that nobody reads is refused where it stands', (t) => {
       .map(describeCibFault);
   };
   t.same(faults('<nodes>'), [
-    'nodes: <instance_attributes> does nothing in a <nodes>: expected node',
+    'nodes: <instance_attributes> has no effect inside <nodes>: expected node',
   ]);
-  t.match(faults('<operations>'), [/^r: .* does nothing in a <operations>: expected op$/]);
+  t.match(faults('<operations>'), [/^r: .* has no effect inside <operations>: expected op$/]);
   t.match(faults('<configuration>'), [/: expected crm_config, /]);
   t.same(faults('<nodes>', 'validate-with="none"'), []);
   for (const place of ['path="/x">', 'type="Dummy">']) t.same(faults(place), [], place);

@@ -20,11 +20,11 @@ void t.test('what is wrong is named, and reading goes on', (t) => {
     ['<resources><primitive id="x" template="T"/></resources>', /^x: template="T": there is no/],
     ['<resources><group id="g"/></resources>', /^g: a group needs at least one/],
     ['<resources><clone id="c"/></resources>', /^c: a clone needs/],
-    ['<resources><thing id="c"/></resources>', /^c: <thing> is no kind of resource/],
+    ['<resources><thing id="c"/></resources>', /^c: <thing> is not a valid resource type/],
     ['<resources><bundle id="b"><rkt image="i"/></bundle></resources>', /^b: a bundle needs/],
     [
       `<resources>${primitive('a', '<meta_attributes id-ref="none"/>')}</resources>`,
-      /id-ref="none": there is not exactly one/,
+      /id-ref="none": must refer to exactly one/,
     ],
     [
       '<constraints><rsc_location id="l" rsc="a" node="n" score="much"/></constraints>',
@@ -51,7 +51,10 @@ void t.test('what is wrong is named, and reading goes on', (t) => {
       /symmetrical="maybe": expected true/,
     ],
     ['<constraints><rsc_ticket id="k" rsc="a"/></constraints>', /^k: ticket="": is missing/],
-    ['<constraints><rsc_odd id="k"/></constraints>', /^k: <rsc_odd> is no kind/],
+    [
+      '<constraints><rsc_odd id="k"/></constraints>',
+      /^k: <rsc_odd> is not a valid constraint type/,
+    ],
     ['<nodes><node id="1" uname=""/></nodes>', /^1: uname="": is missing/],
     [
       '<fencing-topology><fencing-level id="f" target="n" index="10" devices="d"/></fencing-topology>',
@@ -59,7 +62,7 @@ void t.test('what is wrong is named, and reading goes on', (t) => {
     ],
     [
       '<fencing-topology><fencing-level id="f" index="1" devices="d"/></fencing-topology>',
-      /^f: target="": names no target/,
+      /^f: target="": specifies no target/,
     ],
   ];
   for (const [configuration, fault] of table) {
@@ -88,7 +91,7 @@ void t.test('rules that refer to each other without end are cut, not followed', 
     cibWith(`<constraints>${many}</constraints>`),
   );
   t.equal(configuration.constraints.length, 12);
-  t.ok(faults.some(({ what }) => /circle|too long/.test(what)));
+  t.ok(faults.some(({ what }) => /circular|too long/.test(what)));
   t.end();
 });
 
@@ -109,20 +112,20 @@ void t.test('what is probably not meant is said, with the way out', (t) => {
   const table: readonly [configuration: string, fault: RegExp, severity: string][] = [
     [
       property('no-quorum-polcy', 'stop'),
-      /no such property; did you mean no-quorum-policy\?/,
+      /unknown property; did you mean no-quorum-policy\?/,
       'warning',
     ],
     [property('no-quorum-policy', 'halt'), /"halt": expected one of stop, freeze/, 'error'],
-    [property('stonith-timeout', 'soon'), /"soon": expected a length of time/, 'error'],
-    [property('fencing-timeout', 'soon'), /"soon": expected a length of time/, 'error'],
-    [property('batch-limit', 'many'), /"many": expected a whole number/, 'error'],
+    [property('stonith-timeout', 'soon'), /"soon": expected a duration/, 'error'],
+    [property('fencing-timeout', 'soon'), /"soon": expected a duration/, 'error'],
+    [property('batch-limit', 'many'), /"many": expected an integer/, 'error'],
     [property('symmetric-cluster', 'perhaps'), /"perhaps": expected true or false/, 'error'],
     [meta('resource-stickyness', '5'), /did you mean resource-stickiness\?/, 'warning'],
     [meta('resource-stickiness', 'very'), /"very": expected a number, INFINITY/, 'error'],
     [meta('target-role', 'Running'), /expected one of Started, Stopped/, 'error'],
     [
       ops('<op id="o" name="monitor" interval="soon"/>'),
-      /^o: interval="soon": expected a length/,
+      /^o: interval="soon": expected a duration/,
       'error',
     ],
     [
@@ -134,10 +137,10 @@ void t.test('what is probably not meant is said, with the way out', (t) => {
       ops(
         '<op id="o" name="monitor" interval="10"/><op id="q" name="monitor" interval="10s" role="Promoted"/>',
       ),
-      /^q: interval="10s": o is the same operation/,
+      /^q: interval="10s": o has the same name and interval/,
       'warning',
     ],
-    [ops('<op id="o" name="start" interval="10"/>'), /only a monitor recurs/, 'warning'],
+    [ops('<op id="o" name="start" interval="10"/>'), /only monitor can be recurring/, 'warning'],
     [
       ops('<op id="o" name="stop" interval="0" on-fail="ignore"/>'),
       /can run on two nodes/,
@@ -171,7 +174,7 @@ void t.test('what is probably not meant is said, with the way out', (t) => {
     ],
     [
       `${nodes('a', 'b', 'c')}${property('no-quorum-policy', 'ignore')}`,
-      /both halves of a split would run everything/,
+      /both partitions of a split cluster would run all resources/,
       'warning',
     ],
   ];
@@ -197,7 +200,9 @@ void t.test('a sound configuration has no faults, and what cannot be written has
     <constraints><rsc_location id="l" rsc="all" node="A" score="INFINITY"/></constraints>`;
   t.strictSame(verifyConfiguration(cibWith(sound)), []);
   const odd = setCibClusterProperty(emptyCib(), 'cluster-name', 'a\u0000b');
-  t.match(verifyConfiguration(odd).map(describeCibFault), [/holds characters that XML has not/]);
+  t.match(verifyConfiguration(odd).map(describeCibFault), [
+    /contains characters that are not allowed in XML/,
+  ]);
   t.end();
 });
 
@@ -208,13 +213,13 @@ void t.test('instances and replicas that will not be made are named', (t) => {
     `<resources><bundle id="b"><podman image="i" replicas="${replicas}"/></bundle></resources>`;
   const table: readonly [configuration: string, fault: string | undefined][] = [
     [clone(250), undefined],
-    [clone(251), 'x: clone-max="251": only 250 are made, and the others are left out'],
+    [clone(251), 'x: clone-max="251": only 250 are created and the rest are ignored'],
     [bundle(100), undefined],
-    [bundle(101), 'b: replicas="101": only 100 are made, and the others are left out'],
+    [bundle(101), 'b: replicas="101": only 100 are created and the rest are ignored'],
   ];
   for (const [configuration, fault] of table) {
     const faults = verifyConfiguration(cibWith(configuration)).map(describeCibFault);
-    const named = faults.find((each) => each.includes('are made'));
+    const named = faults.find((each) => each.includes('are created'));
     t.equal(named?.split(';')[0], fault, configuration);
   }
   t.end();
@@ -228,7 +233,7 @@ void t.test('what is left out or misread is known to the status, too', (t) => {
     ],
     [
       '<resources><bundle id="b"><podman image="x" replicas="two"/></bundle></resources>',
-      /^b: replicas="two": expected a whole number/,
+      /^b: replicas="two": expected an integer/,
     ],
     [
       '<constraints><rsc_location id="l" rsc="a" node="haone" score="-INF"/></constraints>',
@@ -248,7 +253,7 @@ void t.test('what is left out or misread is known to the status, too', (t) => {
     ],
     [
       '<crm_config><cluster_property_set id="p"><nvpair id="q" name="stonith-timeout" value="soon"/></cluster_property_set></crm_config>',
-      /"soon": expected a length of time/,
+      /"soon": expected a duration/,
     ],
   ];
   for (const [inside, fault] of rows) {
@@ -267,7 +272,7 @@ void t.test('a bundle that nobody can reach is an error, since it is left out', 
     verifyConfiguration(cibWith(bundle(network)))
       .filter(({ severity }) => severity === 'error')
       .map(describeCibFault);
-  t.match(errors(''), [/^b: .*nobody can reach a inside/]);
+  t.match(errors(''), [/^b: .*a is unreachable inside/]);
   t.same(errors('<network control-port="3121"/>'), []);
   t.end();
 });

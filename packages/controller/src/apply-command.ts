@@ -71,7 +71,7 @@ function voided(state: ControllerState, from: NodeId, envelope: ClusterCommandEn
     envelope.tag,
     operatorRequestRefusal(
       'lost',
-      'the membership changed before the change was made; it was not made; try again',
+      'the change was not applied because the membership changed; try again',
     ),
   );
 }
@@ -252,6 +252,6 @@ function applyFenceConfirm(
 ): void {
   onFenceConfirm(state, command);
   if (from !== state.config.self || tag === undefined) return;
-  const text = `${command.target} counts as off`;
+  const text = `${command.target} is now considered off`;
   answerOperatorRequest(state, tag, { kind: 'outcome', text });
 }

@@ -69,7 +69,7 @@ function onShutdownAllowed(state: ControllerState): void {
   if (state.local.own.history.some(isBeingProbed)) return;
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {
-    const text = `${localNodeName(state)} cannot leave yet and waits for ${wait}`;
+    const text = `${localNodeName(state)} cannot leave yet and is waiting for ${wait}`;
     logControllerEvent(state, 'warning', 'shutdown-waits', text);
     return;
   }
@@ -135,7 +135,7 @@ function onGoodbye(
   const text =
     active === ''
       ? `${node} left the cluster; all its resources have stopped`
-      : `${node} left the cluster and is not down; still active there: ${active}`;
+      : `${node} left the cluster but is not down; resources still active on it: ${active}`;
   logControllerEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', text);
   if (node === localNodeName(state)) leave(state, active);
 }
@@ -151,7 +151,7 @@ function recordActiveResources(
 }
 
 function leave(state: ControllerState, active: string): void {
-  const rest = active === '' ? '' : `; still active there: ${active}`;
+  const rest = active === '' ? '' : `; resources still active on it: ${active}`;
   const text = `${localNodeName(state)} has left the cluster${rest}`;
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });

@@ -26,9 +26,9 @@ export type ShutdownWait = {
 export function shutdownWaits(state: ControllerState, now: Instant): readonly ShutdownWait[] {
   if (state.leavingSince === undefined) return [];
   if (state.view.kind !== 'agreed' || !state.view.isCounted)
-    return [untimed('the members, which are agreeing on a new membership')];
+    return [untimed('the members to agree on a new membership')];
   const fences = pendingFences(state.replica).map(({ target, progress }) =>
-    untimed(`the fence of ${target}${progress === null ? '' : `: ${progress.words}`}`),
+    untimed(`fencing of ${target}${progress === null ? '' : `: ${progress.words}`}`),
   );
   const operations = operationsUnderWay(state).map((each) => timedWait(each, now));
   const found = [...fences, ...operations];
@@ -40,7 +40,7 @@ export function shutdownWaits(state: ControllerState, now: Instant): readonly Sh
     .filter(({ isBlocked }) => isBlocked)
     .map(({ id }) =>
       untimed(
-        `${id}, which could not be stopped on ${here}: stop it by hand, then run crm resource cleanup ${id}`,
+        `${id}, which could not be stopped on ${here}: stop it manually, then run crm resource cleanup ${id}`,
       ),
     );
 }
@@ -81,7 +81,7 @@ export function escalateShutdown(state: ControllerState, now: Instant): void {
   const here = localNodeName(state);
   const waited = formatDuration(milliseconds(now - (state.leavingSince ?? now)));
   const left = activeHere(state, now).map(({ id }) => id);
-  const text = `${here} leaves after ${waited} without the cluster's consent (shutdown-escalation); still active here: ${left.join(', ') || 'nothing'}; the other nodes fence ${here}`;
+  const text = `${here} is leaving without the cluster's approval after ${waited} (shutdown-escalation); resources still active here: ${left.join(', ') || 'none'}; the other nodes will fence ${here}`;
   logControllerEvent(state, 'error', 'shutdown-escalated', text);
   for (const [id, waiting] of state.waiting)
     if (waiting.kind === 'stopping') answerOperatorRequest(state, id, { kind: 'outcome', text });

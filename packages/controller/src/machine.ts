@@ -174,7 +174,7 @@ function onDelivered(
   if (whole === undefined) return;
   const envelope = decodeClusterCommand(whole);
   if (envelope === undefined) {
-    const text = `${nodeNameOf(state, from)} sent a command this version does not know; it was ignored; upgrade Holdfast on every node`;
+    const text = `ignored a command from ${nodeNameOf(state, from)} that this version does not support; upgrade Holdfast on every node`;
     logControllerEvent(state, 'warning', 'unknown-command', text);
     return;
   }
@@ -229,6 +229,6 @@ function introduceMembers(state: ControllerState, now: Instant): void {
     state,
     'info',
     'nodes',
-    `members are written into the configuration (from ${formatCibVersion(version)})`,
+    `adding members to the configuration (based on version ${formatCibVersion(version)})`,
   );
 }

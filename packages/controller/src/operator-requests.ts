@@ -35,7 +35,7 @@ export function onOperatorRequest(
   now: Instant,
 ): void {
   if (state.waiting.size >= WAITING_MAX) {
-    const text = `${WAITING_MAX} requests are waiting already; try again`;
+    const text = `${WAITING_MAX} requests are already pending; try again later`;
     const answer = operatorRequestRefusal('not-ready', text);
     emitControllerEffect(state, { kind: 'answer', id, answer });
     return;
@@ -46,7 +46,7 @@ export function onOperatorRequest(
     return;
   }
   if (state.view.kind === 'none') {
-    const text = `${localNodeName(state)} is not in a membership yet; try again in a moment`;
+    const text = `${localNodeName(state)} has not joined a membership yet; try again in a moment`;
     refuseOperatorRequest(state, id, 'not-ready', text);
     return;
   }
@@ -124,7 +124,7 @@ function requestAttributeUpdate(
   const node = update.kind === 'set' ? update.node : undefined;
   if (node !== undefined && !state.replica.nodes.has(node)) {
     if (!isKnown(state, id, node)) return;
-    const text = `${node} has not been seen since this cluster started, and attributes that end with a node's membership begin with it; set it when ${node} is there, or for good`;
+    const text = `cannot set a transient attribute for ${node}, which has not joined since the cluster started; wait until ${node} is online, or set a permanent attribute`;
     refuseOperatorRequest(state, id, 'refused', text);
     return;
   }
@@ -159,7 +159,7 @@ function fenceByHand(
       state,
       id,
       'unsafe',
-      `${request.node} is a member of this cluster and answers: it is not off`,
+      `${request.node} is not off: it is a cluster member and is responding`,
     );
     return;
   }
@@ -186,7 +186,7 @@ function hasExecutor(
     return false;
   }
   if (chooseFenceExecutor(state, { target, action, device }, []) !== undefined) return true;
-  const text = `${target} is no member, and only it can do this "on" itself (provides=unfencing); start holdfastd there, and it is done before anything else`;
+  const text = `${target} is not a member, and only it can run its own "on" action (provides=unfencing); start holdfastd on that node, which unfences it before anything else`;
   refuseOperatorRequest(state, id, 'unsafe', text);
   return false;
 }
@@ -201,7 +201,7 @@ function stopHere(state: ControllerState, id: string, now: Instant): void {
   if (state.view.kind === 'none') {
     answerOperatorRequest(state, id, {
       kind: 'outcome',
-      text: `${localNodeName(state)} was in no membership; holdfastd stops`,
+      text: `${localNodeName(state)} had not joined a membership; holdfastd is stopping`,
     });
     emitControllerEffect(state, { kind: 'leave' });
     return;
@@ -225,7 +225,7 @@ function isKnown(state: ControllerState, id: string, node: NodeName): boolean {
   const names = [...state.config.names.values()];
   if (names.includes(node)) return true;
   const near = nearestWord(node, names);
-  const hint = near === undefined ? `the nodes are ${names.join(', ')}` : `did you mean ${near}?`;
-  refuseOperatorRequest(state, id, 'unknown-node', `there is no node ${node}; ${hint}`);
+  const hint = near === undefined ? `known nodes: ${names.join(', ')}` : `did you mean ${near}?`;
+  refuseOperatorRequest(state, id, 'unknown-node', `unknown node ${node}; ${hint}`);
   return false;
 }

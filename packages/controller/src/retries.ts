@@ -110,7 +110,7 @@ export function retryPauseUntil(
   if (at <= now || !isEndless(state, now)(action.resource)) return undefined;
   if (!known.isTold) {
     state.failing.set(key, { ...known, isTold: true });
-    const text = `${action.resource} failed on ${action.node} ${known.count} times in a row: it is tried again there after pauses that grow up to ${formatDuration(milliseconds(LONGEST_PAUSE_MS))}; mend it and run crm resource cleanup ${action.resource}, and it is tried at once`;
+    const text = `${action.resource} failed on ${action.node} ${known.count} times in a row: retrying with increasing delays of up to ${formatDuration(milliseconds(LONGEST_PAUSE_MS))}; fix the cause and run crm resource cleanup ${action.resource} to retry immediately`;
     logControllerEvent(state, 'warning', 'start-postponed', text);
   }
   return at;

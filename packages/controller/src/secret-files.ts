@@ -18,12 +18,13 @@ export function requestSecretFile(
 ): void {
   const { view, config, protocol } = state;
   if (protocol < BATCH_PROTOCOL) {
-    const text = 'a member runs an older Holdfast, which cannot take a secret over the ring';
+    const text =
+      'a member runs an older Holdfast version that cannot receive secrets over the ring';
     refuseOperatorRequest(state, id, 'refused', text);
     return;
   }
   if (view.kind !== 'agreed') {
-    const text = 'the members are just agreeing on a new membership; try again in a moment';
+    const text = 'a new membership is being formed; try again in a moment';
     refuseOperatorRequest(state, id, 'not-ready', text);
     return;
   }

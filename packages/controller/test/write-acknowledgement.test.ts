@@ -44,7 +44,7 @@ void t.test('what could still lose is not called durable', (t) => {
   if (state.view.kind === 'agreed') state.view.authoritative = false;
   onCibStored(state, ONE, { kind: 'stored', term: 1, version }, NOW);
   answerStoredChanges(state);
-  const warnings = [/stored on haone only: hatwo is not proven down/];
+  const warnings = [/stored on haone only: hatwo is not confirmed down/];
   t.match(taken(state), [{ answer: { receipt: { durable: false, warnings } } }]);
   t.end();
 });

@@ -13,16 +13,16 @@ function unreachable(address: string): string | undefined {
   const kind = confAddressKind(address);
   if (kind === 'ipv4') {
     const first = Math.floor((ipv4Number(address) ?? 0) / 2 ** 24);
-    if (first === 0) return 'stands for no host';
-    if (first >= 224) return 'is a multicast or broadcast address, and no host’s';
+    if (first === 0) return 'is not a host address';
+    if (first >= 224) return 'is a multicast or broadcast address, not a host address';
     if (address.startsWith('169.254.'))
-      return 'is assigned by the host itself, and may change after a restart';
+      return 'is a self-assigned link-local address and may change after a restart';
   }
   if (kind !== 'ipv6') return undefined;
-  if (/^[0:]+$/.test(address)) return 'stands for no host';
-  if (/^ff/i.test(address)) return 'is a multicast address, and no host’s';
+  if (/^[0:]+$/.test(address)) return 'is not a host address';
+  if (/^ff/i.test(address)) return 'is a multicast address, not a host address';
   const needsZone = /^fe[89ab]/i.test(address) && !address.includes('%');
-  return needsZone ? 'is only good with its interface behind it (%eth0)' : undefined;
+  return needsZone ? 'is a link-local address and needs an interface suffix (%eth0)' : undefined;
 }
 
 /** The network an address is probably in: hosts differ in the last octet, or the last 64 bits. */
@@ -47,7 +47,7 @@ export function adviseCorosyncAddresses(nodes: readonly ConfNode[], found: ConfF
       const why = unreachable(value);
       const place = { line, key: `nodelist.node.ring${link}_addr`, value };
       if (why !== undefined)
-        addConfWarning(found, place, why, 'write the address of its interface');
+        addConfWarning(found, place, why, "use the address of the node's network interface");
     }
   }
   const links = nodes[0]?.addresses.length ?? 0;
@@ -60,9 +60,9 @@ function adviseLink(nodes: readonly ConfNode[], link: number, found: ConfFinding
   const own = nodes.filter(({ addresses }) => isLoopback(addresses[link] ?? ''));
   if (own.length < nodes.length) {
     for (const { addresses, line } of own) {
-      const what = 'is every host itself: the other nodes do not reach it';
+      const what = 'is a loopback address, which the other nodes cannot reach';
       const place = { line, key, value: addresses[link] ?? '' };
-      addConfWarning(found, place, what, 'write the address of its interface');
+      addConfWarning(found, place, what, "use the address of the node's network interface");
     }
   }
   const before = Array.from({ length: link }, (_, index) => index).find((other) =>
@@ -72,9 +72,9 @@ function adviseLink(nodes: readonly ConfNode[], link: number, found: ConfFinding
     }),
   );
   if (before === undefined) return;
-  const what = `seems to be in the network of ring${before}_addr: one switch, or one wrong route, parts both links`;
+  const what = `appears to be on the same network as ring${before}_addr: one failed switch or wrong route breaks both links`;
   const place = { line: nodes[0]?.line ?? 1, key, value: nodes[0]?.addresses[link] ?? '' };
-  addConfWarning(found, place, what, 'give each link a network of its own');
+  addConfWarning(found, place, what, 'use a separate network for each link');
 }
 
 function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
@@ -83,9 +83,9 @@ function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
       (other) => other.name !== name && other.name.toLowerCase() === name.toLowerCase(),
     );
     if (twin !== undefined && twin.line < line) {
-      const what = `differs from ${twin.name} only in capitals, which fence devices ignore`;
+      const what = `differs from ${twin.name} only in case, which fence devices ignore`;
       const place = { line, key: 'nodelist.node.name', value: name };
-      addConfWarning(found, place, what, 'give it another name');
+      addConfWarning(found, place, what, 'choose a different name');
     }
     for (const [link, value] of addresses.entries()) {
       const owner = nodes.find((other) => other.name === value && other.name !== name);
@@ -94,7 +94,7 @@ function adviseNames(nodes: readonly ConfNode[], found: ConfFindings): void {
       addConfWarning(
         found,
         place,
-        `is the name of another node than ${name}`,
+        `is the name of a node other than ${name}`,
         'are two nodes swapped?',
       );
     }

@@ -28,7 +28,7 @@ function inSeconds(key: string, belowMs: number, what: string): Advice {
     key,
     isOdd: (value) => value < belowMs,
     what: (value) => `is ${formatDuration(milliseconds(value))}: ${what}`,
-    wayOut: (value) => `times are in milliseconds: write ${value * 1000} for ${value} seconds`,
+    wayOut: (value) => `times are in milliseconds: use ${value * 1000} for ${value} seconds`,
   };
 }
 
@@ -37,50 +37,58 @@ function tooLong(key: string, aboveMs: number, what: string): Advice {
     key,
     isOdd: (value) => value > aboveMs,
     what: (value) => `is ${formatDuration(milliseconds(value))}: ${what}`,
-    wayOut: () => 'times are in milliseconds: lower it, or remove the line',
+    wayOut: () => 'times are in milliseconds: lower the value or remove the line',
   };
 }
 
 const NUMBERS: readonly Advice[] = [
-  inSeconds('totem.token', 250, 'a busy host is silent for longer, and would be fenced'),
-  tooLong('totem.token', 120_000, 'a dead node is missed, and replaced, only after that'),
-  tooLong('totem.token_coefficient', 10_000, 'every node beyond two adds it to the token timeout'),
+  inSeconds('totem.token', 250, 'a busy host can stall for longer than that and would be fenced'),
+  tooLong(
+    'totem.token',
+    120_000,
+    'detection and recovery of a failed node are delayed by that long',
+  ),
+  tooLong(
+    'totem.token_coefficient',
+    10_000,
+    'it is added to the token timeout for every node beyond two',
+  ),
   {
     key: 'totem.consensus',
     isOdd: (value, { totem }) => value > Math.max(30_000, 5 * totem.effectiveTokenMs),
     what: (value) =>
-      `is ${formatDuration(milliseconds(value))}: every recovery waits so long for a dead node`,
-    wayOut: () => 'remove the line: it is 1.2 × token then',
+      `is ${formatDuration(milliseconds(value))}: every recovery waits that long for a failed node`,
+    wayOut: () => 'remove the line to use the default of 1.2 × token',
   },
-  tooLong('totem.join', 1000, 'join messages are not repeated, and rings form slowly'),
+  tooLong('totem.join', 1000, 'join messages are not retransmitted in time, so rings form slowly'),
   tooLong('totem.send_join', 1000, 'nodes wait that long before they send join messages'),
-  tooLong('totem.merge', 10_000, 'parted rings find each other only after that'),
-  tooLong('totem.downcheck', 60_000, 'an interface that is back is noticed only after that'),
+  tooLong('totem.merge', 10_000, 'partitioned rings take that long to find each other'),
+  tooLong('totem.downcheck', 60_000, 'a restored interface takes that long to be detected'),
   {
     key: 'totem.fail_recv_const',
     isOdd: (value) => value < 50,
-    what: () => 'makes a node leave the ring for a moment of lost packets',
-    wayOut: () => 'remove the line: it is 2500 then',
+    what: () => 'makes a node leave the ring after brief packet loss',
+    wayOut: () => 'remove the line to use the default of 2500',
   },
   {
     key: 'totem.knet_pmtud_interval',
     isOdd: (value) => value > 3600,
-    what: (value) => `is ${formatDuration(milliseconds(1000 * value))}: it is in seconds`,
+    what: (value) => `is ${formatDuration(milliseconds(1000 * value))}: the value is in seconds`,
     wayOut: () => 'write 30',
   },
   ...['totem.netmtu', 'totem.knet_mtu'].map((key) => ({
     key,
     isOdd: (value: number) => value < 576,
-    what: () => 'is less than every network carries: messages are cut into many pieces',
-    wayOut: () => 'remove the line: the size is found',
+    what: () => 'is below the minimum MTU of any network: messages are split into many fragments',
+    wayOut: () => 'remove the line to detect the MTU automatically',
   })),
   inSeconds(
     'quorum.last_man_standing_window',
     1000,
-    'nodes that fail one after another are not waited for',
+    'there is no time to wait for nodes that fail in quick succession',
   ),
-  inSeconds('quorum.device.timeout', 1000, 'an answer of the device is too old at once'),
-  inSeconds('quorum.device.sync_timeout', 1000, 'the device has no time to answer'),
+  inSeconds('quorum.device.timeout', 1000, 'responses from the device expire immediately'),
+  inSeconds('quorum.device.sync_timeout', 1000, 'the device has no time to respond'),
 ];
 
 /** Every doubt about a file that can be read. */
@@ -113,10 +121,10 @@ function adviseVotes({ nodes, quorum }: Settings, found: ConfFindings): void {
   if (device === undefined && expectedVotes > total) {
     const needed = Math.floor(expectedVotes / 2) + 1;
     const outcome =
-      needed > total ? 'they are never quorate' : `${needed} of them are needed for a quorum`;
-    const what = `is ${expectedVotes}, and the nodes hold ${total} votes: ${outcome}`;
+      needed > total ? 'they can never be quorate' : `${needed} are needed for quorum`;
+    const what = `is ${expectedVotes}, but the nodes have ${total} votes: ${outcome}`;
     const place = { line: quorum.line ?? 1, key: 'quorum.expected_votes' };
-    addConfWarning(found, place, what, 'remove the line: the votes are added');
+    addConfWarning(found, place, what, 'remove the line to use the sum of the node votes');
   }
   adviseBalance({ nodes, expectedVotes }, quorum, found);
 }
@@ -130,12 +138,12 @@ function adviseBalance(
   if (device !== undefined || nodes.length < 2) return;
   const isPair = nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
   if (isPair && !twoNode && !autoTieBreaker && !lastManStanding) {
-    const what = 'has two nodes and no two_node: where one fails, the other one stops everything';
-    addConfWarning(found, { line, key: 'quorum' }, what, 'write two_node: 1');
+    const what = 'has two nodes but no two_node: if one node fails, the other stops all resources';
+    addConfWarning(found, { line, key: 'quorum' }, what, 'set two_node: 1');
   }
   const heavy = nodes.find(({ votes }) => 2 * votes > expectedVotes);
   if (heavy === undefined) return;
-  const what = `gives ${heavy.name} ${heavy.votes} of ${expectedVotes} votes: without it nobody is quorate`;
+  const what = `gives ${heavy.name} ${heavy.votes} of ${expectedVotes} votes: the cluster has no quorum without that node`;
   const place = { line: heavy.line, key: 'nodelist.node.quorum_votes' };
   addConfWarning(found, place, what, 'give every node one vote');
 }
@@ -146,5 +154,5 @@ function adviseLogging(root: CheckedSection, found: ConfFindings): void {
   if (to === undefined || to.value === 'no' || to.value === 'off') return;
   if (logging?.texts.has('logfile') === true) return;
   const place = { ...to, key: 'logging.to_logfile' };
-  addConfWarning(found, place, 'has no logfile to write to', 'write logfile: with its path');
+  addConfWarning(found, place, 'is enabled, but no logfile is set', 'add logfile: with a path');
 }

@@ -59,7 +59,7 @@ function checkSection(
     const earlier = seen.get(entry.key);
     if (earlier !== undefined) {
       const place = { line: entry.line, key: path + entry.key };
-      addConfWarning(found, place, `was given already in line ${earlier}, and the last one counts`);
+      addConfWarning(found, place, `was already set on line ${earlier}; the last value is used`);
     }
     seen.set(entry.key, entry.line);
     readValue(entry, keyRule, path, { integers, texts, found });
@@ -117,15 +117,15 @@ function readWord(
   if (words.includes(word)) return;
   const choices = words.join(', ');
   if (meant !== undefined) {
-    const what = 'is refused by Corosync, which reads the same file';
-    addConfWarning(sink.found, place, what, `write ${meant}`);
+    const what = 'is rejected by Corosync, which reads the same file';
+    addConfWarning(sink.found, place, what, `use ${meant}`);
   } else if (otherwise !== undefined) {
-    const what = `is none of the values it can have (${choices}), and stands for ${otherwise}`;
-    addConfWarning(sink.found, place, what, `write ${words.join(' or ')}`);
+    const what = `is not a valid value (${choices}) and is treated as ${otherwise}`;
+    addConfWarning(sink.found, place, what, `use ${words.join(' or ')}`);
   } else {
-    const wayOut = didYouMean(value, words) ?? `write one of: ${choices}`;
+    const wayOut = didYouMean(value, words) ?? `use one of: ${choices}`;
     const add = isLate ? addConfRefusal : addConfFault;
-    add(sink.found, place, `is none of the values it can have (${choices})`, wayOut);
+    add(sink.found, place, `is not a valid value (${choices})`, wayOut);
   }
 }
 
@@ -147,11 +147,12 @@ function readInteger(
 }
 
 function integerHint(value: string): string {
-  if (value.includes('#')) return 'put the comment into a line of its own';
+  if (value.includes('#')) return 'put the comment on its own line';
   if (/^(yes|on|true)$/i.test(value)) return 'write 1';
   if (/^(no|off|false)$/i.test(value)) return 'write 0';
-  if (/^\d+\s*(ms|s|sec|m|min)$/i.test(value)) return 'write milliseconds, without a unit';
-  return 'write digits only';
+  if (/^\d+\s*(ms|s|sec|m|min)$/i.test(value))
+    return 'give the value in milliseconds, without a unit';
+  return 'use digits only';
 }
 
 /**
@@ -165,13 +166,13 @@ function unknownKey(
   found: ConfFindings,
 ): void {
   const place = { line: entry.line, key: path + entry.key };
-  const within = path === '' ? 'at the top of the file' : `in ${path.slice(0, -1)}`;
+  const within = path === '' ? 'at the top level' : `in ${path.slice(0, -1)}`;
   const home = homeOf(entry.key);
   const meant =
     didYouMean(entry.key, Object.keys(rule.keys)) ??
-    (rule.keyPrefix === undefined ? undefined : `call a command ${rule.keyPrefix}NAME`);
+    (rule.keyPrefix === undefined ? undefined : `name each command ${rule.keyPrefix}NAME`);
   const wayOut = home === undefined ? meant : `move it into ${home}`;
-  const what = `is not a key that is known ${within}`;
+  const what = `is not a known key ${within}`;
   if (rule.isClosed) addConfFault(found, place, what, wayOut ?? 'remove the line');
   else if (wayOut === undefined) addConfWarning(found, place, what, 'remove the line');
   else addConfRefusal(found, place, what, wayOut);
@@ -184,10 +185,11 @@ function unknownSection(
   found: ConfFindings,
 ): void {
   const place = { line: child.line, key: path + child.name };
-  const within = path === '' ? 'a section of this file' : `a section of ${path.slice(0, -1)}`;
+  const within =
+    path === '' ? 'a known top-level section' : `a known subsection of ${path.slice(0, -1)}`;
   const misplaced = path !== '' && ownOf(COROSYNC_CONF_SCHEMA.sections, child.name) !== undefined;
   const wayOut = misplaced
-    ? 'close the section above it first'
+    ? 'close the preceding section first'
     : didYouMean(child.name, Object.keys(rule.sections));
   if (wayOut === undefined) addConfWarning(found, place, `is not ${within}`, 'remove it');
   else addConfRefusal(found, place, `is not ${within}`, wayOut);

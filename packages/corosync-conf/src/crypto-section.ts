@@ -55,15 +55,19 @@ function checkCrypto(
   const key = given.cipher === undefined ? 'totem.crypto_hash' : 'totem.crypto_cipher';
   const place = { ...chosen, key };
   if (crypto.hash === 'none' && crypto.cipher !== 'none') {
-    addConfFault(found, place, 'needs a crypto_hash other than none', 'write crypto_hash: sha256');
+    addConfFault(found, place, 'needs a crypto_hash other than none', 'set crypto_hash: sha256');
   } else if (crypto.hash !== 'none' && transport !== 'knet') {
-    const what = `is only for transport knet, and here it is ${transport}`;
-    addConfFault(found, place, what, 'set transport: knet, or write secauth: on instead');
+    const what = `requires transport knet, but the transport is ${transport}`;
+    addConfFault(found, place, what, 'set transport: knet, or use secauth: on instead');
   } else if (crypto.isWeak) {
-    const what = 'asks for weak sealing: AES-256-GCM seals every datagram all the same';
-    addConfWarning(found, place, what, 'write crypto_cipher: aes256 and crypto_hash: sha256');
+    const what = 'selects a weak algorithm and is ignored; traffic is encrypted with AES-256-GCM';
+    addConfWarning(found, place, what, 'set crypto_cipher: aes256 and crypto_hash: sha256');
   } else if (crypto.hash !== 'none') {
-    addConfWarning(found, place, 'chooses no cipher here: AES-256-GCM seals every datagram');
+    addConfWarning(
+      found,
+      place,
+      'does not select the algorithm; traffic is always encrypted with AES-256-GCM',
+    );
   }
 }
 
@@ -72,8 +76,8 @@ function warnUnsealed(
   line: number,
   found: ConfFindings,
 ): void {
-  const state = secauth === undefined ? 'is not given and defaults to off' : 'is off';
-  const what = `${state}: anybody on this network can read, join and command the cluster`;
+  const state = secauth === undefined ? 'is not set and defaults to off' : 'is off';
+  const what = `${state}: anyone on this network can read cluster traffic, join the cluster and control it`;
   const place = { line: secauth?.line ?? line, key: 'totem.secauth' };
-  addConfWarning(found, place, what, 'make a key and set secauth: on');
+  addConfWarning(found, place, what, 'generate a key and set secauth: on');
 }

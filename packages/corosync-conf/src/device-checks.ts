@@ -50,13 +50,14 @@ export function checkConfDevice(
     ['allow_downscale', quorum.allowDownscale],
   ] as const;
   for (const [key, on] of rivals) {
-    if (on) addConfFault(found, place, `and ${key} exclude each other`, `remove one of the two`);
+    if (on)
+      addConfFault(found, place, `and ${key} are mutually exclusive`, `remove one of the two`);
   }
   checkVotes(nodes, quorum, { device, found });
   checkTieBreaker(nodes, device, found);
   if (confArbitratorDevice(quorum) === undefined) {
-    const what = 'names no arbitrator: its votes are expected and never cast';
-    addConfWarning(found, place, what, 'write model: net, and its host into the section net');
+    const what = 'specifies no arbitrator: its votes are expected but never cast';
+    addConfWarning(found, place, what, 'set model: net, and set host in the net section');
   }
 }
 
@@ -69,11 +70,11 @@ function checkTieBreaker(
   const known = ['lowest', 'highest', ...nodes.map(({ id }) => String(id))];
   if (known.includes(value)) return;
   const place = { line, key: 'quorum.device.net.tie_breaker', value };
-  const wayOut = `write one of: ${known.join(', ')}`;
+  const wayOut = `use one of: ${known.join(', ')}`;
   // The node with this number may be about to join.
   if (/^[1-9]\d{0,8}$/.test(value))
-    addConfWarning(found, place, 'is no nodeid of nodelist', wayOut);
-  else addConfFault(found, place, 'is neither lowest, highest nor a nodeid', wayOut);
+    addConfWarning(found, place, 'is not a nodeid in nodelist', wayOut);
+  else addConfFault(found, place, 'is not lowest, highest or a nodeid', wayOut);
 }
 
 function checkVotes(
@@ -83,23 +84,28 @@ function checkVotes(
 ): void {
   const place = { line: device.line, key: 'quorum.device' };
   if (device.votes === undefined && quorum.expectedVotes !== undefined) {
+    addConfFault(found, place, 'must set votes because expected_votes is set', 'add votes: 1');
+  } else if (device.votes === undefined && nodes.some(({ votes }) => votes !== 1)) {
     addConfFault(
       found,
       place,
-      'has no votes, which expected_votes makes necessary',
+      'must set votes because not every node has exactly one vote',
       'add votes: 1',
     );
-  } else if (device.votes === undefined && nodes.some(({ votes }) => votes !== 1)) {
-    addConfFault(found, place, 'has no votes, which unequal nodes make necessary', 'add votes: 1');
   }
   const total = nodes.reduce((sum, node) => sum + node.votes, 0);
   const expected = Math.max(quorum.expectedVotes ?? total, total + (device.votes ?? total - 1));
   if (nodes.length > 1 && Math.floor(expected / 2) + 1 > total) {
-    const what = `makes ${expected} votes expected: all nodes together, with ${total}, have no quorum without it`;
-    addConfFault(found, place, what, 'write votes: 1 into it, and remove expected_votes');
+    const what = `raises the expected votes to ${expected}: all nodes together have ${total} and cannot reach quorum without the device`;
+    addConfFault(
+      found,
+      place,
+      what,
+      'set votes: 1 in the device section, and remove expected_votes',
+    );
   }
   if (quorum.expectedVotes !== undefined && quorum.expectedVotes - (device.votes ?? 0) < 2) {
-    addConfFault(found, place, 'leaves the nodes less than two votes', 'raise expected_votes');
+    addConfFault(found, place, 'leaves fewer than two votes for the nodes', 'raise expected_votes');
   }
 }
 
@@ -116,15 +122,15 @@ export function checkConfDeviceTimes(
   if (heartbeatMs < HEARTBEAT_MS_MIN || heartbeatMs > HEARTBEAT_MS_MAX) {
     const [least, most] = [HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX].map((ms) => ms / HEARTBEAT_SHARE);
     const place = { line, key: 'quorum.device.timeout', value: String(timeoutMs) };
-    const what = 'is out of the bounds that an arbitrator accepts';
-    addConfFault(found, place, what, `write a number from ${least} to ${most}`);
+    const what = 'is outside the range that an arbitrator accepts';
+    addConfFault(found, place, what, `use a value from ${least} to ${most}`);
     return;
   }
   const [forLost, forReport] = [lostNodeWait(device), reportWait(device, tokenMs)];
   const { leastMs, why, shorter } = forLost.leastMs >= forReport.leastMs ? forLost : forReport;
   if (syncTimeoutMs >= leastMs) return;
   const place = { line, key: 'quorum.device.sync_timeout', value: String(syncTimeoutMs) };
-  const wayOut = `write ${leastMs} or more, or a shorter ${shorter}`;
+  const wayOut = `use ${leastMs} or more, or reduce ${shorter}`;
   addConfFault(found, place, `is too short: ${why}`, wayOut);
 }
 
@@ -133,18 +139,22 @@ type Wait = { readonly leastMs: number; readonly why: string; readonly shorter: 
 
 function lostNodeWait(device: QuorumDeviceConf): Wait {
   const patienceMs = milliseconds(Math.ceil(confDeviceHeartbeatMs(device) * PATIENCE));
-  const why = `with a timeout of ${formatDuration(device.timeoutMs)} the arbitrator gives up a lost node after ${formatDuration(patienceMs)}, and only then gives its vote to the others`;
+  const why = `with a timeout of ${formatDuration(device.timeoutMs)}, the arbitrator waits ${formatDuration(patienceMs)} for a lost node before it votes for the others`;
   return { leastMs: patienceMs + MARGIN_MS, why, shorter: 'timeout' };
 }
 
 /** The other half notices a cut up to one token timeout later, and runs its heuristics before it reports. */
 function reportWait({ heuristics }: QuorumDeviceConf, tokenMs: Milliseconds): Wait {
-  const late = `the arbitrator decides when both halves have reported, and one may notice the cut ${formatDuration(tokenMs)} (totem.token) later`;
+  const late = `the arbitrator waits for both partitions to report, and one may detect the split ${formatDuration(tokenMs)} (totem.token) later`;
   const leastMs = tokenMs + MARGIN_MS;
   if (heuristics === undefined) return { leastMs, why: late, shorter: 'token' };
   const shorter = 'token or heuristics.sync_timeout';
   if (!heuristics.isSyncTimeoutWritten)
-    return { leastMs: 2 * leastMs, why: `${late}, and run heuristics for half of it`, shorter };
-  const why = `${late}, and run heuristics for ${formatDuration(heuristics.syncTimeoutMs)}`;
+    return {
+      leastMs: 2 * leastMs,
+      why: `${late} and then run heuristics for half of sync_timeout`,
+      shorter,
+    };
+  const why = `${late} and then run heuristics for ${formatDuration(heuristics.syncTimeoutMs)}`;
   return { leastMs: leastMs + heuristics.syncTimeoutMs, why, shorter };
 }

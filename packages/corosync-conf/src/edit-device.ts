@@ -87,7 +87,7 @@ function heuristicsSettings(
     if (mode === undefined) return ok([]);
     return mode === 'off' || commandKeys(text).length > 0
       ? ok([[modePath, mode]])
-      : fail(`heuristics in mode ${mode} need a command: --qdevice-heuristics COMMAND`);
+      : fail(`heuristics mode ${mode} requires a command: --qdevice-heuristics COMMAND`);
   }
   const commands = (heuristics.match(/(?:\\.?|"(?:\\.|[^"\\])*"?|[^;"\\])+/g) ?? [])
     .map((command) => command.trim())

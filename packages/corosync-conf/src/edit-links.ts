@@ -27,13 +27,13 @@ export function addConfLink(
   const names = nodes.value.map(({ name }) => name);
   const missing = names.filter((name) => !addresses.has(name));
   if (missing.length > 0)
-    return fail(`${missing.join(', ')} has no address on the new link; give one for every node`);
+    return fail(`no address on the new link for ${missing.join(', ')}; specify one for every node`);
   const strange = [...addresses.keys()].filter((name) => !names.includes(name));
   if (strange.length > 0)
-    return fail(`there is no node ${strange.join(', ')}; there are ${names.join(', ')}`);
+    return fail(`unknown node ${strange.join(', ')}; known nodes: ${names.join(', ')}`);
   const link = linkCount(nodes.value);
   if (link >= LINKS_MAX)
-    return fail(`there are ${LINKS_MAX} links already, and no node can have more`);
+    return fail(`cannot add a link: the maximum of ${LINKS_MAX} links is already configured`);
   let edited = text;
   for (const name of names) {
     const place = placeOf(edited, name);
@@ -59,7 +59,7 @@ export function updateConfLink(
     const place = placeOf(edited, name);
     if (place === undefined) {
       const names = nodes.value.map((node) => node.name);
-      return fail(`there is no node ${name}; there are ${names.join(', ')}`);
+      return fail(`unknown node ${name}; known nodes: ${names.join(', ')}`);
     }
     edited = setKeyInSection(edited, place, `ring${link}_addr`, address).text;
   }
@@ -73,9 +73,9 @@ export function removeConfLink(text: string, link: number): Result<string, strin
   const count = linkCount(nodes.value);
   if (link >= count) return fail(noLink(link, nodes.value));
   if (count === 1)
-    return fail('this is the only link; without it the nodes would not hear each other');
+    return fail('cannot remove the only link: the nodes would be unable to communicate');
   if (link !== count - 1)
-    return fail(`links are numbered without a gap: remove link ${count - 1} first`);
+    return fail(`links must be numbered consecutively: remove link ${count - 1} first`);
   let edited = text;
   for (const { name } of nodes.value) {
     const place = placeOf(edited, name);
@@ -96,7 +96,7 @@ function nodesOf(text: string): Result<readonly NodePlace[], string> {
     name: valueIn(place, 'name') ?? valueIn(place, 'ring0_addr') ?? '',
     place,
   }));
-  return nodes.length > 0 ? ok(nodes) : fail('nodelist has no node');
+  return nodes.length > 0 ? ok(nodes) : fail('nodelist contains no nodes');
 }
 
 /** Found anew after every change: lines move. */
@@ -114,7 +114,7 @@ function linkCount(nodes: readonly NodePlace[]): number {
 
 function noLink(link: number, nodes: readonly NodePlace[]): string {
   const count = linkCount(nodes);
-  return `there is no link ${link}; there ${count === 1 ? 'is link 0 alone' : `are 0 to ${count - 1}`}`;
+  return `link ${link} does not exist; ${count === 1 ? 'the only link is 0' : `the links are 0 to ${count - 1}`}`;
 }
 
 function setOptions(
@@ -148,7 +148,7 @@ function addInterface(text: string, link: number): Result<string, string> {
   const root = parseConfTree(text);
   if (!root.ok) return root;
   const totem = confSectionsAt(root.value, ['totem']).at(-1);
-  if (totem === undefined) return fail('there is no section totem');
+  if (totem === undefined) return fail('the totem section is missing');
   const lines = text.split('\n');
   const added = ['  interface {', `    linknumber: ${link}`, '  }'];
   return ok(lines.toSpliced(totem.end - 1, 0, ...added).join('\n'));

@@ -18,15 +18,15 @@ export function addConfNode(
   const nodes = nodesOf(text);
   if (!nodes.ok) return nodes;
   const last = nodes.value.at(-1);
-  if (last === undefined) return fail('nodelist has no node to follow');
+  if (last === undefined) return fail('nodelist has no existing node to use as a template');
   const links = addressesOf(last).length;
   if (addresses.length !== links)
-    return fail(`every node has ${links} links: give ${links} addresses, with commas between them`);
+    return fail(`every node has ${links} links: specify ${links} comma-separated addresses`);
   const known = nodes.value.find((node) =>
     addressesOf(node).some((each) => addresses.includes(each)),
   );
-  if (known !== undefined) return fail(`${nameOf(known)} has one of these addresses already`);
-  if (nodes.value.some((node) => nameOf(node) === name)) return fail(`there is a node ${name}`);
+  if (known !== undefined) return fail(`${nameOf(known)} already uses one of these addresses`);
+  if (nodes.value.some((node) => nameOf(node) === name)) return fail(`node ${name} already exists`);
   const ids = nodes.value.flatMap((node) => Number(valueIn(node, 'nodeid') ?? []));
   const lines = text.split('\n');
   const indent = /^\s*/.exec(lines[last.line - 1] ?? '')?.[0] ?? '';
@@ -48,8 +48,8 @@ export function removeConfNode(text: string, wanted: string): Result<string, str
     (node) => nameOf(node) === wanted || addressesOf(node).includes(wanted),
   );
   const names = nodes.value.map(nameOf).join(', ');
-  if (gone === undefined) return fail(`there is no node ${wanted}; there are ${names}`);
-  if (nodes.value.length === 1) return fail(`${wanted} is the only node there is`);
+  if (gone === undefined) return fail(`unknown node ${wanted}; known nodes: ${names}`);
+  if (nodes.value.length === 1) return fail(`cannot remove ${wanted}: it is the only node`);
   const rest = text.split('\n').toSpliced(gone.line - 1, gone.end - gone.line + 1);
   return ok(followVotes(rest.join('\n'), -votesOf(gone)));
 }

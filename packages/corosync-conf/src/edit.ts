@@ -35,7 +35,7 @@ export function setConfValue(
 ): Result<EditedConf, string> {
   const wanted = readPath(path);
   if (!wanted.ok) return wanted;
-  if (/[\r\n{}]/.test(value)) return fail('a value is one line, without braces');
+  if (/[\r\n{}]/.test(value)) return fail('a value must be a single line without braces');
   const root = parseConfTree(text);
   if (!root.ok) return root;
   const { sections, key } = wanted.value;
@@ -44,12 +44,14 @@ export function setConfValue(
     return addSections(text, root.value, wanted.value, value);
   if (places.length > 1 && index === undefined) {
     const name = sections.join('.');
-    return fail(`there are ${places.length} sections ${name}; say which one with an index from 0`);
+    return fail(
+      `there are ${places.length} ${name} sections; select one with an index, starting at 0`,
+    );
   }
   const place = places[index ?? 0];
   if (place === undefined) {
     return fail(
-      `there is no ${sections.join('.')} with index ${index ?? 0}; there are ${places.length}`,
+      `no ${sections.join('.')} section has index ${index ?? 0}; the file has ${places.length}`,
     );
   }
   return ok(setKeyInSection(text, place, key, value));
@@ -169,7 +171,7 @@ function unknown(name: string, where: string, known: readonly string[], what: st
     near === undefined
       ? known.length === 0
         ? ''
-        : `; it has ${known.join(', ')}`
+        : `; valid names: ${known.join(', ')}`
       : `; did you mean "${near}"?`;
   return `${place} has no ${what} "${name}"${hint}`;
 }

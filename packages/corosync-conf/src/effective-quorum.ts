@@ -90,12 +90,12 @@ function downscaleOf(
   const floor = quorum.expectedVotes ?? total;
   if (floor >= total) {
     const what = `has no effect: expected votes are never lowered below ${floor}`;
-    say('allow_downscale', what, 'write an expected_votes below the votes of all nodes');
+    say('allow_downscale', what, 'set expected_votes below the total votes of all nodes');
     return undefined;
   }
   if (!(quorum.waitForAll ?? quorum.twoNode)) {
     const what =
-      'is dangerous without wait_for_all: those who left could be a majority of their own';
+      'is dangerous without wait_for_all: the nodes that left could form their own majority';
     say('allow_downscale', what, 'set wait_for_all: 1');
   }
   return { floor };
@@ -112,10 +112,10 @@ function sayer(quorum: QuorumConf, found: ConfFindings): Say {
 function checkProvider({ provider, line }: QuorumConf, found: ConfFindings): void {
   if (line === undefined || provider === 'corosync_votequorum') return;
   const place = { line, key: 'quorum.provider', value: provider ?? '' };
-  const wayOut = 'write provider: corosync_votequorum';
+  const wayOut = 'set provider: corosync_votequorum';
   if (provider === undefined) {
-    addConfWarning(found, place, 'is missing: votes are counted all the same', wayOut);
-  } else addConfFault(found, place, 'is no quorum provider', wayOut);
+    addConfWarning(found, place, 'is missing: votes are counted anyway', wayOut);
+  } else addConfFault(found, place, 'is not a valid quorum provider', wayOut);
 }
 
 /** Never below what the nodes hold together: fewer would let one of them alone be quorate. */
@@ -131,7 +131,7 @@ function expectedOf(
   }
   if (quorum.expectedVotes >= total) return quorum.expectedVotes;
   if (quorum.allowDownscale) return total;
-  const what = `is ${quorum.expectedVotes}, but the nodes hold ${total} votes, and ${total} count`;
+  const what = `is ${quorum.expectedVotes}, but the nodes have ${total} votes, so ${total} is used`;
   say('expected_votes', what, 'remove it');
   return total;
 }
@@ -147,13 +147,17 @@ function twoNodeFits(
   const voters = nodes.filter(({ votes }) => votes > 0);
   if (voters.length !== 2 || expectedVotes !== 2) {
     const place = { line: quorum.line ?? 1, key: 'quorum.two_node' };
-    const what = `is for two nodes with one vote each, and here are ${voters.length} voters with ${expectedVotes} expected votes`;
-    addConfFault(found, place, what, 'remove it: a majority decides then');
+    const what = `requires two nodes with one vote each, but there are ${voters.length} voting nodes and ${expectedVotes} expected votes`;
+    addConfFault(found, place, what, 'remove it to use majority quorum');
     return false;
   }
   const say = sayer(quorum, found);
   if (quorum.autoTieBreaker) {
-    say('two_node', 'gives way to auto_tie_breaker: a majority decides', 'remove one of the two');
+    say(
+      'two_node',
+      'is overridden by auto_tie_breaker: majority quorum applies',
+      'remove one of the two',
+    );
     return false;
   }
   if (quorum.waitForAll === false) {
@@ -170,13 +174,13 @@ function lastManOf(
 ): EffectiveQuorumConf['lastManStanding'] {
   if (!quorum.lastManStanding) return undefined;
   if (nodes.some(({ votes }) => votes > 1)) {
-    say('last_man_standing', 'is off: it needs one vote for every node', 'remove it');
+    say('last_man_standing', 'is disabled: it requires one vote per node', 'remove it');
     return undefined;
   }
   if (quorum.twoNode && nodes.length <= 2) {
     say(
       'last_man_standing',
-      'has no effect with two_node: one node is enough already',
+      'has no effect with two_node: one node is already enough for quorum',
       'remove it',
     );
   } else if (!(quorum.waitForAll ?? quorum.twoNode)) {
@@ -194,17 +198,17 @@ function tieBreakerOf(
   const say = sayer(quorum, found);
   if (!quorum.autoTieBreaker) {
     if (quorum.autoTieBreakerNode?.kind !== 'lowest') {
-      say('auto_tie_breaker_node', 'means nothing without auto_tie_breaker: 1');
+      say('auto_tie_breaker_node', 'has no effect without auto_tie_breaker: 1');
     }
     return undefined;
   }
   if (total % 2 === 0 || waitForAll) return quorum.autoTieBreakerNode;
   if (quorum.lastManStanding) {
     const place = { line: quorum.line ?? 1, key: 'quorum.auto_tie_breaker' };
-    const what = 'with last_man_standing and an odd number of votes needs wait_for_all';
+    const what = 'requires wait_for_all if last_man_standing is set and the number of votes is odd';
     addConfFault(found, place, what, 'set wait_for_all: 1');
   } else {
-    const what = 'is off: with an odd number of votes it needs wait_for_all';
+    const what = 'is disabled: it requires wait_for_all if the number of votes is odd';
     say('auto_tie_breaker', what, 'set wait_for_all: 1 or remove it');
   }
   return undefined;

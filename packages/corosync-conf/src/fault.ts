@@ -69,5 +69,5 @@ export function addConfRefusal(
 
 /** A refusal among the warnings: it says what will come of it. */
 export function asWarning(refusal: ConfFault): ConfFault {
-  return { ...refusal, what: `${refusal.what}, and the daemon will not start with it` };
+  return { ...refusal, what: `${refusal.what}, so the daemon will refuse to start` };
 }

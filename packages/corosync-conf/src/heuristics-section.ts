@@ -24,7 +24,7 @@ export function readHeuristicsSection(
   const place = { line: section.line, key: HEURISTICS_PATH };
   const mode = section.texts.get('mode')?.value;
   if (mode === undefined)
-    addConfWarning(found, place, 'has no mode, and is off', 'add mode: sync, or mode: on');
+    addConfWarning(found, place, 'has no mode and is disabled', 'add mode: sync or mode: on');
   if (mode !== 'on' && mode !== 'sync') return undefined;
   const commands = readCommands(section, found);
   if (commands.length === 0) return undefined;
@@ -43,10 +43,15 @@ function readCommands(section: CheckedSection, found: ConfFindings): HeuristicsC
   const written = [...section.texts].filter(([key]) => key.startsWith(HEURISTICS_COMMAND_PREFIX));
   const whole = { line: section.line, key: HEURISTICS_PATH };
   if (written.length === 0)
-    addConfWarning(found, whole, 'has no command, and is off', 'add exec_NAME: /path/to/program');
+    addConfWarning(
+      found,
+      whole,
+      'has no command and is disabled',
+      'add exec_NAME: /path/to/program',
+    );
   if (written.length > COMMANDS_MAX) {
-    const what = `has ${written.length} commands, and ${COMMANDS_MAX} are allowed`;
-    addConfRefusal(found, whole, what, 'put some of them into one script');
+    const what = `has ${written.length} commands, but at most ${COMMANDS_MAX} are allowed`;
+    addConfRefusal(found, whole, what, 'combine some of them into one script');
   }
   return written.flatMap(([name, { value: text, line }]) => {
     const place = { line, key: `${HEURISTICS_PATH}.${name}`, value: text };
@@ -57,8 +62,8 @@ function readCommands(section: CheckedSection, found: ConfFindings): HeuristicsC
     }
     const odd = /\s('|(?:\|\|?|&&|;|<|\d?>>?)(?=\s|\/))/.exec(text.replace(QUOTED, ''))?.[1];
     if (odd !== undefined) {
-      const what = `is run without a shell, and ${odd} is passed on as it stands`;
-      addConfWarning(found, place, what, 'write /bin/sh -c "…", with double quotes');
+      const what = `is run without a shell, so ${odd} is passed literally`;
+      addConfWarning(found, place, what, 'use /bin/sh -c "…", with double quotes');
     }
     return [{ name, text, words: words.value }];
   });
@@ -72,8 +77,8 @@ type CommandFault = { readonly what: string; readonly wayOut: string };
 export function readHeuristicsCommand(text: string): Result<readonly string[], CommandFault> {
   if (/["\\]/.test(text.replace(QUOTED, '')))
     return fail({
-      what: 'has a quote that is not closed, or ends with a backslash',
-      wayOut: 'close the quote, or write \\" for the character itself',
+      what: 'has an unclosed quote or ends with a backslash',
+      wayOut: 'close the quote, or use \\" for a literal quote',
     });
   const words = (text.match(/(?:\\.|"(?:\\.|[^"\\])*"|[^\s"\\])+/g) ?? []).map((word) =>
     word.replace(QUOTED, (part) =>
@@ -82,7 +87,7 @@ export function readHeuristicsCommand(text: string): Result<readonly string[], C
   );
   if (words[0]?.startsWith('/') === true) return ok(words);
   return fail({
-    what: 'does not begin with the whole path of a program',
-    wayOut: 'write it like /usr/bin/ping -c 1 192.0.2.1',
+    what: 'does not start with the absolute path of a program',
+    wayOut: 'use a full path, as in /usr/bin/ping -c 1 192.0.2.1',
   });
 }

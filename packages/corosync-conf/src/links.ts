@@ -76,7 +76,7 @@ function checkInterface(
   warnUnused(block, found);
   if (link >= Math.max(1, rules.links)) {
     const place = { ...placeOf(block, 'linknumber'), value: String(link) };
-    const what = 'is a link that no node has an address for';
+    const what = 'refers to a link for which no node has an address';
     addConfWarning(found, place, what, `add ring${link}_addr to every node, or remove the section`);
   }
   const priority = block.integers.get('knet_link_priority');
@@ -95,7 +95,7 @@ function checkHeartbeat(block: CheckedSection, rules: LinkRules, found: ConfFind
     const other = interval === undefined ? 'knet_ping_interval' : 'knet_ping_timeout';
     addConfWarning(found, placeOf(block, key), `is set without ${other}`, 'set both, or neither');
   } else if (interval !== undefined && timeout !== undefined && interval > timeout) {
-    const what = `is longer than knet_ping_timeout (${timeout} ms): the link would never be up`;
+    const what = `is longer than knet_ping_timeout (${timeout} ms): the link would never come up`;
     addConfWarning(
       found,
       { ...placeOf(block, 'knet_ping_interval'), value: String(interval) },
@@ -106,7 +106,7 @@ function checkHeartbeat(block: CheckedSection, rules: LinkRules, found: ConfFind
   if (timeout !== undefined && timeout >= rules.tokenMs) {
     const place = { ...placeOf(block, 'knet_ping_timeout'), value: String(timeout) };
     const what = `is not below the token timeout (${rules.tokenMs} ms): a lost link splits the cluster before another link takes over`;
-    addConfWarning(found, place, what, `write ${Math.floor(rules.tokenMs / 2)}`);
+    addConfWarning(found, place, what, `use ${Math.floor(rules.tokenMs / 2)}`);
   }
 }
 
@@ -121,12 +121,17 @@ function warnUnused(block: CheckedSection, found: ConfFindings): void {
   const bind = block.texts.get('bindnetaddr');
   if (bind !== undefined) {
     const place = { ...bind, key: 'totem.interface.bindnetaddr' };
-    addConfWarning(found, place, 'is not used: the addresses in nodelist are', 'remove the line');
+    addConfWarning(
+      found,
+      place,
+      'is ignored: the addresses in nodelist are used instead',
+      'remove the line',
+    );
   }
   const broadcast = block.texts.get('broadcast');
   if (broadcast?.value === 'yes') {
     const place = { ...broadcast, key: 'totem.interface.broadcast' };
-    const what = 'is ignored: datagrams go to each node by its address';
+    const what = 'is ignored: datagrams are sent to each node by unicast';
     addConfWarning(found, place, what, 'remove the line');
   }
 }
@@ -139,7 +144,7 @@ export function confLinkMode(
 ): TotemConf['linkMode'] {
   if (read === undefined) return 'passive';
   if (links <= 1) {
-    const what = 'has nothing to choose between: every node has one link';
+    const what = 'has no effect: every node has only one link';
     addConfWarning(
       found,
       { ...read, key: 'totem.link_mode' },

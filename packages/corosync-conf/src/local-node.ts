@@ -36,8 +36,8 @@ export function findLocalConfNode(
     line: conf.nodes[0]?.line ?? 1,
     key: 'nodelist',
     value: '',
-    what: `lists ${listed}, and this host (${host.hostname}) is none of them by name or address`,
-    wayOut: 'add it, or correct its name or ring0_addr',
+    what: `lists ${listed}, but none of them matches this host (${host.hostname}) by name or address`,
+    wayOut: 'add this host, or correct its name or ring0_addr',
   });
 }
 

@@ -28,7 +28,7 @@ export function readNodelist(
   const blocks = list?.blocks ?? [];
   if (list === undefined || blocks.length === 0) {
     const place = { line: list?.line ?? options.lastLine, key: 'nodelist' };
-    const what = list === undefined ? 'section is missing' : 'has no node in it';
+    const what = list === undefined ? 'section is missing' : 'contains no nodes';
     addConfFault(
       found,
       place,
@@ -39,7 +39,12 @@ export function readNodelist(
   }
   if (blocks.length > NODES_MAX) {
     const place = { line: list.line, key: 'nodelist' };
-    addConfFault(found, place, `lists more than ${NODES_MAX} nodes`, 'make two clusters of it');
+    addConfFault(
+      found,
+      place,
+      `lists more than ${NODES_MAX} nodes`,
+      'split them into separate clusters',
+    );
     return [];
   }
   const drafts = blocks.map((block) => readNode(block, options, found));
@@ -79,12 +84,12 @@ function readAddresses(block: CheckedSection, found: ConfFindings): ConfValue<st
     if (address === undefined) continue;
     const place = { ...address, key: `nodelist.node.ring${link}_addr` };
     if (places.length < link) {
-      const what = `is given, but ring${places.length}_addr is not`;
-      addConfFault(found, place, what, 'number the links from 0 without a gap');
+      const what = `is set, but ring${places.length}_addr is not`;
+      addConfFault(found, place, what, 'number the links consecutively from 0');
     }
     if (confAddressKind(address.value) === 'malformed') {
       const what = address.value === '' ? 'is empty' : 'is neither an IP address nor a host name';
-      addConfFault(found, place, what, 'write the address of this node');
+      addConfFault(found, place, what, "set it to the node's address");
     }
     places.push(address);
   }
@@ -102,10 +107,15 @@ function checkName(
 ): void {
   if (name === undefined) {
     const place = { line: block.line, key: 'nodelist.node' };
-    addConfWarning(found, place, 'has no name, so it is called by its address', 'add name: to it');
+    addConfWarning(
+      found,
+      place,
+      'has no name, so its address is used as the name',
+      'add name: to the node',
+    );
   } else if (!/^[A-Za-z0-9][\w.-]*$/.test(name.value)) {
     const place = { ...name, key: 'nodelist.node.name' };
-    addConfFault(found, place, 'is not a node name', 'use letters, digits, dots and dashes');
+    addConfFault(found, place, 'is not a valid node name', 'use letters, digits, dots and dashes');
   }
 }
 
@@ -119,21 +129,21 @@ function readId(
   const given = block.integers.get('nodeid');
   if (given !== undefined && given.value > 0) return nodeId(given.value);
   const place = { line: given?.line ?? block.line, key: 'nodelist.node.nodeid' };
-  const state = given === undefined ? 'is missing' : 'is 0, which stands for none';
+  const state = given === undefined ? 'is missing' : 'is 0, which means unset';
   if (options.transport === 'knet') {
-    const what = `${state}, and transport knet cannot do without`;
-    addConfFault(found, place, what, 'give every node a number of its own, from 1');
+    const what = `${state}, but transport knet requires it`;
+    addConfFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
   const number = ipv4Number(addresses[0] ?? '');
   const derived = options.clearHighBit && number !== undefined ? number % 0x8000_0000 : number;
   if (derived === undefined || derived === 0) {
-    const what = `${state}, and only an IPv4 ring0_addr could stand in for it`;
-    addConfFault(found, place, what, 'give every node a number of its own, from 1');
+    const what = `${state}, and it can be derived only from an IPv4 ring0_addr`;
+    addConfFault(found, place, what, 'give every node a unique nodeid of 1 or higher');
     return undefined;
   }
-  const what = `${state}: the address makes it ${derived}, and a new address a new member`;
-  addConfWarning(found, place, what, 'give every node a number of its own');
+  const what = `${state}: ${derived} is derived from the address, so changing the address would create a new node`;
+  addConfWarning(found, place, what, 'give every node a unique nodeid');
   return nodeId(derived);
 }
 
@@ -146,10 +156,10 @@ function checkUnique(drafts: readonly Draft[], found: ConfFindings): void {
       if (owner === undefined) owners.set(what, line);
       else {
         const place = { line: at, key: `nodelist.node.${key}`, value };
-        const wayOut = 'give every node its own';
+        const wayOut = 'use a unique value for each node';
         // The reference looks at ids alone; two nodes with one name or address it starts with.
         const add = key === 'nodeid' ? addConfFault : addConfRefusal;
-        add(found, place, `is used already by the node in line ${owner}`, wayOut);
+        add(found, place, `is already used by the node on line ${owner}`, wayOut);
       }
     };
     if (id !== undefined) claim('nodeid', String(id), line);
@@ -175,8 +185,8 @@ function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFin
       );
     }
     if (most > 1 && !named) {
-      const what = 'has no name, which several links make necessary';
-      addConfFault(found, place, what, 'add name: to it');
+      const what = 'has no name, which is required with multiple links';
+      addConfFault(found, place, what, 'add name: to the node');
     }
   }
   checkLinkCount(drafts, most, options, found);
@@ -194,7 +204,7 @@ function checkLinkCount(
     addConfFault(
       found,
       place,
-      `allows one link, and the nodes have ${most}`,
+      `supports only one link, but the nodes have ${most}`,
       'set transport: knet',
     );
   }
@@ -204,12 +214,17 @@ function checkLinkCount(
     );
     if (families.has('ipv4') && families.has('ipv6')) {
       const place = { line, key: `nodelist.node.ring${link}_addr` };
-      addConfFault(found, place, 'mixes IPv4 and IPv6 on one link', 'use one family for each link');
+      addConfFault(
+        found,
+        place,
+        'mixes IPv4 and IPv6 on one link',
+        'use one address family per link',
+      );
     }
   }
   if (most === 1 && drafts.length > 1) {
-    const what = 'has a single link: one cut cable parts the nodes';
-    addConfWarning(found, { line, key: 'nodelist' }, what, 'consider a second one');
+    const what = 'has a single link: one broken cable would partition the cluster';
+    addConfWarning(found, { line, key: 'nodelist' }, what, 'consider adding a second link');
   }
 }
 

@@ -41,8 +41,8 @@ function checkNames(
       const value = node.addresses[link] ?? '';
       if (confAddressKind(value) !== 'name') continue;
       const place = { line: node.line, key: `nodelist.node.ring${link}_addr`, value };
-      const what = `leads to ${of(value).join(', ')} here, which is this host itself: the other nodes do not reach it`;
-      addConfWarning(found, place, what, 'write its IP address, or correct /etc/hosts');
+      const what = `resolves to the loopback address ${of(value).join(', ')} on this host, which the other nodes cannot reach`;
+      addConfWarning(found, place, what, "use the node's IP address, or correct /etc/hosts");
     }
   }
 }
@@ -60,6 +60,6 @@ function checkSwapped(
   const other = nodes.find((node) => node !== self && isHere(node));
   if (other === undefined || isHere(self)) return;
   const place = { line: self.line, key: 'nodelist.node', value: self.name };
-  const what = `is this host by its name, and this host has the address of ${other.name}`;
+  const what = `matches this host by name, but this host has the address of ${other.name}`;
   addConfWarning(found, place, what, 'are the two nodes swapped?');
 }

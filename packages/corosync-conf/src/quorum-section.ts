@@ -23,7 +23,7 @@ export function readQuorumSection(
 ): QuorumConf {
   const section = mergedSections(root, 'quorum');
   if (section === undefined) {
-    const what = 'section is missing: votes are counted all the same, a majority is needed';
+    const what = 'section is missing: votes are counted anyway, and a majority is required';
     addConfWarning(found, { line: lastLine, key: 'quorum' }, what, 'add quorum { … }');
   }
   const integers = section?.integers ?? new Map<string, ConfValue<number>>();
@@ -104,7 +104,7 @@ function readExpected(
 ): number | undefined {
   if (read?.value !== 0) return read?.value;
   const place = { line: read.line, key: 'quorum.expected_votes', value: '0' };
-  addConfWarning(found, place, 'stands for none: the votes of the nodes are added', 'remove it');
+  addConfWarning(found, place, 'means unset: the sum of the node votes is used', 'remove it');
   return undefined;
 }
 
@@ -123,13 +123,13 @@ function readTieBreaker(
   for (const word of words) {
     const known = ids.find((id) => String(id) === word);
     if (known === undefined) {
-      const what = `names node ${word}, which nodelist does not have; there is no tie breaker then`;
-      addConfWarning(found, place, what, 'write lowest, highest or ids from nodelist');
+      const what = `names node ${word}, which is not in nodelist, so the tie breaker is disabled`;
+      addConfWarning(found, place, what, 'use lowest, highest or node IDs from nodelist');
       return undefined;
     }
     nodes.push(nodeId(known));
   }
   if (nodes.length > 0) return { kind: 'list', nodes };
-  addConfWarning(found, place, 'names no node', 'write lowest, highest or ids from nodelist');
+  addConfWarning(found, place, 'names no node', 'use lowest, highest or node IDs from nodelist');
   return undefined;
 }

@@ -12,26 +12,26 @@ export function describeCorosyncQuorumRules(
   const votes = nodes.map((node) => `${node.name} ${node.votes}`).join(', ');
   const needed = twoNode ? 1 : Math.floor(expectedVotes / 2) + 1;
   return [
-    `votes: ${votes}; ${expectedVotes} are expected, ${needed} make a quorum`,
+    `votes: ${votes}; ${expectedVotes} expected, ${needed} needed for quorum`,
     ...(twoNode
-      ? ['two_node: one node has quorum alone, and fencing decides which one survives a split']
+      ? ['two_node: a single node has quorum, and fencing decides which node survives a split']
       : []),
     ...(waitForAll
-      ? ['wait_for_all: after a start, nothing until all have been seen together']
+      ? ['wait_for_all: after startup, no quorum until all nodes have been seen together']
       : []),
     ...(lastManStanding === undefined
       ? []
       : [
-          `last_man_standing: ${formatDuration(lastManStanding.windowMs)} after a loss, only who is left is expected`,
+          `last_man_standing: ${formatDuration(lastManStanding.windowMs)} after a node is lost, expected votes drop to those of the remaining nodes`,
         ]),
     ...tieBreakerRules(quorum),
     ...(downscale === undefined
       ? []
       : [
-          `allow_downscale: who leaves politely is not expected any more, down to ${downscale.floor}`,
+          `allow_downscale: a clean shutdown lowers expected votes, to a minimum of ${downscale.floor}`,
         ]),
     ...(quorum.tracksExpectedVotes
-      ? ['expected_votes_tracking: the most votes ever expected outlive a restart']
+      ? ['expected_votes_tracking: the highest expected votes persist across restarts']
       : []),
     ...deviceRules(quorum),
   ];
@@ -42,12 +42,12 @@ function tieBreakerRules({ autoTieBreaker }: Omit<EffectiveQuorumConf, 'self'>):
   const who =
     autoTieBreaker.kind === 'list'
       ? `the first of the nodes ${autoTieBreaker.nodes.join(', ')}`
-      : `the ${autoTieBreaker.kind} node id`;
-  return [`auto_tie_breaker: of two halves, the one with ${who} goes on`];
+      : `the ${autoTieBreaker.kind} node ID`;
+  return [`auto_tie_breaker: in an even split, the partition with ${who} keeps quorum`];
 }
 
 function deviceRules({ device }: Omit<EffectiveQuorumConf, 'self'>): readonly string[] {
   if (device === undefined) return [];
-  const wins = device.masterWins ? '; a partition with them has quorum' : '';
-  return [`device: ${device.votes} votes for one partition at most${wins}`];
+  const wins = device.masterWins ? '; the partition that receives them has quorum' : '';
+  return [`device: ${device.votes} votes, cast for at most one partition${wins}`];
 }

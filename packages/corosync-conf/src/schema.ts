@@ -58,11 +58,11 @@ const TEXT: ConfKeyType = { kind: 'text' };
 const NO_UNLESS_YES: ConfKeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'no' };
 const YES_UNLESS_NO: ConfKeyType = { kind: 'word', words: ['yes', 'no'], otherwise: 'yes' };
 
-const KNET = 'belongs to the knet transport, and datagrams here go by UDP, uncompressed';
-const OLD = 'is the name of an older version';
-const RING = 'tunes a mechanism this ring does not have';
-const SYSTEM = 'belongs to the reference’s own process';
-const NO_DISK = 'is for a kind of quorum device that is not built';
+const KNET = 'is a knet setting, and Holdfast always sends uncompressed UDP datagrams';
+const OLD = 'belongs to an older Corosync version';
+const RING = 'tunes a mechanism that Holdfast does not have';
+const SYSTEM = 'applies only to the Corosync process';
+const NO_DISK = 'is for a quorum device model that Holdfast does not support';
 
 function integer(min: number, max: number): ConfKeyType {
   return { kind: 'integer', min, max };
@@ -133,8 +133,8 @@ const INTERFACE = section(
     ...used(TEXT, 'bindnetaddr'),
     ...used(NO_UNLESS_YES, 'broadcast'),
     ...unused(OLD, TEXT, 'ringnumber'),
-    ...unused('is for multicast; datagrams here go to each node', TEXT, 'mcastaddr'),
-    ...unused('is for multicast; datagrams here go to each node', U8, 'ttl'),
+    ...unused('applies to IP multicast, and Holdfast uses unicast', TEXT, 'mcastaddr'),
+    ...unused('applies to IP multicast, and Holdfast uses unicast', U8, 'ttl'),
     ...used(U8, 'knet_link_priority'),
     ...used(U32, 'knet_ping_interval', 'knet_ping_timeout', 'knet_ping_precision'),
     ...used(U32, 'knet_pong_count'),
@@ -219,8 +219,8 @@ const QUORUM = section(
     ...used(U32, 'expected_votes', 'votes', 'last_man_standing_window'),
     ...used(U8, 'two_node', 'wait_for_all', 'last_man_standing', 'auto_tie_breaker'),
     ...used(U8, 'allow_downscale', 'expected_votes_tracking'),
-    ...unused('has no effect in the reference either', U32, 'leaving_timeout'),
-    ...unused('has no effect in the reference either', TEXT, 'leave_remove'),
+    ...unused('is ignored by Corosync too', U32, 'leaving_timeout'),
+    ...unused('is ignored by Corosync too', TEXT, 'leave_remove'),
   },
   { device: DEVICE },
 );
@@ -256,7 +256,7 @@ const LINE_KEYS = {
   ...used(ON_OFF, 'fileline', 'function_name', 'blackbox'),
   ...used(word('off', 'on', 'hires'), 'timestamp'),
 };
-const FOR_ALL = 'belongs into logging itself';
+const FOR_ALL = 'belongs directly in the logging section';
 const SUBSYS_KEYS = unused(FOR_ALL, TEXT, ...Object.keys(LINE_KEYS));
 
 /** The file as a whole. */
@@ -281,7 +281,7 @@ export const COROSYNC_CONF_SCHEMA: CorosyncSectionRule = section(
     }),
     resources: section(unused(SYSTEM, TEXT, 'watchdog_device'), { system: ignored(SYSTEM) }),
     uidgid: { ...section(unused(SYSTEM, TEXT, 'uid', 'gid')), isClosed: true },
-    nozzle: ignored('is a network device this ring does not make'),
+    nozzle: ignored('configures a network device that Holdfast does not create'),
     service: ignored(OLD),
     amf: ignored(OLD),
     aisexec: ignored(OLD),

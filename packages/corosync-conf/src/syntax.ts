@@ -57,7 +57,7 @@ export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
   root.end = lines.length + 1;
   if (lines.length > LINES_MAX) {
     const place = { line: LINES_MAX, key: '' };
-    addConfFault(found, place, 'the file has too many lines', 'is this a corosync.conf at all?');
+    addConfFault(found, place, 'the file has too many lines', 'is this really a corosync.conf?');
     return { root, lastLine: lines.length, balanced: false };
   }
   for (const [index, raw] of lines.entries()) {
@@ -65,8 +65,13 @@ export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
   }
   for (const { name, line } of open.slice(1)) {
     balanced = false;
-    const what = `has no closing brace: it is opened in line ${line}`;
-    addConfFault(found, { line: lines.length, key: name }, what, 'add a line with } where it ends');
+    const what = `has no closing brace: the section starts on line ${line}`;
+    addConfFault(
+      found,
+      { line: lines.length, key: name },
+      what,
+      'add a line with } at the end of the section',
+    );
   }
   return { root, lastLine: Math.max(1, lines.length), balanced };
 }
@@ -75,7 +80,7 @@ export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
 function strangeEncoding(text: string): string | undefined {
   if (text.includes('\0')) return 'the file is saved as UTF-16';
   const isOneLine = text.includes('\r') && !text.includes('\n');
-  return isOneLine ? 'the lines of the file end with CR alone' : undefined;
+  return isOneLine ? 'the file uses CR-only line endings' : undefined;
 }
 
 /** False where the line breaks the nesting of sections. */
@@ -90,8 +95,8 @@ function readLine(open: OpenSection[], raw: string, line: number, found: ConfFin
   if (text.includes('{')) return openSection(open, text, line, found);
   if (text.includes(':')) return readEntry(open, text, line, found);
   if (text.includes('}')) return closeSection(open, text, line, found);
-  const what = 'is neither "section {", nor "key: value", nor "}"';
-  const hint = /^[\w.]+\s/.test(text) ? 'write a colon after the key' : 'put it right or remove it';
+  const what = 'is not "section {", "key: value" or "}"';
+  const hint = /^[\w.]+\s/.test(text) ? 'add a colon after the key' : 'correct or remove the line';
   addConfFault(found, { line, key: '', value: shown(text) }, what, hint);
   return true;
 }
@@ -107,7 +112,7 @@ function openSection(
   const rest = text.slice(brace + 1).trim();
   const place = { line, key: '', value: shown(text) };
   if (name.includes(':')) {
-    addConfFault(found, place, 'has a brace in a value', 'is a shell variable left unexpanded?');
+    addConfFault(found, place, 'has a brace in a value', 'was a shell variable left unexpanded?');
     return true;
   }
   if (name === '') {
@@ -115,20 +120,20 @@ function openSection(
       found,
       place,
       'has no section name before the opening brace',
-      'write the name there',
+      'add the section name',
     );
   }
   if (rest !== '') {
-    const what = 'has something after the opening brace';
-    addConfFault(found, place, what, 'write it into a line of its own');
+    const what = 'has text after the opening brace';
+    addConfFault(found, place, what, 'move the text to its own line');
   }
   const section: OpenSection = { name, line, end: line, entries: [], sections: [] };
   if (open.length > DEPTH_MAX) {
     addConfFault(
       found,
       place,
-      `is nested deeper than ${DEPTH_MAX} sections`,
-      'close the ones before',
+      `is nested more than ${DEPTH_MAX} sections deep`,
+      'close the preceding sections',
     );
     return false;
   }
@@ -146,21 +151,21 @@ function readEntry(open: OpenSection[], text: string, line: number, found: ConfF
       found,
       { line, key: '', value: shown(text) },
       'has no key before the colon',
-      'write it',
+      'add the key',
     );
     return true;
   }
   if (value.includes('\uFFFD')) {
-    const what = 'has letters that are not in UTF-8';
+    const what = 'contains characters that are not valid UTF-8';
     addConfWarning(found, { line, key, value: shown(text) }, what, 'save the file as UTF-8');
   }
   if (PASTED_CHARACTERS.test(value)) {
-    const what = 'is taken with all of its characters';
+    const what = 'contains special characters that become part of the value';
     addConfWarning(
       found,
       { line, key, value: shown(text) },
       what,
-      'type it again if that is not meant',
+      'retype it if they are unintended',
     );
   }
   open.at(-1)?.entries.push({ key, value, line });
@@ -174,12 +179,12 @@ function closeSection(
   found: ConfFindings,
 ): boolean {
   if (text !== '}') {
-    const what = 'has something beside the closing brace';
+    const what = 'has text on the same line as the closing brace';
     const place = { line, key: '', value: shown(text) };
-    addConfFault(found, place, what, 'write it into a line of its own');
+    addConfFault(found, place, what, 'put the brace on its own line');
   }
   if (open.length === 1) {
-    const what = 'a closing brace has no section to close';
+    const what = 'unmatched closing brace';
     addConfFault(found, { line, key: '' }, what, 'remove it, or add the missing "section {" above');
     return false;
   }

@@ -30,21 +30,21 @@ const RELATIONS: readonly Relation[] = [
     isBroken: (timers) =>
       timers.tokenRetransmitMs * timers.tokenRetransmitsBeforeLoss >= timers.effectiveTokenMs,
     what: (timers) =>
-      `leaves no time for ${timers.tokenRetransmitsBeforeLoss} tries of ${timers.tokenRetransmitMs} ms within a token timeout of ${timers.effectiveTokenMs} ms`,
-    wayOut: 'leave token_retransmit out: it is derived',
+      `leaves no time for ${timers.tokenRetransmitsBeforeLoss} retransmissions at ${timers.tokenRetransmitMs} ms intervals within a token timeout of ${timers.effectiveTokenMs} ms`,
+    wayOut: 'leave token_retransmit unset so that it is calculated automatically',
   },
   {
     keys: ['hold', 'token_retransmit', 'token'],
     isBroken: (timers) => timers.holdMs >= timers.tokenRetransmitMs,
     what: (timers) =>
-      `holds an idle token for ${timers.holdMs} ms, and after ${timers.tokenRetransmitMs} ms it is sent again`,
-    wayOut: 'leave hold out: it is derived',
+      `holds an idle token for ${timers.holdMs} ms, but the token is retransmitted after ${timers.tokenRetransmitMs} ms`,
+    wayOut: 'leave hold unset so that it is calculated automatically',
   },
   {
     keys: ['merge', 'token'],
     isBroken: (timers) => timers.mergeMs >= timers.effectiveTokenMs,
     what: (timers) =>
-      `looks for other rings every ${timers.mergeMs} ms, which is no less than the token timeout`,
+      `checks for other rings every ${timers.mergeMs} ms, which is not shorter than the token timeout`,
     wayOut: 'lower merge',
   },
   {
@@ -60,7 +60,7 @@ const RELATIONS: readonly Relation[] = [
     keys: ['max_messages', 'window_size'],
     isBroken: (timers) => timers.windowSize < timers.maxMessages,
     what: (timers) =>
-      `lets one node send ${timers.maxMessages} messages a visit, and all nodes together ${timers.windowSize} a rotation`,
+      `lets one node send ${timers.maxMessages} messages per token visit, but all nodes together only ${timers.windowSize} per rotation`,
     wayOut: 'raise window_size',
   },
 ];

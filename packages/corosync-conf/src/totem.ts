@@ -127,7 +127,7 @@ function checkVersion(totem: CheckedSection, found: ConfFindings): void {
     addConfFault(found, { line: totem.line, key }, 'is missing', 'add version: 2');
   } else if (version.value !== 2) {
     const place = { line: version.line, key, value: String(version.value) };
-    addConfFault(found, place, 'is not the only version there is', 'write version: 2');
+    addConfFault(found, place, 'is not supported', 'set version: 2');
   }
 }
 
@@ -175,14 +175,14 @@ function checkTimers(totem: CheckedSection | undefined, timers: Timers, found: C
     if (read === undefined || read.value === 0 || read.value >= TIMER_MS_MIN) continue;
     const place = { line: read.line, key: `totem.${key}`, value: String(read.value) };
     const wayOut = IN_SECONDS.has(key)
-      ? `times are in milliseconds: write ${read.value * 1000} for ${read.value} seconds`
-      : `write ${TIMER_MS_MIN} or more`;
+      ? `times are in milliseconds: use ${read.value * 1000} for ${read.value} seconds`
+      : `use ${TIMER_MS_MIN} or more`;
     addConfFault(found, place, `is less than ${TIMER_MS_MIN} ms`, wayOut);
   }
   const hold = at('hold');
   if (hold !== undefined && hold.value !== 0 && hold.value < HOLD_MS_MIN) {
     const place = { line: hold.line, key: 'totem.hold', value: String(hold.value) };
-    addConfFault(found, place, `is less than ${HOLD_MS_MIN} ms`, `write ${HOLD_MS_MIN} or more`);
+    addConfFault(found, place, `is less than ${HOLD_MS_MIN} ms`, `use ${HOLD_MS_MIN} or more`);
   }
   checkRetransmit(totem, timers, found);
   checkConsensus(totem, timers, found);
@@ -199,7 +199,7 @@ function checkRetransmit(totem: CheckedSection, timers: Timers, found: ConfFindi
   const tokenItself = (nonZero(token?.value) ?? TIMER_MS_MIN) < TIMER_MS_MIN;
   if (given || tokenItself || timers.tokenRetransmitMs >= TIMER_MS_MIN) return;
   const place = { line: token?.line ?? totem.line, key: 'totem.token' };
-  const what = `leaves ${timers.tokenRetransmitMs} ms between two tries to pass the token on`;
+  const what = `leaves only ${timers.tokenRetransmitMs} ms between token retransmissions`;
   addConfFault(found, place, what, 'raise token or lower token_retransmits_before_loss_const');
 }
 
@@ -216,7 +216,7 @@ function checkConsensus(totem: CheckedSection, timers: Timers, found: ConfFindin
       found,
       place,
       'is less than 1.2 × token: memberships may flap',
-      `write ${advised}`,
+      `use ${advised}`,
     );
   }
 }

@@ -18,17 +18,20 @@ function nodes(...all: readonly (readonly string[])[]): string {
 function said(text: string): readonly string[] {
   return read(text)
     .warnings.map(describeConfFault)
-    .filter((one) => !/has a single link|chooses no cipher|was given already/.test(one));
+    .filter((one) => !/has a single link|does not select the algorithm|was already set/.test(one));
 }
 
 void t.test('what people get wrong is named, with the way out', (t) => {
   const rows: readonly (readonly [string, RegExp])[] = [
-    [conf({ totem: 'token: 220' }), /token "220" is 220ms: .*write 220000 for 220 seconds/],
+    [conf({ totem: 'token: 220' }), /token "220" is 220ms: .*use 220000 for 220 seconds/],
     [
       conf({ totem: 'clear_node_high_bit: on' }),
-      /high_bit "on" is none .* stands for no; write yes/,
+      /high_bit "on" is not a valid value .* is treated as no; use yes/,
     ],
-    [conf({ totem: 'token: 3000000' }), /totem\.token "3000000" is 50m: a dead node/],
+    [
+      conf({ totem: 'token: 3000000' }),
+      /totem\.token "3000000" is 50m: detection and recovery of a failed node/,
+    ],
     [conf({ totem: 'consensus: 90000' }), /totem\.consensus "90000" .*every recovery waits/],
     [conf({ totem: 'token_coefficient: 65000' }), /token_coefficient "65000" is .*every node/],
     [conf({ totem: 'join: 1500' }), /totem\.join "1500" is .*rings form slowly/],
@@ -36,56 +39,64 @@ void t.test('what people get wrong is named, with the way out', (t) => {
     [conf({ totem: 'token: 60000\nmerge: 20000' }), /totem\.merge "20000" is .*find each other/],
     [conf({ totem: 'downcheck: 100000' }), /totem\.downcheck "100000" is .*interface/],
     [conf({ totem: 'fail_recv_const: 3' }), /fail_recv_const "3" makes a node leave/],
-    [conf({ totem: 'netmtu: 300' }), /totem\.netmtu "300" is less than every network carries/],
+    [conf({ totem: 'netmtu: 300' }), /totem\.netmtu "300" is below the minimum MTU of any network/],
     [conf({ totem: 'knet_pmtud_interval: 30000' }), /knet_pmtud_interval "30000" .*in seconds/],
-    [conf({ quorum: '' }), /quorum has two nodes and no two_node: .*write two_node: 1/],
+    [conf({ quorum: '' }), /quorum has two nodes but no two_node: .*set two_node: 1/],
     [conf({ nodes: nodelist(3), quorum: 'expected_votes: 9' }), /expected_votes is 9, .*never/],
-    [conf({ nodes: nodelist(3, [5, 1, 1]), quorum: '' }), /gives n1 5 of 7 votes: without it/],
+    [
+      conf({ nodes: nodelist(3, [5, 1, 1]), quorum: '' }),
+      /gives n1 5 of 7 votes: the cluster has no quorum without that node/,
+    ],
     [
       conf({
         nodes: nodelist(3),
         quorum: 'last_man_standing: 1\nwait_for_all: 1\nlast_man_standing_window: 10',
       }),
-      /last_man_standing_window "10" is 10ms: .*write 10000 for 10 seconds/,
+      /last_man_standing_window "10" is 10ms: .*use 10000 for 10 seconds/,
     ],
     [
       conf({ totem: KNET, nodes: nodes(['10.0.0.1', '10.0.0.101'], ['10.0.0.2', '10.0.0.102']) }),
-      /ring1_addr "10\.0\.0\.101" seems to be in the network of ring0_addr/,
+      /ring1_addr "10\.0\.0\.101" appears to be on the same network as ring0_addr/,
     ],
     [
       conf({ totem: KNET, nodes: nodes(['fd00:1::1', 'fd00:1::11'], ['fd00:1::2', 'fd00:1::12']) }),
-      /ring1_addr "fd00:1::11" seems to be in the network of ring0_addr/,
+      /ring1_addr "fd00:1::11" appears to be on the same network as ring0_addr/,
     ],
-    [conf({ nodes: nodes(['127.0.0.1'], ['10.0.0.2']) }), /"127\.0\.0\.1" is every host itself/],
-    [conf({ nodes: nodes(['0.0.0.0'], ['10.0.0.2']) }), /"0\.0\.0\.0" stands for no host/],
+    [conf({ nodes: nodes(['127.0.0.1'], ['10.0.0.2']) }), /"127\.0\.0\.1" is a loopback address/],
+    [conf({ nodes: nodes(['0.0.0.0'], ['10.0.0.2']) }), /"0\.0\.0\.0" is not a host address/],
     [conf({ nodes: nodes(['10.0.0.1'], ['239.1.1.2']) }), /"239\.1\.1\.2" is a multicast/],
     [
       conf({ nodes: nodes(['169.254.3.1'], ['169.254.3.2']) }),
-      /"169\.254\.3\.\d" is assigned by the host/,
+      /"169\.254\.3\.\d" is a self-assigned link-local address/,
     ],
     [
       conf({ nodes: nodes(['fe80::1'], ['fe80::2']) }),
-      /"fe80::\d" is only good with its interface/,
+      /"fe80::\d" is a link-local address and needs an interface suffix/,
     ],
     [
       conf({ nodes: nodes(['n2'], ['n1']) }),
-      /"n\d" is the name of another node than n\d; .*swapped/,
+      /"n\d" is the name of a node other than n\d; .*swapped/,
     ],
     [
       conf({ nodes: nodes(['10.0.0.1'], ['10.0.0.2']).replace('name: n2', 'name: N1') }),
-      /name "N1" differs from n1 only in capitals/,
+      /name "N1" differs from n1 only in case/,
     ],
-    [`${conf({})}\nlogging {\nto_logfile: yes\n}`, /to_logfile "yes" has no logfile/],
-    [`${conf({})}\nlogging {\nfileline: yes\n}`, /fileline "yes" is refused by Corosync.*write on/],
-    [conf({ totem: 'keyfile: /k\uFFFDy' }), /has letters that are not in UTF-8/],
+    [
+      `${conf({})}\nlogging {\nto_logfile: yes\n}`,
+      /to_logfile "yes" is enabled, but no logfile is set/,
+    ],
+    [`${conf({})}\nlogging {\nfileline: yes\n}`, /fileline "yes" is rejected by Corosync.*use on/],
+    [conf({ totem: 'keyfile: /k\uFFFDy' }), /contains characters that are not valid UTF-8/],
   ];
   for (const [text, sentence] of rows) {
     const found = said(text);
     t.ok(found.length > 0, String(sentence));
     for (const each of found) t.match(each, sentence);
   }
-  t.match(faults(conf({ totem: 'token: 10' }))[0], /less than 30 ms; .*write 10000 for 10 seconds/);
-  t.match(faults(conf({}).replace('secauth: on', 'secauth: yes')), [/secauth "yes" is none of/]);
+  t.match(faults(conf({ totem: 'token: 10' }))[0], /less than 30 ms; .*use 10000 for 10 seconds/);
+  t.match(faults(conf({}).replace('secauth: on', 'secauth: yes')), [
+    /secauth "yes" is not a valid value/,
+  ]);
   t.end();
 });
 
@@ -122,9 +133,9 @@ void t.test('what cannot be right on this host is named there', (t) => {
   t.same(at('10.0.0.1', '10.0.0.2', '10.0.0.1'), []);
   t.same(at('127.0.1.1', '127.0.0.1', '10.0.0.1'), [], 'all on one host');
   t.match(at('127.0.1.1', '10.0.0.2', '10.0.0.1'), [
-    /^c:9: nodelist\.node\.ring0_addr "n1" leads to 127\.0\.1\.1 here, .*correct \/etc\/hosts\.$/,
+    /^c:9: nodelist\.node\.ring0_addr "n1" resolves to the loopback address 127\.0\.1\.1 on this host, .*correct \/etc\/hosts\.$/,
   ]);
-  t.match(at('10.0.0.1', '10.0.0.2', '10.0.0.2'), [/by its name, .*address of n2; .*swapped\?$/]);
+  t.match(at('10.0.0.1', '10.0.0.2', '10.0.0.2'), [/by name, .*address of n2; .*swapped\?$/]);
   t.end();
 });
 
@@ -135,7 +146,7 @@ void t.test('files are read as editors save them', (t) => {
   const utf16 = Buffer.from(`\uFEFF${SEED}`, 'utf16le').toString('utf8');
   t.same(faults(utf16), ['c:1: the file is saved as UTF-16; save it as plain text in UTF-8.']);
   t.same(faults(SEED.replaceAll('\n', '\r')), [
-    'c:1: the lines of the file end with CR alone; save it as plain text in UTF-8.',
+    'c:1: the file uses CR-only line endings; save it as plain text in UTF-8.',
   ]);
   t.end();
 });
@@ -147,8 +158,8 @@ void t.test('logging takes what the examples that Corosync ships say', (t) => {
     for (const value of ['on', 'off']) t.same(said(logging(`${key}: ${value}`)), []);
   const file = read(logging('syslog_priority: Info', 'syslog_facility: LOCAL3', 'debug: trace'));
   t.match(file.logging, { syslog_priority: 'info', syslog_facility: 'local3' });
-  t.match(faults(logging('syslog_facility: local8')), [/local8" is none of the values/]);
-  t.match(faults(logging('logfile_priority: loud')), [/loud" is none of the values/]);
+  t.match(faults(logging('syslog_facility: local8')), [/local8" is not a valid value/]);
+  t.match(faults(logging('logfile_priority: loud')), [/loud" is not a valid value/]);
   t.end();
 });
 

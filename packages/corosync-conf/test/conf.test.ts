@@ -28,12 +28,12 @@ void t.test("the seed's configuration is read as it stands, and its doubts are s
     { id: 2, name: 'hatwo', addresses: ['127.0.0.2'], votes: 1 },
   ]);
   t.same(seed.warnings.map(describeConfFault), [
-    'c:4: totem.secauth is off: anybody on this network can read, join and command the cluster; make a key and set secauth: on.',
-    'c:7: totem.interface.ringnumber "0" has no effect: it is the name of an older version.',
-    'c:8: totem.interface.bindnetaddr is not used: the addresses in nodelist are; remove the line.',
-    'c:9: totem.interface.broadcast "yes" is ignored: datagrams go to each node by its address; remove the line.',
-    'c:15: nodelist has a single link: one cut cable parts the nodes; consider a second one.',
-    'c:27: quorum.last_man_standing has no effect with two_node: one node is enough already; remove it.',
+    'c:4: totem.secauth is off: anyone on this network can read cluster traffic, join the cluster and control it; generate a key and set secauth: on.',
+    'c:7: totem.interface.ringnumber "0" has no effect: it belongs to an older Corosync version.',
+    'c:8: totem.interface.bindnetaddr is ignored: the addresses in nodelist are used instead; remove the line.',
+    'c:9: totem.interface.broadcast "yes" is ignored: datagrams are sent to each node by unicast; remove the line.',
+    'c:15: nodelist has a single link: one broken cable would partition the cluster; consider adding a second link.',
+    'c:27: quorum.last_man_standing has no effect with two_node: one node is already enough for quorum; remove it.',
   ]);
   const effective = effectiveQuorumConf(seed, nodeId(1));
   t.same(effective.ok && effective.value, {
@@ -84,7 +84,7 @@ void t.test('three nodes: the token grows, and two_node is refused', (t) => {
   });
   const effective = effectiveQuorumConf(three, nodeId(3));
   t.match(effective.ok ? [] : effective.fault.map(describeConfFault), [
-    'c:25: quorum.two_node is for two nodes with one vote each, and here are 3 voters with 3 expected votes; remove it: a majority decides then.',
+    'c:25: quorum.two_node requires two nodes with one vote each, but there are 3 voting nodes and 3 expected votes; remove it to use majority quorum.',
   ]);
   t.end();
 });
@@ -94,8 +94,10 @@ void t.test('two links have a port each, and want knet and names', (t) => {
   const knet = conf({ nodes: two }).replace('udpu', 'knet');
   t.match(read(knet), { totem: { linkPorts: [5405, 5406] } });
   t.same(read(knet).nodes[1]?.addresses, ['10.0.0.2', '10.1.0.2']);
-  t.match(faults(conf({ nodes: two })), [/"udpu" allows one link, and the nodes have 2/]);
-  t.match(faults(knet.replace('name: n2\n', '')), [/has no name, which several links/]);
+  t.match(faults(conf({ nodes: two })), [/"udpu" supports only one link, but the nodes have 2/]);
+  t.match(faults(knet.replace('name: n2\n', '')), [
+    /has no name, which is required with multiple links/,
+  ]);
   t.match(faults(knet.replace('ring1_addr: 10.1.0.2\n', '')), [/has 1 of the 2 links/]);
   t.match(faults(knet.replace('10.1.0.2', 'fe80::2')), [/mixes IPv4 and IPv6/]);
   t.end();
@@ -204,27 +206,34 @@ void t.test('what the reference exits on at start is refused at start', (t) => {
   const cases = [
     {
       quorum: 'two_node: 1\ndevice {\nmodel: net\nvotes: 1\n}',
-      says: /device and two_node exclude/,
+      says: /device and two_node are mutually exclusive/,
     },
     { quorum: 'last_man_standing: 1\ndevice {\nvotes: 1\n}', says: /device and last_man_standing/ },
     { quorum: 'auto_tie_breaker: 1\ndevice {\nvotes: 1\n}', says: /device and auto_tie_breaker/ },
     { quorum: 'allow_downscale: 1\ndevice {\nvotes: 1\n}', says: /device and allow_downscale/ },
-    { quorum: 'expected_votes: 2\ndevice {\nvotes: 1\n}', says: /less than two votes/ },
+    { quorum: 'expected_votes: 2\ndevice {\nvotes: 1\n}', says: /fewer than two votes/ },
     {
       nodes: 2,
       votes: [2, 1],
       quorum: 'device {\nmodel: net\n}',
-      says: /has no votes, which unequal/,
+      says: /must set votes because not every node/,
     },
-    { quorum: 'expected_votes: 5\ntwo_node: 1', says: /two_node is for two nodes/ },
-    { quorum: 'expected_votes: 3\ndevice {\nmodel: net\n}', says: /has no votes, which expected/ },
-    { nodes: 3, quorum: 'auto_tie_breaker: 1\nlast_man_standing: 1', says: /needs wait_for_all/ },
-    { quorum: 'provider: corosync_ykd', says: /"corosync_ykd" is no quorum provider/ },
+    { quorum: 'expected_votes: 5\ntwo_node: 1', says: /two_node requires two nodes/ },
+    {
+      quorum: 'expected_votes: 3\ndevice {\nmodel: net\n}',
+      says: /must set votes because expected/,
+    },
+    {
+      nodes: 3,
+      quorum: 'auto_tie_breaker: 1\nlast_man_standing: 1',
+      says: /requires wait_for_all/,
+    },
+    { quorum: 'provider: corosync_ykd', says: /"corosync_ykd" is not a valid quorum provider/ },
   ];
   for (const { nodes = 2, votes, quorum, says } of cases) {
     const doubtful = read(conf({ nodes: nodelist(nodes, votes), quorum }));
     t.ok(
-      doubtful.warnings.some(({ what }) => what.endsWith('will not start with it')),
+      doubtful.warnings.some(({ what }) => what.endsWith('will refuse to start')),
       quorum,
     );
     const effective = effectiveQuorumConf(doubtful, nodeId(1));
@@ -247,7 +256,7 @@ void t.test('a host finds itself by name, then by short name, then by address', 
   const lost = findLocalConfNode(seed, { hostname: 'x', addresses: ['10.9.9.9'] });
   t.equal(
     lost.ok ? '' : describeConfFault(lost.fault),
-    'c:15: nodelist lists haone, hatwo, and this host (x) is none of them by name or address; add it, or correct its name or ring0_addr.',
+    'c:15: nodelist lists haone, hatwo, but none of them matches this host (x) by name or address; add this host, or correct its name or ring0_addr.',
   );
   t.end();
 });

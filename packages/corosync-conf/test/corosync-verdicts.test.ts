@@ -20,40 +20,39 @@ type Case = { readonly id: string; readonly conf: string; readonly rc: number };
 
 /** Read as the reference reads it; the daemon does not start with it, and says this. */
 const REFUSED: Readonly<Record<string, RegExp>> = {
-  'coro-unknown-totem-key':
-    /totem\.tokenn is not a key that is known in totem; did you mean "token"\?/,
-  'coro-unknown-section': /quorumm is not a section of this file; did you mean "quorum"\?/,
-  'coro-dup-addr': /ring0_addr "127\.0\.0\.1" is used already by the node in line/,
-  'coro-two_node-3-nodes': /quorum\.two_node is for two nodes/,
-  'coro-qdevice-atb': /quorum\.device and auto_tie_breaker exclude each other/,
-  'coro-qdevice-two_node': /quorum\.device and two_node exclude each other/,
+  'coro-unknown-totem-key': /totem\.tokenn is not a known key in totem; did you mean "token"\?/,
+  'coro-unknown-section': /quorumm is not a known top-level section; did you mean "quorum"\?/,
+  'coro-dup-addr': /ring0_addr "127\.0\.0\.1" is already used by the node on line/,
+  'coro-two_node-3-nodes': /quorum\.two_node requires two nodes/,
+  'coro-qdevice-atb': /quorum\.device and auto_tie_breaker are mutually exclusive/,
+  'coro-qdevice-two_node': /quorum\.device and two_node are mutually exclusive/,
 };
 
 /** Accepted by the reference; accepted here, and the doubt is said. */
 const WARNED: Readonly<Record<string, RegExp>> = {
-  'coro-two_node-atb': /quorum\.two_node gives way to auto_tie_breaker/,
-  'coro-expected-votes-zero': /quorum\.expected_votes "0" stands for none/,
-  'coro-nodeid-zero': /nodeid is 0, which stands for none/,
-  'coro-missing-nodeid': /nodeid is missing: the address makes it 2130706434/,
+  'coro-two_node-atb': /quorum\.two_node is overridden by auto_tie_breaker/,
+  'coro-expected-votes-zero': /quorum\.expected_votes "0" means unset/,
+  'coro-nodeid-zero': /nodeid is 0, which means unset/,
+  'coro-missing-nodeid': /nodeid is missing: 2130706434 is derived from the address/,
   'coro-consensus-too-small': /totem\.consensus "1000" is less than 1\.2 × token/,
-  'coro-duplicate-key': /totem\.cluster_name was given already in line 3/,
-  'coro-seed-s4': /bindnetaddr "127\.0\.0\.0" is not used/,
+  'coro-duplicate-key': /totem\.cluster_name was already set on line 3/,
+  'coro-seed-s4': /bindnetaddr "127\.0\.0\.0" is ignored: the addresses in nodelist/,
 };
 
 /** Line and wording of the refusals that the reference prints with a line. */
 const SAID: Readonly<Record<string, string>> = {
   'coro-token-text':
-    'cc.conf:4: totem.token "fast" is not a whole number from 0 to 4294967295; write digits only.',
+    'cc.conf:4: totem.token "fast" is not a whole number from 0 to 4294967295; use digits only.',
   'coro-port-too-big':
-    'cc.conf:6: totem.interface.mcastport "70000" is not a whole number from 0 to 65535; write digits only.',
+    'cc.conf:6: totem.interface.mcastport "70000" is not a whole number from 0 to 65535; use digits only.',
   'coro-no-colon':
-    'cc.conf:2: "version 2" is neither "section {", nor "key: value", nor "}"; write a colon after the key.',
+    'cc.conf:2: "version 2" is not "section {", "key: value" or "}"; add a colon after the key.',
   'coro-extra-close':
-    'cc.conf:22: a closing brace has no section to close; remove it, or add the missing "section {" above.',
+    'cc.conf:22: unmatched closing brace; remove it, or add the missing "section {" above.',
   'coro-unclosed-brace':
-    'cc.conf:20: quorum has no closing brace: it is opened in line 18; add a line with } where it ends.',
+    'cc.conf:20: quorum has no closing brace: the section starts on line 18; add a line with } at the end of the section.',
   'coro-ip-version-bad':
-    'cc.conf:4: totem.ip_version "ipv5" is none of the values it can have (ipv4, ipv6, ipv4-6, ipv6-4); did you mean "ipv4"?',
+    'cc.conf:4: totem.ip_version "ipv5" is not a valid value (ipv4, ipv6, ipv4-6, ipv6-4); did you mean "ipv4"?',
 };
 
 /** The machine the verdicts were recorded on: it resolves localhost, and has no key. */

@@ -92,10 +92,10 @@ void t.test(
   'times that leave the arbitrator no time are refused, with a number that would do',
   (t) => {
     const rows = [
-      { times: 'timeout: 10000\n sync_timeout: 12000', says: /sync_timeout.*write 13000 or more/ },
+      { times: 'timeout: 10000\n sync_timeout: 12000', says: /sync_timeout.*use 13000 or more/ },
       { times: 'timeout: 10000\n sync_timeout: 13000', says: undefined },
       { times: 'net {\n tie_breaker: first\n }', says: /tie_breaker.*lowest, highest, 1, 2/ },
-      { times: 'timeout: 1000', says: /timeout.*write a number from 1250 to 150000/ },
+      { times: 'timeout: 1000', says: /timeout.*use a value from 1250 to 150000/ },
     ];
     for (const { times, says } of rows) {
       const quorum = `  device {\n model: net\n votes: 1\n ${times}\n net {\n host: q\n }\n }\n`;

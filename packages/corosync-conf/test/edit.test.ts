@@ -97,15 +97,15 @@ void t.test(
 
 void t.test('what cannot be set is refused, with the way out', (t) => {
   const rows = [
-    { path: 'nodelist.node.quorum_votes', says: /there are 2 sections nodelist\.node; say which/ },
+    { path: 'nodelist.node.quorum_votes', says: /there are 2 nodelist\.node sections; select one/ },
     {
       path: 'nodelist.node.quorum_votes',
       index: 2,
-      says: /no nodelist\.node with index 2; there are 2/,
+      says: /no nodelist\.node section has index 2; the file has 2/,
     },
     { path: 'quorum.two_nodes', says: /did you mean "two_node"/ },
-    { path: 'totem.token', value: '1 {', says: /one line, without braces/ },
-    { path: 'totem.token', value: '1\n2', says: /one line, without braces/ },
+    { path: 'totem.token', value: '1 {', says: /a single line without braces/ },
+    { path: 'totem.token', value: '1\n2', says: /a single line without braces/ },
   ];
   for (const { path, value = '1', index, says } of rows)
     t.match(set(path, value, index), says, path);
@@ -162,10 +162,16 @@ void t.test('a node is added behind the others, and taken out again; the votes f
   const uneven = removeConfNode(weighted, '10.0.0.9');
   t.match(uneven.ok && read(uneven.value), { refusals: [], quorum: { twoNode: false } });
   for (const [what, says] of [
-    [addConfNode(FILE, { addresses: ['10.0.0.2'], name: 'three' }), /^two has one of these/],
-    [addConfNode(FILE, { addresses: ['10.0.0.9'], name: 'two' }), /^there is a node two/],
-    [addConfNode(FILE, { addresses: ['a', 'b'], name: 'three' }), /give 1 addresses/],
-    [removeConfNode(FILE, 'three'), /^there is no node three; there are one, two/],
+    [
+      addConfNode(FILE, { addresses: ['10.0.0.2'], name: 'three' }),
+      /^two already uses one of these/,
+    ],
+    [addConfNode(FILE, { addresses: ['10.0.0.9'], name: 'two' }), /^node two already exists/],
+    [
+      addConfNode(FILE, { addresses: ['a', 'b'], name: 'three' }),
+      /specify 1 comma-separated addresses/,
+    ],
+    [removeConfNode(FILE, 'three'), /^unknown node three; known nodes: one, two/],
   ] as const)
     t.match(what.ok ? 'done' : what.fault, says);
   t.end();
@@ -173,14 +179,14 @@ void t.test('a node is added behind the others, and taken out again; the votes f
 
 void t.test('links that cannot be are refused', (t) => {
   const one = new Map([['one', '10.1.0.1']]);
-  t.match(addConfLink(FILE, one, new Map()), { fault: /^two has no address on the new link/ });
+  t.match(addConfLink(FILE, one, new Map()), { fault: /^no address on the new link for two;/ });
   t.match(addConfLink(FILE, new Map([...one, ['two', 'x'], ['three', 'y']]), new Map()), {
-    fault: 'there is no node three; there are one, two',
+    fault: 'unknown node three; known nodes: one, two',
   });
-  t.match(removeConfLink(FILE, 0), { fault: /this is the only link/ });
-  t.match(removeConfLink(FILE, 3), { fault: 'there is no link 3; there is link 0 alone' });
+  t.match(removeConfLink(FILE, 0), { fault: /cannot remove the only link/ });
+  t.match(removeConfLink(FILE, 3), { fault: 'link 3 does not exist; the only link is 0' });
   t.match(updateConfLink(FILE, 0, new Map([['three', 'y']]), new Map()), {
-    fault: /no node three/,
+    fault: /unknown node three/,
   });
   t.end();
 });

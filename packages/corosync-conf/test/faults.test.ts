@@ -5,11 +5,11 @@ void t.test('a wrong file is refused with file, line, value and the way out', (t
   const cases: readonly { readonly text: string; readonly says: readonly string[] }[] = [
     {
       text: conf({ totem: 'tokn: 1000' }),
-      says: ['c:6: totem.tokn is not a key that is known in totem; did you mean "token"?'],
+      says: ['c:6: totem.tokn is not a known key in totem; did you mean "token"?'],
     },
     {
       text: conf({ totem: 'two_node: 1' }),
-      says: ['c:6: totem.two_node is not a key that is known in totem; move it into quorum.'],
+      says: ['c:6: totem.two_node is not a known key in totem; move it into quorum.'],
     },
     {
       text: conf({ quorum: 'two_node: yes' }),
@@ -18,19 +18,19 @@ void t.test('a wrong file is refused with file, line, value and the way out', (t
     {
       text: conf({ totem: 'token: 3s' }),
       says: [
-        'c:6: totem.token "3s" is not a whole number from 0 to 4294967295; write milliseconds, without a unit.',
+        'c:6: totem.token "3s" is not a whole number from 0 to 4294967295; give the value in milliseconds, without a unit.',
       ],
     },
     {
       text: conf({ totem: 'token: 1000 # fast' }),
       says: [
-        'c:6: totem.token "1000 # fast" is not a whole number from 0 to 4294967295; put the comment into a line of its own.',
+        'c:6: totem.token "1000 # fast" is not a whole number from 0 to 4294967295; put the comment on its own line.',
       ],
     },
     {
       text: conf({ totem: 'token: 100' }),
       says: [
-        'c:6: totem.token leaves 23 ms between two tries to pass the token on; raise token or lower token_retransmits_before_loss_const.',
+        'c:6: totem.token leaves only 23 ms between token retransmissions; raise token or lower token_retransmits_before_loss_const.',
       ],
     },
     {
@@ -40,36 +40,36 @@ void t.test('a wrong file is refused with file, line, value and the way out', (t
     {
       text: conf({ totem: 'crypto_cipher: aes256\ncrypto_hash: none' }),
       says: [
-        'c:6: totem.crypto_cipher "aes256" needs a crypto_hash other than none; write crypto_hash: sha256.',
+        'c:6: totem.crypto_cipher "aes256" needs a crypto_hash other than none; set crypto_hash: sha256.',
       ],
     },
     {
       text: conf({ totem: 'hold: 5\ntoken_warning: 101' }),
       says: [
-        'c:6: totem.hold "5" is less than 14 ms; write 14 or more.',
+        'c:6: totem.hold "5" is less than 14 ms; use 14 or more.',
         'c:7: totem.token_warning "101" is more than 100 percent; write 0 to 100.',
       ],
     },
     {
       text: conf({ nodes: `${nodelist(1)}\nnode {\nring0_addr: 10.0.0.1\nname: n1\nnodeid: 1\n}` }),
       says: [
-        'c:14: nodelist.node.nodeid "1" is used already by the node in line 9; give every node its own.',
-        'c:14: nodelist.node.name "n1" is used already by the node in line 9; give every node its own.',
-        'c:15: nodelist.node.ring0_addr "10.0.0.1" is used already by the node in line 9; give every node its own.',
+        'c:14: nodelist.node.nodeid "1" is already used by the node on line 9; use a unique value for each node.',
+        'c:14: nodelist.node.name "n1" is already used by the node on line 9; use a unique value for each node.',
+        'c:15: nodelist.node.ring0_addr "10.0.0.1" is already used by the node on line 9; use a unique value for each node.',
       ],
     },
     {
       text: conf({ nodes: 'node {\nring0_addr: <firstNodeAddress>\nname: a b\nnodeid: 1\n}' }),
       says: [
-        'c:10: nodelist.node.ring0_addr "<firstNodeAddress>" is neither an IP address nor a host name; write the address of this node.',
-        'c:11: nodelist.node.name "a b" is not a node name; use letters, digits, dots and dashes.',
+        'c:10: nodelist.node.ring0_addr "<firstNodeAddress>" is neither an IP address nor a host name; set it to the node\'s address.',
+        'c:11: nodelist.node.name "a b" is not a valid node name; use letters, digits, dots and dashes.',
       ],
     },
     {
       text: conf({ nodes: 'node {\nring0_addr: 10.0.0.300\nname: a\n}' }),
       says: [
-        'c:9: nodelist.node.nodeid is missing, and only an IPv4 ring0_addr could stand in for it; give every node a number of its own, from 1.',
-        'c:10: nodelist.node.ring0_addr "10.0.0.300" is neither an IP address nor a host name; write the address of this node.',
+        'c:9: nodelist.node.nodeid is missing, and it can be derived only from an IPv4 ring0_addr; give every node a unique nodeid of 1 or higher.',
+        'c:10: nodelist.node.ring0_addr "10.0.0.300" is neither an IP address nor a host name; set it to the node\'s address.',
       ],
     },
     {
@@ -88,20 +88,20 @@ void t.test('a wrong file is refused with file, line, value and the way out', (t
     {
       text: conf({ nodes: 'node {\nring0_addr: ${HAONE_ADDR}\n}' }),
       says: [
-        'c:10: "ring0_addr: ${HAONE_ADDR}" has a brace in a value; is a shell variable left unexpanded?',
+        'c:10: "ring0_addr: ${HAONE_ADDR}" has a brace in a value; was a shell variable left unexpanded?',
       ],
     },
     {
       text: 'totem { version: 2 }\n',
       says: [
-        'c:1: "totem { version: 2 }" has a brace in a value; is a shell variable left unexpanded?',
-        'c:1: "totem { version: 2 }" has something after the opening brace; write it into a line of its own.',
+        'c:1: "totem { version: 2 }" has a brace in a value; was a shell variable left unexpanded?',
+        'c:1: "totem { version: 2 }" has text after the opening brace; move the text to its own line.',
       ].slice(1),
     },
     {
       text: `totem {\nversion: 2\nkey ${'s'.repeat(20)}\n}`,
       says: [
-        'c:3: "key: (hidden)" is neither "section {", nor "key: value", nor "}"; write a colon after the key.',
+        'c:3: "key: (hidden)" is not "section {", "key: value" or "}"; add a colon after the key.',
       ],
     },
     {

@@ -48,17 +48,25 @@ void t.test('a command is split at blanks; backslashes and double quotes keep it
 void t.test('what cannot work is refused, and what does nothing is told', (t) => {
   const many = Array.from({ length: 33 }, (_, index) => `exec_${index}: /bin/true`).join('\n');
   const rows = [
-    ['mode: on\nexec_a: ping x', 'refusals', /exec_a "ping x" does not begin with the whole path/],
-    ['mode: on\nexec_a:', 'refusals', /does not begin with the whole path/],
-    ['mode: on\nexec_a: /bin/x "y', 'refusals', /a quote that is not closed/],
-    ['mode: yes\nexec_a: /bin/x', 'refusals', /none of the values it can have \(off, on, sync\)/],
-    ['mode: on\nping: /bin/x', 'refusals', /call a command exec_NAME/],
+    [
+      'mode: on\nexec_a: ping x',
+      'refusals',
+      /exec_a "ping x" does not start with the absolute path/,
+    ],
+    ['mode: on\nexec_a:', 'refusals', /does not start with the absolute path/],
+    ['mode: on\nexec_a: /bin/x "y', 'refusals', /an unclosed quote/],
+    ['mode: yes\nexec_a: /bin/x', 'refusals', /not a valid value \(off, on, sync\)/],
+    ['mode: on\nping: /bin/x', 'refusals', /name each command exec_NAME/],
     ['mode: on\nexec_a: /bin/x\ninterval: 5', 'refusals', /from 1000 to 3600000/],
-    [`mode: on\n${many}`, 'refusals', /has 33 commands, and 32 are allowed/],
-    ['exec_a: /bin/x', 'warnings', /has no mode, and is off/],
-    ['mode: sync', 'warnings', /has no command, and is off/],
-    ["mode: on\nexec_a: /bin/sh -c 'a b'", 'warnings', /without a shell, and ' is passed on/],
-    ['mode: on\nexec_a: /bin/x >/dev/null', 'warnings', /without a shell, and > is passed on/],
+    [`mode: on\n${many}`, 'refusals', /has 33 commands, but at most 32 are allowed/],
+    ['exec_a: /bin/x', 'warnings', /has no mode and is disabled/],
+    ['mode: sync', 'warnings', /has no command and is disabled/],
+    ["mode: on\nexec_a: /bin/sh -c 'a b'", 'warnings', /without a shell, so ' is passed literally/],
+    [
+      'mode: on\nexec_a: /bin/x >/dev/null',
+      'warnings',
+      /without a shell, so > is passed literally/,
+    ],
   ] as const;
   for (const [section, kind, words] of rows) t.match(saidOf(textWith(section), kind), words);
   t.equal(saidOf(textWith('mode: off\nexec_a: ping'), 'warnings'), '');
@@ -75,7 +83,7 @@ void t.test('sync_timeout covers token and heuristics, and the number named will
   for (const [section, token, least] of rows) {
     const said = (ms: number): string =>
       saidOf(textWith(section, { token, device: `sync_timeout: ${ms}` }), 'refusals');
-    t.match(said(least - 1), new RegExp(`sync_timeout.*totem.token.*write ${least} or more`));
+    t.match(said(least - 1), new RegExp(`sync_timeout.*totem.token.*use ${least} or more`));
     t.equal(said(least), '');
   }
   t.end();
@@ -108,12 +116,12 @@ void t.test('they are written as crmsh writes them, in the place of those that w
   t.same(edit(old, {}), ['on', 'exec_old: /bin/old']);
   t.same(edit(old, { heuristicsMode: 'sync' }), ['sync', 'exec_old: /bin/old']);
   t.same(edit(old, { heuristicsMode: 'off' }), [undefined]);
-  t.match(edit(textWith(''), { heuristicsMode: 'on' }), /need a command: --qdevice-heuristics/);
+  t.match(edit(textWith(''), { heuristicsMode: 'on' }), /requires a command: --qdevice-heuristics/);
   for (const heuristics of ['ping a', '', ';'])
-    t.match(edit(old, { heuristics }), /does not begin with the whole path/);
+    t.match(edit(old, { heuristics }), /does not start with the absolute path/);
   t.ok(setConfValue(old, 'quorum.device.heuristics.exec_new', '/bin/x', undefined).ok);
   t.match(setConfValue(old, 'quorum.device.heuristics.new', '/bin/x', undefined), {
-    fault: /it has mode, .*exec_NAME/,
+    fault: /valid names: mode, .*exec_NAME/,
   });
   t.end();
 });

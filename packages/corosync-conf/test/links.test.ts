@@ -72,7 +72,7 @@ void t.test('what cannot work on a link is refused or named', (t) => {
   t.match(faults(conf({ totem: one })), [/knet_link_priority "5" needs transport knet/]);
   t.match(faults(linked(2, 'interface {\nlinknumber: 8\n}')), [/from 0 to 7/]);
   t.match(warned(linked(2, 'interface {\nlinknumber: 2\n}')), [
-    /linknumber "2" is a link that no node has an address for/,
+    /linknumber "2" refers to a link for which no node has an address/,
   ]);
   t.match(warned(linked(2, 'interface {\nknet_ping_interval: 100\n}')), [
     /knet_ping_interval is set without knet_ping_timeout/,
@@ -83,7 +83,9 @@ void t.test('what cannot work on a link is refused or named', (t) => {
   t.match(warned(linked(2, 'interface {\nknet_ping_interval: 500\nknet_ping_timeout: 3000\n}')), [
     /"3000" is not below the token timeout/,
   ]);
-  t.match(warned(conf({ totem: 'link_mode: rr' })), [/link_mode "rr" has nothing to choose/]);
+  t.match(warned(conf({ totem: 'link_mode: rr' })), [
+    /link_mode "rr" has no effect: every node has only one link/,
+  ]);
   t.end();
 });
 
@@ -110,7 +112,7 @@ void t.test('ciphers of an existing configuration are read', (t) => {
 
 void t.test('a cipher wants a hash, and knet', (t) => {
   t.match(faults(linked(1, 'crypto_cipher: aes256\ncrypto_hash: none')), [/needs a crypto_hash/]);
-  t.match(faults(conf({ totem: 'crypto_cipher: aes256' })), [/is only for transport knet/]);
+  t.match(faults(conf({ totem: 'crypto_cipher: aes256' })), [/requires transport knet/]);
   t.same(faults(conf({ totem: 'crypto_cipher: none\ncrypto_hash: none' })), []);
   t.end();
 });
@@ -119,17 +121,21 @@ void t.test('timers that get in each other’s way are named', (t) => {
   const rows = [
     {
       says: 'token_retransmit: 900',
-      warns: /token_retransmit leaves no time for 4 tries of 900 ms/,
+      warns: /token_retransmit leaves no time for 4 retransmissions at 900 ms intervals/,
     },
-    { says: 'hold: 800', warns: /totem\.hold holds an idle token for 800 ms, and after 714 ms/ },
-    { says: 'merge: 3000', warns: /totem\.merge looks for other rings every 3000 ms/ },
+    {
+      says: 'hold: 800',
+      warns:
+        /totem\.hold holds an idle token for 800 ms, but the token is retransmitted after 714 ms/,
+    },
+    { says: 'merge: 3000', warns: /totem\.merge checks for other rings every 3000 ms/ },
     {
       says: 'consensus: 3600\njoin: 1800',
       warns: /totem\.join lets a join message be sent at most twice/,
     },
     {
       says: 'window_size: 10',
-      warns: /lets one node send 17 messages a visit, and all nodes together 10/,
+      warns: /lets one node send 17 messages per token visit, but all nodes together only 10/,
     },
   ];
   for (const { says, warns } of rows) t.match(warned(conf({ totem: says })), [warns], says);

@@ -194,7 +194,7 @@ void t.test(
     t.match(await ask({ kind: 'prepare', ...again }), { ok: true }, 'that is this host itself');
     t.match(await ask({ kind: 'prepare', ...again, addresses: ['192.0.2.9'] }), {
       ok: false,
-      fault: /hatwo is in the cluster, at 192\.0\.2\.2: give this host another name/,
+      fault: /hatwo is already a cluster member at 192\.0\.2\.2; give this host another name/,
     });
   },
 );
@@ -210,7 +210,7 @@ void t.test('a --replace that was interrupted goes on with the same addresses', 
   const first = { ...NEWCOMER, isReplacement: true };
   const isThere = {
     ok: false,
-    fault: /hatwo is in the cluster: only a node that is lost/,
+    fault: /hatwo is a cluster member; only a lost node/,
   } as const;
   t.match(await ask({ kind: 'prepare', ...first }), isThere);
   const again = { ...first, isRepeated: true };
@@ -238,7 +238,7 @@ ${process.execPath} ${CRM_MAIN} --root ${root} cluster admit && cat ${PLACE} && 
         {},
         JSON.stringify(request),
       );
-      const fault = `the disk is full: ${join(root, PLACE)} cannot be written; make room there`;
+      const fault = `the disk is full: cannot write ${join(root, PLACE)}; free some space`;
       const answer = JSON.stringify({ ok: false, fault });
       t.match(ran, { code: 0, out: `${answer}\n${conf}corosync.conf\nfill\n` }, ran.err);
     }

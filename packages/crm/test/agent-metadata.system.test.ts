@@ -15,7 +15,7 @@ const ROWS: readonly (readonly [line: string, fault?: string])[] = [
   ['ocf:pacemaker:ping params host_list=192.0.2.1 dampen=10'],
   [
     'ocf:pacemaker:ping params host_list=192.0.2.1 dampen=often',
-    'dampen="often": expected a length of time such as 5s',
+    'dampen="often": expected a duration such as 5s',
   ],
   ['ocf:pacemaker:ping params host_list=192.0.2.1 failure_score='],
   ['ocf:pacemaker:ping params dampen=5s', 'requires the parameter host_list'],

@@ -47,9 +47,9 @@ const ROWS: readonly (readonly [
     'a group member in maintenance',
     group('maintenance=true'),
     '',
-    /app is left alone: .*maintenance/,
+    /app is unmanaged: .*maintenance/,
   ],
-  ['an unmanaged group member', group('is-managed=false'), '', /app is left alone: .*is-managed/],
+  ['an unmanaged group member', group('is-managed=false'), '', /app is unmanaged: .*is-managed/],
   ['a loop of orders', separate(''), order('disk', 'db') + order('db', 'disk'), /form a loop/],
 ];
 
@@ -58,7 +58,7 @@ void t.test('crm explain stop names each blocked stop', async (t) => {
     const daemon = await leavingNode(t, resources, constraints);
     for (const id of ['disk', 'db']) {
       const { out } = await crm(daemon, ['explain', 'stop', id]);
-      t.match(out, `${id} is not stopped on haone`, why);
+      t.match(out, `${id} has not stopped on haone`, why);
       t.match(out, cause, why);
     }
   }
@@ -78,5 +78,5 @@ void t.test('crm cluster stop names it while it waits', async (t) => {
     { ...shell, io },
     eventually('the cause is printed', () => printed.includes('shutdown-escalation')),
   );
-  t.match(printed, /stop of db on haone, which is blocked: .*app is left alone.*; fix: crm /);
+  t.match(printed, /stop of db on haone, which is blocked: .*app is unmanaged.*; fix: crm /);
 });

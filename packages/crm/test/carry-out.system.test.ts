@@ -114,7 +114,7 @@ void t.test(
     const undone = await runSetupUndo(shell, { ...NOTHING, completed });
     t.match(undone, {
       ok: true,
-      value: [`${at(CONF)}.old is not there: ${at(CONF)} stays as it is`],
+      value: [`${at(CONF)}.old does not exist, so ${at(CONF)} is left unchanged`],
     });
     t.equal(readFileSync(at(CONF), 'utf8'), 'mine');
   },
@@ -168,7 +168,7 @@ void t.test(
     const undone = await runCluster(at(''), 'init', '--undo');
     t.match(undone, {
       code: 107,
-      err: /haone belongs to a cluster with hatwo: there, crm cluster rem/,
+      err: /haone belongs to a cluster with hatwo; run crm cluster rem/,
     });
     t.equal(readFileSync(at(CONF), 'utf8'), conf);
   },
@@ -179,11 +179,14 @@ void t.test('an interrupted setup is gone on with by its own command alone', asy
   await writeSetupRecord(shell, { ...NOTHING, command: 'join', node: 'hatwo' });
   const init = ['init', '--node', 'hatwo', '--address', '127.0.0.2', '--fence', 'manual'];
   const refused = await runCluster(at(''), ...init);
-  t.match(refused, { code: 64, err: /crm cluster join was interrupted here, for the node hatwo:/ });
+  t.match(refused, {
+    code: 64,
+    err: /crm cluster join was interrupted on this host for node hatwo;/,
+  });
   t.notOk(existsSync(at(CONF)));
   const rows = [
     ['join', 'HATWO', undefined],
-    ['join', 'hathree', /for the node hatwo/],
+    ['join', 'hathree', /for node hatwo/],
     ['init', 'hatwo', /crm cluster join was interrupted/],
   ] as const;
   for (const [command, node, wanted] of rows)
@@ -206,7 +209,7 @@ void t.test('what the system refuses is a sentence, and leaves the old file whol
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), {
     ...{ code: 'ENOSPC', syscall: 'write', path: '/etc/holdfast/authkey' },
   });
-  const fault = 'the disk is full: /etc/holdfast/authkey cannot be written; make room there';
+  const fault = 'the disk is full: cannot write /etc/holdfast/authkey; free some space';
   t.strictSame(await catchHostFault(() => Promise.reject(full)), { ok: false, fault });
   await t.rejects(
     catchHostFault(() => Promise.reject(new Error('ours'))),

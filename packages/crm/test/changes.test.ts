@@ -14,7 +14,7 @@ void t.test('what is wrong is refused with a way out, and changes nothing', asyn
     },
     {
       line: 'primitive f stonith:fence_mute',
-      says: 'is installed, but does not say what it takes',
+      says: 'is installed, but did not provide metadata',
     },
     {
       line: 'primitive vip IPaddr2 params ip=192.0.2.7 cidr_netmsk=24',
@@ -23,15 +23,15 @@ void t.test('what is wrong is refused with a way out, and changes nothing', asyn
     { line: 'primitive vip IPaddr2', says: 'ocf:heartbeat:IPaddr2 requires the parameter ip' },
     {
       line: 'primitive a Dummy op monitor intervl=10s',
-      says: 'an operation has no attribute "intervl". Did you mean interval?',
+      says: 'unknown operation attribute "intervl". Did you mean interval?',
     },
     {
       line: 'primitive a Dummy op monitor interval=often',
-      says: 'interval="often": expected a length of time',
+      says: 'interval="often": expected a duration',
     },
     {
       line: 'primitive a Dummy meta target-rol=Started',
-      says: 'there is no meta-attribute target-rol. Did you mean target-role?',
+      says: 'unknown meta-attribute target-rol. Did you mean target-role?',
     },
     {
       line: 'primitive a Dummy meta is-managed=perhaps',
@@ -39,15 +39,15 @@ void t.test('what is wrong is refused with a way out, and changes nothing', asyn
     },
     {
       line: 'property stonith-enabld=true',
-      says: 'there is no stonith-enabld. Did you mean stonith-enabled?',
+      says: 'unknown option stonith-enabld. Did you mean stonith-enabled?',
     },
     { line: 'property no-quorum-policy=carry-on', says: 'expected one of stop, freeze' },
     { line: 'group g a', says: 'there is no resource a' },
     { line: 'location l web 100: hatoo', says: 'there is no node hatoo. Did you mean hatwo?' },
     { line: 'order o webb vip', says: 'there is no resource with this id; did you mean web?' },
-    { line: 'primitive web Dummy', says: 'web exists already' },
-    { line: 'primitive a Dummy params "x', says: 'is not closed' },
-    { line: 'delete webb', says: 'there is no webb. Did you mean web?' },
+    { line: 'primitive web Dummy', says: 'web already exists' },
+    { line: 'primitive a Dummy params "x', says: 'unclosed quote' },
+    { line: 'delete webb', says: 'object webb does not exist. Did you mean web?' },
     {
       line: 'primitive f stonith:fence_apc_snmp params ip=1 pcmk_host_lst=a',
       says: 'has no parameter pcmk_host_lst. Did you mean pcmk_host_list?',
@@ -87,7 +87,7 @@ void t.test('somebody else was faster', async (t) => {
     await shell.run(line);
   await other.run('configure set c.fake 3');
   t.equal(await shell.run('commit'), 103, 'both changed one value: nothing is guessed');
-  t.match(shell.said.err, 'somebody else changed c-instance_attributes-fake, too');
+  t.match(shell.said.err, 'c-instance_attributes-fake was also changed by another client');
   t.match(JSON.stringify(findCrmObject(daemon.cib, 'c')), '"value":"3"');
   shell.place.shell.client?.close();
   other.place.shell.client?.close();
@@ -126,9 +126,9 @@ void t.test('a change that could be lost is never acknowledged silently', async 
   t.equal(changed.code, 0);
   t.match(
     changed.err,
-    'the change is stored on haone, and is not safe yet: a node that is not proven down',
+    'the change is stored on haone but is not safe from loss yet: a node that is not confirmed off',
   );
-  t.match((await crm(daemon, ['node', 'standby', 'hatwo'])).err, 'is not safe yet');
+  t.match((await crm(daemon, ['node', 'standby', 'hatwo'])).err, 'is not safe from loss yet');
 });
 
 void t.test('secrets are masked wherever they are shown', async (t) => {
@@ -184,7 +184,7 @@ void t.test('what can do harm is not done without a human or force', async (t) =
   t.equal(await forced.run('fence confirm hatwo'), 0);
   t.equal(await forced.run('configure delete fs_res'), 0);
   t.notOk(findCrmObject(daemon.cib, 'fs_res'));
-  t.match(forced.said.err, 'the constraint fs_drbd_colo was deleted with fs_res');
+  t.match(forced.said.err, 'constraint fs_drbd_colo was deleted along with fs_res');
   careful.place.shell.client?.close();
   forced.place.shell.client?.close();
 });
@@ -207,7 +207,7 @@ void t.test('without a daemon the answer names the socket', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone'));
   const { code, err } = await crm({ ...daemon, path: `${daemon.path}.none` }, ['status']);
   t.equal(code, 102);
-  t.match(err, /No daemon answers on .*a\.sock\.none: is holdfastd running\?/);
+  t.match(err, /Cannot connect to the daemon at .*a\.sock\.none: is holdfastd running\?/);
 });
 
 void t.test('what was saved is loaded again, whatever characters a value has', async (t) => {

@@ -66,7 +66,7 @@ void t.test('what is done in a copy reaches the cluster with its commit', async 
   await run('node standby haone');
   t.notOk(findCrmObject(daemon.cib, 'b'), 'not yet');
   t.equal(await shell.run('resource cleanup a'), 3, 'the cluster is not touched');
-  t.match(shell.said.err, 'in which nothing runs; "cib use live" goes back');
+  t.match(shell.said.err, 'is a copy of the configuration; switch back with "cib use live"');
   t.equal(await other.run('configure primitive c Dummy'), 0);
   other.place.shell.client?.close();
 
@@ -142,11 +142,11 @@ void t.test('a copy has names, and what runs in the cluster does not run in it',
   await run('configure primitive fs_res Dummy');
   daemon.cib = withStatus(daemon.cib, RUNNING);
   for (const [line, words] of [
-    ['cib new ../../x', '"../../x" cannot be the name of a copy'],
-    ['cib new live', '"live" cannot be the name'],
-    ['cib use nothing', 'there is no copy nothing; "cib new nothing" makes one'],
-    ['cib commit', 'no copy is in use: name one'],
-    ['cib import nothing.xml', 'there is no file nothing.xml, neither here nor in'],
+    ['cib new ../../x', '"../../x" is not a valid name for a copy'],
+    ['cib new live', '"live" is not a valid name'],
+    ['cib use nothing', 'copy nothing does not exist; create it with "cib new nothing"'],
+    ['cib commit', 'no copy is in use: specify one'],
+    ['cib import nothing.xml', 'file nothing.xml was not found here or in'],
   ] as const) {
     shell.said.err = '';
     t.not(await shell.run(line), 0);
@@ -163,7 +163,7 @@ void t.test('a copy has names, and what runs in the cluster does not run in it',
   ] as const) {
     shell.said.err = '';
     t.equal(await shell.run(line), code, line);
-    t.match(shell.said.err, 'in which nothing runs; "cib use live" goes back');
+    t.match(shell.said.err, 'is a copy of the configuration; switch back with "cib use live"');
   }
   await run('configure delete fs_res');
   await run('cib new trial force');
@@ -184,7 +184,7 @@ void t.test('a copy that could not be renewed takes nothing back in the cluster'
   await run('configure primitive a Dummy');
   mkdirSync(join(folder, 'shadow.trial.new'));
   t.equal(await shell.run('cib reset trial'), 1);
-  t.match(shell.said.err, 'the copy cannot be written');
+  t.match(shell.said.err, 'cannot write the copy');
   t.equal(await shell.run('cib commit trial'), 107);
   t.ok(findCrmObject(daemon.cib, 'a'));
 });
@@ -200,7 +200,7 @@ void t.test('a script for a copy that cannot be had leaves the cluster alone', a
   ]) {
     shell.said.err = '';
     t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
-    t.match(shell.said.err, /^ERROR: line \d: the rest was not run/m);
+    t.match(shell.said.err, /^ERROR: line \d: the remaining lines were not run/m);
     t.notOk(findCrmObject(daemon.cib, 'a') ?? findCrmObject(daemon.cib, 'b'), lines.join('; '));
   }
   const fresh = ['cib delete none', 'cib new other', 'configure primitive a Dummy', 'cib commit'];
@@ -230,7 +230,7 @@ void t.test('the commit of a copy leaves a pending draft whole', async (t) => {
   await run('cib use live');
   t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
   t.ok(findCrmObject(daemon.cib, 'more'));
-  t.match(shell.said.err, 'nothing was committed, since line 3 could not be taken');
+  t.match(shell.said.err, 'nothing was committed because line 3 failed');
   t.notOk(findCrmObject(daemon.cib, 'b'), 'the line after it is missing');
 });
 
@@ -239,7 +239,7 @@ void t.test('nothing undoes a change of a copy, and none is made for a time', as
   await run('cib new trial');
   const lines = ['configure', 'primitive a Dummy', 'commit confirmed 5m'];
   t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
-  t.match(shell.said.err, 'a copy of the configuration, in which nothing would undo the changes');
+  t.match(shell.said.err, 'a copy of the configuration and does not support automatic rollback');
   t.notMatch(await run('configure show'), 'primitive a');
 });
 
@@ -272,7 +272,7 @@ void t.test('crm -c, CIB_shadow and CIB_file', async (t) => {
   };
   const tried = 'primitive tried ocf:pacemaker:Dummy\n';
   t.equal(await shown('-c', 'trial'), tried);
-  t.match(await shown('-c', 'nothing'), 'there is no copy nothing');
+  t.match(await shown('-c', 'nothing'), 'copy nothing does not exist');
   process.env['CIB_file'] = join(folder, 'shadow.trial');
   t.equal(await shown(), tried);
   process.env['CIB_shadow'] = 'trial';

@@ -51,19 +51,25 @@ void t.test('each thing that is not well is named with its way out', (t) => {
   const rows: readonly (readonly [input: typeof base, finding: RegExp | undefined])[] = [
     [base, undefined],
     [second({ version: '0.2.0' }), /versions differ: 0.1.0 on haone, 0.2.0 on hatwo/],
-    [second({ digests: { totem: 'b', key: 'k' } }), /differs in totem: see crm corosync diff/],
+    [
+      second({ digests: { totem: 'b', key: 'k' } }),
+      /differs in totem: check with crm corosync diff/,
+    ],
     [second({ digests: { totem: 'a', key: 'l' } }), /different keys/],
     [second({ daemon: null }), /crm cluster start/],
     [second({ bootUnits: ['pacemaker.service'] }), /systemctl disable pacemaker/],
-    [second({ disks: [{ path: '/x', freeBytes: 1e6, freePercent: 40 }] }), /\/x has 0 MiB left/],
+    [
+      second({ disks: [{ path: '/x', freeBytes: 1e6, freePercent: 40 }] }),
+      /\/x has only 0 MiB free/,
+    ],
     [second({ hasWatchdog: false }), /no watchdog/],
     [{ ...base, clockOffsetsMs: { hatwo: -2500 } }, /2.5 s behind/],
-    [{ ...base, nowMs: 140 * DAY_MS }, /proven 41 days ago: crm fence drill haone/],
+    [{ ...base, nowMs: 140 * DAY_MS }, /last verified 41 days ago: run crm fence drill haone/],
     [{ ...base, fencing: { targets: [target], paths: [] } }, /no fence device/],
-    [fencedBy('fence-pdu'), /never proven: crm fence drill haone/],
-    [fencedBy('fence-watchdog'), /nothing but a watchdog or a person fences it/],
-    [fencedBy('fence_holdfast_manual'), /nothing but a watchdog or a person fences it/],
-    [fencedBy('', 10), /nothing but a watchdog or a person fences it/],
+    [fencedBy('fence-pdu'), /never been verified: run crm fence drill haone/],
+    [fencedBy('fence-watchdog'), /only a watchdog or manual fencing is available/],
+    [fencedBy('fence_holdfast_manual'), /only a watchdog or manual fencing is available/],
+    [fencedBy('', 10), /only a watchdog or manual fencing is available/],
     [fencedBy(''), /no fence device/],
   ];
   for (const [input, wanted] of rows) {

@@ -13,6 +13,6 @@ void t.test('a stop that takes its time tells what it waits for', async (t) => {
   t.equal(code, 0);
   t.equal(
     err,
-    'INFO: waits for stop of db on haone, 2 s of at most 60 s\nINFO: left the cluster\n',
+    'INFO: waiting for stop of db on haone, 2 s of at most 60 s\nINFO: left the cluster\n',
   );
 });

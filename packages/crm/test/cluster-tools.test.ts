@@ -31,7 +31,7 @@ void t.test('a command runs on every node, and each line says where', async (t) 
   );
   t.match(shell.said.err, 'hathree: exit code 1');
   t.equal(await shell.runCommand('cluster', 'run', 'true', 'hafour'), 1);
-  t.match(shell.said.err, 'there is no node hafour; there are haone, hatwo, hathree');
+  t.match(shell.said.err, 'unknown node hafour; known nodes: haone, hatwo, hathree');
 });
 
 void t.test('a file is compared with the others, and copied to them', async (t) => {
@@ -51,7 +51,7 @@ void t.test('a cluster is renamed on all nodes or on none', async (t) => {
   const { shell, at, path } = await nodesBench(t);
   writeFileSync(at('hatwo', path), `${CONF}\n# other\n`);
   t.equal(await shell.runCommand('cluster', 'rename', 'shop'), 1);
-  t.match(shell.said.err, 'is another one there');
+  t.match(shell.said.err, 'differs from the local copy');
   t.notMatch(readFileSync(at('hathree', path), 'utf8'), 'shop');
   writeFileSync(at('hatwo', path), CONF);
   t.equal(await shell.runCommand('cluster', 'rename', 'shop'), 0, shell.said.err);
@@ -95,7 +95,7 @@ void t.test(
 void t.test('what would leave an unsafe pair is refused', async (t) => {
   const { shell, ran } = await nodesBench(t, false, false);
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 107);
-  t.match(shell.said.err, 'a pair would be left, and fencing is off');
+  t.match(shell.said.err, 'two nodes would remain with fencing disabled');
   t.strictSame(ran, []);
   t.strictSame(describeNodeRemovalRisks(nodesCib(true), 'hathree'), []);
 });
@@ -106,7 +106,7 @@ void t.test('it is said when no delay keeps the pair apart that is left', async 
   if (!changed.ok) throw new Error(changed.fault.what);
   daemon.cib = changed.value;
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0, shell.said.err);
-  t.match(shell.said.err, /no fence device has a delay: when the link is cut, both nodes/);
+  t.match(shell.said.err, /no fence device has a delay: if the link fails, both nodes/);
 });
 
 void t.test('a node that cannot be reached is removed only if it is known to be off', async (t) => {
@@ -118,7 +118,7 @@ void t.test('a node that cannot be reached is removed only if it is known to be 
   shell.files.set(path, CONF);
   daemon.cib = cibWithState(daemon.cib, 'online');
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 107);
-  t.match(shell.said.err, 'hathree is a member, and cannot be told to leave (no route)');
+  t.match(shell.said.err, 'hathree is still a member and could not be stopped (no route)');
   t.equal(shell.files.get(path), CONF);
   const capitals = parseXml(formatXml(daemon.cib).replaceAll('"hathree"', '"HATHREE"'));
   if (capitals.ok) daemon.cib = capitals.value;
@@ -162,7 +162,7 @@ void t.test('of a removed node nothing is left, or it is said what', async (t) =
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0);
   t.match(
     shell.said.err,
-    `WARNING: hathree has left, and still has the key (it went wrong): delete ${path},`,
+    `WARNING: hathree has left, but still has the key (it went wrong): delete ${path},`,
   );
   t.notMatch(formatXml(daemon.cib), 'uname="hathree"', 'it is out of the cluster all the same');
 });
@@ -175,12 +175,12 @@ void t.test(
     ends.set('stop', 102);
     daemon.cib = cibWithState(daemon.cib, 'online');
     t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 107);
-    t.match(shell.said.err, 'no daemon answers there, and its services may still run');
+    t.match(shell.said.err, 'its daemon is not responding, and its resources may still be running');
     t.equal(shell.files.get(path), CONF);
 
     const careful = await nodesBench(t);
     t.equal(await careful.shell.runCommand('cluster', 'remove', 'hatwo'), 107);
-    t.match(careful.shell.said.err, 'hathree is not in the cluster: without hatwo as well');
+    t.match(careful.shell.said.err, 'hathree is offline: if hatwo also leaves');
     t.strictSame(careful.ran, []);
   },
 );
@@ -210,7 +210,7 @@ void t.test('a node is waited for until it is in its cluster', async (t) => {
   t.equal(await shell.runCommand('cluster', 'wait_for_startup'), 0);
   daemon.status = { ...daemon.status, controller: 'joining' };
   t.equal(await shell.runCommand('cluster', 'wait_for_startup', '300ms'), 124);
-  t.match(shell.said.err, 'not in its cluster yet: it is joining');
+  t.match(shell.said.err, 'has not joined its cluster yet: it is joining');
 });
 
 void t.test('crm on another host is looked for in /usr/sbin, too, first as holdfast-crm', (t) => {

@@ -79,12 +79,12 @@ void t.test('wrong use is told in one sentence, with the usage', async (t) => {
   for (const [words, expected] of [
     [[], 'NODE is missing (the node to watch)'],
     [['a', 'onn'], 'expected on or off, found "onn"; did you mean on?'],
-    [['a', 'on', 'b'], '"b" is one word too many'],
-    [['a', '--qick'], 'there is no option --qick; did you mean --quick?'],
+    [['a', 'on', 'b'], 'unexpected argument "b"'],
+    [['a', '--qick'], 'unknown option --qick; did you mean --quick?'],
     [['a', '--quick=1'], '--quick takes no value'],
     [['a', '--count'], '--count needs a value: COUNT'],
     [['a', '--count', '10'], '--count: expected COUNT, a whole number from 1 to 9, found "10"'],
-    [['a', '--count', '1', '--count', '2'], '--count is given twice'],
+    [['a', '--count', '1', '--count', '2'], '--count was given more than once'],
   ] as const) {
     t.equal(await command(...words), `64 ERROR: test: ${expected}\n${usage}`, words.join(' '));
   }

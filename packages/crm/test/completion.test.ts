@@ -46,7 +46,7 @@ void t.test('bash and zsh ask the program, which is silent without a daemon', as
   const found = await crm(daemon, ['--complete', '-F -D plain node standby hat']);
   t.same(found, { code: 0, out: 'hatwo\t\n', err: '' });
   const options = await crm(daemon, ['--complete', '--fo']);
-  t.equal(options.out, '--force\tdo it without asking\n');
+  t.equal(options.out, '--force\tdo not ask for confirmation\n');
   const absent = await crm({ ...daemon, path: '/nowhere/there' }, ['--complete', 'node standby ']);
   t.same({ ...absent, out: '' }, { code: 0, out: '', err: '' });
 });

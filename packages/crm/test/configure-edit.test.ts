@@ -51,12 +51,12 @@ void t.test('a program changes what it is given, adds and deletes', async (t) =>
   t.equal(await shown(shell, 'g'), 'group g b c\n', 'a group in its clone');
   t.equal(await shown(shell, 'k', 'l'), 'clone k g\nlocation l k 100: haone\n');
   t.equal(await shell.run('filter \'sed "/^clone/d"\''), 0, shell.said.err);
-  t.match(shell.said.err, 'the constraint l was deleted with k');
+  t.match(shell.said.err, 'constraint l was deleted along with k');
   t.equal(await shown(shell, 'g'), 'group g b c\n', 'what it held stays');
   t.equal(await shell.run("filter 'echo clone n c; echo primitive c Dummy' c"), 1);
-  t.match(shell.said.err, 'c is in g already');
+  t.match(shell.said.err, 'c is already in g');
   t.equal(await shell.run("filter 'exit 3' a"), 1);
-  t.match(shell.said.err, 'exit 3: ended with 3');
+  t.match(shell.said.err, 'exit 3: exited with code 3');
   t.equal(await shell.run('commit'), 0, shell.said.err);
 });
 
@@ -75,7 +75,7 @@ void t.test('what is wrong in an edited text changes nothing and names its lines
   const { daemon, shell } = await open(t, (text) => `${text}primitive d Dumy\nprimtive e Dummy\n`);
   const before = JSON.stringify(daemon.cib);
   t.equal(await shell.run('edit a'), 1);
-  t.match(shell.said.err, /line 4: there is nothing called "primtive"/);
+  t.match(shell.said.err, /line 4: unknown object type "primtive"/);
   await shell.run('commit');
   t.equal(JSON.stringify(daemon.cib), before);
 });

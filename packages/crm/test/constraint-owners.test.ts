@@ -27,7 +27,7 @@ void t.test('what was said of a member is said of its group', async (t) => {
     'location here g 100: haone\norder after c g\norder inside a b\n',
     'but for what holds between members',
   );
-  t.match(shell.said.err, 'INFO: the constraint here is for g now');
+  t.match(shell.said.err, 'INFO: constraint here now applies to g');
   t.match(await constraints('clone k g'), /^location here k 100: haone\norder after c k\n/);
   t.match(await constraints('delete g'), /^location here a 100: haone\norder after c a\n/);
 });

@@ -70,18 +70,22 @@ void t.test(
       { line: 'corosync get totem.token', code: 0, out: /^1000\n$/ },
       { line: 'corosync get nodelist.node.name', code: 0, out: /^haone\nhatwo\n$/ },
       { line: 'corosync get totem.tokn', code: 1, err: /did you mean "token"/ },
-      { line: 'corosync set totem.token 2000', code: 0, err: /written to .*crm corosync reload/ },
+      { line: 'corosync set totem.token 2000', code: 0, err: /wrote .*crm corosync reload/ },
       {
         line: 'corosync set totem.token fast',
         code: 78,
         err: /nothing was written.*\n.*"fast" is not a whole number/,
       },
       { line: 'corosync set quorum.two_nodes 1', code: 1, err: /did you mean "two_node"/ },
-      { line: 'corosync set quorum.expected_votes 3', code: 78, err: /two_node is for two nodes/ },
+      {
+        line: 'corosync set quorum.expected_votes 3',
+        code: 78,
+        err: /two_node requires two nodes/,
+      },
       {
         line: 'corosync set nodelist.node.quorum_votes 1',
         code: 1,
-        err: /say which one with an index/,
+        err: /select one with an index/,
       },
       { line: 'corosync set nodelist.node.quorum_votes 1 1', code: 0 },
       { line: 'corosync set totem.token 1 x', code: 64, err: /expected INDEX, a whole number/ },
@@ -110,13 +114,13 @@ void t.test('links are shown, added, changed and removed', async (t) => {
     {
       line: 'corosync link add haone=198.51.100.1 hatwo=198.51.100.2',
       code: 78,
-      err: /allows one link.*set transport: knet/,
+      err: /supports only one link.*set transport: knet/,
     },
     { line: 'corosync set totem.transport knet', code: 0 },
     {
       line: 'corosync link add haone=198.51.100.1',
       code: 1,
-      err: /hatwo has no address on the new link/,
+      err: /no address on the new link for hatwo/,
     },
     {
       line: 'corosync link add haone=198.51.100.1 hatwo=198.51.100.2 options knet_link_priority=5',
@@ -127,7 +131,7 @@ void t.test('links are shown, added, changed and removed', async (t) => {
       code: 0,
       out: /Link 1: UDP port 5406, priority 5[^]*hatwo: 198\.51\.100\.2\nlink_mode: passive/,
     },
-    { line: 'corosync link update 1 options speed=9', code: 64, err: /a link has no option speed/ },
+    { line: 'corosync link update 1 options speed=9', code: 64, err: /unknown link option speed/ },
     { line: 'corosync link update 1 hatwo=198.51.100.9', code: 0 },
     {
       line: 'corosync get nodelist.node.ring1_addr',
@@ -143,8 +147,12 @@ void t.test('links are shown, added, changed and removed', async (t) => {
 
 void t.test('nodes come and go in the file, and two_node with them', async (t) => {
   const after = await play(t, FILE, [
-    { line: 'corosync add-node 192.0.2.2', code: 1, err: /hatwo has one of these addresses/ },
-    { line: 'corosync add-node 192.0.2.3 hathree', code: 0, err: /then crm corosync reload/ },
+    {
+      line: 'corosync add-node 192.0.2.2',
+      code: 1,
+      err: /hatwo already uses one of these addresses/,
+    },
+    { line: 'corosync add-node 192.0.2.3 hathree', code: 0, err: /then run crm corosync reload/ },
     { line: 'corosync get nodelist.node.nodeid', code: 0, out: /^1\n2\n3\n$/ },
     { line: 'corosync get quorum.two_node', code: 0, out: /^0\n$/ },
     { line: 'corosync del-node hathree', code: 107, err: /nothing was removed/ },
@@ -161,7 +169,7 @@ void t.test('verify says what is wrong with its line, and what would be in force
     {
       line: 'corosync verify',
       code: 0,
-      out: /^votes: haone 1, hatwo 1; 2 are expected, 1 make a quorum\ntwo_node: [^]*\nwait_for_all: [^]*\nthe daemon here runs with this file\n$/,
+      out: /^votes: haone 1, hatwo 1; 2 expected, 1 needed for quorum\ntwo_node: [^]*\nwait_for_all: [^]*\nthe running daemon is using this file\n$/,
       err: /WARNING: .*secauth/,
     },
     { line: 'corosync verify /nowhere', code: 66, err: /\/nowhere cannot be read/ },
@@ -170,34 +178,34 @@ void t.test('verify says what is wrong with its line, and what would be in force
     {
       change: ['two_node', 'two_nodes'],
       code: 78,
-      err: /ERROR: .*:21: quorum\.two_nodes is not a key.*did you mean "two_node"/,
+      err: /ERROR: .*:21: quorum\.two_nodes is not a known key.*did you mean "two_node"/,
     },
     {
       change: ['192.0.2.2', '192.0.2.1'],
       code: 78,
-      err: /ERROR: .*is used already by the node in line 8/,
+      err: /ERROR: .*is already used by the node on line 8/,
     },
     {
       change: ['192.0.2.2', 'hatwo.invalid'],
       code: 78,
-      err: /"hatwo\.invalid" is no address and resolves to none/,
+      err: /"hatwo\.invalid" is not an IP address and cannot be resolved/,
     },
     {
       change: ['token: 1000', 'secauth: on\n  key: tooshort'],
       code: 78,
-      err: /sealed\. .*totem\.key has 8 letters, and a key has at least 32/,
+      err: /encryption is enabled\. .*totem\.key has 8 characters, but needs at least 32/,
     },
     { change: ['token: 1000', 'token: 5'], code: 78, err: /totem\.token "5" is less than 30 ms/ },
     {
       change: ['token: 1000', 'tooken_x_y_z: 5'],
       code: 0,
-      err: /WARNING: .*tooken_x_y_z is not a key/,
+      err: /WARNING: .*tooken_x_y_z is not a known key/,
     },
   ] as const;
   for (const { change, code, err } of rows) {
     await play(t, FILE.replace(change[0], change[1]), [{ line: 'corosync verify', code, err }]);
   }
-  await play(t, undefined, [{ line: 'corosync verify', code: 66, err: /there is neither/ }]);
+  await play(t, undefined, [{ line: 'corosync verify', code: 66, err: /neither .* exists under/ }]);
 });
 
 void t.test('a key is right where the daemon reads it, and as it reads it', async (t) => {
@@ -216,7 +224,10 @@ void t.test('a key is right where the daemon reads it, and as it reads it', asyn
     return `${code} ${shell.said.err}`;
   };
   writeFileSync(join(other, 'authkey'), Buffer.alloc(128), { mode: 0o400 });
-  t.match(await verify(), /^78 [^]*sealed\. .*etc\/corosync\/authkey: there is no key/);
+  t.match(
+    await verify(),
+    /^78 [^]*encryption is enabled\. .*etc\/corosync\/authkey: the key file does not exist/,
+  );
   writeFileSync(join(right, 'authkey'), Buffer.alloc(128), { mode: 0o644 });
   t.match(await verify(), /^78 [^]*its mode is 0644/);
   chmodSync(join(right, 'authkey'), 0o400);
@@ -228,7 +239,7 @@ void t.test('a reload tells what is in force and what waits for a restart', asyn
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   t.equal(await shell.run('corosync reload'), 0);
-  t.equal(shell.said.out, 'reloaded\nNothing differs from what runs.\n');
+  t.equal(shell.said.out, 'reloaded\nNo differences from the running configuration.\n');
   daemon.reload = {
     outcome: '',
     warnings: ['c:1: something.'],
@@ -241,7 +252,7 @@ void t.test('a reload tells what is in force and what waits for a restart', asyn
   t.equal(await shell.run('corosync reload --dry-run'), 0);
   t.equal(
     shell.said.out,
-    'nothing was changed\nIn force at once:\n  quorum.expected_votes: (none) → 5\nAfter a restart of holdfastd on every node:\n  totem.token: 1000 → 5000\n',
+    'nothing was changed\nEffective immediately:\n  quorum.expected_votes: (none) → 5\nEffective after holdfastd is restarted on every node:\n  totem.token: 1000 → 5000\n',
   );
   t.match(shell.said.err, /WARNING: c:1: something\./);
   t.same(daemon.asked.at(-1)?.params, { dry: true, user: 'root' });
@@ -258,10 +269,13 @@ void t.test('unblocking and fewer votes need a human, or --force', async (t) => 
   const shell = await shellFor(daemon);
   const asked = (): string[] => daemon.asked.map(({ method }) => method);
   t.equal(await shell.run('quorum unblock'), 107);
-  t.match(shell.said.err, /nothing was unblocked: somebody must have seen that hatwo run nothing/);
+  t.match(
+    shell.said.err,
+    /quorum was not unblocked: verify that no resources are running on hatwo/,
+  );
   t.notOk(asked().includes('quorum.unblock'));
   t.equal(await shell.run('quorum expected 1'), 107);
-  t.match(shell.said.err, /expected votes stay 2/);
+  t.match(shell.said.err, /expected votes remain 2/);
   t.equal(await shell.run('quorum expected 3'), 0, 'more is safe');
   t.equal(await shell.run('quorum expected none'), 64);
   t.equal(await shell.run('quorum status'), 0);
@@ -289,7 +303,7 @@ void t.test('status is of the ring, of the votes, or of both; strangers are name
   t.equal(await shell.run('corosync status ring'), 0);
   t.match(
     shell.said.out,
-    /^Ring: +1\.8 operational\nMembers: +haone hatwo\nLink 0 to hatwo: +up, 0\.21 ms there and back, was down once\nCounters:\n$/,
+    /^Ring: +1\.8 operational\nMembers: +haone hatwo\nLink 0 to hatwo: +up, 0\.21 ms round trip, was down once\nCounters:\n$/,
   );
   shell.said.out = '';
   t.equal(await shell.run('corosync status quorum'), 0);

@@ -45,7 +45,10 @@ void t.test('a group that was edited as XML keeps its members, and takes no mask
 
   shell.files.set('masked.xml', stored.replace('value="tea"', `value="${SECRET_MASK}"`));
   t.equal(await shell.run('load xml replace masked.xml'), 1);
-  t.match(shell.said.err, 'masked.xml: it has the mask that "show" prints in place of secrets');
+  t.match(
+    shell.said.err,
+    'masked.xml: secrets in this file are masked, as in the output of "show"',
+  );
 });
 
 void t.test('a comment never takes the next line along', (t) => {

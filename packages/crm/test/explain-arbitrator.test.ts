@@ -9,7 +9,7 @@ void t.test('it has chosen the other half: nobody is told to go on alone', async
   const arbitrator = { ...SERVER, isConnected: true, trouble: null, word: 'no' };
   const { ask } = await given(t, { hatwo: 'down', quorum, daemon: { arbitrator } });
   const { out } = await ask('explain quorum');
-  t.match(out, 'the arbitrator third:5403 does not vote for this partition\n');
+  t.match(out, 'the arbitrator third:5403 is not voting for this partition\n');
   t.notMatch(out, 'crm quorum');
 });
 

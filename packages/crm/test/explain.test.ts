@@ -28,7 +28,7 @@ const ROWS: readonly (readonly [
     'a fence that is over',
     { daemon: { fences: [FAILED, fence({})] } },
     'fence',
-    /^hatwo was fenced \(reboot\) at .*; it is a member now\n {2}because it stopped answering\n {2}by haone with pdu: .*\n {2}1 try before it failed: pdu: no answer\n$/,
+    /^hatwo was fenced \(reboot\) at .*; it is now a member\n {2}because it stopped responding\n {2}by haone using pdu: .*\n {2}1 try failed earlier: pdu: no answer\n$/,
   ],
   [
     'one that an operator asked for',
@@ -40,25 +40,25 @@ const ROWS: readonly (readonly [
     'none of this node',
     { daemon: { fences: [fence({})] } },
     'fence haone',
-    /^no fence of haone is on record/,
+    /^no fencing of haone has been recorded/,
   ],
   [
     'none before that time',
     { daemon: { fences: [fence({})] } },
     'fence --at 1h',
-    /^no fence is on record/,
+    /^no fencing has been recorded/,
   ],
   [
     'a node that stays switched off',
     { hatwo: 'down', daemon: { fences: [fence({ action: 'off' })] } },
     'hatwo',
-    /it was fenced \(off\)[^]*\nWay out: crm fence on hatwo\n$/,
+    /it was fenced \(off\)[^]*\nFix: crm fence on hatwo\n$/,
   ],
   [
     'a node that was shut down',
     { hatwo: 'down' },
     'hatwo',
-    /it was shut down\nWay out: on hatwo: crm cluster start\n$/,
+    /it was shut down\nFix: on hatwo: crm cluster start\n$/,
   ],
   [
     'a fence that waits',
@@ -76,34 +76,34 @@ const ROWS: readonly (readonly [
       },
     },
     'fence',
-    /haone has been fencing it \(reboot\) for 49.0 s: pdu waits out its delay, for at most 3.0 s more/,
+    /haone has been fencing it \(reboot\) for 49.0 s: pdu waits out its delay, with at most 3.0 s remaining/,
   ],
   [
     'a fence that was given up',
     BROKEN_DEVICE,
     'fence',
-    /^hatwo is not proven off, so web cannot be recovered\n {2}fencing by haone failed 2 times: pdu: no answer\n[^]*given up[^]*: crm resource cleanup pdu\nOr: .*: crm fence confirm hatwo\n$/,
+    /^hatwo is not confirmed off, so web cannot be recovered\n {2}fencing by haone failed 2 times: pdu: no answer\n[^]*stopped retrying[^]*: crm resource cleanup pdu\nOr: .*: crm fence confirm hatwo\n$/,
   ],
   ['the resource behind it', BROKEN_DEVICE, 'web', /^web was last seen on hatwo[^]*pdu: no answer/],
   [
     'its stop',
     BROKEN_DEVICE,
     'stop web',
-    /^web is not stopped on hatwo\n {2}hatwo is not proven off/,
+    /^web has not stopped on hatwo\n {2}hatwo is not confirmed off/,
   ],
   [
     'no device for the node',
     { ...BROKEN_DEVICE, daemon: { fencing: givenUp([], 'no fence device can fence hatwo') } },
     'fence',
-    /Way out: configure a fence device for hatwo/,
+    /Fix: configure a fence device for hatwo/,
   ],
   [
     'nobody fences without quorum',
     { hatwo: 'lost', quorum: NO_QUORUM },
     'fence',
-    /nobody fences it: this partition has no quorum/,
+    /it cannot be fenced: this partition has no quorum/,
   ],
-  ['fencing is off', { isFencing: false }, 'fence', /fences no node: stonith-enabled=false/],
+  ['fencing is off', { isFencing: false }, 'fence', /fencing is disabled: stonith-enabled=false/],
   [
     'quorum',
     {},
@@ -114,7 +114,7 @@ const ROWS: readonly (readonly [
     'too few votes',
     { hatwo: 'down', quorum: NO_QUORUM },
     'quorum',
-    /1 of 2 votes, and 2 are needed; absent: hatwo\n {2}nothing answers on link 0 \(10.0.1.2\)[^]*Or: make sure that hatwo is off; then: crm quorum expected 1\n$/,
+    /1 of 2 votes, and 2 are needed; absent: hatwo\n {2}no response on link 0 \(10.0.1.2\)[^]*Or: make sure that hatwo is off; then: crm quorum expected 1\n$/,
   ],
   [
     'wait_for_all',
@@ -138,13 +138,13 @@ const ROWS: readonly (readonly [
     'a stop of what is not managed',
     { ops: STARTED, webMeta: meta('target-role', 'Stopped') + meta('is-managed', 'false') },
     'stop hatwo',
-    /is-managed=false of web\nWay out: crm resource manage web\n$/,
+    /is-managed=false of web\nFix: crm resource manage web\n$/,
   ],
   [
     'a stop behind one that has failed',
     { ops: STARTED, hasApp: true, isFencing: false, webMeta: meta('target-role', 'Stopped') },
     'stop web',
-    /^web is not stopped on hatwo\n.*app[^]*crm resource cleanup app hatwo\n$/,
+    /^web has not stopped on hatwo\n.*app[^]*crm resource cleanup app hatwo\n$/,
   ],
   [
     'another try is under way',
@@ -153,20 +153,20 @@ const ROWS: readonly (readonly [
       daemon: { ...BROKEN_DEVICE.daemon, fences: [FAILED, fence({ state: 'pending' })] },
     },
     'fence',
-    /the cluster keeps trying/,
+    /the cluster is still retrying/,
   ],
   ['no stop', { ops: STARTED }, 'stop', /^no stop is blocked/],
   [
     'no refusal',
     {},
     'commit',
-    /^no member has a refused change on record\n {2}the cluster takes changes\n$/,
+    /^no member has recorded a refused change\n {2}the cluster is accepting changes\n$/,
   ],
   [
     'no refusal yet',
     { status: FULL_DISK },
     'commit',
-    /one would be refused now: haone cannot write/,
+    /a change would be refused now: haone cannot write/,
   ],
   [
     'a disk that is still full',
@@ -174,23 +174,18 @@ const ROWS: readonly (readonly [
     'commit',
     /^"resource stop web" by ann on hatwo was refused[^]*refused again[^]*on haone: du -xah \/var /,
   ],
-  [
-    'a disk with room again',
-    { daemon: refusal({}) },
-    'commit',
-    /\nWay out: crm resource stop web\n$/,
-  ],
+  ['a disk with room again', { daemon: refusal({}) }, 'commit', /\nFix: crm resource stop web\n$/],
   [
     'words with a masked secret are not to be typed',
     { daemon: refusal({ words: 'configure set pdu.password ******' }) },
     'commit',
-    /\nWay out: repeat the change\n$/,
+    /\nFix: repeat the change\n$/,
   ],
   [
     'it may have been repeated',
     { daemon: refusal({ version: '0.6.3' }) },
     'commit',
-    /has been changed since[^]*: crm configure history\n$/,
+    /has changed since then[^]*: crm configure history\n$/,
   ],
   [
     'many faults',
@@ -203,7 +198,7 @@ const ROWS: readonly (readonly [
     'a node has no log of its own loss',
     { daemon: { fences: [fence({ target: 'haone', origin: 'hatwo' })] } },
     'failover',
-    /\nWay out: on hatwo: crm explain failover haone\n$/,
+    /\nFix: on hatwo: crm explain failover haone\n$/,
   ],
 ];
 
@@ -248,7 +243,7 @@ void t.test('the status tells each trouble once, with its time and its ways out'
     const text = await problems(situation);
     t.match(text, wanted);
     t.match(text, /^ {2}\* .* \(since .*\)\n( {4}\* .*\n)+$/);
-    t.match(text, '* Way out: ');
+    t.match(text, '* Fix: ');
   }
 });
 
@@ -260,7 +255,7 @@ void t.test(
       out: /^fence is stopped/,
       err: 'crm explain --topic fence',
     });
-    t.match(await ask('explain --topic fence'), { out: /^no fence is on record/ });
+    t.match(await ask('explain --topic fence'), { out: /^no fencing has been recorded/ });
     t.match(await ask('explain fence hatwo'), { out: /^no fence of hatwo/ });
   },
 );
@@ -269,10 +264,10 @@ void t.test('wrong words get one sentence', async (t) => {
   const { ask } = await given(t, {});
   const rows = [
     ['quorom', 1, /no resource, node or topic quorom.*quorum/],
-    ['web hatwo', 64, /"web" takes no second name, found "hatwo"/],
+    ['web hatwo', 64, /"web" takes no further argument, but got "hatwo"/],
     ['--topic web', 64, /"web" is no topic; the topics are fence, /],
-    ['quorum haone', 64, /it takes no name, found "haone"/],
-    ['quorum --at 5m', 64, /--at is for fence, failover/],
+    ['quorum haone', 64, /unexpected argument "haone"/],
+    ['quorum --at 5m', 64, /--at applies only to fence, failover/],
     ['fence --at soon', 64, /"soon" is no time/],
     ['fence hatow', 105, /there is no node hatow.*hatwo/],
     ['stop wob', 105, /there is no resource or node wob.*web/],

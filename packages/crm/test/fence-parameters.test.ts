@@ -29,10 +29,10 @@ function agentWith(name: string, ...actions: readonly string[]): ShellAgentMetad
 void t.test('an agent that cannot tell a status is refused until somebody vouches for it', (t) => {
   const trust = { pcmk_trust_exit_code: 'true' };
   const rows = [
-    { agent: agentWith('fence_ovh', 'on', 'off'), given: {}, is: /cannot tell .*add pcmk_trust/ },
+    { agent: agentWith('fence_ovh', 'on', 'off'), given: {}, is: /cannot report .*add pcmk_trust/ },
     { agent: agentWith('fence_ovh', 'on', 'off'), given: trust },
     { agent: agentWith('fence_apc', 'off', 'status'), given: {} },
-    { agent: agentWith('fence_apc', 'off', 'status'), given: trust, is: /can tell .*leave out/ },
+    { agent: agentWith('fence_apc', 'off', 'status'), given: trust, is: /can report .*remove/ },
     { agent: agentWith('fence_kdump', 'off', 'monitor'), given: {} },
     { agent: agentWith('fence_heuristics_ping', 'off', 'monitor'), given: {} },
     { agent: agentWith('fence_watchdog', 'off', 'monitor'), given: {} },

@@ -78,18 +78,21 @@ void t.test('fence status tells levels, proofs, failures and what is held', asyn
     'bmc2 (stonith:fence_ipmilan)',
     '  level 1: bmc2',
     '  level 2: pdu1 and pdu2',
-    '  by bmc2 from haone: proven 3 days ago by a drill (status: on, 40ms)',
-    '  by pdu1 from haone: FAILED 1 day ago by a fence in earnest (no answer); it was good 40 days ago',
-    '  by pdu2 from haone: NEVER PROVEN',
-    '  2 fences in a row FAILED: no answer; next try in 4s',
-    'Fencing: 1 of 3 ways were NEVER PROVEN; 1 FAILED the last time (crm fence drill)',
+    '  via bmc2 from haone: verified 3 days ago by a drill (status: on, 40ms)',
+    '  via pdu1 from haone: FAILED when tested 1 day ago by real fencing (no answer); it last worked 40 days ago',
+    '  via pdu2 from haone: NEVER TESTED',
+    '  2 consecutive fencing attempts FAILED: no answer; retrying in 4s',
+    'Fencing: 1 of 3 paths were NEVER TESTED; 1 FAILED the last test (crm fence drill)',
   ]) {
     t.ok(lines.includes(line), `${line}\nin\n${shell.said.out}`);
   }
-  t.match(shell.said.out, /10 fences in a row FAILED: bmc2: login denied; given up; waiting for a/);
-  t.match(shell.said.out, /NO DEVICE fences it/);
+  t.match(
+    shell.said.out,
+    /10 consecutive fencing attempts FAILED: bmc2: login denied; retries exhausted, manual action/,
+  );
+  t.match(shell.said.out, /NO DEVICE can fence it/);
   t.match(shell.said.out, /it is back online, but rejoins only when the fencing/);
-  t.match(shell.said.out, /is under way: hatwo is lost; now bmc2: off, try 1/);
+  t.match(shell.said.out, /is in progress: hatwo is lost; current step: bmc2: off, try 1/);
   const one = await shellFor(daemon);
   t.equal(await one.run('fence status hatwo --json'), 0);
   const read = JSON.parse(one.said.out) as { targets: { node: string }[] };
@@ -116,10 +119,10 @@ void t.test('status tells the age of the oldest proof', async (t) => {
   t.equal(await shell.run('status'), 0);
   t.match(
     shell.said.out,
-    '  * Fencing: the oldest proof is from 9 days ago (hatwo by b from haone)\n',
+    '  * Fencing: the oldest successful test was 9 days ago (hatwo via b from haone)\n',
   );
   t.equal(
-    fenceProofSentence([path('a', null)], NOW).includes('1 of 1 ways were NEVER PROVEN'),
+    fenceProofSentence([path('a', null)], NOW).includes('1 of 1 paths were NEVER TESTED'),
     true,
   );
 });
@@ -173,9 +176,9 @@ void t.test('race prints each cut, and its exit code says whether all end well',
   t.equal(
     shell.said.out,
     [
-      'Cut haone | hatwo',
-      '  haone fences hatwo after 2.2s, by f2',
-      '  hatwo fences haone after 17.2s to 20.2s, by f1',
+      'Split haone | hatwo',
+      '  haone fences hatwo after 2.2s, using f2',
+      '  hatwo fences haone after 17.2s to 20.2s, using f1',
       '  => haone survives if f2 acts within 12s',
       'Note: times count from the cut',
       '',
@@ -197,7 +200,7 @@ void t.test('a drill asks; in earnest it asks a human first, and uses each devic
   t.match(shell.said.out, /hatwo by every device: asked\nhatwo by pdu1: asked/);
   t.equal(await shell.run('fence drill hatwo --really'), 107, 'nobody is there to ask');
   t.equal(await shell.run('fence drill hatwo --realy'), 64);
-  t.match(shell.said.err, /there is no option --realy; did you mean --really\?/);
+  t.match(shell.said.err, /unknown option --realy; did you mean --really\?/);
   t.equal(await shell.run('fence drill hatwo --device'), 64);
   t.equal(await shell.run('fence drill hathree'), 105);
   const asked = daemon.asked.filter(({ method }) => method === 'fence.drill');
@@ -206,7 +209,7 @@ void t.test('a drill asks; in earnest it asks a human first, and uses each devic
   t.equal(await forced.run('fence drill hatwo --really'), 0);
   t.equal(
     forced.said.out,
-    'hatwo by bmc2: hatwo by bmc2: cycled\nhatwo by pdu1: hatwo by pdu1: cycled\n',
+    'hatwo via bmc2: hatwo by bmc2: cycled\nhatwo via pdu1: hatwo by pdu1: cycled\n',
   );
 });
 
@@ -236,9 +239,9 @@ void t.test('verify names what a live cluster should not be left with', async (t
   t.equal(await shell.run('verify'), 0);
   t.match(
     shell.said.err,
-    /pdu: ip="10.0.1.9": the device is on the ring's own network \(10.0.1.1\)/,
+    /pdu: ip="10.0.1.9": the device is on the same network as the ring \(10.0.1.1\)/,
   );
-  t.match(shell.said.err, /hatwo: pdu is the only way to fence it/);
+  t.match(shell.said.err, /hatwo: pdu is the only way to fence this node/);
   t.match(shell.said.err, /no fence device has a delay/);
   await shell.run(
     'configure primitive odd stonith:fence_apc_snmp params ip=10.0.2.9 pcmk_host_list=hatow',
@@ -246,6 +249,6 @@ void t.test('verify names what a live cluster should not be left with', async (t
   await shell.run('verify');
   t.match(
     shell.said.err,
-    /odd: pcmk_host_list="hatow": no node is called hatow; did you mean hatwo/,
+    /odd: pcmk_host_list="hatow": there is no node hatow; did you mean hatwo/,
   );
 });

@@ -12,12 +12,12 @@ const ROWS: readonly Row[] = [
   {
     file: 'host-map-comma.xml',
     why: 'a comma where pairs are parted by semicolons',
-    says: [/WARNING: .*pcmk_host_map.*one pair only.*haone cannot be fenced/],
+    says: [/WARNING: .*pcmk_host_map.*only one pair.*haone cannot be fenced/],
   },
   {
     file: 'monitor-without-interval.xml',
     why: 'a monitor that would never run',
-    says: [/WARNING: .*without an interval.* when web fails/],
+    says: [/WARNING: .*without an interval.* failures of web go undetected/],
   },
   {
     file: 'simulate-unmanaged-group.xml',
@@ -32,7 +32,7 @@ const ROWS: readonly Row[] = [
   {
     file: 'corosync-logging-on-off.conf',
     why: 'on and off are yes and no',
-    says: [/two_node: one node has quorum alone/],
+    says: [/two_node: a single node has quorum/],
   },
 ];
 

@@ -53,5 +53,5 @@ void t.test('what was found is run with Enter', { skip }, async (t) => {
   terminal.press('C-r');
   await terminal.waitForText('(search: elp) help quorum');
   terminal.press('Enter');
-  await terminal.waitForText(/quorum: Votes[^]*crm\(live\/haone\)# $/m);
+  await terminal.waitForText(/quorum: Manages votes[^]*crm\(live\/haone\)# $/m);
 });

@@ -96,8 +96,8 @@ void t.test('a decision is told with what led to it and what it caused', (t) => 
   );
   const text = decisionText(found.value, story);
   t.match(text, /^Decision 2, made by haone on .*: the membership changed\n/);
-  t.match(text, /What it caused:\n.*web start on haone: exit code 0\n/);
-  t.match(text, 'web monitor every 2000 ms on haone: its end is not on record');
+  t.match(text, /Results:\n.*web start on haone: exit code 0\n/);
+  t.match(text, 'web monitor every 2000 ms on haone: no result recorded');
   t.match(text, 'It was complete after 30ms.');
   const failed = line('haone', START, 'fence-failed', 'fencing hatwo failed: no answer');
   t.match(eventLine({ ...failed, severity: 'error', nodes: ['haone'] }), /ERROR: fencing hatwo/);
@@ -110,11 +110,11 @@ void t.test('a decision is found by its name, and by the time', (t) => {
   t.match(findDecision(decisions, '1@hatwo'), { ok: true, value: { node: 'hatwo' } });
   t.match(findDecision(decisions, '1'), { fault: '"1" may be 1@hatwo and 1@haone; name one' });
   t.match(findDecision(decisions, '9'), { fault: /the newest are 1@hatwo, 1@haone, 2$/ });
-  t.match(findDecision([], undefined), { fault: 'no decision is on record' });
+  t.match(findDecision([], undefined), { fault: 'no decisions have been recorded' });
   const at = (ago: string) => findDecisionAt(decisions, { at: ago, subject: 'web' }, NOW);
   t.match(at('5m'), { value: { name: '2' } }, 'the last one before');
   t.match(at('15m'), { value: { name: '1@haone' } }, 'the one of that minute');
-  t.match(at('1h'), { fault: /^no decision from before .* is on record; the oldest is from / });
+  t.match(at('1h'), { fault: /^no decision was recorded before .*; the oldest is from / });
   t.match(at('soon'), { fault: /"soon" is no time/ });
   t.end();
 });
@@ -161,8 +161,12 @@ void t.test('the commands of the level', async (t) => {
   t.match(listed, /^\w+ \w+ \d+ 2026:\n1 {2}\d\d:\d\d:\d\d {2}haone: the membership changed\n/);
   t.match(listed, 'start web (haone)\n');
   t.match(listed, '2  ');
-  t.match(listed, 'haone: quorum was gained; nothing could be done');
-  t.match(shell.said.err, 'WARNING: other nodes were not asked: ', 'nobody is left out in silence');
+  t.match(listed, 'haone: quorum was gained; no action could be taken');
+  t.match(
+    shell.said.err,
+    'WARNING: could not query the other nodes: ',
+    'nobody is left out in silence',
+  );
   t.equal(await shown('--local'), listed, 'an option goes to the list');
   t.equal(shell.said.err, '');
   t.match(await shown('transitions', '1', '--local'), '1 older: crm history list 2');
@@ -177,7 +181,7 @@ void t.test('the commands of the level', async (t) => {
   const replayed = await shown('replay', '2', '--unless', 'fail-count of web on haone');
   t.match(replayed, 'Unless fail-count of web on haone:\n  start web (haone)\n');
   t.equal(await shell.runCommand('history', 'show', '7', '--local'), 1);
-  t.match(shell.said.err, 'there is no decision "7"');
+  t.match(shell.said.err, 'decision "7" does not exist');
   t.equal(await shell.runCommand('history', 'list', '--from', 'soon'), 64);
 });
 
@@ -249,7 +253,7 @@ void t.test('other nodes are asked over ssh, and those that cannot tell are name
   t.match(shell.said.out, '1@hatwo  ');
   answer = { code: 1, stdout: Buffer.from(''), stderr: 'ERROR: "history" of crmsh is not here: …' };
   await other.runCommand('history', 'list');
-  t.match(shell.said.err, 'what only hatwo knows is missing: its Holdfast is older');
+  t.match(shell.said.err, 'the history of hatwo is missing: it runs an older Holdfast version');
 });
 
 void t.test('before its first event a node was there, unless it has just come', (t) => {

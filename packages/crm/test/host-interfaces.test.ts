@@ -11,9 +11,9 @@ void t.test('the host tells why its end of a link is down', (t) => {
     return fault === undefined ? '' : `${fault.reason} | ${wayOutText(fault.way)}`;
   };
   t.equal(told(['UP', 'LOWER_UP']), '');
-  t.match(told(['NO-CARRIER', 'UP']), /has no carrier \| reconnect eth0 of haone/);
-  t.match(told([]), /is switched off \| on haone: ip link set eth0 up$/);
-  t.match(told(['UP'], '10.9.9.9'), /^no interface of haone has the address 10.0.0.1/);
+  t.match(told(['NO-CARRIER', 'UP']), /has no carrier \| reconnect eth0 on haone/);
+  t.match(told([]), /is administratively down \| on haone: ip link set eth0 up$/);
+  t.match(told(['UP'], '10.9.9.9'), /^no interface on haone has the address 10.0.0.1/);
   t.equal(parseHostInterfaces('ip: not found'), undefined);
   t.end();
 });

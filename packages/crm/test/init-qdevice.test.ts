@@ -39,14 +39,17 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   t.match(shell.said.err, 'start hathree first');
   daemon.status = { ...daemon.status, ring: { ...daemon.status.ring, members: NAMES } };
   t.equal(await init(closedPort), 1);
-  t.match(shell.said.err, `hatwo: nobody answers at 127.0.0.1, port ${closedPort}`);
+  t.match(shell.said.err, `hatwo: cannot connect to 127.0.0.1, port ${closedPort}`);
   t.equal(await init(port), 1, 'there is no holdfast');
-  t.match(shell.said.err, 'has given no certificate');
+  t.match(shell.said.err, 'could not get a certificate from');
   t.equal(readFileSync(at('hatwo', path), 'utf8'), CONF);
   writeFileSync(join(programs, 'holdfast'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 });
   process.env['PATH'] = `${programs}:${PATH}`;
   t.equal(await init(port), 1);
-  t.match(shell.said.err, 'has given no certificate (its answer is none)');
+  t.match(
+    shell.said.err,
+    /could not get a certificate from \S+ \(the response is not a valid certificate\)/,
+  );
   const taken = `#!/bin/sh\necho "  Node 1"; echo "    Address:   192.0.2.7 port 4711"\n`;
   writeFileSync(join(programs, 'holdfast'), taken);
   t.equal(await init(port), 1, 'the name is in use');
@@ -71,7 +74,7 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   const again = (...more: readonly string[]): Promise<number> =>
     shell.runCommand('cluster', 'init', 'qdevice', '--qnetd-hostname=127.0.0.1', ...more);
   t.equal(await again('--qdevice-heuristics=/no/such/check'), 1);
-  t.match(shell.said.err, 'hatwo: there is no program /no/such/check for the heuristics');
+  t.match(shell.said.err, 'hatwo: heuristics program /no/such/check is missing or not executable');
   t.equal(await again('--qdevice-heuristics=/bin/sh -c true'), 0, 'the port is that of the file');
   t.match(readFileSync(at('hathree', path), 'utf8'), /mode: sync\s+exec_sh0: \/bin\/sh -c true/);
 });

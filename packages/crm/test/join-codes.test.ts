@@ -28,7 +28,7 @@ void t.test('each member is called with its own code', async (t) => {
     t.match(await take(), { value: { address: '192.0.2.1' } });
     t.match(await take('hatwo', '192.0.2.2'), { value: { address: '192.0.2.2' } });
     t.match(await take('hathree', 'hathree.example'), { value: { address: '192.0.2.3' } });
-    t.match(await take('hafour', '192.0.2.4'), { fault: /run crm cluster invite on hafour, too/ });
+    t.match(await take('hafour', '192.0.2.4'), { fault: /also run crm cluster invite on hafour,/ });
   }
   const prompts: string[] = [];
   const ask = (prompt: string): Promise<string | undefined> => {
@@ -39,7 +39,7 @@ void t.test('each member is called with its own code', async (t) => {
   t.match(await asked(), { ok: true });
   t.match(await asked('hatwo', '192.0.2.2'), {
     ok: false,
-    fault: 'this code is of the host at 192.0.2.1, and hatwo is at 192.0.2.2: run crm cluster inv',
+    fault: 'this code is for the host at 192.0.2.1, but hatwo is at 192.0.2.2; run crm cluster inv',
   });
   t.strictSame(prompts, [
     'Code from crm cluster invite: ',
@@ -49,9 +49,9 @@ void t.test('each member is called with its own code', async (t) => {
 
 void t.test('a code that names a place where no member can be calls nobody', async (t) => {
   const rows = [
-    ['198.51.100.7', false, /names 198\.51\.100\.7, .*look for a typing error; .*--address/],
-    ['169.254.1.1', true, /names 169\.254\.1\.1/],
-    ['0.0.0.0', true, /names 0\.0\.0\.0/],
+    ['198.51.100.7', false, /refers to 198\.51\.100\.7, .*check for typos, .*--address/],
+    ['169.254.1.1', true, /refers to 169\.254\.1\.1/],
+    ['0.0.0.0', true, /refers to 0\.0\.0\.0/],
   ] as const;
   for (const [address, isRouted, fault] of rows) {
     const take = await openJoinCodes(shellWith({}), [codeOf(address)], isRouted);
@@ -81,8 +81,11 @@ void t.test('after a member has hung up, the next request is answered at once', 
   t.match(await host.value.ask({ kind: 'look' }), { ok: true, value: { cluster: 'ha' } });
   for (let again = 0; again < 2; again += 1) {
     const answer = await host.value.ask({ kind: 'look' });
-    t.match(answer, { ok: false, fault: /has ended the call; get a new code there/ });
-    t.notMatch(answer, { fault: /did not answer/ }, 'the request has not run into its timeout');
+    t.match(answer, {
+      ok: false,
+      fault: /closed the connection; run crm cluster invite there to get a new code/,
+    });
+    t.notMatch(answer, { fault: /did not respond/ }, 'the request has not run into its timeout');
   }
   host.value.end();
 });

@@ -82,7 +82,7 @@ void t.test('it is said when the old file did not come back everywhere', async (
   const admitted = await admitEverywhere(host.member, [other.member], NEWCOMER, 'new');
   t.match(admitted, {
     ok: false,
-    fault: /^they did not meet; .* \(hatwo: the disk is full\): on haone, crm corosync push/,
+    fault: /^they did not meet; .* \(hatwo: the disk is full\): on haone, run crm corosync push/,
   });
 });
 
@@ -158,7 +158,7 @@ void t.test('a host that has begun a cluster of its own is told, and joins nothi
   const { asked, member } = pair({});
   const code = await joinCluster(shell.place.shell, JOIN, () => Promise.resolve(ok(member)));
   t.equal(code, 107);
-  t.match(shell.said.err, /hatwo has a cluster of its own here, ha: crm cluster init --undo/);
+  t.match(shell.said.err, /hatwo already has its own cluster, ha; run crm cluster init --undo/);
   t.strictSame(asked, []);
 });
 
@@ -168,7 +168,7 @@ void t.test('nothing is begun while another member cannot be reached', async (t)
   const { asked, member } = pair({});
   const input = { ...JOIN, node: 'hathree' };
   t.equal(await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member))), 1);
-  t.match(shell.said.err, 'hatwo needs the new corosync.conf, too: no way');
+  t.match(shell.said.err, 'cannot reach hatwo, which also needs the new corosync.conf: no way');
   t.strictSame(
     asked.map(({ kind }) => kind),
     ['look'],

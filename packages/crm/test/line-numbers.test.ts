@@ -30,7 +30,7 @@ void t.test('an element of a file is found again', async (t) => {
   </resources></configuration></cib>`;
   const { code, err } = await crm(daemon, ['configure', 'load', 'xml', 'update', '-'], xml);
   t.equal(code, 1);
-  t.match(err, '-: line 4: xml: there is no place for <odd>');
+  t.match(err, '-: line 4: xml: <odd> does not belong to any configuration section');
 });
 
 const SMILE = '<operations \u{1f642}="1"/>';
@@ -47,8 +47,8 @@ void t.test('what has no id is found by what is around it', async (t) => {
   ].join('\n');
   const { code, err } = await crm(daemon, ['configure'], script);
   t.equal(code, 1);
-  t.match(err, /^ERROR: line 1: a: .*="1": is no name for an attribute of <operations>$/m);
-  t.match(err, /^ERROR: line 2: b: <odd> does nothing in a <operations>/m);
+  t.match(err, /^ERROR: line 1: a: .*="1": is not a valid attribute name in <operations>$/m);
+  t.match(err, /^ERROR: line 2: b: <odd> has no effect inside <operations>/m);
   t.notMatch(err, 'line 3: ');
 });
 
@@ -73,6 +73,6 @@ void t.test('a name that XML cannot hold is a fault of its line', async (t) => {
     'primitive a Dummy\nbundle b docker image=x storage storage-mapping id=s so$rce-dir=/a\n';
   const { code, err } = await crm(daemon, ['--force', 'configure'], script);
   t.equal(code, 1);
-  t.match(err, /^ERROR: line 2: s: so\$rce-dir="\/a": is no name for an attribute/m);
+  t.match(err, /^ERROR: line 2: s: so\$rce-dir="\/a": is not a valid attribute name/m);
   t.equal(daemon.cib, before);
 });

@@ -45,19 +45,19 @@ void t.test('a quote that nobody closes spoils its own line only', (t) => {
     lines.map(({ text }) => text),
     ['a', "b it's", 'c', 'd'],
   );
-  t.match(splitCommandLine(lines[1]?.text ?? ''), { ok: false, fault: /'s is not closed/ });
+  t.match(splitCommandLine(lines[1]?.text ?? ''), { ok: false, fault: /unclosed quote at 's$/ });
   t.end();
 });
 
 void t.test('what cannot be read is named with its place', (t) => {
   const rows = [
-    ['p x=“1 2', 'column 5: “ is no quote that can be read here; write " around the value'],
-    ['p x="1\u00002"', 'there is an invisible character, U+0000, in "12"; delete it'],
-    ['p x=1\u202e2', 'column 6: there is an invisible character, U+202E; delete it'],
+    ['p x=“1 2', 'column 5: “ is not a valid quote here; enclose the value in "'],
+    ['p x="1\u00002"', 'found the invisible character U+0000 in "12"; delete it'],
+    ['p x=1\u202e2', 'column 6: found the invisible character U+202E; delete it'],
   ] as const;
   for (const [line, fault] of rows) t.same(splitCommandLine(line), { ok: false, fault });
   t.match(parseCrmObject(['location', 'l', 'a', '–inf:', 'n']), {
-    fault: /the – in "–inf:" is not the - of the keyboard/,
+    fault: /the – in "–inf:" is not an ASCII hyphen/,
   });
   t.end();
 });
@@ -65,7 +65,7 @@ void t.test('what cannot be read is named with its place', (t) => {
 void t.test('a unit of time without its value ends the list of units', (t) => {
   const words = ['location', 'l', 'a', 'rule', 'date', 'spec'];
   t.match(parseCrmObject([...words, 'weekdays1']), { fault: /expected a unit of time/ });
-  t.match(parseCrmObject([...words, 'hours=9', 'hours1']), { fault: /"hours1" does not belong/ });
+  t.match(parseCrmObject([...words, 'hours=9', 'hours1']), { fault: /unexpected "hours1"/ });
   t.end();
 });
 
@@ -73,7 +73,7 @@ void t.test("quotes of a web page on the system's command line", (t) => {
   t.same(unquotePastedWord('x=“freeze”'), { ok: true, value: 'x=freeze' });
   t.same(unquotePastedWord('‘a’'), { ok: true, value: 'a' });
   t.same(unquotePastedWord('x=“a” b'), { ok: true, value: 'x=“a” b' });
-  t.match(unquotePastedWord('x=“1'), { fault: 'x=“1: “ is no quote to your shell' });
+  t.match(unquotePastedWord('x=“1'), { fault: 'x=“1: your shell does not treat “ as a quote' });
   t.end();
 });
 

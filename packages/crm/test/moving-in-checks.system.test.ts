@@ -41,7 +41,7 @@ void t.test('/etc/sysconfig/sbd and external/sbd are taken over', async (t) => {
   const { code, out, err } = await crm(...SWITCH);
   t.equal(code, 0, err);
   t.match(out, `${join(root, SYSCONFIG)}:3: SBD_DELAY_START=yes is ignored`);
-  t.notMatch(out, 'no agent stonith:external/sbd');
+  t.notMatch(out, 'agent stonith:external/sbd was not found');
   t.equal(readFileSync(join(root, 'etc/holdfast/sbd'), 'utf8'), text);
 });
 
@@ -64,10 +64,10 @@ void t.test('the dry run and the switch make the checks of a start', async (t) =
     [remove(SYSCONFIG), /uses SBD \(fence device pow\), but neither/],
     [sbdFile(() => '', 'etc/default/sbd'), /differ/],
     [sbdFile((text) => `${text}SBD_STARTMODE=never`), /sysconfig\/sbd:4: SBD_STARTMODE=never/],
-    [sbdFile((text) => `${text}SBD_WATCHDOG_DEV=/no/such`), /there is no watchdog \/no\/such/],
-    [sbdFile(() => 'SBD_WATCHDOG_DEV=stand-in'), /node1 watches no shared disk/],
+    [sbdFile((text) => `${text}SBD_WATCHDOG_DEV=/no/such`), /watchdog \/no\/such does not exist/],
+    [sbdFile(() => 'SBD_WATCHDOG_DEV=stand-in'), /node1 does not watch any shared disk/],
     [remove('disk'), /too few of this node's SBD disks/],
-    [(host) => createDisk(host, 60_000), /stonith-timeout is .* and msgwait 2m/],
+    [(host) => createDisk(host, 60_000), /stonith-timeout is .* and msgwait is 2m/],
     [
       ({ root }) => {
         const path = 'etc/corosync/corosync.conf';

@@ -55,8 +55,8 @@ void t.test('a dry run tells what is different and changes nothing', async (t) =
   const before = filesOf(root);
   const { code, out } = await crm('cluster', 'init', '--from-pacemaker', '--dry-run');
   t.equal(code, 0);
-  t.match(out, 'the reboot command of its device is not used');
-  t.match(out, 'pow: there is no agent stonith:fence_none on this host');
+  t.match(out, "the device's reboot action is not used");
+  t.match(out, 'pow: agent stonith:fence_none was not found on this host');
   t.match(out, /Holdfast would:\n {2}\* Start pow \( node1 \)\n/);
   t.strictSame(filesOf(root), before);
 });
@@ -76,7 +76,7 @@ void t.test('a host with a resource that still runs is not switched over', async
   put(root, 'b.runs', '');
   const { code, err } = await crm('--force', 'cluster', 'init', '--from-pacemaker');
   t.equal(code, 107);
-  t.match(err, 'b still runs here, though Pacemaker does not');
+  t.match(err, 'b still running on this host although Pacemaker is stopped');
   t.notOk(existsSync(join(root, 'etc/holdfast')));
 });
 
@@ -99,7 +99,7 @@ void t.test('nobody is switched over without a yes', async (t) => {
   const { root, crm } = await pacemakerHost(t);
   const { code, err } = await crm('cluster', 'init', '--from-pacemaker');
   t.equal(code, 107);
-  t.match(err, 'with --force');
+  t.match(err, 'use --force');
   t.notOk(existsSync(join(root, 'etc/holdfast')));
 });
 
@@ -109,7 +109,7 @@ void t.test('a CIB that was changed by hand is refused, as Pacemaker refuses it'
   writeFileSync(path, readFileSync(path, 'utf8').replace('value="100"', 'value="200"'));
   const { code, err } = await crm('--force', 'cluster', 'init', '--from-pacemaker');
   t.equal(code, 1);
-  t.match(err, 'cib.xml was changed by hand');
+  t.match(err, 'cib.xml was edited manually');
 });
 
 void t.test(
@@ -128,7 +128,7 @@ void t.test(
     t.ok(sameXml(cibAt(root, 'var/lib/holdfast/cib.xml'), cibAt(root, PACEMAKER_CIB)));
 
     const again = await crm('--force', 'cluster', 'init', '--from-pacemaker');
-    t.match(again.err, 'switched over already');
+    t.match(again.err, 'already switched over');
     const back = await crm('cluster', 'init', '--back-to-pacemaker');
     t.equal(back.code, 0, back.err);
     const units = readdirSync(join(root, WANTS));

@@ -17,10 +17,13 @@ void t.test('a dampened value is told beside the one that counts', async (t) => 
   daemon.attributes = [{ ...RECORD, values: { haone: '0' } }];
   t.match(await show('pingd'), {
     ...{ code: 0, out: 'scope=status  name=pingd value=100\n' },
-    err: /pingd is 0 by now; that counts when nobody has changed it for 5 s/,
+    err: /pingd is 0; the change takes effect once the attribute has been stable for 5 s/,
   });
   daemon.attributes = [{ ...RECORD, name: 'key', isPrivate: true, values: { haone: 'x' } }];
-  t.match(await show('key'), { code: 105, err: /key is x, for agents only: it is private/ });
+  t.match(await show('key'), {
+    code: 105,
+    err: /key is x; the attribute is private and visible only to agents/,
+  });
   daemon.attributes = [];
   t.match(await show('key'), { code: 105, err: 'ERROR: haone has no attribute key\n' });
 });

@@ -13,8 +13,8 @@ void t.test('a lost node is forgotten when somebody confirms that it is off', as
     daemon.asked.filter(({ method }) => method === 'fence.confirm').length;
   daemon.cib = withStatus(daemon.cib, stateOf('member', 'member'));
   const careful = await crm(daemon, ['node', 'delete', 'hatwo']);
-  t.match(careful, { code: 107, err: /may still run its services.*crm node fence hatwo/ });
-  t.match(careful.err, 'say so with --force');
+  t.match(careful, { code: 107, err: /may still be running.*crm node fence hatwo/ });
+  t.match(careful.err, 'repeat the command with --force');
   t.match(JSON.stringify(daemon.cib), 'hatwo');
   t.equal(confirmations(), 0);
   t.match(await crm(daemon, ['--force', 'node', 'delete', 'hatwo']), { code: 0 });

@@ -29,7 +29,7 @@ void t.test('options are changed, shown, and kept for the next session', async (
   t.equal(await second.run('options wait perhaps'), 1);
   t.match(
     second.said.err,
-    /no option wiat\. Did you mean wait\?[^]*wait is yes or no, not "perhaps"/,
+    /unknown option wiat\. Did you mean wait\?[^]*wait must be yes or no, not "perhaps"/,
   );
   t.equal(await second.run('options reset'), 0);
   t.equal(second.place.shell.waits, false);

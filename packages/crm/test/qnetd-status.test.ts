@@ -56,9 +56,9 @@ void t.test('crm corosync status qnetd', async (t) => {
 
   isReachable = false;
   t.equal(await shell.runCommand('corosync', 'status', 'qnetd'), 1);
-  t.match(shell.said.err, /no route.*on arbiter.example, "holdfast arbiter status ha"/);
+  t.match(shell.said.err, /no route.*run "holdfast arbiter status ha" on arbiter.example/);
 
   shell.files.set(path, CONF.replace('host: arbiter.example', ''));
   t.equal(await shell.runCommand('corosync', 'status', 'qnetd'), 1);
-  t.match(shell.said.err, 'there is no quorum.device.net.host');
+  t.match(shell.said.err, 'quorum.device.net.host is not set');
 });

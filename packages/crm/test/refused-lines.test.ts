@@ -16,7 +16,7 @@ void t.test(
     const refused = await crm(daemon, ['configure'], script);
     t.equal(refused.code, 1);
     t.match(refused.err, /^ERROR: line 3: .*Did you mean primitive\?/m);
-    t.match(refused.err, 'nothing was committed, since line 3 could not be taken');
+    t.match(refused.err, 'nothing was committed because line 3 failed');
     t.same(ids(), []);
     const midway = await crm(daemon, ['configure'], `${script}commit\nprimitive d Dummy\n`);
     t.equal(midway.code, 1);
@@ -54,7 +54,7 @@ void t.test('any line that is refused keeps a script from being committed', asyn
     const { place, said } = await shellFor(daemon);
     const script = `primitive a Dummy\n${line}\nprimitive b Dummy\n`;
     t.equal(await runCrmScript(place, script, configure), 1, line);
-    t.match(said.err, 'nothing was committed, since line 2 could not be taken', line);
+    t.match(said.err, 'nothing was committed because line 2 failed', line);
     t.equal(daemon.cib, before, line);
     place.shell.client?.close();
   }
@@ -101,9 +101,9 @@ void t.test('words that nobody needs are refused, and nothing is done', async (t
 void t.test('a suggestion has something in common with what was typed', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
   for (const [line, said] of [
-    ['configure show t', 'there is no t.\n'],
-    ['configure delete l2', 'there is no l2.\n'],
-    ['configure show haon', 'there is no haon. Did you mean haone?\n'],
+    ['configure show t', 'object t does not exist.\n'],
+    ['configure delete l2', 'object l2 does not exist.\n'],
+    ['configure show haon', 'object haon does not exist. Did you mean haone?\n'],
   ] as const) {
     shell.said.err = '';
     t.equal(await shell.run(line), 1, line);

@@ -82,7 +82,7 @@ void t.test('the window is told by ages and by dates', (t) => {
     parseReportWindow('2026-11-24', '2026-11-24 10:30', noon),
     ok({ fromMs: at('2026-11-24T00:00:00'), toMs: at('2026-11-24T10:30:00') }),
   );
-  t.strictSame(parseReportWindow('1h', '2h', noon), fail('--from is not before --to'));
+  t.strictSame(parseReportWindow('1h', '2h', noon), fail('--from must be earlier than --to'));
   t.notOk(parseReportWindow('yesterday', undefined, noon).ok);
   const line = (time: number): string => `{"time":${time},"msg":"x"}`;
   const log = [line(noon - 5), line(noon), 'no JSON', line(noon + 5)].join('\n');
@@ -164,7 +164,7 @@ void t.test('no planted secret is in any file of a report', async (t) => {
   shell.files.set(join(root, 'etc/holdfast/corosync.conf'), CONF);
   const archive = join(root, 'report.tar.gz');
   t.equal(await shell.runCommand('report', archive), 0, shell.said.err);
-  t.match(shell.said.err, 'nothing of hatwo', 'what is missing is said');
+  t.match(shell.said.err, 'no data collected from hatwo', 'what is missing is said');
 
   t.equal(statSync(archive).mode & 0o777, 0o600);
   const [first = ''] = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8' }).split('\n');

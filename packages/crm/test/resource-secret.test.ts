@@ -134,7 +134,10 @@ void t.test('where a node would not know it, the configuration stays as it is', 
   const forced = await pair(t, true);
   forced.other.isUp = false;
   t.equal(await forced.shell.run('resource secret pdu stash community'), 0);
-  t.match(forced.shell.said.err, 'pdu cannot run there before "crm resource secret pdu sync');
+  t.match(
+    forced.shell.said.err,
+    'pdu cannot run on that node until you run "crm resource secret pdu sync',
+  );
   t.equal(forced.parameter(), 'lrm://');
 });
 
@@ -151,7 +154,7 @@ void t.test('a copy of the configuration leaves the files of the cluster alone',
     'sync community',
   ])
     t.equal(await shell.run(`resource secret pdu ${line}`), 107, line);
-  t.match(shell.said.err, '"cib use live" goes back');
+  t.match(shell.said.err, 'switch to it with "cib use live"');
   for (const node of ['haone', 'hatwo'])
     t.equal(readFileSync(join(on(node), FILE), 'utf8'), 'hush');
   t.equal(shell.files.get(copy), formatXml(daemon.cib));
@@ -241,7 +244,7 @@ void t.test('a secret file that cannot be deleted is reported', async (t) => {
   rmSync(join(on('hatwo'), `${FILE}.sign`));
   mkdirSync(join(on('hatwo'), `${FILE}.sign`));
   t.equal(await shell.run('resource secret pdu delete community'), 1);
-  t.match(shell.said.err, /its file is still there: hatwo: .*community\.sign/);
+  t.match(shell.said.err, /could not delete the secret file: hatwo: .*community\.sign/);
   t.equal(statSync(join(on('haone'), FILE), { throwIfNoEntry: false }), undefined);
 });
 

@@ -43,11 +43,11 @@ void t.test('maintenance of the cluster, and of one resource', async (t) => {
   t.equal(await shell.run('maintenance action a monitor'), 107, 'the cluster would interfere');
   t.match(
     shell.said.err,
-    'a is managed, and the cluster would interfere; "crm maintenance on a" first',
+    'a is managed, so the cluster would interfere; run "crm maintenance on a" first',
   );
   for (const line of ['maintenance on a', 'maintenance action a monitor', 'maintenance on'])
     t.equal(await shell.run(line), 0, shell.said.err);
-  t.match(shell.said.out, 'a: monitor ended with 0');
+  t.match(shell.said.out, 'a: monitor returned 0');
   await shell.run('configure show');
   t.match(shell.said.out, /meta maintenance=true[^]*maintenance-mode=true/);
   shell.place.shell.client?.close();
@@ -60,6 +60,6 @@ void t.test('an agent is asked before it is configured', async (t) => {
   t.equal(await shell.run('ra validate IPaddr2 ipp=192.0.2.1'), 1);
   t.match(shell.said.err, /has no parameter ipp\. Did you mean ip\?[^]*requires the parameter ip/);
   t.equal(await shell.run('ra validate stonith:external/ipmi'), 1);
-  t.match(shell.said.err, 'Take stonith:fence_ipmilan in its place (pcmk_host_list for hostname,');
+  t.match(shell.said.err, 'Use stonith:fence_ipmilan instead (pcmk_host_list replaces hostname,');
   shell.place.shell.client?.close();
 });

@@ -162,7 +162,7 @@ void t.test('status shows who is there, what runs where, and what failed', async
     '  * Clone Set: drbd_master_slave [drbd_res] (promotable):\n    * Promoted: [ haone ]\n    * Unpromoted: [ hatwo ]\n',
   );
   t.match(text, 'start on haone could not be executed (Error: disk is gone) after 33ms');
-  t.match(text, 'reboot of hatwo for haone FAILED by pdu1 in 4s: pdu1 does not answer');
+  t.match(text, 'reboot of hatwo by haone FAILED using pdu1 in 4s: pdu1 does not answer');
   t.match(text, '  * datagrams are not encrypted');
   shell.said.out = '';
   await shell.run('status simple');

@@ -73,7 +73,7 @@ void t.test('of the cluster itself it is told why, and what is on record', async
   const daemon = await fakeDaemon(t, read.value);
   const why = await crm(daemon, ['explain', 'web', '--all']);
   t.equal(why.code, 0, why.err);
-  t.match(why.out, /constraint web-prefers-hatwo[^]*On record:\n {2}web is where it is/);
+  t.match(why.out, /constraint web-prefers-hatwo[^]*History:\n {2}web is where it is/);
   const wrong = await crm(daemon, ['explain', 'wbe']);
   t.match(wrong.err, 'there is no resource wbe. Did you mean web?');
 });
@@ -93,7 +93,7 @@ void t.test('it is explained in a few lines, in full, and for machines', async (
   t.notMatch(short, 'On record');
   const standings = [{ node: 'haone' }, { node: 'hatwo' }];
   t.match(JSON.parse(await answerTo('explain web --json')), { id: 'web', standings });
-  t.match(await answerTo('simulate --explain-all web'), 'What is to be done:');
+  t.match(await answerTo('simulate --explain-all web'), '  Actions:');
   const data = JSON.parse(await answerTo('simulate --explain web --format json')) as unknown;
   t.match(data, { answer: ['web runs on haone; it will run on hatwo'] });
   t.match(await answerTo('explain haone'), 'haone runs fence, web');
@@ -111,18 +111,18 @@ void t.test('what cannot be is refused in a sentence', async (t) => {
   const file = ['--xml-file', MOVED];
   t.match(await refused('--xml-file', '/no/such/file'), 'cannot read /no/such/file');
   t.match(await refused(...file, '--save-dot', '/no/such/folder/x'), 'cannot write /no/such/');
-  t.match(await refused(...file, '--date', 'tomorrowish'), '"tomorrowish" is no date');
+  t.match(await refused(...file, '--date', 'tomorrowish'), '"tomorrowish" is not a valid date');
   t.match(await refused(...file, '--explain', 'wbe'), 'there is no resource "wbe"');
-  t.match(await refused(...file, '--format', 'csv'), '--format is one of summary, dot');
+  t.match(await refused(...file, '--format', 'csv'), '--format must be one of summary, dot');
   t.match(await refused(...file, '--op-inject', 'web'), 'web');
-  t.match(await refused(...file, '--frobnicate', 'x'), 'does not know "--frobnicate"');
+  t.match(await refused(...file, '--frobnicate', 'x'), 'unknown simulate option "--frobnicate"');
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
   const cut = join(folder, 'cut.xml');
   writeFileSync(cut, readFileSync(MOVED, 'utf8').slice(0, 200));
   t.match(await refused('--xml-file', cut), /cut\.xml.*\d/);
   const notPacked = join(folder, 'x.gz');
   writeFileSync(notPacked, Buffer.from([0x1f, 0x8b, 1, 2, 3]));
-  t.match(await refused('--xml-file', notPacked), 'cannot be unpacked');
+  t.match(await refused('--xml-file', notPacked), 'cannot be decompressed');
 });
 
 void t.test('a small file that pretends to be endless is refused', async (t) => {
@@ -131,5 +131,5 @@ void t.test('a small file that pretends to be endless is refused', async (t) => 
   writeFileSync(file, gzipSync(Buffer.alloc(300 * 1024 * 1024)));
   const { code, err } = await crm(daemon, ['simulate', '--xml-file', file]);
   t.not(code, 0);
-  t.match(err, 'cannot be unpacked');
+  t.match(err, 'cannot be decompressed');
 });

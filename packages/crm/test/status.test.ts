@@ -51,7 +51,7 @@ void t.test('options of crm_mon show what they show there', async (t) => {
     t.match(await shown(line), text, line);
   t.notMatch(await shown('status noheaders'), 'Cluster Summary');
   t.equal(await shell.run('status -1rz'), 64);
-  t.match(shell.said.err, 'there is no option -z');
+  t.match(shell.said.err, 'unknown option -z');
 });
 
 void t.test('a node that lacks an agent is named, unless its resource is kept away', async (t) => {
@@ -72,7 +72,7 @@ void t.test('a node that lacks an agent is named, unless its resource is kept aw
   t.equal(await shell.run('status'), 0);
   t.match(
     shell.said.out,
-    '  * web cannot run on hatwo: there is no Dummy. After a change there: crm resource cleanup web\n',
+    '  * web cannot run on hatwo: there is no Dummy. After fixing this, run: crm resource cleanup web\n',
   );
   t.notMatch(shell.said.out, 'shop cannot run');
 });
@@ -181,7 +181,10 @@ void t.test('a restart is over when all that stopped with it runs again', async 
   t.equal(await careful.run('configure delete web'), 107);
   await careful.run('resource stop web');
   t.equal(await careful.run('configure delete web'), 107);
-  t.match(careful.said.err, 'web is still stopping; "crm -w resource stop web" waits for it');
+  t.match(
+    careful.said.err,
+    'web is still stopping; run "crm -w resource stop web" to wait for the stop',
+  );
 });
 
 void t.test('crm -w says what has failed since', async (t) => {

@@ -39,7 +39,7 @@ void t.test('history says who changed what, when and where', async (t) => {
   const shell = await shellFor(daemon);
   t.equal(await shell.runCommand('configure', 'history', '2'), 0, shell.said.err);
   t.same(shell.said.out.split('\n'), [
-    '3  Mon Dec 21 13:54:44 2026 by ann on haone (in force): configure primitive web',
+    '3  Mon Dec 21 13:54:44 2026 by ann on haone (current): configure primitive web',
     '2  Mon Dec 21 13:54:44 2026 by ann on haone',
     '1 more: history 3',
     '',
@@ -109,7 +109,7 @@ void t.test('a commit may wait for its confirmation, and says with what words', 
     daemon.asked.filter(({ method }) => method === 'cib.change').map(({ params }) => params);
   await shell.run('configure');
   t.equal(await shell.run('commit confirmed 5m'), 1);
-  t.match(shell.said.err, /there is nothing to commit/);
+  t.match(shell.said.err, /there are no changes to commit/);
   await shell.run('primitive a ocf:pacemaker:Dummy params passwd=open-sesame');
   await shell.run('show');
   await shell.run('primitive b Dummy');
@@ -120,7 +120,7 @@ void t.test('a commit may wait for its confirmation, and says with what words', 
     'configure primitive a ocf:pacemaker:Dummy params passwd=******; configure primitive b Dummy';
   t.match(changes(), [{ words, confirmWithinMs: 300_000 }]);
   t.equal(await shell.run('confirm'), 1);
-  t.match(shell.said.err, /no change waits for a confirmation/);
+  t.match(shell.said.err, /no change is awaiting confirmation/);
   daemon.isUnconfirmed = true;
   const { epoch } = daemon;
   t.equal(await shell.run('confirm'), 0);
@@ -141,7 +141,7 @@ void t.test('a slip in "commit confirmed" commits nothing, and not for good', as
     const script = `primitive a Dummy\n${slip}\nshow\n`;
     const { code, err } = await crm(daemon, [...words, 'configure'], script);
     t.equal(code, 1, slip);
-    t.match(err, 'nothing was committed, since line 2 could not be taken', slip);
+    t.match(err, 'nothing was committed because line 2 failed', slip);
     t.notOk(findCrmObject(daemon.cib, 'a'), slip);
   }
 });
@@ -166,5 +166,5 @@ void t.test('an earlier version comes back whole, and its effects are told first
   t.match(shell.said.out, /The cluster will then:\n {2}start log \(hatwo\)/);
   const again = await shellFor(daemon);
   t.equal(await again.runCommand('configure', 'revert', '1'), 0);
-  t.match(again.said.err, /nothing is different in version 1/);
+  t.match(again.said.err, /version 1 is identical to the current configuration/);
 });

@@ -105,7 +105,10 @@ void t.test('the status says what is where, and names a split brain', async (t) 
   t.equal(await shell.runCommand('volume', 'status', 'r0'), 1);
   t.match(shell.said.out, /^r0: SPLIT BRAIN/);
   t.match(shell.said.out, 'hatwo: Secondary, UpToDate, StandAlone, 4 KiB out of sync');
-  t.match(shell.said.out, 'was primary alone from 2026-11-25T08:00:00Z to 2026-11-25T08:10:00Z');
+  t.match(
+    shell.said.out,
+    'was primary without a peer from 2026-11-25T08:00:00Z to 2026-11-25T08:10:00Z',
+  );
   t.match(shell.said.out, 'crm volume resolve r0 --keep haone|hatwo');
   shell.said.out = '';
   t.equal(await shell.runCommand('volume', 'status', '--json'), 1);
@@ -113,7 +116,7 @@ void t.test('the status says what is where, and names a split brain', async (t) 
     volumes: [{ name: 'r0', state: 'diverged', copies: [{ outOfSyncBytes: 4096 }, {}] }],
   });
   t.equal(await shell.runCommand('volume', 'status', 'r7'), 1);
-  t.match(shell.said.err, 'no node has a copy of r7; there are r0');
+  t.match(shell.said.err, 'no node has a copy of r7; known resources: r0');
 });
 
 void t.test(
@@ -126,11 +129,13 @@ void t.test(
       0,
       shell.said.err,
     );
-    t.match(asked, [/A copy of its disk is kept there, in \/var\/lib\/holdfast-volumes\. Drop/]);
-    t.match(shell.said.out, 'What hatwo has written alone is dropped: up to 4 KiB');
+    t.match(asked, [
+      /A copy of its disk will be saved on that node in \/var\/lib\/holdfast-volumes\. Discard/,
+    ]);
+    t.match(shell.said.out, 'Changes made only on hatwo will be discarded: up to 4 KiB');
     const path = '/var/lib/holdfast-volumes/r0-20261125T000000-volume0.img';
     t.same(ran, [`hatwo: /dev/lodrbd ${path} ${DISK_SECTORS * 512}`]);
-    t.match(shell.said.out, `Copy: hatwo:${path}\nhatwo takes over the data of haone.\n`);
+    t.match(shell.said.out, `Copy: hatwo:${path}\nhatwo is resynchronizing from haone.\n`);
     for (const node of NODES) t.same(drbd.node(node).writes, ['kept'], node);
     t.equal(drbd.node('haone').role, 'Primary', 'it has served all the time');
   },
@@ -144,7 +149,7 @@ void t.test(
     const resolve = (place: Bench, ...more: readonly string[]): Promise<number> =>
       place.shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', ...more);
     t.equal(await resolve(silent), 107);
-    t.match(silent.shell.said.err, 'without a human to ask it takes --yes');
+    t.match(silent.shell.said.err, 'use --yes to run without confirmation');
     const refusing = await bench(t, false);
     split(refusing.drbd);
     t.equal(await resolve(refusing), 107);
@@ -152,7 +157,7 @@ void t.test(
     t.equal(await resolve(silent, '--yes'), 107);
     t.match(
       silent.shell.said.err,
-      /no room for a copy of 64 MiB \(1 MiB are free\): .*--copy-to DIR/,
+      /not enough space in \S+ for a copy of 64 MiB \(1 MiB free\): .*--copy-to DIR/,
     );
     t.equal(await silent.shell.runCommand('volume', 'resolve', 'r0'), 64);
     for (const { drbd, ran } of [silent, refusing]) {
@@ -176,7 +181,7 @@ void t.test('what was written while the disk was copied is not dropped', async (
     drbd.run('hatwo', ['drbdadm', 'secondary', 'r0']);
   });
   t.equal(await shell.runCommand('volume', 'resolve', 'r0', '--keep', 'haone', '--yes'), 1);
-  t.match(shell.said.err, /hatwo: r0 was written to meanwhile; nothing was dropped/);
+  t.match(shell.said.err, /hatwo: r0 was written to in the meantime; nothing was discarded/);
   t.same(drbd.node('hatwo').writes, ['dropped', 'too late for the copy']);
 });
 
@@ -185,12 +190,12 @@ void t.test('while a node does not answer nothing is dropped, and it is said why
   split(drbd);
   gone.add('hatwo');
   t.equal(await shell.runCommand('volume', 'status'), 1);
-  t.match(shell.said.out, 'r0: not known: a copy is down, or cannot be asked\n  haone: Primary');
+  t.match(shell.said.out, 'r0: unknown: a copy is down or unreachable\n  haone: Primary');
   t.match(shell.said.err, /hatwo: .*192\.0\.2\.2 does not answer/);
   for (const [resource, keep, why] of [
-    ['r0', 'haone', 'only the copy of haone is known: hatwo must answer'],
-    ['r0', 'hatwo', 'no copy on hatwo is known; there are copies on haone'],
-    ['r7', 'haone', 'no node that answers has a copy of r7; there are r0'],
+    ['r0', 'haone', 'only the copy on haone was found; hatwo must be reachable'],
+    ['r0', 'hatwo', 'no copy was found on hatwo; there are copies on haone'],
+    ['r7', 'haone', 'no reachable node has a copy of r7; known resources: r0'],
   ] as const) {
     shell.said.err = '';
     t.equal(await shell.runCommand('volume', 'resolve', resource, '--keep', keep, '--yes'), 1);

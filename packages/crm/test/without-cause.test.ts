@@ -101,10 +101,10 @@ void t.test('what was not so, or is no cause, is refused', (t) => {
     'maintenance-mode=true',
     'stonith-enabled=true',
   ]) {
-    t.match(withoutCause(CIB, words, now), { fault: `"${words}" was not so` }, words);
+    t.match(withoutCause(CIB, words, now), { fault: `"${words}" does not apply` }, words);
   }
   t.match(withoutCause(CIB, 'hatwo is on standby; it had rained', now), {
-    fault: '"it had rained" cannot be left out; write it as crm explain does',
+    fault: 'unrecognized cause "it had rained"; write it as crm explain prints it',
   });
   t.end();
 });

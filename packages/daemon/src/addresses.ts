@@ -51,7 +51,7 @@ function leadsNowhere(
     const name = written[link] ?? '';
     const address = addresses.get(id) ?? '';
     if (isIP(name) !== 0 || !isLoopback(address)) continue;
-    return `${conf.file}:${line}: nodelist.node.ring${link}_addr "${name}" leads to ${address} here, which is this host itself; write its IP address, or correct /etc/hosts.`;
+    return `${conf.file}:${line}: nodelist.node.ring${link}_addr "${name}" resolves to the loopback address ${address} on this host; use its IP address, or correct /etc/hosts.`;
   }
   return undefined;
 }
@@ -69,9 +69,9 @@ async function resolveLink(
     if (!found.ok) {
       const isPassing = found.fault === 'no answer';
       const what = isPassing
-        ? 'cannot be looked up: no name service answers yet'
-        : 'is no address and resolves to none';
-      const sentence = `${conf.file}:${node.line}: nodelist.node.ring${link}_addr "${name}" ${what}; write the IP address of ${node.name}.`;
+        ? 'cannot be resolved: no name service is available yet'
+        : 'is not an IP address and does not resolve to one';
+      const sentence = `${conf.file}:${node.line}: nodelist.node.ring${link}_addr "${name}" ${what}; use the IP address of ${node.name}.`;
       return fail({ code: HOLDFASTD_EXIT.config, sentences: [sentence], isPassing });
     }
     choices.set(node.id, found.value);
@@ -86,7 +86,7 @@ async function resolveLink(
     });
     if (chosen.length === choices.size) return ok(new Map(chosen));
   }
-  const what = `the addresses of link ${link} have no IP version in common that ip_version (${conf.totem.ipVersion}) allows; give all nodes addresses of one.`;
+  const what = `the addresses of link ${link} have no common IP version that ip_version (${conf.totem.ipVersion}) allows; use the same IP version for all nodes.`;
   return fail({ code: HOLDFASTD_EXIT.config, sentences: [`${conf.file}: ${what}`] });
 }
 
@@ -112,6 +112,6 @@ function hasNetwork(): boolean {
 }
 
 function missing({ file }: CorosyncConf, { name, line }: ConfNode, link: number): StartFault {
-  const what = `node ${name} has no ring${link}_addr; write its IP address.`;
+  const what = `node ${name} has no ring${link}_addr; add its IP address.`;
   return { code: HOLDFASTD_EXIT.config, sentences: [`${file}:${line}: ${what}`] };
 }

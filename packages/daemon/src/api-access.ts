@@ -78,7 +78,7 @@ export function apiSizeRefusal(
   if (length <= RESTRICTED_XML_MAX) return undefined;
   const limit = RESTRICTED_XML_MAX + 2 * formatXml(root).length;
   if (length <= limit) return undefined;
-  const message = `the request has ${length} characters, and users other than root may send at most ${limit}; split the change`;
+  const message = `the request has ${length} characters, but users other than root may send at most ${limit}; split the change`;
   return { code: 'invalid', message };
 }
 
@@ -136,7 +136,7 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
 ]);
 
 const NOTHING =
-  'Access control lists are in force, and no rule lets you see anything: root can give you a role (acl_target, acl_group).';
+  'Access control lists are enabled, and no rule grants you read access; ask root to assign you a role (acl_target, acl_group).';
 
 /** Why this caller is not served; undefined: he is. Rules may speak of the status, which is not in the document on the disk. */
 export function apiAccessRefusal(
@@ -164,7 +164,7 @@ function missingRight(
   const has = rightOn(section);
   if (has === 'write' || has === right) return undefined;
   const place = section === undefined ? '/cib' : `/cib/${section}`;
-  const message = `${method} takes the right to ${right} ${place}, and no access rule gives it to you.`;
+  const message = `${method} requires ${right} access to ${place}, which no ACL rule grants you.`;
   return { code: 'forbidden', message };
 }
 

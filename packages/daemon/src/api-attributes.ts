@@ -52,10 +52,10 @@ export async function attributeRequestOf(
 
 function faultOf({ name, pattern, value, delayMs }: RpcAttributeUpdate): string | undefined {
   if ((name === undefined) === (pattern === undefined))
-    return 'which attribute? give either its name or a pattern for names';
+    return 'specify either an attribute name or a name pattern';
   const what = name ?? `/${pattern ?? ''}/`;
   if (value === undefined && delayMs === undefined)
-    return `${what}: nothing is to be changed; give a value or a delay`;
+    return `${what}: nothing to change; specify a value or a delay`;
   if (value === undefined || value === null) return undefined;
   const fault = cibNodeAttributeFault(what, value);
   return fault === undefined ? undefined : `${what}="${value}": ${fault.what}`;

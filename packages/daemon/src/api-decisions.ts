@@ -21,7 +21,7 @@ export async function apiDecision(
 ): Promise<Result<Methods['decision.query']['result'], RpcFault>> {
   const found = await decisions.find(number);
   if (found === undefined) {
-    const message = `this node has no decision ${number}, or no longer`;
+    const message = `decision ${number} does not exist on this node, or is no longer stored`;
     return fail({ code: 'invalid', message });
   }
   if (access.kind === 'full') return ok(found);

@@ -44,7 +44,7 @@ export function unconfirmedCommitWarnings(root: XmlElement): readonly string[] {
   const who = unconfirmedCommitters(root).join(' and ');
   const until = statusTimeText(new Date(untilMs));
   return [
-    `what ${who} changed is undone at ${until}, unless it is confirmed: crm configure confirm`,
+    `the changes by ${who} will be rolled back at ${until} unless they are confirmed: crm configure confirm`,
   ];
 }
 
@@ -84,12 +84,15 @@ export async function apiCibVersion(
   const [version] = found;
   if (version === undefined) {
     const names = (await versions.list()).slice(0, NAMES_TOLD).map((each) => each.name);
-    const known = names.length === 0 ? 'none was kept yet' : `the newest are ${names.join(', ')}`;
+    const known =
+      names.length === 0 ? 'no versions are stored yet' : `the newest are ${names.join(', ')}`;
     return refused(`this node has no version "${name}"; ${known} (crm configure history)`);
   }
   if (found.length > 1) {
     const names = found.map((each) => each.name).join(' and ');
-    return refused(`"${name}" may be ${names}, which two halves of the cluster made; name one`);
+    return refused(
+      `"${name}" is ambiguous: different partitions created ${names}; specify one of them`,
+    );
   }
   const read = decodeCibFile(version.text);
   if (!read.ok)

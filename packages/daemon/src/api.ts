@@ -75,7 +75,7 @@ type CallParts = ApiParts & {
 const OUTPUT_MAX = 65_536;
 
 const NOT_SEALED =
-  'datagrams are not encrypted here (secauth: off), and a secret would be read by everybody on the network';
+  'cluster traffic is not encrypted (secauth: off), so the secret would be readable on the network';
 
 const AGENTS_LOAD = 'the agents of this node are still being loaded; try again in a moment';
 
@@ -190,7 +190,7 @@ const ANSWERS: Answers = {
     if (runners.isLoading()) return fail({ code: 'not-ready', message: AGENTS_LOAD });
     return fail({
       code: 'unknown-agent',
-      message: `this node has no agent ${agent}; crm ra list tells which it has`,
+      message: `this node has no agent ${agent}; crm ra list shows the available agents`,
     });
   },
   'decision.list': async ({ world }) => ok({ decisions: await world.parts.disk.decisions.list() }),
@@ -279,9 +279,9 @@ async function explain(
     }
   }
   for (const fence of fences.filter(({ target }) => target === subject)) {
-    lines.push(`fence of ${fence.target} by ${fence.origin}: ${fence.state}: ${fence.detail}`);
+    lines.push(`fencing of ${fence.target} by ${fence.origin}: ${fence.state}: ${fence.detail}`);
   }
   return lines.length > 0
     ? lines
-    : [`nothing is on record about ${subject}; the cluster is ${activity}`];
+    : [`nothing is recorded about ${subject}; the cluster is ${activity}`];
 }

@@ -126,7 +126,7 @@ function nodePowerRefusal(
 ): RpcFault | undefined {
   const name = names.find((each) => NODE_POWER.has(each));
   if (name === undefined || aclRightOn(root, permissions) === 'write') return undefined;
-  const message = `Setting ${name} ${NODE_POWER.get(name) ?? ''} the node, which needs write access to /cib, and no access rule gives it to you.`;
+  const message = `Setting ${name} ${NODE_POWER.get(name) ?? ''} the node and requires write access to /cib, which no ACL rule grants you.`;
   return { code: 'forbidden', message };
 }
 

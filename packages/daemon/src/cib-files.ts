@@ -85,7 +85,7 @@ export class CibFiles {
 
   /** What was prepared is in force. The disk has nothing to do for that: `checkpoint` gives it its name. */
   commit(): void {
-    if (this.#prepared === undefined) throw new Error('the prepared configuration is gone');
+    if (this.#prepared === undefined) throw new Error('the prepared configuration is missing');
     this.#superseded = this.#committed;
     this.#committed = this.#prepared;
     this.#prepared = undefined;

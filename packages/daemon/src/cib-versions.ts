@@ -69,7 +69,9 @@ export class CibVersions {
   async keep(path: string, text: string): Promise<boolean> {
     const fault = await this.#link(path, text).then(() => undefined, String);
     if (fault !== undefined && !this.#isRefused)
-      this.#log(note('warning', 'versions', `this configuration is not in the history: ${fault}`));
+      this.#log(
+        note('warning', 'versions', `could not add this configuration to the history: ${fault}`),
+      );
     this.#isRefused = fault !== undefined;
     return !this.#isRefused;
   }
@@ -83,7 +85,7 @@ export class CibVersions {
 
   async #link(path: string, text: string): Promise<void> {
     const root = readCibRootTag(text);
-    if (root === undefined) throw new Error('it has no element <cib>');
+    if (root === undefined) throw new Error('the file has no <cib> element');
     // A node whose 13 has lost against others' may make another 13.
     const digest = cibFileChecksum(text).slice(0, DIGEST_LENGTH);
     const target = join(this.#folder, `${fileNameOf(root)}~${digest}.xml`);

@@ -138,7 +138,7 @@ const VALUES_SHOWN = 5;
 function valueWarnings(cib: XmlElement): readonly string[] {
   const faults = unreadableOptionValues(cib).map(describeCibFault);
   const rest = faults.length - VALUES_SHOWN;
-  const more = rest > 0 ? [`${rest} more values cannot be read: see crm verify`] : [];
+  const more = rest > 0 ? [`${rest} more values are invalid; see crm verify`] : [];
   return [...faults.slice(0, VALUES_SHOWN), ...more];
 }
 
@@ -172,15 +172,15 @@ function sealingWarnings({ totem }: CorosyncConf, sealing: RingCryptoStatus): re
   const warnings: string[] = [];
   if (sealing.cipher === 'off')
     warnings.push(
-      'datagrams are neither encrypted nor authenticated (secauth: off): anybody on this network can read, join and command the cluster; make a key with holdfast keygen and set secauth: on',
+      'cluster traffic is neither encrypted nor authenticated (secauth: off), so anyone on this network can read it, join the cluster and control it; create a key with holdfast keygen and set secauth: on',
     );
   else if (isWeak)
     warnings.push(
-      `crypto_cipher: ${cipher} with crypto_hash: ${hash} is weak; it is not obeyed: ${sealing.cipher} seals every datagram`,
+      `crypto_cipher: ${cipher} with crypto_hash: ${hash} is weak and is ignored; traffic is encrypted with ${sealing.cipher}`,
     );
   if (sealing.counters.otherMode > 0)
     warnings.push(
-      `${sealing.counters.otherMode} datagrams came ${sealing.cipher === 'off' ? 'sealed, and this node does not seal' : 'unsealed, and this node seals'}: secauth must be the same on all nodes`,
+      `${sealing.counters.otherMode} datagrams arrived ${sealing.cipher === 'off' ? 'encrypted, but this node has encryption disabled' : 'unencrypted, but this node has encryption enabled'}: secauth must be the same on all nodes`,
     );
   if (sealing.counters.otherKey > 0)
     warnings.push(
@@ -195,14 +195,15 @@ function linkWarnings({ paths }: LinksStatus, nameOf: (id: number) => string): r
   const lost = paths
     .filter(({ peer, state }) => state !== 'up' && reached.has(peer))
     .map(({ peer, link, state }) => {
-      const why = state === 'down' ? 'it does not answer' : 'no interface here has its address';
+      const why =
+        state === 'down' ? 'the peer is not responding' : 'no local interface has its address';
       return `link ${link} to ${nameOf(peer)} is down: ${why}`;
     });
   const narrow = paths
     .filter(({ isNarrow }) => isNarrow)
     .map(
       ({ peer, link, datagramBytes }) =>
-        `link ${link} to ${nameOf(peer)} loses large packets: datagrams of at most ${datagramBytes} bytes pass; look for a smaller MTU on the way (a tunnel, a switch)`,
+        `link ${link} to ${nameOf(peer)} drops large packets: only datagrams of up to ${datagramBytes} bytes get through; check for a smaller MTU along the path (a tunnel or switch)`,
     );
   return [...lost, ...narrow];
 }
@@ -213,12 +214,12 @@ function protocolWarnings(
   nameOf: (id: number) => string,
 ): readonly string[] {
   const behind = older.map(nameOf).join(', ');
-  const waits = `the ring speaks version ${version} of the protocol and not ${newest} until these nodes are upgraded: ${behind}`;
+  const waits = `the ring uses protocol version ${version} instead of ${newest} until these nodes are upgraded: ${behind}`;
   return [
     ...(older.length === 0 ? [] : [waits]),
     ...apart.map(({ id, isOursTooOld }) => {
       const where = isOursTooOld ? 'this node' : nameOf(id);
-      return `no ring forms with ${nameOf(id)}: it has no version of the protocol in common with this node; upgrade Holdfast on ${where}`;
+      return `cannot form a ring with ${nameOf(id)}: it has no protocol version in common with this node; upgrade Holdfast on ${where}`;
     }),
   ];
 }

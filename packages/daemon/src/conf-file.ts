@@ -105,7 +105,7 @@ export class DaemonConfFile {
     this.#running = merged;
     this.#staged = undefined;
     return [
-      ...now.map((change) => `${describeConfChange(change)} is in force`),
+      ...now.map((change) => `${describeConfChange(change)} is now in effect`),
       ...afterRestart.map((change) => `${describeConfChange(change)} needs a restart of holdfastd`),
     ];
   }
@@ -118,9 +118,7 @@ export class DaemonConfFile {
     if (!parsed.ok || faults.length > 0) return fail(faults.map(describeConfFault).join(' '));
     const conf = parsed.value;
     if (!conf.nodes.some(({ id }) => id === this.#self.id)) {
-      return fail(
-        `${conf.file} does not list ${this.#self.name} (nodeid ${this.#self.id}) any more`,
-      );
+      return fail(`${conf.file} no longer lists ${this.#self.name} (nodeid ${this.#self.id})`);
     }
     const known = this.#timeConflicts(this.#running);
     const conflict = this.#timeConflicts(conf).find((each) => !known.includes(each));

@@ -100,7 +100,7 @@ async function inTime<Value>(
   work: Promise<Result<Value, RpcFault>>,
   limitMs = ANSWER_MS_MAX,
 ): Promise<Result<Value, RpcFault>> {
-  const message = `The daemon did not answer ${method} within ${limitMs / 1000} s.`;
+  const message = `The daemon did not respond to ${method} within ${limitMs / 1000} s.`;
   const ended = new AbortController();
   const late = wait(limitMs, fail({ code: 'timeout', message } as const), ended);
   try {

@@ -54,7 +54,7 @@ export class DecisionFiles {
     this.#queue = this.#queue.then(async () => {
       const fault = await this.#write(made, actions, xml).then(() => undefined, String);
       if (fault !== undefined && !this.#isRefused) {
-        const text = `decisions are not kept: ${fault}`;
+        const text = `could not store scheduler decisions: ${fault}`;
         this.#log(note('warning', 'decisions', text));
       }
       this.#isRefused = fault !== undefined;
@@ -84,7 +84,9 @@ export class DecisionFiles {
   /** A full disk needs its room for the configuration: all go. */
   makeRoom(): void {
     if (existsSync(this.#folder))
-      this.#log(note('warning', 'decisions', 'the kept decisions are deleted: the disk is full'));
+      this.#log(
+        note('warning', 'decisions', 'deleted the stored decisions because the disk is full'),
+      );
     rmSync(this.#folder, { recursive: true, force: true });
     // Numbers go on: nobody is to find another decision under one that he knows.
     this.#kept = this.#kept?.slice(-1).map(({ number }) => ({ number, bytes: 0 }));

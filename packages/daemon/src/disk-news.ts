@@ -69,7 +69,7 @@ export function peersDiskWarnings({ status }: Cib, self: string): readonly strin
     const trouble = transientAttributes[ATTRIBUTE];
     if (trouble === undefined || name === self) return [];
     return [
-      `${name} cannot write its state (${trouble}): it goes on, but no change to the configuration can be made before its disk works`,
+      `${name} cannot write its state (${trouble}); it keeps running, but the configuration cannot be changed until its disk works again`,
     ];
   });
 }

@@ -16,7 +16,7 @@ export function endFinishedMoves(world: NodeDriver, { ids, base }: FinishedMoves
   const request = { kind: 'replace-configuration', base, root: next, user: 'holdfast' } as const;
   void world.request(request).then(({ kind }) => {
     if (kind !== 'receipt') return;
-    const text = `${ids.join(', ')}: removed, since the resource runs where it was sent`;
+    const text = `removed ${ids.join(', ')} because the move is complete`;
     world.parts.log.write(note('info', 'move-done', text));
   });
 }

@@ -64,7 +64,7 @@ export async function openDaemonWatchdogGuard(
   const boot = bootId();
   if (existsSync(marker) && readFileSync(marker, 'utf8') === boot)
     return refusal(
-      `the last daemon here ended without leaving the cluster, and the watchdog is about to reset this machine: start again after that, or reboot it by hand if nothing happens within ${formatDuration(settings.value.timeoutMs)}`,
+      `the previous daemon exited without leaving the cluster, and the watchdog is about to reset this machine; start again after the reset, or reboot manually if none occurs within ${formatDuration(settings.value.timeoutMs)}`,
       HOLDFASTD_EXIT.unavailable,
     );
   const options = {
@@ -90,7 +90,7 @@ export async function openDaemonWatchdogGuard(
   // Only a running daemon can change the property, and the cluster waits long enough whatever it says.
   const times = confArbitratorTimes(parts.conf);
   const tooShort = watchdogFencingTimeConflicts(guard, parts.configuration, times).map(
-    (conflict) => `${conflict}; until then the cluster waits for that time by itself`,
+    (conflict) => `${conflict}; until then, the cluster automatically waits that long`,
   );
   for (const sentence of [...guard.warnings, ...tooShort])
     log.write(note('warning', 'watchdog', sentence));
@@ -165,7 +165,7 @@ export class DaemonWatchdogGuard {
         `the watchdog of ${this.#parts.node} is a test watchdog, which kills processes instead of resetting the machine: it does not protect data`,
       );
     if (!this.#keeper.isAlive())
-      warnings.push(`the keeper of the watchdog has ended: ${name} is about to reset this machine`);
+      warnings.push(`the watchdog keeper has exited; ${name} is about to reset this machine`);
     return warnings;
   }
 

@@ -7,7 +7,7 @@ export const HOLDFAST_HELP: ProgramHelp = {
   summary: 'prepare a node',
   uses: [
     'holdfast keygen [--root DIR] [--file FILE]',
-    'holdfast tools link|unlink [FOLDER]',
+    'holdfast tools link|unlink [DIR]',
     'holdfast sbd create [--device DISK]… [--watchdog 5s] [--msgwait 10s] [--force]',
     'holdfast sbd allocate NODE | list | dump',
     `holdfast sbd message NODE ${SBD_MESSAGES.join('|')} [--force]`,
@@ -17,37 +17,40 @@ export const HOLDFAST_HELP: ProgramHelp = {
   rows: [
     [
       'keygen',
-      'make a new random key that only its owner can read (mode 0400), for secauth: on; copy it to the same place on every node',
+      'generate a random key for secauth: on, readable only by its owner (mode 0400); copy it to the same path on every node',
     ],
     [
       'tools link',
-      'make crm_attribute, crm_mon and the other commands of Pacemaker known to everybody: links in /usr/sbin, or in FOLDER, for those that are not there yet',
+      'create links for crm_attribute, crm_mon and the other Pacemaker commands in /usr/sbin or DIR, skipping those that already exist',
     ],
-    ['tools unlink', 'take these links away'],
-    ['sbd create', 'write an empty set of slots over the beginning of each disk'],
-    ['sbd allocate', 'give a node its slot (its daemon does it too, when it starts)'],
+    ['tools unlink', 'remove these links'],
+    ['sbd create', 'initialize each disk with empty slots, overwriting its beginning'],
+    ['sbd allocate', 'allocate a slot for a node (its daemon also does this at startup)'],
     [
       'sbd list, dump',
-      'who has a slot and what stands in it; the times that all nodes reckon with',
+      'show the slots with their owners and messages; show the timeouts that all nodes use',
     ],
     [
       'sbd message',
-      "write a word into a node's slot; one that ends the node waits until that is certain",
+      "write a message to a node's slot; if it stops the node, wait until it is certain to have taken effect",
     ],
     [
       'arbiter',
-      'on a third host: give one half of a split cluster the vote that it lacks; with --help it tells more',
+      'run a quorum device on a third host to break ties in a split cluster; see --help for details',
     ],
-    ['lab', 'simulate power devices on real sockets; without FILE it tells more'],
+    ['lab', 'simulate power devices on real sockets; omit FILE for details'],
     ['--root DIR', 'use the /etc under DIR'],
-    ['--file FILE', 'write the key to FILE (default: authkey beside the corosync.conf in use)'],
+    ['--file FILE', 'write the key to FILE (default: authkey next to the corosync.conf in use)'],
     [
       '-d, --device DISK',
-      'a shared disk, up to three times (default: SBD_DEVICE in /etc/holdfast/sbd)',
+      'a shared disk; may be given up to three times (default: SBD_DEVICE in /etc/holdfast/sbd)',
     ],
     ['--watchdog TIME', 'how long a watchdog waits before it resets its node (default: 5s)'],
-    ['--msgwait TIME', 'after which a message is certain to have worked (default: twice that)'],
-    ['--force', 'do not ask'],
-    ['-h, --help', 'this text'],
+    [
+      '--msgwait TIME',
+      'time after which a message has certainly taken effect (default: twice the watchdog timeout)',
+    ],
+    ['--force', 'do not ask for confirmation'],
+    ['-h, --help', 'show this help'],
   ],
 };

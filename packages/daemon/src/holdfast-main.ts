@@ -47,7 +47,7 @@ function keygen({ root, file }: Options): number {
   const path = file ?? join(dirname(daemonPathsUnder(root, undefined).configuration), 'authkey');
   const written = writeKeyFile(path);
   if (written.ok) {
-    process.stdout.write(`${path}: a new key; copy it to the same place on every node\n`);
+    process.stdout.write(`${path}: new key created; copy it to the same path on every node\n`);
     return HOLDFASTD_EXIT.ok;
   }
   say(describeKeyFault(written.fault));
@@ -80,7 +80,8 @@ function changeToolLinks(
     const { changed, others } = change(folder);
     const names = changed.length === 0 ? 'nothing' : changed.join(', ');
     process.stdout.write(`${folder}: ${done} ${names}\n`);
-    if (others.length > 0) say(`${folder}: left as they are, not being ours: ${others.join(', ')}`);
+    if (others.length > 0)
+      say(`${folder}: skipped files that do not belong to Holdfast: ${others.join(', ')}`);
     return HOLDFASTD_EXIT.ok;
   } catch (cause) {
     say(errorMessage(cause));
@@ -92,14 +93,14 @@ function runTools([action, folder = COMMANDS_FOLDER, ...more]: readonly string[]
   if (action === 'link' && more.length === 0) return changeToolLinks(linkTools, folder, 'linked');
   if (action === 'unlink' && more.length === 0)
     return changeToolLinks(unlinkTools, folder, 'removed');
-  say('expected holdfast tools link or holdfast tools unlink, and perhaps a folder');
+  say('expected holdfast tools link or holdfast tools unlink, optionally followed by a directory');
   return HOLDFASTD_EXIT.usage;
 }
 
 async function main(): Promise<number> {
   const given = read(process.argv.slice(2));
   if (typeof given === 'string') {
-    say(`${given} (holdfast --help tells the commands)`);
+    say(`${given} (see holdfast --help)`);
     return HOLDFASTD_EXIT.usage;
   }
   if (given.isHelp) {
@@ -111,8 +112,8 @@ async function main(): Promise<number> {
   if (command === 'tools') return runTools(more);
   if (command === 'sbd') return runHoldfastSbd(more, given.options, say);
   const problem =
-    command === '' ? 'there is no command' : `there is no command "${given.words.join(' ')}"`;
-  say(`${problem}; there are keygen, tools and sbd (holdfast --help)`);
+    command === '' ? 'no command given' : `unknown command "${given.words.join(' ')}"`;
+  say(`${problem}; valid commands are keygen, tools and sbd (see holdfast --help)`);
   return HOLDFASTD_EXIT.usage;
 }
 

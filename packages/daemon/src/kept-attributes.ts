@@ -47,7 +47,7 @@ export class KeptAttributesFile {
       if (this.#isRefused) return;
       this.#isRefused = true;
       const words = errorMessage(cause);
-      const text = `node attributes cannot be kept for the next holdfastd (${words}): if this one dies, agents must set theirs again; make room in ${this.#folder}`;
+      const text = `could not save node attributes for the next holdfastd (${words}); if this one crashes, agents must set them again. Free up space in ${this.#folder}`;
       this.#log.write(note('warning', 'attributes', text));
     }
   }

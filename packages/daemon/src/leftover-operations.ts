@@ -30,11 +30,11 @@ async function end(
   try {
     const ended = await endLeftoverProcesses({ root, log: log.write });
     if (!('livingDaemon' in ended)) return ok(ended);
-    const sentence = `holdfastd runs here already, as process ${ended.livingDaemon}; stop that one first.`;
+    const sentence = `holdfastd is already running on this host (PID ${ended.livingDaemon}); stop it first.`;
     return fail({ code: HOLDFASTD_EXIT.unavailable, sentences: [sentence] });
   } catch (cause) {
     const words = errorMessage(cause);
-    const sentence = `the operation records of the previous holdfastd cannot be read: ${words}; repair that, or restart the machine.`;
+    const sentence = `the operation records of the previous holdfastd cannot be read: ${words}; fix this, or reboot the machine.`;
     return fail({ code: HOLDFASTD_EXIT.io, sentences: [sentence] });
   }
 }

@@ -56,7 +56,7 @@ function loadCib(
     const decoded = text.ok ? decodeCibFile(text.value) : text;
     if (decoded.ok) {
       if (name === DAEMON_LAST_GOOD_CIB_FILE)
-        trouble.push(`the last good configuration, ${path}, is used instead`);
+        trouble.push(`using the last good configuration, ${path}, instead`);
       return decoded.value;
     }
     const aside = join(folder, `${name}.damaged-${asideMark}`);
@@ -67,7 +67,7 @@ function loadCib(
   }
   if (trouble.length > 0) {
     trouble.push(
-      'no good configuration is left on this disk; it will be taken over from another member',
+      'no valid configuration is left on this disk; it will be copied from another member',
     );
   }
   return { root: emptyCib(), term: 0 };
@@ -78,7 +78,9 @@ function loadRingSeq(folder: string, trouble: string[]): number {
   if (!existsSync(path)) return 0;
   const seq = Number(readFileSync(path, 'utf8').trim());
   if (Number.isSafeInteger(seq) && seq >= 0) return seq;
-  trouble.push(`${path} does not hold a number; the ring starts from what its members remember`);
+  trouble.push(
+    `${path} does not contain a number; the ring sequence number will be taken from the other members`,
+  );
   return 0;
 }
 
@@ -87,7 +89,7 @@ function loadQuorum(folder: string, trouble: string[]): QuorumRecord | undefined
   if (!existsSync(path)) return undefined;
   const record = parseQuorum(readFileSync(path, 'utf8'));
   if (record === undefined)
-    trouble.push(`${path} is damaged; quorum is counted from the configuration`);
+    trouble.push(`${path} is damaged; quorum is calculated from the configuration`);
   return record;
 }
 

@@ -20,10 +20,10 @@ export async function waitForDaemonAddress(
   const isHere = (): boolean => addresses.some((address) => maxUdpPayload(address) !== undefined);
   if (isHere()) return;
   const wanted = addresses.join(' or ');
-  const text = `no interface of this host has the address ${wanted}: holdfastd waits for it, and does not join the cluster until then`;
+  const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster`;
   log.write(note('warning', 'address-awaited', text));
   while (!isHere()) await sleep(LOOK_EVERY_MS);
-  log.write(note('notice', 'address-awaited', `the address ${wanted} is here`));
+  log.write(note('notice', 'address-awaited', `the address ${wanted} is now available`));
 }
 
 /** The configuration, as soon as its names can be looked up; says what it waits for. */
@@ -35,14 +35,14 @@ export async function configureDaemonInTime(
   for (;;) {
     const configured = await loadDaemonConfiguration(paths.configuration, options);
     if (configured.ok || configured.fault.isPassing !== true) {
-      log?.write(note('notice', 'name-awaited', 'the wait for names is over'));
+      log?.write(note('notice', 'name-awaited', 'finished waiting for name resolution'));
       log?.close();
       return configured;
     }
     if (log === undefined) {
       log = openDaemonLog(paths.log, options.node ?? hostname(), !options.isQuiet);
       const why = configured.fault.sentences.join(' ');
-      const text = `${why} holdfastd waits for it, and joins nobody before`;
+      const text = `${why} holdfastd is waiting for name resolution before joining the cluster`;
       log.write(note('warning', 'name-awaited', text));
     }
     await sleep(LOOK_EVERY_MS);

@@ -39,7 +39,8 @@ export function openDaemonLog(path: string, node: string, echo: boolean): Daemon
       }
     },
     refusal:
-      file.misplaced && `${path}: cannot be the log: ${file.misplaced}; remove what is in its way.`,
+      file.misplaced &&
+      `${path}: cannot open the log file: ${file.misplaced}; remove whatever blocks this path.`,
     reopen: () => {
       file.reopen();
     },
@@ -60,5 +61,5 @@ function lostLine(node: string, lost: LostDaemonLogLines): string {
 }
 
 function linesOf({ count }: LostDaemonLogLines): string {
-  return count === 1 ? '1 line is' : `${count} lines are`;
+  return count === 1 ? '1 line was' : `${count} lines were`;
 }

@@ -183,9 +183,7 @@ async function openRing(
       }),
     onMembership: (event) => life.world?.nodeInput({ kind: 'ring', event }),
     onRefused: (count, why) => {
-      log.write(
-        note('error', 'ring-refused', `${count} messages were refused by the ring: ${why}`),
-      );
+      log.write(note('error', 'ring-refused', `the ring rejected ${count} messages: ${why}`));
     },
     onLink: (event) => life.world?.changeTimes.onLink(event, wallClockNow()),
     onNote: log.write,
@@ -279,7 +277,7 @@ function attendSignals(world: NodeDriver, life: Life): void {
     process.on(signal, () => {
       count += 1;
       if (count > 1) process.exit(HOLDFASTD_EXIT.ok);
-      const text = `${signal}: this node leaves the cluster; its resources move first`;
+      const text = `${signal}: leaving the cluster after moving this node's resources`;
       life.log.write(note('notice', 'signal', text));
       void world.request({ kind: 'stop' });
     });

@@ -115,7 +115,7 @@ export function readConfText(file: string): Result<string, StartFault> {
         return fail({
           code: HOLDFASTD_EXIT.noInput,
           sentences: [
-            `${file}: there is no such file; write the cluster's corosync.conf there, or name another with --config.`,
+            `${file}: no such file; put the cluster's corosync.conf there, or specify another file with --config.`,
           ],
         });
       case 'EACCES':
@@ -123,7 +123,7 @@ export function readConfText(file: string): Result<string, StartFault> {
         return fail({
           code: HOLDFASTD_EXIT.permission,
           sentences: [
-            `${file}: may not be read by this user; start holdfastd as root, or give it another --root.`,
+            `${file}: permission denied; start holdfastd as root, or specify another --root.`,
           ],
         });
       default:
@@ -142,7 +142,9 @@ function findSelf(conf: CorosyncConf, wanted: string | undefined): Result<ConfNo
     const names = conf.nodes.map(({ name }) => name).join(', ');
     return fail({
       code: HOLDFASTD_EXIT.noHost,
-      sentences: [`${conf.file}: --node "${wanted}" is not in the nodelist; it lists ${names}.`],
+      sentences: [
+        `${conf.file}: --node "${wanted}" is not in the nodelist, which contains ${names}.`,
+      ],
     });
   }
   const addresses = Object.values(networkInterfaces()).flatMap((list) =>

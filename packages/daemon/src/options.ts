@@ -15,25 +15,28 @@ export type HoldfastdOptions = {
 
 export const HOLDFASTD_HELP: ProgramHelp = {
   name: 'holdfastd',
-  summary: 'one node of a Holdfast cluster',
+  summary: 'Holdfast cluster node daemon',
   uses: [
     'holdfastd [--root DIR] [--node NAME] [--bind ADDRESS] [--config FILE] [--quiet] [--check]',
   ],
   rows: [
-    ['--root DIR', 'keep /etc, /var and /run under DIR (many nodes on one machine)'],
-    ['--node NAME', 'which node of the nodelist this is (default: the one whose address is here)'],
+    ['--root DIR', 'use /etc, /var and /run under DIR (to run several nodes on one machine)'],
+    ['--node NAME', "this node's name in the nodelist (default: the node with a local address)"],
     [
       '--bind ADDRESS',
-      "listen there, and not on this node's ring0_addr, under which the others reach it (behind a NAT, in a container); with several links, one for each, with commas",
+      "listen on ADDRESS instead of this node's ring0_addr, which the other nodes use to reach it (behind NAT, in a container); with several links, give a comma-separated list",
     ],
     [
       '--config FILE',
       'read FILE instead of /etc/holdfast/corosync.conf or /etc/corosync/corosync.conf',
     ],
-    ['--quiet', 'say nothing on the terminal; everything is in /var/log/holdfast/holdfast.log'],
+    [
+      '--quiet',
+      'print nothing on the terminal; everything is logged to /var/log/holdfast/holdfast.log',
+    ],
     ['--check', 'check the configuration, the key, the watchdog and the shared disks, then exit'],
-    ['-h, --help', 'this text'],
-    ['-v, --version', 'the version'],
+    ['-h, --help', 'show this help'],
+    ['-v, --version', 'show the version'],
   ],
 };
 
@@ -59,13 +62,13 @@ export function parseHoldfastdOptions(argv: readonly string[]): Result<Invocatio
       },
     }));
   } catch (cause) {
-    return fail(`${errorMessage(cause)} (holdfastd --help tells the options)`);
+    return fail(`${errorMessage(cause)} (see holdfastd --help)`);
   }
   const wrong = values.bind
     .split(',')
     .find((each) => each.trim() !== '' && isIP(each.trim()) === 0);
   if (wrong !== undefined)
-    return fail(`--bind ${wrong}: this is no IP address (holdfastd --help tells the options)`);
+    return fail(`--bind ${wrong}: not a valid IP address (see holdfastd --help)`);
   if (values.help === true) return ok({ kind: 'help' });
   if (values.version === true) return ok({ kind: 'version' });
   return ok({

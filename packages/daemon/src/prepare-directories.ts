@@ -23,7 +23,7 @@ export async function prepareDaemonDirectories(
     return fail({
       code: HOLDFASTD_EXIT.io,
       sentences: [
-        `${paths.state}: cannot be used: ${words}; free or mount the disk, or give another --root.`,
+        `${paths.state}: cannot use the state directory: ${words}; mount the disk or free up space, or specify another --root.`,
       ],
     });
   }

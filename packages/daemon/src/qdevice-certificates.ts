@@ -36,7 +36,7 @@ function sourcesBelow(root: string): readonly Source[] {
       files: [whole],
       read: async () => {
         const pem = await readFile(whole);
-        if (!pem.includes('PRIVATE KEY')) throw new Error('it has no key');
+        if (!pem.includes('PRIVATE KEY')) throw new Error('it contains no private key');
         return { ca: pem, cert: pem, key: pem };
       },
     },
@@ -70,7 +70,7 @@ async function exportFromDatabase(database: string): Promise<SecureContextOption
     return { pfx: await readFile(file), passphrase };
   } catch (cause) {
     const said = cause instanceof Error && 'stderr' in cause ? String(cause.stderr).trim() : '';
-    throw new Error(said || 'pk12util, of libnss3-tools, is needed to read it', { cause });
+    throw new Error(said || 'reading it requires pk12util from libnss3-tools', { cause });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -114,7 +114,7 @@ export class QdeviceCertificates {
     }
     const [why = 'this node has no certificate'] = faults;
     return fail(
-      `it wants TLS, and ${why}: crm cluster init qdevice gets one, or write what "holdfast arbiter certificate CLUSTER" prints on the arbitrator's host into ${join(this.#root, OWN, WHOLE)}`,
+      `it requires TLS, but ${why}: run crm cluster init qdevice to get a certificate, or run "holdfast arbiter certificate CLUSTER" on the arbitrator's host and save the output as ${join(this.#root, OWN, WHOLE)}`,
     );
   }
 }

@@ -83,7 +83,7 @@ export class DaemonQdeviceConnection {
     socket.on('data', (bytes: Buffer) => {
       this.#tell(socket, { kind: 'received', connection, bytes });
     });
-    let why = 'it has closed the connection';
+    let why = 'it closed the connection';
     socket.on('error', (cause) => {
       why = errorMessage(cause);
     });

@@ -25,7 +25,7 @@ export async function reloadCorosyncConf(
   if (isDry) {
     const read = confFile.compare();
     if (!read.ok) return fail({ code: 'invalid', message: read.fault });
-    return ok(reportOf(read.value, 'nothing was changed: this is what a reload would do'));
+    return ok(reportOf(read.value, 'dry run: nothing was changed; this is what a reload would do'));
   }
   const answer = await world.askQuorum({ kind: 'reload' });
   switch (answer.kind) {
@@ -84,11 +84,13 @@ export function daemonArbitratorWarnings(device: QuorumDeviceRecord | null): rea
   const failure = heuristics?.failure ?? null;
   if (!isConnected && trouble !== null)
     return [
-      `this node has no connection to the arbitrator ${host}, and would not get its vote: ${trouble}`,
+      `this node is not connected to the arbitrator ${host} and would not get its vote: ${trouble}`,
     ];
   return failure === null
     ? []
-    : [`the heuristics of this node fail, so that the arbitrator would prefer another: ${failure}`];
+    : [
+        `this node's heuristics are failing, so the arbitrator would prefer another node: ${failure}`,
+      ];
 }
 
 /** The vote count with names instead of numbers. */
@@ -119,7 +121,7 @@ export function daemonTwoNodeFencingWarning(
   if (isOn && hasDevice) return [];
   const why = isOn ? 'no fence device is in use' : 'fencing is disabled';
   return [
-    `two_node, and ${why}: when the nodes lose contact, both have quorum and may start the same resources; configure a fence device for each node`,
+    `two_node is set, but ${why}: if the nodes lose contact, both have quorum and may start the same resources; configure a fence device for each node`,
   ];
 }
 
@@ -127,6 +129,6 @@ export function daemonTwoNodeFencingWarning(
 export function confMismatchWarnings({ strangers }: ClusterStatus['quorum']): readonly string[] {
   return strangers.map(
     ({ node, sections }) =>
-      `${node} runs with a different corosync.conf (${sections.join(', ')}): make the files the same, then crm corosync reload, or restart the one that differs`,
+      `${node} is running with a different corosync.conf (${sections.join(', ')}); make the files identical, then run crm corosync reload or restart the node that differs`,
   );
 }

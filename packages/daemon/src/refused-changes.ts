@@ -48,7 +48,7 @@ export async function recordRefusal(
     version: formatCibVersion(readCibVersion(root)),
   };
   const what = report.words === '' ? '' : ` (${report.words})`;
-  const text = `a change by ${report.user}${what} was refused: ${report.reasons[0] ?? code}`;
+  const text = `a change by ${report.user}${what} was rejected: ${report.reasons[0] ?? code}`;
   world.parts.log.write(note('warning', 'change-refused', text));
   await publishMemberReport(world, 'refusal', report);
 }

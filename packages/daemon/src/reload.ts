@@ -24,7 +24,7 @@ export async function reloadDaemonRing({
   const { conf, self, addresses, links, key } = read.value;
   const done = await ring.reload({ ring: daemonRingConfig(conf, self), addresses, links, key });
   if (done.ok) return;
-  const text = `some links are not as ${conf.file} says: ${describeUdpFault(done.fault)}`;
+  const text = `some links could not be configured as in ${conf.file}: ${describeUdpFault(done.fault)}`;
   log.write(note('warning', 'reload', text));
 }
 
@@ -47,16 +47,16 @@ async function reloadEverywhere(world: NodeDriver): Promise<Note> {
   const { confFile } = world.parts;
   const { file } = confFile.running;
   const compared = confFile.compare();
-  if (!compared.ok) return note('error', 'reload', `nothing is changed: ${compared.fault}`);
+  if (!compared.ok) return note('error', 'reload', `nothing was changed: ${compared.fault}`);
   const { now, afterRestart } = compared.value;
   if (now.length + afterRestart.length === 0)
-    return note('notice', 'reload', `${file} is unchanged; the key was read again`);
+    return note('notice', 'reload', `${file} is unchanged; the key was reloaded`);
   let answer = await world.askQuorum({ kind: 'reload' });
   for (let tries = 1; isEarly(answer) && tries < TRIES_MAX; tries += 1) {
     await sleep(AGAIN_MS);
     answer = await world.askQuorum({ kind: 'reload' });
   }
   return answer.kind === 'fault'
-    ? note('error', 'reload', `nothing is changed: ${answer.fault.message}`)
+    ? note('error', 'reload', `nothing was changed: ${answer.fault.message}`)
     : note('notice', 'reload', `${file} was reloaded: ${now.length} changes are in effect`);
 }

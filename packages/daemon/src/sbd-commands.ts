@@ -58,7 +58,7 @@ function disksOf({ root, devices }: HoldfastSbdOptions): Result<readonly string[
   if (disks.length > 0) return ok(disks);
   return trouble(
     HOLDFASTD_EXIT.usage,
-    `which disk? Say --device DISK, or write SBD_DEVICE=DISK into ${file}`,
+    `no disk specified; use --device DISK, or set SBD_DEVICE=DISK in ${file}`,
   );
 }
 
@@ -84,7 +84,7 @@ function perform(
       return message(disks, node, word, options);
     default: {
       const given = `sbd ${[command, node, word, ...more].join(' ').trim()}`;
-      const text = `"${given}" is no command; holdfast --help tells them`;
+      const text = `"${given}" is not a valid command; see holdfast --help`;
       return Promise.resolve(trouble(HOLDFASTD_EXIT.usage, text));
     }
   }
@@ -93,13 +93,15 @@ function perform(
 /** The times for a new disk; those that nobody needs to choose are SBD's own. */
 function timesOf(options: HoldfastSbdOptions): Result<SbdTimes, string> {
   const watchdog = parseDuration(options.watchdog ?? '5s');
-  if (!watchdog.ok) return fail(`--watchdog ${watchdog.fault.text}: is no time`);
+  if (!watchdog.ok) return fail(`--watchdog ${watchdog.fault.text}: not a valid duration`);
   const watchdogMs = watchdog.value;
   const msgwait = parseDuration(options.msgwait ?? `${2 * watchdogMs}ms`);
-  if (!msgwait.ok) return fail(`--msgwait ${msgwait.fault.text}: is no time`);
+  if (!msgwait.ok) return fail(`--msgwait ${msgwait.fault.text}: not a valid duration`);
   const msgwaitMs = msgwait.value;
   if (watchdogMs % 1000 !== 0 || msgwaitMs % 1000 !== 0 || watchdogMs < 2000)
-    return fail('the times on a disk are whole seconds, and the watchdog has 2 or more');
+    return fail(
+      'disk timeouts must be whole seconds, and the watchdog timeout must be at least 2 seconds',
+    );
   const [impossible] = impossibleTimes({ watchdogMs, msgwaitMs });
   if (impossible !== undefined) return fail(impossible);
   return ok({ watchdogMs, msgwaitMs, allocateMs: milliseconds(2000), loopMs: milliseconds(1000) });
@@ -108,7 +110,7 @@ function timesOf(options: HoldfastSbdOptions): Result<SbdTimes, string> {
 async function create(disks: readonly string[], options: HoldfastSbdOptions): Promise<Done> {
   const times = timesOf(options);
   if (!times.ok) return trouble(HOLDFASTD_EXIT.usage, times.fault);
-  const question = `this overwrites the beginning of ${disks.join(', ')}; everything there is lost`;
+  const question = `this overwrites the beginning of ${disks.join(', ')}, destroying any data there`;
   if (!(await isMeant(question, options))) return notMeant(question);
   const said: string[] = [];
   for (const path of disks) {
@@ -131,9 +133,9 @@ async function message(
   if (word === undefined)
     return trouble(
       HOLDFASTD_EXIT.usage,
-      `${given} is no message; expected one of ${SBD_MESSAGES.join(', ')}`,
+      `${given} is not a valid message; expected one of ${SBD_MESSAGES.join(', ')}`,
     );
-  const question = `this ends ${node} at once, with everything that runs there`;
+  const question = `this fences ${node} immediately, killing everything that runs on it`;
   if (isSbdFencingMessage(word) && !(await isMeant(question, options))) return notMeant(question);
   const sent = await writeSlotMessage(disks, node, { word, from: hostname() });
   return sent.ok ? ok(`${node}: ${outcome(word)}\n`) : trouble(HOLDFASTD_EXIT.io, sent.fault);
@@ -149,16 +151,13 @@ async function isMeant(question: string, { isForced }: HoldfastSbdOptions): Prom
   if (isForced) return true;
   if (!process.stdin.isTTY) return false;
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question(`${question}. Go on (y/n)? `);
+  const answer = await terminal.question(`${question}. Continue (y/n)? `);
   terminal.close();
   return /^y(es)?$/i.test(answer.trim());
 }
 
 function notMeant(question: string): Result<never, Trouble> {
-  return trouble(
-    HOLDFASTD_EXIT.refused,
-    `${question}; nothing was done: say --force if that is meant`,
-  );
+  return trouble(HOLDFASTD_EXIT.refused, `${question}; nothing was done. Use --force to proceed`);
 }
 
 async function onEach(

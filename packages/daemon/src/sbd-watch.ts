@@ -35,7 +35,7 @@ export function withWatchedSbdDisks(
 ): FenceAgentRun {
   if (!isSbdFenceDevice(run)) return run;
   if (run.isDrill !== true && isSbdFencePointless(controller, run.target)) {
-    const sbdRefusal = `no node of this partition watches the shared disks, so none could take over from ${run.target}; correct /etc/holdfast/sbd here and restart Holdfast`;
+    const sbdRefusal = `no node in this partition watches the shared disks, so none could take over from ${run.target}; correct /etc/holdfast/sbd on this node and restart Holdfast`;
     return { ...run, sbdRefusal };
   }
   const announced = sbdAnnouncementOf(controller, run.target);

@@ -205,11 +205,11 @@ function undecided(seq: number, why: Note): ScheduleReply {
 }
 
 function tookTooMuch({ maxOldGenerationSizeMb }: Memory): Note {
-  const text = `no transition was calculated: the scheduler needs more than ${maxOldGenerationSizeMb} MB; a configuration with fewer resources or instances will do`;
+  const text = `no transition was calculated: the scheduler needs more than ${maxOldGenerationSizeMb} MB; reduce the number of resources or instances`;
   return note('critical', 'schedule-memory', text);
 }
 
 function tookTooLong(limitMs: number): Note {
-  const text = `no transition was calculated: the scheduler did not finish within ${formatDuration(milliseconds(limitMs))}; it is asked again in ${formatDuration(milliseconds(RETRY_MS))}; meanwhile nothing is started, moved or recovered; undo the last change of the configuration, or use fewer resources or instances`;
+  const text = `no transition was calculated: the scheduler did not finish within ${formatDuration(milliseconds(limitMs))} and will be retried in ${formatDuration(milliseconds(RETRY_MS))}; until then nothing is started, moved or recovered; undo the last configuration change, or use fewer resources or instances`;
   return note('critical', 'schedule-time', text);
 }

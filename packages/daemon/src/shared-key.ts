@@ -19,7 +19,7 @@ export function readSharedKey(conf: CorosyncConf): Result<Uint8Array | undefined
       ? readKeyText(conf.file, key)
       : readKeyFile(keyFile ?? join(dirname(conf.file), 'authkey'));
   if (read.ok) return read;
-  const sentence = `${conf.file}: datagrams are to be sealed (secauth or crypto_cipher), and the key is no good: ${describeKeyFault(read.fault)}.`;
+  const sentence = `${conf.file}: encryption is enabled (secauth or crypto_cipher), but the key cannot be used: ${describeKeyFault(read.fault)}.`;
   return fail({ code: codeOf(read.fault), sentences: [sentence] });
 }
 

@@ -96,7 +96,7 @@ export class StateDisk {
     return this.#replaced.map((name) => {
       const [, mark = ''] = /^cib\.replaced-(?:\d+\.)?(.*)-\w+\.xml$/.exec(name) ?? [];
       const version = decodeURIComponent(mark);
-      return `two halves of the cluster changed the configuration while they did not see each other, and version ${version} lost: crm configure diff ${version} shows what is different in it`;
+      return `two partitions of the cluster changed the configuration while they were separated, and version ${version} was discarded; to see how it differs, run crm configure diff ${version}`;
     });
   }
 
@@ -132,8 +132,7 @@ export class StateDisk {
 
   #look(): void {
     if (this.#busySince === undefined) void this.#enqueue(() => this.#check());
-    else if (performance.now() - this.#busySince > SLOW_MS)
-      this.#judge('a write does not come back');
+    else if (performance.now() - this.#busySince > SLOW_MS) this.#judge('a write is hanging');
   }
 
   /** `isProof`: its success shows that the disk takes writes. A file can be renamed on a full one, or removed. */
@@ -165,7 +164,7 @@ export class StateDisk {
     this.#trouble = fault;
     if (wasWell && this.warning !== undefined) this.#log(note('critical', 'disk', this.warning));
     if (!wasWell && fault === undefined)
-      this.#log(note('notice', 'disk', `${this.#folder} can be written again`));
+      this.#log(note('notice', 'disk', `${this.#folder} is writable again`));
     this.#onTried(fault);
   }
 

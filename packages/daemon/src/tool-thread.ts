@@ -42,7 +42,7 @@ function readingOf({
   root,
 }: Partial<DaemonCibReading> & Pick<DaemonCibReading, 'cib'>): DaemonCibReading {
   const document = root ?? known?.root;
-  assert(document !== undefined, 'the first reading has its document');
+  assert(document !== undefined, 'the first reading includes the document');
   known = { cib, root: document };
   return known;
 }

@@ -154,7 +154,7 @@ export class DaemonToolWorker {
   }
 
   #abortAll(): void {
-    const stderr = `aborted: this command, or one queued before it, calculated for more than ${this.#busyMsMax / 1000} s\n`;
+    const stderr = `aborted: this command, or one queued before it, ran for more than ${this.#busyMsMax / 1000} s\n`;
     const result = { code: CRM_EXIT.timeout, stdout: '', stderr };
     for (const [id, { resolve }] of this.#waiting) resolve({ kind: 'ended', id, result });
     this.#waiting.clear();
@@ -178,7 +178,7 @@ export class DaemonToolWorker {
     worker.on('message', (output: DaemonToolThreadOutput) => {
       this.#onOutput(output);
     });
-    let cause = new Error('the thread of long commands has ended');
+    let cause = new Error('the worker thread for long-running commands has exited');
     worker.on('error', (error: Error) => {
       cause = error;
     });

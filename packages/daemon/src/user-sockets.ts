@@ -142,7 +142,9 @@ export class UserSockets {
       await Promise.all(servers.map((server) => server.close()));
       const words = errorMessage(cause);
       const name = caller.user?.name ?? (who === 'read' ? CLUSTER_GROUP : CLUSTER_USER);
-      world.parts.log.write(note('error', 'user-socket', `${name} has no socket: ${words}`));
+      world.parts.log.write(
+        note('error', 'user-socket', `could not create the socket for ${name}: ${words}`),
+      );
     }
   }
 }

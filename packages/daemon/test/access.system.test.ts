@@ -122,21 +122,21 @@ void t.test(
       t.equal(code, 0, `${line}: ${err}`);
       t.notMatch(`${out}${err}`, SECRET, line);
     }
-    t.match(await crm('verify', reader), { code: 78, err: /every fence device is stopped/ });
+    t.match(await crm('verify', reader), { code: 78, err: /all fence devices are disabled/ });
     for (const line of ['resource start power', '-F fence confirm haone', 'cluster stop']) {
       const { code, err } = await crm(line, reader);
       t.equal(code, 77, line);
-      t.match(err, /You may look at this cluster, and not change it/, line);
+      t.match(err, /Permission denied: you have read-only access to this cluster/, line);
     }
     const query = await tool(reader, 'cibadmin', '-Q');
     t.match(query, { code: 0, out: /community/ });
     t.notMatch(query.out, SECRET);
     const change = await tool(reader, 'crm_attribute', '-n', 'a', '-v', '1');
-    t.match(change, { code: 4, err: /not change it/ });
+    t.match(change, { code: 4, err: /read-only access/ });
 
     const stranger = await crm('status', { uid: NOBODY, gid: NOBODY });
     t.equal(stranger.code, 77);
-    t.match(stranger.err, /You may not open .*members of the group haclient/);
+    t.match(stranger.err, /Permission denied for .*a member of the haclient group/);
   },
 );
 
@@ -187,8 +187,8 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   hers.close();
   t.match(await crm('resource start db', ann), { code: 77, err: /change <nvpair id="db/ });
   t.match(await crm('configure delete db', ann), { code: 77, err: /remove <primitive id="db"/ });
-  t.match(await crm('-F fence confirm haone', ann), { code: 77, err: /right to write \/cib/ });
-  t.match(await crm('node standby', ann), { code: 77, err: /no access rule/ });
+  t.match(await crm('-F fence confirm haone', ann), { code: 77, err: /write access to \/cib/ });
+  t.match(await crm('node standby', ann), { code: 77, err: /no ACL rule/ });
   await eventuallyValue(
     'it is on record',
     async () => (await crm('explain commit', ann)).out,
@@ -196,7 +196,7 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   );
   t.match(await crm('explain commit', ann), {
     code: 0,
-    out: /by ann on haone was refused[^]*no access rule/,
+    out: /by ann on haone was refused[^]*no ACL rule/,
   });
   for (const topic of ['fence', 'quorum', 'stop', 'commit', 'failover'])
     t.match(
@@ -210,8 +210,8 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await client.call('cib.query', {}), { value: { xml: SECRET } }, 'it is still there');
   t.match((await crm('status', ann)).out, /web/);
 
-  t.match(await crm('status', bob), { code: 77, err: /no rule lets you see anything/ });
-  t.match(await tool(bob, 'cibadmin', '-Q'), { code: 4, err: /no rule lets you see anything/ });
+  t.match(await crm('status', bob), { code: 77, err: /no rule grants you read access/ });
+  t.match(await tool(bob, 'cibadmin', '-Q'), { code: 4, err: /no rule grants you read access/ });
   const cluster = { uid: idIn('passwd', 'hacluster'), gid };
   t.match(await tool(cluster, 'cibadmin', '-Q'), { code: 0, out: SECRET }, 'no rule for it');
 
@@ -221,11 +221,11 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match(await crm('configure colocation c inf: db gone'), { code: 1 });
   t.match((await crm('explain commit')).out, 'db gone');
   const hidden = await crm('explain commit --all', ann);
-  t.match(hidden, { code: 0, out: 'access rules hide the reason' });
+  t.match(hidden, { code: 0, out: 'your ACLs hide the reason' });
   t.notMatch(hidden.out, /\bdb\b/, 'a refusal does not show her what is denied');
 
   t.match(await crm('configure delete ann'), { code: 0 });
-  t.match(await crm('status', ann), { code: 77, err: /no rule lets you see anything/ }, 'at once');
+  t.match(await crm('status', ann), { code: 77, err: /no rule grants you read access/ }, 'at once');
   t.match(await crm('configure property enable-acl=false'), { code: 0 });
   await eventually('her socket is gone', () => !existsSync(socket));
   t.match(await crm('status', ann), { code: 0 }, 'she may look as before');

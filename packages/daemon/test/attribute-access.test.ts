@@ -74,19 +74,19 @@ void t.test('who may change which attribute', (t) => {
   const rows = [
     { rules: rule('write', STATUS), name: 'size', node: 'ha1', refused: undefined },
     { rules: rule('write', STATUS), name: 'new', node: 'ha1', refused: undefined },
-    { rules: rule('read', STATUS), name: 'size', node: 'ha1', refused: /no access rule lets you/ },
+    { rules: rule('read', STATUS), name: 'size', node: 'ha1', refused: /no ACL rule allows you/ },
     { rules: rule('write', STATUS) + rule('deny', ON_HA2), name: 'size', node: 'ha1' },
     {
       rules: rule('write', STATUS) + rule('deny', ON_HA2),
       name: 'size',
       node: 'ha2',
-      refused: /no access rule lets you/,
+      refused: /no ACL rule allows you/,
     },
     {
       rules: rule('write', STATUS) + rule('deny', ON_HA2),
       name: 'size',
       node: undefined,
-      refused: /no access rule lets you/,
+      refused: /no ACL rule allows you/,
     },
     {
       rules: rule('write', STATUS) + rule('deny', COLOR),
@@ -95,18 +95,18 @@ void t.test('who may change which attribute', (t) => {
       refused: /change <nvpair id="status-1-color" name="color">/,
     },
     { rules: rule('write', ON_HA2), name: 'new', node: 'ha2', refused: undefined },
-    { rules: rule('write', ON_HA2), name: 'new', node: 'ha1', refused: /no access rule/ },
+    { rules: rule('write', ON_HA2), name: 'new', node: 'ha1', refused: /no ACL rule/ },
     {
       rules: rule('write', STATUS),
       name: 'terminate',
       node: 'ha1',
-      refused: /^Setting terminate fences the node,/,
+      refused: /^Setting terminate fences the node and requires/,
     },
     {
       rules: rule('write', STATUS),
       name: 'shutdown',
       node: 'ha1',
-      refused: /^Setting shutdown stops the node,/,
+      refused: /^Setting shutdown stops the node and requires/,
     },
     { rules: rule('write', '/cib'), name: 'terminate', node: 'ha1', refused: undefined },
   ];

@@ -178,7 +178,7 @@ void t.test('a late rename does not show that a disk takes writes again', async 
   );
   await disk.close();
   t.match(disk.warning, 'cannot write its state');
-  t.notMatch(notes.join('\n'), 'can be written again');
+  t.notMatch(notes.join('\n'), 'is writable again');
 });
 
 void t.test('the history has a change as soon as it is committed', async (t) => {

@@ -19,7 +19,10 @@ void t.test(
     if (!read.ok) throw new Error('the test writes no XML');
     t.notMatch(formatXml(toolCib(read.value).root), /confirm/);
     const [warning] = unconfirmedCommitWarnings(read.value.root);
-    t.match(warning, /^what ann on haone changed is undone at .* 2025, unless it is confirmed/);
+    t.match(
+      warning,
+      /^the changes by ann on haone will be rolled back at .* 2025 unless they are confirmed/,
+    );
     t.same(unconfirmedCommitWarnings(toolCib(read.value).root), []);
     t.end();
   },

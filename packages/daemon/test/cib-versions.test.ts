@@ -67,7 +67,7 @@ void t.test(
     const root = withAttributes(emptyCib(), { 'unconfirmed-commits': undo, epoch: '7' });
     const text = encodeCibFile({ root, term: 1 });
     await disk.carryOut({ kind: 'disk-store', token: 1, text: cibText(8), replaced: [text] });
-    t.match(disk.replacedWarnings, [/version 7@? lost/]);
+    t.match(disk.replacedWarnings, [/version 7@? was discarded/]);
     await disk.carryOut({ kind: 'disk-store', token: 2, text: cibText(8), isReplacedSeen: true });
     t.same(disk.replacedWarnings, []);
     t.same(
@@ -111,7 +111,7 @@ void t.test('a version that cannot be kept does not refuse the change, and is to
   writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(7));
   await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
   await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
-  t.match(told, [/not in the history: .*EEXIST|ENOTDIR/]);
+  t.match(told, [/could not add this configuration to the history: .*EEXIST|ENOTDIR/]);
   t.equal(told.length, 1);
 });
 

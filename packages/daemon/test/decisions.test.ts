@@ -45,7 +45,7 @@ void t.test('decisions are found again, also by the next daemon', async (t) => {
   t.same(await next.list(), []);
   await next.keep(MADE, [], '<cib/>');
   t.same((await next.list())[0]?.number, 3, 'no number stands for two');
-  t.same(told, ['the kept decisions are deleted: the disk is full']);
+  t.same(told, ['deleted the stored decisions because the disk is full']);
 });
 
 void t.test('a disk that refuses them is told of once, and holds up nothing', async (t) => {
@@ -56,7 +56,7 @@ void t.test('a disk that refuses them is told of once, and holds up nothing', as
   await files.keep(MADE, [], '<cib/>');
   await files.keep(MADE, [], '<cib/>');
   t.equal(told.length, 1);
-  t.match(told[0], /^decisions are not kept: /);
+  t.match(told[0], /^could not store scheduler decisions: /);
   t.same(readdirSync(folder), ['decisions']);
 });
 

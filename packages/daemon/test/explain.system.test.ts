@@ -105,7 +105,7 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
     answer: string[];
     steps: { name: string; ms: number }[];
   };
-  t.match(answer[0], /^hatwo was lost at .*; web ran again on haone after /);
+  t.match(answer[0], /^hatwo was lost at .*; web recovered on haone after /);
   t.same(
     steps.map(({ name }) => name),
     ['noticed', 'agreed', 'started'],

@@ -31,7 +31,7 @@ void t.test('a pair shows why things fail', async (t) => {
       'location l app 10: hatwo',
     );
     const both = /app_start_0 failed on haone, hatwo: error \(last output: pin \*+ is rejected\)/;
-    const advice = /Way out: fix that, then run: crm resource cleanup app\n/;
+    const advice = /Fix: fix that, then run: crm resource cleanup app\n/;
     t.match(await waitFor('haone', 'explain app', both), advice);
     t.match(await waitFor('haone', 'status', both), advice);
     const log = await crm('haone', 'resource log app --node hatwo');

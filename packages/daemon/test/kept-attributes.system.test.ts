@@ -38,7 +38,10 @@ void t.test('a killed daemon leaves its attributes to the next', async (t) => {
   await eventually('it is in a membership', () => set('master-db', '10'));
   t.ok(await set('key', 'hidden', true));
   t.match(await client.call('attribute.update', { pattern: '(', value: '1', user }), {
-    ...{ ok: false, fault: { code: 'invalid', message: /no extended regular expression/ } },
+    ...{
+      ok: false,
+      fault: { code: 'invalid', message: /not a valid extended regular expression/ },
+    },
   });
   t.equal(statSync(file).mode & 0o777, 0o600, 'private values are for root');
   await endDaemon(daemon, 'SIGKILL');

@@ -21,7 +21,7 @@ void t.test('a key is made beside the configuration, once, for its owner only', 
   t.teardown(() => {
     rmSync(root, { recursive: true });
   });
-  t.match(holdfast('keygen', '--root', root), { code: 74, said: /folder does not exist/ });
+  t.match(holdfast('keygen', '--root', root), { code: 74, said: /directory does not exist/ });
   mkdirSync(join(root, 'etc/corosync'), { recursive: true });
   const key = join(root, 'etc/corosync/authkey');
   t.match(holdfast('keygen', '--root', root), { code: 0, said: key });
@@ -39,8 +39,8 @@ void t.test('a key is made beside the configuration, once, for its owner only', 
 });
 
 void t.test('what makes no sense is refused with the way out', (t) => {
-  t.match(holdfast(), { code: 64, said: /no command; there are keygen/ });
-  t.match(holdfast('keygem'), { code: 64, said: /no command "keygem"/ });
+  t.match(holdfast(), { code: 64, said: /no command given; valid commands are keygen/ });
+  t.match(holdfast('keygem'), { code: 64, said: /unknown command "keygem"/ });
   t.match(holdfast('keygen', '--fiel', 'x'), { code: 64, said: /fiel/ });
   t.match(holdfast('--help'), { code: 0, said: /mode\s+0400/ });
   t.end();

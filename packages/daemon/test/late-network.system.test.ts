@@ -40,7 +40,7 @@ void t.test(
     await eventuallyValue(
       'it says what it waits for',
       () => logOf(place, 'haone'),
-      (log) => log.includes(`has the address ${wanted}: holdfastd waits for it`),
+      (log) => log.includes(`has the address ${wanted}; holdfastd is waiting for it`),
     );
     t.equal(child.exitCode, null);
     t.notMatch(logOf(place, 'haone'), /"event":"start"/);
@@ -98,7 +98,7 @@ for (const { why, ...host } of LATE) {
     await eventuallyValue(
       'it says what it waits for',
       () => logOf(place, 'haone'),
-      (log) => /holdfast\.test\\" cannot be looked up.*waits for it/.test(log),
+      (log) => /holdfast\.test\\" cannot be resolved.*is waiting for name resolution/.test(log),
     );
     t.equal(child.exitCode, null);
     writeFileSync(hosts, `${place.net}.1 ${NAME}\n`);
@@ -107,7 +107,7 @@ for (const { why, ...host } of LATE) {
       () => logOf(place, 'haone'),
       (log) => log.includes('"event":"start"'),
     );
-    t.equal(logOf(place, 'haone').match(/cannot be looked up/g)?.length, 1, 'said once');
+    t.equal(logOf(place, 'haone').match(/cannot be resolved/g)?.length, 1, 'said once');
   });
 }
 

@@ -49,7 +49,9 @@ void t.test(
     });
     const certificates = new QdeviceCertificates(root);
     const file = join(root, 'etc/holdfast/qdevice/cluster.pem');
-    t.match(await certificates.load(), { fault: `prints on the arbitrator's host into ${file}` });
+    t.match(await certificates.load(), {
+      fault: `on the arbitrator's host and save the output as ${file}`,
+    });
     mkdirSync(dirname(file), { recursive: true });
     const made = (): CertificateWithKey => makeCertificate({ commonName: 'ha', days: 1 }, 0);
     const { key, cert } = made();

@@ -47,9 +47,9 @@ void t.test(
     const status = await first.call('cluster.status', {});
     t.match(
       status.ok ? status.value.warnings.join('\n') : '',
-      /two_node, and no fence device is in use: when the nodes lose contact/,
+      /two_node is set, but no fence device is in use: if the nodes lose contact/,
     );
-    t.match(logOf(place, 'haone'), /no longer waiting for absent nodes: ordered on haone/);
+    t.match(logOf(place, 'haone'), /no longer waiting for absent nodes: requested on haone/);
 
     const two = startDaemon(place, 'hatwo');
     t.teardown(() => endDaemon(two, 'SIGKILL'));
@@ -69,7 +69,7 @@ void t.test(
     t.match(await reload(first, false), {
       ok: false,
       fault: {
-        message: /^nothing was reloaded anywhere: hatwo has another totem, compared with haone/,
+        message: /^no node was reloaded: hatwo differs in totem, compared with haone/,
       },
     });
     writeConf(place, 'haone', conf(place).replace('two_node: 1', 'two_nodes: 1'));
@@ -108,8 +108,11 @@ void t.test(
         () => logOf(place, name),
         (log) => log.includes(key),
       );
-    t.match(await logWith('hatwo', 'quorum.two_node: 1'), /quorum\.two_node: 1 → 0 is in force/);
-    t.match(await logWith('haone', 'totem.join: 50'), /totem\.join: 50 → 60 is in force/);
+    t.match(
+      await logWith('hatwo', 'quorum.two_node: 1'),
+      /quorum\.two_node: 1 → 0 is now in effect/,
+    );
+    t.match(await logWith('haone', 'totem.join: 50'), /totem\.join: 50 → 60 is now in effect/);
     t.match(await second.call('quorum.expect', { votes: 3, user: 'test' }), { ok: true });
     const raised = await eventuallyValue(
       'haone expects three votes',

@@ -70,7 +70,7 @@ void t.test('a third node is let in and out again by a reload, without a restart
       () => first.call('corosync.reload', { dry: false, user: 'test' }),
       (answer) => answer.ok || answer.fault.code !== 'not-ready',
     );
-  t.match(await reload(), { ok: false, fault: { message: /hatwo has another totem/ } });
+  t.match(await reload(), { ok: false, fault: { message: /hatwo differs in totem/ } });
   t.equal(await members(first), 'haone,hatwo', 'none took it over');
 
   writeConf(place, 'hatwo', withThird(place));
@@ -97,7 +97,7 @@ void t.test('a third node is let in and out again by a reload, without a restart
   for (const name of [...PAIR, 'hathree']) writeConf(place, name, conf(place));
   t.match(await reload(), {
     ok: false,
-    fault: { message: /hathree: .* does not list hathree \(nodeid 3\) any more/ },
+    fault: { message: /hathree: .* no longer lists hathree \(nodeid 3\)/ },
   });
   await endDaemon(third, 'SIGTERM');
   await eventuallyValue(
@@ -109,7 +109,7 @@ void t.test('a third node is let in and out again by a reload, without a restart
   await eventuallyValue(
     'SIGHUP asks for the same',
     () => logOf(place, 'hatwo'),
-    (log) => log.includes('nodeid 3, ' + place.net + '.3 → (none) is in force'),
+    (log) => log.includes('nodeid 3, ' + place.net + '.3 → (none) is now in effect'),
   );
   t.match(await settledStatus(first, 2), {
     value: { quorum: { expectedVotes: 2, flags: ['2Node', 'Quorate', 'WaitForAll'] } },

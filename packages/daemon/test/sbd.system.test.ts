@@ -44,7 +44,7 @@ async function sharing(t: Test, names: readonly string[]): Promise<Shared> {
   const times = ['--watchdog', `${WATCHDOG_MS}ms`, '--msgwait', `${MSGWAIT_MS}ms`];
   t.match(await sbd(disk, 'create', ...times), {
     code: 107,
-    said: /everything there is lost; noth/,
+    said: /destroying any data there; noth/,
   });
   t.match(await sbd(disk, 'create', ...times, '--force'), { code: 0, said: /ready; watchdog 3s/ });
   writeGuarded(place, names, `SBD_WATCHDOG_DEV=stand-in\nSBD_DEVICE=${disk}\n`);
@@ -107,13 +107,13 @@ void t.test(
     await eventuallyValue(
       'it notices',
       () => logOf(place, 'haone'),
-      (log) => log.includes('slot cannot be read'),
+      (log) => log.includes("could not read this node's slot"),
     );
     truncateSync(disk, 1024 * 1024);
     await eventuallyValue(
       'and again',
       () => logOf(place, 'haone'),
-      (log) => log.includes('disk 1 can be read again'),
+      (log) => log.includes('disk 1 is readable again'),
     );
     t.match(await sbd(disk, 'message', 'haone', 'exit'), { code: 0 });
     const [daemon] = daemons;

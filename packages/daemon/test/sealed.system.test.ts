@@ -44,7 +44,10 @@ void t.test('without a good key a daemon that must seal does not start, and says
     removePlace(place);
   });
   writeConf(place, 'haone', sealedConf(place));
-  t.match(startAndFail(place, 'haone'), { code: 66, said: /authkey: there is no key; .*keygen/ });
+  t.match(startAndFail(place, 'haone'), {
+    code: 66,
+    said: /authkey: the key file does not exist; .*keygen/,
+  });
   writeKey(place, 'haone', randomBytes(256), 0o644);
   t.match(startAndFail(place, 'haone'), { code: 78, said: /mode is 0644.*chmod 0400/ });
   writeKey(place, 'haone', randomBytes(16));
@@ -72,7 +75,7 @@ void t.test('two sealed daemons are together; one with another key is not let in
   const warnings = status.ok ? status.value.warnings.join('\n') : '';
   t.match(
     warnings,
-    /aes128 with crypto_hash: sha1 is weak; it is not obeyed: aes-256-gcm|chacha20/,
+    /aes128 with crypto_hash: sha1 is weak and is ignored; traffic is encrypted with aes-256-gcm|chacha20/,
   );
   t.notMatch(warnings, /neither encrypted/);
 
@@ -86,7 +89,9 @@ void t.test('two sealed daemons are together; one with another key is not let in
     t.notMatch(logOf(place, name), 'hush');
   }
   const outside = { ...about, resource: '../../../../../etc' };
-  t.match(await first.call('resource.secret', outside), { fault: { message: /is no name for/ } });
+  t.match(await first.call('resource.secret', outside), {
+    fault: { message: /is not a valid secret name/ },
+  });
 
   const next = randomBytes(256);
   for (const [name, child] of [
@@ -114,7 +119,7 @@ void t.test('two sealed daemons are together; one with another key is not let in
   await eventuallyValue(
     'a bad reload is refused',
     () => logOf(place, 'haone'),
-    (log) => log.includes('nothing is changed'),
+    (log) => log.includes('nothing was changed'),
   );
 
   await endDaemon(two, 'SIGKILL');

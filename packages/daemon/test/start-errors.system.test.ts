@@ -20,7 +20,7 @@ void t.test(
   (t) => {
     const place = newPlace();
     const rows: readonly { why: string; text: string | undefined; code: number; says: RegExp }[] = [
-      { why: 'no file', text: undefined, code: 66, says: /corosync\.conf: there is no such file/ },
+      { why: 'no file', text: undefined, code: 66, says: /corosync\.conf: no such file/ },
       {
         why: 'unknown key',
         text: conf(place).replace('two_node', 'two_nodes'),
@@ -45,7 +45,7 @@ void t.test(
           .replace(`${place.net}.1`, 'localhost')
           .replace(`${place.net}.2`, '203.0.113.7'),
         code: 78,
-        says: /corosync\.conf:\d+: .*"localhost" leads to 127\.0\.0\.1 here, .*\/etc\/hosts/,
+        says: /corosync\.conf:\d+: .*"localhost" resolves to the loopback address 127\.0\.0\.1 on this host[,;] .*\/etc\/hosts/,
       },
       {
         why: 'a brace too few',
@@ -75,7 +75,7 @@ void t.test(
     writeConf(place, 'hathree', conf(place));
     const unknown = startAndFail(place, 'hathree');
     t.equal(unknown.code, 68);
-    t.match(unknown.said, /"hathree" is not in the nodelist; it lists haone, hatwo/);
+    t.match(unknown.said, /"hathree" is not in the nodelist, which contains haone, hatwo/);
     t.equal(startAndFail(place, 'hathree', ['--colour']).code, 64);
     removePlace(place);
     t.end();
@@ -91,7 +91,7 @@ void t.test('a port that somebody else has is named', async (t) => {
   });
   const done = startAndFail(place, 'haone');
   t.equal(done.code, 69);
-  t.match(done.said, new RegExp(`port 5405 of ${place.net.replaceAll('.', '\\.')}\\.1`));
+  t.match(done.said, new RegExp(`port 5405 on ${place.net.replaceAll('.', '\\.')}\\.1`));
   other.close();
   removePlace(place);
 });
@@ -111,6 +111,6 @@ void t.test('a second daemon is refused, and changes nothing of the first', asyn
   const before = life();
   const second = startAndFail(place, 'haone');
   t.equal(second.code, 69);
-  t.match(second.said, /another daemon answers there; stop that one first/);
+  t.match(second.said, /another daemon is listening there; stop it first/);
   t.equal(life(), before);
 });

@@ -30,11 +30,14 @@ void t.test('a damaged configuration gives way to the last good one', (t) => {
   const load = (): ReturnType<typeof loadStateFolder> => loadStateFolder(folder, folder, 'now');
   const { root, term, trouble } = load();
   t.same([root.attributes['epoch'], term], ['7', 3]);
-  t.match(trouble, [/cib\.xml is damaged: .*kept as .*cib\.xml\.damaged-now/, /is used instead/]);
+  t.match(trouble, [
+    /cib\.xml is damaged: .*kept as .*cib\.xml\.damaged-now/,
+    /using the last good configuration, .*, instead/,
+  ]);
   t.same(readdirSync(folder).sort(), [DAEMON_LAST_GOOD_CIB_FILE, `${DAEMON_CIB_FILE}.damaged-now`]);
 
   writeFileSync(join(folder, DAEMON_LAST_GOOD_CIB_FILE), 'edited by hand');
-  t.match(load().trouble.at(-1), /taken over from another member/);
+  t.match(load().trouble.at(-1), /copied from another member/);
   t.end();
 });
 
@@ -64,7 +67,9 @@ void t.test('a configuration that lost is kept, and named until somebody has loo
   await disk.carryOut({ kind: 'disk-store', token: 2, text, replaced: [ours] });
   const name = readdirSync(folder).find((each) => each.startsWith('cib.replaced-')) ?? '';
   t.equal(readFileSync(join(folder, name), 'utf8'), ours);
-  t.match(disk.replacedWarnings, [/version 7@haone lost: crm configure diff 7@haone/]);
+  t.match(disk.replacedWarnings, [
+    /version 7@haone was discarded; to see how it differs, run crm configure diff 7@haone/,
+  ]);
   t.equal((await openDisk()).replacedWarnings.length, 1, 'also after a restart');
   t.equal(loadStateFolder(folder, folder, 'now').term, 3, 'and it is never read as ours');
   const seen = await openDisk();

@@ -53,20 +53,22 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
       if (change.includes('hatwo') && (answer.ok || answer.fault.code !== 'stale')) return answer;
     }
   };
-  t.match(await commitWait(10), { fault: { message: /device.timeout 10s: .* at least 15s/ } });
+  t.match(await commitWait(10), { fault: { message: /device.timeout is 10s: .* at least 15s/ } });
   t.match(await commitWait(15), { ok: true }, 'with an arbitrator, a pair may count on watchdogs');
 
   const reload = (): Promise<unknown> => client.call('corosync.reload', { dry: false, user: 't' });
   writeTimes(12_000, 10_000);
-  t.match(await reload(), { fault: { message: /at least 17s .* or totem.token at most 10000/ } });
+  t.match(await reload(), {
+    fault: { message: /at least 17s .* or totem.token to at most 10000/ },
+  });
   writeTimes(1000, 11_000);
-  t.match(await reload(), { fault: { message: /at least 16s .*device.timeout at most 10000/ } });
+  t.match(await reload(), { fault: { message: /at least 16s .*device.timeout to at most 10000/ } });
   writeTimes(2000, 10_000);
   t.match(await reload(), { ok: true });
   const status = await client.call('cluster.status', {});
   t.match(
     status.ok && status.value.warnings.join('\n'),
-    /no connection to the arbitrator .*REFUSED/,
+    /not connected to the arbitrator .*REFUSED/,
   );
   client.close();
 
@@ -81,7 +83,7 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
   (await clientOf(place, 'haone')).close();
   t.match(
     logOf(place, 'haone'),
-    /watchdog's timeout 6s and .* at least 16s.*until then the cluster waits/,
+    /watchdog timeout is 6s and .* at least 16s.*until then, the cluster automatically waits/,
     'too short for the arbitrator alone: only a running daemon can change that',
   );
 
@@ -95,5 +97,5 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
     cutPower(again);
   });
   t.equal(await new Promise((resolve) => again.once('exit', resolve)), 78);
-  t.match(await said, /watchdog's timeout 8s: .* at least 16s/);
+  t.match(await said, /watchdog timeout is 8s: .* at least 16s/);
 });

@@ -69,7 +69,7 @@ void t.test(
     t.match(await change(delay('3ms'), delay('2ms')), {
       fault: {
         code: 'stale',
-        message: /^somebody else changed own-d, too; read the configuration/,
+        message: /^own-d was also changed by another client; read the configuration/,
       },
     });
     t.match(await change(delay('1ms'), delay('soon')), { fault: { code: 'invalid' } });

@@ -65,7 +65,7 @@ void t.test('a node whose state disk refuses outlives its peer, and recovers', a
   const refused = await client.call('node.attribute', { ...CHANGE, name: 'early' });
   t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
   t.match(await warningsOf(client), /this node cannot write its state/);
-  const said = /^hatwo cannot write its state \(.+\): it goes on/m;
+  const said = /^hatwo cannot write its state \(.+\); it keeps running/m;
   await eventuallyValue(
     'its peer shows it too',
     () => warningsOf(peer),
@@ -108,7 +108,7 @@ void t.test('a node does not start on a disk that cannot be written', (t) => {
   symlinkSync('/dev/full', join(state, 'probe'));
   const { code, said } = startAndFail(place, 'haone');
   t.equal(code, 74);
-  t.match(said, /cannot be used: ENOSPC.*free or mount the disk/);
+  t.match(said, /cannot use the state directory: ENOSPC.*mount the disk or free up space/);
   removePlace(place);
   t.end();
 });
@@ -121,7 +121,7 @@ void t.test('a log that can never be written is refused', (t) => {
   writeFileSync(folder, 'a file');
   const { code, said } = startAndFail(place, 'haone');
   t.equal(code, 74);
-  t.match(said, /holdfast\.log: cannot be the log: .*remove what is in its way/);
+  t.match(said, /holdfast\.log: cannot open the log file: .*remove whatever blocks this path/);
   t.notMatch(said, /\n\s+at /);
   removePlace(place);
   t.end();
@@ -148,7 +148,7 @@ void t.test('a full log disk loses lines and no node; SIGHUP begins a new file',
     () => newsIn(logOf(place, 'haone')),
     (seen) => seen === 1,
   );
-  t.match(logOf(place, 'haone'), /"event":"log-lost","msg":"\d+ lines are lost here: ENOSPC/);
+  t.match(logOf(place, 'haone'), /"event":"log-lost","msg":"\d+ lines were lost here: ENOSPC/);
   t.notMatch(await warningsOf(client), /the log/);
 
   renameSync(log, `${log}.1`);

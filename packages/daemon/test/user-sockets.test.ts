@@ -86,7 +86,7 @@ void t.test('a socket that could not be opened is tried again', async (t) => {
     () => said,
     (seen) => seen.length > 0,
   );
-  t.match(said[0], /^haclient has no socket: /);
+  t.match(said[0], /^could not create the socket for haclient: /);
   t.notOk(existsSync(join(run, 'holdfast-read.sock')), 'both, or none');
   rmSync(taken, { recursive: true });
   pass(60_000);

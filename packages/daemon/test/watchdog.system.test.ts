@@ -142,7 +142,9 @@ void t.test('a clean stop never fires; a stand-in is named', { buffered: true },
     );
   };
   t.match(await replaceWait(5), {
-    fault: { message: /^stonith-watchdog-timeout is 5s and the watchdog's timeout 3s: .*least 6s/ },
+    fault: {
+      message: /^stonith-watchdog-timeout is 5s and the watchdog timeout is 3s: .*least 6s/,
+    },
   });
   t.match(await replaceWait(6), { ok: true });
   client.close();
@@ -168,15 +170,19 @@ void t.test('a daemon that cannot have its watchdog does not start, and says why
   const plain = join(place.folder, 'plain');
   writeFileSync(plain, '');
   const rows: readonly [string, number, RegExp][] = [
-    ['SBD_WATCHDOG_DEV=/dev/watchdog77', 69, /no watchdog \/dev\/watchdog77: load its driver/],
-    [`SBD_WATCHDOG_DEV=${plain}`, 69, /is no device but something that was left there: remove it/],
-    ['SBD_WATCHDOG_DEV=/dev/null', 69, /\/dev\/null is a device, but no watchdog/],
-    ['SBD_WATCHDOG_TIMEOUT=0', 78, /sbd:1: SBD_WATCHDOG_TIMEOUT=0: expected whole seconds/],
     [
-      'SBD_WATCHDOG_TIMOUT=5',
-      78,
-      /there is no setting SBD_WATCHDOG_TIMOUT; did you mean SBD_WATCH/,
+      'SBD_WATCHDOG_DEV=/dev/watchdog77',
+      69,
+      /watchdog \/dev\/watchdog77 does not exist: load its driver/,
     ],
+    [`SBD_WATCHDOG_DEV=${plain}`, 69, /is not a character device: remove it/],
+    ['SBD_WATCHDOG_DEV=/dev/null', 69, /\/dev\/null is not a watchdog device/],
+    [
+      'SBD_WATCHDOG_TIMEOUT=0',
+      78,
+      /sbd:1: SBD_WATCHDOG_TIMEOUT=0: expected a whole number of seconds/,
+    ],
+    ['SBD_WATCHDOG_TIMOUT=5', 78, /unknown setting SBD_WATCHDOG_TIMOUT; did you mean SBD_WATCH/],
     ['SBD_WATCHDOG_DEV=stand-in', 69, /start it with setsid/],
   ];
   for (const [guard, code, words] of rows) {
@@ -202,7 +208,7 @@ void t.test('a daemon that follows one that was lost waits for the reset', (t) =
   t.equal(code, 69);
   t.match(
     said,
-    /^holdfastd: the last daemon here .* the watchdog is about to reset this machine: start again after that/,
+    /^holdfastd: the previous daemon exited .* the watchdog is about to reset this machine; start again after the reset/,
   );
   t.end();
 });

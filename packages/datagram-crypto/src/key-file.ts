@@ -37,15 +37,15 @@ export function describeKeyFault(fault: KeyFault): string {
   const { path } = fault;
   switch (fault.kind) {
     case 'absent':
-      return `${path}: there is no key; make one with holdfast keygen on one node and copy it to the others`;
+      return `${path}: the key file does not exist; create it with holdfast keygen on one node and copy it to the others`;
     case 'forbidden':
-      return `${path}: this user may not use it; do it as root`;
+      return `${path}: permission denied; run as root`;
     case 'readable-by-others':
-      return `${path}: its mode is ${fault.mode.toString(8).padStart(4, '0')}, so other users can read or change the key; chmod 0400 it, and make a new key if somebody may have read it`;
+      return `${path}: its mode is ${fault.mode.toString(8).padStart(4, '0')}, so other users can read or change the key; run chmod 0400 on it, and create a new key if anyone may have read it`;
     case 'wrong-length':
-      return `${path}: has ${fault.bytes} bytes, and a key has ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}; make one with holdfast keygen`;
+      return `${path}: the file has ${fault.bytes} bytes, but a key must have ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}; create one with holdfast keygen`;
     case 'short-text':
-      return `${path}: totem.key has ${fault.letters} letters, and a key has at least ${KEY_LETTERS_MIN}; better, remove it and make a key file with holdfast keygen`;
+      return `${path}: totem.key has ${fault.letters} characters, but needs at least ${KEY_LETTERS_MIN}; preferably, remove it and create a key file with holdfast keygen`;
     case 'exists':
       return `${path}: the file exists, and replacing the key would cut this node off from the cluster; choose another file with --file, or move this one away`;
     case 'disk':
@@ -100,7 +100,7 @@ export function writeKeyFile(path: string): Result<undefined, KeyFault> {
   } catch (cause) {
     const fault = faultOf(path, cause);
     if (fault.kind !== 'absent') return fail(fault);
-    const way = 'its folder does not exist; make it, or name another place with --file';
+    const way = 'its directory does not exist; create it, or specify another path with --file';
     return fail({ kind: 'disk', path, cause: way });
   } finally {
     rmSync(side, { force: true });

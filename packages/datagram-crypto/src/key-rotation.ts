@@ -84,12 +84,12 @@ function onLoad(state: KeyRotationState, key: number): KeyRotationEffect[] {
   if (phase.kind === 'offering' && phase.next === key) return [];
   if (phase.kind === 'moving') {
     const text =
-      'a third key was loaded while the ring is changing between two; it is ignored: load it again when all nodes use the second';
+      'a third key was loaded during a key rotation and is ignored; load it again when all nodes use the second key';
     return [note('error', 'key-refused', text)];
   }
   state.phase = { kind: 'offering', next: key };
   const text =
-    'a new key is loaded; the old one stays in use until every reachable node has the new one';
+    'loaded a new key; the old one stays in use until every reachable node has the new one';
   return [keys(state), note('notice', 'key-loaded', text)];
 }
 
@@ -115,13 +115,13 @@ function advance(state: KeyRotationState, now: Instant): KeyRotationEffect[] {
 function move(state: KeyRotationState, next: number): KeyRotationEffect[] {
   state.phase = { kind: 'moving', old: state.key, settleAt: undefined };
   state.key = next;
-  const text = 'every reachable node has the new key; datagrams are sealed with it from now on';
+  const text = 'every reachable node has the new key; datagrams are now encrypted with it';
   return [keys(state), note('notice', 'key-active', text)];
 }
 
 function settle(state: KeyRotationState): KeyRotationEffect[] {
   state.phase = { kind: 'settled' };
-  const text = 'the old key is forgotten; a node that has no other is shut out';
+  const text = 'the old key has been retired; nodes without the new key can no longer connect';
   return [keys(state), note('notice', 'key-retired', text)];
 }
 

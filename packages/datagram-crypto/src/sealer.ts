@@ -68,7 +68,7 @@ export function datagramSealer({ self, epoch, cipher, master }: SealerOptions): 
       return sealed;
     },
     useKey(next) {
-      assert(key !== undefined, 'a sender that does not seal has no key to change');
+      assert(key !== undefined, 'a sender without encryption has no key to change');
       key = next;
     },
     count: () => counter,

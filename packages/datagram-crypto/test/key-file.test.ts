@@ -40,7 +40,12 @@ void t.test('what is no good key is named with its place and a way out', (t) => 
     { why: 'others can read it', bytes: 256, mode: 0o644, says: /mode is 0644.*chmod 0400/ },
     { why: 'a group can read it', bytes: 256, mode: 0o440, says: /mode is 0440/ },
     { why: 'others can write it', bytes: 256, mode: 0o602, says: /mode is 0602/ },
-    { why: 'too short', bytes: 31, mode: 0o400, says: /has 31 bytes, and a key has 32 to 4096/ },
+    {
+      why: 'too short',
+      bytes: 31,
+      mode: 0o400,
+      says: /has 31 bytes, but a key must have 32 to 4096/,
+    },
     { why: 'too long', bytes: 4097, mode: 0o400, says: /has 4097 bytes/ },
   ];
   for (const [index, { why, bytes, mode, says }] of rows.entries()) {
@@ -55,7 +60,7 @@ void t.test('what is no good key is named with its place and a way out', (t) => 
   t.match(absent, { ok: false, fault: { kind: 'absent' } });
   if (!absent.ok) t.match(describeKeyFault(absent.fault), /holdfast keygen/);
   t.match(writeKeyFile(join(folder, 'no/such/folder')), {
-    fault: { cause: /folder does not exist/ },
+    fault: { cause: /directory does not exist/ },
   });
   t.end();
 });

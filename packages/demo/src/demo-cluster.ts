@@ -106,11 +106,14 @@ export async function startDemoCluster(
 /** Only a folder that is ours: somebody may have named one by mistake. */
 function wipe(folder: DemoFolder): void {
   if (existsSync(folder.path) && readdirSync(folder.path).length > 0 && !existsSync(folder.badge)) {
-    throw new DemoRefusal(`${folder.path} holds something else; name another folder`);
+    throw new DemoRefusal(`${folder.path} contains other files; specify another directory`);
   }
   rmSync(folder.path, { recursive: true, force: true });
   mkdirSync(folder.path, { recursive: true });
-  writeFileSync(folder.badge, 'Written by the demonstration, and wiped by the next one.\n');
+  writeFileSync(
+    folder.badge,
+    'Created by the demonstration. The next run deletes this directory.\n',
+  );
 }
 
 function writeNodes(folder: DemoFolder, net: DemoNetwork): void {
@@ -150,7 +153,7 @@ function starter(folder: DemoFolder, mark: string, outlivesUs: boolean) {
 
 async function ready(what: string, child: ChildProcess, control: string): Promise<void> {
   await waitForDemoCondition(`${what} is ready`, READY_LIMIT_MS, async () => {
-    if (child.exitCode !== null) throw new Error(`${what} ended with code ${child.exitCode}`);
+    if (child.exitCode !== null) throw new Error(`${what} exited with code ${child.exitCode}`);
     const answer = await askLabControl(control, { do: 'status' }).catch(() => undefined);
     return answer !== undefined;
   });

@@ -112,7 +112,7 @@ export function activeDemoInstance(stage: DemoContext): Active {
   const last = stage.journal().at(-1);
   const node = DEMO_NODE_NAMES.find((name) => name === last?.node);
   if (last === undefined || node === undefined || last.kind === 'stop') {
-    throw new Error('the service runs nowhere');
+    throw new Error('the service is not running on any node');
   }
   return { node, pid: last.pid };
 }
@@ -124,7 +124,7 @@ export function waitForService(
   starts: number,
   limitMs: number,
 ): Promise<DemoServiceJournalEntry> {
-  return waitForDemoValue(`the service runs on ${node}`, limitMs, () => {
+  return waitForDemoValue(`the service is running on ${node}`, limitMs, () => {
     const journal = stage.journal();
     const begun = journal.filter((entry) => entry.kind === 'start').slice(starts);
     return begun.find(

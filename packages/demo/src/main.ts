@@ -9,13 +9,13 @@ import { clearStaleDemo, runDemo, DEMO_STEPS } from './run.ts';
 import { startTimeline } from './timeline.ts';
 import { DemoRefusal } from './demo-cluster.ts';
 
-const USAGE = `npm start [-- OPTIONS]: two nodes, one service, a pulled plug
+const USAGE = `npm start [-- OPTIONS]: demonstrate failover of one service between two nodes
 
-  --json         print the report as one JSON object in the last line
-  --keep         leave the cluster running, and say how to play with it
-  --stop         end a cluster that was left running
-  --steps N      go through the first N steps only; 2 with --keep: a cluster to play with
-  --folder DIR   keep everything in DIR instead of .demo
+  --json         print the report as a JSON object on the last line
+  --keep         leave the cluster running, and show commands to try
+  --stop         stop a cluster that was left running
+  --steps N      run only the first N steps; use 2 with --keep for a cluster to experiment with
+  --folder DIR   store all files in DIR instead of .demo
 `;
 const EXIT_USAGE = 64;
 const FOLDER = join(PROJECT_FOLDER, '.demo');
@@ -40,7 +40,9 @@ async function main(flags: Flags): Promise<number> {
   if (flags.stop) {
     process.chdir(PROJECT_FOLDER);
     const was = await clearStaleDemo(folder, timeline);
-    process.stdout.write(was ? 'The cluster is ended.\n' : 'There is no cluster to end.\n');
+    process.stdout.write(
+      was ? 'The cluster has been stopped.\n' : 'There is no cluster to stop.\n',
+    );
     return 0;
   }
   process.chdir(PROJECT_FOLDER);
@@ -53,7 +55,7 @@ async function main(flags: Flags): Promise<number> {
 function print(report: DemoReport, flags: Flags): void {
   const width = process.stdout.isTTY ? process.stdout.columns : WIDTH_DEFAULT;
   process.stdout.write(`\n${formatPromiseTable(report.steps, width)}\n\n`);
-  process.stdout.write(report.held ? 'Every promise held.\n' : 'NOT every promise held.\n');
+  process.stdout.write(report.held ? 'All checks passed.\n' : 'Some checks FAILED.\n');
   if (flags.keep && report.held) process.stdout.write(playWith(flags.folder));
   if (flags.json) process.stdout.write(`${JSON.stringify(report)}\n`);
 }
@@ -63,13 +65,13 @@ function playWith(folder: string): string {
   const crm = (node: 'haone' | 'hatwo', words: string): string =>
     `  HOLDFAST_ROOT=${at.root(node)} node packages/crm/dist/main.js ${words}\n`;
   return [
-    '\nThe cluster is still running. From the project folder:\n',
+    '\nThe cluster is still running. From the project directory:\n',
     crm('haone', 'status'),
     crm('haone', 'configure show'),
     crm('hatwo', 'node standby haone'),
     crm('hatwo', 'node online haone'),
     crm('hatwo', 'fence status'),
-    `End it with: npm start -- --stop${folder === FOLDER ? '' : ` --folder ${folder}`}\n`,
+    `Stop it with: npm start -- --stop${folder === FOLDER ? '' : ` --folder ${folder}`}\n`,
   ].join('');
 }
 
@@ -80,7 +82,7 @@ function cleanUpWhenInterrupted(folder: DemoFolder): void {
     process.on(signal, () => {
       if (isEnding) return;
       isEnding = true;
-      process.stdout.write('\ninterrupted: everything is switched off\n');
+      process.stdout.write('\ninterrupted; shutting everything down\n');
       const found = findDemoRun(folder.record);
       const ended =
         found.kind === 'left-over' ? endDemoRun(folder.record, found.record) : undefined;

@@ -16,7 +16,7 @@ export async function findFreeNetwork(): Promise<DemoNetwork> {
     if (free.every(Boolean)) return { prefix, devices: `127.${second}.${third + 1}` };
   }
   throw new Error(
-    'no loopback network 127.x.y.0/24 with free UDP ports 5405 was found (this needs Linux, where all of 127.0.0.0/8 is this host)',
+    'could not find a loopback network 127.x.y.0/24 with UDP port 5405 free (this needs Linux, where all of 127.0.0.0/8 is local)',
   );
 }
 

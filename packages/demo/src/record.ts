@@ -64,7 +64,7 @@ export async function endDemoRun(path: string, record: DemoRunRecord): Promise<n
     if (each !== null && isProcessAlive(each)) signalLabProcess(each.pid, 'SIGTERM');
   }
   await waitForDemoCondition(
-    'they end',
+    'the lab and the relay have exited',
     END_LIMIT_MS,
     () => !isProcessAlive(lab) && !isProcessAlive(relay),
   ).catch(() => undefined);

@@ -51,7 +51,7 @@ export async function runDemo({ folder, keep, steps, timeline }: RunOptions): Pr
   const stage = createDemoContext(world, timeline, probe);
   timeline.say(
     'demo',
-    `two nodes, a PDU and a link on ${world.net.prefix}.0/24; all of it in ${folder.path}`,
+    `two nodes, a PDU and a link on ${world.net.prefix}.0/24; files are in ${folder.path}`,
   );
   const isWhole = await perform(stage, DEMO_STEPS.slice(0, steps));
   if (isWhole) await judgeWholeDemo(stage);
@@ -69,10 +69,10 @@ export async function clearStaleDemo(folder: DemoFolder, timeline: Timeline): Pr
       return false;
     case 'busy':
       throw new DemoRefusal(
-        `a demonstration is running here (pid ${found.pid}); wait for it, or interrupt it`,
+        `another demonstration is running here (PID ${found.pid}); wait for it, or interrupt it`,
       );
     case 'left-over':
-      timeline.say('demo', 'a cluster from an earlier run is ended first');
+      timeline.say('demo', 'stopping the cluster from an earlier run');
       await endDemoRun(folder.record, found.record);
       return true;
   }
@@ -86,7 +86,7 @@ async function perform(stage: DemoContext, steps: typeof DEMO_STEPS): Promise<bo
       await act(stage);
     } catch (cause) {
       const measured = cause instanceof Error ? cause.message : String(cause);
-      stage.promise({ name, promise: 'the step can be carried out', measured, held: false });
+      stage.promise({ name, promise: 'the step completes', measured, held: false });
       tellLogs(stage, from);
       return false;
     }

@@ -17,7 +17,7 @@ export async function waitForDemoValue<Value>(
     const answer = await ask();
     if (answer !== undefined) return answer;
     if (performance.now() > end) {
-      throw new Error(`${what}: not within ${(limitMs / 1000).toFixed(1)} s`);
+      throw new Error(`timed out after ${(limitMs / 1000).toFixed(1)} s waiting until ${what}`);
     }
     await sleep(POLL_MS);
   }

@@ -73,7 +73,7 @@ export async function readDrbdStatus(
     try {
       return ok(parseDrbdSetupStatus(told.stdout, resource));
     } catch {
-      return fail(`${command.join(' ')} has answered with something else than JSON`);
+      return fail(`${command.join(' ')} did not return valid JSON`);
     }
   }
   const proc = await host.run(['cat', PROC]);

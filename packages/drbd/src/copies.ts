@@ -50,15 +50,15 @@ export function planDrbdRecovery(
   const kept = copies.find(({ node }) => node === keep);
   const [dropped, ...more] = copies.filter((copy) => copy !== kept);
   const nodes = copies.map(({ node }) => node).join(', ');
-  if (kept === undefined) return fail(`no copy on ${keep} is known; there are copies on ${nodes}`);
+  if (kept === undefined) return fail(`no copy was found on ${keep}; there are copies on ${nodes}`);
   const { name, hosts } = kept.resource;
   if (dropped === undefined)
     return fail(
-      `only the copy of ${keep} is known: ${hosts.filter((each) => each !== kept.resource.host).join(', ')} must answer, and have ${name} in drbd.conf`,
+      `only the copy on ${keep} was found; ${hosts.filter((each) => each !== kept.resource.host).join(', ')} must be reachable and have ${name} in drbd.conf`,
     );
   if (more.length > 0 || hosts.length > 2)
     return fail(
-      `${name} has more than two copies: on each node whose data is to be dropped, run drbdadm disconnect ${name}, then drbdadm connect --discard-my-data ${name}`,
+      `${name} has more than two copies; on each node whose data is to be discarded, run drbdadm disconnect ${name}, then drbdadm connect --discard-my-data ${name}`,
     );
   const state = judgeDrbdPair(kept, dropped);
   if (state.kind !== 'diverged') return fail(describeNoSplit(name, state));
@@ -67,7 +67,7 @@ export function planDrbdRecovery(
     return fail(`the data of ${keep} cannot be kept: its disk is ${disk}, not UpToDate`);
   if (dropped.status?.role !== 'Secondary')
     return fail(
-      `${name} is promoted on ${dropped.node}, whose data is to be dropped: stop what uses it, with crm resource demote, and promote it again afterwards`,
+      `${name} is promoted on ${dropped.node}, whose data would be discarded; stop its users with crm resource demote, and promote it again afterward`,
     );
   return ok({ kept, dropped });
 }
@@ -77,14 +77,14 @@ function describeNoSplit(name: string, state: DrbdPairState): string {
     case 'connected':
       return `${name} has no split brain: its copies are connected`;
     case 'equal':
-      return `${name} has no split brain: its copies are equal; drbdadm adjust ${name}, on both nodes, connects them`;
+      return `${name} has no split brain: its copies are identical; to connect them, run drbdadm adjust ${name} on both nodes`;
     case 'ahead':
-      return `${name} has no split brain: ${state.node} has all data of the other node, and newer; drbdadm adjust ${name}, on both nodes, connects them`;
+      return `${name} has no split brain: ${state.node} has all of the other node's data plus newer changes; to connect them, run drbdadm adjust ${name} on both nodes`;
     case 'unrelated':
-      return `the copies of ${name} have never been one: make one of them anew with drbdadm create-md`;
+      return `the copies of ${name} are unrelated; reinitialize one of them with drbdadm create-md`;
     case 'unknown':
     case 'diverged':
-      return `what the copies of ${name} have is unknown: it must be up on both nodes`;
+      return `cannot compare the copies of ${name}; it must be up on both nodes`;
   }
 }
 

@@ -32,12 +32,12 @@ export function scoreDrbdPromotion(
   const refused = peers.find(({ connection }) => connection === 'StandAlone');
   if (refused !== undefined)
     return fail(
-      `it does not replicate with ${refused.name}, which may have newer data: crm volume status tells more`,
+      `it is not replicating with ${refused.name}, which may have newer data; see crm volume status`,
     );
   const unknown = peers.find(mayBeNewer);
   if (unknown === undefined) return ok(SCORE_KNOWN);
   if (terms.isGuarded || terms.allowsDataLoss) return ok(SCORE_ALONE);
-  return fail(`${unknown.name} cannot be asked, and may have newer data`);
+  return fail(`${unknown.name} is unreachable and may have newer data`);
 }
 
 function describeUnusable({ volumes, lacksQuorum, suspended }: DrbdStatus): string | undefined {
@@ -45,7 +45,7 @@ function describeUnusable({ volumes, lacksQuorum, suspended }: DrbdStatus): stri
   if (suspended === 'no-data' || suspended === 'io-failures') return 'its I/O is blocked';
   const bad = volumes.find(({ disk }) => disk !== 'UpToDate');
   if (bad !== undefined) return describeDisk(bad.disk);
-  return volumes.length === 0 ? 'it has no disk here' : undefined;
+  return volumes.length === 0 ? 'it has no local disk' : undefined;
 }
 
 /** What is known to be older, or to have no disk, has nothing that is not here. */
@@ -63,9 +63,9 @@ function describeDisk(disk: string): string {
     case 'Outdated':
       return 'its data is outdated until its peer is back';
     case 'Inconsistent':
-      return 'its data is not whole until it has resynchronised';
+      return 'its data is inconsistent until it has resynchronized';
     case 'Consistent':
-      return 'whether its data is the newest is known when its peer is back';
+      return 'its data cannot be confirmed as up to date until its peer is back';
     default:
       return `its disk is ${disk}`;
   }

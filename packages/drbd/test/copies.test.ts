@@ -51,7 +51,7 @@ for (const version of [8, 9] as const) {
     pair.write('haone', 'a');
     t.same(await judge(), { kind: 'ahead', node: 'haone' });
     t.match(planDrbdRecovery(await copiesOf(pair), 'hatwo'), {
-      fault: /no split brain: haone has all data of the other node, and newer/,
+      fault: /no split brain: haone has all of the other node's data plus newer changes/,
     });
     promote(pair, 'hatwo');
     pair.write('hatwo', 'b');
@@ -62,7 +62,7 @@ for (const version of [8, 9] as const) {
     const copies = await copiesOf(pair);
     t.same(copies.map(drbdUnsyncedBytes), [4096, 8192]);
     t.match(planDrbdRecovery(copies, 'haone'), {
-      fault: /r0 is promoted on hatwo, whose data is to be dropped/,
+      fault: /r0 is promoted on hatwo, whose data would be discarded/,
     });
     pair.run('hatwo', ['drbdadm', 'secondary', 'r0']);
     t.match(planDrbdRecovery(await copiesOf(pair), 'haone'), {
@@ -83,8 +83,12 @@ void t.test('in doubt nothing is dropped', async (t) => {
   t.match(planDrbdRecovery([one, other], 'haone'), { ok: true });
   const table: readonly (readonly [string, readonly DrbdCopy[], RegExp])[] = [
     ['the other one is down', [one, { ...other, status: undefined }], /must be up on both nodes/],
-    ['nobody knows its generations', [one, { ...other, generations: [] }], /unknown/],
-    ['the other one did not answer', [one], /only the copy of haone is known: hatwo must answer/],
+    ['nobody knows its generations', [one, { ...other, generations: [] }], /cannot compare/],
+    [
+      'the other one did not answer',
+      [one],
+      /only the copy on haone was found; hatwo must be reachable/,
+    ],
     ['three copies', [one, other, { ...other, node: 'hathree' }], /more than two copies/],
     [
       'what is kept is not whole',

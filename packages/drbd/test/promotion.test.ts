@@ -30,7 +30,7 @@ void t.test('a copy that may lack writes has no score', (t) => {
         'the same, and nobody guards',
         'WFConnection Secondary/Unknown UpToDate/DUnknown',
         UNGUARDED,
-        { fault: /hatwo cannot be asked, and may have newer data/ },
+        { fault: /hatwo is unreachable and may have newer data/ },
       ],
       [
         'the same, and it is wanted',
@@ -54,13 +54,13 @@ void t.test('a copy that may lack writes has no score', (t) => {
         'half resynchronised',
         'SyncTarget Secondary/Primary Inconsistent/UpToDate',
         RISKY,
-        { fault: /not whole/ },
+        { fault: /data is inconsistent/ },
       ],
       [
         'booted alone',
         'WFConnection Secondary/Unknown Consistent/DUnknown',
         GUARDED,
-        { fault: /newest is known when its peer is back/ },
+        { fault: /cannot be confirmed as up to date until its peer is back/ },
       ],
       [
         'no disk',
@@ -78,7 +78,7 @@ void t.test('a copy that may lack writes has no score', (t) => {
         'split brain',
         'StandAlone Secondary/Unknown UpToDate/DUnknown',
         RISKY,
-        { fault: /does not replicate with hatwo.*crm volume status/ },
+        { fault: /is not replicating with hatwo.*crm volume status/ },
       ],
       [
         'split brain, each calls the other outdated',

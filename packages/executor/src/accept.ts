@@ -54,7 +54,7 @@ export function acceptOperation(
   const lane = resourceQueueOf(state, asked.resource);
   const { op, effects } = normalise(asked);
   if (lane.queue.length >= OPERATION_QUEUE_MAX || lane.recurring.length >= RECURRING_MAX) {
-    const result = refusedExecutorOperation(`${op.resource} has too many operations waiting`);
+    const result = refusedExecutorOperation(`${op.resource} has too many queued operations`);
     effects.push({ kind: 'report', call: callId(0), op, result, queueMs: milliseconds(0) });
     return effects;
   }
@@ -69,7 +69,7 @@ function normalise(asked: Operation): { op: Operation; effects: ExecutorEffect[]
   const effects: ExecutorEffect[] = [];
   let op = asked;
   if (op.intervalMs > 0 && NEVER_RECURS.has(op.task)) {
-    const text = `${op.task} of ${op.resource} was given an interval; it runs once`;
+    const text = `${op.task} of ${op.resource} cannot have an interval; running it once`;
     effects.push(note('error', 'interval-ignored', text));
     op = { ...op, intervalMs: milliseconds(0) };
   }
@@ -174,7 +174,7 @@ function endAllRecurring(lane: ResourceQueue, because: string, now: Instant): Ex
   for (const { op, lastReport } of [...lane.recurring]) {
     effects.push(...endRecurring(lane, op, now));
     const name = `${op.resource} ${op.task} every ${op.intervalMs} ms`;
-    effects.push(note('debug', 'recurring-ended', `${name} ends before ${because}`));
+    effects.push(note('debug', 'recurring-ended', `canceled ${name} before ${because}`));
     if (lastReport !== undefined) continue;
     const result = cancelledExecutorOperation();
     effects.push({ kind: 'report', call: callId(0), op, result, queueMs: milliseconds(0) });

@@ -53,7 +53,7 @@ export function describeAgentOutput(op: Operation, result: OperationResult): str
   const isWell = WELL.has(result.rc) || (op.task === 'monitor' && result.rc === OCF.notRunning);
   if (isWell || output === '') return undefined;
   const shown = output.length > OUTPUT_SHOWN ? `…${output.slice(-OUTPUT_SHOWN)}` : output;
-  return `${op.task} of ${op.resource} said: ${shown}`;
+  return `${op.task} of ${op.resource} printed: ${shown}`;
 }
 
 function withoutRun(

@@ -57,7 +57,9 @@ export function dropMonitorWarnings(
 /** OCF's "degraded" exit codes are a warning too. */
 function warningsOf({ rc, reason, warnings = [] }: OperationResult): readonly OperationWarning[] {
   if (!DEGRADED.has(rc) || warnings.length > 0) return warnings;
-  return [{ code: 'degraded', message: reason || 'the agent reports that it is degraded' }];
+  return [
+    { code: 'degraded', message: reason || 'the agent reports that the resource is degraded' },
+  ];
 }
 
 function replaceSets(

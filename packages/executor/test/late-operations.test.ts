@@ -67,7 +67,7 @@ void t.test('what a failed agent printed is told, and the end of it where it is 
   t.match(failed[0], {
     kind: 'note',
     event: 'agent-output',
-    text: /^start of web said: ….*disk full$/,
+    text: /^start of web printed: ….*disk full$/,
   });
   ask(op(web, 'monitor'), 10);
   const probe = result(7, { output: 'INFO: not running' });

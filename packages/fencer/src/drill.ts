@@ -33,11 +33,11 @@ export function beginFencerDrill(
     device === undefined
       ? `there is no fence device ${what.device}`
       : isWatchdogFenceDevice(device)
-        ? 'a watchdog cannot be asked'
+        ? 'a watchdog cannot be queried'
         : deviceKnowsTarget(device, what.target) === 'no'
           ? `it is not configured for ${what.target}`
           : turn.state.drills.length >= DRILLS_MAX
-            ? 'too many drills are under way'
+            ? 'too many drills are in progress'
             : undefined;
   if (refusal !== undefined) end(turn, drill, false, refusal);
   else turn.state.drills.push(drill);
@@ -95,7 +95,7 @@ function verdictOf(
   if (code === 2) return [true, `status: off${said}`];
   if (code !== 0) return [false, `its status cannot be read: exit code ${code}${said}`];
   const isAsked = device === undefined || supportsFenceStatus(device);
-  return [true, isAsked ? `status: on${said}` : `it answers${said}`];
+  return [true, isAsked ? `status: on${said}` : `the device responds${said}`];
 }
 
 export function expireFencerDrills(turn: FencerStepContext): void {

@@ -11,11 +11,11 @@ export function fenceJobDelayMs(
 ): number {
   const { waitMs, isCapped, isUnreadable } = randomFenceDelay(device, job.target, turn.state.dice);
   if (isCapped) {
-    const text = `${device.id}: pcmk_delay_base is longer than pcmk_delay_max, which counts`;
+    const text = `${device.id}: pcmk_delay_base is longer than pcmk_delay_max; using pcmk_delay_max`;
     turn.effects.push(note('warning', 'fence-delay-capped', text));
   }
   if (isUnreadable) {
-    const text = `${device.id}: its delay before ${job.target} is fenced cannot be read, and counts as ${waitMs / 1000} s; crm verify names it`;
+    const text = `${device.id}: the delay for fencing ${job.target} is invalid; using ${waitMs / 1000} s. See crm verify`;
     turn.effects.push(note('error', 'fence-delay-unreadable', text));
   }
   const own = job.hasWaited ? 0 : (job.order.delayMs ?? 0);

@@ -119,7 +119,7 @@ function request(turn: FencerStepContext, id: string, order: FenceOrder): void {
     return;
   }
   if (job.ids.length + job.later.length >= IDS_MAX) {
-    const reason = `${IDS_MAX} requests to fence ${target} are waiting already`;
+    const reason = `${IDS_MAX} requests to fence ${target} are already pending`;
     const failed = { ids: [id], target, action, reason, isHopeless: false };
     turn.effects.push({ kind: 'fence-failed', ...failed });
   } else if (job.ids.length > 0 && isSameFenceRequest(job.order, order)) {
@@ -191,7 +191,7 @@ function withdraw(turn: FencerStepContext, target: NodeName, why: string): void 
   }
   const ids = (['reboot', 'off'] as const).flatMap((each) => takeRequests(turn, job, each));
   if (ids.length > 0) {
-    const text = `${target} is no longer to be fenced: ${why}`;
+    const text = `fencing of ${target} was withdrawn: ${why}`;
     turn.effects.push(note('notice', 'fence-withdrawn', text));
     turn.effects.push({ kind: 'fence-withdrawn', ids, target, why });
   }

@@ -22,7 +22,7 @@ export function deviceRunFailure(
   const said = deviceRunText({ ...ended, failure: undefined });
   if (ended.step !== 'status') return ended.code === 0 ? undefined : `it failed with ${said}`;
   if (ended.code === 2) return undefined;
-  if (ended.code === 0) return 'the device says it is off, but its status is still on';
+  if (ended.code === 0) return 'the device accepted the off command, but its status is still on';
   return `its status cannot be read: ${said}`;
 }
 

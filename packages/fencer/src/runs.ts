@@ -11,7 +11,7 @@ import {
   fenceDeviceParametersFor,
 } from '@holdfast/fencing';
 
-export const FENCE_DEVICE_TIMED_OUT = 'it did not answer in time';
+export const FENCE_DEVICE_TIMED_OUT = 'it did not respond in time';
 
 export type DeviceRunEnd = {
   readonly call: CallId;

@@ -96,7 +96,11 @@ function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void 
   }
   job.phase = { kind: 'delaying', until: instantAfter(turn.now, milliseconds(waitMs)) };
   turn.effects.push(
-    note('notice', 'fence-delay', `${device.id} waits ${waitMs} ms before it fences ${job.target}`),
+    note(
+      'notice',
+      'fence-delay',
+      `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`,
+    ),
   );
 }
 
@@ -167,7 +171,7 @@ function afterAsking(
     return;
   }
   if (hasAnswered && (ended.code === 0 || ended.code === 2)) aim(turn, job, device);
-  else giveUpDevice(turn, job, `it does not know ${job.target}: ${deviceRunText(ended)}`);
+  else giveUpDevice(turn, job, `it does not recognize ${job.target}: ${deviceRunText(ended)}`);
 }
 
 /** Relays take their time: the status is asked again before the next off. */
@@ -210,7 +214,7 @@ function giveUpDevice(turn: FencerStepContext, job: FenceJob, failure: string): 
   const next = currentFenceDevice(job);
   if (next !== undefined) {
     if (failure !== '') {
-      const text = `${job.lastFailure}; ${job.target} is fenced by ${next.id} next`;
+      const text = `${job.lastFailure}; trying ${next.id} next to fence ${job.target}`;
       turn.effects.push(note('warning', 'fence-level', text));
     }
     approach(turn, job);
@@ -296,7 +300,7 @@ function withdrawn(turn: FencerStepContext, job: FenceJob): void {
 function afterOn(turn: FencerStepContext, job: FenceJob, failure: string | undefined): void {
   if (failure !== undefined) {
     const device = currentFenceDevice(job)?.id ?? '';
-    const text = `${device} could not switch ${job.target} on again: ${failure}`;
+    const text = `${device} could not power ${job.target} back on: ${failure}`;
     turn.effects.push(note('warning', 'power-on-failed', text));
   } else forgetSwitchedOff(turn, job);
   switchOnNextDevice(turn, job, finishJob);

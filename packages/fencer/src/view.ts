@@ -19,42 +19,42 @@ export function fencerActivity(state: FencerState): readonly FencerActivity[] {
 
 function progressOf(job: FenceJob): FencerProgress {
   const device = currentFenceDevice(job)?.id ?? 'no device';
-  const last = job.lastFailure === '' ? '' : ` (before: ${job.lastFailure})`;
-  const recalled = job.recalled === undefined ? '' : '; it is to be the last';
+  const last = job.lastFailure === '' ? '' : ` (last error: ${job.lastFailure})`;
+  const recalled = job.recalled === undefined ? '' : '; no further attempts';
   const base = { device, fencingInFlight: fencingInFlight(job), until: undefined };
   const { phase } = job;
   switch (phase.kind) {
     case 'over':
       return { ...base, phase: 'queued', words: 'ends' };
     case 'ready':
-      return { ...base, phase: 'queued', words: `waits for ${device}${last}` };
+      return { ...base, phase: 'queued', words: `waiting for ${device}${last}` };
     case 'delaying':
       return {
         ...base,
         phase: 'delaying',
-        words: `${device} waits out its delay${last}`,
+        words: `waiting for the delay of ${device}${last}`,
         until: phase.until,
       };
     case 'proving':
       return {
         ...base,
         phase: 'proving',
-        words: `${device} is asked again soon${last}${recalled}`,
+        words: `${device} will be queried again shortly${last}${recalled}`,
         until: phase.until,
       };
     case 'watchdog':
       return {
         ...base,
         phase: 'delaying',
-        words: `waiting until ${job.target} must have been reset by its watchdog`,
+        words: `waiting for the watchdog of ${job.target} to reset it`,
         until: phase.until,
       };
     case 'running': {
       const { step, killAt } = phase;
       const isAsking = step === 'list' || step === 'check';
       const tried = isAsking
-        ? `${device}: does it know ${job.target}?`
-        : `${device}: ${step}, try ${job.tries}`;
+        ? `${device}: checking whether it can fence ${job.target}`
+        : `${device}: ${step}, attempt ${job.tries}`;
       return {
         ...base,
         phase: isAsking ? 'asking' : step === 'on' ? 'switching-on' : 'running',

@@ -8,7 +8,7 @@ void t.test('a target counts as fenced when its status is off, before it is swit
   const { ask, answer, due, view } = bench(config([device('pdu', MAP)]));
   t.same(ask('f1', 'hatwo', 'reboot', 0), ['run pdu off hatwo(2) #1']);
   t.equal(due(), 60_000);
-  t.same(view(), ['hatwo: pdu: off, try 1']);
+  t.same(view(), ['hatwo: pdu: off, attempt 1']);
   t.same(answer(1, DONE, 100), ['run pdu status hatwo(2) #2']);
   t.same(answer(2, OFF, 150), [
     'fenced hatwo (reboot) by pdu after 150 for f1',
@@ -34,7 +34,7 @@ void t.test('an "on" that fails after the proof is only told', (t) => {
   answer(1, DONE, 10);
   answer(2, OFF, 20);
   t.same(answer(3, FAILED, 30, 'Timed out\n'), [
-    'warning: pdu could not switch hatwo on again: it failed with exit code 1 (Timed out)',
+    'warning: pdu could not power hatwo back on: it failed with exit code 1 (Timed out)',
   ]);
   t.same(view(), []);
   t.end();
@@ -45,8 +45,8 @@ void t.test('a device that lies is no proof, however often it is asked', (t) => 
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 100);
   t.same(answer(2, ON, 200), []);
-  const lie = 'pdu: the device says it is off, but its status is still on';
-  t.same(view(), [`hatwo: pdu is asked again soon (before: ${lie})`]);
+  const lie = 'pdu: the device accepted the off command, but its status is still on';
+  t.same(view(), [`hatwo: pdu will be queried again shortly (last error: ${lie})`]);
   t.equal(due(), 1200, 'a relay may take its time');
   t.same(tick(1200), ['run pdu status hatwo(2) #3']);
   answer(3, ON, 1300);
@@ -96,7 +96,10 @@ void t.test(
     t.same(answer(1, FAILED, 2000), ['run pdu off hatwo(2) #2']);
     t.equal(due(), 5000, 'all tries share one time');
     t.same(tick(4999), []);
-    t.same(tick(5000), ['kill #2', 'failed hatwo (reboot) for f1: pdu: it did not answer in time']);
+    t.same(tick(5000), [
+      'kill #2',
+      'failed hatwo (reboot) for f1: pdu: it did not respond in time',
+    ]);
     t.same(answer(2, DONE, 5100), [], 'the answer of the killed run');
     t.equal(due(), undefined);
     t.end();
@@ -108,7 +111,7 @@ void t.test('a silent status is no proof', (t) => {
   ask('f1', 'hatwo', 'off', 0);
   answer(1, DONE, 10);
   const late = { kind: 'device-result', call: callId(2), code: OFF, output: '', timedOut: true };
-  t.match(send({ ...late, kind: 'device-result' }, 60_010), [/did not answer in time/]);
+  t.match(send({ ...late, kind: 'device-result' }, 60_010), [/did not respond in time/]);
   t.end();
 });
 
@@ -125,9 +128,11 @@ void t.test('the node that the delay protects survives: the other is shot at onc
   const one = bench(setup);
   t.same(one.ask('f1', 'hatwo', 'reboot', 0), ['run pdu off hatwo(2) #1'], 'haone shoots at once');
   const two = bench(setup);
-  t.same(two.ask('f1', 'haone', 'reboot', 0), ['notice: pdu waits 3000 ms before it fences haone']);
+  t.same(two.ask('f1', 'haone', 'reboot', 0), [
+    'notice: pdu is waiting 3000 ms before fencing haone',
+  ]);
   t.equal(two.due(), 3000);
-  t.same(two.view(), ['haone: pdu waits out its delay']);
+  t.same(two.view(), ['haone: waiting for the delay of pdu']);
   t.same(two.tick(2999), []);
   t.same(two.tick(3000), ['run pdu off haone(1) #1'], 'hatwo would have been dead by then');
   t.end();
@@ -144,8 +149,8 @@ void t.test('a retry does not wait out the delay again', (t) => {
 void t.test('a base delay beyond the maximum is capped, and that is said', (t) => {
   const given = { ...MAP, pcmk_delay_base: '9', pcmk_delay_max: '2' };
   t.same(bench(config([device('pdu', given)])).ask('f1', 'hatwo', 'off', 0), [
-    'warning: pdu: pcmk_delay_base is longer than pcmk_delay_max, which counts',
-    'notice: pdu waits 2000 ms before it fences hatwo',
+    'warning: pdu: pcmk_delay_base is longer than pcmk_delay_max; using pcmk_delay_max',
+    'notice: pdu is waiting 2000 ms before fencing hatwo',
   ]);
   t.end();
 });
@@ -154,7 +159,7 @@ void t.test('one device serves one target at a time, another device at the same 
   const { ask, answer, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   t.same(ask('f2', 'haone', 'reboot', 5), []);
-  t.same(view(), ['hatwo: pdu: off, try 1', 'haone: waits for pdu']);
+  t.same(view(), ['hatwo: pdu: off, attempt 1', 'haone: waiting for pdu']);
   t.same(answer(1, FAILED, 10), ['run pdu off hatwo(2) #2']);
   t.same(answer(2, FAILED, 20), [
     'failed hatwo (reboot) for f1: pdu: it failed with exit code 1',
@@ -171,7 +176,7 @@ void t.test('without levels the next device is tried when one fails', (t) => {
   t.same(ask('f1', 'hatwo', 'off', 0), ['run a off hatwo(2) #1']);
   answer(1, FAILED, 10);
   t.same(answer(2, FAILED, 20, 'Connection refused'), [
-    'warning: a: it failed with exit code 1 (Connection refused); hatwo is fenced by b next',
+    'warning: a: it failed with exit code 1 (Connection refused); trying b next to fence hatwo',
     'run b off hatwo(2) #3',
   ]);
   answer(3, DONE, 30);
@@ -187,7 +192,7 @@ void t.test('when level 1 fails, level 2 is used', (t) => {
   const { ask, answer } = bench(setup);
   t.same(ask('f1', 'hatwo', 'reboot', 0), ['run ipmi off hatwo #1']);
   t.same(answer(1, FAILED, 10), [
-    'warning: ipmi: it failed with exit code 1; hatwo is fenced by pdu next',
+    'warning: ipmi: it failed with exit code 1; trying pdu next to fence hatwo',
     'run pdu off hatwo(2) #2',
   ]);
   answer(2, DONE, 20);
@@ -210,7 +215,7 @@ void t.test('two power supplies on two PDUs: all off, and only then on', (t) => 
     'run left on hatwo(2) #5',
   ]);
   t.same(answer(5, FAILED, 50), [
-    'warning: left could not switch hatwo on again: it failed with exit code 1',
+    'warning: left could not power hatwo back on: it failed with exit code 1',
     'run right on hatwo(2) #6',
   ]);
   t.same(answer(6, DONE, 60), []);

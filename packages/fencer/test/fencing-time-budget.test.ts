@@ -12,7 +12,7 @@ void t.test("the cluster's own delay is waited once, however many devices are ne
     [level('hatwo', 1, 'left', 'right')],
   );
   const one = bench(both);
-  t.match(one.ask('f', 'hatwo', wish, 0), [/left waits 10000 ms/]);
+  t.match(one.ask('f', 'hatwo', wish, 0), [/left is waiting 10000 ms/]);
   t.same(one.tick(10_000), ['run left off hatwo(2) #1']);
   one.answer(1, DONE, 10_100);
   t.same(one.answer(2, OFF, 10_200), ['run right off hatwo(2) #3'], 'the second supply at once');

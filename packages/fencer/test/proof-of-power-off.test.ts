@@ -52,7 +52,7 @@ void t.test('after a heuristic nothing has reached the node: the shot is withdra
   const { ask, answer, send } = bench(config([ping, slow], [level('hatwo', 1, 'ping', 'pdu')]));
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 10);
-  t.match(send(BACK, 100), [/no longer/, 'withdrawn hatwo for f1']);
+  t.match(send(BACK, 100), [/fencing of hatwo was withdrawn/, 'withdrawn hatwo for f1']);
   t.end();
 });
 
@@ -69,7 +69,7 @@ void t.test('the success of kdump is the proof, and its failure makes way', (t) 
   const silent = bench(setup);
   silent.ask('f1', 'hatwo', 'reboot', 0);
   silent.answer(1, FAILED, 10);
-  t.match(silent.answer(2, FAILED, 20).join('\n'), /hatwo is fenced by pdu next\n.*run pdu off/);
+  t.match(silent.answer(2, FAILED, 20).join('\n'), /trying pdu next to fence hatwo\n.*run pdu off/);
   t.end();
 });
 

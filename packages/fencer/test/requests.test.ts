@@ -111,7 +111,7 @@ void t.test('a withdrawn request shoots nobody', (t) => {
   const { ask, send, due, tick } = bench(config([given]));
   ask('f1', 'hatwo', 'reboot', 0);
   t.same(send({ kind: 'withdraw', target: nodeName('hatwo'), why: 'haone has fenced it' }, 100), [
-    'notice: hatwo is no longer to be fenced: haone has fenced it',
+    'notice: fencing of hatwo was withdrawn: haone has fenced it',
     'withdrawn hatwo for f1',
   ]);
   t.equal(due(), undefined);
@@ -123,7 +123,7 @@ void t.test('what is asked is bounded', (t) => {
   const { ask } = bench(config([device('pdu', { pcmk_host_check: 'none' })]));
   for (let count = 0; count < 256; count += 1) ask(`f${count}`, 'hatwo', 'off', 0);
   t.same(ask('late', 'hatwo', 'off', 1), [
-    'failed hatwo (off) for late: 256 requests to fence hatwo are waiting already',
+    'failed hatwo (off) for late: 256 requests to fence hatwo are already pending',
   ]);
   for (let count = 0; count < 63; count += 1) ask(`n${count}`, `node${count}`, 'off', 2);
   t.match(ask('f', 'one-more', 'off', 3), [/too many nodes are being fenced at once/]);
@@ -148,7 +148,7 @@ void t.test('whom a device fences is listed, or it is asked', (t) => {
   const byStatus = bench(config([device('s', { pcmk_host_check: 'status' })]));
   t.same(byStatus.ask('f1', 'n3', 'off', 0), ['run s status n3 #1']);
   t.match(byStatus.answer(1, FAILED, 10, 'no such outlet'), [
-    /^failed n3 .*it does not know n3: exit code 1 \(no such outlet\)/,
+    /^failed n3 .*it does not recognize n3: exit code 1 \(no such outlet\)/,
   ]);
   t.end();
 });

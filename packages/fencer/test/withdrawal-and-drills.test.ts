@@ -11,7 +11,7 @@ void t.test('what was sent to a device is not called back: it ends proven', (t) 
   const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   t.same(send(BACK, 10), [], 'nobody is answered before the device is');
-  t.same(view(), ['hatwo: pdu: off, try 1; it is to be the last']);
+  t.same(view(), ['hatwo: pdu: off, attempt 1; no further attempts']);
   t.same(answer(1, DONE, 20), ['run pdu status hatwo(2) #2']);
   t.same(answer(2, OFF, 30), [
     'fenced hatwo (reboot) by pdu after 30 for f1',
@@ -87,7 +87,7 @@ void t.test('a watchdog is a proof when its time is over, and not before', (t) =
   ]);
   t.same(ask('f1', 'hatwo', { action: 'reboot', watchdogMs: milliseconds(10_000) }, 0), []);
   t.equal(due(), 10_000);
-  t.same(view(), ['hatwo: waiting until hatwo must have been reset by its watchdog']);
+  t.same(view(), ['hatwo: waiting for the watchdog of hatwo to reset it']);
   t.same(tick(9999), []);
   t.same(tick(10_000), ['fenced hatwo (reboot) by watchdog after 10000 for f1']);
   t.end();
@@ -102,14 +102,14 @@ void t.test('a watchdog device counts only for a target known to have one armed'
   const armed = bench(setup);
   armed.ask('f1', 'hatwo', { action: 'off', watchdogMs: milliseconds(5000) }, 0);
   armed.answer(1, FAILED, 10);
-  t.match(armed.answer(2, FAILED, 20), [/hatwo is fenced by dog next/]);
+  t.match(armed.answer(2, FAILED, 20), [/trying dog next to fence hatwo/]);
   t.equal(armed.due(), 5020);
   t.match(armed.tick(5020), [/^fenced hatwo \(off\) by dog/]);
   const bare = bench(setup);
   bare.ask('f1', 'hatwo', 'off', 0);
   bare.answer(1, FAILED, 10);
   t.match(bare.answer(2, FAILED, 20), [
-    /hatwo is fenced by dog next/,
+    /trying dog next to fence hatwo/,
     /^failed hatwo .*not known to have an armed watchdog/,
   ]);
   t.end();
@@ -127,7 +127,7 @@ void t.test('a drill asks, switches nothing, and tells what was said', (t) => {
     'drilled pdu for hatwo: good, status: on (Status: ON), 40 ms',
     'run pdu status hatwo(2) #2',
   ]);
-  t.match(tick(3040), ['kill #2', /^drilled pdu for hatwo: bad, it did not answer in time/]);
+  t.match(tick(3040), ['kill #2', /^drilled pdu for hatwo: bad, it did not respond in time/]);
   t.match(drill('d3', 'ghost', 4000), [/bad, there is no fence device ghost/]);
   t.match(drill('d4', 'pdu', 4000, 'n9'), [/bad, it is not configured for n9/]);
   drill('d5', 'other', 4000);

@@ -27,13 +27,13 @@ export function arbitratorPlacementWarnings(
     ];
   if (node !== undefined)
     return [
-      `the arbitrator ${host} runs on the node ${node.name}: if that node fails, its vote is lost too and the others lose quorum; ${FIX}`,
+      `the arbitrator ${host} runs on node ${node.name}: if that node fails, the arbitrator's vote is lost too and the other nodes lose quorum; ${FIX}`,
     ];
   // Nodes on loopback addresses share one machine for a test.
   const isTest = nodes.every((each) => isLoopback(each.addresses[0] ?? ''));
   return !isTest && [...own].some(isLoopback)
     ? [
-        `the arbitrator ${host} is a loopback address: each node asks its own, and both halves of a split can get a vote; ${FIX}`,
+        `the arbitrator ${host} is a loopback address: each node queries its own arbitrator, so both sides of a split can get a vote; ${FIX}`,
       ]
     : [];
 }

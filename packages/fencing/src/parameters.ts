@@ -25,38 +25,53 @@ const ACTIONS = ['reboot', 'off', 'on', 'list', 'monitor', 'status', 'metadata']
 
 /** `pcmk_*`, and what older configurations put beside them. */
 export const FENCING_PARAMETERS: readonly FencingParameter[] = [
-  parameter('pcmk_host_list', 'names', '', 'the nodes it can fence: haone hatwo'),
-  parameter('pcmk_host_map', 'plugs', '', 'the plugs of each node: haone:1;hatwo:2,3'),
+  parameter('pcmk_host_list', 'names', '', 'nodes that the device can fence, such as haone hatwo'),
+  parameter('pcmk_host_map', 'plugs', '', 'plugs of each node, such as haone:1;hatwo:2,3'),
   parameter(
     'pcmk_host_check',
     HOST_CHECKS,
     '',
-    'how to find out whether it can fence a node; default: by list or map where there is one',
+    'how to determine whether the device can fence a node; default: by the host list or map, if set',
   ),
-  parameter('pcmk_host_argument', 'text', 'plug', 'the parameter that takes the plug; or none'),
+  parameter(
+    'pcmk_host_argument',
+    'text',
+    'plug',
+    'the agent parameter that receives the plug, or none',
+  ),
   parameter(
     'pcmk_delay_base',
     'delay',
     '0',
-    'wait so long before an off: 15s, or by node haone:15s;hatwo:0',
+    'delay before powering off: 15s, or per node haone:15s;hatwo:0',
   ),
-  parameter('pcmk_delay_max', 'duration', '0', 'raise the wait by chance, up to this'),
-  parameter('pcmk_action_limit', 'integer', '1', 'actions at once; -1: no limit'),
+  parameter('pcmk_delay_max', 'duration', '0', 'add a random delay, up to this total'),
+  parameter('pcmk_action_limit', 'integer', '1', 'maximum concurrent actions; -1 for no limit'),
   parameter(
     TRUST_EXIT_CODE,
     'boolean',
     'false',
-    'take the success of an off for the proof, where the agent cannot tell a status',
+    'accept a successful off as confirmation, for agents that cannot report status',
   ),
   ...ACTIONS.flatMap((action) => [
-    parameter(`pcmk_${action}_action`, 'text', action, `what the agent is told for ${action}`),
-    parameter(`pcmk_${action}_timeout`, 'duration', '', `instead of stonith-timeout for ${action}`),
-    parameter(`pcmk_${action}_retries`, 'integer', '2', `how often ${action} is tried in all`),
+    parameter(`pcmk_${action}_action`, 'text', action, `agent action to run for ${action}`),
+    parameter(
+      `pcmk_${action}_timeout`,
+      'duration',
+      '',
+      `timeout for ${action}, overriding stonith-timeout`,
+    ),
+    parameter(`pcmk_${action}_retries`, 'integer', '2', `total number of attempts for ${action}`),
   ]),
-  parameter('provides', 'text', '', 'unfencing: kept for compatibility, a meta-attribute today'),
+  parameter(
+    'provides',
+    'text',
+    '',
+    'set to unfencing; kept for compatibility, now a meta-attribute',
+  ),
   parameter('stonith-timeout', 'duration', '', 'kept for compatibility'),
   parameter('priority', 'integer', '0', 'kept for compatibility'),
-  parameter('action', 'text', '', 'does nothing: the cluster says what is done'),
+  parameter('action', 'text', '', 'ignored; the cluster chooses the action'),
 ];
 
 export function findFencingParameter(name: string): FencingParameter | undefined {

@@ -53,11 +53,11 @@ export function forecastRace(cluster: RaceCluster): RaceForecast {
   const notes: string[] = [];
   if (nodes.length > NODES_MAX)
     notes.push(
-      `with more than ${NODES_MAX} nodes, only cuts of one node from the others are shown`,
+      `with more than ${NODES_MAX} nodes, only splits that isolate a single node are shown`,
     );
-  if (nodes.length < 2) notes.push('a cluster of one node cannot be partitioned');
+  if (nodes.length < 2) notes.push('a one-node cluster cannot be partitioned');
   notes.push(
-    'times count from the cut to the command at the device; how long the device takes comes on top',
+    "times are measured from the split until the command reaches the device, and exclude the device's own time",
   );
   const cuts = splits(nodes).map((left) =>
     judge(
@@ -126,10 +126,10 @@ function oneSided(
   losers: readonly NodeName[],
   shots: readonly (ForecastFence | undefined)[],
 ): Verdict {
-  const words = `${winners.join(' and ')} ${winners.length === 1 ? 'has' : 'have'} the quorum`;
+  const words = `${winners.join(' and ')} ${winners.length === 1 ? 'has' : 'have'} quorum`;
   const missing = losers.filter((_, index) => shots[index] === undefined);
   if (missing.length > 0) {
-    const verdict = `${words}, but no fence device for ${missing.join(', ')}: what ran there is not recovered`;
+    const verdict = `${words}, but no fence device for ${missing.join(', ')}, whose resources are therefore not recovered`;
     return { survivors: winners, verdict, isSafe: false };
   }
   const verdict = `${words} and survive${winners.length === 1 ? 's' : ''}`;
@@ -148,11 +148,11 @@ function duel(left: Side, right: Side): Verdict {
   ];
   if (missing.length === a.length + b.length) {
     const verdict =
-      'both sides keep running, and no device fences either: before one starts what ran on the other, somebody must have made sure that it is off (crm fence confirm)';
+      "both sides keep running, and no device can fence either: before one side starts the other's resources, an administrator must confirm that the other side is off (crm fence confirm)";
     return { survivors: missing, verdict, isSafe: false };
   }
   if (missing.length > 0) {
-    const verdict = `both sides keep running, and no device fences ${missing.join(', ')}: that side fences the other and survives`;
+    const verdict = `both sides keep running, and no device can fence ${missing.join(', ')}, so that side fences the other and survives`;
     return { survivors: missing, verdict, isSafe: false };
   }
   const lastA = Math.max(...shotsA.map((shot) => shot?.mostMs ?? 0));
@@ -161,7 +161,7 @@ function duel(left: Side, right: Side): Verdict {
   const firstB = Math.min(...shotsB.map((shot) => shot?.leastMs ?? 0));
   if (firstB - lastA > SKEW_MS) return won(a, firstB - lastA, shotsA);
   if (firstA - lastB > SKEW_MS) return won(b, firstA - lastB, shotsB);
-  const verdict = `both sides fence each other within ${text(SKEW_MS)}: BOTH MAY GO DOWN; let the device that fences the more important node wait longer than that (pcmk_delay_base)`;
+  const verdict = `both sides fence each other within ${text(SKEW_MS)}: BOTH MAY GO DOWN; set a longer pcmk_delay_base than that on the device that fences the more important node`;
   return { survivors: [], verdict, isSafe: false };
 }
 
@@ -177,8 +177,8 @@ function won(
   const survives = `${who} survive${winners.length === 1 ? 's' : ''}`;
   const verdict =
     roomMs >= timeoutMs
-      ? `${survives}: ${devices} may even use up the whole timeout of ${text(timeoutMs)}`
-      : `${survives} if ${devices} acts within ${text(roomMs)}; a longer delay, or pcmk_off_timeout (now ${text(timeoutMs)}) below that, makes it certain`;
+      ? `${survives}, even if ${devices} takes the full timeout of ${text(timeoutMs)}`
+      : `${survives} if ${devices} acts within ${text(roomMs)}; to make this certain, increase the delay or set pcmk_off_timeout (now ${text(timeoutMs)}) below that time`;
   return { survivors: winners, verdict, isSafe: true };
 }
 

@@ -40,7 +40,7 @@ export function sbdDeliveryProblem(delivery: SbdDelivery): string | undefined {
   const { target, plug, written, watched } = delivery;
   const fix = `set SBD_DEVICE in /etc/holdfast/sbd on ${target} to the disks of the fence device, then restart Holdfast there`;
   if (watched.length === 0)
-    return `${target} watches no shared disk; start Holdfast there if it is stopped, or ${fix}`;
+    return `${target} does not watch any shared disk; start Holdfast there if it is stopped, or ${fix}`;
   if (!plug.split(',').some((slot) => sameNodeName(slot.trim(), target)))
     return `${target} watches the slot with its own name, but the device writes to the slot ${plug}; remove plug, port or pcmk_host_map from the device`;
   const unwritten = [...watched];

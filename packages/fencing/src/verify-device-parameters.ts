@@ -49,7 +49,7 @@ function unknown(name: string): Fault {
     FENCING_PARAMETERS.map((each) => each.name),
   );
   const hint = near === undefined ? '' : `; did you mean ${near}?`;
-  return warning(`the cluster reads no such parameter${hint}`);
+  return warning(`unknown fencing parameter${hint}`);
 }
 
 /** Until it is corrected the device waits: without any delay both nodes would fence each other. */
@@ -60,13 +60,15 @@ function delayFaults(value: string): readonly Fault[] {
     if (entry.isNested || entry.value.includes(','))
       return [
         error(
-          `entries are parted by ";", as in haone:15s;hatwo:0; as it stands, the device waits ${seconds}s`,
+          `separate entries with ";", as in haone:15s;hatwo:0; until this is fixed, the device waits ${seconds}s`,
         ),
       ];
     const found = optionValueFault({ type: 'duration', oldWords: new Map() }, entry.value);
     if (found === undefined) return [];
     const now =
-      readDelayEntry(entry) === undefined ? `; as it stands, the device waits ${seconds}s` : '';
+      readDelayEntry(entry) === undefined
+        ? `; until this is fixed, the device waits ${seconds}s`
+        : '';
     return [{ ...found, what: `${found.what}${of}${now}` }];
   });
 }
@@ -74,9 +76,9 @@ function delayFaults(value: string): readonly Fault[] {
 function plugFaults(value: string): readonly Fault[] {
   const entries = splitHostEntries(value);
   const together = entries.filter(hasCommaJoinedHosts).map(({ name = '', value: plug }) => {
-    const pairs = entries.length === 1 ? 'one pair only' : `${entries.length} pairs only`;
+    const pairs = entries.length === 1 ? 'only one pair' : `only ${entries.length} pairs`;
     return warning(
-      `the map holds ${pairs}: ${name} has the plug "${plug}", so ${name} cannot be fenced; part pairs with ";"`,
+      `the map contains ${pairs}: the plug of ${name} is read as "${plug}", so ${name} cannot be fenced; separate pairs with ";"`,
     );
   });
   const bare = entries
@@ -96,12 +98,12 @@ function sharedPlugs(entries: readonly HostEntry[]): readonly Fault[] {
     const key = name.toLowerCase();
     const isTwice = names.has(key);
     names.add(key);
-    if (isTwice) return [warning(`${name} stands there twice, and only its last plug counts`)];
+    if (isTwice) return [warning(`${name} is listed twice; only its last plug is used`)];
     const twins = value.split(',').flatMap((plug) => seen.get(plug) ?? []);
     for (const plug of value.split(',')) seen.set(plug, name);
     const [other] = twins;
     if (other === undefined) return [];
-    return [warning(`${other} and ${name} share a plug: whoever fences one switches off both`)];
+    return [warning(`${other} and ${name} share a plug, so fencing one powers off both`)];
   });
 }
 
@@ -109,7 +111,11 @@ function nameFaults(value: string): readonly Fault[] {
   const found = /[^\s,;:=]+[:=][^\s,;]*/.exec(value);
   return found === null || parseHostList(value).length === 0
     ? []
-    : [warning(`only names count here, and "${found[0]}" has a plug: write it to pcmk_host_map`)];
+    : [
+        warning(
+          `only node names are used here, but "${found[0]}" includes a plug; put it in pcmk_host_map`,
+        ),
+      ];
 }
 
 /** What is wrong beside the device's other parameters. */
@@ -125,20 +131,22 @@ function misfits(
     case 'pcmk_host_list':
       return check === undefined || check === 'static-list'
         ? []
-        : [warning(`it does not count with pcmk_host_check=${check}; leave out one of the two`)];
+        : [warning(`this is ignored with pcmk_host_check=${check}; remove one of the two`)];
     case 'pcmk_host_check':
       return check === 'static-list' && !hasHosts(device)
-        ? [error('without pcmk_host_list or pcmk_host_map the device can fence no node')]
+        ? [error('without pcmk_host_list or pcmk_host_map, the device cannot fence any node')]
         : [];
     case 'pcmk_delay_max':
       return isBelowBase(parameters['pcmk_delay_base'], value)
-        ? [warning('it is shorter than pcmk_delay_base, and the shorter one counts')]
+        ? [warning('this is shorter than pcmk_delay_base and caps it')]
         : [];
     case 'action':
-      return [warning('it does nothing, since the cluster says what is done; use stonith-action')];
+      return [
+        warning('this is ignored, because the cluster chooses the action; use stonith-action'),
+      ];
     case 'method':
       return isSbdFenceDevice(device) && value === 'onoff'
-        ? [warning('with onoff a reboot leaves the node off for good; use cycle')]
+        ? [warning('with onoff, a reboot leaves the node off permanently; use cycle')]
         : [];
     case 'delay':
     case 'power_wait':
@@ -172,7 +180,7 @@ function tooLong(
     ? []
     : [
         warning(
-          `the agent is killed after ${limitMs / 1000}s, before this is over; make pcmk_off_timeout longer`,
+          `the agent is killed after ${limitMs / 1000}s, before this time elapses; increase pcmk_off_timeout`,
         ),
       ];
 }

@@ -19,17 +19,17 @@ function checkLevel(
   if (used.length < ids.length || used.length === 0) return [];
   const stopped = used.find(({ isDisabled }) => isDisabled);
   if (stopped !== undefined) {
-    const what = `the level is passed over, since the target-role of ${stopped.device.id} is Stopped`;
+    const what = `the level is skipped, because the target-role of ${stopped.device.id} is Stopped`;
     return [{ ...fault, severity: 'warning', what }];
   }
   const level = used.map(({ device }) => device);
   if (!levelProvesOff(level)) {
-    const what = `${ids.join(' and ')} switches nothing, and proves nothing alone; put a power device behind it into the same level`;
+    const what = `${ids.join(' and ')} cannot power off a node or confirm that it is off; add a power device after it in the same level`;
     return [{ ...fault, severity: 'error', what }];
   }
   const late = level.find((_, at) => at > 0 && isLateCondition(level, at));
   if (late === undefined) return [];
-  const what = `${late.id} is asked when the node is off already; put it first`;
+  const what = `${late.id} is checked only after the node is already off; list it first`;
   return [{ ...fault, severity: 'warning', what }];
 }
 

@@ -39,7 +39,7 @@ function checkNetwork(device: FenceDevice, ringAddresses: readonly string[]): re
     if (value === undefined || network === undefined) return [];
     const shared = ringAddresses.find((each) => networkOf(each) === network);
     if (shared === undefined) return [];
-    const what = `the device is on the ring's own network (${shared}): when that fails, nodes part and cannot be fenced either; give it a network of its own, or the ring a second link`;
+    const what = `the device is on the same network as the ring (${shared}): if that network fails, the nodes are separated and cannot be fenced; move the device to its own network, or add a second ring link`;
     return [{ severity: 'warning', element: device.id, attribute, value, what }];
   });
 }
@@ -66,7 +66,7 @@ function checkNames(device: FenceDevice): readonly CibFault[] {
   if (names.some((name) => device.parameters[name] !== undefined)) return [];
   if (isSbdFenceDevice(device) || !supportsFenceStatus(device)) return [];
   const what =
-    'it names no node (pcmk_host_list, pcmk_host_map): it is asked for a list, and without one it is taken to fence every node, also with the outlet of another';
+    "it names no node (pcmk_host_list, pcmk_host_map); it is queried for a list, and without one it is assumed to fence every node, even through another node's outlet";
   return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];
 }
 
@@ -93,7 +93,7 @@ function strangerFault(name: string, known: readonly NodeName[]): readonly strin
   if (known.some((each) => sameNodeName(each, name))) return [];
   const near = nearestWord(name, known);
   const hint = near === undefined ? '' : `; did you mean ${near}?`;
-  return [`no node is called ${name}${hint}`];
+  return [`there is no node ${name}${hint}`];
 }
 
 function checkLevelTargets(
@@ -127,7 +127,7 @@ function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[]
   if (second !== undefined) return [];
   const what =
     only === undefined
-      ? `no fence device fences it: when it is lost, what it ran is not recovered`
-      : `${only.join(' and ')} is the only way to fence it: when that fails too, nothing is recovered; add a second device or level (fencing_topology)`;
+      ? `no fence device can fence this node, so its resources are not recovered if it is lost`
+      : `${only.join(' and ')} is the only way to fence this node: if that fails too, nothing is recovered; add a second device or level (fencing_topology)`;
   return [{ severity: 'warning', element: node, attribute: '', value: '', what }];
 }

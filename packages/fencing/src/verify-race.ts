@@ -77,7 +77,7 @@ function checkPriority(
   );
   if (!hasPriority) {
     const what =
-      'no resource has a priority, so that neither node gets the delay and both may fence each other; give the important resources the meta-attribute priority';
+      'no resource has a priority, so neither node gets the delay and both may fence each other; set the priority meta-attribute on the important resources';
     return [{ ...place, what }];
   }
   const longest = Math.max(
@@ -87,7 +87,7 @@ function checkPriority(
     ),
   );
   if (longest === 0 || priorityMs > longest) return [];
-  const what = `a device waits up to ${longest / 1000}s by itself, which can cancel out this delay, so that both nodes may fence each other; make it longer than that`;
+  const what = `a device has its own delay of up to ${longest / 1000}s, which can cancel out this one, so both nodes may fence each other; make this delay longer than that`;
   return [{ ...place, what }];
 }
 
@@ -95,13 +95,13 @@ function overlap(
   ...[one, two, first, second]: readonly [NodeName, NodeName, FenceWait, FenceWait]
 ): string {
   return first.leastMs === second.leastMs && first.mostMs === second.mostMs
-    ? `equal delays protect neither node: when the link is cut, ${one} and ${two} may fence each other; give the device that fences the more important node a longer pcmk_delay_base`
-    : `the delays before ${one} and before ${two} are fenced overlap: by chance both may fence each other; make the pcmk_delay_base of one longer than all of the other's`;
+    ? `equal delays protect neither node: if the link fails, ${one} and ${two} may fence each other; set a longer pcmk_delay_base on the device that fences the more important node`
+    : `the delay ranges for fencing ${one} and ${two} overlap, so both may fence each other; make one pcmk_delay_base longer than the other node's maximum delay`;
 }
 
 function noDelay(): CibFault {
   return onResources(
-    'no fence device has a delay: when the link is cut, both nodes may fence each other; give the device that fences the more important node pcmk_delay_base',
+    'no fence device has a delay: if the link fails, both nodes may fence each other; set pcmk_delay_base on the device that fences the more important node',
   );
 }
 

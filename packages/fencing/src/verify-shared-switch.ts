@@ -35,12 +35,12 @@ function faultOf(
     ? {
         ...place,
         severity: 'error',
-        what: `that is the management board of ${other.node} (${other.device}): whoever fences ${node} would switch off ${other.node}, and take ${node} for off`,
+        what: `this is the BMC of ${other.node} (${other.device}): fencing ${node} would power off ${other.node} and report ${node} as off`,
       }
     : {
         ...place,
         severity: 'warning',
-        what: `${node} has an outlet that ${other.device} names for ${other.node}: whoever fences one switches off both`,
+        what: `${node} uses an outlet that ${other.device} assigns to ${other.node}, so fencing one powers off both`,
       };
 }
 

@@ -70,7 +70,7 @@ export function verifyFencing(
 
 function switchedOff(): CibFault {
   const what =
-    'a lost node is recovered from without proof that it is off: shared data can be destroyed';
+    'the resources of a lost node are recovered without confirming that it is off, which can corrupt shared data';
   const place = { element: 'cib-bootstrap-options', attribute: 'stonith-enabled' };
   return { ...place, severity: 'warning', value: 'false', what };
 }
@@ -95,8 +95,8 @@ function checkMeans(
   if (isUsed || watchdog.length > 0 || hasWatchdog || !hasPrimitives) return watchdog;
   const what =
     devices.length === 0
-      ? 'fencing is on, but there is no fence device: nothing is recovered from a lost node, and nothing starts; add one (crm configure primitive … stonith:…)'
-      : 'every fence device is stopped by its target-role, and not used: nothing is recovered from a lost node; start one (crm resource start …)';
+      ? 'fencing is enabled, but there is no fence device, so no resources are started or recovered from a lost node; add one (crm configure primitive … stonith:…)'
+      : 'all fence devices are disabled by their target-role, so no resources are recovered from a lost node; start one (crm resource start …)';
   return [{ ...NO_MEANS, severity: 'error', value: '', what }];
 }
 
@@ -126,8 +126,11 @@ function checkWatchdog(
   const given = clusterOption(configuration, 'stonith-watchdog-timeout');
   if (given === 0 || membersOf(configuration).length !== 2) return [];
   if (devices.some(({ device }) => isSbdFenceDevice(device))) return [];
-  const rest = devices.length === 0 ? 'nothing is ever proven off' : 'only the fence devices count';
-  const what = `${USELESS_IN_PAIR}, since both halves of a cut go on; it is not used, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a disk`;
+  const rest =
+    devices.length === 0
+      ? 'so no node can ever be confirmed off'
+      : 'so only the fence devices are used';
+  const what = `${USELESS_IN_PAIR}, because both sides of a split keep running; it is ignored, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a shared disk`;
   const severity = devices.length === 0 ? 'error' : 'warning';
   const attribute = 'stonith-watchdog-timeout';
   const value = given === 'auto' ? '-1' : `${given / 1000}s`;

@@ -12,9 +12,9 @@ void t.test('an arbitrator that depends on the cluster is reported', (t) => {
   const { configuration } = readConfiguration(cibWith(RESOURCES));
   const nodes = [1, 2].map((id) => ({ name: `n${id}`, addresses: [`192.0.2.${id}`] }));
   const rows: readonly [string, readonly string[], RegExp][] = [
-    ['192.0.2.2', [], /runs on the node n2/],
-    ['N1', [], /runs on the node n1/],
-    ['arbiter.example', ['192.0.2.1'], /runs on the node n1/],
+    ['192.0.2.2', [], /runs on node n2/],
+    ['N1', [], /runs on node n1/],
+    ['arbiter.example', ['192.0.2.1'], /runs on node n1/],
     ['localhost', [], /loopback/],
     ['arbiter.example', ['192.0.2.50'], /depends on the resource vip/],
     ['guest.example', [], /depends on the resource guest/],

@@ -58,7 +58,7 @@ const WRONG: readonly Row[] = [
   {
     why: 'pairs parted by commas',
     given: { pcmk_host_map: 'haone:1,hatwo:2' },
-    is: /^pdu: pcmk_host_map="haone:1,hatwo:2": the map holds one pair only: haone has the plug "1,hatwo:2", so haone cannot be fenced; part pairs with ";"$/,
+    is: /^pdu: pcmk_host_map="haone:1,hatwo:2": the map contains only one pair: the plug of haone is read as "1,hatwo:2", so haone cannot be fenced; separate pairs with ";"$/,
   },
   {
     why: 'a node without a plug',
@@ -80,17 +80,17 @@ const WRONG: readonly Row[] = [
   {
     why: 'a node twice',
     given: { pcmk_host_map: 'haone:1;HAone:2' },
-    is: /HAone stands there twice/,
+    is: /HAone is listed twice/,
   },
   {
     why: 'a plug in the list',
     given: { pcmk_host_list: 'haone:1' },
-    is: /only names count here, and "haone:1" has a plug/,
+    is: /only node names are used here, but "haone:1" includes a plug/,
   },
   {
     why: 'a node that is none',
     given: { pcmk_host_map: 'haone:1;hatwoo:2' },
-    is: /no node is called hatwoo; did you mean hatwo\?/,
+    is: /there is no node hatwoo; did you mean hatwo\?/,
   },
   {
     why: 'a check that is none',
@@ -101,29 +101,29 @@ const WRONG: readonly Row[] = [
   {
     why: 'a list that does not count',
     given: { pcmk_host_list: 'haone', pcmk_host_check: 'status' },
-    is: /does not count with pcmk_host_check=status/,
+    is: /is ignored with pcmk_host_check=status/,
   },
   {
     why: 'a parameter that is none',
     given: { pcmk_of_timeout: '5s' },
-    is: /no such parameter; did you mean pcmk_off_timeout\?/,
+    is: /unknown fencing parameter; did you mean pcmk_off_timeout\?/,
   },
   {
     why: 'a delay that is none',
     given: { pcmk_delay_base: 'soon' },
-    is: /expected a length of time such as 20s or 2min; as it stands, the device waits 60s$/,
+    is: /expected a duration such as 20s or 2min; until this is fixed, the device waits 60s$/,
     severity: 'error',
   },
   {
     why: 'delays parted by commas',
     given: { pcmk_delay_base: 'haone:5s,hatwo:0' },
-    is: /parted by ";".* waits 60s$/,
+    is: /separate entries with ";".* waits 60s$/,
     severity: 'error',
   },
   {
     why: 'a delay for a node that is none',
     given: { pcmk_delay_base: 'haone:5s;hatow:0' },
-    is: /no node is called hatow/,
+    is: /there is no node hatow/,
   },
   {
     why: 'a most below the base',
@@ -133,25 +133,25 @@ const WRONG: readonly Row[] = [
   {
     why: 'a time that is none',
     given: { pcmk_off_timeout: 'soon' },
-    is: /expected a length of time/,
+    is: /expected a duration/,
     severity: 'error',
   },
   {
     why: 'tries that are none',
     given: { pcmk_off_retries: 'often' },
-    is: /expected a whole number/,
+    is: /expected an integer/,
     severity: 'error',
   },
   {
     why: 'a limit that is none',
     given: { pcmk_action_limit: 'no' },
-    is: /expected a whole number/,
+    is: /expected an integer/,
     severity: 'error',
   },
   {
     why: 'an action of its own',
     given: { action: 'reboot' },
-    is: /it does nothing, since the cluster says/,
+    is: /this is ignored, because the cluster chooses the action/,
   },
   {
     why: 'an agent with more time than the cluster gives',
@@ -162,23 +162,23 @@ const WRONG: readonly Row[] = [
     why: 'SBD that is told off for a reboot',
     agent: 'fence_sbd',
     given: { method: 'onoff' },
-    is: /leaves the node off for good/,
+    is: /leaves the node off permanently/,
   },
   {
     why: 'a heuristic alone',
     levels: level('ping'),
-    is: /^l: devices="ping": ping switches nothing, and proves nothing alone/,
+    is: /^l: devices="ping": ping cannot power off a node or confirm that it is off/,
     severity: 'error',
   },
   {
     why: 'a heuristic too late',
     levels: level('pdu,ping'),
-    is: /ping is asked when the node is off already; put it first/,
+    is: /ping is checked only after the node is already off; list it first/,
   },
   {
     why: 'a level for a node that is none',
     levels: level('pdu', 'hatow'),
-    is: /no node is called hatow; did you mean hatwo/,
+    is: /there is no node hatow; did you mean hatwo/,
   },
   {
     why: 'a stopped device in a level',
@@ -190,7 +190,7 @@ const WRONG: readonly Row[] = [
     why: 'a device on its own target',
     given: { pcmk_host_map: 'haone:1' },
     constraints: banned('hatwo'),
-    is: /^pdu: it may run on haone alone/,
+    is: /^pdu: it may run only on haone,/,
   },
   {
     why: 'priorities that nobody has',

@@ -96,7 +96,7 @@ void t.test('delays of a pair: apart is fine; none, equal or overlapping are not
     {
       why: 'by chance',
       setup: { devices: [A({ pcmk_delay_max: '10s' }), B()] },
-      is: /overlap: by chance both may fence/,
+      is: /overlap, so both may fence/,
     },
     {
       why: 'chance above a base',
@@ -141,7 +141,7 @@ void t.test('a watchdog without a disk is no fence device in a pair', (t) => {
     const alone = faultsOf({ devices: [], properties });
     const found = alone.find(({ what }) => what.includes('proves nothing in a cluster of two'));
     t.equal(found?.severity, 'error', 'and nothing else is there');
-    t.match(said({ devices: [BOTH()], properties }), /only the fence devices count/);
+    t.match(said({ devices: [BOTH()], properties }), /only the fence devices are used/);
     const three = { nodes: ['a', 'b', 'c'], devices: [], properties };
     t.notMatch(said(three), /watchdog|no fence device/);
     const disk = { id: 'disk', agent: 'fence_sbd' };
@@ -156,7 +156,11 @@ void t.test('a watchdog without a disk is no fence device in a pair', (t) => {
 
 void t.test('fencing that is switched off is named, under both names', (t) => {
   for (const name of ['stonith-enabled', 'fencing-enabled']) {
-    t.match(said({ devices: [BOTH()], properties: { [name]: 'false' } }), /without proof/, name);
+    t.match(
+      said({ devices: [BOTH()], properties: { [name]: 'false' } }),
+      /without confirming that it is off/,
+      name,
+    );
   }
   t.end();
 });
@@ -174,7 +178,7 @@ void t.test('a device on the network of the ring is named', (t) => {
   ];
   for (const { ip, is, why } of rows) {
     const text = said({ devices: [BOTH({ ip })] }, LIVE);
-    t.equal(/on the ring's own network/.test(text), is, why);
+    t.equal(/on the same network as the ring/.test(text), is, why);
   }
   t.notMatch(
     said({ devices: [BOTH({ ip: '192.0.2.77' })] }),
@@ -186,7 +190,7 @@ void t.test('a device on the network of the ring is named', (t) => {
 
 void t.test('one way to fence a node is one failure from none', (t) => {
   const one = said({ devices: [BOTH()] }, LIVE);
-  t.match(one, /^a: pdu is the only way to fence it/m);
+  t.match(one, /^a: pdu is the only way to fence this node/m);
   t.match(one, /^b: pdu is the only way/m);
   const two = said({ devices: [BOTH(), A(), B()] }, LIVE);
   t.notMatch(two, /only way/);
@@ -198,7 +202,10 @@ void t.test('one way to fence a node is one failure from none', (t) => {
   const mixed = said({ devices: [BOTH(), A(), B()], levels }, LIVE);
   t.notMatch(mixed, /^a: .*only way/m);
   t.match(mixed, /^b: pdu and fence-b is the only way/m);
-  t.match(said({ nodes: ['a', 'c'], devices: [A()] }, LIVE), /^c: no fence device fences it/m);
+  t.match(
+    said({ nodes: ['a', 'c'], devices: [A()] }, LIVE),
+    /^c: no fence device can fence this node/m,
+  );
   t.notMatch(said({ devices: [BOTH()] }), /only way/, 'not said at every change');
   t.end();
 });
@@ -215,15 +222,11 @@ void t.test('one switch for two nodes is named, whichever devices have it', (t) 
     parameters: { pcmk_host_map: map, ip },
   });
   const rows: readonly (readonly [string, readonly Device[], RegExp | undefined])[] = [
-    [
-      'the board of the other',
-      [board('x', 'a'), board('y', 'b')],
-      /^y: .*the management board of a/,
-    ],
+    ['the board of the other', [board('x', 'a'), board('y', 'b')], /^y: .*the BMC of a/],
     [
       'the same by the agent of others',
       [board('x', 'a'), board('y', 'b', {}, 'fence_ipmilan')],
-      /whoever fences b would switch off a/,
+      /fencing b would power off a/,
     ],
     [
       'another port',
@@ -234,7 +237,7 @@ void t.test('one switch for two nodes is named, whichever devices have it', (t) 
     [
       'one outlet',
       [outlet('x', 'a:1'), outlet('y', 'b:2,1')],
-      /b has an outlet that x names for a/,
+      /b uses an outlet that x assigns to a/,
     ],
     ['each has its own', [outlet('x', 'a:1'), outlet('y', 'b:2')], undefined],
     ['on another strip', [outlet('x', 'a:1'), outlet('y', 'b:1', '198.51.100.10')], undefined],
@@ -247,7 +250,7 @@ void t.test('one switch for two nodes is named, whichever devices have it', (t) 
   for (const [why, devices, is] of rows) {
     const text = said({ devices })
       .split('\n')
-      .filter((line) => /would switch off|switches off both/.test(line))
+      .filter((line) => /would power off|powers off both/.test(line))
       .join('\n');
     if (is === undefined) t.equal(text, '', why);
     else t.match(text, is, why);

@@ -55,7 +55,7 @@ export async function connect(path: string, timeoutMs: number): Promise<Client> 
         waiting.delete(id);
         resolve(outcome);
       };
-      const message = `The daemon did not answer ${method} within ${limitMs / 1000} s.`;
+      const message = `The daemon did not respond to ${method} within ${limitMs / 1000} s.`;
       const timer = setTimeout(settle, limitMs, fail({ code: 'timeout', message }));
       waiting.set(id, settle);
       socket.write(writeRpcRequest({ id, method, params, clientVersion }));
@@ -66,7 +66,7 @@ export async function connect(path: string, timeoutMs: number): Promise<Client> 
       if (!outcome.ok) return outcome;
       const result = readRpcResult(method, outcome.value);
       if (result.ok) return ok(result.value);
-      const message = `The daemon's answer to ${method} makes no sense: ${result.fault}.`;
+      const message = `The daemon's response to ${method} is invalid: ${result.fault}.`;
       return fail({ code: 'garbled', message });
     },
     isLost: () => lost !== undefined,
@@ -91,7 +91,7 @@ export async function connectAsUser(path: string, timeoutMs: number): Promise<Cl
       if (code !== 'EACCES' && (place === path || code !== 'ENOENT')) throw cause;
     }
   }
-  const message = `You may not open ${path}: root may, and members of the group haclient may look at the cluster.`;
+  const message = `Permission denied for ${path}: you must be root, or a member of the haclient group for read access.`;
   throw new IpcError({ code: 'forbidden', message });
 }
 
@@ -104,7 +104,12 @@ function open(path: string, timeoutMs: number): Promise<Socket> {
     const socket = createConnection({ path });
     const timer = setTimeout(() => {
       socket.destroy();
-      reject(new IpcError({ code: 'timeout', message: `No daemon accepts on ${path}.` }));
+      reject(
+        new IpcError({
+          code: 'timeout',
+          message: `Timed out connecting to the daemon at ${path}.`,
+        }),
+      );
     }, timeoutMs);
     socket.once('connect', () => {
       clearTimeout(timer);
@@ -115,9 +120,9 @@ function open(path: string, timeoutMs: number): Promise<Socket> {
       clearTimeout(timer);
       const why =
         cause.code === 'EACCES'
-          ? 'you may not open it'
+          ? 'permission denied'
           : 'is holdfastd running? Start it with crm cluster start';
-      const message = `No daemon answers on ${path}: ${why} (${cause.code ?? cause.message})`;
+      const message = `Cannot connect to the daemon at ${path}: ${why} (${cause.code ?? cause.message})`;
       reject(new IpcError({ code: 'unreachable', message }, { cause }));
     });
   });
@@ -126,12 +131,12 @@ function open(path: string, timeoutMs: number): Promise<Socket> {
 function receive(socket: Socket, waiting: Waiting, lose: (fault: RpcFault) => void): void {
   const frames = newRpcLineFraming();
   const garbled = (message: string): void => {
-    lose({ code: 'garbled', message: `The daemon answered nonsense: ${message}.` });
+    lose({ code: 'garbled', message: `The daemon sent an invalid response: ${message}.` });
   };
   socket.on('data', (chunk: Buffer) => {
     const lines = splitRpcLines(frames, chunk);
     if (!lines.ok) {
-      garbled('the answer is too long');
+      garbled('the response is too long');
       return;
     }
     for (const line of lines.value) {

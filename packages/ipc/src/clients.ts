@@ -87,7 +87,7 @@ export class ConnectedClients {
   #makeRoom(): boolean {
     const silent = this.#longestSilent(({ pending }) => pending === 0);
     if (silent === undefined) return false;
-    this.#remove(silent, 'it was silent for longest, and others want to ask');
+    this.#remove(silent, 'it was idle the longest, and other clients need a connection');
     return true;
   }
 

@@ -59,13 +59,14 @@ export async function serve(options: ServeOptions): Promise<Server> {
   const { path, handler, caller = { readOnly: false }, limits = RPC_SERVER_LIMITS } = options;
   await freeSocketPath(path);
   const clients = new ConnectedClients(limits, ({ socket }, why) => {
-    dismiss(socket, `the connection is closed: ${why}`);
+    dismiss(socket, `the connection was closed: ${why}`);
   });
   const server = createServer((socket) => {
     // A client that vanishes is no fault of ours; 'close' follows.
     socket.on('error', () => undefined);
     const client = clients.admit(socket, newRpcLineFraming());
-    if (client === undefined) dismiss(socket, 'too many clients wait for their answers; try again');
+    if (client === undefined)
+      dismiss(socket, 'too many clients are waiting for a response; try again');
     else serveClient(client, clients, (request) => respond(request, handler, caller));
   });
   await bindIpcSocket(server, path);
@@ -101,7 +102,7 @@ function serveClient(
   socket.on('data', (chunk: Buffer) => {
     const lines = splitRpcLines(frames, chunk);
     if (!lines.ok) {
-      closeWith('the request is longer than any may be');
+      closeWith('the request exceeds the maximum size');
       return;
     }
     clients.heard(client);
@@ -112,7 +113,7 @@ function serveClient(
         return;
       }
       if (client.pending >= PENDING_MAX) {
-        closeWith('too many requests wait for their answer already');
+        closeWith('too many requests are already pending');
         return;
       }
       client.pending += 1;
@@ -127,7 +128,7 @@ function serveClient(
 /** Why a caller who may only look is not served; undefined: he is. */
 export function readOnlyRefusal(method: MethodName, { readOnly }: Caller): RpcFault | undefined {
   if (!readOnly || READING_METHODS.has(method)) return undefined;
-  const message = `You may look at this cluster, and not change it: your socket is for reading only, and ${method} is for root.`;
+  const message = `Permission denied: you have read-only access to this cluster, and ${method} requires root.`;
   return { code: 'forbidden', message };
 }
 
@@ -143,7 +144,7 @@ async function respond(request: RpcRequest, handler: Handler, caller: Caller): P
   if (refusal !== undefined) return writeRpcResponse(id, fail(refusal));
   const params = checkParams(method, request.params);
   if (!params.ok) {
-    const message = `The parameters of ${method} are wrong: ${params.fault}.`;
+    const message = `Invalid parameters for ${method}: ${params.fault}.`;
     return writeRpcResponse(id, fail({ code: 'invalid', message }));
   }
   const outcome = await handler(method, params.value, caller);
@@ -153,6 +154,6 @@ async function respond(request: RpcRequest, handler: Handler, caller: Caller): P
     const isVersioned = request.clientVersion !== undefined;
     return writeRpcResponse(id, isVersioned ? result : ok(unversionedResult(method, result.value)));
   }
-  const message = `The daemon's own answer to ${method} is malformed: ${result.fault}.`;
+  const message = `The daemon produced a malformed response to ${method}: ${result.fault}.`;
   return writeRpcResponse(id, fail({ code: 'failed', message }));
 }

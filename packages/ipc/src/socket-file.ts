@@ -15,7 +15,7 @@ export async function freeSocketPath(path: string): Promise<void> {
   const found = await kindOf(path);
   if (found === 'nothing') return;
   if (found === 'other') throw taken(path, 'it is not a socket');
-  if (await isLive(path)) throw taken(path, 'another daemon answers there; stop that one first');
+  if (await isLive(path)) throw taken(path, 'another daemon is listening there; stop it first');
   const aside = `${path}.${randomUUID().slice(0, 8)}`;
   try {
     await rename(path, aside);
@@ -25,7 +25,7 @@ export async function freeSocketPath(path: string): Promise<void> {
   if (await isLive(aside)) {
     await link(aside, path).catch(() => undefined);
     await unlink(aside);
-    throw taken(path, 'another daemon started there in the same moment');
+    throw taken(path, 'another daemon started there at the same time');
   }
   await unlink(aside);
 }

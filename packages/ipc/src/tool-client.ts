@@ -86,7 +86,7 @@ export function serveToolSocketClient(
   });
 }
 
-const GONE: Reply = fail('the caller is gone');
+const GONE: Reply = fail('the caller has disconnected');
 
 function requestsOf(
   ask: (kind: string, content: string | Uint8Array) => Promise<Reply>,

@@ -38,9 +38,9 @@ export function readRpcRequest(line: string): Result<RpcRequest, string> {
   if (document === undefined) return fail('the request is not a JSON object');
   const id = document['id'];
   const method = document['method'];
-  if (document['jsonrpc'] !== '2.0') return fail('the request does not say "jsonrpc": "2.0"');
+  if (document['jsonrpc'] !== '2.0') return fail('the request lacks "jsonrpc": "2.0"');
   if (typeof id !== 'number' && typeof id !== 'string') return fail('the request has no id');
-  if (typeof method !== 'string') return fail('the request names no method');
+  if (typeof method !== 'string') return fail('the request has no method');
   const clientVersion = document['clientVersion'];
   if (clientVersion !== undefined && (typeof clientVersion !== 'string' || clientVersion === ''))
     return fail('"clientVersion" in the request must be a non-empty string, such as "0.3.0"');
@@ -50,20 +50,22 @@ export function readRpcRequest(line: string): Result<RpcRequest, string> {
 /** Returns a response with its result unchecked, or undefined if the message is a notification. */
 export function readRpcResponse(line: string): Result<WireResponse | undefined, string> {
   const document = parse(line);
-  if (document?.['jsonrpc'] !== '2.0') return fail('the answer is not a JSON-RPC 2.0 object');
+  if (document?.['jsonrpc'] !== '2.0') return fail('the response is not a JSON-RPC 2.0 object');
   const id = document['id'];
   if (id === undefined && typeof document['method'] === 'string') return ok(undefined);
   if (typeof id !== 'number' && typeof id !== 'string' && id !== null) {
-    return fail('the answer has no id');
+    return fail('the response has no id');
   }
   if (Object.hasOwn(document, 'error'))
     return ok({ id, outcome: fail(readFault(document['error'])) });
-  if (!Object.hasOwn(document, 'result')) return fail('the answer has neither result nor error');
+  if (!Object.hasOwn(document, 'result'))
+    return fail('the response has neither a result nor an error');
   return ok({ id, outcome: ok(document['result']) });
 }
 
 function readFault(error: unknown): RpcFault {
-  if (!isObject(error)) return { code: 'garbled', message: 'the fault in the answer is no object' };
+  if (!isObject(error))
+    return { code: 'garbled', message: 'the error in the response is not an object' };
   const data = isObject(error['data']) ? error['data'] : {};
   const code: FaultCode = isRpcFaultCode(data['code']) ? data['code'] : 'failed';
   const message = typeof error['message'] === 'string' ? error['message'] : 'no reason was given';

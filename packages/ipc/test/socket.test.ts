@@ -93,7 +93,7 @@ void t.test('what does not match its schema is refused on the side that sees it'
     client.close();
   });
   t.match(await client.call('explain', { subject: 7 } as never), {
-    fault: { code: 'invalid', message: /parameters of explain are wrong: subject must be string/ },
+    fault: { code: 'invalid', message: /Invalid parameters for explain: subject must be string/ },
   });
   t.match(await client.call('explain', { subject: 'a', sbject: 'b' } as never), {
     fault: { code: 'invalid', message: /\(sbject\)/ },
@@ -106,7 +106,7 @@ void t.test('what does not match its schema is refused on the side that sees it'
   });
   t.match(
     await client.call('fence.history', {}),
-    { fault: { code: 'failed', message: /own answer to fence.history is malformed/ } },
+    { fault: { code: 'failed', message: /produced a malformed response to fence.history/ } },
     'the daemon does not send what its own schema forbids',
   );
 });
@@ -160,7 +160,7 @@ void t.test('garbage closes the client that sent it, and no other', async (t) =>
   t.match(await raw(path, 'GET / HTTP/1.1\r\n\r\n'), /not a JSON object/);
   t.match(await raw(path, '{"jsonrpc":"2.0","method":"x"}\n'), /no id/);
   t.match(await raw(path, '[]\n'), /not a JSON object/);
-  t.match(await raw(path, 'x'.repeat(17 * 1024 * 1024)), /longer than any may be/);
+  t.match(await raw(path, 'x'.repeat(17 * 1024 * 1024)), /exceeds the maximum size/);
   t.ok((await good.call('cib.query', {})).ok, 'the other client is still served');
 });
 
@@ -189,7 +189,7 @@ void t.test('idle clients lock nobody out, and the one that asked last stays', a
     late.close();
     t.match(await clients[0]?.call('cib.query', {}), { ok: true }, 'and so is who asks');
   }
-  t.match(await clients[1]?.call('cib.query', {}), { ok: false, fault: { message: /silent/ } });
+  t.match(await clients[1]?.call('cib.query', {}), { ok: false, fault: { message: /was idle/ } });
   for (const client of clients) client.close();
 });
 
@@ -199,7 +199,7 @@ void t.test('where all clients wait for answers, the next is told so', async (t)
   const busy = await connect(path, 2000);
   const never = busy.call('cluster.status', {}, 60_000);
   t.match(await busy.call('cib.query', {}), { ok: true }, 'the daemon has heard both');
-  t.match(await raw(path, ''), /too many clients wait for their answers/);
+  t.match(await raw(path, ''), /too many clients are waiting for a response/);
   await server.close();
   t.match(await never, { ok: false });
 });
@@ -227,7 +227,7 @@ void t.test('the read-only socket answers questions and refuses changes', async 
   });
   t.ok((await client.call('cib.query', {})).ok);
   t.match(await client.call('fence.confirm', { node: 'a', user: 'b' }), {
-    fault: { code: 'forbidden', message: /for reading only/ },
+    fault: { code: 'forbidden', message: /read-only access/ },
   });
 });
 
@@ -236,7 +236,7 @@ void t.test('a path is taken from the dead, never from the living', async (t) =>
   const script = `require('net').createServer().listen(${JSON.stringify(path)}, () => console.log('up'))`;
   const other = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
   await once(other.stdout, 'data');
-  t.match(await reason(serve({ path, handler })), /another daemon answers there/);
+  t.match(await reason(serve({ path, handler })), /another daemon is listening there/);
   other.kill('SIGKILL');
   await once(other, 'exit');
   t.ok((await stat(path)).isSocket(), 'the dead daemon left its socket behind');
@@ -246,7 +246,10 @@ void t.test('a path is taken from the dead, never from the living', async (t) =>
   const ended = client.call('cluster.status', {});
   await server.close();
   t.match(await ended, { fault: { code: 'unreachable' } }, 'who waits learns that the daemon went');
-  t.match(await reason(connect(path, 500)), /unreachable: No daemon answers on .*ENOENT/);
+  t.match(
+    await reason(connect(path, 500)),
+    /unreachable: Cannot connect to the daemon at .*ENOENT/,
+  );
 
   await writeFile(path, 'precious');
   t.match(await reason(serve({ path, handler })), /it is not a socket/);

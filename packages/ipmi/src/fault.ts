@@ -49,19 +49,19 @@ export function describeIpmiFault(fault: IpmiFault, said: IpmiFaultContext): str
     case 'wrong-password':
       return `${where}: login denied: wrong password for user ${username}`;
     case 'unknown-user':
-      return `${where}: login denied: it has no user ${username}, or not for LAN`;
+      return `${where}: login denied: user ${username} does not exist or has no LAN access`;
     case 'wrong-kg':
       return fault.isSet
-        ? `${where}: login denied: the group key kg is not the one of this BMC`
-        : `${where}: login denied: this BMC has a group key; set kg`;
+        ? `${where}: login denied: the group key kg does not match this BMC's`
+        : `${where}: login denied: this BMC requires a group key; set kg`;
     case 'not-allowed':
       return fault.what === 'privilege'
-        ? `${where}: not allowed: user ${username} may not be ${privilege}; raise the user's privilege at the BMC or lower privlvl`
+        ? `${where}: not allowed: user ${username} does not have the ${privilege} privilege; raise the user's privilege on the BMC or lower privlvl`
         : `${where}: not allowed: privilege ${privilege} of user ${username} is too low for this command`;
     case 'busy':
-      return `${where}: no session is free after ${fault.waitedMs} ms; end another session or try later`;
+      return `${where}: no session is free after ${fault.waitedMs} ms; close another session or try again later`;
     case 'no-suite':
-      return `${where}: refuses cipher suite ${fault.tried.join(' and ')}; set cipher to one that it allows`;
+      return `${where}: the BMC rejects cipher suite ${fault.tried.join(' and ')}; set cipher to one that it supports`;
     case 'login-refused':
       return `${where}: login refused with status 0x${hex(fault.status)} (${nameOf(RMCP_STATUS, fault.status)})`;
     case 'command-refused':
@@ -83,15 +83,15 @@ function describeSilence(
   const waited = `within ${fault.waitedMs} ms${heard}`;
   switch (fault.step) {
     case 'opening':
-      return `no answer from ${where} ${waited}`;
+      return `no response from ${where} ${waited}`;
     case 'name':
-      return `no answer from ${where} to the login ${waited}, though it opened a session: some BMCs do not answer an unknown user (${username})`;
+      return `no response from ${where} to the login ${waited}, although it opened a session; some BMCs ignore unknown users (${username})`;
     case 'proof':
-      return `no answer from ${where} to the proof of user ${username} ${waited}, though it knows the user`;
+      return `no response from ${where} to the authentication of user ${username} ${waited}, although it knows the user`;
     case 'privilege':
-      return `no answer from ${where} to the privilege asked for ${waited}, though user ${username} is logged in`;
+      return `no response from ${where} to the privilege request ${waited}, although user ${username} is logged in`;
     case 'command':
-      return `no answer from ${where} to a command ${waited}; it may have been carried out`;
+      return `no response from ${where} to a command ${waited}; the command may have been executed`;
   }
 }
 

@@ -44,16 +44,16 @@ export function readIpmiLogin(words: IpmiLoginOptions): Result<IpmiLogin, IpmiFa
     ['kg', words.kg ?? new Uint8Array(), IPMI_SECRET_BYTES],
   ];
   for (const [name, { length }, max] of lengths) {
-    if (length > max) return bad(`${name} has ${length} bytes; IPMI 2.0 knows at most ${max}`);
+    if (length > max) return bad(`${name} has ${length} bytes; IPMI 2.0 allows at most ${max}`);
   }
   const suites: IpmiCipherSuite[] = [];
   for (const id of words.suites) {
     const suite = suiteById(id);
     if (suite === undefined)
-      return bad(`cipher suite ${id} is not spoken here; use 17 or 3, or 1, 2, 6, 7, 8, 15, 16`);
+      return bad(`cipher suite ${id} is not supported; use 17 or 3, or 1, 2, 6, 7, 8, 15, 16`);
     suites.push(suite);
   }
-  if (suites.length === 0) return bad('no cipher suite is given');
+  if (suites.length === 0) return bad('no cipher suite is specified');
   const kg = words.kg === undefined || words.kg.every((byte) => byte === 0) ? undefined : words.kg;
   return ok({ ...words, suites, kg, lookup: words.lookup ?? 'name' });
 }

@@ -160,7 +160,7 @@ function onAsk(
   now: Instant,
 ): IpmiSessionEffect[] {
   assert(state.phase.kind !== 'over' && state.phase.kind !== 'leaving', 'the session is open');
-  assert(state.waiting.length < ASKS_MAX, 'few commands wait');
+  assert(state.waiting.length < ASKS_MAX, 'the command queue is not full');
   state.waiting.push(ask);
   return askNext(state, now);
 }
@@ -180,7 +180,7 @@ function onLeave(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
   const { phase, login } = state;
   if (phase.kind === 'over' || phase.kind === 'leaving') return [];
   if (phase.kind !== 'ready') return endSession(state, undefined);
-  assert(phase.current === undefined, 'nobody leaves while a command is unanswered');
+  assert(phase.current === undefined, 'no command is outstanding when the session is closed');
   const { link } = phase;
   const waits = { repeatMs: login.repeatMs, giveUpMs: GOODBYE_TIMES * login.repeatMs };
   const current = beginIpmiCommand(link, closeSessionCommand(link), now, waits);

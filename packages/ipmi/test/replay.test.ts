@@ -79,7 +79,7 @@ void t.test('an answer with one bit changed is no answer', (t) => {
       ask: { number: 1, command: CHASSIS_STATUS_COMMAND, isRepeatable: false },
     };
     const story = play({ suites: [suite] }, { onDatagram }, [{ atMs: 10, input: ask }], 20_000);
-    t.match(story.at(-1), /^3010 failed 1: no answer/, `suite ${suite}`);
+    t.match(story.at(-1), /^3010 failed 1: no response/, `suite ${suite}`);
   }
   t.end();
 });

@@ -70,34 +70,34 @@ const REFUSED: readonly { why: string; words?: object; habits: Habits; last: Reg
   {
     why: 'an unknown user',
     habits: { refuse: (type) => (type === 0x12 ? 0x0d : undefined) },
-    last: '0 ended: bmc: login denied: it has no user admin, or not for LAN',
+    last: '0 ended: bmc: login denied: user admin does not exist or has no LAN access',
   },
   {
     why: 'a privilege that is refused by name',
     habits: { refuse: (type) => (type === 0x12 ? 0x0a : undefined) },
-    last: /0 ended: bmc: not allowed: user admin may not be administrator/,
+    last: /0 ended: bmc: not allowed: user admin does not have the administrator privilege/,
   },
   {
     why: 'a group key where none is given',
     habits: { kg: 'group' },
-    last: '0 ended: bmc: login denied: this BMC has a group key; set kg',
+    last: '0 ended: bmc: login denied: this BMC requires a group key; set kg',
   },
   {
     why: 'another group key',
     words: { kg: Buffer.from('wrong') },
     habits: { kg: 'group' },
-    last: /0 ended: bmc: login denied: the group key kg is not the one/,
+    last: /0 ended: bmc: login denied: the group key kg does not match/,
   },
   {
     why: 'no suite it allows',
     habits: { suites: [] },
-    last: /0 ended: bmc: refuses cipher suite 17 and 3/,
+    last: /0 ended: bmc: the BMC rejects cipher suite 17 and 3/,
   },
   {
     why: 'a BMC that always answers with suite 3',
     words: { suites: [17] },
     habits: { always: { authentication: 1, integrity: 1, confidentiality: 1 } },
-    last: /refuses cipher suite 17/,
+    last: /rejects cipher suite 17/,
   },
   {
     why: 'any other status is told by its number',
@@ -138,7 +138,10 @@ void t.test('a privilege that is refused after the login ends the session polite
   for (const completion of [0x80, 0x81, 0xd4]) {
     const story = play({}, { complete: () => completion }, [], 10_000);
     t.same(story.slice(-2, -1), ['0 sends 6/3c 01100000 as 2'], 'a goodbye frees the session');
-    t.match(story.at(-1), /^0 ended: bmc: not allowed: user admin may not be administrator/);
+    t.match(
+      story.at(-1),
+      /^0 ended: bmc: not allowed: user admin does not have the administrator privilege/,
+    );
   }
   const asUser = play({ privilege: 'user' }, { complete: () => 0x81 }, [], 10_000);
   t.equal(asUser.at(-1), '0 opened with suite 17', 'a user asks for no more than it has');
@@ -166,16 +169,19 @@ void t.test('silence is told by where it began', (t) => {
     onDatagram: (number, answers) => (number >= first ? [] : answers),
   });
   const rows: readonly [number, RegExp][] = [
-    [1, /^5000 ended: no answer from bmc within 5000 ms$/],
-    [2, /^5000 ended: no answer from bmc to the login .* unknown user/],
-    [3, /^5000 ended: no answer from bmc to the proof of user admin/],
-    [4, /^5000 ended: no answer from bmc to the privilege asked for/],
+    [1, /^5000 ended: no response from bmc within 5000 ms$/],
+    [2, /^5000 ended: no response from bmc to the login .* unknown user/],
+    [3, /^5000 ended: no response from bmc to the authentication of user admin/],
+    [4, /^5000 ended: no response from bmc to the privilege request/],
   ];
   for (const [first, last] of rows) {
     t.match(play({}, silentFrom(first), [], 20_000).at(-1), last);
   }
   const story = play({}, silentFrom(5), [{ atMs: 10, input: ASK_STATUS }], 20_000);
-  t.match(story.at(-1), /^3010 failed 1: no answer from bmc to a command .* may have been carried/);
+  t.match(
+    story.at(-1),
+    /^3010 failed 1: no response from bmc to a command .* may have been executed/,
+  );
   t.end();
 });
 
@@ -235,7 +241,7 @@ void t.test(
 void t.test('a cycle is sent once, however long its answer takes', (t) => {
   const story = play({}, { onDatagram: losing(5) }, [{ atMs: 10, input: ASK_CYCLE }], 20_000);
   t.same(story.slice(-2, -1), ['10 sends 0/2 02 as 2']);
-  t.match(story.at(-1), /^3010 failed 2: .*may have been carried out$/);
+  t.match(story.at(-1), /^3010 failed 2: .*may have been executed$/);
   t.end();
 });
 

@@ -80,14 +80,14 @@ function suites(value: unknown): string | undefined {
 function secret(value: unknown): string | undefined {
   return isWithin(value, IPMI_SECRET_BYTES)
     ? undefined
-    : `a text of at most ${IPMI_SECRET_BYTES} bytes`;
+    : `a string of at most ${IPMI_SECRET_BYTES} bytes`;
 }
 
 function users(value: unknown): string | undefined {
   const isRight = Array.isArray(value) && value.length > 0 && value.every(isUser);
   return isRight
     ? undefined
-    : `a list of users: name (at most ${NAME_BYTES_MAX} bytes), password (at most ${IPMI_SECRET_BYTES}), privilege (${Object.keys(PRIVILEGE_LEVEL).join(', ')}), and perhaps sessions`;
+    : `a list of users: name (at most ${NAME_BYTES_MAX} bytes), password (at most ${IPMI_SECRET_BYTES}), privilege (${Object.keys(PRIVILEGE_LEVEL).join(', ')}), and optionally sessions`;
 }
 
 function isUser(value: unknown): boolean {

@@ -52,7 +52,9 @@ export function askLabControl(path: string, request: object, timeoutMs = 10_000)
     const socket = createConnection({ path });
     const timer = setTimeout(() => {
       socket.destroy();
-      reject(new Error(`${path} did not answer ${JSON.stringify(request)} within ${timeoutMs} ms`));
+      reject(
+        new Error(`${path} did not respond to ${JSON.stringify(request)} within ${timeoutMs} ms`),
+      );
     }, timeoutMs);
     const end = (): void => {
       clearTimeout(timer);
@@ -60,7 +62,7 @@ export function askLabControl(path: string, request: object, timeoutMs = 10_000)
     };
     socket.once('error', (cause) => {
       end();
-      reject(new Error(`nobody answers on ${path}: ${cause.message}`, { cause }));
+      reject(new Error(`could not connect to ${path}: ${cause.message}`, { cause }));
     });
     socket.once('connect', () => {
       socket.write(`${JSON.stringify(request)}\n`);
@@ -70,13 +72,13 @@ export function askLabControl(path: string, request: object, timeoutMs = 10_000)
     lines.once('line', (line) => {
       end();
       const answer = parseObject(line);
-      if (answer === undefined) reject(new Error(`${path} answered no JSON object`));
+      if (answer === undefined) reject(new Error(`the response from ${path} is not a JSON object`));
       else if (typeof answer['error'] === 'string') reject(new Error(answer['error']));
       else resolve(answer);
     });
     lines.once('close', () => {
       end();
-      reject(new Error(`${path} closed without an answer`));
+      reject(new Error(`${path} closed the connection without responding`));
     });
   });
 }
@@ -86,7 +88,7 @@ async function answerTo(
   handle: (request: Readonly<Record<string, unknown>>) => Promise<object>,
 ): Promise<object> {
   const request = parseObject(line);
-  if (request === undefined) return { error: 'a request is one JSON object on one line' };
+  if (request === undefined) return { error: 'a request must be one JSON object on one line' };
   try {
     return await handle(request);
   } catch (cause) {

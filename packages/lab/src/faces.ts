@@ -108,12 +108,12 @@ const FACES: Readonly<Record<string, DeviceKind>> = {
 export function findDeviceKind(kind: string): Result<DeviceKind, string> {
   const found = Object.hasOwn(FACES, kind) ? FACES[kind] : undefined;
   if (found !== undefined) return ok(found);
-  return fail(`there is no kind of device ${kind}; there are ${Object.keys(FACES).join(', ')}`);
+  return fail(`unknown device kind ${kind}; valid kinds are ${Object.keys(FACES).join(', ')}`);
 }
 
 function snmpUsers(value: unknown): string | undefined {
   const what =
-    'a list of users: name, access (read or write), auth and priv (protocol and password of 8 or more)';
+    'a list of users: name, access (read or write), auth and priv (protocol and a password of at least 8 characters)';
   if (!Array.isArray(value)) return what;
   return value.every(isSnmpUser) ? undefined : what;
 }

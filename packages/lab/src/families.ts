@@ -251,7 +251,7 @@ export function findSimulatedPduFamily(name: string): Result<SimulatedPduFamily,
   const family = SIMULATED_PDU_FAMILIES.find((each) => each.name === name);
   if (family !== undefined) return ok(family);
   const names = SIMULATED_PDU_FAMILIES.map((each) => each.name).join(', ');
-  return fail(`there is no family ${name}; there are ${names}`);
+  return fail(`unknown PDU family ${name}; valid families are ${names}`);
 }
 
 /** Outlets in a bank, where a family has banks. */

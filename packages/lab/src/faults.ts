@@ -89,7 +89,7 @@ export function readLabDeviceFaults(
   for (const [name, value] of Object.entries(asked)) {
     if (!(name in NO_LAB_DEVICE_FAULTS)) {
       return fail(
-        `there is no fault ${name}; there are ${Object.keys(NO_LAB_DEVICE_FAULTS).join(', ')}`,
+        `unknown fault ${name}; valid faults are ${Object.keys(NO_LAB_DEVICE_FAULTS).join(', ')}`,
       );
     }
     const wrong = CHECKS[name as keyof LabDeviceFaults](value);
@@ -121,7 +121,7 @@ const CHECKS: Readonly<Record<keyof LabDeviceFaults, Check>> = {
   wrongOutlet: (value) =>
     typeof value === 'object' && value !== null && Object.values(value).every(isOutlet)
       ? undefined
-      : 'an object that says for outlets which other one is switched',
+      : 'an object that maps each outlet to the outlet that is switched instead',
   says: (value) => (SAYS.some((each) => each === value) ? undefined : `one of ${SAYS.join(', ')}`),
   switchMs: number(SLOW_MS_MAX),
   loseAnswers: number(LOST_MAX),

@@ -14,13 +14,13 @@ export function readLabFields(
   place: string,
   specs: Readonly<Record<string, LabFieldSpec>>,
 ): Result<LabFields, string> {
-  if (!isLabFields(value)) return fail(`${place} must be an object in braces`);
+  if (!isLabFields(value)) return fail(`${place} must be a JSON object`);
   for (const name of Object.keys(value)) {
     if (Object.hasOwn(specs, name)) continue;
     const meant = nearestWord(name, Object.keys(specs));
     const hint =
       meant === undefined
-        ? `it may have ${Object.keys(specs).join(', ')}`
+        ? `valid fields are ${Object.keys(specs).join(', ')}`
         : `did you mean ${meant}?`;
     return fail(`${place} has an unknown field ${name}; ${hint}`);
   }
@@ -37,7 +37,7 @@ export function readLabFields(
       continue;
     }
     const said = given === undefined ? 'is missing' : `is ${JSON.stringify(given)}`;
-    return fail(`${place}: ${name} ${said}, and must be ${wrong}`);
+    return fail(`${place}: ${name} ${said}; it must be ${wrong}`);
   }
   return ok(read);
 }
@@ -52,7 +52,7 @@ export function textOrEmpty(value: unknown): string {
 }
 
 export const labTextField: LabFieldCheck = (value) =>
-  typeof value === 'string' && value !== '' ? undefined : 'a text that is not empty';
+  typeof value === 'string' && value !== '' ? undefined : 'a non-empty string';
 
 /** A name that can be part of a file's name. */
 export const labNameField: LabFieldCheck = (value) =>
@@ -69,7 +69,7 @@ export function labIntegerField(least: number, most: number): LabFieldCheck {
   return (value) =>
     typeof value === 'number' && Number.isInteger(value) && value >= least && value <= most
       ? undefined
-      : `a whole number from ${least} to ${most}`;
+      : `an integer from ${least} to ${most}`;
 }
 
 export function oneOfLabField(...words: readonly string[]): LabFieldCheck {
@@ -80,12 +80,12 @@ export function oneOfLabField(...words: readonly string[]): LabFieldCheck {
 export const labTextListField: LabFieldCheck = (value) =>
   Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string')
     ? undefined
-    : 'a list of texts that is not empty';
+    : 'a non-empty list of strings';
 
 export const labTextTableField: LabFieldCheck = (value) =>
   isLabFields(value) && Object.values(value).every((each) => typeof each === 'string')
     ? undefined
-    : 'an object of texts';
+    : 'an object with string values';
 
 export const labListField: LabFieldCheck = (value) => (Array.isArray(value) ? undefined : 'a list');
 

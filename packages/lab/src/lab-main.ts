@@ -14,10 +14,10 @@ const EXIT_UNAVAILABLE = 69;
 const EXIT_CONFIG = 78;
 const REDRAW_MS = 500;
 
-const USAGE = `usage: holdfast lab FILE                                   run the scenario, show it until Ctrl-C
-       holdfast lab FILE status                            what is on, once
-       holdfast lab FILE events                            what happened so far
-       holdfast lab FILE fault DEVICE NAME=VALUE ...       plant faults; values are JSON
+const USAGE = `usage: holdfast lab FILE                                   run and display the scenario until Ctrl-C
+       holdfast lab FILE status                            show the current power states
+       holdfast lab FILE events                            list the events so far
+       holdfast lab FILE fault DEVICE NAME=VALUE ...       inject faults; values are JSON
        holdfast lab FILE switch DEVICE OUTLET on|off|reboot
        holdfast lab FILE press MACHINE on|off|reset`;
 
@@ -77,7 +77,7 @@ async function run(scenario: LabScenario, endsWithParent: boolean): Promise<numb
   try {
     lab = await Lab.start(scenario, tell);
   } catch (cause) {
-    return complain(`the lab cannot start: ${String(cause)}`, EXIT_UNAVAILABLE);
+    return complain(`could not start the lab: ${String(cause)}`, EXIT_UNAVAILABLE);
   }
   process.stdout.on('error', () => undefined);
   if (!isTerminal) process.stdout.write(`ready: ${lab.controlPath}\n`);
@@ -121,7 +121,7 @@ function readRequest(verb: string, words: readonly string[]): Result<object, str
     case 'fault':
       return readFaultWords(first, words.slice(1));
     default:
-      return fail(`there is no command ${verb}\n${USAGE}`);
+      return fail(`unknown command ${verb}\n${USAGE}`);
   }
 }
 
@@ -129,7 +129,7 @@ function readFaultWords(device: string, words: readonly string[]): Result<object
   const faults: Record<string, unknown> = {};
   for (const word of words) {
     const [, name = '', value = 'true'] = /^(\w+)(?:=(.*))?$/.exec(word) ?? [];
-    if (name === '') return fail(`${word} is no NAME=VALUE`);
+    if (name === '') return fail(`${word} is not in NAME=VALUE format`);
     faults[name] = valueOf(value);
   }
   return ok({ ...faults, do: 'fault', device });

@@ -125,14 +125,14 @@ export class Lab {
     const found = this.#devices.find(({ config }) => config.name === device);
     if (found !== undefined) return found.bank;
     const names = this.#devices.map(({ config }) => config.name).join(', ');
-    throw new Error(`there is no device ${device}; there are ${names}`);
+    throw new Error(`unknown device ${device}; available devices are ${names}`);
   }
 
   machine(name: string): LabMachine {
     const found = this.#machines.find((each) => each.name === name);
     if (found !== undefined) return found;
     const names = this.#machines.map((each) => each.name).join(', ');
-    throw new Error(`there is no machine ${name}; there are ${names}`);
+    throw new Error(`unknown machine ${name}; available machines are ${names}`);
   }
 
   async close(): Promise<void> {
@@ -218,7 +218,7 @@ export class Lab {
         await this.machine(String(machine)).press(readButton(rest['button']));
         return {};
       default:
-        throw new Error('do must be status, events, fault, switch or press');
+        throw new Error('field "do" must be status, events, fault, switch or press');
     }
   }
 }

@@ -53,7 +53,7 @@ export function readLabScenario(json: string): Result<LabScenario, string> {
   try {
     value = JSON.parse(json);
   } catch (cause) {
-    return fail(`the scenario is no JSON: ${cause instanceof Error ? cause.message : ''}`);
+    return fail(`the scenario is not valid JSON: ${cause instanceof Error ? cause.message : ''}`);
   }
   const top = field.readLabFields(value, 'the scenario', {
     name: { check: field.labNameField },
@@ -90,7 +90,8 @@ function each<Read>(
   most: number,
 ): Result<Read[], string> {
   const values = Array.isArray(value) ? (value as unknown[]) : [];
-  if (values.length > most) return fail(`${what}: ${values.length} are more than ${most}`);
+  if (values.length > most)
+    return fail(`${what}: ${values.length} entries exceed the limit of ${most}`);
   const made: Read[] = [];
   for (const [index, one] of values.entries()) {
     const result = read(one, `${what}[${index}]`);
@@ -113,7 +114,7 @@ function readMachine(value: unknown, place: string): Result<LabMachineConfig, st
   if (!read.ok) return read;
   const { command, stateFile } = read.value;
   if (command !== undefined && stateFile !== undefined) {
-    return fail(`${place} has a command and a stateFile: it can be only one of them`);
+    return fail(`${place} has both command and stateFile; specify only one`);
   }
   // Every field has just been checked.
   return ok(read.value as LabMachineConfig);
@@ -128,7 +129,7 @@ const COMMON = {
 } as const;
 
 function readDevice(value: unknown, place: string): Result<LabDeviceConfig, string> {
-  if (!field.isLabFields(value)) return fail(`${place} must be an object in braces`);
+  if (!field.isLabFields(value)) return fail(`${place} must be a JSON object`);
   const kind = findDeviceKind(String(value['kind']));
   if (!kind.ok) return fail(`${place}: ${kind.fault}`);
   const driven = drivenFields(kind.value);
@@ -158,7 +159,7 @@ function drivenFields({ drives }: DeviceKind): Readonly<Record<string, field.Lab
         Array.isArray(value) &&
         value.every((one) => one === null || field.labNameField(one) === undefined)
           ? undefined
-          : 'a list with a machine, or null, for each outlet',
+          : 'a list with a machine name or null for each outlet',
     },
     on: { check: field.labFlagField, default: true },
   };
@@ -176,7 +177,7 @@ function readStep(value: unknown, place: string): Result<LabScriptStep, string> 
   });
   if (!read.ok) return read;
   const after = parseDuration(String(read.value['after']));
-  if (!after.ok) return fail(`${place}: after must be a length of time, as in 2s or 500ms`);
+  if (!after.ok) return fail(`${place}: after must be a duration, such as 2s or 500ms`);
   const afterMs: number = after.value;
   const { device, fault, outlet, machine, switch: command, press } = read.value;
   if (device !== undefined && field.isLabFields(fault)) {
@@ -207,24 +208,23 @@ function readStep(value: unknown, place: string): Result<LabScriptStep, string> 
 function firstWrongName({ machines, devices, script }: LabScenario): string | undefined {
   const known = new Set<string>();
   for (const { name } of [...machines, ...devices]) {
-    if (known.has(name)) return `the name ${name} is there twice`;
+    if (known.has(name)) return `duplicate name ${name}`;
     known.add(name);
   }
   const isMachine = (name: string): boolean => machines.some((machine) => machine.name === name);
   for (const device of devices) {
     const named = [...device.feeds, device.machine, device.poweredBy];
     const missing = named.find((name) => typeof name === 'string' && !isMachine(name));
-    if (missing !== undefined)
-      return `${device.name} names ${String(missing)}, which is no machine`;
+    if (missing !== undefined) return `${device.name} refers to unknown machine ${String(missing)}`;
   }
   for (const [index, step] of script.entries()) {
     const place = `script[${index}]`;
     if (step.kind === 'press') {
-      if (!isMachine(step.machine)) return `${place} names ${step.machine}, which is no machine`;
+      if (!isMachine(step.machine)) return `${place} refers to unknown machine ${step.machine}`;
       continue;
     }
     if (!devices.some(({ name }) => name === step.device)) {
-      return `${place} names ${step.device}, which is no device`;
+      return `${place} refers to unknown device ${step.device}`;
     }
   }
   return undefined;

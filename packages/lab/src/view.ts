@@ -14,13 +14,13 @@ export function drawLab(status: LabStatus, events: readonly PduEvent[]): string[
     'machines',
     ...status.machines.map(
       ({ name, power, standby, pid }) =>
-        `  ${pad(name)} ${power.padEnd(4)} ${standby ? 'standby power' : 'no power at all'}${pid === null ? '' : `, process group ${pid}`}`,
+        `  ${pad(name)} ${power.padEnd(4)} ${standby ? 'standby power' : 'no power'}${pid === null ? '' : `, process group ${pid}`}`,
     ),
     '',
     'devices',
     ...status.devices.flatMap(deviceLines),
     '',
-    'what happened last',
+    'recent events',
     ...events
       .filter(({ kind }) => kind !== 'get')
       .slice(-EVENTS_SHOWN)
@@ -36,7 +36,7 @@ function deviceLines(device: LabStatus['devices'][number]): string[] {
   const facts = [
     isAlive ? '' : 'DEAD: no power',
     sessions === null ? '' : `${sessions} logged in`,
-    `${shots} shots`,
+    `${shots} power cuts requested`,
     planted.length === 0 ? '' : `faults ${planted.join(' ')}`,
   ].filter((fact) => fact !== '');
   return [
@@ -62,23 +62,23 @@ export function describePduEvent(event: PduEvent): string {
 function fact(event: PduEvent): string {
   switch (event.kind) {
     case 'get':
-      return `outlet ${event.outlet} was asked and said ${event.value}`;
+      return `outlet ${event.outlet} was queried and reported ${event.value}`;
     case 'set':
-      return `outlet ${event.outlet} was ordered ${event.command}: ${event.outcome}`;
+      return `outlet ${event.outlet} received command ${event.command}: ${event.outcome}`;
     case 'refused':
       return `refused ${event.oid} with error ${event.status}`;
     case 'cutting':
-      return `outlet ${event.outlet} is being cut`;
+      return `outlet ${event.outlet} is switching off`;
     case 'off':
       return `outlet ${event.outlet} is off`;
     case 'on':
       return `outlet ${event.outlet} is on`;
     case 'exited':
-      return `the machine ended by itself: ${event.how}`;
+      return `the machine exited on its own: ${event.how}`;
     case 'fault':
-      return 'faults were planted';
+      return 'faults were injected';
     case 'session':
-      return `${event.user === '' ? 'somebody' : event.user}: session ${event.what}`;
+      return `${event.user === '' ? 'unknown user' : event.user}: session ${event.what}`;
     case 'machine':
       return `machine ${event.machine} is ${event.power}`;
   }

@@ -20,15 +20,15 @@ void t.test('fences a machine: off is off', async (t) => {
     (seen) => seen === 2,
   );
   t.same(await act({ action: 'status' }), { code: 0, out: 'Status: ON\n' });
-  t.same(await act({ action: 'off' }), { code: 0, out: 'Success: it is off\n' });
+  t.same(await act({ action: 'off' }), { code: 0, out: 'Success: powered off\n' });
   t.equal(alive(), 0, 'nobody of it is left when success is said');
   t.same(await act({ action: 'status' }), { code: 2, out: 'Status: OFF\n' });
   t.match(await act({ action: 'off' }), { code: 0 }, 'off again is off');
-  t.same(await act({ action: 'on' }), { code: 0, out: 'Success: it is on\n' });
+  t.same(await act({ action: 'on' }), { code: 0, out: 'Success: powered on\n' });
   const before = made.lab.machine('haone').pid;
   t.same(await act({ action: 'reboot' }), {
     code: 0,
-    out: 'Success: it was off and is on again\n',
+    out: 'Success: powered off and on again\n',
   });
   t.not(made.lab.machine('haone').pid, before);
   t.match(await act({ action: 'monitor' }), { code: 0 });
@@ -90,26 +90,38 @@ const WRONG: readonly { why: string; given: Record<string, string>; out: RegExp 
     given: { password: 'guess' },
     out: /BMC 127\S+ port 6230: login denied: wrong password for user admin/,
   },
-  { why: 'nobody', given: { username: 'nobody' }, out: /login denied: it has no user nobody/ },
+  { why: 'nobody', given: { username: 'nobody' }, out: /login denied: user nobody does not exist/ },
   {
     why: 'not allowed to log in as that',
     given: { username: 'viewer', password: 'viewpass' },
-    out: /not allowed: user viewer may not be administrator/,
+    out: /not allowed: user viewer does not have the administrator privilege/,
   },
   {
     why: 'not allowed to switch',
     given: { username: 'viewer', password: 'viewpass', privlvl: 'user' },
     out: /not allowed: privilege user of user viewer is too low for this command/,
   },
-  { why: 'a suite it refuses', given: { cipher: '8' }, out: /refuses cipher suite 8/ },
-  { why: 'no suite', given: { cipher: '0' }, out: /cipher suite 0 is not spoken here/ },
-  { why: 'a group key it does not have', given: { kg: 'guess' }, out: /the group key kg is not/ },
-  { why: 'two group keys', given: { kg: 'a', hexadecimal_kg: '61' }, out: /give one of them/ },
-  { why: 'nobody there', given: { ipport: '6231' }, out: /no answer from BMC .* ECONNREFUSED/ },
+  { why: 'a suite it refuses', given: { cipher: '8' }, out: /rejects cipher suite 8/ },
+  { why: 'no suite', given: { cipher: '0' }, out: /cipher suite 0 is not supported/ },
+  {
+    why: 'a group key it does not have',
+    given: { kg: 'guess' },
+    out: /the group key kg does not match/,
+  },
+  { why: 'two group keys', given: { kg: 'a', hexadecimal_kg: '61' }, out: /set only one of them/ },
+  { why: 'nobody there', given: { ipport: '6231' }, out: /no response from BMC .* ECONNREFUSED/ },
   { why: 'no such host', given: { ip: 'no-such-host.invalid' }, out: /cannot be reached/ },
-  { why: 'IPMI 1.5', given: { lanplus: '0' }, out: /only IPMI 2.0 is spoken here/ },
-  { why: 'a cycle proves nothing', given: { method: 'cycle' }, out: /method=cycle: one of onoff/ },
-  { why: 'no such level', given: { privlvl: 'god' }, out: /privlvl=god: one of callback, user/ },
+  { why: 'IPMI 1.5', given: { lanplus: '0' }, out: /only IPMI 2.0 is supported/ },
+  {
+    why: 'a cycle proves nothing',
+    given: { method: 'cycle' },
+    out: /method=cycle: expected one of onoff/,
+  },
+  {
+    why: 'no such level',
+    given: { privlvl: 'god' },
+    out: /privlvl=god: expected one of callback, user/,
+  },
   { why: 'no address', given: { ip: '' }, out: /the parameter ip is required/ },
   {
     why: 'a password script that is not there',
@@ -146,12 +158,16 @@ void t.test('what the BMC does wrong is no "off"', async (t) => {
   );
   const off = { action: 'off', power_timeout: '700ms' };
   const rows: readonly [string, Record<string, unknown>, RegExp][] = [
-    ['acknowledges and does nothing', { lie: true }, /machine is not proven off .* says it is on/],
-    ['a stuck relay', { stuck: [1] }, /not proven off within 700 ms: it says it is on/],
-    ['refuses', { refuse: true }, /could not be told to switch off: .*0xff/],
-    ['silent', { silent: true }, /could not be told .* no answer from BMC .* within \d+ ms/],
+    [
+      'acknowledges and does nothing',
+      { lie: true },
+      /machine was not confirmed off .* the device reports on/,
+    ],
+    ['a stuck relay', { stuck: [1] }, /not confirmed off within 700 ms: the device reports on/],
+    ['refuses', { refuse: true }, /could not switch .* off: .*0xff/],
+    ['silent', { silent: true }, /could not switch .* no response from BMC .* within \d+ ms/],
     ['busy', { busy: true }, /no session is free after \d+ ms/],
-    ['says on whatever is true', { says: 'on' }, /not proven off .* says it is on/],
+    ['says on whatever is true', { says: 'on' }, /not confirmed off .* the device reports on/],
   ];
   const calm = { lie: false, stuck: [], refuse: false, silent: false, busy: false, says: 'truth' };
   for (const [why, fault, out] of rows) {
@@ -178,7 +194,7 @@ void t.test('a lost answer is decided by the question that follows', async (t) =
   );
   made.bank.plant({ loseAnswers: 1, duplicate: true });
   const lost = await act({ action: 'off', ipmi_repeat: '5s', shell_timeout: '300ms' });
-  t.match(lost, { code: 0, out: /may have been carried out; its status will tell/ });
+  t.match(lost, { code: 0, out: /may have been executed; checking the power status/ });
   t.equal(made.power(), 'off');
   made.bank.plant({ loseAnswers: 1, lie: true });
   const nothing = await act({
@@ -188,7 +204,7 @@ void t.test('a lost answer is decided by the question that follows', async (t) =
     power_timeout: '300ms',
     retry_on: '0',
   });
-  t.match(nothing, { code: 1, out: /not proven on .* it says it is off/ });
+  t.match(nothing, { code: 1, out: /not confirmed on .* the device reports off/ });
 });
 
 void t.test('a BMC that died with its machine proves nothing', async (t) => {
@@ -203,7 +219,7 @@ void t.test('a BMC that died with its machine proves nothing', async (t) => {
   );
   await made.lab.bank('pdu').switch(1, 'off');
   for (const action of ['off', 'status', 'monitor', 'reboot']) {
-    t.match(await act({ action }), { code: 1, out: /no answer from BMC/ }, action);
+    t.match(await act({ action }), { code: 1, out: /no response from BMC/ }, action);
   }
 });
 

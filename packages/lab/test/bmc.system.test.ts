@@ -63,14 +63,14 @@ void t.test(
       for (const id of suites)
         t.equal(await status(made, { ...words, suites: [id] }), 'on', `${id}`);
       if (kg !== undefined) {
-        t.match(await status(made), 'this BMC has a group key; set kg');
-        t.match(await status(made, { kg: Buffer.from('other') }), 'not the one of this BMC');
+        t.match(await status(made), 'this BMC requires a group key; set kg');
+        t.match(await status(made, { kg: Buffer.from('other') }), "does not match this BMC's");
       }
       await made.close();
     }
     const made = await bmcBench({ suites: [3] });
     t.teardown(made.close);
-    t.match(await status(made, { suites: [17] }), 'refuses cipher suite 17');
+    t.match(await status(made, { suites: [17] }), 'rejects cipher suite 17');
     t.equal(await status(made, { suites: [17, 3] }), 'on');
   },
 );
@@ -86,11 +86,11 @@ void t.test('users and privileges', async (t) => {
       answer: 'on',
     },
     { why: 'a wrong password', words: { password: 'guess' }, answer: /denied: wrong password/ },
-    { why: 'nobody', words: { username: 'nobody' }, answer: /denied: it has no user nobody/ },
+    { why: 'nobody', words: { username: 'nobody' }, answer: /denied: user nobody does not exist/ },
     {
       why: 'more than the user may be',
       words: { username: 'viewer', password: 'viewpass' },
-      answer: /not allowed: user viewer may not be administrator/,
+      answer: /not allowed: user viewer does not have the administrator privilege/,
     },
     {
       why: 'as much as it may be',
@@ -100,17 +100,17 @@ void t.test('users and privileges', async (t) => {
     {
       why: 'looked up by name and privilege, there is none',
       words: { username: 'viewer', password: 'viewpass', lookup: 'name-and-privilege' },
-      answer: /it has no user viewer/,
+      answer: /user viewer does not exist/,
     },
     {
       why: 'a name that is too long for IPMI',
       words: { username: 'seventeen letters' },
-      answer: 'username has 17 bytes; IPMI 2.0 knows at most 16',
+      answer: 'username has 17 bytes; IPMI 2.0 allows at most 16',
     },
     {
       why: 'a password that is too long for IPMI',
       words: { password: 'p'.repeat(21) },
-      answer: 'password has 21 bytes; IPMI 2.0 knows at most 20',
+      answer: 'password has 21 bytes; IPMI 2.0 allows at most 20',
     },
   ];
   for (const { why, words, answer } of rows) t.match(await status(made, words), answer, why);
@@ -179,7 +179,7 @@ void t.test('who is silent for too long is logged out', async (t) => {
     t.equal(await status(made, { loginMs: 3000 }), 'on', 'another is let in');
     return session.ask(chassisPowerCommand('off'), true);
   });
-  t.match(answer, /no answer from bmc to a command/);
+  t.match(answer, /no response from bmc to a command/);
   t.equal(made.power(), 'on', 'the session that is gone orders nothing');
 });
 
@@ -191,7 +191,7 @@ void t.test('faults', async (t) => {
     bank.plant({ ...CALM, ...fault });
   };
   plant({ silent: true });
-  t.match(await status(made), /^no answer from bmc within \d+ ms/);
+  t.match(await status(made), /^no response from bmc within \d+ ms/);
   plant({ busy: true });
   t.match(await status(made), /no session is free/);
   plant({ slowMs: 120 });
@@ -242,13 +242,13 @@ void t.test(
     );
     const answer = await talk(made, {}, async (session) => {
       await made.lab.bank('pdu').switch(1, 'off');
-      t.match(await status(made), /^no answer from bmc within/);
+      t.match(await status(made), /^no response from bmc within/);
       t.equal(made.power(), 'off');
       await made.lab.bank('pdu').switch(1, 'on');
       t.equal(await status(made), 'on', 'alive again');
       return session.ask(chassisPowerCommand('off'), true);
     });
-    t.match(answer, /no answer/, 'the session from before is gone');
+    t.match(answer, /no response/, 'the session from before is gone');
     t.equal(made.power(), 'on');
   },
 );
@@ -284,9 +284,9 @@ void t.test('what nobody may send is not answered, and harms nobody', async (t) 
 
 void t.test('a wrong scenario is one sentence', async (t) => {
   const rows: readonly [object, RegExp][] = [
-    [{ suites: [0] }, /suites is \[0\], and must be a list of cipher suites/],
+    [{ suites: [0] }, /suites is \[0\]; it must be a list of cipher suites/],
     [{ suites: [] }, /must be a list of cipher suites/],
-    [{ kg: 'x'.repeat(21) }, /must be a text of at most 20 bytes/],
+    [{ kg: 'x'.repeat(21) }, /must be a string of at most 20 bytes/],
     [{ users: [] }, /must be a list of users/],
     [{ users: [{ ...USERS[0], privilege: 'god' }] }, /privilege \(callback, user, operator/],
     [{ users: [{ ...USERS[0], password: 'x'.repeat(21) }] }, /password \(at most 20\)/],

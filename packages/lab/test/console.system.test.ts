@@ -51,7 +51,10 @@ for (const style of ['command', 'menu']) {
     t.match(await act({ action: 'reboot', plug: 'haone' }), { code: 0 });
     t.match(await act({ action: 'on', plug: 'hatwo' }), { code: 0 });
     t.equal(power(), 'on on');
-    t.match(await act({ action: 'off', plug: '9' }), { code: 1, out: /shows no outlet 9/ });
+    t.match(await act({ action: 'off', plug: '9' }), {
+      code: 1,
+      out: /outlet 9 not found on the console/,
+    });
     t.equal(sessions(made, 'opened'), sessions(made, 'closed'), 'it always leaves');
     t.equal(sessions(made, 'busy'), 0);
   });
@@ -62,11 +65,11 @@ for (const style of ['command', 'menu']) {
     const bank = made.lab.bank('con');
     const off = { action: 'off', plug: '1', power_timeout: '500ms', shell_timeout: '700ms' };
     const rows: readonly [string, Record<string, unknown>, RegExp][] = [
-      ['acknowledges and does nothing', { lie: true }, /not proven off.*says it is on/],
-      ['the relay is stuck', { stuck: [1] }, /not proven off/],
-      ['switches another outlet', { wrongOutlet: { '1': 2 } }, /not proven off/],
-      ['refuses', { refuse: true }, /could not be told/],
-      ['falls silent', { silent: true }, /no answer|did not say/],
+      ['acknowledges and does nothing', { lie: true }, /not confirmed off.*the device reports on/],
+      ['the relay is stuck', { stuck: [1] }, /not confirmed off/],
+      ['switches another outlet', { wrongOutlet: { '1': 2 } }, /not confirmed off/],
+      ['refuses', { refuse: true }, /could not switch/],
+      ['falls silent', { silent: true }, /no response|did not print/],
     ];
     for (const [why, fault, out] of rows) {
       bank.plant(fault);
@@ -110,7 +113,7 @@ void t.test(
     await second.gone;
     t.match(second.seen(), /Somebody else is logged in/, 'OpenSSH hears why');
     const impatient = await act({ action: 'off', plug: '1', busy_timeout: '500ms' });
-    t.match(impatient, { code: 1, out: /busy: somebody else is logged in/ });
+    t.match(impatient, { code: 1, out: /busy: another user is logged in/ });
     t.equal(power(), 'on on');
 
     const patient = act({ action: 'off', plug: '1' });
@@ -131,7 +134,7 @@ void t.test(
     await act({ action: 'off', plug: '2', password: 'wrong' });
     await act({ action: 'off', plug: '2', password: 'wrong' });
     const locked = await act({ action: 'off', plug: '2', busy_timeout: '300ms' });
-    t.match(locked, { code: 1, out: /busy.*locked after wrong passwords/ });
+    t.match(locked, { code: 1, out: /busy.*locked after failed logins/ });
   },
 );
 

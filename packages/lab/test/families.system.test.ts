@@ -75,7 +75,7 @@ void t.test('what is neither on nor off is an error, and is waited for', async (
   const late = await act(1161, { action: 'off', power_timeout: '300ms' });
   t.match(
     late,
-    { code: 1, out: /not proven off.*state 2 \(still switching\)/ },
+    { code: 1, out: /not confirmed off.*state 2 \(still switching\)/ },
     'pending is not off',
   );
   t.match(
@@ -87,10 +87,14 @@ void t.test('what is neither on nor off is an error, and is waited for', async (
 
   const name = '1.3.6.1.4.1.318.1.1.12.3.5.1.1.2';
   const rows: readonly [string, Record<string, string>, RegExp][] = [
-    ['a text is no state', { oid_state: name }, /something that is no number/],
+    ['a text is no state', { oid_state: name }, /returned a non-integer value/],
     ['an object that is not there', { oid_state: '1.3.6.1.4.1.318.9.9' }, /NoSuchObject/],
     ['an outlet that is not there', { oid_state: `${name}.{n}.7` }, /has no/],
-    ['one word for both', { oid_state: name, state_off: '1' }, /both 1: nothing could be proven/],
+    [
+      'one word for both',
+      { oid_state: name, state_off: '1' },
+      /both 1; they must differ so that an outlet can be confirmed off/,
+    ],
     ['no object id', { oid_state: 'sysDescr' }, /oid_state=sysDescr/],
     ['none at all', {}, /family=generic needs oid_state/],
   ];
@@ -114,7 +118,7 @@ void t.test('several plugs of one device are off when every one is', async (t) =
     });
   const bank = made.lab.bank('pdu');
   bank.plant({ stuck: [2] });
-  t.match(await act('off'), { code: 1, out: /outlet 2 is not proven off/ });
+  t.match(await act('off'), { code: 1, out: /outlet 2 was not confirmed off/ });
   t.equal(made.machine('haone')?.power, 'on', 'the second supply keeps it alive');
   t.match(await act('status'), { code: 0 });
   bank.plant({ stuck: [] });
@@ -149,7 +153,7 @@ void t.test('an outlet in the second bank of a unit', async (t) => {
     t.match((await act('list', '')).out, /^1:2:2,/m, name);
     t.match(await act('on', '1:2:2'), { code: 0 }, name);
     t.match(await act('status', '1:3:1'), { code: 1, out: /has no/ }, 'a bank that is not there');
-    t.match(await act('off', '1:3:1'), { code: 1, out: /could not be told/ });
+    t.match(await act('off', '1:3:1'), { code: 1, out: /could not switch/ });
   }
   const single = await runAgent('fence_holdfast_pdu', {
     ...{ ip: made.address, ipport: 1161, action: 'status', plug: '1:1:1', family: 'apc-rpdu' },

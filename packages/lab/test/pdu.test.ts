@@ -202,8 +202,8 @@ void t.test(
       /no outlet 7/,
     );
     await t.rejects(askLabControl(control, { do: 'fault', device: 'pdu', slowMs: -1 }), /slowMs/);
-    await t.rejects(askLabControl(control, { do: 'dance' }), /do must be/);
-    await t.rejects(askLabControl(`${control}-no`, { do: 'status' }), /nobody answers/);
+    await t.rejects(askLabControl(control, { do: 'dance' }), /field "do" must be/);
+    await t.rejects(askLabControl(`${control}-no`, { do: 'status' }), /could not connect to/);
   },
 );
 

@@ -32,25 +32,33 @@ void t.test('what is wrong in a scenario is one sentence with its place', (t) =>
     ['no such kind', { devices: [{ ...pdu, kind: 'toaster' }] }, /devices\[0\].*toaster.*snmp/],
     ['no such family', { devices: [{ ...pdu, family: 'apc' }] }, /family is "apc".*apc-rpdu/],
     ['a port too high', { devices: [{ ...pdu, port: 70000 }] }, /port is 70000.*1 to 65535/],
-    ['a machine of nowhere', { devices: [{ ...pdu, feeds: ['hathree'] }] }, /pdu names hathree/],
-    ['twice the same', { machines: [{ name: 'pdu' }, ...GOOD.machines] }, /pdu is there twice/],
+    [
+      'a machine of nowhere',
+      { devices: [{ ...pdu, feeds: ['hathree'] }] },
+      /pdu refers to unknown machine hathree/,
+    ],
+    ['twice the same', { machines: [{ name: 'pdu' }, ...GOOD.machines] }, /duplicate name pdu/],
     ['two natures', { machines: [{ name: 'a', command: ['x'], stateFile: 'y' }] }, /only one/],
-    ['short password', { devices: [{ ...pdu, users: [user('short')] }] }, /users is .*8 or more/],
+    [
+      'short password',
+      { devices: [{ ...pdu, users: [user('short')] }] },
+      /users is .*at least 8 characters/,
+    ],
     ['no such fault', { script: [{ after: '1s', device: 'pdu', fault: { sad: true } }] }, /sad/],
     ['half a step', { script: [{ after: '1s', device: 'pdu' }] }, /script\[0\] needs device and/],
     [
       'no time',
       { script: [{ after: 'soon', device: 'pdu', fault: {} }] },
-      /after must be a length/,
+      /after must be a duration/,
     ],
-    ['no such device', { script: [{ after: '1s', device: 'x', fault: {} }] }, /x, which is no/],
+    ['no such device', { script: [{ after: '1s', device: 'x', fault: {} }] }, /unknown device x/],
   ];
   for (const [why, change, expected] of rows) {
     const read = readLabScenario(JSON.stringify({ ...GOOD, ...change }));
     t.match(read.ok ? 'accepted' : read.fault, expected, why);
   }
   const broken = readLabScenario('{');
-  t.match(broken.ok ? '' : broken.fault, /no JSON/);
+  t.match(broken.ok ? '' : broken.fault, /not valid JSON/);
   t.end();
 });
 
@@ -192,9 +200,12 @@ void t.test(
     t.match(await holdfast('press', 'haone', 'off'), { code: 0 });
     t.equal(power(), 'off\n');
     t.match(await holdfast('events'), { code: 0, out: /outlet 1 is off \(script\)/ });
-    t.match(await holdfast('fault', 'pdu', 'sad'), { code: 69, out: /no fault sad/ });
-    t.match(await holdfast('switch', 'toaster', '1', 'on'), { code: 69, out: /there are pdu/ });
-    t.match(await holdfast('dance'), { code: 64, out: /no command dance/ });
+    t.match(await holdfast('fault', 'pdu', 'sad'), { code: 69, out: /unknown fault sad/ });
+    t.match(await holdfast('switch', 'toaster', '1', 'on'), {
+      code: 69,
+      out: /available devices are pdu/,
+    });
+    t.match(await holdfast('dance'), { code: 64, out: /unknown command dance/ });
     t.match(await run(NODE, [main, 'lab']), { code: 64, out: /usage/ });
     t.match(await run(NODE, [main, 'lab', `${file}-no`]), { code: 78, out: /ENOENT/ });
     child.kill('SIGTERM');

@@ -187,10 +187,10 @@ function goUp(state: LinksState, peer: LinkPeer, path: LinkPath): void {
 }
 
 const WHY: Readonly<Record<LinkDownReason, string>> = {
-  silent: 'it does not answer',
-  'no-interface': 'no interface of this host has the address of the link any more',
-  removed: 'it is no longer in the configuration',
-  restarted: 'that node has restarted and has not answered this one yet',
+  silent: 'no response to pings',
+  'no-interface': 'the link address is no longer assigned to any local interface',
+  removed: 'it was removed from the configuration',
+  restarted: 'the node has restarted and has not responded yet',
 };
 
 /** A link lost is a warning; whether a node is lost is for the ring to find out. */
@@ -210,7 +210,9 @@ export function markPathDown(
   state.out.push({ kind: 'link-down', peer: peer.id, link: path.link, why });
   const others = [...peer.paths.values()].filter(({ isUp }) => isUp).map(({ link }) => link);
   const rest =
-    others.length > 0 ? `link ${others.join(', ')} carries on` : 'no other link reaches that node';
+    others.length > 0
+      ? `link ${others.join(', ')} is still up`
+      : 'no other link to that node is up';
   const text = `link ${path.link} to node ${peer.id} is down: ${WHY[why]}; ${rest}`;
   state.out.push(note('warning', 'link-down', text));
   if (others.length > 0) return;

@@ -249,7 +249,7 @@ function onInterface(state: LinksState, link: number, payloadBytes: number | und
     return;
   }
   if (!state.interfaces.delete(link)) return;
-  const text = `link ${link}: no interface of this host has its address; it is down until one has`;
+  const text = `link ${link}: no local interface has the link address; the link is down until the address is restored`;
   state.out.push(note('warning', 'interface-gone', text));
   everyPath(state, (path, _settings, peer) => {
     if (path.link === link) markPathDown(state, peer, path, 'no-interface');

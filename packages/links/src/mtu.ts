@@ -219,8 +219,8 @@ function tellNarrow(state: LinksState, path: LinkPath, isNarrow: boolean): void 
   if (mtu.isNarrow === isNarrow) return;
   mtu.isNarrow = isNarrow;
   const text = isNarrow
-    ? `link ${link} to node ${peer} loses packets that this host's interface sends whole: datagrams of ${mtu.bytes} bytes pass, those of ${onePacket(state, path)} do not; smaller ones are used. Does a tunnel or a switch on the way have a smaller MTU?`
-    : `link ${link} to node ${peer} carries packets of every size again`;
+    ? `link ${link} to node ${peer} drops packets that fit the local interface MTU: ${mtu.bytes}-byte datagrams get through but ${onePacket(state, path)}-byte datagrams do not, so smaller ones are used. Check for a tunnel or switch with a smaller MTU.`
+    : `link ${link} to node ${peer} carries full-size packets again`;
   state.out.push(note(isNarrow ? 'warning' : 'notice', 'link-mtu', text));
 }
 

@@ -94,7 +94,7 @@ function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): voi
     toFencer(state, { kind: 'withdraw', target, why: REFUSED }, now, out);
 }
 
-const REFUSED = 'it was ordered before this node was frozen';
+const REFUSED = 'it was requested before this node was frozen';
 
 /** The members have agreed on a view since, and counted its votes: what is due goes on. */
 function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
@@ -179,7 +179,7 @@ function askQuorum(
 ): void {
   if (state.controller.view.kind === 'agreed') toQuorum(state, { kind: 'ask', id, ask }, now, out);
   else {
-    const message = 'the members are just agreeing on a new membership; try again in a moment';
+    const message = 'a new membership is being formed; try again in a moment';
     const fault = { code: 'not-ready', message } as const;
     out.push({ kind: 'answer', id, answer: { kind: 'fault', fault } });
   }

@@ -34,7 +34,7 @@ export function readNodeFenceRace(
 }
 
 const ARBITRATOR_NOTE =
-  'both sides are taken to reach the arbitrator, with equal heuristics; otherwise it prefers the side that does better';
+  'this assumes that both sides reach the arbitrator and have equal heuristics results; otherwise the arbitrator prefers the side with the better result';
 
 function votesOf(config: QuorumConfig, ids: Iterable<NodeId>): number {
   return [...ids].reduce((sum, id) => sum + (config.votes.get(id) ?? 0), 0);

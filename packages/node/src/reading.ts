@@ -93,7 +93,7 @@ export function readNodeResourceRetries(
 ): readonly string[] {
   return pausedRetries(controller, now).map(({ resource, node, failures, inMs }) => {
     const pause = formatDuration(milliseconds(Math.ceil(inMs / 1000) * 1000));
-    return `${resource} failed on ${node} ${failures} times in a row; it is not tried again there for ${pause}`;
+    return `${resource} failed on ${node} ${failures} times in a row; next attempt on that node in ${pause}`;
   });
 }
 

@@ -52,7 +52,7 @@ export function onViewChecked(
   const isVoid = state.ringSeq <= voidUpTo;
   state.trust = isVoid ? { kind: 'void', upTo: voidUpTo } : { kind: 'sure' };
   if (isVoid) {
-    const text = `this node was not run for ${formatDuration(milliseconds(trust.awayMs))}: operations ordered before that are refused, and nothing is started until the members agree on a new membership`;
+    const text = `this node was frozen for ${formatDuration(milliseconds(trust.awayMs))}: operations requested before that are refused, and nothing is started until the members agree on a new membership`;
     out.push(note('warning', 'frozen', text));
   }
   return { kept: trust.kept, isVoid };

@@ -35,7 +35,7 @@ void t.test('nodes that join, are lost, fenced or restarted are told by every me
   form(c, [a, b]);
   t.same(told(c, 'node'), [['c lost'], ['c lost'], []]);
   const [[first = ''] = [], second] = told(c, 'fencing');
-  t.match(first, /^[ab] fenced c \(reboot\): c is off, proven/);
+  t.match(first, /^[ab] fenced c \(reboot\): c confirmed off in/);
   t.same(second, [first]);
   boot(c, d);
   form(c, c.hosts);

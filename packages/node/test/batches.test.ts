@@ -115,10 +115,10 @@ void t.test('in a batch each change is refused alone, references included', (t) 
   t.match(answers, [
     { kind: 'receipt' },
     { kind: 'receipt' },
-    { fault: { code: 'stale', message: /^somebody else changed new, too/ } },
+    { fault: { code: 'stale', message: /^new was also changed by another client/ } },
     { kind: 'receipt' },
-    { fault: { code: 'stale', message: /^somebody else changed old, too/ } },
-    { fault: { code: 'stale', message: /^with what others have changed, old does not exist/ } },
+    { fault: { code: 'stale', message: /^old was also changed by another client/ } },
+    { fault: { code: 'stale', message: /^after concurrent changes, old no longer exists/ } },
     { kind: 'receipt' },
   ]);
   t.match(textOf(a), /<primitive id="new" .*type="Dummy"/);
@@ -152,7 +152,10 @@ void t.test('a disk that refuses refuses the whole batch, everywhere', (t) => {
   settle(c);
   for (const index of [0, 1, 2, 3])
     t.match(a.answers.get(`many-${index}`), {
-      fault: { code: 'refused', message: /^b could not store the change \(ENOSPC\); nothing/ },
+      fault: {
+        code: 'refused',
+        message: /^b could not store the change \(ENOSPC\); it was not applied on any node/,
+      },
     });
   for (const host of [a, b, third]) t.equal(textOf(host), before);
   b.disk.fails = undefined;

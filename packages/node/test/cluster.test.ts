@@ -200,7 +200,10 @@ void t.test('a change while the peer is not proven down is taken, and told to be
     user: 't',
   })();
   t.equal(answer?.kind === 'receipt' ? answer.receipt.durable : code(answer), false);
-  t.match(answer?.kind === 'receipt' ? answer.receipt.warnings.join() : '', /a is not proven down/);
+  t.match(
+    answer?.kind === 'receipt' ? answer.receipt.warnings.join() : '',
+    /a is not confirmed down/,
+  );
   t.end();
 });
 

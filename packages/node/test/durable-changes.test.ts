@@ -157,7 +157,7 @@ void t.test('an unblocked node is marked as possibly stale until it meets a peer
   t.match(words(askQuorum(s, 'a', { kind: 'unblock' })), /configuration and data .* may be stale/);
   t.equal(startedAlone(s, 'a'), 'true', 'before the first probe has ended');
   endSlow(s.c, 'web monitor');
-  t.match(startedAloneWarnings(node(s, 'a').machine.controller), [/^a has not met another node/]);
+  t.match(startedAloneWarnings(node(s, 'a').machine.controller), [/^a has not seen another node/]);
   const attribute = { node: nodeName('a'), name: 'holdfast-started-alone', value: null };
   ask(s.c, node(s, 'a'), { kind: 'set-attribute', lifetime: 'reboot', user: 'test', ...attribute });
   t.equal(startedAlone(s, 'a'), 'true', 'it cannot be deleted');

@@ -69,7 +69,7 @@ void t.test('a pair: who is protected survives, by how much, or nobody does', (t
       why: 'longer than the timeout',
       a: { base: '30s' },
       survivors: ['a'],
-      says: /may even use up the whole timeout of 20s/,
+      says: /even if .* takes the full timeout of 20s/,
     },
     {
       why: 'chance alone decides nothing for sure',
@@ -100,7 +100,7 @@ void t.test('one device for both, delayed for one of them', (t) => {
 
 void t.test('a node that no device fences is the one that goes on', (t) => {
   const [cut] = cuts(PAIR, [FENCE_B]);
-  t.match(cut?.verdict, /no device fences a/);
+  t.match(cut?.verdict, /no device can fence a/);
   t.notOk(cut?.isSafe);
   t.end();
 });
@@ -112,13 +112,13 @@ void t.test('three nodes: the majority shoots, whatever the delays', (t) => {
     ['a|bc', 'ab|c', 'ac|b'],
   );
   t.ok(all.every(({ isSafe }) => isSafe));
-  t.match(all[0]?.verdict, /b and c have the quorum and survive/);
+  t.match(all[0]?.verdict, /b and c have quorum and survive/);
   t.same(
     all[1]?.shots.map(({ target }) => target),
     ['c'],
   );
   const bare = cuts(['a', 'b', 'c'], [{ id: 'pdu', list: 'a b' }]);
-  t.match(bare[1]?.verdict, /no fence device for c: what ran there is not recovered/);
+  t.match(bare[1]?.verdict, /no fence device for c, whose resources are therefore not recovered/);
   t.end();
 });
 

@@ -38,7 +38,7 @@ void t.test('a node that is fenced and back before anybody looks was fenced all 
   t.notOk(a.isUp);
   boot(c, a);
   form(c, [a, b]);
-  t.match(words(answer()), /a is off, proven/);
+  t.match(words(answer()), /a confirmed off in/);
   t.same(states(b), ['a done b']);
   t.equal(
     b.machine.controller.replica.fenced.size,
@@ -154,13 +154,13 @@ void t.test('a drill asks every device from every other member, and the proof is
     'b asks k2 about c',
   ]);
   t.same(shots(c), []);
-  t.match(words(answer()), /c by k1 from a: good, status: on, 0 ms/);
+  t.match(words(answer()), /c via k1 from a: good, status: on, 0 ms/);
   const paths = readNodeFencing(d.machine).paths.filter(({ target }) => target === d.name);
   t.equal(paths.length, 4);
   t.ok(paths.every(({ proof }) => proof?.isGood === true));
   c.cutOff.add('b');
   const second = ask(c, a, { kind: 'drill', node: d.name, device: 'k2' });
-  t.match(words(second()), /c by k2 from b: FAILED, its status cannot be read: exit code 1/);
+  t.match(words(second()), /c via k2 from b: FAILED, its status cannot be read: exit code 1/);
   const failed = readNodeFencing(a.machine).paths.find(
     ({ target, device: by, executor }) => target === d.name && by === 'k2' && executor === 'b',
   )?.proof;
@@ -176,7 +176,7 @@ void t.test('a drill asks every device from every other member, and the proof is
 void t.test('a drill in earnest uses the one device, and is a proof of that way', (t) => {
   const { c, a, d } = three({ devices: device('k1') + device('k2') });
   const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'reboot', device: 'k2' });
-  t.match(words(answer()), /c is off/);
+  t.match(words(answer()), /c confirmed off/);
   const proofs = readNodeFencing(a.machine).paths.filter(({ proof }) => proof !== undefined);
   t.same(
     proofs.map(({ device: by, proof }) => `${by} ${proof?.kind ?? ''}`),

@@ -12,7 +12,7 @@ void t.test('who watches the device shoots, and the target never does it itself'
   c.log.length = 0;
   const answer = ask(c, a, { kind: 'fence', node: target.name, action: 'off' });
   t.same(shots(c), [`${watcher.name} shoots ${target.name}`]);
-  t.match(words(answer()), /is off, proven/);
+  t.match(words(answer()), /confirmed off in/);
   c.log.length = 0;
   ask(c, a, { kind: 'fence', node: watcher.name, action: 'off' });
   t.notOk(shots(c).includes(`${watcher.name} shoots ${watcher.name}`), shots(c).join());
@@ -28,7 +28,7 @@ void t.test('a member that cannot reach the device gives way to one that can', (
   c.log.length = 0;
   const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'off' });
   t.same(shots(c), [`${first.name} shoots c`, `${first.name} shoots c`, `${second.name} shoots c`]);
-  t.match(words(answer()), /c is off/);
+  t.match(words(answer()), /c confirmed off/);
   t.same(states(b).at(-1), `c done ${second.name}`);
   t.end();
 });

@@ -44,7 +44,7 @@ void t.test('a failure on demand needs a resource that was looked for there', (t
   if (a === undefined) throw new Error('two hosts');
   const fail = (node: string): unknown =>
     ask(c, a, { kind: 'fail-resource', resource: 'web', node: nodeName(node) })();
-  t.match(fail('b'), { kind: 'fault', fault: { message: /^nothing is on record of web on b/ } });
+  t.match(fail('b'), { kind: 'fault', fault: { message: /^web has no operation history on b/ } });
   t.match(fail('c'), { kind: 'fault', fault: { code: 'unknown-node' } });
   t.end();
 });

@@ -27,7 +27,7 @@ void t.test('a crashed node stays known until somebody confirms that it is off',
   lose(c, b);
   const refused = configure(c, a, configuration(['a', 'c'], {}))();
   t.match(refused, { kind: 'fault', fault: { code: 'unsafe' } });
-  t.match(words(refused), /^b may still run .*crm node fence b.*crm fence confirm b/);
+  t.match(words(refused), /^b may still be running .*crm node fence b.*crm fence confirm b/);
   t.same(known(a), ['a', 'b', 'c']);
   t.match(ask(c, a, { kind: 'confirm-fenced', node: B, by: 'anna' })(), { kind: 'outcome' });
   t.equal(configure(c, a, configuration(['a', 'c'], {}))()?.kind, 'receipt');
@@ -56,7 +56,7 @@ void t.test('one that was never seen may run since before the others started', (
   boot(c, d);
   form(c, [a, d]);
   t.notOk(b.isUp);
-  t.match(words(configure(c, a, configuration(['a', 'c'], {}))()), /^b may still run/);
+  t.match(words(configure(c, a, configuration(['a', 'c'], {}))()), /^b may still be running/);
   ask(c, a, { kind: 'confirm-fenced', node: B, by: 'anna' });
   const state = readNodeMachine(a.machine).cib.status.nodes.find(({ name }) => name === B);
   t.match(state, { id: '2', expected: 'down' }, 'without an id the CIB would not show it');
@@ -66,7 +66,10 @@ void t.test('one that was never seen may run since before the others started', (
 void t.test('a node outside corosync.conf can be confirmed off, too', (t) => {
   const { c, a } = three();
   configure(c, a, configuration(['a', 'b', 'c', 'old'], {}));
-  t.match(words(configure(c, a, configuration(['a', 'b', 'c'], {}))()), /^old may still run/);
+  t.match(
+    words(configure(c, a, configuration(['a', 'b', 'c'], {}))()),
+    /^old may still be running/,
+  );
   const old = nodeName('old');
   t.match(ask(c, a, { kind: 'confirm-fenced', node: old, by: 'anna' })(), { kind: 'outcome' });
   t.equal(configure(c, a, configuration(['a', 'b', 'c'], {}))()?.kind, 'receipt');

@@ -30,7 +30,7 @@ void t.test('a start ordered before the freeze is refused, and ordered anew', (t
   thaw(c, b, true);
   pass(c, 3000);
   t.same(c.log, ['web stop on a'], 'nothing begins in the old view, whatever is due');
-  t.match(b.said.join('\n'), /frozen: this node was not run for 5s/);
+  t.match(b.said.join('\n'), /frozen: this node was frozen for 5s/);
   t.match(b.said.join('\n'), /op-refused: start of web/);
   form(c, [a, b]);
   t.same(c.log, ['web stop on a', 'web start on b'], 'the new view decides, once');

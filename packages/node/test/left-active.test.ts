@@ -48,9 +48,9 @@ function inNodeMaintenance(xml: string): string {
 void t.test('the goodbye, the answer and the status name what is still active', (t) => {
   const s = scenario('ab', PAIR);
   reconfigure(s, 'b', MAINTENANCE);
-  t.equal(words(stopDaemon(s, 'a')()), 'a has left the cluster; still active there: web');
+  t.equal(words(stopDaemon(s, 'a')()), 'a has left the cluster; resources still active on it: web');
   ring(s, 'b');
-  t.match(logged(s, 'b', 'goodbye'), [/a left the cluster and is not down; .*: web$/]);
+  t.match(logged(s, 'b', 'goodbye'), [/a left the cluster but is not down; .*: web$/]);
   t.match(warnings(s), [/^a left .* active resources \(web\).*crm fence confirm a$/]);
   t.end();
 });
@@ -164,7 +164,7 @@ void t.test(
 void t.test('the node cannot be removed from the configuration', (t) => {
   const s = afterLeaving('ab', PAIR);
   const answer = reconfigure(s, 'b', {}, (xml) => xml.replace('<node id="1" uname="a"/>', ''));
-  t.match(answer, { fault: { code: 'unsafe', message: /^a may still run its services/ } });
+  t.match(answer, { fault: { code: 'unsafe', message: /^a may still be running its services/ } });
   t.end();
 });
 
@@ -223,7 +223,7 @@ void t.test('the watchdog stays armed if the other members miss its release', (t
   ring(s, 'a');
   t.ok(node(s, 'a').isUp);
   t.equal(nodePartitionRights(node(s, 'a').machine), 'lost');
-  t.match(logged(s, 'a', 'shutdown-waits'), [/waits for b, c, which may rely on .* web/]);
+  t.match(logged(s, 'a', 'shutdown-waits'), [/is waiting for b, c, which may rely on .* web/]);
   t.end();
 });
 

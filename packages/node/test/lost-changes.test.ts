@@ -48,7 +48,7 @@ void t.test('a node that was started anew in between still knows what it has los
   form(c, c.hosts);
   t.match(
     a.said.filter((text) => text.startsWith('changes-lost: ')),
-    [/nodes-1-colour; look/],
+    [/nodes-1-colour; review/],
   );
   t.match(b.disk.replaced, [/name="colour" value="red"/]);
   t.equal(ask(c, b, { kind: 'see-lost-configurations' })()?.kind, 'outcome');
@@ -82,7 +82,7 @@ void t.test('who has taken over a change knows that it may be lost', (t) => {
     form(c, [b, third, fourth]);
     t.notMatch(formatXml(b.machine.controller.store.root), 'name="colour"');
     const told = b.said.filter((text) => text.startsWith('changes-lost: '));
-    t.match(told, [/nodes-1-colour; look/], isRestarted ? 'after a restart' : 'while it runs');
+    t.match(told, [/nodes-1-colour; review/], isRestarted ? 'after a restart' : 'while it runs');
     t.match(third.disk.replaced, [/name="colour" value="red"/]);
   }
   t.end();
@@ -101,7 +101,7 @@ void t.test('the side that made more changes wins, and the other is told what is
   }
   const told = (host: Host): readonly string[] =>
     host.said.filter((text) => text.startsWith('changes-lost: '));
-  t.match(told(a), [/while b was away are lost, .*: nodes-1-colour; look/]);
+  t.match(told(a), [/while b was absent are lost, .*: nodes-1-colour; review/]);
   t.same(told(b), []);
   t.match(a.disk.replaced, [/name="colour" value="red"/], 'and what lost is kept whole');
   t.same(b.disk.replaced, a.disk.replaced, 'on both nodes');
@@ -130,7 +130,7 @@ void t.test('a change that only the other node has in force is not said to be un
   form(c, c.hosts);
   t.match(formatXml(a.machine.controller.store.root), 'name="colour"');
   t.match(a.answers.get('colour'), {
-    fault: { code: 'lost', message: /look whether it was made/ },
+    fault: { code: 'lost', message: /check whether it was applied/ },
   });
   t.end();
 });
@@ -172,7 +172,7 @@ void t.test('what was verified with one configuration is looked at again in anot
   const after = changeChild(before, 'constraints', () => order.value);
   const change = cibChangeBetween(before, after);
   const answer = ask(c, b, { kind: 'change-configuration', change, user: 'test' })();
-  t.match(answer, { fault: { code: 'stale', message: /ofb does not exist any more/ } });
+  t.match(answer, { fault: { code: 'stale', message: /ofb no longer exists/ } });
   t.notMatch(formatXml(a.machine.controller.store.root), 'rsc_location');
   t.end();
 });

@@ -171,13 +171,16 @@ void t.test('what cannot be stopped is named, and left behind after shutdown-esc
   const { waits, escalatesInMs } = readNodeShutdown(b.machine, instant(c.time));
   t.match(waits, [
     {
-      what: 'db, which could not be stopped on b: stop it by hand, then run crm resource cleanup db',
+      what: 'db, which could not be stopped on b: stop it manually, then run crm resource cleanup db',
     },
   ]);
   t.equal(escalatesInMs, 290_000);
   t.equal(b.isUp, true);
   pass(c, 290_000);
-  t.match(answer(), { kind: 'outcome', text: /b leaves after 5m .* still active here: db;/ });
+  t.match(answer(), {
+    kind: 'outcome',
+    text: /b is leaving without the cluster's approval after 5m .* still active here: db;/,
+  });
   t.equal(b.isUp, false);
   t.end();
 });

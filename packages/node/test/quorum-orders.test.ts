@@ -32,7 +32,7 @@ void t.test('an operator ends the waiting of a node that started alone', (t) => 
   t.match(quorumOf(a), { quorate: false });
   t.equal(asked(c, a, { kind: 'unblock' }), 'outcome');
   t.match(quorumOf(a), { quorate: true });
-  t.match(asked(c, a, { kind: 'unblock' }), /^refused: nothing waits/);
+  t.match(asked(c, a, { kind: 'unblock' }), /^refused: this partition is not waiting/);
   form(c, up);
   t.match(up.map(quorumOf), [{ quorate: true }, { quorate: true }], 'the other one joins it');
   t.end();
@@ -62,7 +62,7 @@ void t.test('a reload is taken over by all, or by none', (t) => {
   for (const host of up) host.file = file(host, host.name === 'b' ? 'other' : 'same', 5);
   t.match(
     asked(c, up[0], { kind: 'reload' }),
-    /^refused: nothing was reloaded anywhere: b has another quorum, compared with a/,
+    /^refused: no node was reloaded: b differs in quorum, compared with a/,
   );
   t.match(up.map(quorumOf), [{ expectedVotes: 3 }, { expectedVotes: 3 }, { expectedVotes: 3 }]);
   for (const host of up) host.file = file(host, 'same', 5);

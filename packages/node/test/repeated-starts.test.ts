@@ -68,7 +68,7 @@ for (const [name, options, meta] of ENDLESS) {
     t.equal(a.said.filter((line) => line.startsWith('start-postponed')).length, 1, 'told once');
     for (const host of [a, b])
       t.match(readNodeResourceRetries(host.machine, instant(c.time)), [
-        /^web failed on a 9 times in a row; it is not tried again there for 1m$/,
+        /^web failed on a 9 times in a row; next attempt on that node in 1m$/,
       ]);
     t.end();
   });

@@ -267,9 +267,12 @@ void t.test('values go with their node, and one that was never there has none', 
   boot(alone, first);
   form(alone, [first]);
   const refused = ask(alone, first, set('colour', 'red', { node: nodeName('b') }));
-  t.match(refused(), { kind: 'fault', fault: { message: /^b has not been seen since/ } });
+  t.match(refused(), {
+    kind: 'fault',
+    fault: { message: /^cannot set a transient attribute for b, which has not joined since/ },
+  });
   const unknown = ask(alone, first, set('colour', 'red', { node: nodeName('bb') }));
-  t.match(unknown(), { kind: 'fault', fault: { message: /no node bb/ } });
+  t.match(unknown(), { kind: 'fault', fault: { message: /unknown node bb/ } });
   t.end();
 });
 

@@ -88,7 +88,10 @@ void t.test('a change that nobody confirms is undone in time, and not before', (
   t.same(resourcesOn(hosts), ['old'], 'the same on all');
   const { attributes } = b.machine.controller.store.root;
   t.notOk('unconfirmed-commits' in attributes || 'confirm-until' in attributes);
-  t.match(attributes, { 'update-user': 'holdfast', 'update-client': /nobody confirmed/ });
+  t.match(attributes, {
+    'update-user': 'holdfast',
+    'update-client': /rollback of an unconfirmed change/,
+  });
   t.match(ask(c, b, { kind: 'confirm-changes', user: 'ann' })(), { kind: 'outcome' });
   pass(c, 10 * MINUTE);
   t.same(resourcesOn(hosts), ['old'], 'once');
@@ -162,7 +165,7 @@ void t.test('what others have changed since stays, and is named where it is the 
   t.match(formatXml(a.machine.controller.store.root), 'description="y"');
   const told = hosts.flatMap(({ said }) => said.filter((each) => each.startsWith('change-undone')));
   t.match(told, [
-    /the change by ann on a was not confirmed in time and is undone; others have changed old since, which stays/,
+    /the change by ann on a was not confirmed in time and is being rolled back; later changes by others to old are kept/,
   ]);
   t.end();
 });
@@ -258,7 +261,7 @@ void t.test('where a member cannot undo it, it is refused', (t) => {
   c.protocol = 3;
   form(c, hosts);
   const answer = commitConfirmed(c, hosts[0], configuration('old', 'new'), MINUTE);
-  t.match(answer, { fault: { code: 'refused', message: /older Holdfast/ } });
+  t.match(answer, { fault: { code: 'refused', message: /older version of Holdfast/ } });
   t.same(resourcesOn(hosts), ['old']);
   t.end();
 });

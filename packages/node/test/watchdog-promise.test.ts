@@ -30,7 +30,7 @@ const LAST_MAN = { lastManStanding: { windowMs: milliseconds(10_000) } };
 /** Returns true if `b` accepts the wait as proof. The scenario's watchdogs never fire. */
 function isResetAssumed(s: Scenario): boolean {
   pass(s.c, 12_000);
-  return logged(s, 'b', 'fence-confirmed').some((line) => line.includes('a counts as reset'));
+  return logged(s, 'b', 'fence-confirmed').some((line) => line.includes('a is assumed reset'));
 }
 
 void t.test('a lost node that promised to reset is waited for', (t) => {
@@ -120,7 +120,7 @@ void t.test("an operator's fence proves nothing if quorum is lost during the wai
   pass(s.c, 2000);
   ring(s, 'ac', 'b');
   t.notOk(isResetAssumed(s));
-  t.match(words(answer()), /does not prove that a was reset/);
+  t.match(words(answer()), /cannot confirm that the watchdog reset a/);
   t.end();
 });
 

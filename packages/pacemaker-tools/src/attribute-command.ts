@@ -62,7 +62,7 @@ function subjectOf(
   const pattern = options.text('pattern');
   if (pattern !== undefined) {
     const isWanted = nameFilter(pattern);
-    if (isWanted === undefined) return fail(`${pattern} is no regular expression`);
+    if (isWanted === undefined) return fail(`${pattern} is not a valid regular expression`);
     return ok({ section, name: undefined, isWanted });
   }
   const isPromotion = options.has('promotion');
@@ -157,7 +157,11 @@ function* change(
 ): ToolSteps<ToolResult> {
   const { section, name } = subject;
   if (name === undefined && section !== 'status')
-    return toolFailure(call, CRM_EXIT.usage, 'say which attribute: --name NAME (or -i with it)');
+    return toolFailure(
+      call,
+      CRM_EXIT.usage,
+      'specify the attribute with --name NAME (optionally with -i)',
+    );
   if (isLiveStatus(call, subject)) {
     const read = yield* readToolCib(call);
     if (!read.ok) return read.fault;

@@ -6,24 +6,28 @@ import type { ToolOptions, ToolOptionTable } from './options.ts';
 
 /** Old spellings stand behind the current ones. */
 export const CRM_ATTRIBUTE_OPTIONS = {
-  name: { spelled: '-n --name --attr-name', value: 'NAME', help: 'attribute or option' },
-  pattern: { spelled: '-P --pattern', value: 'REGEX', help: 'all attributes that match it' },
+  name: { spelled: '-n --name --attr-name', value: 'NAME', help: 'attribute or option name' },
+  pattern: { spelled: '-P --pattern', value: 'REGEX', help: 'select all matching attributes' },
   promotion: {
     spelled: '-p --promotion',
     value: '[RESOURCE]',
-    help: "a resource's promotion score; without RESOURCE that of the calling agent",
+    help: "select a resource's promotion score (default: the calling agent's resource)",
   },
-  id: { spelled: '-i --id --attr-id', value: 'ID', help: 'the pair with this XML id' },
-  set: { spelled: '-s --set-name', value: 'SET', help: 'only in this set' },
+  id: { spelled: '-i --id --attr-id', value: 'ID', help: 'select the nvpair with this XML ID' },
+  set: { spelled: '-s --set-name', value: 'SET', help: 'use only this attribute set' },
   query: { spelled: '-G --query --get-value', help: 'show the value (default)' },
   update: { spelled: '-v --update --attr-value', value: 'VALUE', help: 'set the value' },
-  delete: { spelled: '-D --delete --delete-attr', help: 'remove it' },
-  default: { spelled: '-d --default', value: 'VALUE', help: 'shown where there is none' },
+  delete: { spelled: '-D --delete --delete-attr', help: 'delete the attribute' },
+  default: {
+    spelled: '-d --default',
+    value: 'VALUE',
+    help: 'value to show if the attribute is not set',
+  },
   node: { spelled: '-N --node -U --node-uname --uname', value: 'NODE', help: "a node's attribute" },
   lifetime: {
     spelled: '-l --lifetime',
     value: 'LIFETIME',
-    help: 'reboot: until the node leaves the cluster; forever',
+    help: 'reboot (until the node leaves the cluster) or forever',
   },
   type: {
     spelled: '-t --type',
@@ -31,7 +35,7 @@ export const CRM_ATTRIBUTE_OPTIONS = {
     help: 'crm_config, nodes, status, rsc_defaults or op_defaults',
   },
   utilization: { spelled: '-z --utilization', help: "a node's capacity" },
-  quiet: { spelled: '-q --quiet -Q', help: 'the value alone' },
+  quiet: { spelled: '-q --quiet -Q', help: 'print only the value' },
   wait: { spelled: '-W --wait', value: 'WHOM' },
   output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
 } as const satisfies ToolOptionTable;
@@ -60,7 +64,7 @@ export function crmAttributeSection(
   if (written !== undefined)
     return (
       SECTIONS[written] ?? {
-        fault: `there is no section ${written}; there are ${Object.keys(SECTIONS).join(', ')}`,
+        fault: `unknown section ${written}; valid sections are ${Object.keys(SECTIONS).join(', ')}`,
       }
     );
   return options.has('node') || options.has('utilization') ? 'nodes' : 'crm_config';

@@ -95,5 +95,5 @@ function refused(call: ToolCall, fault: RpcFault): ToolResult {
 function* save(call: ToolCall, path: string, root: XmlElement): ToolSteps<ToolResult | undefined> {
   const written = yield* ask('file.write', { path, content: formatXml(root) });
   if (written.ok) return undefined;
-  return toolFailure(call, CRM_EXIT.ioError, `${path}: cannot be written: ${written.fault}`);
+  return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${written.fault}`);
 }

@@ -77,8 +77,8 @@ function refusalOf(
   // A whole CIB that was read before: what nodes have reported since is no change of its sender.
   if (operation.kind === 'replace' && operation.data.name === 'cib') return toolSuccess('');
   const words = isSame('status')
-    ? 'the attributes of <cib> are the cluster’s own: of two configurations that meet, the one with the higher term wins, whatever admin_epoch says'
-    : 'the status is what the nodes report: set transient attributes with crm_attribute or attrd_updater, and clean up resources with crm_resource';
+    ? 'the attributes of <cib> are managed by the cluster: if two configurations conflict, the one with the higher term wins, regardless of admin_epoch'
+    : 'the status section is managed by the cluster: set transient attributes with crm_attribute or attrd_updater, and clean up resources with crm_resource';
   return toolFailure(call, CRM_EXIT.unsupported, words);
 }
 

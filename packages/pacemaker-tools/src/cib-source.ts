@@ -29,7 +29,7 @@ export function* readToolCib(call: ToolCall): ToolSteps<Result<ToolCib, ToolResu
 function* readCibFile(call: ToolCall, path: string): ToolSteps<Result<ToolCib, ToolResult>> {
   const file = yield* ask('file.read', { path });
   if (!file.ok)
-    return fail(toolFailure(call, CRM_EXIT.noSuch, `${path}: cannot be read: ${file.fault}`));
+    return fail(toolFailure(call, CRM_EXIT.noSuch, `could not read ${path}: ${file.fault}`));
   const text = decodeTextFile(file.value);
   if (!text.ok) return fail(toolFailure(call, CRM_EXIT.configuration, `${path}: ${text.fault}`));
   const parsed = parseXml(text.value);

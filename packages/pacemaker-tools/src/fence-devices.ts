@@ -68,7 +68,7 @@ export function* stonithAdminListTargets(
 }
 
 function unknownDevice(call: ToolCall, id: string): ToolResult {
-  return toolFailure(call, CRM_EXIT.noSuch, `there is no fence device ${id}`);
+  return toolFailure(call, CRM_EXIT.noSuch, `unknown fence device ${id}`);
 }
 
 /** Has the members ask the device about a node that it can fence; nothing is switched. */
@@ -80,7 +80,7 @@ export function* stonithAdminQueryDevice(call: ToolCall, id: string): ToolSteps<
   if (device === undefined) return unknownDevice(call, id);
   const node = configuration.nodes.find(({ name }) => deviceKnowsTarget(device, name) !== 'no');
   if (node === undefined) {
-    return toolFailure(call, CRM_EXIT.error, `${id} can fence none of the nodes`);
+    return toolFailure(call, CRM_EXIT.error, `${id} cannot fence any node`);
   }
   const question = { node: node.name, device: id, really: false, user: call.user };
   const answer = yield* ask('fence.drill', question);
@@ -93,7 +93,7 @@ export function* stonithAdminMetadata(
   agent: string | undefined,
 ): ToolSteps<ToolResult> {
   if (agent === undefined)
-    return toolFailure(call, CRM_EXIT.usage, 'say of which agent, with --agent');
+    return toolFailure(call, CRM_EXIT.usage, 'specify the agent with --agent');
   const answer = yield* ask('agent.metadata', { agent: `stonith:${agent}` });
   if (answer.ok) return toolSuccess(`${answer.value.xml.trimEnd()}\n`);
   const words = `Can't get fence agent meta-data: No such device (${answer.fault.message})`;

@@ -39,7 +39,7 @@ function* refuse(call: ToolCall): ToolSteps<ToolResult> {
 export const COMMON_OPTIONS = {
   help: { spelled: '--help -? -h --help-all', help: 'show this text' },
   version: { spelled: '--version -$', help: 'show the version' },
-  verbose: { spelled: '-V --verbose', help: 'accepted; details are in the daemon’s log' },
+  verbose: { spelled: '-V --verbose', help: "ignored; see the daemon's log for details" },
 } as const satisfies ToolOptionTable;
 
 /** Success with text, which is complete with its newlines. */

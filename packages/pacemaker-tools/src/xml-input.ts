@@ -6,9 +6,9 @@ import { CRM_EXIT } from './exit-codes.ts';
 import type { ToolOptions } from './options.ts';
 
 export const XML_INPUT_OPTIONS = {
-  text: { spelled: '-X --xml-text', value: 'XML', help: 'XML in this word' },
-  file: { spelled: '-x --xml-file', value: 'FILE', help: 'XML in a file' },
-  pipe: { spelled: '-p --xml-pipe', help: 'XML on standard input' },
+  text: { spelled: '-X --xml-text', value: 'XML', help: 'read XML from this string' },
+  file: { spelled: '-x --xml-file', value: 'FILE', help: 'read XML from a file' },
+  pipe: { spelled: '-p --xml-pipe', help: 'read XML from standard input' },
 } as const;
 
 /** Undefined: the call has none. */

@@ -158,6 +158,6 @@ void t.test('a file as an editor of Windows saves it is read, or its character i
   t.match(query(Buffer.from(`\ufeff${text}`, 'utf16le')).stdout, 'für später');
   const guessed = query(Buffer.from(text, 'latin1'));
   t.not(guessed.code, 0);
-  t.match(guessed.stderr, /cib\.xml: line 2, column \d+: the byte 0xfc .*"ü" of Windows-1252/);
+  t.match(guessed.stderr, /cib\.xml: line 2, column \d+: the byte 0xfc .*"ü" in Windows-1252/);
   t.end();
 });

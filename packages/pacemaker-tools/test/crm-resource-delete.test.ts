@@ -13,7 +13,7 @@ void t.test('a resource is deleted, if it is what the caller takes it for', (t) 
   const run = (words: string): unknown => callTool(`crm_resource ${words}`, cluster.answers);
   const untyped = { code: 105, stderr: /You need to specify a resource type with -t/ };
   t.match(run('-D -r web'), untyped);
-  const other = { code: 0, stderr: 'web is a primitive, no group: nothing was deleted\n' };
+  const other = { code: 0, stderr: 'web is a primitive, not a group: nothing was deleted\n' };
   t.match(run('-D -r web -t group'), other);
   t.match(formatXml(cluster.cib), '<primitive id="web"');
   t.match(run('--delete -r web -t primitive'), { code: 0, stderr: '' });

@@ -220,7 +220,7 @@ void t.test('an agent is called on this node at an operator’s word', (t) => {
   const elsewhere = CIB.replace(/node[12]/g, (name) => (name === 'node1' ? 'node2' : 'node1'));
   const busy: Answers = { ...answers, 'cib.read': () => ok(read(elsewhere)) };
   const refused = callTool('crm_resource -r web --force-start', busy);
-  t.match(refused.stderr, /web is active on node2: .* or say --force/);
+  t.match(refused.stderr, /web is active on node2: .* or use --force/);
   t.equal(refused.code, 107);
   t.equal(callTool('crm_resource -r web --force-start --force', busy).code, 7);
   t.equal(callTool('crm_resource -r web --force-stop', busy).code, 7);

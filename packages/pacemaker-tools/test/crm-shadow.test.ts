@@ -44,10 +44,10 @@ void t.test('what is changed in a copy comes to the cluster, and nothing else', 
 void t.test('wrong use says what is right', (t) => {
   const { answers } = oneCluster(xmlOf(CIB));
   for (const [line, code, said] of [
-    ['crm_shadow', 64, 'say what to do'],
-    ['crm_shadow --which', 105, 'CIB_shadow names no copy'],
-    ['crm_shadow --create ../x', 64, '"../x" cannot be the name of a copy'],
-    ['crm_shadow --commit nothing -f', 105, 'cannot be read'],
+    ['crm_shadow', 64, 'specify a command'],
+    ['crm_shadow --which', 105, 'no active shadow copy: CIB_shadow is not set'],
+    ['crm_shadow --create ../x', 64, '"../x" is not a valid shadow copy name'],
+    ['crm_shadow --commit nothing -f', 105, 'could not read'],
   ] as const)
     t.match(callTool(line, answers), { code, stderr: said }, line);
   t.match(callTool('crm_shadow --edit', answers, { CIB_shadow: 'a' }).stderr, 'crm -c a configure');

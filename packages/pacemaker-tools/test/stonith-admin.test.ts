@@ -55,7 +55,7 @@ const ROWS: readonly (readonly [line: string, code: number, text: string])[] = [
     "stonith_admin: Couldn't fence nosuch: No such device (no fence device can fence it)\n",
   ],
   ['-B node1', 1, "stonith_admin: Couldn't fence node1: f1: no answer\n"],
-  ['-Q f9', 105, 'stonith_admin: there is no fence device f9\n'],
+  ['-Q f9', 105, 'stonith_admin: unknown fence device f9\n'],
 ];
 
 void t.test('answers', (t) => {

@@ -15,11 +15,11 @@ const ASKS_MAX = 64;
 export function onQuorumAsk(state: QuorumState, id: string, ask: QuorumAsk): QuorumEffect[] {
   const refusal =
     state.members.length === 0
-      ? 'this node is in no membership yet; try again in a moment'
+      ? 'this node has not joined a membership yet; try again in a moment'
       : state.pendingUntil !== undefined
-        ? 'the quorum device is being asked about a new membership; try again in a moment'
+        ? 'waiting for the quorum device to vote on a new membership; try again in a moment'
         : state.asks.size >= ASKS_MAX
-          ? `${ASKS_MAX} orders are under way already; try again`
+          ? `${ASKS_MAX} requests are already in progress; try again`
           : refusalOf(state, ask);
   if (refusal !== undefined) return [{ kind: 'answer', id, isDone: false, text: refusal }];
   state.asks.set(id, ask.kind);
@@ -43,22 +43,22 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
   switch (ask.kind) {
     case 'unblock': {
       if (!state.isWaiting)
-        return 'nothing waits for other nodes here: there is nothing to unblock';
-      const wouldWait = `even unblocked, ${total} of ${needed} votes are no majority`;
+        return 'this partition is not waiting for other nodes, so there is nothing to unblock';
+      const wouldWait = `even if unblocked, this partition has only ${total} of the ${needed} votes needed`;
       return total >= needed
         ? undefined
         : `${wouldWait}; start more nodes, or lower the expected votes: crm quorum expected ${total}`;
     }
     case 'expect': {
       if (ask.votes < Math.max(1, total)) {
-        return `${ask.votes} is less than the ${total} votes that are here; write ${Math.max(1, total)} or more`;
+        return `${ask.votes} is less than the ${total} votes present; specify ${Math.max(1, total)} or more`;
       }
       const wanted = votesNeeded(state.config, ask.votes, total);
       if (!state.isQuorate || wanted <= total) return undefined;
       return `with ${ask.votes} expected votes, ${wanted} would be needed, and this partition has ${total}: it would lose quorum; set fewer than ${2 * total}`;
     }
     case 'reload':
-      return state.reload === undefined ? undefined : 'a reload is under way already; try again';
+      return state.reload === undefined ? undefined : 'a reload is already in progress; try again';
   }
 }
 
@@ -71,7 +71,7 @@ export function onQuorumVotingOrder(
 ): QuorumEffect[] {
   const order = readQuorumVotingOrder(wire);
   if (order === undefined) {
-    const text = `${quorumMemberName(state, from)} sent an order about quorum that this version does not know`;
+    const text = `${quorumMemberName(state, from)} sent a quorum request that this version does not support`;
     return [note('warning', 'unknown-order', text)];
   }
   switch (order.kind) {
@@ -99,11 +99,11 @@ function onOperator(
   const refusal = refusalOf(state, order);
   if (refusal !== undefined)
     return answerQuorumAsk(state, from, order.ask, { isDone: false, text: refusal });
-  const by = `ordered on ${quorumMemberName(state, from)}`;
+  const by = `requested on ${quorumMemberName(state, from)}`;
   const text =
     order.kind === 'unblock'
-      ? `no longer waiting for absent nodes: ${by}, who confirmed that they run no resources; the configuration and data here may be stale if those nodes ran more recently`
-      : `expected votes go from ${state.expectedVotes} to ${order.votes}: ${by}`;
+      ? `no longer waiting for absent nodes: ${by} by an operator who confirmed that they run no resources; the configuration and data here may be stale if those nodes ran more recently`
+      : `expected votes changed from ${state.expectedVotes} to ${order.votes}: ${by}`;
   if (order.kind === 'unblock') state.isWaiting = false;
   else {
     state.expectedVotes = order.votes;
@@ -112,7 +112,7 @@ function onOperator(
   state.isOverridden = true;
   const told = note('warning', order.kind, text);
   const counted = recounted(state, [told]);
-  const outcome = `${text}; this partition has ${state.isQuorate ? '' : 'still no '}quorum`;
+  const outcome = `${text}; this partition ${state.isQuorate ? 'has' : 'still has no'} quorum`;
   return [...counted, ...answerQuorumAsk(state, from, order.ask, { isDone: true, text: outcome })];
 }
 
@@ -131,7 +131,7 @@ function recounted(state: QuorumState, effects: QuorumEffect[]): QuorumEffect[] 
 function shrink(state: QuorumState, left: number): QuorumEffect[] {
   state.shrinkAt = undefined;
   if (!state.isQuorate || left >= state.expectedVotes || left < tallyVotes(state).total) return [];
-  const text = `expected votes shrink from ${state.expectedVotes} to ${left} (last_man_standing)`;
+  const text = `expected votes reduced from ${state.expectedVotes} to ${left} (last_man_standing)`;
   state.expectedVotes = left;
   return [note('notice', 'expected-votes', text), { kind: 'quorum', view: quorumView(state) }];
 }
@@ -157,6 +157,6 @@ function countWithDevice(state: QuorumState, cast: QuorumDeviceVote, now: Instan
 
 function onDeviceLate(state: QuorumState, ringSeq: number, now: Instant): QuorumEffect[] {
   if (ringSeq !== state.ringSeq || state.pendingUntil === undefined) return [];
-  const text = 'the quorum device has not answered in time: its votes do not count';
+  const text = 'the quorum device did not respond in time; its votes are not counted';
   return [note('warning', 'device-late', text), ...countVotes(state, now)];
 }

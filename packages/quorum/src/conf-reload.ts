@@ -14,7 +14,7 @@ export function startQuorumReload(state: QuorumState, from: NodeId, ask: string)
   if (state.reload !== undefined) {
     return answerQuorumAsk(state, from, ask, {
       isDone: false,
-      text: 'a reload is under way already; try again',
+      text: 'a reload is already in progress; try again',
     });
   }
   const of = `${from}/${ask}`;
@@ -67,7 +67,7 @@ export function onQuorumRereadOrder(
   state.reload = undefined;
   const refusal = refusalOf(state, reload);
   if (refusal !== undefined) {
-    const text = `nothing was reloaded anywhere: ${refusal}`;
+    const text = `no node was reloaded: ${refusal}`;
     const loud = note('error', 'reload', text);
     return [loud, ...answerQuorumAsk(state, reload.from, reload.ask, { isDone: false, text })];
   }
@@ -90,10 +90,10 @@ function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string
     .map(([id, { digests }]) => ({ id, sections: differingQuorumDigests(asker, digests) }))
     .filter(({ sections }) => sections.length > 0)
     .map(
-      ({ id, sections }) => `${quorumMemberName(state, id)} has another ${sections.join(' and ')}`,
+      ({ id, sections }) => `${quorumMemberName(state, id)} differs in ${sections.join(' and ')}`,
     );
   if (others.length === 0) return undefined;
-  return `${others.join('; ')}, compared with ${quorumMemberName(state, from)}; make the files the same first`;
+  return `${others.join('; ')}, compared with ${quorumMemberName(state, from)}; make the files identical first`;
 }
 
 /** Expected votes follow the file only where the file changed them: what was shrunk stays shrunk. */

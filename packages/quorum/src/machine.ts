@@ -148,7 +148,7 @@ function onLeaving(state: QuorumState, id: QuorumMember['id']): QuorumEffect[] {
   const own = state.members.find((member) => member.id === id)?.info.votes ?? 0;
   const expectedVotes = Math.max(downscale.floor, left, state.expectedVotes - own);
   if (expectedVotes >= state.expectedVotes) return [];
-  const text = `expected votes go from ${state.expectedVotes} to ${expectedVotes}: ${quorumMemberName(state, id)} leaves (allow_downscale)`;
+  const text = `expected votes changed from ${state.expectedVotes} to ${expectedVotes}: ${quorumMemberName(state, id)} is leaving (allow_downscale)`;
   state.expectedVotes = expectedVotes;
   return [note('notice', 'expected-votes', text), { kind: 'quorum', view: quorumView(state) }];
 }
@@ -163,6 +163,6 @@ function strangerWords(state: QuorumState): string {
 function tellStrangers(state: QuorumState, before: string): QuorumEffect[] {
   const words = strangerWords(state);
   if (words === '' || words === before) return [];
-  const text = `corosync.conf differs on ${words}; make corosync.conf the same everywhere, then crm corosync reload`;
+  const text = `corosync.conf differs on ${words}; make it identical on all nodes, then run crm corosync reload`;
   return [note('warning', 'configuration-differs', text)];
 }

@@ -179,7 +179,7 @@ void t.test('every change of membership starts the window anew', (t) => {
   const input = { kind: 'order', from: nodeId(1), order: shrink } as const;
   const told = stepQuorum(at(1), input, instant(6000 + WINDOW_MS));
   t.match(told, [
-    { kind: 'note', text: 'expected votes shrink from 5 to 4 (last_man_standing)' },
+    { kind: 'note', text: 'expected votes reduced from 5 to 4 (last_man_standing)' },
     { kind: 'quorum', view: { quorate: true, expectedVotes: 4, needed: 3 } },
   ]);
   t.equal(quorumDeadline(at(1)), undefined);

@@ -35,7 +35,7 @@ void t.test('an operator ends the waiting, and only where it helps', (t) => {
     {
       rules: { nodes: 2, twoNode: true },
       events: ['up 1'],
-      says: /^done: .*ordered on n1.*has quorum$/,
+      says: /^done: .*requested on n1.*has quorum$/,
       then: '{1}:Q t1/EV2/q1',
     },
     {
@@ -47,13 +47,13 @@ void t.test('an operator ends the waiting, and only where it helps', (t) => {
     {
       rules: { nodes: 3, wfa: true },
       events: ['up 1'],
-      says: /^refused: even unblocked, 1 of 2 votes.*crm quorum expected 1$/,
+      says: /^refused: even if unblocked, this partition has only 1 of the 2 votes.*crm quorum expected 1$/,
       then: '{1}:– t1/EV3/q2',
     },
     {
       rules: { nodes: 3 },
       events: ['up 1'],
-      says: /^refused: nothing waits/,
+      says: /^refused: this partition is not waiting/,
       then: '{1}:– t1/EV3/q2',
     },
   ];
@@ -75,7 +75,7 @@ void t.test(
     const rows = [
       {
         events: ['up 1,2,3', 'expected 2'],
-        says: /^refused: 2 is less than the 3 votes that are here/,
+        says: /^refused: 2 is less than the 3 votes present/,
       },
       {
         events: ['up 1,2,3', 'expected 6'],
@@ -83,10 +83,10 @@ void t.test(
       },
       {
         events: ['up 1,2,3', 'expected 5'],
-        says: /^done: expected votes go from 3 to 5: ordered on n1; this partition has quorum$/,
+        says: /^done: expected votes changed from 3 to 5: requested on n1; this partition has quorum$/,
       },
       { events: ['up 1', 'expected 1'], says: /^done: .*has quorum$/ },
-      { events: ['up 1', 'expected 4'], says: /^done: .*has still no quorum$/ },
+      { events: ['up 1', 'expected 4'], says: /^done: .*still has no quorum$/ },
     ];
     for (const { events, says } of rows) {
       t.match(answers(play({ nodes: 3 }, ...events)), [says], events.join('; '));
@@ -219,10 +219,10 @@ void t.test('a reload is all or nothing', (t) => {
     text: 'corosync.conf:4: totem.token "fast" is not a number.',
   });
   nodes.act('reload');
-  t.match(answers(nodes), [/^refused: nothing was reloaded anywhere: n3: corosync\.conf:4:/]);
+  t.match(answers(nodes), [/^refused: no node was reloaded: n3: corosync\.conf:4:/]);
   read(3, 'third');
   nodes.act('reload');
-  t.match(answers(nodes), [/^refused: .*n3 has another quorum, compared with n1/]);
+  t.match(answers(nodes), [/^refused: .*n3 differs in quorum, compared with n1/]);
   t.equal(nodes.say(), '{1,2,3}:Q t3/EV3/q2');
   read(3);
   nodes.act('reload');
@@ -239,7 +239,7 @@ void t.test('a membership that changes ends what was under way, and says so', (t
   nodes.act('reload');
   t.same(answers(nodes), [], 'nobody has read his file yet');
   nodes.act('reload');
-  t.match(answers(nodes), [/^refused: a reload is under way/]);
+  t.match(answers(nodes), [/^refused: a reload is already in progress/]);
   nodes.act('crash 3');
   t.match(answers(nodes), [/^refused: the membership changed before the request was finished/]);
   t.ok(effects(nodes, 'note').some(({ text }) => text.includes('nothing was reloaded')));

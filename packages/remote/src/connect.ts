@@ -41,7 +41,7 @@ export async function connectOverSsh(
   const { default: ssh2 } = await import('ssh2');
   const { questions, identityFile } = options;
   if (identityFile !== undefined && !existsSync(identityFile))
-    return fail(`there is no private key ${identityFile}`);
+    return fail(`private key file ${identityFile} does not exist`);
   const sshFolder = options.sshFolder ?? join(userInfo().homedir, '.ssh');
   const agentSocket = options.agentSocket ?? process.env['SSH_AUTH_SOCK'];
   const credentials = { sshFolder, identityFile, agentSocket, questions, keyFaults: [] };
@@ -86,7 +86,7 @@ function logIn(client: Client, login: Login): Promise<Result<void, string>> {
       if (cause.level !== 'agent') giveUp(describeFault(cause, login));
     });
     client.on('close', () => {
-      giveUp(`${target.host} ended the connection before the login`);
+      giveUp(`${target.host} closed the connection before the login`);
     });
     client.connect({
       host: target.host,
@@ -123,31 +123,32 @@ function nextLoginOf({
 }
 
 function silence({ target: { host, port }, timeoutMs }: Login): string {
-  return `${host} does not answer at port ${port} within ${timeoutMs / 1000} s: is it on, and does a firewall let ssh through?`;
+  return `${host} did not respond on port ${port} within ${timeoutMs / 1000} s; check that it is up and that no firewall blocks SSH`;
 }
 
 function describeFault(cause: ClientError, login: Login): string {
   const { host, port, user } = login.target;
   const code = cause.code ?? '';
   if (['ENOTFOUND', 'EAI_AGAIN'].includes(code)) {
-    return `the name ${host} is not known here; give the address, or add it to /etc/hosts`;
+    return `could not resolve host name ${host}; specify its address, or add it to /etc/hosts`;
   }
   if (code === 'ECONNREFUSED') {
-    return `${host} has no ssh server at port ${port}: install openssh-server there`;
+    return `${host} has no SSH server on port ${port}; install openssh-server on that host`;
   }
   if (['EHOSTUNREACH', 'ENETUNREACH'].includes(code)) {
-    return `${host} cannot be reached from here (${code})`;
+    return `${host} is unreachable (${code})`;
   }
   if (code === 'ETIMEDOUT') return silence(login);
   if (cause.level === 'client-authentication') {
     const { questions, keyFaults } = login.credentials;
-    if (keyFaults.length > 0) return `${host} does not let ${user} in; ${keyFaults.join('; ')}`;
+    if (keyFaults.length > 0)
+      return `could not log in to ${host} as ${user}; ${keyFaults.join('; ')}`;
     const way =
       questions === undefined
-        ? 'without a terminal only an agent and key files without a passphrase are tried'
-        : `put your public key into ~${user}/.ssh/authorized_keys there, or log in as another user (USER@${host})`;
-    return `${host} does not let ${user} in; ${way}`;
+        ? 'without a terminal, only the SSH agent and key files without a passphrase are tried'
+        : `add your public key to ~${user}/.ssh/authorized_keys on that host, or log in as another user (USER@${host})`;
+    return `could not log in to ${host} as ${user}; ${way}`;
   }
-  if (cause.level === 'client-timeout') return `the login on ${host} took too long; try again`;
+  if (cause.level === 'client-timeout') return `the login to ${host} timed out; try again`;
   return `ssh to ${host}: ${cause.message}`;
 }

@@ -74,7 +74,7 @@ export function withRemoteFiles(host: string, run: RunRemoteCommand): RemoteFile
       if (!read.ok) return read;
       const { code, stdout, stderr } = read.value;
       if (code === NO_FILE) return ok(undefined);
-      return code === 0 ? ok(stdout) : fail(`${path} on ${host} cannot be read: ${stderr.trim()}`);
+      return code === 0 ? ok(stdout) : fail(`could not read ${path} on ${host}: ${stderr.trim()}`);
     },
     writeFile: async (path, content, mode = 0o600) => {
       const input = typeof content === 'string' ? Buffer.from(content) : content;
@@ -83,7 +83,7 @@ export function withRemoteFiles(host: string, run: RunRemoteCommand): RemoteFile
       if (!written.ok) return written;
       const { code, stderr } = written.value;
       if (code === 0) return ok(undefined);
-      return fail(`${path} on ${host} cannot be written: ${stderr.trim() || `exit code ${code}`}`);
+      return fail(`could not write ${path} on ${host}: ${stderr.trim() || `exit code ${code}`}`);
     },
   };
 }
@@ -98,11 +98,7 @@ function runRemoteCommand(
 ): Promise<Result<RemoteOutput, string>> {
   return new Promise((resolve) => {
     const lost = (): void => {
-      done(
-        fail(
-          `the connection to ${host} was lost: is it still on, and can it be reached from here?`,
-        ),
-      );
+      done(fail(`the connection to ${host} was lost; check that the host is up and reachable`));
     };
     const done = (answer: Result<RemoteOutput, string>): void => {
       clearTimeout(late);
@@ -110,12 +106,12 @@ function runRemoteCommand(
       resolve(answer);
     };
     const late = setTimeout(() => {
-      done(fail(`${host} did not finish within ${timeoutMs / 1000} s`));
+      done(fail(`a command on ${host} did not finish within ${timeoutMs / 1000} s`));
     }, timeoutMs);
     client.on('close', lost);
     execOnHost(client, command, lost, (cause, channel) => {
       if (cause !== undefined) {
-        done(fail(`${host} runs no commands: ${cause.message}`));
+        done(fail(`could not run a command on ${host}: ${cause.message}`));
         return;
       }
       const heard: Heard = { stdout: [], stderr: '', size: 0, code: undefined };
@@ -161,6 +157,6 @@ function execOnHost(
 }
 
 function outputOf({ code, stdout, stderr }: Heard, host: string): Result<RemoteOutput, string> {
-  if (code === undefined) return fail(`${host} ended a command without an exit code`);
+  if (code === undefined) return fail(`a command on ${host} terminated without an exit code`);
   return ok({ code, stdout: Buffer.concat(stdout), stderr });
 }

@@ -43,7 +43,7 @@ export async function* sshLogins(
   if (questions === undefined) return undefined;
   for (let tries = 0; tries < PASSWORD_TRIES; tries++) {
     if (isTaken('password')) {
-      const password = await questions.secret(`Password of ${username} on ${host}: `);
+      const password = await questions.secret(`Password for ${username} on ${host}: `);
       if (password === undefined) return undefined;
       yield { type: 'password', username, password };
     } else if (isTaken('keyboard-interactive')) {
@@ -82,14 +82,14 @@ async function readKey(
     text = readFileSync(file);
   } catch (cause) {
     const what = errorMessage(cause);
-    keyFaults.push(`the private key ${file} cannot be read: ${what}`);
+    keyFaults.push(`could not read private key ${file}: ${what}`);
     return undefined;
   }
   const parsed = parseKey(text);
   if (!(parsed instanceof Error)) return firstKey(parsed);
   // A key under a passphrase belongs to somebody who can type it; without a terminal the next one is tried.
   if (!/passphrase|encrypted/i.test(parsed.message) || questions === undefined) return undefined;
-  const passphrase = await questions.secret(`Passphrase of ${file}: `);
+  const passphrase = await questions.secret(`Passphrase for ${file}: `);
   if (passphrase === undefined || passphrase === '') return undefined;
   const opened = parseKey(text, passphrase);
   return opened instanceof Error ? undefined : firstKey(opened);

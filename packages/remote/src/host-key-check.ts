@@ -41,24 +41,25 @@ export async function checkHostKey(
   if (verdict === 'revoked') return fail(`the key of ${host} is revoked in known_hosts: ${shown}`);
   if (given.length > 0) {
     if (!given.includes(shown))
-      return fail(`${host} has the host key ${shown}, not ${given.join(' or ')}`);
+      return fail(`the host key of ${host} is ${shown}, expected ${given.join(' or ')}`);
     if (verdict === 'unknown') remember(check, key, hosts);
     return ok(undefined);
   }
   if (verdict === 'known') return ok(undefined);
   if (verdict === 'changed') {
     return fail(
-      `the host key of ${host} is not the one in known_hosts, but ${shown}: another host may be answering in its place. If ${host} was installed anew: ssh-keygen -R '${knownHostName(host, port)}', then again`,
+      `the host key of ${host} (${shown}) does not match known_hosts: another host may be impersonating it. If ${host} was reinstalled, run ssh-keygen -R '${knownHostName(host, port)}' and try again`,
     );
   }
-  const kind = hostKeyKind(key) ?? 'unknown kind';
-  const text = `The host key of ${host} is not known here:\n  ${shown} (${kind})\nOn ${host}, this tells it: ssh-keygen -lf /etc/ssh/ssh_host_${fileWord(kind)}_key.pub`;
+  const kind = hostKeyKind(key) ?? 'unknown type';
+  const text = `The host key of ${host} is unknown:\n  ${shown} (${kind})\nTo verify it, run this on ${host}: ssh-keygen -lf /etc/ssh/ssh_host_${fileWord(kind)}_key.pub`;
   if (questions === undefined) {
     return fail(
-      `the host key of ${host} is not known here; if it is ${shown}, give that with --host-key`,
+      `the host key of ${host} is unknown; verify that it is ${shown}, then pass that fingerprint with --host-key`,
     );
   }
-  if (!(await questions.confirm(`${text}\nIs it the same?`))) return fail('nothing was done');
+  if (!(await questions.confirm(`${text}\nDo the fingerprints match?`)))
+    return fail('nothing was done');
   remember(check, key, hosts);
   return ok(undefined);
 }

@@ -21,7 +21,7 @@ export async function runAsRootOverSsh(
   if (free.value.code === 0) return asRoot(unasked);
 
   for (let tries = 0; questions !== undefined && tries < PASSWORD_TRIES; tries++) {
-    const password = await questions.secret(`Password for sudo of ${user} on ${host}: `);
+    const password = await questions.secret(`sudo password for ${user} on ${host}: `);
     if (password === undefined) break;
     // With -k it always reads the password, which would otherwise reach the command.
     const asked: RunRemoteCommand = (words, { input = '', ...options } = {}) =>
@@ -34,7 +34,5 @@ export async function runAsRootOverSsh(
     if (tried.value.code === 0) return asRoot(asked);
   }
   end();
-  return fail(
-    `${user} may not become root on ${host} with sudo; log in as root, or as another user`,
-  );
+  return fail(`${user} cannot become root on ${host} with sudo; log in as root or as another user`);
 }

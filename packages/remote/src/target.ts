@@ -21,7 +21,7 @@ export function parseSshTarget(text: string): Result<SshTarget, string> {
   const port = Number(digits ?? 22);
   const isValid = /^\w[\w.-]*\$?$/.test(user) && host !== undefined && !host.startsWith('-');
   if (!isValid || port < 1 || port > 65_535) {
-    return fail(`${text} is no host to log in to; write HOST, USER@HOST or USER@HOST:PORT`);
+    return fail(`${text} is not a valid SSH destination; use HOST, USER@HOST or USER@HOST:PORT`);
   }
   return ok({ host, port, user });
 }

@@ -86,7 +86,7 @@ void t.test('an unknown host key is shown and asked once, then known', async (t)
   const place = await bench(t);
   const unasked = await refusal(place);
   const shown = /SHA256:[\w+/]{43}/.exec(unasked)?.[0] ?? '';
-  t.match(unasked, /give that with --host-key/);
+  t.match(unasked, /pass that fingerprint with --host-key/);
 
   const doubtful = person([false]);
   t.equal(await refusal(place, { questions: doubtful }), 'nothing was done');
@@ -101,13 +101,16 @@ void t.test('an unknown host key is shown and asked once, then known', async (t)
   const port = `[127.0.0.1]:${moved.host.port}`;
   const line = readFileSync(join(place.folder, 'known_hosts'), 'utf8').split(' ').slice(1);
   writeFileSync(join(moved.folder, 'known_hosts'), `${port} ${line.join(' ')}`);
-  t.match(await refusal(moved, { questions: person([true]) }), /not the one in known_hosts/);
+  t.match(await refusal(moved, { questions: person([true]) }), /does not match known_hosts/);
 });
 
 void t.test('a host key that was given decides without a question', async (t) => {
   const place = await bench(t);
   const shown = /SHA256:[\w+/]{43}/.exec(await refusal(place))?.[0] ?? '';
-  t.match(await refusal(place, { hostKeys: ['SHA256:other'] }), `has the host key ${shown}`);
+  t.match(
+    await refusal(place, { hostKeys: ['SHA256:other'] }),
+    `is ${shown}, expected SHA256:other`,
+  );
   await connect(t, place, { hostKeys: ['SHA256:other', shown] });
   await connect(t, place);
 });
@@ -120,7 +123,7 @@ void t.test('a key with a passphrase, then a password, are asked for on a termin
   t.match(await refusal(place), /without a terminal/);
   const questions = person(['secret', 'coffee', 'tea']);
   await connect(t, place, { questions });
-  t.match(questions.asked, [/^Passphrase of/, /^Password of root/, /^Password of root/]);
+  t.match(questions.asked, [/^Passphrase for/, /^Password for root/, /^Password for root/]);
 });
 
 void t.test('a key file that cannot be read is named, and the next one is tried', async (t) => {
@@ -129,7 +132,7 @@ void t.test('a key file that cannot be read is named, and the next one is tried'
   const file = join(place.folder, 'id_ed25519');
   rmSync(file);
   mkdirSync(file);
-  const said = `127.0.0.1 does not let root in; the private key ${file} cannot be read: EISDIR`;
+  const said = `could not log in to 127.0.0.1 as root; could not read private key ${file}: EISDIR`;
   t.match(await refusal(place), said);
   t.match(await refusal(place, { identityFile: file }), said);
   writeFileSync(join(place.folder, 'id_rsa'), OUR_KEY.private);
@@ -154,7 +157,10 @@ void t.test(
 void t.test('a lost connection is told in a sentence, during a command and after it', async (t) => {
   const place = await bench(t);
   const { run, readFile, writeFile } = await connect(t, place, { questions: person([true]) });
-  const lost = { ok: false, fault: /^the connection to 127\.0\.0\.1 was lost: is it still on/ };
+  const lost = {
+    ok: false,
+    fault: /^the connection to 127\.0\.0\.1 was lost; check that the host is up/,
+  };
   const during = run(['sleep', '20'], { onOutput: () => undefined });
   await eventuallyValue(
     'the host receives the command',
@@ -171,7 +177,10 @@ void t.test('a lost connection is told in a sentence, during a command and after
 void t.test('a private key that is not there is named before anybody is called', async (t) => {
   const place = await bench(t);
   const identityFile = join(place.folder, 'nothing');
-  t.equal(await refusal(place, { identityFile }), `there is no private key ${identityFile}`);
+  t.equal(
+    await refusal(place, { identityFile }),
+    `private key file ${identityFile} does not exist`,
+  );
 });
 
 void t.test('files are written whole, with their mode, and read back', async (t) => {
@@ -186,7 +195,7 @@ void t.test('files are written whole, with their mode, and read back', async (t)
   t.ok(read.ok && read.value?.equals(content));
   t.match(await writeFile(path, 'text', 0o644), { ok: true });
   t.equal(statSync(path).mode & 0o777, 0o644);
-  t.match(await writeFile('/proc/nothing/here', 'text'), { ok: false, fault: /cannot be written/ });
+  t.match(await writeFile('/proc/nothing/here', 'text'), { ok: false, fault: /could not write/ });
   t.notMatch(place.host.commands.join('\n'), 'text');
 });
 
@@ -228,6 +237,6 @@ void t.test('each fault has one sentence that tells what to do', async (t) => {
     );
   const { port } = place.host;
   place.host.close();
-  t.match(await at('127.0.0.1', port), /has no ssh server at port \d+: install openssh-server/);
-  t.match(await at('x'.repeat(64), 22), /is not known here; give the address/);
+  t.match(await at('127.0.0.1', port), /has no SSH server on port \d+; install openssh-server/);
+  t.match(await at('x'.repeat(64), 22), /could not resolve host name x+; specify its address/);
 });

@@ -14,7 +14,7 @@ void t.test('a host to log in to, with user and port where they are not the usua
     t.same(parseSshTarget(text), { ok: true, value: { host, port, user } }, text);
   }
   for (const text of ['', '-oProxyCommand=x', 'a b', 'haone:99999', '@haone', 'haone:']) {
-    t.match(parseSshTarget(text), { ok: false, fault: /is no host to log in to/ }, text);
+    t.match(parseSshTarget(text), { ok: false, fault: /is not a valid SSH destination/ }, text);
   }
   t.end();
 });

@@ -17,7 +17,7 @@ export async function raiseRingThreadPriority(): Promise<string> {
   try {
     // On Linux 0 is the calling thread, not its process.
     setPriority(0, constants.priority.PRIORITY_HIGHEST);
-    return `nice ${constants.priority.PRIORITY_HIGHEST} (the host allows no SCHED_RR)`;
+    return `nice ${constants.priority.PRIORITY_HIGHEST} (the host does not allow SCHED_RR)`;
   } catch {
     return 'no priority (the host allows neither SCHED_RR nor a lower nice value)';
   }

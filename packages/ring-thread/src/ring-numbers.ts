@@ -81,11 +81,11 @@ export class RingNumbers {
 
   #judge(fault: string | undefined): void {
     if (fault !== undefined && this.#trouble === undefined) {
-      const text = `the ring's number could not be written: ${fault}; the ring keeps working, and writing is retried`;
+      const text = `could not write the ring number: ${fault}; the ring keeps working, and the write will be retried`;
       this.#tell(note('error', 'ring-number', text));
     }
     if (fault === undefined && this.#trouble !== undefined)
-      this.#tell(note('notice', 'ring-number', "the ring's number can be written again"));
+      this.#tell(note('notice', 'ring-number', 'the ring number can be written again'));
     this.#trouble = fault;
   }
 }

@@ -134,7 +134,7 @@ async function raise(): Promise<void> {
   }
   yieldToGarbageCollector();
   priority = await raiseRingThreadPriority();
-  const text = `the ring's thread runs with ${priority}`;
+  const text = `the ring thread is running with ${priority}`;
   say({ kind: 'note', note: note('info', 'ring-priority', text) });
 }
 

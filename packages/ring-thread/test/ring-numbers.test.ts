@@ -51,7 +51,7 @@ void t.test('a ring forms though nothing can be written, and it is said once', a
   const numbers = new RingNumbers(files, 0, (told) => notes.push(told));
   for (const seq of [5, 9, 20_000]) numbers.use(seq);
   await sleep(50);
-  t.match(notes, [{ severity: 'error', text: /could not be written: ENOENT/ }]);
+  t.match(notes, [{ severity: 'error', text: /could not write the ring number: ENOENT/ }]);
   t.equal(notes.length, 1);
   numbers.close();
   rmSync(folder, { recursive: true });

@@ -224,7 +224,7 @@ export class AgentLauncher {
 
   #begin(): Process {
     const [program] = this.#programs;
-    assert(program !== undefined, 'who asks for a launcher has seen that it is usable');
+    assert(program !== undefined, 'the caller has checked that a launcher is usable');
     const { interpreter, options, file } = program;
     const path = join(installedFolder('libexec'), file);
     const started: Process = spawn(interpreter, [...options, path], {
@@ -267,7 +267,7 @@ export class AgentLauncher {
     const [failed, next] = this.#programs;
     this.#programs = this.#programs.slice(1);
     if (failed === undefined || next !== undefined) return;
-    const text = `${failed.interpreter} does not run the program that starts agents; holdfastd starts them itself, which takes more of the processor`;
+    const text = `${failed.interpreter} could not run the agent launcher; holdfastd starts agents itself, which uses more CPU`;
     this.#log(note('warning', 'agent-launcher', text));
   }
 

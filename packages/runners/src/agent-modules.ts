@@ -68,7 +68,7 @@ function addPackage(found: Finding, folder: string, mustHaveAgents: boolean): vo
   if (text === undefined) {
     found.broken.push({
       path: folder,
-      reason: `a folder of an agent has a package.json with ${DECLARED}; this one has none`,
+      reason: `an agent directory must contain a package.json with ${DECLARED}`,
     });
     return;
   }
@@ -79,7 +79,7 @@ function addPackage(found: Finding, folder: string, mustHaveAgents: boolean): vo
     found.broken.push({ path, reason: declared });
 }
 
-const NOT_DECLARED = `it names no agents: ${DECLARED} is missing`;
+const NOT_DECLARED = `it declares no agents: ${DECLARED} is missing`;
 
 /** Files as the package's author names them; or what is wrong. */
 function declaredAgents(text: string): readonly string[] | string {
@@ -87,7 +87,7 @@ function declaredAgents(text: string): readonly string[] | string {
   try {
     manifest = JSON.parse(text);
   } catch (cause) {
-    return `it is no JSON: ${errorMessage(cause)}`;
+    return `it is not valid JSON: ${errorMessage(cause)}`;
   }
   const declared = memberOf(manifest, 'holdfast');
   const agents = memberOf(declared, 'agents');
@@ -105,12 +105,12 @@ function memberOf(value: unknown, name: string): unknown {
 /** `isBuilt`: a script of its package makes it. */
 function addModule({ modules, broken }: Finding, path: string, isBuilt = false): void {
   const stat = statOf(path);
-  const hint = isBuilt ? ': "npm run build" in the folder of its package.json makes it' : '';
-  if (stat?.isFile() !== true) broken.push({ path, reason: `there is no such file${hint}` });
+  const hint = isBuilt ? '; run "npm run build" in the package directory to create it' : '';
+  if (stat?.isFile() !== true) broken.push({ path, reason: `the file does not exist${hint}` });
   else if (isTypeScriptFile(path) && !nodeRunsTypeScript())
     broken.push({
       path,
-      reason: `Node ${process.versions.node} runs no TypeScript: compile it to JavaScript, or use Node 22.18 or newer`,
+      reason: `Node ${process.versions.node} cannot run TypeScript: compile the agent to JavaScript, or use Node 22.18 or newer`,
     });
   else modules.push({ path, version: `${stat.ino}-${stat.size}-${stat.mtimeMs}` });
 }

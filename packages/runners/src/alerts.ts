@@ -95,7 +95,7 @@ function endOf(
     case 'killed':
       return { kind: 'timed-out' };
     case 'signalled':
-      return { kind: 'failed', what: `was ended by ${how.signal}` };
+      return { kind: 'failed', what: `was terminated by ${how.signal}` };
     case 'not-started':
       return { kind: 'failed', what: `cannot be started: ${path}: ${reasonFor(how.errno)}` };
   }
@@ -104,10 +104,10 @@ function endOf(
 function reasonFor(errno: string): string {
   switch (errno) {
     case 'ENOENT':
-      return 'there is no such program on this node; install it, or correct the path of the alert';
+      return 'the program does not exist on this node; install it, or correct the path of the alert';
     case 'EACCES':
     case 'EPERM':
-      return 'hacluster may not run it; make it readable and executable for everybody (chmod +rx)';
+      return 'hacluster is not permitted to run it; make it readable and executable for all users (chmod +rx)';
     default:
       return errno;
   }

@@ -140,7 +140,7 @@ function processEnd({ how, stdout, stderr }: AgentRunnerChildEnd): [number, stri
     case 'exited':
       return [how.code, wordsOf(how.code, stdout, stderr)];
     case 'signalled':
-      return [FAILED, `the fence agent was ended by ${how.signal}`];
+      return [FAILED, `the fence agent was terminated by ${how.signal}`];
     case 'killed':
       return [FAILED, 'the fence agent was killed'];
     case 'not-started':

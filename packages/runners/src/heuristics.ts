@@ -44,7 +44,7 @@ export class HeuristicsRunner {
       onEnd(failure);
     };
     if (this.#processes + commands.length > PROCESSES_MAX) {
-      this.#timer = setTimeout(end, 0, `${this.#processes} killed commands have not ended yet`);
+      this.#timer = setTimeout(end, 0, `${this.#processes} killed commands have not exited yet`);
       return;
     }
     for (const command of commands) {
@@ -56,7 +56,7 @@ export class HeuristicsRunner {
       pending.set(command.name, child);
     }
     this.#timer = setTimeout(() => {
-      end(`${[...pending.keys()].join(', ')} did not end within ${formatDuration(timeoutMs)}`);
+      end(`${[...pending.keys()].join(', ')} did not finish within ${formatDuration(timeoutMs)}`);
     }, timeoutMs);
   };
 
@@ -97,12 +97,12 @@ function failureOf({ how, stdout, stderr }: AgentRunnerChildEnd, path: string): 
     case 'exited': {
       if (how.code === 0) return undefined;
       const last = (stderr.trim() || stdout.trim()).split('\n').at(-1) ?? '';
-      return `ended with ${how.code}${last === '' ? '' : ` (${last.slice(0, WORDS_MAX)})`}`;
+      return `exited with status ${how.code}${last === '' ? '' : ` (${last.slice(0, WORDS_MAX)})`}`;
     }
     case 'killed':
       return 'was killed';
     case 'signalled':
-      return `was ended by ${how.signal}`;
+      return `was terminated by ${how.signal}`;
     case 'not-started':
       return notStarted(path, how.errno);
   }
@@ -110,9 +110,9 @@ function failureOf({ how, stdout, stderr }: AgentRunnerChildEnd, path: string): 
 
 function notStarted(path: string, errno: string): string {
   const reasons: Readonly<Record<string, string>> = {
-    ENOENT: 'is not there',
-    ENOTDIR: 'is not there',
+    ENOENT: 'does not exist',
+    ENOTDIR: 'does not exist',
     EACCES: 'is not executable',
   };
-  return `cannot be started: ${path} ${reasons[errno] ?? `fails with ${errno}`}`;
+  return `cannot be started: ${path} ${reasons[errno] ?? `failed with ${errno}`}`;
 }

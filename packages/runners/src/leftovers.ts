@@ -65,7 +65,7 @@ async function endAll(
   const names = leftover.map(({ task, resource, agent }) =>
     agent.class === 'stonith' ? `${agent.type} ${task}` : `${task} of ${resource}`,
   );
-  const text = `the last daemon here ended while it ran ${names.join(', ')}; nothing of that runs any more`;
+  const text = `the previous daemon on this node exited while running ${names.join(', ')}; none of those processes are running any more`;
   log(note('warning', 'leftovers', text));
 }
 
@@ -79,7 +79,7 @@ async function whenGone(victims: readonly ProcessId[], log: (note: Note) => void
   ) {
     if (performance.now() >= tellAt) {
       const names = left.map(({ pid }) => `${pid} (${processCommandLine(pid)})`).join(', ');
-      const text = `this node does not join the cluster: processes left by the previous holdfastd were killed, but have not exited: ${names}; end them, or restart the machine`;
+      const text = `this node cannot join the cluster: processes left by the previous holdfastd were killed but have not exited: ${names}; terminate them, or reboot the machine`;
       log(note('critical', 'leftovers', text));
       tellAt += TELL_EVERY_MS;
     }

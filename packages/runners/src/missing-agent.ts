@@ -18,5 +18,5 @@ export function whyAgentIsMissing(
   const broken = host.broken.find(({ path }) => path.split(/[/.]/).includes(type));
   if (broken !== undefined) return `${what} cannot be used: ${broken.reason} (${broken.path})`;
   const where = [agentModulesFolder(root), ...folders].join(', ');
-  return `${what} is not installed: it is in none of ${where}`;
+  return `${what} is not installed: not found in ${where}`;
 }

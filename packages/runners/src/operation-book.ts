@@ -55,7 +55,7 @@ export class AgentRunJournal {
     const isRefused =
       fault !== undefined && isStateChangingOperation(task) && !GOES_UNRECORDED.has(task);
     return isRefused
-      ? `${task} was not begun, since ${fault}: after a crash, the next holdfastd could not find and stop it; free or mount the disk`
+      ? `${task} was refused because ${fault}: after a crash, the next holdfastd could not find and stop it; free up space or mount the disk`
       : undefined;
   }
 
@@ -101,7 +101,7 @@ export class AgentRunJournal {
     this.#open.add(record.mark);
     const fault = this.#records.add({ ...record, startedAt: wallClockNow() });
     if (fault !== undefined && !this.#hasTold) {
-      const text = `${fault}: nothing is started or promoted here until it can be; free or mount the disk`;
+      const text = `${fault}: no resource is started or promoted on this node until the file is writable; free up space or mount the disk`;
       this.#log(note('error', 'unrecorded', text));
     }
     this.#hasTold = fault !== undefined;

@@ -75,7 +75,7 @@ export class PluginHost {
     },
     isHurried: () => hasAbortedPluginRun(this.#pending),
     onBlocked: () => {
-      this.#restart('a plugin blocks the plugin thread; the thread is restarted');
+      this.#restart('a plugin is blocking the plugin thread; restarting the thread');
     },
   });
 
@@ -204,10 +204,10 @@ export class PluginHost {
       if (worker === this.#worker) this.#take(message);
     });
     worker.on('error', (cause) => {
-      if (worker === this.#worker) this.#fell(`a plugin threw: ${cause.message}`);
+      if (worker === this.#worker) this.#fell(`a plugin threw an exception: ${cause.message}`);
     });
     worker.on('exit', (code) => {
-      if (worker === this.#worker) this.#fell(`the plugins' thread ended with ${code}`);
+      if (worker === this.#worker) this.#fell(`the plugin thread exited with code ${code}`);
     });
   }
 
@@ -262,7 +262,7 @@ export class PluginHost {
   #send(ticket: number, pending: PendingPluginRun): void {
     pending.attempts += 1;
     pending.isSent = true;
-    assert(pending.attempts <= ATTEMPTS_MAX, 'an operation is repeated once at most');
+    assert(pending.attempts <= ATTEMPTS_MAX, 'an operation is retried at most once');
     this.#post({ kind: 'perform', ticket, job: pending.job, mark: pending.mark });
   }
 
@@ -303,7 +303,7 @@ export class PluginHost {
     const overdue = countPluginAnswer(this.#pending, finishing);
     if (overdue === undefined) return;
     const { plugin } = overdue.job;
-    this.#restart(`${plugin} did not stop when cancelled; the plugin thread is restarted`);
+    this.#restart(`${plugin} did not stop when canceled; restarting the plugin thread`);
   }
 
   #restart(text: string): void {
@@ -323,7 +323,7 @@ export class PluginHost {
   #fell(text: string): void {
     if (this.#isClosed) return;
     this.#forgetThread();
-    this.#log(note('error', 'plugins-restarted', `${text}; it is restarted`));
+    this.#log(note('error', 'plugins-restarted', `${text}; restarting the thread`));
     this.#afterFall(text);
     setTimeout(() => {
       this.#start();

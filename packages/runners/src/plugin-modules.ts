@@ -88,5 +88,5 @@ function idOf({ path, version }: AgentModule): string {
 }
 
 function endsThread(): string {
-  return `the plugins' thread ended ${FALLS_MAX} times while it was loaded`;
+  return `the plugin thread exited ${FALLS_MAX} times while loading it`;
 }

@@ -44,7 +44,7 @@ const lastUsable = new Map<string, readonly Plugin[]>();
 const late = new Set<string>();
 /** All that is done with agents waits at the start until modules are imported, and one may wait for ever. */
 const IMPORT_MS_MAX = 10_000;
-const TOO_LATE = `it was not imported within ${IMPORT_MS_MAX / 1000} s; what it waits for belongs into its actions`;
+const TOO_LATE = `the import did not finish within ${IMPORT_MS_MAX / 1000} s; move anything that waits at import time into the agent's actions`;
 let importCount = 0;
 let isLibraryProvided = false;
 /** What is being performed, by ticket. */
@@ -100,7 +100,9 @@ async function loadAll(wanted: readonly AgentModule[]): Promise<void> {
     const { path } = module;
     const found = await importOnce(module);
     if (typeof found === 'string') {
-      const instead = lastUsable.has(path) ? '; until it can, it is used as it was before' : '';
+      const instead = lastUsable.has(path)
+        ? '; the previous version is used until this is fixed'
+        : '';
       broken.push({ path, reason: `${found}${instead}` });
     } else lastUsable.set(path, found);
     for (const plugin of lastUsable.get(path) ?? []) {
@@ -110,7 +112,7 @@ async function loadAll(wanted: readonly AgentModule[]): Promise<void> {
         known.set(key, { key, metadata: plugin.metadata(), module });
         usable.set(key, plugin);
       } else if (other !== path)
-        broken.push({ path, reason: `${other} has an agent ${key} already` });
+        broken.push({ path, reason: `agent ${key} is already defined in ${other}` });
     }
   }
   plugins.clear();
@@ -129,7 +131,9 @@ function importOnce(module: AgentModule): Promise<Imported> {
     imported.delete(id);
     const text = errorMessage(cause);
     // Node does not say in which line.
-    return cause instanceof SyntaxError ? `${text} ("node --check ${path}" shows where)` : text;
+    return cause instanceof SyntaxError
+      ? `${text} (run "node --check ${path}" for the location)`
+      : text;
   });
   imported.set(id, importing);
   // What came with this installation waits for nothing.
@@ -257,5 +261,5 @@ async function performWith(
     const { code, output } = await plugin.perform(job.given, world);
     return { code, reason: '', output };
   }
-  return { code: 1, reason: `there is no plugin ${job.plugin}`, output: '' };
+  return { code: 1, reason: `unknown plugin ${job.plugin}`, output: '' };
 }

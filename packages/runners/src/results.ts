@@ -104,7 +104,7 @@ function notStarted(
     return { rc: AGENT_RUNNER_EXIT_CODES.noPrivilege, status: 'done', reason };
   }
   if (IS_NO_PROGRAM.has(errno)) {
-    const reason = `${what} ${path}: ${errno}; its first line must name a program of this host`;
+    const reason = `${what} ${path}: ${errno}; its first line must name an interpreter that exists on this host`;
     return { rc: AGENT_RUNNER_EXIT_CODES.notInstalled, status: 'done', reason };
   }
   // The host had no memory, process or file descriptor left.

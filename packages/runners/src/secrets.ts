@@ -51,7 +51,7 @@ export async function writeAgentSecret(
   value: string | null,
 ): Promise<string | undefined> {
   if (![resource, parameter].every((name) => FILE_NAME.test(name)))
-    return `"${resource}/${parameter}" is no name for a secret`;
+    return `"${resource}/${parameter}" is not a valid secret name`;
   const path = secretPath(root, resource, parameter);
   try {
     if (value === null) {

@@ -37,8 +37,8 @@ export function runSystemd(asked: AskedOfUnit): AgentRun {
   if (!NAME.test(unit)) {
     const isTemplate = unit.includes('@.');
     const why = isTemplate
-      ? `${unit} is a template: name an instance, as in ${unit.replace('@.', '@1.')}`
-      : `${unit} is no name of a systemd unit (systemd-escape makes one)`;
+      ? `${unit} is a template: specify an instance, such as ${unit.replace('@.', '@1.')}`
+      : `${unit} is not a valid systemd unit name (use systemd-escape to create one)`;
     onEnd(
       op.task === 'stop'
         ? agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', why)
@@ -92,7 +92,7 @@ function missing(unit: string, load: string): OperationResult {
   return agentNotInstalledResult(
     load === 'not-found'
       ? `systemd has no unit ${unit} on this node`
-      : `systemd cannot use the file of ${unit} (${load}); see systemctl status ${unit}`,
+      : `systemd cannot load the unit file of ${unit} (${load}); see systemctl status ${unit}`,
   );
 }
 

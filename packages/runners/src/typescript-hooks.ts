@@ -48,7 +48,7 @@ export function nodeRunsTypeScript(): boolean {
 export function whyNoTypeScript(path: string): string | undefined {
   if (!isTypeScriptFile(path) || nodeRunsTypeScript() || compilerFor(path) !== undefined)
     return undefined;
-  return `Node ${process.versions.node} runs no TypeScript, and ${path} has no compiler beside it: npm install --save-dev typescript there, or use Node 22.18 or newer`;
+  return `Node ${process.versions.node} cannot run TypeScript, and no compiler is installed for ${path}: run npm install --save-dev typescript in its directory, or use Node 22.18 or newer`;
 }
 
 export function provideTypeScript(path: string, folder: string): void {

@@ -113,7 +113,7 @@ export class SystemdUnitWork {
       chmodSync(file, 0o644);
       return undefined;
     } catch (cause) {
-      return `${file} could not be written: ${errorMessage(cause)}`;
+      return `could not write ${file}: ${errorMessage(cause)}`;
     }
   }
 

@@ -45,7 +45,7 @@ for (const [form, where] of Object.entries(FORMS)) {
         { task: 'stop', want: { rc: 0 } },
         { task: 'stop', want: { rc: 0 } },
         { task: 'monitor', want: { rc: 7 } },
-        { task: 'dance', want: { rc: 3, reason: /no action dance/ } },
+        { task: 'dance', want: { rc: 3, reason: /does not support the action dance/ } },
       ];
       for (const [index, step] of life.entries()) {
         const result = await h.run(operation(h, agent, { parameters: given, ...step }));
@@ -98,13 +98,13 @@ for (const [form, where] of Object.entries(FORMS)) {
         agent: 'service',
         task: 'start',
         parameters: { command: 'false' },
-        want: { rc: 1, reason: /ended at once/ },
+        want: { rc: 1, reason: /exited immediately/ },
       },
       {
         agent: 'service',
         task: 'start',
         parameters: { command: 'sleep 9', user: 'nosuchuser' },
-        want: { rc: 5, reason: /no user nosuchuser/ },
+        want: { rc: 5, reason: /user nosuchuser does not exist/ },
       },
       {
         agent: 'dummy',
@@ -147,7 +147,7 @@ for (const [form, where] of Object.entries(FORMS)) {
       const result = await h.run(operation(h, 'service', { task: 'start', parameters }));
       t.match(result, {
         rc: 1,
-        reason: /web\.pid cannot be written: .*; sh was ended again$/,
+        reason: /could not write .*web\.pid: .*; sh was killed$/,
       });
       const born = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
       t.ok(born === '' || groupOf(Number(born)) === undefined, `process ${born}`);

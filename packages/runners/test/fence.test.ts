@@ -107,7 +107,7 @@ void t.test('a fence plugin answers like an executable', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   t.match(await h.fence({ agent: 'fence-test' }), {
     code: 0,
-    output: /it is off/,
+    output: /powered off/,
     timedOut: false,
   });
   t.match(await h.fence({ agent: 'fence-test', action: 'status' }), { code: 2 });

@@ -75,7 +75,9 @@ void t.test('an agent goes on as it was while its new file is broken', async (t)
   const text = agentText('lamp', 7);
   put(h, 'lamp.js', text.slice(0, text.length / 2));
   t.match(await h.run(monitor), { rc: 0 }, 'half of the file is there');
-  t.match(await h.runners.brokenAgents(), [{ path, reason: /it is used as it was before/ }]);
+  t.match(await h.runners.brokenAgents(), [
+    { path, reason: /the previous version is used until this is fixed/ },
+  ]);
   put(h, 'lamp.js', text);
   t.match(await h.run(monitor), { rc: 7 });
   await h.close();
@@ -104,7 +106,7 @@ void t.test('a link that leads to itself is no agent', async (t) => {
   const path = put(h, 'round.js', '');
   rmSync(path);
   symlinkSync('round.js', path);
-  t.match(await h.runners.brokenAgents(), [{ path, reason: /no such file/ }]);
+  t.match(await h.runners.brokenAgents(), [{ path, reason: /the file does not exist/ }]);
   await h.close();
 });
 
@@ -136,7 +138,9 @@ void t.test('an agent that hangs while it is imported holds up no other', async 
   t.match(await h.fence({}), { code: 0 });
   t.notOk(isListed, 'the other agents have run while the import was still pending');
   t.match(await h.run(h.op('ocf:acme:waits', 'monitor')), { rc: 5 }, 'it is given up');
-  t.match(await runners.brokenAgents(), [{ path, reason: /not imported within 10 s/ }]);
+  t.match(await runners.brokenAgents(), [
+    { path, reason: /the import did not finish within 10 s/ },
+  ]);
   t.ok((await asked).includes('ocf:test:ok'));
   await h.close();
 });
@@ -147,17 +151,22 @@ const MISTAKES = [
     name: 'ledger',
     from: 'stop:',
     to: 'stopp:',
-    reason: /^there is no action stopp: call it stop$/,
+    reason: /^unknown action stopp: rename it to stop$/,
   },
-  { name: 'endless', from: 'stop: {', to: 'halt: {', reason: /^there is no action stop: write/ },
+  { name: 'endless', from: 'stop: {', to: 'halt: {', reason: /^the action stop is missing: add/ },
   {
     name: 'timeless',
     from: 'stop: { timeout,',
     to: 'stop: {',
     reason: /^the action stop has no t/,
   },
-  { name: 'number', from: "'5s'", to: '5', reason: /^the timeout of start is 5: write a time/ },
-  { name: 'idle', from: 'run: () => success', to: 'do: 1', reason: /^the action stop has no func/ },
+  { name: 'number', from: "'5s'", to: '5', reason: /^the timeout of start is 5: use a duration/ },
+  {
+    name: 'idle',
+    from: 'run: () => success',
+    to: 'do: 1',
+    reason: /^the action stop has no run func/,
+  },
   { name: 'mute', from: "longdesc: 'L',", to: '', reason: /^the agent has no longdesc/ },
   { name: 'bare', from: 'parameters: {},', to: '', reason: /^the agent has no parameters/ },
   {
@@ -165,15 +174,23 @@ const MISTAKES = [
     to: "parameters: { size: { type: 'int', shortdesc: 'S' } }",
   },
   {
-    ...{ name: 'pattern', from: 'parameters: {}', reason: /^the pattern of size is no regular/ },
+    ...{
+      name: 'pattern',
+      from: 'parameters: {}',
+      reason: /^the pattern of size is not a valid regular/,
+    },
     to: "parameters: { size: { type: 'string', pattern: '[', shortdesc: 'S' } }",
   },
   {
-    ...{ name: 'initial', from: 'parameters: {}', reason: /^the default of size is "9": a whole/ },
+    ...{
+      name: 'initial',
+      from: 'parameters: {}',
+      reason: /^the default of size is "9": expected an integer/,
+    },
     to: "parameters: { size: { type: 'integer', default: '9', shortdesc: 'S' } }",
   },
   {
-    ...{ name: 'leader', from: 'monitor: {', reason: /^promote and demote go together/ },
+    ...{ name: 'leader', from: 'monitor: {', reason: /^promote and demote require each other/ },
     to: 'promote: { timeout, run: () => success }, monitor: {',
   },
 ];
@@ -189,19 +206,23 @@ void t.test('what is no agent is named with the reason, in the log once', async 
     },
     { name: 'empty.js', text: 'export const agent = 1;', reason: /exports no agent/ },
     { name: 'import.js', text: "import 'no-such-package';", reason: /no-such-package/ },
-    { name: 'twice.js', text: agentText('good', 1), reason: /good\.js has an agent ocf:acme:good/ },
+    {
+      name: 'twice.js',
+      text: agentText('good', 1),
+      reason: /agent ocf:acme:good is already defined in .*good\.js/,
+    },
     { name: 'folder/agent.js', text: '', reason: /package\.json with "holdfast"/ },
-    { name: 'silent/package.json', text: '{}', reason: /names no agents/ },
-    { name: 'garbled/package.json', text: '{', reason: /no JSON/ },
+    { name: 'silent/package.json', text: '{}', reason: /declares no agents/ },
+    { name: 'garbled/package.json', text: '{', reason: /not valid JSON/ },
     {
       name: 'missing/package.json',
       text: '{ "holdfast": { "agents": ["gone.js"] } }',
-      reason: /no such file/,
+      reason: /the file does not exist/,
     },
     {
       name: 'unbuilt/package.json',
       text: '{ "scripts": { "build": "tsc" }, "holdfast": { "agents": ["agent.js"] } }',
-      reason: /no such file: "npm run build"/,
+      reason: /the file does not exist; run "npm run build"/,
     },
     { name: 'word/package.json', text: '{ "holdfast": { "agents": "a.js" } }', reason: /a list/ },
   ];
@@ -221,7 +242,7 @@ void t.test('what is no agent is named with the reason, in the log once', async 
   t.match(await h.run(h.op('ocf:acme:good', 'monitor')), { rc: 0 }, 'the good one works');
   t.match(
     await h.run(h.op('ocf:acme:ledger', 'monitor')),
-    { rc: 5, reason: /^ocf:acme:ledger cannot be used: .*call it stop \(.*ledger\.js\)$/ },
+    { rc: 5, reason: /^ocf:acme:ledger cannot be used: .*rename it to stop \(.*ledger\.js\)$/ },
     'a broken one never runs',
   );
   await h.runners.brokenAgents();
@@ -252,7 +273,7 @@ void t.test(
     const isRun = Boolean((process.features as { readonly typescript?: unknown }).typescript);
     const broken = await h.runners.brokenAgents();
     if (isRun) t.same(await h.runners.listAgents('ocf'), ['ocf:acme:typed']);
-    else t.match(broken, [{ path: /typed\.ts$/, reason: /compile it to JavaScript/ }]);
+    else t.match(broken, [{ path: /typed\.ts$/, reason: /compile the agent to JavaScript/ }]);
     t.equal(broken.length, isRun ? 0 : 1);
     await h.close();
   },

@@ -25,15 +25,15 @@ void t.test('all must end with 0; the first that does not is named at once', asy
   const meeting = join(h.root, 'met');
   const rows = [
     [[sh(`until [ -e ${meeting} ]; do sleep 0.05; done`), sh(`touch ${meeting}`)], undefined],
-    [[sh('sleep 600'), sh('echo no route >&2; exit 2')], 'exec_1 ended with 2 (no route)'],
-    [[sh('kill -TERM $$')], 'exec_0 was ended by SIGTERM'],
-    [[['/no/such']], 'exec_0 cannot be started: /no/such is not there'],
-    [[['/dev/null/x']], 'exec_0 cannot be started: /dev/null/x is not there'],
+    [[sh('sleep 600'), sh('echo no route >&2; exit 2')], 'exec_1 exited with status 2 (no route)'],
+    [[sh('kill -TERM $$')], 'exec_0 was terminated by SIGTERM'],
+    [[['/no/such']], 'exec_0 cannot be started: /no/such does not exist'],
+    [[['/dev/null/x']], 'exec_0 cannot be started: /dev/null/x does not exist'],
     [[['/dev/null']], 'exec_0 cannot be started: /dev/null is not executable'],
   ] as const;
   for (const [commands, failure] of rows) t.equal(await run(h, commands), failure);
   const late = await run(h, [sh('sleep 600')], 100);
-  t.equal(late, 'exec_0 did not end within 100ms');
+  t.equal(late, 'exec_0 did not finish within 100ms');
 });
 
 void t.test('a command is killed with its children: late, replaced, or at the end', async (t) => {
@@ -56,6 +56,6 @@ void t.test('a command is killed with its children: late, replaced, or at the en
       () => pidsIn(file).filter((pid) => groupOf(pid) !== undefined),
       (alive) => alive.length === 0,
     );
-    t.same(results, name === 'late' ? ['exec_0 did not end within 2s'] : [], name);
+    t.same(results, name === 'late' ? ['exec_0 did not finish within 2s'] : [], name);
   }
 });

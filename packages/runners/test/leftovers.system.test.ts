@@ -174,7 +174,7 @@ void t.test(
       () => said,
       (seen) => seen !== '',
     );
-    t.match(said, new RegExp(`"critical".*does not join the cluster.*: ${pid} \\(sleep 60\\)`));
+    t.match(said, new RegExp(`"critical".*cannot join the cluster.*: ${pid} \\(sleep 60\\)`));
     t.notMatch(said, /"resource":"web"/, 'it has not come back yet');
     process.kill(pid, 'SIGKILL');
     await eventuallyValue(
@@ -216,7 +216,7 @@ void t.test('what cannot be recorded is not started; looks and stops go on', asy
       task: 'start',
       want: {
         status: 'error',
-        reason: /^start was not begun, since .*operations cannot be written/,
+        reason: /^start was refused because .*operations cannot be written/,
       },
     },
     { task: 'monitor', want: { status: 'done', rc: 0 } },

@@ -62,7 +62,7 @@ void t.test('a plugin that blocks or hangs is ended by the kill, and harms nobod
 void t.test('a plugin that blocks is found out though nobody kills it', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   const bystander = h.run(naughty(h, 'well', { forMs: 300, resource: resourceId('other') }));
-  t.match(await h.run(naughty(h, 'block')), { rc: 1, status: 'error', reason: /blocks/ });
+  t.match(await h.run(naughty(h, 'block')), { rc: 1, status: 'error', reason: /is blocking/ });
   t.match(await bystander, { rc: 0, status: 'done' });
   await h.close();
 });

@@ -61,14 +61,14 @@ test('what cannot be started is refused with the reason; what runs already is no
   const { systemd, run } = place;
   t.match(await run('never', 'start'), { rc: 5, reason: /no unit never.service/ });
   systemd.set('web.service', 'bad-setting', 'inactive');
-  t.match(await run('web', 'start'), { rc: 5, reason: /cannot use the file of web.service/ });
+  t.match(await run('web', 'start'), { rc: 5, reason: /cannot load the unit file of web.service/ });
   systemd.set('web.service', 'masked', 'inactive');
   t.match(await run('web', 'start'), { rc: 1, reason: /web.service is masked/ });
   systemd.set('web.service', 'not-found', 'active');
   t.match(await run('web', 'start'), { rc: 0 });
-  t.match(await run('web@', 'start'), { rc: 5, reason: /is a template: name an instance/ });
+  t.match(await run('web@', 'start'), { rc: 5, reason: /is a template: specify an instance/ });
   t.match(await run('web@', 'stop'), { rc: 0 });
-  t.match(await run('a b', 'monitor'), { rc: 5, reason: /is no name of a systemd unit/ });
+  t.match(await run('a b', 'monitor'), { rc: 5, reason: /is not a valid systemd unit name/ });
 });
 
 test('a name with escapes goes to systemd as it is written', async (t, { systemd, run }) => {

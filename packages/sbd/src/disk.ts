@@ -115,7 +115,7 @@ export class SbdDisk {
       );
       if (free === undefined)
         return fail(
-          `${this.path}: all ${this.header.slots} slots are in use; create the disk again`,
+          `${this.path}: all ${this.header.slots} slots are in use; reinitialize the disk`,
         );
       const written = await inWords(this.path, async () => {
         await this.#write(slotSector(free), encodeSlot(name, this.header.sectorBytes));

@@ -56,10 +56,10 @@ export function encodeSbdHeader(header: SbdHeader): Uint8Array {
 export function decodeSbdHeader(sector: Uint8Array): Result<SbdHeader, string> {
   const view = new DataView(sector.buffer, sector.byteOffset, sector.byteLength);
   if (new TextDecoder('latin1').decode(sector.subarray(0, 8)) !== MAGIC)
-    return fail('it has no SBD header; holdfast sbd create makes one');
+    return fail('it has no SBD header; create one with holdfast sbd create');
   const version = sector[8] ?? 0;
   if (version !== VERSION)
-    return fail(`its SBD header has version ${version}; ${VERSION} is known`);
+    return fail(`its SBD header has version ${version}; only version ${VERSION} is supported`);
   const seconds = (at: number): Milliseconds => milliseconds(view.getUint32(at) * 1000);
   return ok({
     version,
@@ -82,7 +82,7 @@ export function slotSector(index: number): number {
 /** Why a node of this name can have no slot, as a sentence; undefined: it can. */
 export function slotNameTrouble(name: string): string | undefined {
   const bytes = new TextEncoder().encode(name).length;
-  if (bytes === 0) return 'a slot needs the name of a node';
+  if (bytes === 0) return 'a slot requires a node name';
   if (bytes >= NAME_BYTES) return `${name} is too long for a slot: at most ${NAME_BYTES - 1} bytes`;
   return undefined;
 }

@@ -88,6 +88,6 @@ async function find(path: string, node: string): Promise<Result<NodeSbdSlot, str
   if (!slots.ok) return slots;
   const names = slots.value.map(({ name }) => name).join(', ');
   return fail(
-    `${path}: ${node} has no slot there (there are ${names === '' ? 'none' : names}); it gets one when its daemon starts with this disk, and releases it if the daemon stops while resources are active`,
+    `${path}: ${node} has no slot on this disk (existing slots: ${names === '' ? 'none' : names}); a node gets a slot when its daemon starts with this disk, and releases it if the daemon stops while resources are active`,
   );
 }

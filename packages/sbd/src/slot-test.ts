@@ -32,7 +32,7 @@ export function testNodeSlots(test: SlotTest, from: string): Promise<Result<void
     const consumed = await awaitCleared(written, limitMs, signal);
     if (consumed * 2 > paths.length) return ok(undefined);
     return fail(
-      `${node} did not consume a test message within ${formatDuration(milliseconds(limitMs))}; check that Holdfast runs there with these disks in /etc/holdfast/sbd`,
+      `${node} did not consume a test message within ${formatDuration(milliseconds(limitMs))}; check that Holdfast is running on that node with these disks in /etc/holdfast/sbd`,
     );
   });
 }

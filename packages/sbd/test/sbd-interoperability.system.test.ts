@@ -69,12 +69,14 @@ void t.test('what cannot be is said with the disk and the way out', async (t) =>
     writeFileSync(path, Buffer.alloc(name === 'small' ? 100 : 1024 * 1024));
     return path;
   });
-  t.match(await openSbdDisk(blank), { fault: /blank: it has no SBD header; holdfast sbd create/ });
+  t.match(await openSbdDisk(blank), {
+    fault: /blank: it has no SBD header; create one with holdfast sbd create/,
+  });
   t.match(await openSbdDisk(small), { fault: /small: the disk ends at byte 100/ });
   t.match(await openSbdDisk(join(folder, 'none')), { fault: /none: ENOENT/ });
   await createSbdDisk(good, TIMES);
   t.match(await readNodeSlots([good], 'haone'), {
-    fault: /haone has no slot there \(there are none\)/,
+    fault: /haone has no slot on this disk \(existing slots: none\)/,
   });
   const disk = await opened(good);
   t.match(await disk.allocate('x'.repeat(64)), { fault: /too long for a slot: at most 63 bytes/ });

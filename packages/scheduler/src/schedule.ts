@@ -42,7 +42,7 @@ export function schedule({ cib, now, explain = false }: ScheduleInput): Schedule
 }
 
 function loopNote(loop: string): Note {
-  const text = `order constraints form a loop: ${loop}; none of these actions runs until one of the constraints is changed`;
+  const text = `order constraints form a loop: ${loop}; these actions cannot run until one of the constraints is changed`;
   return note('error', 'order-loop', text);
 }
 

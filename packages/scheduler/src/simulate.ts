@@ -19,7 +19,7 @@ export function simulate(text: string, { date, want }: SimulateOptions = {}): Si
   if (!read.ok) throw new Error(describeCibReadFault(read.fault));
   const { cib } = read.value;
   const moment = scheduleTimeOf(cib, date ?? undefined);
-  if (moment === undefined) throw new Error(`"${date ?? ''}" is no date`);
+  if (moment === undefined) throw new Error(`"${date ?? ''}" is not a valid date`);
   const pretended = simulateWhatIf({ cib, ...moment });
   if (!pretended.ok) throw new Error(describeWhatIfSimulationFault(pretended.fault));
   const make = (output: keyof SimulationOutputs): string =>

@@ -49,7 +49,7 @@ const table: readonly Answered[] = [
     answer: [
       'web is stopped',
       '  it cannot run: order db-first: it starts after db; target-role=Stopped of db',
-      'Way out: crm resource start db',
+      'Fix: crm resource start db',
     ],
   },
   {
@@ -64,7 +64,7 @@ const table: readonly Answered[] = [
     answer: [
       'web is stopped',
       '  it cannot run: symmetric-cluster=false, and nothing allows web on hatwo',
-      'Way out: crm configure location web-on-hatwo web 0: hatwo',
+      'Fix: crm configure location web-on-hatwo web 0: hatwo',
     ],
   },
   {
@@ -111,8 +111,8 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web runs on haone',
-      '  nothing is done with it: is-managed=false of web',
-      'Way out: crm resource manage web',
+      '  the cluster does not manage it: is-managed=false for web',
+      'Fix: crm resource manage web',
     ],
   },
   {
@@ -126,7 +126,7 @@ const table: readonly Answered[] = [
     answer: [
       'g runs on haone',
       '  disk cannot run: target-role=Stopped of disk',
-      'Way out: crm resource start disk',
+      'Fix: crm resource start disk',
     ],
   },
   {
@@ -142,7 +142,7 @@ const table: readonly Answered[] = [
       'web is stopped',
       '  it cannot run: haone is on standby; target-role=Stopped of web',
       '  not hatwo: constraint never-two; target-role=Stopped of web',
-      'Way out: crm node online haone; crm resource start web',
+      'Fix: crm node online haone; crm resource start web',
     ],
   },
   {
@@ -157,7 +157,7 @@ const table: readonly Answered[] = [
     answer: [
       'web is stopped',
       '  it cannot run: colocation web-with-db with db, which runs nowhere; target-role=Stopped of db',
-      'Way out: crm resource start db',
+      'Fix: crm resource start db',
     ],
   },
   {
@@ -171,7 +171,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web runs on haone',
-      '  nothing is done with it: ticket constraint needs-a: its ticket is not granted, and loss-policy=freeze',
+      '  the cluster does not manage it: ticket constraint needs-a: its ticket is not granted, and loss-policy=freeze',
     ],
   },
   {
@@ -235,7 +235,7 @@ const table: readonly Answered[] = [
     answer: [
       'hatwo runs web; it will run nothing',
       '  it takes nothing: hatwo is on standby',
-      'Way out: crm node online hatwo',
+      'Fix: crm node online hatwo',
     ],
   },
   {

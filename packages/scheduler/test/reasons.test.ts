@@ -94,7 +94,7 @@ void t.test('what cannot be done says what holds it up', (t) => {
     },
   });
   const start = ledger?.explain('web')?.actions.find(({ isDone }) => !isDone);
-  t.same(start?.blockedBy, ['the lack of quorum']);
+  t.same(start?.blockedBy, ['lack of quorum']);
   t.end();
 });
 

@@ -24,7 +24,7 @@ proveAnswers([
     answer: [
       'web runs on haone; it stops',
       '  it cannot run: order db-first: it starts after db; constraint never; target-role=Stopped of db',
-      'Way out: crm configure delete never; crm resource start db',
+      'Fix: crm configure delete never; crm resource start db',
     ],
     all: ['    web_stop_0 haone: it cannot run'],
   },
@@ -39,9 +39,9 @@ proveAnswers([
       nodes: { haone: online, hatwo: online },
     },
     answer: [
-      'g is stopped; it starts on hatwo',
+      'g is stopped; it will start on hatwo',
       '  web cannot run: constraint never',
-      'Way out: crm configure delete never',
+      'Fix: crm configure delete never',
     ],
     all: ['    ip: on hatwo', '    web: nowhere: constraint never'],
   },
@@ -56,7 +56,7 @@ proveAnswers([
       'web is stopped',
       '  it cannot run: fail-count INFINITY of web on haone',
       '  not hatwo: hatwo is on standby',
-      'Way out: crm resource cleanup web haone',
+      'Fix: crm resource cleanup web haone',
     ],
   },
   {
@@ -141,7 +141,7 @@ proveAnswers([
     answer: [
       'db is stopped',
       '  it cannot run: target-role=Stopped of db; this partition has no quorum, no-quorum-policy=stop',
-      'Part of the way out: crm resource start db',
+      'Partial fix: crm resource start db',
     ],
   },
   {
@@ -153,8 +153,8 @@ proveAnswers([
     },
     answer: [
       'web runs on haone and hatwo',
-      '  nothing is done with it: multiple-active=block of web',
-      'Way out: crm resource meta web set multiple-active stop_start',
+      '  the cluster does not manage it: multiple-active=block for web',
+      'Fix: crm resource meta web set multiple-active stop_start',
     ],
   },
   {
@@ -163,8 +163,8 @@ proveAnswers([
     shape: { nodes: { haone: has({ old: ['start 0', 'stop 1'] }) } },
     answer: [
       'old runs on haone',
-      '  nothing is done with it: old_stop_0 failed on haone, and nothing may follow until somebody has looked',
-      'Way out: crm resource cleanup',
+      '  the cluster does not manage it: old_stop_0 failed on haone, and recovery is blocked until an administrator intervenes',
+      'Fix: crm resource cleanup',
     ],
   },
   {
@@ -177,7 +177,7 @@ proveAnswers([
     answer: [
       'webs is stopped',
       '  it cannot run: target-role=Stopped of web',
-      'Way out: crm resource meta web set target-role Started',
+      'Fix: crm resource meta web set target-role Started',
     ],
   },
   {
@@ -190,7 +190,7 @@ proveAnswers([
     answer: [
       'g is stopped',
       '  it cannot run: target-role=Stopped of g',
-      'Way out: crm resource start g',
+      'Fix: crm resource start g',
     ],
   },
   {
@@ -202,8 +202,8 @@ proveAnswers([
     },
     answer: [
       'g runs on haone',
-      '  nothing is done with web: is-managed=false of web',
-      'Way out: crm resource manage web',
+      '  the cluster does not manage web: is-managed=false for web',
+      'Fix: crm resource manage web',
     ],
   },
   {
@@ -217,7 +217,7 @@ proveAnswers([
     },
     answer: [
       'web runs on haone',
-      '  not hatwo: as good as haone, where it runs already',
+      '  not on hatwo: same score as haone, where it is already running',
       'To have it on hatwo: crm resource move web hatwo',
     ],
   },

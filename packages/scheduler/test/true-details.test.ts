@@ -50,7 +50,7 @@ proveAnswers([
     },
     answer: [
       'dbs runs on haone',
-      '  not promoted on haone: order ip-first: it is promoted after ip; target-role=Stopped of ip',
+      '  not promoted on haone: order ip-first: it is promoted after ip; target-role=Stopped for ip',
     ],
   },
   {
@@ -107,8 +107,8 @@ proveAnswers([
       nodes: { haone: { ...online, capacity: { cpu: '2' } }, hatwo: online },
     },
     answer: [
-      'db is stopped; it starts on haone',
-      '  not hatwo: the utilization of web is more than is left there',
+      'db is stopped; it will start on haone',
+      '  not on hatwo: the utilization of web exceeds the remaining capacity there',
     ],
   },
   {
@@ -120,7 +120,7 @@ proveAnswers([
       nodes: { haone: has({ db: STOPPED, ip: STOPPED, web: RUNS }) },
     },
     all: [
-      '    web_stop_0 haone: ip_start_0 haone needs it, by order ip-first; it is needed without that, too',
+      '    web_stop_0 haone: required by ip_start_0 haone, via order ip-first; also required for another reason',
     ],
   },
   {
@@ -130,7 +130,7 @@ proveAnswers([
     answer: [
       'hatwo runs nothing',
       '  it takes nothing: hatwo is offline; hatwo is on standby',
-      'Way out: crm cluster start (on hatwo); crm node online hatwo',
+      'Fix: crm cluster start (on hatwo); crm node online hatwo',
     ],
   },
   {
@@ -161,7 +161,7 @@ proveAnswers([
       },
     },
     answer: [
-      'ip is stopped; it starts on hatwo',
+      'ip is stopped; it will start on hatwo',
       '  not haone: haone must be fenced first: db_stop_0 failed on haone; haone must be fenced first: web_stop_0 failed on haone',
     ],
   },
@@ -174,7 +174,7 @@ proveAnswers([
       nodes: { haone: { ...has({ db: ['start 0', 'stop 1'] }), is: 'lost' }, hatwo: online },
     },
     answer: [
-      'web is stopped; it starts on hatwo',
+      'web is stopped; it will start on hatwo',
       '  not haone: haone is lost and not proven off: peer is no longer part of the cluster; haone would be fenced: db_stop_0 failed on haone',
     ],
   },

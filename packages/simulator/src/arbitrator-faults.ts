@@ -51,13 +51,13 @@ function restart({ stage, arbitrator, isOver }: Victims): void {
 function cutFromArbitrator({ stage, network }: Victims, host: SimulatedHost): void {
   const { dice } = stage;
   const length = drawLength(dice);
-  host.tell(`does not reach the arbitrator for ${length} ms`);
+  host.tell(`cannot reach the arbitrator for ${length} ms`);
   network.cut(host.id, ARBITRATOR_ID, length);
   if (dice.chance(1, 2)) network.cut(ARBITRATOR_ID, host.id, length);
 }
 
 function breakConnection({ arbitrator }: Victims, host: SimulatedHost): void {
-  host.tell('its connection to the arbitrator is reset');
+  host.tell('connection to the arbitrator is reset');
   arbitrator.breakConnections(host);
 }
 
@@ -65,7 +65,7 @@ function failHeuristics({ stage, arbitrator }: Victims, host: SimulatedHost): vo
   const { behaviours } = arbitrator.heuristics;
   const behaviour = pickInSimulation<HeuristicsBehaviour>(stage.dice, ['fail', 'hang']);
   const length = drawLength(stage.dice);
-  host.tell(`its heuristics ${behaviour} for ${length} ms`);
+  host.tell(`heuristics ${behaviour} for ${length} ms`);
   behaviours.set(host.id, behaviour);
   stage.agenda.after(length, () => behaviours.delete(host.id));
 }
@@ -99,7 +99,7 @@ function splitAndRestart(victims: Victims, host: SimulatedHost): void {
   agenda.after(drawInSimulation(dice, 3000, 10_000), () => {
     if (isOver()) return;
     for (const each of half) {
-      each.tell('does not reach the arbitrator, which is restarted');
+      each.tell('cannot reach the arbitrator, which is restarting');
       network.cut(each.id, ARBITRATOR_ID, length);
     }
     arbitrator.crash();

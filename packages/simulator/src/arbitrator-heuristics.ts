@@ -17,7 +17,7 @@ export class SimulatedHeuristics {
     const behaviour = this.behaviours.get(host.id) ?? 'pass';
     const longestMs = dice.chance(1, 5) ? timeoutMs : 100;
     const lengthMs = behaviour === 'hang' ? timeoutMs : drawInSimulation(dice, 5, longestMs);
-    const failure = { pass: undefined, fail: 'it ended with 1', hang: 'it did not end' }[behaviour];
+    const failure = { pass: undefined, fail: 'exited with code 1', hang: 'timed out' }[behaviour];
     host.laterInDaemon(lengthMs, () => {
       host.nodeInput({ kind: 'qdevice', input: { kind: 'heuristics', run, failure } });
     });

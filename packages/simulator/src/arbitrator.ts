@@ -88,7 +88,7 @@ export class SimulatedArbitrator {
     if (this.#state === undefined) return;
     this.#tell('dies');
     this.#state = undefined;
-    for (const peer of this.#peers) this.#endAtNode(peer, 'it has closed the connection');
+    for (const peer of this.#peers) this.#endAtNode(peer, 'connection closed by the arbitrator');
     this.#peers = [];
   }
 
@@ -230,7 +230,7 @@ export class SimulatedArbitrator {
         if (peer === undefined) return;
         peer.isOpenHere = false;
         this.#peers = this.#peers.filter((each) => each !== peer);
-        this.#endAtNode(peer, 'it has closed the connection');
+        this.#endAtNode(peer, 'connection closed by the arbitrator');
         return;
       }
       case 'store':

@@ -99,7 +99,7 @@ export class SimulatedAttributeAgents {
       reportViolation(
         this.#stage,
         isOld ? 'attribute-returned' : 'attribute-lost',
-        `${name} of ${node} is ${value ?? 'not set'}; it should be ${[...allowed].map((each) => each ?? 'not set').join(' or ')}`,
+        `${name} on ${node} is ${value ?? 'not set'}; expected ${[...allowed].map((each) => each ?? 'not set').join(' or ')}`,
       );
     }
   }

@@ -6,7 +6,7 @@ import { type SimulationBatchRequest, seedOutcomeOf } from './batch.ts';
 import { simulateCluster } from './simulate.ts';
 
 const port = parentPort;
-assert(port !== null, 'this file runs in a worker');
+assert(port !== null, 'this module must run in a worker thread');
 const { seeds, choice, isStory, isKeepGoing } = workerData as SimulationBatchRequest;
 
 for (const seed of seeds) {

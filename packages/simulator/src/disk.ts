@@ -143,7 +143,7 @@ export class SimulatedDisk {
 function readFile(text: string | undefined): CibFile {
   if (text === undefined) return { root: emptyCib(), term: 0 };
   const read = decodeCibFile(text);
-  assert(read.ok, 'what was written whole is read whole');
+  assert(read.ok, 'a completely written file can be decoded');
   return read.value;
 }
 

@@ -36,7 +36,7 @@ export function simulateRingEffect(host: Host, daemon: SimulatedDaemon, effect: 
       daemon.jobs.push({ kind: 'node', input: { kind: 'ring', event: effect } });
       return;
     case 'refused':
-      host.tell('the ring refused a message');
+      host.tell('the ring rejected a message');
       return;
     case 'note':
       tellNote(host, effect);
@@ -208,7 +208,7 @@ function checkOutdated(host: Host, { isOutdated }: SimulatedDaemon, what: string
     reportViolation(
       host.setup.stage,
       'frozen-acts',
-      `${host.name} begins ${what}, ordered before it froze`,
+      `${host.name} starts ${what}, which was requested before the host froze`,
     );
 }
 
@@ -223,7 +223,11 @@ function runAgent(
   const what = `${op.resource} ${op.task}${op.intervalMs > 0 ? ` every ${op.intervalMs} ms` : ''}`;
   if (op.task !== 'monitor' || op.intervalMs === 0) host.tell(`runs ${what}`);
   if (op.task === 'start' && host.services.active.get(op.resource) === 'running')
-    reportViolation(stage, 'started-twice', `${op.resource} is started again on ${host.name}`);
+    reportViolation(
+      stage,
+      'started-twice',
+      `${op.resource} is started on ${host.name} while already running there`,
+    );
   const startedAt = stage.agenda.now();
   const wallMs = host.wallMs();
   const { lengthMs, birth, end } = host.services.begin(op, () => power.isReachable(host.name));
@@ -255,7 +259,7 @@ function runAgent(
     host.agents.end(run, rc);
     if (host.daemon === daemon) host.watch.operationEnded(host, op, rc);
     if (rc !== OCF.ok && !(op.task === 'monitor' && rc === OCF.notRunning))
-      host.tell(`${what} ends with ${rc}`);
+      host.tell(`${what} exits with code ${rc}`);
     if (host.daemon === daemon) exit(rc);
   });
 }
@@ -266,16 +270,16 @@ function runDevice(
   { call, run }: NodeEffect & { kind: 'run-device' },
 ): void {
   const { power } = host.setup;
-  host.tell(`asks ${run.device}: ${run.action} ${run.plug}`);
+  host.tell(`calls ${run.device}: ${run.action} ${run.plug}`);
   if (run.action === 'off') {
     host.watch.shoots(host, run.target);
-    checkOutdated(host, daemon, `the shot at ${run.target}`);
+    checkOutdated(host, daemon, `fencing of ${run.target}`);
   }
   daemon.deviceCalls.add(call);
   power.run(host.name, run, ({ code, output }) => {
     inDaemon(host, daemon, () => {
       if (!daemon.deviceCalls.delete(call)) return;
-      host.tell(`${run.device} answers ${run.action} ${run.plug}: ${code}`);
+      host.tell(`${run.device} returns ${code} for ${run.action} ${run.plug}`);
       host.nodeInput({ kind: 'device-result', call, code, output, timedOut: false });
     });
   });

@@ -25,7 +25,7 @@ export class SimulationEventQueue {
   }
 
   at(when: WorldMs, run: () => void): void {
-    assert(when >= this.#now, 'nothing happens in the past');
+    assert(when >= this.#now, 'events are not scheduled in the past');
     this.#seq += 1;
     const entry = { at: when, seq: this.#seq, run };
     const heap = this.#heap;

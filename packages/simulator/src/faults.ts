@@ -78,7 +78,7 @@ export class FaultInjector {
   heal(): void {
     this.#isOver = true;
     const { hosts, network, power, stage } = this.#victims;
-    recordEvent(stage, 'world', 'heals: network, disks, devices, agents; power everywhere');
+    recordEvent(stage, 'world', 'repairs network, disks, devices and agents; restores all power');
     network.heal();
     this.#victims.arbitrator?.start();
     power.mood = 'good';
@@ -131,7 +131,7 @@ function drawFault(dice: Prng): Fault {
 
 function pullPlug({ stage, power }: Victims, host: SimulatedHost): void {
   const length = drawInSimulation(stage.dice, 500, 30_000);
-  host.tell(`its plug is pulled for ${length} ms`);
+  host.tell(`is unplugged for ${length} ms`);
   power.plug(host.name, false);
   stage.agenda.after(length, () => {
     power.plug(host.name, true);
@@ -208,7 +208,7 @@ function cutOneWay({ stage, hosts, network }: Victims, host: SimulatedHost): voi
   recordEvent(
     stage,
     'network',
-    `nothing passes from ${host.name} to ${peer.name} for ${length} ms`,
+    `drops all traffic from ${host.name} to ${peer.name} for ${length} ms`,
   );
   network.cut(host.id, peer.id, length);
 }
@@ -260,7 +260,7 @@ function degrade({ stage, hosts, network }: Victims, host: SimulatedHost): void 
   recordEvent(
     stage,
     'network',
-    `links from ${host.name}: ${quality.lossPerMille}/1000 lost, up to ${quality.delayMsMax} ms late`,
+    `links from ${host.name}: ${quality.lossPerMille}/1000 packets lost, up to ${quality.delayMsMax} ms delay`,
   );
   for (const peer of hosts) if (peer !== host) network.degrade(host.id, peer.id, quality);
 }
@@ -275,7 +275,7 @@ function drawLength(dice: Prng): number {
 function troubleDisk({ stage }: Victims, host: SimulatedHost): void {
   const isFull = stage.dice.chance(1, 2);
   const length = drawInSimulation(stage.dice, 500, 15_000);
-  host.tell(`its disk is ${isFull ? 'full' : 'slow'} for ${length} ms`);
+  host.tell(`disk is ${isFull ? 'full' : 'slow'} for ${length} ms`);
   if (isFull) host.disk.isFull = true;
   else host.disk.pace.msMax = drawInSimulation(stage.dice, 100, 2500);
   stage.agenda.after(length, () => {
@@ -293,7 +293,7 @@ function troubleDevice({ stage, power }: Victims): void {
     'failing',
     'good',
   ]);
-  recordEvent(stage, 'pdu', `is ${mood} from now on`);
+  recordEvent(stage, 'pdu', `is now ${mood}`);
   power.mood = mood;
 }
 
@@ -310,7 +310,7 @@ function cutManagement({ stage, power }: Victims, host: SimulatedHost): void {
 function killService({ stage }: Victims, host: SimulatedHost): void {
   const resource = pickInSimulationOrNone(stage.dice, host.services.running());
   if (resource === undefined) return;
-  host.tell(`${resource} dies`);
+  host.tell(`${resource} crashes`);
   host.services.kill(resource);
 }
 

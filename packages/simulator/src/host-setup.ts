@@ -113,11 +113,11 @@ export function watchSimulatedServices(
 ): SimulatedServiceWatch {
   return {
     onStart: (resource) => {
-      host.tell(`${resource} begins to run here`);
+      host.tell(`${resource} starts running`);
       watch.started(host, resource);
     },
     onStop: (resource) => {
-      host.tell(`${resource} is stopped here`);
+      host.tell(`${resource} has stopped`);
       watch.stopped(host, resource);
     },
   };

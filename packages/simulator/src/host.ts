@@ -102,14 +102,14 @@ export class SimulatedHost implements SimulatedHostFace {
     this.#bootedAt = agenda.now();
     this.isStopped = false;
     const bootMs = drawInSimulation(dice, 2000, 8000);
-    this.tell(`has power; boots in ${bootMs} ms`);
+    this.tell(`is powered on; boots in ${bootMs} ms`);
     this.laterOnMachine(bootMs, () => {
       this.startDaemon();
     });
   }
 
   powerOff(): void {
-    this.tell('has no power');
+    this.tell('loses power');
     this.#machineLife += 1;
     this.#frozenUntil = undefined;
     this.#held = [];
@@ -161,14 +161,14 @@ export class SimulatedHost implements SimulatedHostFace {
   /** The daemon alone dies; services go on, and so do its agents, unless it ends by itself. */
   crashDaemon(endsAgents = false): void {
     if (this.daemon === undefined) return;
-    this.tell('the daemon dies');
+    this.tell('the daemon crashes');
     this.#endDaemon(endsAgents);
     this.watchdog?.daemonLost();
   }
 
   /** The node said goodbye. */
   left(): void {
-    this.tell('the daemon has left the cluster and ended');
+    this.tell('the daemon has left the cluster and exited');
     this.isStopped = true;
     this.#endDaemon(true);
     this.watchdog?.goodbye();
@@ -330,7 +330,7 @@ export class SimulatedHost implements SimulatedHostFace {
     const at = this.setup.stage.agenda.now();
     this.#ticks = this.#ticks.at === at ? { at, count: this.#ticks.count + 1 } : { at, count: 1 };
     if (this.#ticks.count > TICKS_MAX) {
-      const text = `${this.name} asks for one tick after the other`;
+      const text = `${this.name} requests ticks in an endless loop`;
       reportViolation(this.setup.stage, 'liveness', text);
       return;
     }

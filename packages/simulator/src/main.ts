@@ -46,7 +46,7 @@ function sayOne({
 }: SeedOutcome): void {
   const verdict = violation === undefined ? 'held' : `VIOLATED ${violation.checker}`;
   printSimulatorLine(
-    `seed ${seed}: ${nodeCount} nodes, ${scenario}, ${faults} faults, ${shots} fencings, ${Math.round(virtualMs / 1000)} virtual s, ${events} events, history ${hash}: ${verdict}`,
+    `seed ${seed}: ${nodeCount} nodes, ${scenario}, ${faults} faults, ${shots} fencing operations, ${Math.round(virtualMs / 1000)} virtual s, ${events} events, history ${hash}: ${verdict}`,
   );
   if (violation !== undefined) printSimulatorLine(`  ${violation.text}`);
 }
@@ -65,19 +65,19 @@ function sayFailure({ seed, violation, story }: SeedOutcome, options: SimulatorO
     options.plant === undefined ? '' : ` --plant ${options.plant}`,
     options.cuts === undefined ? '' : ` --cuts ${options.cuts}`,
   ].join('');
-  printSimulatorLine(`  the whole story: npm run sim -- --seed ${seed}${more} --story`);
+  printSimulatorLine(`  full log: npm run sim -- --seed ${seed}${more} --story`);
 }
 
 function sayTotals(tally: Tally, realMs: number): void {
   const { spent, explained } = tally;
   printSimulatorLine(
-    `${tally.seeds} seeds, ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.shots} fencings, ${tally.events} events in ${formatSimulatorSeconds(realMs)}`,
+    `${tally.seeds} seeds, ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.shots} fencing operations, ${tally.events} events in ${formatSimulatorSeconds(realMs)}`,
   );
   printSimulatorLine(
-    `explanations checked: ${explained.fences} of fences, ${explained.moves} of moves, ${explained.blocks} of blocks`,
+    `explanations checked: ${explained.fences} for fencing, ${explained.moves} for moves, ${explained.blocks} for blocked resources`,
   );
   printSimulatorLine(
-    `of the threads' time: rings ${formatSimulatorSeconds(spent.ringMs)}, nodes ${formatSimulatorSeconds(spent.nodeMs)}, scheduler ${formatSimulatorSeconds(spent.scheduleMs)} (${spent.schedules} decisions)`,
+    `thread time: rings ${formatSimulatorSeconds(spent.ringMs)}, nodes ${formatSimulatorSeconds(spent.nodeMs)}, scheduler ${formatSimulatorSeconds(spent.scheduleMs)} (${spent.schedules} decisions)`,
   );
 }
 
@@ -126,7 +126,7 @@ async function simulateAll(options: SimulatorOptions): Promise<boolean> {
     if (options.count === 1 || (isKeepGoing && outcome.violation !== undefined)) sayOne(outcome);
     else if (tally.seeds % LINE_EVERY === 0) {
       printSimulatorLine(
-        `${tally.seeds} of ${options.count} seeds held, ${formatSimulatorSeconds(performance.now() - began)}`,
+        `${tally.seeds} of ${options.count} seeds passed, ${formatSimulatorSeconds(performance.now() - began)}`,
       );
     }
   });

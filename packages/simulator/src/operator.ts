@@ -122,7 +122,7 @@ export class SimulatedOperator {
   #confirm(host: SimulatedHost): void {
     const node = this.#hosts.find(({ name }) => !this.#eyes.power.isUp(name))?.name;
     if (node === undefined) return;
-    host.tell(`operator: has seen that ${node} is off, and confirms it`);
+    host.tell(`operator: confirms that ${node} is off`);
     this.#eyes.onConfirm(node);
     this.ask(host, { kind: 'confirm-fenced', node, by: 'simulated' });
   }

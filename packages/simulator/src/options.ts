@@ -21,15 +21,15 @@ export type SimulatorOptions = SimulationBatchOptions & {
 export const SIMULATOR_USAGE = `npm run sim -- [--seed N | --seeds COUNT [--from N]] [--nodes 2..5] [--ticks M] [--cuts C]
                [--plant NAME] [--json] [--story] [--workers N]
 
-  --seed N       one seed; --seeds COUNT: so many, from 1 or from --from N
-  --nodes N      that many nodes in every cluster, instead of a drawn number
-  --ticks M      length of the period of faults in virtual seconds, instead of a drawn one
-  --cuts C       pairs only, and nothing but C cuts of their link, with devices of every speed
-  --plant NAME   a wrong world, to see the checkers object: ${PLANTED_BUGS.join(', ')}
-  --json         a JSON object as the last line
-  --story        with --seed: the whole history
-  --keep-going   name every seed that fails, not only the first
-  --workers N    threads to use; 2 unless set`;
+  --seed N       run one seed; --seeds COUNT runs COUNT seeds, starting at 1 or at --from N
+  --nodes N      use N nodes in every cluster (default: random)
+  --ticks M      inject faults for M virtual seconds (default: random)
+  --cuts C       simulate only C link cuts in two-node clusters, with devices of varying speed
+  --plant NAME   inject a bug to test the checkers: ${PLANTED_BUGS.join(', ')}
+  --json         print a JSON object as the last line
+  --story        print the full log (with --seed)
+  --keep-going   report every failing seed, not only the first
+  --workers N    use N threads (default: 2)`;
 
 export function readSimulatorOptions(argv: readonly string[]): Result<SimulatorOptions, string> {
   const read = parseProgramOptions(argv, {

@@ -144,7 +144,7 @@ function drawDays(choice: SimulationChoice): SimulationPlan {
     watchdogMs,
   });
   const read = parseXml(drawn.text);
-  assert(read.ok, 'the drawn configuration is XML');
+  assert(read.ok, 'the generated configuration is well-formed XML');
   return {
     seed: choice.seed,
     scenario: isSplit ? 'split' : 'chaos',
@@ -208,11 +208,11 @@ function drawCutPlan(choice: SimulationChoice, count: number): SimulationPlan {
   const dice = prng(choice.seed ^ 0xc075);
   const names = NAMES.slice(0, 2).map((name) => nodeName(name));
   const protectedNode = pickInSimulationOrNone(dice, names);
-  assert(protectedNode !== undefined, 'a pair has nodes');
+  assert(protectedNode !== undefined, 'a two-node cluster has nodes');
   const isDelayed = choice.plant !== 'no-delay';
   const drawn = drawCuts(dice, names, { protectedNode, count, isDelayed });
   const read = parseXml(drawn.text);
-  assert(read.ok, 'the drawn configuration is XML');
+  assert(read.ok, 'the generated configuration is well-formed XML');
   return {
     seed: choice.seed,
     scenario: 'cuts',

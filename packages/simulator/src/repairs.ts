@@ -79,7 +79,7 @@ export class Repairs {
     const { power, stage } = this.#world;
     const since = power.offSince(host.name);
     if (since === undefined || stage.agenda.now() - since < OFF_MS_MAX) return;
-    host.tell('somebody switches its outlet on');
+    host.tell('outlet is switched on manually');
     this.#world.shots.handSwitchesOn(host.name);
     power.switchOn(host.name);
   }

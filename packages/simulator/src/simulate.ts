@@ -113,8 +113,8 @@ function live(world: SimulatedCluster): void {
   world.shots.heal();
   healer.tidy();
   const isTidy = (): string | undefined =>
-    healer.isTidy() ? undefined : 'the operator has not tidied up yet';
-  if (rest(world, { lengthMsMax: CONVERGE_MS_MAX, when: 'after the heal', isTidy })) judge(world);
+    healer.isTidy() ? undefined : 'the operator has not finished the cleanup';
+  if (rest(world, { lengthMsMax: CONVERGE_MS_MAX, when: 'after the repair', isTidy })) judge(world);
 }
 
 function paceOf(world: SimulatedCluster): Pace {
@@ -147,7 +147,11 @@ function run({ stage }: SimulatedCluster, lengthMs: number): boolean {
   const until = stage.agenda.now() + lengthMs;
   while (stage.violation === undefined && stage.agenda.next(until)) {
     if (stage.agenda.count() > EVENTS_MAX)
-      reportViolation(stage, 'liveness', `${EVENTS_MAX} events and no end`);
+      reportViolation(
+        stage,
+        'liveness',
+        `the simulation did not finish within ${EVENTS_MAX} events`,
+      );
   }
   return stage.violation === undefined;
 }
@@ -171,11 +175,11 @@ function rest(world: SimulatedCluster, { lengthMsMax, when, isTidy }: Patience):
     if (missing !== undefined) since = stage.agenda.now();
     else if (stage.agenda.now() - since >= REST_MS) return true;
   }
-  const { checker, what } = missing ?? { checker: 'liveness', what: 'it does not stay so' };
+  const { checker, what } = missing ?? { checker: 'liveness', what: 'it does not remain stable' };
   reportViolation(
     stage,
     checker,
-    `${lengthMsMax / 1000} s ${when} the cluster has not settled: ${what}`,
+    `the cluster has not settled ${lengthMsMax / 1000} s ${when}: ${what}`,
   );
   return false;
 }
@@ -203,14 +207,14 @@ function judge(world: SimulatedCluster): void {
   recordEvent(
     stage,
     'world',
-    `at rest: ${plan.resources.map((id) => `${id} on ${[...world.owners.ownersOf(id)].join()}`).join(', ')}`,
+    `settled: ${plan.resources.map((id) => `${id} on ${[...world.owners.ownersOf(id)].join()}`).join(', ')}`,
   );
 }
 
 function unanswered({ hosts }: SimulatedCluster): string | undefined {
   for (const { daemon, name } of hosts) {
     const open = [...(daemon?.requests ?? [])];
-    if (open.length > 0) return `${name} has not answered ${open.join(' ')}`;
+    if (open.length > 0) return `${name} has not responded to ${open.join(' ')}`;
   }
   return undefined;
 }

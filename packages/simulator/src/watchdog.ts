@@ -75,7 +75,7 @@ export class SimulatedWatchdog {
     if (!this.#isDead) return;
     this.#host.laterOnMachine(BY_HAND_MS, () => {
       if (this.#host.daemon !== undefined) return;
-      this.#host.tell('somebody resets it, since its watchdog has not');
+      this.#host.tell('is reset manually because its watchdog did not fire');
       this.#host.reset();
     });
   }
@@ -130,7 +130,7 @@ export class SimulatedWatchdog {
     const duty = this.#duty;
     this.#host.setup.stage.agenda.after(this.timeoutMs, () => {
       if (duty !== this.#duty || feeds !== this.#feeds || this.#isDead) return;
-      this.#host.tell('its watchdog fires');
+      this.#host.tell('watchdog fires');
       this.#host.reset();
       this.#host.watch.proven(this.#host, this.#host.setup.stage.agenda.now());
     });

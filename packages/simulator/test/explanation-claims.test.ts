@@ -132,7 +132,7 @@ const ROWS: readonly [clause: string, makeTrue: (world: World) => void][] = [
 void t.test('a reason is believed only after it has happened', (t) => {
   for (const [clause, makeTrue] of ROWS) {
     const world = makeWorld();
-    t.match(objectionTo(clause, world.context()), /says otherwise/, `before: ${clause}`);
+    t.match(objectionTo(clause, world.context()), /record contradicts it/, `before: ${clause}`);
     makeTrue(world);
     t.equal(objectionTo(clause, world.context()), undefined, `after: ${clause}`);
   }
@@ -158,7 +158,7 @@ void t.test('a reason that has ended, or that is nearly right, is not believed',
     'resource-stickiness=100 of rsc_defaults',
     'its score there is lower (50 against 50)',
   ])
-    t.match(objectionTo(clause, context()), /says otherwise/, clause);
+    t.match(objectionTo(clause, context()), /record contradicts it/, clause);
   t.match(objectionTo('the moon is full', context()), /cannot check/, 'unknown words');
   t.end();
 });

@@ -52,7 +52,7 @@ void t.test('the command that tells a broken story tells that story', (t) => {
   const run = (words: readonly string[]): string =>
     spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' }).stdout;
   const out = run(['--seeds', '3', '--nodes', '3', '--plant', 'skips-gaps']);
-  const [, command = ''] = /^the whole story: npm run sim:ring -- (.+)$/m.exec(out) ?? [];
+  const [, command = ''] = /^full log: npm run sim:ring -- (.+)$/m.exec(out) ?? [];
   const [, verdict = 'none'] = /^(seed \d+, 3 nodes: VIOLATED\n.+)$/m.exec(out) ?? [];
   t.ok(run(command.split(' ')).includes(verdict), `${command}: ${verdict}`);
   t.end();

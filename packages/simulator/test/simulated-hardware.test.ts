@@ -45,7 +45,7 @@ void t.test('what is asked for happens in order of time, and of asking among equ
   t.equal(agenda.now(), 35);
   t.throws(() => {
     agenda.at(34, () => undefined);
-  }, /nothing happens in the past/);
+  }, /events are not scheduled in the past/);
   t.end();
 });
 
@@ -252,7 +252,7 @@ void t.test('the command line is read strictly', (t) => {
     { words: ['--seeds', '500'], why: undefined },
     { words: ['--sede', '7'], why: /did you mean --seed/ },
     { words: ['--nodes', '6'], why: /expected a whole number from 2 to 5/ },
-    { words: ['--seed', 'x'], why: /expected a whole number/ },
+    { words: ['--seed', 'x'], why: /expected an integer/ },
     { words: ['--seed'], why: /--seed: expected a value/ },
     { words: ['--plant', 'roses'], why: /expected one of/ },
     { words: ['--seeds', '0'], why: /--seeds 0: expected a whole number from 1/ },

@@ -36,7 +36,7 @@ void t.test('150 cuts of a pair with delays: never both down, whatever devices t
 void t.test('without delays the linter warns, and both go down', async (t) => {
   const { outcome } = await cutViolation(15, 'no-delay');
   t.equal(outcome?.violation?.checker, 'one-survivor', story(outcome));
-  t.match(outcome?.violation?.text, /one network split, and both nodes were fenced/);
+  t.match(outcome?.violation?.text, /both nodes were fenced in one network split/);
   const warnings = (plant: PlantedBug | undefined): number[] =>
     Array.from({ length: 30 }, (_, index) => {
       const { firstCib } = drawPlan({ seed: index + 1, cuts: 1, plant });

@@ -23,7 +23,7 @@ function setProperty({ run, hatwo }: LaidOutPair, name: string, value: string): 
 
 function startsOfWeb({ cluster, run }: LaidOutPair): readonly string[] {
   run(30_000);
-  return cluster.stage.history.lines().filter((line) => line.includes('web begins to run'));
+  return cluster.stage.history.lines().filter((line) => line.includes('web starts running'));
 }
 
 void t.test('a node that left in maintenance mode does not count as reset', (t) => {

@@ -35,7 +35,7 @@ function noteInVain(state: RingState, id: NodeId): void {
   const hasAnswered = before?.hasAnswered ?? false;
   state.excluded.set(id, { times, until: instantAfter(state.now, wait), lastJoin, hasAnswered });
   if (times !== IN_VAIN_MAX || lastJoin === undefined) return;
-  const text = `node ${id} is heard, but no ring forms with it: does every node hear every other? Its join messages are answered less often from now on`;
+  const text = `messages arrive from node ${id}, but no ring can be formed with it; check that every node can reach every other. Its join messages will be answered less often`;
   emitTotemNote(state, 'warning', 'one-way', text);
 }
 

@@ -55,7 +55,7 @@ const IN_VAIN_TOLD = 4;
 function noteInVain(state: RingState): void {
   state.counters.gathersInVain += 1;
   if (state.counters.gathersInVain % IN_VAIN_TOLD !== 0) return;
-  const text = `no ring has formed in ${state.counters.gathersInVain} attempts: does a firewall let only one direction through? Nodes that agree with this one: ${[...state.consensus].join(', ')}`;
+  const text = `no ring has formed after ${state.counters.gathersInVain} attempts; check whether a firewall blocks traffic in one direction. Nodes that agree with this one: ${[...state.consensus].join(', ')}`;
   emitTotemNote(state, 'warning', 'no-ring', text);
 }
 
@@ -139,7 +139,7 @@ function compareDigest(state: RingState, { sender, digest }: TotemJoin): void {
   }
   if (state.differing.has(sender) || sender === state.config.self) return;
   state.differing.add(sender);
-  const text = `node ${sender} runs with a different configuration: make the files equal, then reload both`;
+  const text = `node ${sender} has a different configuration; make the files identical, then reload both nodes`;
   emitTotemNote(state, 'error', 'configuration-differs', text);
 }
 
@@ -172,7 +172,7 @@ function consider(state: RingState, join: TotemJoin): boolean {
   // Accusations we do not believe change nothing: answering them would make everybody answer for ever.
   if (state.phase.kind === 'gather' && state.processors.size + state.failed.size === known)
     return false;
-  enterGather(state, `${join.sender} knows of others`);
+  enterGather(state, `${join.sender} reports a different membership`);
   // Where the sender meant the same as we do now, it need not say so again.
   if (isOurs(state, join) && !join.isLeaving) state.consensus.add(join.sender);
   return true;
@@ -277,7 +277,7 @@ export function onConsensusTimeout(state: RingState): void {
     return;
   }
   for (const id of candidates(state)) if (!state.consensus.has(id)) state.failed.add(id);
-  enterGather(state, 'some did not answer');
+  enterGather(state, 'some nodes did not respond');
 }
 
 /** A message of another ring of this cluster: form one with its sender (T1.41, T1.44). */
@@ -293,7 +293,7 @@ export function onForeignRingMessage(state: RingState, sender: NodeId, ringId: R
   if (isKnown || (previousRing !== undefined && sameRing(ringId, previousRing))) return;
   if (!shouldInviteTotemNode(state, sender)) return;
   state.processors.add(sender);
-  enterGather(state, `ring ${formatRingId(ringId)} of node ${sender} is near`);
+  enterGather(state, `detected ring ${formatRingId(ringId)} of node ${sender}`);
 }
 
 /** The representative looks for nodes that are configured, but not in its ring. */

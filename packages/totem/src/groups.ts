@@ -98,9 +98,9 @@ export function stepCpg(state: CpgState, input: CpgInput): CpgEffect[] {
 function wrong(state: CpgState, group: string): string | undefined {
   const { length } = new TextEncoder().encode(group);
   if (length < 1 || length > CPG_NAME_BYTES_MAX)
-    return `the group name ${group.slice(0, 20)} has ${length} bytes: use 1 to ${CPG_NAME_BYTES_MAX}`;
+    return `group name ${group.slice(0, 20)} is ${length} bytes long; the length must be 1 to ${CPG_NAME_BYTES_MAX}`;
   if (mine(state).length < MEMBERSHIPS_MAX) return undefined;
-  return `this node has ${MEMBERSHIPS_MAX} memberships in groups already: leave one first`;
+  return `this node already has ${MEMBERSHIPS_MAX} group memberships; leave a group first`;
 }
 
 function mine({ self, groups }: CpgState): readonly CpgMembership[] {

@@ -90,7 +90,7 @@ function checkFrozen(state: RingState): void {
   if (length === undefined) return;
   counters.freezes += 1;
   counters.frozenMsMax = Math.max(counters.frozenMsMax, length);
-  const text = `this node was frozen ${formatDuration(length)}: its ring membership has expired; it is forming a new ring`;
+  const text = `this node was frozen for ${formatDuration(length)}: its ring membership has expired; it is forming a new ring`;
   emitTotemNote(state, 'warning', 'frozen', text);
   state.isVoid = true;
   state.voidUpTo = state.store.ringId.seq;
@@ -167,7 +167,10 @@ function onSynced(state: RingState, ringId: RingId): void {
 
 function configure(state: RingState, config: RingConfig): void {
   const { self, clusterName } = state.config;
-  assert(config.self === self && config.clusterName === clusterName, 'a node stays who it is');
+  assert(
+    config.self === self && config.clusterName === clusterName,
+    'the node ID and cluster name do not change',
+  );
   checkRingLimits(config);
   state.config = config;
   for (const id of state.peerIncarnations.keys()) {
@@ -219,7 +222,7 @@ function drain(state: RingState): void {
   for (let count = 0; ; count += 1) {
     const message = state.inbox.shift();
     if (message === undefined) return;
-    assert(count < INBOX_MAX, 'talking to oneself ends');
+    assert(count < INBOX_MAX, 'loopback message processing terminates');
     handle(state, message, state.config.self);
   }
 }

@@ -172,7 +172,7 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemTok
   const { self, failRecvConst = FAIL_RECV_CONST } = state.config;
   if (token.aruOwner === self) {
     if (rotation.stuckVisits <= failRecvConst) return false;
-    const text = `this node does not receive what the others send (${rotation.stuckVisits} rotations): it leaves the ring`;
+    const text = `this node has failed to receive messages for ${rotation.stuckVisits} token rotations and is leaving the ring`;
     state.counters.failedToReceive += 1;
     emitTotemNote(state, 'error', 'failed-to-receive', text);
     sendLeave(state);
@@ -187,10 +187,10 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemTok
     state,
     'error',
     'failed-to-receive',
-    `node ${stuck} does not receive: it is left out`,
+    `node ${stuck} is not receiving messages and is excluded from the ring`,
   );
   state.failed.add(stuck);
-  enterGather(state, `node ${stuck} fails to receive`);
+  enterGather(state, `node ${stuck} failed to receive`);
   return true;
 }
 

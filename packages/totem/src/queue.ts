@@ -74,10 +74,10 @@ export function dropFirstTotemPayload(queue: SendQueue, first: Waiting): void {
 export function describeSendRefusal(why: SendRefusal, bytes: number): string {
   switch (why) {
     case 'too-large':
-      return `a message of ${bytes} bytes is too large: the ring takes up to ${RING_PAYLOAD_BYTES_MAX}; send it in parts`;
+      return `a message of ${bytes} bytes is too large: the limit is ${RING_PAYLOAD_BYTES_MAX} bytes; send it in parts`;
     case 'queue-full':
-      return `a message of ${bytes} bytes was refused: the send queue is full (${QUEUE_BYTES_MAX} bytes or ${QUEUE_PAYLOADS_MAX} messages); send it again later`;
+      return `a message of ${bytes} bytes was rejected: the send queue is full (${QUEUE_BYTES_MAX} bytes or ${QUEUE_PAYLOADS_MAX} messages); retry later`;
     case 'left':
-      return `a message of ${bytes} bytes was refused: this node has left the ring; restart it`;
+      return `a message of ${bytes} bytes was rejected: this node has left the ring; restart it`;
   }
 }

@@ -323,9 +323,12 @@ export function checkRingLimits({
 }: RingConfig): void {
   assert(
     messageBytes >= MESSAGE_ROOM_MIN && messageBytes <= MESSAGE_ROOM_MAX,
-    'messageBytes is in its limits',
+    'messageBytes is within its limits',
   );
-  assert(idleVisitsMax >= 3, 'three idle visits tell everybody that all have everything');
+  assert(
+    idleVisitsMax >= 3,
+    'idleVisitsMax is at least 3, so that every member learns that all members have all messages',
+  );
 }
 
 /** FNV-1a of the cluster's name. */

@@ -97,6 +97,6 @@ function onTokenLoss(state: RingState): void {
     return;
   }
   if (state.phase.kind === 'operational')
-    emitTotemNote(state, 'notice', 'token-lost', 'the token was lost: a member does not answer');
+    emitTotemNote(state, 'notice', 'token-lost', 'the token was lost: a member is not responding');
   enterGather(state, 'the token was lost');
 }

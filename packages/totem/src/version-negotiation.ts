@@ -38,23 +38,18 @@ function hasCommon(a: RingProtocolRange, b: RingProtocolRange): boolean {
 function describeApart(node: NodeId, ours: RingProtocolRange, theirs: RingProtocolRange): string {
   const isOurs = ours.newest < theirs.oldest;
   const where = isOurs ? 'this node' : `node ${node}`;
-  return `no ring forms with node ${node}: it speaks versions ${theirs.oldest} to ${theirs.newest} of the protocol, and this node ${ours.oldest} to ${ours.newest}; upgrade Holdfast on ${where}`;
+  return `cannot form a ring with node ${node}: it supports protocol versions ${theirs.oldest} to ${theirs.newest}, but this node supports ${ours.oldest} to ${ours.newest}; upgrade Holdfast on ${where}`;
 }
 
 /** A ring is installed: what it speaks is told where that is not the newest this node knows, or no longer. */
 export function logProtocolVersion(state: RingState, before: number): void {
   const { version, protocol } = state;
   if (version < protocol.newest) {
-    const text = `the ring speaks version ${version} of the protocol and not ${protocol.newest} until these nodes are upgraded: ${older(state).join(', ')}`;
+    const text = `the ring uses protocol version ${version} instead of ${protocol.newest} until these nodes are upgraded: ${older(state).join(', ')}`;
     if (version !== before || state.counters.rings === 1)
       emitTotemNote(state, 'notice', 'protocol', text);
   } else if (version > before && state.counters.rings > 1)
-    emitTotemNote(
-      state,
-      'notice',
-      'protocol',
-      `all members speak version ${version} of the protocol now`,
-    );
+    emitTotemNote(state, 'notice', 'protocol', `all members now use protocol version ${version}`);
 }
 
 function older(state: RingState): readonly NodeId[] {

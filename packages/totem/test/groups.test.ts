@@ -170,7 +170,10 @@ void t.test('what a user gets wrong is a sentence', (t) => {
   const n = net();
   const member = open(n, 1);
   run(n, 500);
-  t.match(member.join('', {}), { ok: false, fault: /0 bytes: use 1 to 128/ });
+  t.match(member.join('', {}), {
+    ok: false,
+    fault: /is 0 bytes long; the length must be 1 to 128/,
+  });
   t.match(member.join('x'.repeat(CPG_NAME_BYTES_MAX + 1), {}), { ok: false, fault: /129 bytes/ });
   const big = member.join('big', {});
   t.ok(big.ok);

@@ -41,14 +41,14 @@ void t.test('a ring speaks the older version until the last member is upgraded',
   const one = w.alive.get(nodeId(1));
   if (one === undefined) throw new Error('node 1 is gone');
   t.same(ringStatus(one.state).protocol.older, [2, 3]);
-  t.ok(one.told.some((text) => /version 2 .* not 3 until these nodes .*: 2, 3$/.test(text)));
+  t.ok(one.told.some((text) => /version 2 instead of 3 until these nodes .*: 2, 3$/.test(text)));
   ranges.set(nodeId(2), NEXT);
   replace(w, nodeId(2));
   t.same(versions(t, w), [2, 2, 2]);
   ranges.set(nodeId(3), NEXT);
   replace(w, nodeId(3));
   t.same(versions(t, w), [3, 3, 3]);
-  t.ok(one.told.some((text) => /all members speak version 3 of the protocol now/.test(text)));
+  t.ok(one.told.some((text) => /all members now use protocol version 3/.test(text)));
   ranges.delete(nodeId(1));
   replace(w, nodeId(1));
   t.same(versions(t, w), [2, 2, 2], 'one goes back, and the ring with it');
@@ -62,10 +62,14 @@ void t.test('nodes without a common version name each other, and form no ring', 
   t.same(ringStatus(one.state).members, [1]);
   t.same(ringStatus(two.state).members, [2]);
   const [ours, theirs] = [one, two].map(({ told }) =>
-    told.filter((text) => /no ring forms/.test(text)),
+    told.filter((text) => /cannot form a ring|no ring can be formed/.test(text)),
   );
-  t.match(ours, [/node 2: it speaks versions 4 to 5 .* this node 2 to 2; .* on this node$/]);
-  t.match(theirs, [/node 1: it speaks versions 2 to 2 .* this node 4 to 5; .* on node 1$/]);
+  t.match(ours, [
+    /node 2: it supports protocol versions 4 to 5, but this node supports 2 to 2; .* on this node$/,
+  ]);
+  t.match(theirs, [
+    /node 1: it supports protocol versions 2 to 2, but this node supports 4 to 5; .* on node 1$/,
+  ]);
   t.same(ringStatus(one.state).protocol.apart, [{ id: 2, isOursTooOld: true }]);
   t.end();
 });

@@ -92,7 +92,7 @@ void t.test('what cannot be taken is refused as a whole, with a sentence', (t) =
   const large = refused(RING_PAYLOAD_BYTES_MAX + 1);
   t.match(large, { kind: 'refused', why: 'too-large' });
   t.match(large, {
-    text: /1048577 bytes is too large: the ring takes up to 1048576; send it in parts/,
+    text: /1048577 bytes is too large: the limit is 1048576 bytes; send it in parts/,
   });
   t.not(refused(RING_PAYLOAD_BYTES_MAX)?.kind, 'refused', 'a mebibyte is taken');
   let taken = 1;
@@ -167,7 +167,11 @@ void t.test('a frozen node says for how long, and says nothing of its old view',
   t.equal(ringFrozenMs(life.state, instant(wanted + 100)), undefined);
   const payload = new Uint8Array(5);
   const effects = stepRing(life.state, { kind: 'multicast', payload }, thawed);
-  t.match(effects[0], { kind: 'note', event: 'frozen', text: /^this node was frozen 14\.7\s?s:/ });
+  t.match(effects[0], {
+    kind: 'note',
+    event: 'frozen',
+    text: /^this node was frozen for 14\.7\s?s:/,
+  });
   const frames = effects.flatMap((effect) =>
     effect.kind === 'send' ? [decodeRingFrame(effect.bytes)?.message.kind] : [],
   );
@@ -187,7 +191,7 @@ void t.test('nodes with different configurations name each other, once', (t) => 
   const life = lifeOf(w, one);
   const told = life.told.filter((text) => text.includes('a different configuration'));
   t.same(told.length, 1);
-  t.match(told[0], /node 2 runs with a different configuration/);
+  t.match(told[0], /node 2 has a different configuration/);
   t.same(ringStatus(life.state).differing, [two]);
   feed(w, lifeOf(w, two), { kind: 'configure', config: { ...w.config(two), digest: 11 } });
   part(w, new Set([one]), false);

@@ -240,7 +240,7 @@ function fireReady(
     const index = nextToFire(state, from);
     if (index === undefined) return;
     const [step] = ready.splice(index, 1);
-    assert(step !== undefined, 'what is ready is there');
+    assert(step !== undefined, 'the ready list contains the chosen step');
     place = step.place + 1;
     const isGood = begin(step.action);
     if (isGood === undefined) takeOff(state, step);

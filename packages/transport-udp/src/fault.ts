@@ -19,15 +19,15 @@ export function describeUdpFault(fault: UdpFault): string {
     case 'not-an-address':
       return `${fault.address} is not an IP address`;
     case 'other-family':
-      return `${fault.address} cannot be reached from ${fault.bind}: one is IPv4, the other IPv6`;
+      return `${fault.address} cannot be reached from ${fault.bind}: IPv4 and IPv6 cannot be mixed`;
     case 'address-not-here':
       return `no interface of this host has the address ${fault.address}`;
     case 'port-in-use':
-      return `UDP port ${fault.port} of ${fault.address} is in use by another process`;
+      return `UDP port ${fault.port} on ${fault.address} is in use by another process`;
     case 'port-forbidden':
-      return `this user may not use UDP port ${fault.port}`;
+      return `permission denied for UDP port ${fault.port}`;
     case 'socket-failed':
-      return `UDP port ${fault.port} of ${fault.address} cannot be opened: ${fault.cause.message}`;
+      return `could not open UDP port ${fault.port} on ${fault.address}: ${fault.cause.message}`;
   }
 }
 

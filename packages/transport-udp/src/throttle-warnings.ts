@@ -15,7 +15,7 @@ export function throttleUdpWarnings(tell: (what: string) => void): (what: string
       return;
     }
     toldAt = now;
-    tell(passedOver === 0 ? what : `${what} (and ${passedOver} failures before it)`);
+    tell(passedOver === 0 ? what : `${what} (${passedOver} earlier failures suppressed)`);
     passedOver = 0;
   };
 }

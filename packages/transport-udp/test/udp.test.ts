@@ -214,7 +214,7 @@ void t.test('a wrong address or port is a fault, in words', async (t) => {
       why: 'the port is taken',
       bind: taken,
       kind: 'port-in-use',
-      says: `UDP port ${taken.port} of 127.0.0.11 is in use by another process`,
+      says: `UDP port ${taken.port} on 127.0.0.11 is in use by another process`,
     },
     {
       why: 'a documentation address that no host has',
@@ -233,7 +233,7 @@ void t.test('a wrong address or port is a fault, in words', async (t) => {
       bind: { address: '127.0.0.12', port: taken.port },
       peer: { address: '::1', port: 5405 },
       kind: 'other-family',
-      says: '::1 cannot be reached from 127.0.0.12: one is IPv4, the other IPv6',
+      says: '::1 cannot be reached from 127.0.0.12: IPv4 and IPv6 cannot be mixed',
     },
   ];
   for (const { why, bind, peer, kind, says } of rows) {

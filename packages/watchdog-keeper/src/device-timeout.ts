@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fail, formatDuration, type Milliseconds, ok, type Result } from '@holdfast/base';
 
 export const WATCHDOG_HELD =
-  'only one program can hold a watchdog: stop the other (sbd, watchdog, or RuntimeWatchdogSec in systemd)';
+  'only one program can use a watchdog: stop the other one (sbd, watchdog, or RuntimeWatchdogSec in systemd)';
 
 const CLASS_FOLDER = '/sys/class/watchdog';
 
@@ -23,20 +23,24 @@ export function setWatchdogTimeout(
   const seconds = String(timeoutMs / 1000);
   const set = runWdctl(['--settimeout', seconds, path]);
   if (!set.ok)
-    return fail(`${path} does not take a timeout of ${seconds} s: ${set.fault}; ${WATCHDOG_HELD}`);
+    return fail(
+      `could not set the timeout of ${path} to ${seconds} s: ${set.fault}; ${WATCHDOG_HELD}`,
+    );
   const facts = readFacts(path, classFolder);
   if (facts.timeout === undefined)
     return fail(`${path} does not report its timeout: use another watchdog (${facts.trouble})`);
   if (facts.timeout * 1000 !== timeoutMs)
     return fail(
-      `${path} has a timeout of ${facts.timeout} s and not of ${formatDuration(timeoutMs)}: set SBD_WATCHDOG_TIMEOUT=${facts.timeout}, or use another watchdog`,
+      `${path} has a timeout of ${facts.timeout} s instead of ${formatDuration(timeoutMs)}: set SBD_WATCHDOG_TIMEOUT=${facts.timeout}, or use another watchdog`,
     );
   const warnings: string[] = [];
   if (!facts.hasMagicClose)
-    warnings.push(`${path} is switched off by whatever closes it, even where its keeper is killed`);
+    warnings.push(
+      `${path} is disarmed whenever it is closed, even if the watchdog keeper is killed`,
+    );
   if (facts.isNoWayOut)
     warnings.push(
-      `${path} cannot be switched off (nowayout): a clean stop resets this machine too`,
+      `${path} cannot be disarmed (nowayout): even a clean stop will reset this machine`,
     );
   return ok({ identity: facts.identity, warnings });
 }
@@ -60,7 +64,7 @@ function readFacts(path: string, classFolder: string): Facts {
     identity: read('identity') ?? /^Identity:\s+(.+?)(?: \[.*)?$/m.exec(words)?.[1] ?? 'unnamed',
     hasMagicClose: words.includes('MAGICCLOSE'),
     isNoWayOut: read('nowayout') === '1',
-    trouble: told.ok ? 'neither the kernel nor wdctl names one' : told.fault,
+    trouble: told.ok ? 'neither the kernel nor wdctl reports one' : told.fault,
   };
 }
 
@@ -84,6 +88,6 @@ function runWdctl(args: readonly string[]): Result<string, string> {
   const env = { ...process.env, LC_ALL: 'C' };
   const done = spawnSync('wdctl', args, { encoding: 'utf8', timeout: 10_000, env });
   if (done.error !== undefined)
-    return fail(`wdctl (util-linux) does not run: ${done.error.message}`);
+    return fail(`could not run wdctl (util-linux): ${done.error.message}`);
   return done.status === 0 ? ok(done.stdout) : fail(done.stderr.trim());
 }

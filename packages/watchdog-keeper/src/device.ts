@@ -51,7 +51,7 @@ export function openWatchdog(
     // Never with O_CREAT: where the driver is missing it would make a plain file that guards nothing.
     file = openSync(path, constants.O_WRONLY);
   } catch (cause) {
-    return fail(`${path} cannot be opened: ${words(cause)}; ${WATCHDOG_HELD}`);
+    return fail(`could not open ${path}: ${words(cause)}; ${WATCHDOG_HELD}`);
   }
   const write = (text: string): void => {
     writeSync(file, text);
@@ -85,18 +85,18 @@ export function notAWatchdog(path: string): string | undefined {
   } catch (cause) {
     const isAbsent = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
     return isAbsent
-      ? `there is no watchdog ${path}: load its driver (modprobe softdog where the board has none), or name another in SBD_WATCHDOG_DEV`
+      ? `watchdog ${path} does not exist: load its driver (modprobe softdog if there is no hardware watchdog), or set SBD_WATCHDOG_DEV to another device`
       : `${path} cannot be accessed: ${words(cause)}`;
   }
   if (!found.isCharacterDevice())
-    return `${path} is no device but something that was left there: remove it, and load the watchdog's driver`;
+    return `${path} is not a character device: remove it and load the watchdog driver`;
   const major = (found.rdev >> 8) & 0xfff;
   const minor = (found.rdev & 0xff) | ((found.rdev >> 12) & 0xfff00);
   if (major === MISC_MAJOR && minor === WATCHDOG_MINOR) return undefined;
   const majors = readFileSync('/proc/devices', 'utf8');
   return new RegExp(`^ *${major} watchdog$`, 'm').test(majors)
     ? undefined
-    : `${path} is a device, but no watchdog; name one in SBD_WATCHDOG_DEV`;
+    : `${path} is not a watchdog device; set SBD_WATCHDOG_DEV to a watchdog`;
 }
 
 function words(cause: unknown): string {

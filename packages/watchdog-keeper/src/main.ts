@@ -174,7 +174,7 @@ async function disarm({ options, device, disks, state }: Post): Promise<void> {
   if (disks !== undefined && mustRelease) {
     const released = await disks.release();
     if (!released.ok && hasActiveResources) {
-      const text = `resources are still active and ${released.fault}: the watchdog stays armed and resets this machine`;
+      const text = `resources are still active and ${released.fault}: the watchdog stays armed and will reset this machine`;
       tell(options.log, note('critical', 'watchdog', text));
       return;
     }

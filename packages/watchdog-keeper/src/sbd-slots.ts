@@ -76,7 +76,9 @@ export async function claimWatchdogKeeperSlots(
   const { header } = first.disk;
   if (killers.length > 0) {
     const wait = formatDuration(header.msgwaitMs);
-    say(`this node was fenced (${killers[0] ?? ''}): it waits ${wait} until that has been seen`);
+    say(
+      `this node was fenced (${killers[0] ?? ''}): waiting up to ${wait} for the fencing to be confirmed`,
+    );
     await untilSeen(first, header.msgwaitMs);
   }
   for (const { disk, slot } of places) await disk.write(slot.index, { word: 'clear', from: node });
@@ -126,9 +128,9 @@ function startTrouble(
   { usable, lost, killers: [killer] }: FoundDisks,
 ): string | undefined {
   if (usable.length < sbdDisksToWrite(disks.length))
-    return `too few of this node's SBD disks can be used: ${lost.join('; ')}`;
+    return `too few of this node's SBD disks are usable: ${lost.join('; ')}`;
   if (killer === undefined || !startsOnlyClean) return timesTrouble(usable);
-  return `this node was fenced (${killer}) and SBD_STARTMODE is clean: see why, then holdfast sbd message ${node} clear`;
+  return `this node was fenced (${killer}) and SBD_STARTMODE is clean: investigate the cause, then run holdfast sbd message ${node} clear`;
 }
 
 /** The node that fenced this one clears its slot once it has the proof, or takes it as fenced after msgwait. */
@@ -150,7 +152,7 @@ async function takeSlot(
   if (!disk.ok) return disk;
   if (uuid !== null && sbdHeaderUuid(disk.value.header) !== uuid) {
     await disk.value.close();
-    return fail(`${path} was replaced or initialized again; restart Holdfast on this node`);
+    return fail(`${path} was replaced or reinitialized; restart Holdfast on this node`);
   }
   const slot = await disk.value.allocate(node);
   if (slot.ok) return ok({ disk: disk.value, slot: slot.value });
@@ -169,7 +171,7 @@ function timesTrouble([first, ...others]: readonly SbdDisk[]): string | undefine
   if (other === undefined) return undefined;
   const timesOf = ({ path, header }: SbdDisk): string =>
     `${path} has watchdog ${formatDuration(header.watchdogMs)} and msgwait ${formatDuration(header.msgwaitMs)}`;
-  return `the disks differ in their times: ${timesOf(first)}, ${timesOf(other)}; make them alike with holdfast sbd create`;
+  return `the disks have different timeouts: ${timesOf(first)}, ${timesOf(other)}; make them equal with holdfast sbd create`;
 }
 
 function watchOf(header: SbdHeader, seats: readonly Seat[], node: string): WatchdogKeeperSlots {
@@ -186,7 +188,7 @@ function watchOf(header: SbdHeader, seats: readonly Seat[], node: string): Watch
       if (isReleased) return;
       for (const [index, seat] of seats.entries()) {
         if (seat.isReading) {
-          onReading(index, { kind: 'failed', why: `${seat.path} does not answer` });
+          onReading(index, { kind: 'failed', why: `${seat.path} is not responding` });
           continue;
         }
         seat.isReading = true;
@@ -220,7 +222,7 @@ async function releaseSeats(seats: readonly Seat[]): Promise<Result<void, string
   if (messages.length > 0) return fail(`this node is being fenced (${messages.join(', ')})`);
   return released.filter(Boolean).length >= sbdDisksToRead(seats.length)
     ? ok(undefined)
-    : fail('its slot cannot be released on enough disks');
+    : fail("this node's slot could not be released on enough disks");
 }
 
 /** Reads the slot again first: a fencing message may have replaced the one that was consumed. */
@@ -239,7 +241,7 @@ async function readSeat(
   const work = readOnce(seat, node).finally(() => {
     seat.isReading = false;
   });
-  const late: WatchdogSlotState = { kind: 'failed', why: `${seat.path} does not answer` };
+  const late: WatchdogSlotState = { kind: 'failed', why: `${seat.path} is not responding` };
   const limit = new AbortController();
   const timer = sleep(limitMs, late, { signal: limit.signal }).catch(() => late);
   const first = await Promise.race([work, timer]);

@@ -31,7 +31,7 @@ export function openWatchdogStandIn(
   const daemon = readKeeperProcessGroup(options.group);
   if (daemon?.group !== options.group)
     return fail(
-      'a stand-in ends the process group of the daemon, and this daemon is not the first of its own: start it with setsid',
+      "the stand-in watchdog kills the daemon's process group, but this daemon is not a process group leader: start it with setsid",
     );
   const main = fileURLToPath(installedProgram('watchdog-stand-in'));
   const given: WatchdogStandInOptions = { ...options, startedAt: daemon.startedAt };

@@ -47,10 +47,10 @@ export async function startKeeper(
       hear(message, events, resolve);
     });
     child.once('error', (cause) => {
-      resolve(fail(`the keeper of the watchdog does not start: ${cause.message}`));
+      resolve(fail(`could not start the watchdog keeper: ${cause.message}`));
     });
     void ended.then(() => {
-      resolve(fail('the keeper of the watchdog has ended before it began'));
+      resolve(fail('the watchdog keeper exited during startup'));
     });
     tell(child, { kind: 'begin', options });
   });
@@ -105,12 +105,16 @@ function hear(
 
 /** The device fires by itself; where it does not, this process is the last that can end the machine. */
 function onLost({ name, isStandIn, timeoutMs }: ArmedWatchdog, { onNote }: KeeperEvents): void {
-  const text = `the keeper of the watchdog has ended: ${name} resets this machine within ${timeoutMs / 1000} s`;
+  const text = `the watchdog keeper has exited: ${name} will reset this machine within ${timeoutMs / 1000} s`;
   onNote(note('critical', 'keeper-lost', text));
   if (isStandIn) return;
   setTimeout(() => {
     onNote(
-      note('critical', 'watchdog-dead', `${name} has not fired: the daemon resets the machine`),
+      note(
+        'critical',
+        'watchdog-dead',
+        `${name} did not fire: the daemon is resetting the machine`,
+      ),
     );
     endMachineBySysrq('reset');
   }, timeoutMs * OVERDUE);

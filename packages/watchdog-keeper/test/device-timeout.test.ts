@@ -38,7 +38,7 @@ const wanted = milliseconds(5000);
 void t.test('what wdctl says is understood on a German host', (t) => {
   process.env['WDCTL_TIMEOUT'] = '60';
   const late = setWatchdogTimeout(device, wanted, join(folder, 'none'));
-  t.match(late, { ok: false, fault: /has a timeout of 60 s and not of 5s/ });
+  t.match(late, { ok: false, fault: /has a timeout of 60 s instead of 5s/ });
   process.env['WDCTL_TIMEOUT'] = '5';
   const right = setWatchdogTimeout(device, wanted, join(folder, 'none'));
   t.match(right, { ok: true, value: { identity: 'Software Watchdog', warnings: [] } });

@@ -36,7 +36,7 @@ void t.test('a disk that is initialized again no longer counts as watched', asyn
   t.match(await read(), { kind: 'read', word: 'clear' });
   await createSbdDisk(path, TIMES);
   t.match(await read(), { kind: 'failed', why: /no longer belongs to haone/ });
-  t.match(await read(), { kind: 'failed', why: /initialized again; restart/ });
+  t.match(await read(), { kind: 'failed', why: /reinitialized; restart/ });
 });
 
 void t.test('a node that has released its slot cannot be reported as fenced', async (t) => {

@@ -121,7 +121,7 @@ export function stepWatchdogGuard(
       return disarm(state, 'the daemon has left cleanly');
     case 'daemon-lost':
       state.isDaemonLost = true;
-      return isIdle(state) ? disarm(state, 'the daemon has ended while it was idle') : [];
+      return isIdle(state) ? disarm(state, 'the daemon exited while idle') : [];
     case 'tick':
       return onTick(state, now);
   }
@@ -130,7 +130,7 @@ export function stepWatchdogGuard(
 function disarm(state: WatchdogGuardState, why: string): WatchdogGuardEffect[] {
   state.phase = 'disarmed';
   return [
-    note('notice', 'watchdog-disarmed', `${why}: the watchdog is switched off`),
+    note('notice', 'watchdog-disarmed', `${why}: the watchdog is disarmed`),
     { kind: 'disarm' },
   ];
 }
@@ -156,7 +156,7 @@ function feed(state: WatchdogGuardState, now: Instant): WatchdogGuardEffect[] {
   state.hasWarned = false;
   return [
     { kind: 'feed' },
-    ...(wasWarned ? [note('notice', 'watchdog-fed', 'the watchdog is fed again')] : []),
+    ...(wasWarned ? [note('notice', 'watchdog-fed', 'the watchdog is being fed again')] : []),
   ];
 }
 
@@ -168,12 +168,14 @@ function onSlot(
   if (reading.kind === 'failed') {
     const isNews = !state.trouble.has(disk);
     state.trouble.set(disk, reading.why);
-    return isNews ? [note('error', 'sbd-disk', `its slot cannot be read: ${reading.why}`)] : [];
+    return isNews
+      ? [note('error', 'sbd-disk', `could not read this node's slot: ${reading.why}`)]
+      : [];
   }
   const effects = obey(state, disk, reading);
   if (state.phase !== 'guarding') return effects;
   if (state.trouble.delete(disk))
-    effects.push(note('notice', 'sbd-disk', `disk ${disk + 1} can be read again`));
+    effects.push(note('notice', 'sbd-disk', `disk ${disk + 1} is readable again`));
   if (round > state.round) {
     state.round = round;
     state.seen.clear();
@@ -197,7 +199,7 @@ function obey(
       return [];
     case 'test':
       return [
-        note('notice', 'sbd-test', `${from} tests the disk: its message has come`),
+        note('notice', 'sbd-test', `received a test message from ${from} on the shared disk`),
         { kind: 'clear-slot', disk },
       ];
     case 'exit':
@@ -205,7 +207,7 @@ function obey(
         note(
           'warning',
           'sbd-exit',
-          `${from} requests through the shared disk that this node leaves the cluster`,
+          `${from} requested through the shared disk that this node leave the cluster`,
         ),
         { kind: 'clear-slot', disk },
         { kind: 'leave' },
@@ -232,17 +234,17 @@ function onTick(state: WatchdogGuardState, now: Instant): WatchdogGuardEffect[] 
   state.hasWarned = true;
   const unfed = formatDuration(milliseconds(now - state.fedAt));
   const left = formatDuration(milliseconds(Math.max(0, state.fedAt + state.timeoutMs - now)));
-  const text = `the watchdog has not been fed for ${unfed}, since ${whyNot(state, now)}: it resets this machine in ${left}`;
+  const text = `the watchdog has not been fed for ${unfed} because ${whyNot(state, now)}: it will reset this machine in ${left}`;
   return [note('critical', 'watchdog-hungry', text)];
 }
 
 function whyNot(state: WatchdogGuardState, now: Instant): string {
-  if (state.isDaemonLost) return 'the daemon has ended without leaving the cluster';
-  if (!isFresh(state, now)) return 'the daemon is silent';
+  if (state.isDaemonLost) return 'the daemon exited without leaving the cluster';
+  if (!isFresh(state, now)) return 'the daemon is not responding';
   const { trouble, diskCount, lease } = state;
   if (diskCount > 0 && trouble.size * 2 > diskCount)
-    return `${trouble.size} of ${diskCount} disks cannot be read, and the other nodes may already count this node as lost`;
+    return `${trouble.size} of ${diskCount} disks cannot be read, and the other nodes may already consider this node lost`;
   return lease?.lease === 'lost'
-    ? 'it is in no partition that may run anything'
-    : 'the disks take too long';
+    ? 'this node is not in a partition that may run resources'
+    : 'the disks are responding too slowly';
 }

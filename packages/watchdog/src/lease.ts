@@ -95,12 +95,12 @@ function give(
   if (given === 'lost' && !isStale && !state.hasTold) {
     state.hasTold = true;
     const text =
-      'this partition has no quorum: the watchdog is not fed any more, and resets this machine unless that changes in time';
+      'this partition has no quorum: the watchdog is no longer being fed and will reset this machine unless quorum returns in time';
     effects.push(note('critical', 'watchdog-starved', text));
   }
   if (given !== 'lost' && state.hasTold) {
     state.hasTold = false;
-    const text = 'this node may run resources again: its watchdog is fed';
+    const text = 'this node may run resources again: the watchdog is being fed';
     effects.push(note('notice', 'watchdog-fed', text));
   }
   return effects;

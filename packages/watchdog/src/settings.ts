@@ -60,7 +60,7 @@ const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
   ['SBD_WATCHDOG', [YES, 'the watchdog is always used']],
   ['SBD_PACEMAKER', [YES, "the cluster's state is always taken into account"]],
   ['SBD_SYNC_RESOURCE_STARTUP', [YES, 'resources never start before the watchdog is armed']],
-  ['SBD_DELAY_START', [NO, 'a node waits only if it was fenced, and for msgwait at most']],
+  ['SBD_DELAY_START', [NO, 'a node waits only if it was fenced, and for at most msgwait']],
   [
     'SBD_TIMEOUT_ACTION',
     [/^(,?((no)?flush|reboot))+$/, 'on a timeout the watchdog resets the machine'],
@@ -124,9 +124,7 @@ function applySetting(
 ): Result<Partial<WatchdogSettings>, string> {
   if (!KEYS.includes(name)) {
     const near = nearestWord(name, KEYS);
-    return fail(
-      `there is no setting ${name}${near === undefined ? '' : `; did you mean ${near}?`}`,
-    );
+    return fail(`unknown setting ${name}${near === undefined ? '' : `; did you mean ${near}?`}`);
   }
   if (value === '') return ok({});
   const fixed = FIXED.get(name);
@@ -161,14 +159,14 @@ function readDevice(value: string): ReturnType<Reader> {
   if (value === STAND_IN) return { device: { kind: 'stand-in' } };
   return /^\/\S*$/.test(value)
     ? { device: { kind: 'device', path: value } }
-    : `expected the path of a watchdog, as /dev/watchdog, or ${STAND_IN} for tests`;
+    : `expected a watchdog path such as /dev/watchdog, or ${STAND_IN} for tests`;
 }
 
 function readTimeout(value: string): ReturnType<Reader> {
   const seconds = /^\d{1,5}$/.test(value) ? Number(value) : 0;
   return seconds >= TIMEOUT_S_MIN && seconds <= TIMEOUT_S_MAX
     ? { timeoutMs: milliseconds(seconds * 1000) }
-    : `expected whole seconds from ${TIMEOUT_S_MIN} to ${TIMEOUT_S_MAX}`;
+    : `expected a whole number of seconds from ${TIMEOUT_S_MIN} to ${TIMEOUT_S_MAX}`;
 }
 
 function readDisks(disks: readonly string[]): ReturnType<Reader> {

@@ -106,10 +106,10 @@ function expand(scanner: Scanner): Result<string, string> {
   const found = take(scanner, VARIABLE);
   const name = found?.[1] ?? found?.[2];
   if (name === undefined)
-    return fail('commands and shell expressions are not evaluated; write the value itself');
+    return fail('commands and shell expressions are not evaluated; use a literal value');
   const value = scanner.variables.get(name);
   scanner.referenced.add(name);
   return value === undefined
-    ? fail(`$${name} is not set earlier in this file; write the value itself`)
+    ? fail(`$${name} is not set earlier in this file; use a literal value`)
     : ok(value);
 }

@@ -63,13 +63,13 @@ function tooShortWait(times: WatchdogTimes): string[] {
   const mostMs = watchdogWaitMs - watchdogMs;
   const both =
     Math.min(tokenMs, deviceTimeoutMs) > mostMs ? 'totem.token and quorum.device.timeout' : name;
-  const other = canShorten ? `, or ${both} at most ${mostMs}` : '';
+  const other = canShorten ? `, or ${both} to at most ${mostMs}` : '';
   return [
-    `${wait.name} is ${formatDuration(watchdogWaitMs)}, ${WATCHDOG} ${formatDuration(watchdogMs)} and ${name} ${late}: ${RISK}; make ${wait.name} at least ${formatDuration(leastMs)} (-1 follows these times)${other}`,
+    `${wait.name} is ${formatDuration(watchdogWaitMs)}, ${WATCHDOG} is ${formatDuration(watchdogMs)} and ${name} is ${late}: ${RISK}; set ${wait.name} to at least ${formatDuration(leastMs)} (-1 derives it from these timeouts)${other}`,
   ];
 }
 
-const WATCHDOG = "the watchdog's timeout";
+const WATCHDOG = 'the watchdog timeout';
 const RISK = 'a node could be declared fenced while it is still running';
 
 type Named = { readonly name: string; readonly ms: Milliseconds | undefined };
@@ -82,6 +82,6 @@ function tooShort(long: Named, short: Named, factor: number, mayEqual: boolean):
     ? `at least ${formatDuration(least)}`
     : `more than ${formatDuration(least)}`;
   return [
-    `${long.name} is ${formatDuration(long.ms)} and ${short.name} ${formatDuration(short.ms)}: ${RISK}; make ${long.name} ${wanted}`,
+    `${long.name} is ${formatDuration(long.ms)} and ${short.name} is ${formatDuration(short.ms)}: ${RISK}; set ${long.name} to ${wanted}`,
   ];
 }

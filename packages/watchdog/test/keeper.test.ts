@@ -128,15 +128,18 @@ void t.test('it tells why before it fires, since nobody can afterwards', (t) => 
   const rows: readonly [(state: WatchdogGuardState) => void, RegExp][] = [
     [
       (state) => give(state, 'allowed', 0),
-      /since the daemon is silent: it resets this machine in 1.6s/,
+      /because the daemon is not responding: it will reset this machine in 1.6s/,
     ],
-    [(state) => give(state, 'lost', 2300), /since it is in no partition that may run anything/],
+    [
+      (state) => give(state, 'lost', 2300),
+      /because this node is not in a partition that may run resources/,
+    ],
     [
       (state) => {
         give(state, 'lost', 1);
         stepWatchdogGuard(state, { kind: 'daemon-lost' }, instant(2));
       },
-      /since the daemon has ended without leaving the cluster/,
+      /because the daemon exited without leaving the cluster/,
     ],
   ];
   for (const [before, words] of rows) {

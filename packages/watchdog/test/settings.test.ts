@@ -36,9 +36,9 @@ void t.test('what cannot be is refused with its line, its value and the way out'
   const rows: readonly [string, RegExp][] = [
     ['\nSBD_DEVICE=/a;/b;/c;/d', /^f:2: SBD_DEVICE=\/a;\/b;\/c;\/d: expected one, two or three/],
     ['SBD_DEVICE=/dev/a;/dev/a;/dev/b', /three different disks/],
-    ['SBD_WATCHDOG_DEV=watchdog', /expected the path of a watchdog/],
+    ['SBD_WATCHDOG_DEV=watchdog', /expected a watchdog path/],
     ['SBD_STARTMODE=never', /expected always or clean/],
-    ['SBD_WATCHDOG_TIMEOUT=5s', /expected whole seconds from 2 to 600/],
+    ['SBD_WATCHDOG_TIMEOUT=5s', /expected a whole number of seconds from 2 to 600/],
     ['SBD_DEVISE=/dev/a', /did you mean SBD_DEVICE\?/],
     ['hello', /"hello" is not a setting; expected KEY=value/],
   ];
@@ -53,7 +53,10 @@ void t.test('times that would call a living node dead are refused with both valu
   const s = (seconds: number): WatchdogTimes['watchdogMs'] => milliseconds(seconds * 1000);
   const rows: readonly [WatchdogTimes, RegExp | undefined][] = [
     [{ watchdogMs: s(5), msgwaitMs: s(10) }, undefined],
-    [{ watchdogMs: s(5), msgwaitMs: s(9) }, /^msgwait is 9s .*timeout 5s.*msgwait at least 10s$/],
+    [
+      { watchdogMs: s(5), msgwaitMs: s(9) },
+      /^msgwait is 9s .*timeout is 5s.*msgwait to at least 10s$/,
+    ],
     [{ watchdogMs: s(10), msgwaitMs: s(5) }, /at least 20s/],
     [{ msgwaitMs: s(10), fenceTimeoutMs: s(13) }, undefined],
     [{ msgwaitMs: s(10), fenceTimeoutMs: s(12) }, /stonith-timeout is 12s .*10s.*more than 12s/],
@@ -71,9 +74,9 @@ void t.test('times that would call a living node dead are refused with both valu
 
 void t.test('stonith-watchdog-timeout covers the token and the device too', (t) => {
   const rows = [
-    [3000, 2500, 10_000, /the watchdog's timeout 5s: .* at least 10s$/],
-    [3000, 10_000, 15_000, /quorum.device.timeout 10s: .* least 15s .*timeout at most 9999$/],
-    [20_000, 10_000, 25_000, /totem.token 20s: .* least 25s .*totem.token at most 19999$/],
+    [3000, 2500, 10_000, /the watchdog timeout is 5s: .* at least 10s$/],
+    [3000, 10_000, 15_000, /quorum.device.timeout is 10s: .* least 15s .*timeout to at most 9999$/],
+    [20_000, 10_000, 25_000, /totem.token is 20s: .* least 25s .*totem.token to at most 19999$/],
   ] as const;
   for (const [token, device, least, words] of rows) {
     const said = (waitMs: number): readonly string[] =>

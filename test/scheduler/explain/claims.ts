@@ -78,12 +78,12 @@ function about(kind: Goal['kind']): Reader {
 }
 
 const HEADINGS =
-  /^ {2}(?:Its parts:|Why nowhere else:|What is to be done:|Nothing is to be done with it\.|"tried": [a-z ,;]+|\d+ more reasons for other nodes: crm explain --all \S+)$/;
+  /^ {2}(?:Members and instances:|Rejected nodes:|Actions:|No actions are scheduled\.|"tried": [a-z ,;]+|\d+ more reasons for other nodes: crm explain --all \S+)$/;
 
 const LINES: readonly (readonly [RegExp, Reader])[] = [
   [HEADINGS, () => []],
   [
-    /^ {2}What its (promotion )?scores are made of:$/,
+    /^ {2}(?:(Promotion) score|Score) breakdown:$/,
     ([role], context) => {
       context.sum = role === undefined ? 'score' : 'promotion';
       return [];
@@ -99,10 +99,10 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     /^ {2}(\S+) cannot run: (.+)$/,
     ([resource = '', why]) => [causes('part-runs', { resource, node: '' }, why)],
   ],
-  [/^ {2}nothing is done with [^\s,]+(?:(?:,| and) [^\s,]+)*?: (.+)$/, about('managed')],
+  [/^ {2}the cluster does not manage [^\s,]+(?:(?:,| and) [^\s,]+)*?: (.+)$/, about('managed')],
   [/^ {2}\S+ cannot be stopped (?:there|on \S+): (.+)$/, about('stoppable')],
   [
-    /^ {2}it takes nothing: (.+)$/,
+    /^ {2}it cannot run resources: (.+)$/,
     ([why], { subject: node }) => [causes('available', { resource: '', node }, why)],
   ],
   [/^(?: {2}it|(\S+)) is fenced \((\w+)\): (.+)$/, readFence],
@@ -112,14 +112,14 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     ([nodes = '', why = ''], { subject: resource }) =>
       nodes.split(', ').flatMap((node) => readRejection(why, { resource, node })),
   ],
-  [/^(?:(Way out)|Part of the way out|To have it on (\S+)): (.+)$/, readWayOut],
+  [/^(?:(Fix)|Partial fix|To have it on (\S+)): (.+)$/, readWayOut],
   [
     /^ {4}(\S+) +([+-](?:INFINITY|\d+)) {2}(.+?)(?: \(tried: (\S+) with it, (\S+) without\))?$/,
     readTerm,
   ],
   [/^ {4}(\S+): (on \S+(?: promoted)?|nowhere)(?:(?<=nowhere): (.+))?$/, readPart],
   [
-    /^ {6}(after|held up by) (.+)$/,
+    /^ {6}(after|blocked by) (.+)$/,
     ([how, others = ''], { action }) => [
       { kind: how === 'after' ? 'after' : 'held-up', action, others: others.split(', ') },
     ],
@@ -152,7 +152,7 @@ function readRejection(why: string, place: Place): readonly ClaimBody[] {
     const scores = [scoreOf(own), scoreOf(best)];
     return [{ kind: 'weaker', ...place, scores }, causes('as-good', place, less)];
   }
-  if (/^as good as \S+, where [a-z ,]+$/.test(why))
+  if (/^same score as \S+, (?:where|which) [a-z ,]+$/.test(why))
     return [{ kind: 'weaker', ...place, scores: [] }];
   const [, score, against = why] = /^its score there is below 0 \((-\d+)\): (.+)$/.exec(why) ?? [];
   const barrier = causes('may-run-there', place, against);

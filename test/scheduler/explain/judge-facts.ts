@@ -99,7 +99,7 @@ function judgeAction(
 ): Verdict {
   const { before } = experiment;
   if (!stylesOf(before, action).includes(isDone ? 'bold' : 'dashed')) return 'untrue';
-  const [reason = '', also] = why.split(/; it is needed without that, (too)$/);
+  const [reason = '', also] = why.split(/; (also) required for another reason$/);
   const elements = needElements(reason);
   if (elements === undefined) return 'not understood';
   if (elements.length === 0) return factVerdict(isStopAsSaid(before, action, reason));
@@ -111,7 +111,7 @@ function judgeAction(
 }
 
 function needElements(reason: string): readonly NamedElement[] | undefined {
-  const [needer = '', ...orders] = reason.split(', by order ');
+  const [needer = '', ...orders] = reason.split(', via order ');
   if (needer.endsWith(' needs it')) return orders.map(elementWithId);
   return NAMES_ELEMENT.test(reason) ? readPhrase(reason, '')?.elements : [];
 }
@@ -121,9 +121,9 @@ function isStopAsSaid(decision: Decision, action: string, reason: string): boole
   const [, id = '', node = ''] = /^([^\s:]+)_stop_0 (\S+)$/.exec(action) ?? [];
   const part = decision.partsOf(id).find((each) => each.id === id);
   if (part === undefined || part.isStuck) return true;
-  if (/^it (?:cannot run|is to run nowhere)$/.test(reason)) return part.next.length === 0;
-  if (reason === 'it is started anew') return part.next.includes(node);
-  const [, next] = /^it is to run on (\S+)$/.exec(reason) ?? [];
+  if (/^it (?:cannot run|is not assigned to any node)$/.test(reason)) return part.next.length === 0;
+  if (reason === 'it will be restarted') return part.next.includes(node);
+  const [, next] = /^it is assigned to (\S+)$/.exec(reason) ?? [];
   return next === undefined || part.next.includes(next);
 }
 
@@ -133,7 +133,9 @@ export function isWhereSaid(decision: Decision, { whereabouts }: Phrase, there: 
   const { resource, words } = whereabouts;
   const parts = decision.partsOf(resource);
   const [, role, where] =
-    /^(?:is|runs) (promoted |unpromoted )?(nowhere|there|on .+)$/.exec(words) ?? [];
+    /^is (promoted |unpromoted )?(nowhere|there|on .+)$/.exec(
+      words.replace(/^is (?:stopped|not (promoted )on any node)$/, 'is $1nowhere'),
+    ) ?? [];
   if (where === undefined) return parts.length > 0;
   const inRole = parts.filter(({ isPromoted }) => !role || isPromoted === (role === 'promoted '));
   const places = inRole.flatMap(({ next }) => next);

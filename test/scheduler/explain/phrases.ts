@@ -84,13 +84,16 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     `group (@): (@) ${WHERE}`,
     ([id = '', other = '', words = '']) => following([ungrouped(id)], other, words),
   ],
-  [`it goes with (@), which ${WHERE}`, ([other = '', words = '']) => following([], other, words)],
+  [
+    `it must run with (@), which ${WHERE}`,
+    ([other = '', words = '']) => following([], other, words),
+  ],
   [
     'order (@): @ (?:starts|stops|is promoted|is demoted) after (@)',
     ([id = '', other]) => ({ elements: [elementWithId(id)], isLink: other !== 'others' }),
   ],
   [
-    'resource-discovery-enabled=false of (@)',
+    'resource-discovery-enabled=false on (@)',
     ([node = '']) => named(nodeAttribute(node, 'resource-discovery-enabled')),
   ],
   [
@@ -101,11 +104,11 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     },
   ],
   [
-    `symmetric-cluster=false, and nothing allows @${THERE}`,
+    `symmetric-cluster=false, and no constraint allows @${THERE}`,
     () => named(property('symmetric-cluster', 'true')),
   ],
   [
-    '(shutdown-lock|stop-all-resources|maintenance-mode|stonith-enabled)=true(?:, and there is nothing to fence with)?',
+    '(shutdown-lock|stop-all-resources|maintenance-mode|stonith-enabled)=true(?:, but no fence device is available)?',
     ([name = '']) => named(property(name, 'false')),
   ],
   ['stonith-enabled=false', () => named(property('stonith-enabled', 'true'))],
@@ -114,7 +117,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     placed((resource, node) => failures({ resource, node })),
   ],
   [
-    '(@_\\d+ failed on @(?:, @_\\d+ failed on @)*)(?:, and (?:on-fail says stop|on-fail=standby|nothing may follow until somebody has looked))?',
+    '(@_\\d+ failed on @(?:, @_\\d+ failed on @)*)(?:, and (?:the on-fail policy is stop|on-fail=standby|recovery is blocked until an administrator intervenes))?',
     ([list = '']) => named(...list.split(', ').map(failureNamed)),
   ],
   [
@@ -133,7 +136,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
   ['score of node (@)', ([node = '']) => named(nodeScore(node))],
   ['health of (@)', ([node = '']) => named(health(node))],
   [
-    `the utilization of (@(?:, @)*) is more than is left${THERE}`,
+    `the utilization of (@(?:, @)*) exceeds the remaining capacity${THERE}`,
     ([ids = '']) => named(...ids.split(', ').map(utilization)),
   ],
   ['(@) is on standby', ([node = '']) => named(nodeAttribute(node, 'standby'))],
@@ -145,7 +148,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     ([node = '', why = '']) => withElements(readPhrase(why, node), [presence(node)]),
   ],
   ['(@) would be fenced: (.+)', ([node = '', why = '']) => readPhrase(why, node)],
-  [`@ (?:${AWAY}|is left alone): (.+)`, ([why = ''], node) => readPhrase(why, node)],
+  [`@ (?:${AWAY}|is unmanaged): (.+)`, ([why = ''], node) => readPhrase(why, node)],
   ['fencing was requested', (_words, node) => named(nodeAttribute(node, 'terminate'))],
   ['peer [A-Za-z ]+', (_words, node) => named(presence(node))],
   [
@@ -157,7 +160,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     unchangeable,
   ],
   [
-    'it may not run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|nothing connects to @|@ is not configured as a node|@ is shutting down|@ is not connected yet|it goes with what @ prefers|the promotion score of @ does not count there yet|it is not to be promoted|it is chosen, but its promotion is not part of this transition|what is inside a bundle or guest runs only in it|there is nothing to fence with|more is in the way than that',
+    'it cannot run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|@ has no connection resource|@ is not configured as a node|@ is shutting down|@ is not connected yet|it follows the preferences of @|the promotion score of @ does not apply there yet|it is not eligible for promotion|it was chosen for promotion, but the promotion is not part of this transition|a resource inside a bundle or guest can run only there|no fence device is available|there are further obstacles',
     unchangeable,
   ],
 ];
@@ -199,7 +202,7 @@ export function readPhrase(text: string, node: string): Phrase | undefined {
 
 /** That a lost node is not fenced belongs to its loss: either of them may change. */
 const UNFENCED =
-  /^(?:this partition has no quorum|stonith-enabled=false$|there is nothing to fence)/;
+  /^(?:this partition has no quorum|stonith-enabled=false$|no fence device is available)/;
 
 /** Causes that hold together. Undefined: one of them is not understood. */
 export function readPhrases(text: string, node: string): Phrase[] | undefined {

@@ -63,7 +63,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
     judge: ({ observed }) => {
       if (observed.promotionScore !== undefined) return NO_FINDINGS;
       return checkFault(
-        'neither start nor monitor has set a promotion score, so the cluster promotes no node: call crm_attribute --promotion -v 10 (crm_master) there',
+        'neither start nor monitor set a promotion score, so the cluster will not promote any node: call crm_attribute --promotion -v 10 (crm_master) in these actions',
       );
     },
   },
@@ -74,27 +74,27 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
     leaves: 'promoted',
     appliesTo: hasAction('promote'),
     act: (facts) => callAgent(facts, 'promote', { meta: ownEvent(facts, 'promote') }),
-    judge: expectSuccess('promote', 'end with 0 when it is promoted'),
+    judge: expectSuccess('promote', 'exit with 0 once the service is promoted'),
   },
   {
     name: 'monitor-promoted',
-    title: 'monitor of what is promoted',
+    title: 'monitor of a promoted resource',
     needs: 'promoted',
     appliesTo: hasAction('promote'),
     act: (facts) => callAgent(facts, 'monitor'),
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.promoted) return NO_FINDINGS;
       return checkFault(
-        `monitor after promote ${describeCallEnd(end)}: end with 8 (promoted) where it is promoted`,
+        `monitor after promote ${describeCallEnd(end)}: exit with 8 (promoted) if the service is promoted`,
       );
     },
   },
   ...checkUnchanged('promoted', {
     name: 'promote-promoted',
-    title: 'promote of what is promoted',
+    title: 'promote of a promoted resource',
     appliesTo: hasAction('promote'),
     act: (facts) => callAgent(facts, 'promote', { meta: ownEvent(facts, 'promote') }),
-    judge: expectSuccess('promote of what is promoted', 'end with 0 and change nothing'),
+    judge: expectSuccess('promote of a promoted resource', 'exit with 0 and change nothing'),
   }),
   {
     name: 'demote',
@@ -103,7 +103,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
     leaves: 'started',
     appliesTo: hasAction('demote'),
     act: (facts) => callAgent(facts, 'demote', { meta: ownEvent(facts, 'demote') }),
-    judge: expectSuccess('demote', 'end with 0 when it is not promoted any more'),
+    judge: expectSuccess('demote', 'exit with 0 once the service is no longer promoted'),
   },
   {
     name: 'monitor-demoted',
@@ -114,29 +114,29 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `demote ended with 0, but monitor then ${describeCallEnd(end)}: a demoted service runs, and monitor ends with 0`,
+        `demote exited with 0, but monitor then ${describeCallEnd(end)}: a demoted service must keep running, and monitor must exit with 0`,
       );
     },
   },
   ...checkUnchanged('started', {
     name: 'demote-demoted',
-    title: 'demote of what is not promoted',
+    title: 'demote of an unpromoted resource',
     appliesTo: hasAction('demote'),
     act: (facts) => callAgent(facts, 'demote', { meta: ownEvent(facts, 'demote') }),
-    judge: expectSuccess('demote of what is not promoted', 'end with 0 and change nothing'),
+    judge: expectSuccess('demote of an unpromoted resource', 'exit with 0 and change nothing'),
   }),
   PROMOTE_AGAIN,
   {
     name: 'stop-promoted',
     impliedBy: 'stop-stopped',
-    title: 'stop of what is promoted',
+    title: 'stop of a promoted resource',
     needs: 'promoted',
     leaves: 'stopped',
     appliesTo: hasAction('promote'),
     act: (facts) => callAgent(facts, 'stop'),
     judge: judgeStop(
-      'stop of what is promoted',
-      'end it in every role, for the cluster stops it so where a demote has failed',
+      'stop of a promoted resource',
+      'stop the service in any role, because the cluster stops it directly if a demote fails',
     ),
   },
   START_AGAIN,
@@ -144,7 +144,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
   { ...KILL, needs: 'promoted' },
   {
     name: 'monitor-killed-promoted',
-    title: 'monitor after the process of what is promoted was killed',
+    title: 'monitor after the promoted process was killed',
     needs: 'killed',
     appliesTo: isPromotableProcess,
     act: (facts) => callAgent(facts, 'monitor'),
@@ -152,7 +152,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
   },
   {
     name: 'demote-killed',
-    title: 'demote after the process of what is promoted was killed',
+    title: 'demote after the promoted process was killed',
     isQuiet: true,
     needs: 'killed',
     appliesTo: isPromotableProcess,
@@ -160,14 +160,14 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkAdvice(
-        `demote after a crash ${describeCallEnd(end)}, which the cluster counts as another failure: what has died is not promoted, so end with 0`,
+        `demote after a crash ${describeCallEnd(end)}, which the cluster counts as another failure: a crashed service is not promoted, so exit with 0`,
       );
     },
   },
   {
     name: 'stop-killed-promoted',
     impliedBy: 'stop-stopped',
-    title: 'stop after the process of what is promoted was killed',
+    title: 'stop after the promoted process was killed',
     isQuiet: true,
     needs: 'killed',
     leaves: 'stopped',
@@ -175,7 +175,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
     act: (facts) => callAgent(facts, 'stop'),
     judge: expectSuccess(
       'stop after a crash',
-      'what is gone is stopped, so tidy up and end with 0, or the node is fenced',
+      'a crashed service counts as stopped, so clean up and exit with 0, or the node will be fenced',
     ),
   },
   START_AGAIN,
@@ -184,7 +184,7 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
   {
     // Whether it succeeds or fails: the cluster waits for it before it promotes another node.
     name: 'demote-frozen',
-    title: 'demote of a service that hangs',
+    title: 'demote of a hung service',
     mayBeSlow: true,
     needs: 'promoted',
     leaves: 'killed',
@@ -211,7 +211,7 @@ function notifyCheck(event: TestedEvent): AgentCheck {
       kind: 'call',
       calls: [agentTestCall(facts, 'notify', { meta: notificationMeta(facts.subject, event) })],
     }),
-    judge: expectSuccess(what, 'end with 0, also for what does not matter to it'),
+    judge: expectSuccess(what, 'exit with 0, even for events that the agent ignores'),
   };
 }
 

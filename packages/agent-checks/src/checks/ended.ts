@@ -18,7 +18,7 @@ export const CHECKS_OF_STOP = defineAgentChecks([
     needs: 'started',
     leaves: 'stopped',
     act: (facts) => callAgent(facts, 'stop'),
-    judge: judgeStop('stop', 'end with 0 when the service is gone'),
+    judge: judgeStop('stop', 'exit with 0 once the service has stopped'),
   },
   {
     name: 'stop-again',
@@ -31,7 +31,7 @@ export const CHECKS_OF_STOP = defineAgentChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `a second stop, right after the first, ${describeCallEnd(end)}: end with 0, for the cluster fences a node where a stop fails`,
+        `a second stop, right after the first, ${describeCallEnd(end)}: exit with 0, because the cluster fences a node if a stop fails`,
       );
     },
   },
@@ -64,7 +64,7 @@ export const CHECKS_OF_STOP = defineAgentChecks([
     act: (facts) => callAgent(facts, 'stop'),
     judge: judgeStop(
       'stop after a crash',
-      'what is gone is stopped, so tidy up and end with 0, or the node is fenced',
+      'a crashed service counts as stopped, so clean up and exit with 0, or the node will be fenced',
     ),
   },
   ...STOP_LEFT,
@@ -86,15 +86,15 @@ export const CHECKS_OF_STOP = defineAgentChecks([
   {
     name: 'stop-frozen',
     impliedBy: 'stop',
-    title: 'stop of a service that hangs',
+    title: 'stop of a hung service',
     mayBeSlow: true,
     needs: 'started',
     leaves: 'stopped',
     skip: withoutProcess,
     act: (facts) => callAgent(facts, 'stop'),
     judge: judgeStop(
-      'stop of a service that hangs',
-      'send KILL where TERM has no effect for some seconds',
+      'stop of a hung service',
+      'send KILL if TERM has no effect after a few seconds',
     ),
   },
   ...STOP_LEFT,
@@ -109,8 +109,8 @@ export function expectStopped(what: string): NonNullable<AgentCheck['judge']> {
     if (code === OCF.notRunning) return NO_FINDINGS;
     const way =
       code === OCF.ok
-        ? 'let stop wait until the service is gone'
-        : 'end with 7 (not running) where nothing runs';
+        ? 'make stop wait until the service has exited'
+        : 'exit with 7 (not running) if the service is not running';
     return checkFault(`${what} ${describeCallEnd(end)}: ${way}`);
   };
 }
@@ -121,7 +121,7 @@ export function judgeStop(what: string, way: string): NonNullable<AgentCheck['ju
     const [left] = observed.processes.first;
     if (left === undefined) return NO_FINDINGS;
     return checkFault(
-      `${what} ended with 0 while process ${left.pid} (${left.command}) still ran: wait until it is gone, and send KILL where TERM has no effect`,
+      `${what} exited with 0 while process ${left.pid} (${left.command}) was still running: wait for it to exit, and send KILL if TERM has no effect`,
     );
   };
 }
@@ -133,11 +133,11 @@ function judgeStartAfterCrash({
 }: AgentCheckRun): CheckFindings {
   if (code !== OCF.ok) {
     return checkFault(
-      `start after a crash ${describeCallEnd(end)}: overwrite what the dead process has left, and start`,
+      `start after a crash ${describeCallEnd(end)}: overwrite the stale files of the dead process and start the service`,
     );
   }
   if (observed.processes.first.length > 0) return NO_FINDINGS;
   return checkFault(
-    'start after a crash ended with 0 and started nothing: a file that the dead process has left does not mean that it runs',
+    'start after a crash exited with 0 but started nothing: a stale file from the dead process does not mean that the service is running',
   );
 }

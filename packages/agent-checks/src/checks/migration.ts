@@ -29,7 +29,7 @@ export const CHECKS_OF_MIGRATION = defineAgentChecks([
     act: (facts) => callAgent(facts, 'stop'),
     judge: judgeStop(
       'stop after migrate_to',
-      'end with 0 whether or not it has moved, or the node is fenced',
+      'exit with 0 whether or not the service has migrated, or the node will be fenced',
     ),
   },
   {
@@ -61,7 +61,7 @@ export const CHECKS_OF_MIGRATION = defineAgentChecks([
       if (code === OCF.ok) return NO_FINDINGS;
       facts.role = 'unknown';
       return checkFault(
-        `migrate_from ended with 0, but monitor then ${describeCallEnd(end)}: end with 0 when the service runs here, and with 1 where it has not arrived`,
+        `migrate_from exited with 0, but monitor then ${describeCallEnd(end)}: exit with 0 if the service is running here, and with 1 if it has not arrived`,
       );
     },
   },
@@ -84,8 +84,10 @@ function judgeMigration(action: string): NonNullable<AgentCheck['judge']> {
     const how = `${action} ${describeCallEnd(end)}`;
     if (code === OCF.unimplemented)
       return checkFault(
-        `${how}, although the metadata lists it: write it, or take migrate_to and migrate_from out of the metadata`,
+        `${how}, although the metadata lists it: implement it, or remove migrate_to and migrate_from from the metadata`,
       );
-    return checkAdvice(`${how}: the other node does not exist here, so try it in a cluster`);
+    return checkAdvice(
+      `${how}: the other node does not exist in this test, so test migration in a cluster`,
+    );
   };
 }

@@ -11,7 +11,7 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
   {
     name: 'second-monitor',
     impliedBy: 'probe',
-    title: 'monitor of a second resource, which is stopped',
+    title: 'monitor of a second, stopped resource',
     needs: 'started',
     appliesTo: (facts) => !sharesUnique(facts),
     act: (facts) => callAgent(facts, 'monitor', SECOND),
@@ -22,10 +22,10 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
       // Both have the same values: what the agent manages may well be the same thing.
       if (Object.keys(facts.subject.parameters).length > 0)
         return checkAdvice(
-          'to this agent, two resources with the same parameters are one: mark the parameter that tells them apart with unique="1", so that nobody configures both',
+          'this agent treats two resources with the same parameters as one: mark the parameter that distinguishes them with unique="1" to prevent such a configuration',
         );
       return checkFault(
-        `monitor of a second resource of this agent, which was never started, ${describeCallEnd(end)}: name its files after $OCF_RESOURCE_INSTANCE, or mark the parameter that tells two resources apart with unique="1"`,
+        `monitor of a second resource of this agent, which was never started, ${describeCallEnd(end)}: name its files after $OCF_RESOURCE_INSTANCE, or mark the parameter that distinguishes two resources with unique="1"`,
       );
     },
   },
@@ -60,7 +60,7 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
       if (code === OCF.ok) return NO_FINDINGS;
       facts.role = 'unknown';
       return checkFault(
-        'stop of one resource has stopped another of the same agent: end only the process that this resource has started, never all of one name',
+        'stopping one resource also stopped another of the same agent: terminate only the process that this resource started, never all processes of that name',
       );
     },
   },

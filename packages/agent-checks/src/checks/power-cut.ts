@@ -32,7 +32,7 @@ export const CHECKS_OF_POWER_CUTS = defineAgentChecks([
       if (code !== OCF.ok && code !== OCF.promoted) return NO_FINDINGS;
       facts.role = 'unknown';
       return checkFault(
-        `monitor after a power cut ${describeCallEnd(end)}, although nothing runs: keep the pid file below $HA_RSCTMP, which is empty after a boot, for another process may have its number then`,
+        `monitor after a power cut ${describeCallEnd(end)}, although nothing is running: keep the PID file in $HA_RSCTMP, which is empty after a boot, because another process may reuse the PID`,
       );
     },
   },
@@ -47,7 +47,7 @@ export const CHECKS_OF_POWER_CUTS = defineAgentChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `start after a power cut ${describeCallEnd(end)}: make every folder that it needs below /run, which is empty after a boot`,
+        `start after a power cut ${describeCallEnd(end)}: create all required directories under /run, which is empty after a boot`,
       );
     },
   },
@@ -68,7 +68,7 @@ function judgeRestarted({ codes: [code], ends: [end] }: AgentCheckRun): CheckFin
   const how = `monitor after a power cut and a start ${describeCallEnd(end)}`;
   const way =
     code === OCF.promoted
-      ? 'let start forget the old role, for another node may have been promoted meanwhile'
-      : 'overwrite what the dead process has left, and start';
+      ? 'make start discard the old role, because another node may have been promoted in the meantime'
+      : 'overwrite the stale files of the dead process and start the service';
   return checkFault(`${how}: ${way}`);
 }

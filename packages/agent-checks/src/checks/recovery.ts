@@ -7,7 +7,7 @@ import { type CheckFindings, checkFault, NO_FINDINGS } from '../findings.ts';
 
 const STOP: AgentCheck = {
   name: 'stop-left',
-  title: 'stop of what is left',
+  title: 'cleanup stop',
   isQuiet: true,
   appliesTo: ({ role }) => role !== 'stopped',
   leaves: 'stopped',
@@ -16,7 +16,7 @@ const STOP: AgentCheck = {
 
 export const END_LEFT: AgentCheck = {
   name: 'end-left',
-  title: 'end of what is left',
+  title: 'cleanup of remaining processes',
   isQuiet: true,
   act: () => ({ kind: 'end-all-processes' }),
 };
@@ -43,7 +43,7 @@ export const RECOVER: readonly AgentCheck[] = [
 
 export const KILL: AgentCheck = {
   name: 'kill',
-  title: 'death of the process',
+  title: 'kill of the service process',
   isQuiet: true,
   needs: 'started',
   leaves: 'killed',
@@ -54,7 +54,7 @@ export const KILL: AgentCheck = {
 /** Its first process; what that has started goes on. */
 export const FREEZE: AgentCheck = {
   name: 'freeze',
-  title: 'a process that hangs',
+  title: 'suspension of the service process',
   isQuiet: true,
   needs: 'started',
   appliesTo: ({ hasProcess }) => hasProcess,
@@ -69,11 +69,11 @@ export function judgeMonitorAfterCrash({
 }: AgentCheckRun): CheckFindings {
   if (observed.processes.first.length > 0) {
     return checkFault(
-      'monitor has started the service again after its process was killed: let it look, and leave the rest to the cluster',
+      'monitor restarted the service after its process was killed: only check the state, and leave recovery to the cluster',
     );
   }
   if (code !== OCF.ok && code !== OCF.promoted) return NO_FINDINGS;
   return checkFault(
-    `monitor ${describeCallEnd(end)} after the service's process was killed: ask for the process itself, a file that says it runs is not enough`,
+    `monitor ${describeCallEnd(end)} after the service's process was killed: check the process itself, not just a PID or state file`,
   );
 }

@@ -20,20 +20,20 @@ const PLACES: readonly {
 }[] = [
   {
     place: 'other-folder',
-    what: 'in another working directory',
-    way: 'write full paths, such as $HA_RSCTMP/NAME, for the cluster promises no working directory',
+    what: 'in a different working directory',
+    way: 'use absolute paths, such as $HA_RSCTMP/NAME, because the cluster guarantees no particular working directory',
   },
   {
     place: 'with-home',
     what: 'with a HOME',
-    way: 'keep nothing there, for the cluster gives none, and who calls the agent by hand has one',
+    way: 'store nothing in HOME, because it is set when the agent is run manually but not when the cluster runs it',
   },
 ];
 
 export const CHECKS_WHILE_RUNNING = defineAgentChecks([
   {
     name: 'monitors-at-once',
-    title: `${MONITORS_AT_ONCE} monitors at the same time`,
+    title: `${MONITORS_AT_ONCE} concurrent monitors`,
     needs: 'started',
     act: (facts) => ({
       kind: 'call',
@@ -45,13 +45,13 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
       const wrong = codes.findIndex((code) => code !== OCF.ok);
       if (wrong < 0) return NO_FINDINGS;
       return checkFault(
-        `one of ${MONITORS_AT_ONCE} monitors at the same time ${describeCallEnd(ends[wrong])}: give each call temporary files of its own (mktemp)`,
+        `one of ${MONITORS_AT_ONCE} concurrent monitors ${describeCallEnd(ends[wrong])}: give each call its own temporary files (mktemp)`,
       );
     },
   },
   {
     name: 'monitor-elsewhere',
-    title: 'monitor from another place',
+    title: 'monitor in a different environment',
     impliedBy: 'monitors-at-once',
     needs: 'started',
     act: (facts) => ({
@@ -62,7 +62,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
       const faults = PLACES.flatMap(({ what, way }, index) =>
         codes[index] === OCF.ok
           ? []
-          : `monitor ${what} ${describeCallEnd(ends[index])} while the service runs: ${way}`,
+          : `monitor ${what} ${describeCallEnd(ends[index])} while the service is running: ${way}`,
       );
       return checkFault(...faults);
     },
@@ -83,7 +83,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
       const faults = levels.flatMap((level, index) =>
         codes[index] === OCF.ok || codes[index] === OCF.notConfigured
           ? []
-          : `monitor with OCF_CHECK_LEVEL=${level} ${describeCallEnd(ends[index])} while the service runs: correct that check, or take depth="${level}" out of the metadata`,
+          : `monitor with OCF_CHECK_LEVEL=${level} ${describeCallEnd(ends[index])} while the service is running: fix that check, or remove depth="${level}" from the metadata`,
       );
       return checkFault(...faults);
     },
@@ -96,7 +96,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `validate-all ${describeCallEnd(end)}, although the agent runs with these parameters: end with 0 for them`,
+        `validate-all ${describeCallEnd(end)}, although the agent works with these parameters: exit with 0 for valid parameters`,
       );
     },
   }),
@@ -118,7 +118,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
           .filter((_, index) => codes[index] === OCF.ok)
           .map(
             (name) =>
-              `validate-all ended with 0 without the required parameter ${name}: end with 6 (not configured) and say what is missing`,
+              `validate-all exited with 0 without the required parameter ${name}: exit with 6 (not configured) and report what is missing`,
           ),
       ),
   },
@@ -152,7 +152,7 @@ function reloadChecks(action: string): readonly AgentCheck[] {
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `${action} ${describeCallEnd(end)}: take over the new parameters and end with 0, or take it out of the metadata`,
+        `${action} ${describeCallEnd(end)}: apply the new parameters and exit with 0, or remove the action from the metadata`,
       );
     },
   });

@@ -37,7 +37,7 @@ export const CHECKS_OF_START = defineAgentChecks([
   },
   {
     name: 'stop-after-failed-start',
-    title: 'stop after a start that failed',
+    title: 'stop after a failed start',
     needs: 'unknown',
     leaves: 'stopped',
     appliesTo: ({ canStart }) => !canStart,
@@ -45,7 +45,7 @@ export const CHECKS_OF_START = defineAgentChecks([
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `stop after a start that failed ${describeCallEnd(end)}: end whatever is left of it, and end with 0`,
+        `stop after a failed start ${describeCallEnd(end)}: clean up whatever the start left behind and exit with 0`,
       );
     },
   },
@@ -75,14 +75,14 @@ export const CHECKS_OF_START = defineAgentChecks([
   },
   {
     name: 'monitor-recurring',
-    title: 'monitor that recurs',
+    title: 'recurring monitor',
     needs: 'started',
     act: (facts) => callAgent(facts, 'monitor', { meta: RECURRING }),
     judge: judgeRecurringMonitor,
   },
   {
     name: 'start-started',
-    title: 'start of what runs',
+    title: 'start of a running resource',
     needs: 'started',
     act: (facts) => callAgent(facts, 'start'),
     judge: judgeSecondStart,
@@ -97,7 +97,7 @@ export function hasAction(action: string): NonNullable<AgentCheck['appliesTo']> 
 export function stillRuns(what: string): NonNullable<AgentCheck['judge']> {
   return ({ codes: [code], ends: [end] }) => {
     if (code === OCF.ok) return NO_FINDINGS;
-    return checkFault(`${what} ${describeCallEnd(end)}: end with 0 while the service runs`);
+    return checkFault(`${what} ${describeCallEnd(end)}: exit with 0 while the service is running`);
   };
 }
 
@@ -116,12 +116,12 @@ function judgeStart(
   }
   if (facts.firstProcess === undefined) {
     const isSilent = end === undefined || agentWords(end) === '';
-    const way = isSilent ? 'let it print the reason to stderr, for ' : '';
+    const way = isSilent ? 'make it print the reason to stderr, because ' : '';
     return checkFault(`${how}: ${way}nothing more can be checked until it starts on this host`);
   }
   const { pid, command } = facts.firstProcess;
   return checkFault(
-    `${how}, although process ${pid} (${command}) runs: end with 0 where the service has started, for the last command of a script decides where it has no exit`,
+    `${how}, although process ${pid} (${command}) is running: exit with 0 if the service has started; a script without an explicit exit returns the status of its last command`,
   );
 }
 
@@ -134,33 +134,33 @@ function judgeFirstMonitor(
     facts.role = 'unknown';
     facts.canStart = false;
     return checkFault(
-      `monitor with an interval ${describeCallEnd(recurringEnd)}, and without one with 0: end with 0 while the service runs`,
+      `monitor with an interval ${describeCallEnd(recurringEnd)}, but with 0 without an interval: exit with 0 while the service is running`,
     );
   }
   const how = `monitor right after the start ${describeCallEnd(end)}`;
   if (code === OCF.promoted) {
     facts.role = 'promoted';
     const way = hasTestedAction(facts.metadata, 'promote')
-      ? 'let start leave it unpromoted, for only the cluster promotes'
-      : 'end with 0, for the agent has no action promote';
+      ? 'make start leave the service unpromoted, because only the cluster promotes'
+      : 'exit with 0, because the agent has no promote action';
     return checkFault(`${how}: ${way}`);
   }
   facts.role = 'unknown';
   facts.canStart = false;
   if (recurring === OCF.ok)
     return checkFault(
-      `monitor without an interval ${describeCallEnd(end)} while the service runs: answer a probe like any other monitor, or the cluster starts the service a second time elsewhere`,
+      `monitor without an interval ${describeCallEnd(end)} while the service is running: treat a probe like any other monitor, or the cluster will start a second copy of the service elsewhere`,
     );
   const memory =
     facts.subject.type === undefined && !facts.hasProcess
-      ? '; each action is a process of its own, so keep in a file what the next one must know'
+      ? '; each action runs in its own process, so store any state for the next action in a file'
       : '';
   return checkFault(
-    `${how}: let start wait until monitor ends with 0, and fail where the service does not come up${memory}`,
+    `${how}: make start wait until monitor exits with 0, and fail if the service does not come up${memory}`,
   );
 }
 
-const OTHER_OUTPUT = 'send its output to a log, or to /dev/null';
+const OTHER_OUTPUT = 'redirect its output to a log file or /dev/null';
 
 function judgeLastingProcesses({ observed }: AgentCheckRun, facts: AgentTestFacts): CheckFindings {
   const left = observed.processes.first;
@@ -168,7 +168,7 @@ function judgeLastingProcesses({ observed }: AgentCheckRun, facts: AgentTestFact
   const writing = left.find(({ hasCallOutput }) => hasCallOutput);
   if (writing === undefined) return NO_FINDINGS;
   return checkFault(
-    `the service (process ${writing.pid}, ${writing.command}) still has the output of start, which nobody reads any more, and dies of the next line that it prints: ${OTHER_OUTPUT}`,
+    `the service (process ${writing.pid}, ${writing.command}) inherited the output of start, which is no longer read, and will die the next time it prints: ${OTHER_OUTPUT}`,
   );
 }
 
@@ -183,18 +183,20 @@ function judgeRecurringMonitor(run: AgentCheckRun, facts: AgentTestFacts): Check
     firstProcess === undefined ? '' : ` (process ${firstProcess.pid}, ${firstProcess.command})`;
   const way =
     firstProcess?.hasCallOutput === true
-      ? `it wrote to the output of start, which nobody reads any more, so ${OTHER_OUTPUT}`
-      : 'look into its log, and let start fail where the service does not stay';
-  return checkFault(`start ended with 0, and the service${process} ended right after it: ${way}`);
+      ? `it wrote to the output of start, which is no longer read, so ${OTHER_OUTPUT}`
+      : 'check its log, and make start fail if the service does not stay up';
+  return checkFault(
+    `start exited with 0, but the service${process} exited right afterward: ${way}`,
+  );
 }
 
 function judgeSecondStart(
   { codes: [code], ends: [end], observed, processesBefore }: AgentCheckRun,
   facts: AgentTestFacts,
 ): CheckFindings {
-  const how = `start of what runs ${describeCallEnd(end)}`;
+  const how = `start of a running resource ${describeCallEnd(end)}`;
   const answer =
-    code === OCF.ok ? NO_FINDINGS : checkFault(`${how}: end with 0 and leave the service alone`);
+    code === OCF.ok ? NO_FINDINGS : checkFault(`${how}: exit with 0 and leave the service alone`);
   const now = observed.processes.first;
   const isOld = (pid: number): boolean => processesBefore.some((each) => each.pid === pid);
   // A service may start workers of its own at any time.
@@ -203,11 +205,11 @@ function judgeSecondStart(
   const isRestart = !now.some(({ pid }) => isOld(pid));
   // The agent knows one of the two at most.
   if (!isRestart) facts.role = 'unknown';
-  const what = isRestart ? 'has restarted it' : 'has started it a second time';
+  const what = isRestart ? 'restarted the service' : 'started a second copy of the service';
   return joinFindings(
     answer,
     checkFault(
-      `start of what runs ${what} (process ${fresh.pid}, ${fresh.command}): look with monitor first, and end with 0 where it runs`,
+      `start of a running resource ${what} (process ${fresh.pid}, ${fresh.command}): call monitor first, and exit with 0 if the service is running`,
     ),
   );
 }

@@ -30,29 +30,29 @@ export const CHECKS_BEFORE_START = defineAgentChecks([
     act: (facts) => callAgent(facts, 'monitor'),
     judge: judgeProbe,
     unanswered: (facts) => {
-      facts.obstacle = 'monitor does not say whether the service runs';
+      facts.obstacle = 'monitor does not report whether the service is running';
     },
   },
   {
     name: 'unknown-action',
-    title: 'an action that does not exist',
+    title: 'unknown action',
     act: (facts) => callAgent(facts, NO_ACTION),
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.unimplemented) return NO_FINDINGS;
       return checkFault(
-        `an action that it does not know ${describeCallEnd(end)}: end with 3 (unimplemented feature), so that the cluster does not take it for done`,
+        `an unknown action ${describeCallEnd(end)}: exit with 3 (unimplemented feature), so that the cluster does not assume that it succeeded`,
       );
     },
   },
   {
     name: 'stop-stopped',
-    title: 'stop of what is stopped',
+    title: 'stop of a stopped resource',
     needs: 'stopped',
     act: (facts) => callAgent(facts, 'stop'),
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(
-        `stop of what is stopped ${describeCallEnd(end)}: end with 0, for the cluster fences a node where a stop fails`,
+        `stop of a stopped resource ${describeCallEnd(end)}: exit with 0, because the cluster fences a node if a stop fails`,
       );
     },
   },
@@ -74,7 +74,7 @@ function judgeNoMetadata(end: AgentTestCallEnd | undefined, facts: AgentTestFact
   // A module is asked by a program of ours, which fails only where it cannot be loaded.
   const isModule = facts.subject.type === undefined;
   if (end !== undefined && isModule && exitCodeOfCall(end) === OCF.notConfigured) {
-    facts.obstacle = 'a cluster does not run it';
+    facts.obstacle = 'a cluster would not run this agent';
     return checkFault(...agentReasons(end));
   }
   const crash = describeAgentCrash(end?.stderr ?? '', facts.subject.file);
@@ -84,7 +84,7 @@ function judgeNoMetadata(end: AgentTestCallEnd | undefined, facts: AgentTestFact
   }
   facts.metadataFailure = describeCallEnd(end);
   return checkFault(
-    `meta-data ${facts.metadataFailure}: print the metadata and end with 0 before looking at parameters or at the service`,
+    `meta-data ${facts.metadataFailure}: print the metadata and exit with 0 before checking parameters or the service`,
   );
 }
 
@@ -98,7 +98,7 @@ function whyOtherParameters(
   if (unknown !== undefined) {
     const near = nearestWord(unknown, names);
     const known = names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`;
-    const hint = near === undefined ? known : `write ${near}`;
+    const hint = near === undefined ? known : `use ${near}`;
     return `the agent has no parameter ${unknown}: ${hint}`;
   }
   const missing = parameters
@@ -106,7 +106,7 @@ function whyOtherParameters(
     .filter(({ name, isOldName }) => !isOldName && given[name] === undefined)
     .map(({ name }) => `${name}=…`);
   if (missing.length === 0) return undefined;
-  return `the agent needs parameters: write them behind its name, ${missing.join(' ')}`;
+  return `the agent requires parameters; add them after its name: ${missing.join(' ')}`;
 }
 
 /** What runs already may be in use: nothing more is done to it. */
@@ -116,8 +116,8 @@ function judgeProbe(
 ): CheckFindings {
   const how = `monitor before the first start ${describeCallEnd(end)}`;
   if (describeCallEnd(end) === facts.metadataFailure && how.includes('saying')) {
-    facts.obstacle = 'every action ends so';
-    return checkFault('monitor ends in the same way: correct that first');
+    facts.obstacle = 'every action fails in the same way';
+    return checkFault('monitor fails in the same way: fix that first');
   }
   if (UNUSABLE.has(code)) {
     facts.obstacle = `${how}: install or configure what the agent needs, and test again`;
@@ -125,20 +125,20 @@ function judgeProbe(
   }
   const [started] = observed.processes.first;
   if (started !== undefined) {
-    facts.obstacle = 'monitor changes what it looks at';
+    facts.obstacle = 'monitor changes the state of the service';
     return checkFault(
-      `monitor has started process ${started.pid} (${started.command}): let it look, and change nothing`,
+      `monitor started process ${started.pid} (${started.command}): only check the state, and change nothing`,
     );
   }
   if (code === OCF.ok || code >= OCF.promoted) {
     facts.obstacle = 'the service may be in use';
     return checkFault(
-      `${how}: end with 7 (not running) where nothing runs; if the service does run on this host, stop it and test again`,
+      `${how}: exit with 7 (not running) if the service is not running; if it is running on this host, stop it and test again`,
     );
   }
   facts.role = 'stopped';
   if (code === OCF.notRunning) return NO_FINDINGS;
   return checkFault(
-    `${how}: end with 7 (not running), or the cluster takes it for a failure on every node`,
+    `${how}: exit with 7 (not running), or the cluster will record a failure on every node`,
   );
 }

@@ -18,7 +18,7 @@ export function checkUnchanged(
       const found = judge?.(run, facts) ?? NO_FINDINGS;
       if (found.faults.length > 0 || !hasEndedService(run)) return found;
       facts.role = 'unknown';
-      return checkFault(`${title} has ended the service's process: leave it alone`);
+      return checkFault(`${title} terminated the service's process: leave it running`);
     },
   };
   const monitor: AgentCheck = {
@@ -33,7 +33,7 @@ export function checkUnchanged(
       if (code === (role === 'promoted' ? OCF.promoted : OCF.ok)) return NO_FINDINGS;
       facts.role = 'unknown';
       return checkFault(
-        `${title} has changed the service, for monitor then ${describeCallEnd(end)}: leave it as it is`,
+        `${title} changed the service, because monitor then ${describeCallEnd(end)}: leave the service unchanged`,
       );
     },
   };

@@ -17,7 +17,7 @@ export function describeAclRefusal({ what, element }: AclRefusal): string {
     ...(id === undefined ? [] : [`id="${id}"`]),
     ...(name === undefined ? [] : [`name="${name}"`]),
   ];
-  return `no access rule lets you ${what} <${words.join(' ')}>`;
+  return `no ACL rule allows you to ${what} <${words.join(' ')}>`;
 }
 
 /** The whole document after `edited`, which was made from what the user sees; or what he may not do. */

@@ -17,7 +17,7 @@ import {
 export type CibChangeConflict = { readonly id: string };
 
 export function describeCibChangeConflict({ id }: CibChangeConflict): string {
-  return `somebody else changed ${id}, too`;
+  return `${id} was also changed by another client`;
 }
 
 type CibChildAddition = CibChildChange & { readonly kind: 'add' };

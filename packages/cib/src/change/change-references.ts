@@ -47,12 +47,12 @@ export function cibChangeReferenceFault(after: XmlElement, change: CibChange): s
       if (removed.has(each)) return `${id ?? element.name} refers to ${each}`;
     if (id === undefined) continue;
     const unique = uniqueCibId(element) ?? id;
-    if (added.has(unique) && known.has(unique)) return `there is another ${id}`;
+    if (added.has(unique) && known.has(unique)) return `the ID ${id} is already in use`;
     known.add(unique);
     missing.delete(id);
   }
   const [first] = missing;
-  return first === undefined ? undefined : `${first} does not exist any more`;
+  return first === undefined ? undefined : `${first} no longer exists`;
 }
 
 function collectChange(touched: Touched, name: string, change: CibChange): void {

@@ -27,7 +27,7 @@ export function applyCibDiff(cib: XmlElement, diff: XmlElement): Applied {
   if (!placed.ok) return placed;
   const { digest } = diff.attributes;
   if (digest !== undefined && digest !== cibDigest(placed.value)) {
-    return fail({ kind: 'not-a-patch', what: `its result does not have the digest ${digest}` });
+    return fail({ kind: 'not-a-patch', what: `the result does not match the digest ${digest}` });
   }
   return placed;
 }
@@ -45,7 +45,10 @@ function checkForm(diff: XmlElement): CibOperationFault | undefined {
   }
   const { format } = diff.attributes;
   if (format === '2') return undefined;
-  return { kind: 'not-a-patch', what: `format ${format ?? '1'} is not read, expected format 2` };
+  return {
+    kind: 'not-a-patch',
+    what: `format ${format ?? '1'} is not supported, expected format 2`,
+  };
 }
 
 /** The same version as here, and a later one after it. Without versions a difference always fits. */
@@ -95,7 +98,7 @@ function applyModify(cib: XmlElement, change: XmlElement): Applied {
   const [result] = childElements(firstChild(change, 'change-result') ?? change);
   if (place === undefined) return missing(pathOf(change));
   if (result === undefined) {
-    return fail({ kind: 'not-a-patch', what: `a change of ${pathOf(change)} has no result` });
+    return fail({ kind: 'not-a-patch', what: `the change to ${pathOf(change)} has no result` });
   }
   const { attributes } = result;
   return ok(changeCibElementAt(cib, place, (element) => ({ ...element, attributes })));

@@ -44,24 +44,24 @@ export type CibOperationFault =
 export function describeCibOperationFault(fault: CibOperationFault): string {
   switch (fault.kind) {
     case 'not-an-xpath':
-      return `"${fault.text}" is not an XPath for elements: ${fault.what}`;
+      return `"${fault.text}" is not a valid XPath for selecting elements: ${fault.what}`;
     case 'unknown-section':
-      return `there is no section "${fault.name}": expected ${SECTION_NAMES.join(', ')}`;
+      return `unknown section "${fault.name}": expected ${SECTION_NAMES.join(', ')}`;
     case 'no-such-object':
-      return `there is no ${fault.object}`;
+      return `could not find ${fault.object}`;
     case 'object-exists':
-      return `there is a <${fault.object.name} id="${fault.object.attributes['id'] ?? ''}"> already: modify or replace it`;
+      return `<${fault.object.name} id="${fault.object.attributes['id'] ?? ''}"> already exists: modify or replace it`;
     case 'no-data':
-      return `${fault.operation} needs XML that says what`;
+      return `${fault.operation} requires XML that identifies the object`;
     case 'not-the-whole-cib':
       return 'the whole <cib> cannot be deleted: erase it instead';
     case 'older-version':
       return `version ${fault.given} is older than ${fault.current}: read the CIB again and repeat the change`;
     case 'newer-version':
-      return `the difference begins at version ${fault.given}, and the CIB is at ${fault.current}`;
+      return `the diff is based on version ${fault.given}, but the CIB is at ${fault.current}`;
     case 'patch-does-not-fit':
-      return `the difference changes ${fault.path}, which does not exist`;
+      return `the diff changes ${fault.path}, which does not exist`;
     case 'not-a-patch':
-      return `not a difference between CIBs: ${fault.what}`;
+      return `not a valid CIB diff: ${fault.what}`;
   }
 }

@@ -58,7 +58,7 @@ function valueOf(context: XPathCallContext, expression: XPathExpression): XPathV
 function nodesOf(context: XPathCallContext, expression: XPathExpression): readonly number[] {
   const value = valueOf(context, expression);
   if (!isXPathNodeSet(value))
-    throw new Refused('a path or "|" needs elements or attributes before it');
+    throw new Refused('a path step or "|" must be applied to elements or attributes');
   return value;
 }
 
@@ -99,9 +99,9 @@ function call(
 ): XPathValue {
   const { name, values } = expression;
   const found = XPATH_FUNCTIONS.get(name);
-  if (found === undefined) throw new Refused(`there is no function ${name}()`);
+  if (found === undefined) throw new Refused(`unknown function ${name}()`);
   if (values.length < found.least || values.length > found.most) {
-    throw new Refused(`${name}() does not take ${values.length} values`);
+    throw new Refused(`${name}() does not take ${values.length} arguments`);
   }
   return found.call(context, ...values.map((value) => valueOf(context, value)));
 }

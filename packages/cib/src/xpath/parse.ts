@@ -62,7 +62,7 @@ export function parseXPath(text: string): Result<XPathExpression, XPathFault> {
 
 function peek(reader: Reader): XPathToken {
   const token = reader.tokens[reader.next] ?? reader.tokens.at(-1);
-  if (token === undefined) throw new Error('a list of tokens ends with one that says so');
+  if (token === undefined) throw new Error('a token list ends with an end token');
   return token;
 }
 
@@ -96,7 +96,7 @@ function readBinary(reader: Reader, level: number): XPathExpression {
 
 function readUnary(reader: Reader): XPathExpression {
   reader.depth += 1;
-  if (reader.depth > DEPTH_MAX) refuse(reader, `at most ${DEPTH_MAX} expressions in each other`);
+  if (reader.depth > DEPTH_MAX) refuse(reader, `at most ${DEPTH_MAX} nested expressions`);
   const expression: XPathExpression = take(reader, '-')
     ? { kind: 'negate', of: readUnary(reader) }
     : readUnion(reader);

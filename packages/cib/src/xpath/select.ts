@@ -69,7 +69,7 @@ export function selectXmlWith(
   if (found === undefined) return refused(XPATH_TOO_EXPENSIVE);
   if (!found.ok) return refused(found.fault);
   if (!isXPathNodeSet(found.value))
-    return refused(`answers with ${String(found.value)}, not with elements`);
+    return refused(`it evaluates to ${String(found.value)} instead of elements`);
   return ok(found.value.flatMap((at) => matchAt(document, at)));
 }
 

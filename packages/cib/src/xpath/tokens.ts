@@ -26,8 +26,7 @@ export function readXPathTokens(text: string): Result<readonly XPathToken[], XPa
   while (text.slice(at).trim() !== '') {
     WORD.lastIndex = at;
     const groups = WORD.exec(text)?.groups;
-    if (groups === undefined)
-      return fail({ at, what: `cannot be read from "${text.slice(at)}" on` });
+    if (groups === undefined) return fail({ at, what: `syntax error at "${text.slice(at)}"` });
     tokens.push({ ...tokenOf(groups, tokens.at(-1)), at });
     at = WORD.lastIndex;
   }

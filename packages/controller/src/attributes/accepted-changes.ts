@@ -55,11 +55,11 @@ export function updateAttributes(
     return;
   }
   if (isAttributeChangeVoid(table, change.value)) {
-    answerOperatorRequest(state, id, { kind: 'outcome', text: 'it is so already' });
+    answerOperatorRequest(state, id, { kind: 'outcome', text: 'no change needed' });
     return;
   }
   if (state.local.accepted.length >= ACCEPTED_MAX) {
-    refuse('not-ready', `${ACCEPTED_MAX} changes of attributes are under way already; try again`);
+    refuse('not-ready', `${ACCEPTED_MAX} attribute changes are already in progress; try again`);
     return;
   }
   const accepted = { id, change: change.value, answerAt: instantAfter(now, ANSWER_MS) };
@@ -154,7 +154,10 @@ export function settleAcceptedChange(state: ControllerState, id: string): void {
 export function answerAcceptedChanges(state: ControllerState, now: Instant): void {
   for (const { id, answerAt } of state.local.accepted) {
     if (answerAt > now) return;
-    answerOperatorRequest(state, id, { kind: 'outcome', text: 'taken; the others hear it next' });
+    answerOperatorRequest(state, id, {
+      kind: 'outcome',
+      text: 'accepted; delivery to the other nodes is pending',
+    });
   }
 }
 

@@ -39,7 +39,7 @@ export function proposeReplacement(
  */
 function isAgreed(state: ControllerState, id: string): boolean {
   if (state.view.kind === 'agreed') return true;
-  const text = 'the members are just agreeing on a new membership; try again in a moment';
+  const text = 'the nodes are agreeing on a new membership; try again in a moment';
   refuseOperatorRequest(state, id, 'not-ready', text);
   return false;
 }
@@ -133,18 +133,18 @@ function mayPropose(
 ): boolean {
   if (note.confirmWithinMs !== undefined && state.protocol < BATCH_PROTOCOL) {
     const text =
-      'a member runs an older Holdfast, which cannot undo a change by itself; commit without "confirmed", or upgrade every node first';
+      'a member runs an older version of Holdfast that cannot roll back a change automatically; commit without "confirmed", or upgrade every node first';
     refuseOperatorRequest(state, id, 'refused', text);
     return false;
   }
   if (!mayChangeConfiguration(state)) {
     const text =
-      'this partition has no quorum; the configuration cannot be changed here until it has (crm explain quorum tells why)';
+      'the configuration cannot be changed, because this partition has no quorum (see crm explain quorum)';
     refuseOperatorRequest(state, id, 'no-quorum', text);
     return false;
   }
   if (state.proposals.length < PROPOSALS_MAX) return true;
-  const text = 'too many changes are under way; try again';
+  const text = 'too many changes are in progress; try again';
   refuseOperatorRequest(state, id, 'not-ready', text);
   return false;
 }

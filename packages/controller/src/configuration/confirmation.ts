@@ -47,12 +47,11 @@ export function undoCommitsInTime(state: ControllerState, now: Instant): void {
   if (untilMs === undefined || due === undefined || due > now) return;
   state.transitionRunner.undoAskedAt = now;
   const { kept } = undoUnconfirmedCommits(root);
-  const rest =
-    kept.length === 0 ? '' : `; others have changed ${kept.join(', ')} since, which stays`;
-  const text = `the change by ${unconfirmedCommitters(root).join(', ')} was not confirmed in time and is undone${rest}`;
+  const rest = kept.length === 0 ? '' : `; later changes by others to ${kept.join(', ')} are kept`;
+  const text = `the change by ${unconfirmedCommitters(root).join(', ')} was not confirmed in time and is being rolled back${rest}`;
   logControllerEvent(state, kept.length === 0 ? 'notice' : 'warning', 'change-undone', text);
   const operation = { kind: 'undo-unconfirmed', untilMs } as const;
-  const client = 'undone, since nobody confirmed it';
+  const client = 'rollback of an unconfirmed change';
   proposeOwnOperation(state, `undo-${now}`, { operation, client }, now);
 }
 
@@ -64,7 +63,10 @@ export function confirmCommits(
   now: Instant,
 ): void {
   if (unconfirmedUntilMs(state.store.root) === undefined) {
-    answerOperatorRequest(state, id, { kind: 'outcome', text: 'nothing waits for a confirmation' });
+    answerOperatorRequest(state, id, {
+      kind: 'outcome',
+      text: 'no change is awaiting confirmation',
+    });
     return;
   }
   const note = { client: 'configure confirm' };

@@ -32,5 +32,5 @@ export function forgottenNodeRefusal(state: ControllerState, root: XmlElement): 
   );
   if (forgotten === undefined) return undefined;
   const { name } = forgotten;
-  return `${name} may still run its services: it has neither stopped them nor been fenced, and a node that is forgotten is never fenced. Fence it (crm node fence ${name}), or look whether it is off and say so (crm fence confirm ${name}); then try again`;
+  return `${name} may still be running its services: it has neither stopped them nor been fenced, and a removed node is never fenced. Fence it (crm node fence ${name}), or verify that it is off and confirm this (crm fence confirm ${name}); then try again`;
 }

@@ -46,7 +46,7 @@ export function reportLostChanges(
   { ids, isExact }: LostChanges,
 ): void {
   const text = isExact
-    ? `changes that were made here while ${from} was away are lost, because its configuration is the newer one: ${ids.join(', ')}; look at them, and make them again where they are still wanted`
+    ? `changes made on this node while ${from} was absent are lost, because that node has the newer configuration: ${ids.join(', ')}; review them and repeat those that are still needed`
     : `the configuration of ${from} replaces this node's configuration but does not descend from it, so acknowledged changes may be lost; differences: ${ids.join(', ')}; a copy is kept (see crm status): repeat the changes that are still needed`;
   logControllerEvent(state, 'warning', 'changes-lost', text);
 }

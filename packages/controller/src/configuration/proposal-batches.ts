@@ -125,7 +125,7 @@ function decideOnBatch(state: ControllerState, now: Instant): void {
 }
 
 const MEMBERS_DIFFER =
-  'the members would not store the same configuration; nothing was changed anywhere. Restart holdfastd on one node after the other: each takes the configuration of the others over';
+  'the members would store different configurations, so the change was not applied on any node. Restart holdfastd on one node at a time, so that each adopts the configuration of the others';
 
 function commitBatch(state: ControllerState, batch: CibProposalBatch, now: Instant): void {
   const { root } = state.store;
@@ -144,7 +144,7 @@ function commitBatch(state: ControllerState, batch: CibProposalBatch, now: Insta
 function refusalOfMember(state: ControllerState, from: NodeId, fault: string): string {
   // Among older members this says what they otherwise find out by themselves.
   if (fault.startsWith(STALE)) return fault;
-  return `${nodeNameOf(state, from)} could not store the change (${fault}); nothing was changed anywhere`;
+  return `${nodeNameOf(state, from)} could not store the change (${fault}); it was not applied on any node`;
 }
 
 function refuseBatch(
@@ -172,7 +172,7 @@ export function onCibDiscarded(
     if (waiting.kind !== 'discarding' || waiting.batch !== batch) continue;
     waiting.disks.delete(from);
     if (fault !== undefined) {
-      const text = `${waiting.fault}; but ${nodeNameOf(state, from)} cannot remove it from its disk either (${fault}): should all nodes be restarted now, look whether the change is there`;
+      const text = `${waiting.fault}; however, ${nodeNameOf(state, from)} could not remove the change from its disk (${fault}): if all nodes restart now, check whether it has taken effect`;
       refuseOperatorRequest(state, id, 'lost', text);
     } else if (waiting.disks.size === 0) refuseOperatorRequest(state, id, 'refused', waiting.fault);
   }

@@ -48,7 +48,7 @@ function riskOf(state: ControllerState): string {
   const isInTerm = state.view.kind === 'agreed' && state.view.authoritative;
   return isInTerm
     ? `${absentNodeNames(state).join(', ')} can start without this partition, and this change may then be lost; set wait_for_all: 1 in corosync.conf to prevent that`
-    : `${unproven.join(', ')} is not proven down, and if it goes on instead, this change is lost`;
+    : `${unproven.join(', ')} is not confirmed down, and if it continues instead of this partition, this change will be lost`;
 }
 
 function unprovenNames(state: ControllerState): readonly string[] {
@@ -113,14 +113,14 @@ export function answerLostRequests(state: ControllerState, now: Instant): void {
           state,
           id,
           'lost',
-          'the membership changed while the change was under way; look whether it was made, and repeat it if not',
+          'the membership changed while the change was in progress; check whether it was applied, and repeat it if not',
         );
         break;
       case 'storing':
         state.waiting.set(id, { ...waiting, since: now });
         break;
       case 'writing-secret': {
-        const text = 'the membership changed while the members were writing it; repeat it';
+        const text = 'the membership changed while the members were writing the secret; try again';
         refuseOperatorRequest(state, id, 'lost', text);
         break;
       }
@@ -138,7 +138,7 @@ export function answerReplacedChanges(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind !== 'storing') continue;
     const text =
-      'the configuration of other members took the place of the one the change was made in; look whether the change is in it';
+      'the configuration in which the change was made has been replaced by that of other members; check whether it still includes the change';
     refuseOperatorRequest(state, id, 'lost', text);
   }
 }

@@ -49,7 +49,7 @@ export function trackTermStorage(state: ControllerState, now: Instant): void {
   const late = membersWithoutStoredTerm(state).map((id) => nodeNameOf(state, id));
   if (late.length > 0) {
     if (now < termStorage.until) return;
-    const text = `the new term is not stored on ${late.join(', ')} after ${formatDuration(DISK_WAIT_MAX)}; the cluster goes on without that: check the disk of the state folder there`;
+    const text = `the new term is still not stored on ${late.join(', ')} after ${formatDuration(DISK_WAIT_MAX)}; the cluster continues anyway: check the disk that holds the state directory there`;
     logControllerEvent(state, 'warning', 'term-not-stored', text);
   }
   termStorage.until = undefined;

@@ -82,7 +82,7 @@ function lookWhenDue(state: ControllerState, now: Instant): void {
   }
   if (deciding.retryAt !== undefined && deciding.retryAt <= now) {
     deciding.retryAt = undefined;
-    deciding.dirty ??= 'a failed fence is tried again';
+    deciding.dirty ??= 'retrying a failed fencing operation';
   }
 }
 

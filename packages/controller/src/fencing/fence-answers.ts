@@ -7,13 +7,13 @@ export function answerForgottenFences(state: ControllerState): void {
   if (state.view.kind !== 'agreed') return;
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind === 'drilling' && waiting.view !== state.view.id) {
-      const text = `the membership changed while ${waiting.target} was drilled; ask again`;
+      const text = `the membership changed during the drill for ${waiting.target}; try again`;
       refuseOperatorRequest(state, id, 'lost', text);
       continue;
     }
     if (waiting.kind !== 'fencing' || waiting.view === state.view.id) continue;
     if (state.replica.fences.some((each) => each.id === id)) continue;
-    const text = `the membership changed while ${waiting.target} was to be fenced; look whether it was, and ask again`;
+    const text = `the membership changed while fencing of ${waiting.target} was pending; check whether it was fenced, and try again if not`;
     refuseOperatorRequest(state, id, 'lost', text);
   }
 }
@@ -26,7 +26,7 @@ export function answerFences(state: ControllerState): void {
     if (entry === undefined || entry.state === 'pending') continue;
     switch (entry.state) {
       case 'done': {
-        const text = entry.action === 'on' ? `${entry.target} is switched on` : entry.detail;
+        const text = entry.action === 'on' ? `${entry.target} is powered on` : entry.detail;
         answerOperatorRequest(state, id, { kind: 'outcome', text });
         break;
       }

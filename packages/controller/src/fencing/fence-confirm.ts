@@ -29,13 +29,13 @@ export function onFenceConfirm(
     state,
     'warning',
     'fence-by-hand',
-    `${by} confirmed by hand that ${target} is off`,
+    `${by} manually confirmed that ${target} is off`,
   );
   if (pending.some(({ origin }) => origin === localNodeName(state))) {
     emitControllerEffect(state, {
       kind: 'fence-withdraw',
       target,
-      why: `${by} confirmed by hand that it is off`,
+      why: `${by} manually confirmed that it is off`,
     });
   }
   for (const id of ids) completeDcTransitionAction(state, id, true);

@@ -121,7 +121,7 @@ function sentence({
   tookMs,
 }: ReplicatedFenceProof): string {
   const verdict = isGood ? 'good' : 'FAILED';
-  return `${target} by ${device} from ${executor}: ${verdict}, ${words}, ${tookMs} ms`;
+  return `${target} via ${device} from ${executor}: ${verdict}, ${words}, ${tookMs} ms`;
 }
 
 /** A request of an operator here. */
@@ -135,7 +135,7 @@ export function requestFenceDrill(
       state,
       id,
       'not-ready',
-      'the members are not agreed yet; try again in a moment',
+      'the nodes have not agreed on the membership yet; try again in a moment',
     );
     return;
   }

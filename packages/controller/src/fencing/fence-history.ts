@@ -17,7 +17,7 @@ const FENCES_MAX = 500;
 const PROOFS_MAX = 1024;
 
 export function recordFenceBegin(state: ReplicatedState, entry: FenceHistoryEntry): void {
-  assert(entry.state === 'pending', 'a fence begins pending');
+  assert(entry.state === 'pending', 'a new fencing operation must be pending');
   state.fences = trimmed([...state.fences.filter(({ id }) => id !== entry.id), entry]);
 }
 

@@ -62,7 +62,7 @@ export function onFenceBegin(
     state,
     'warning',
     'fence-started',
-    `${origin} fences ${target} (${action}): ${reason}`,
+    `${origin} is fencing ${target} (${action}): ${reason}`,
   );
   requestHere(state, id, delayMs);
 }
@@ -128,7 +128,12 @@ export function reassignFence(
     originLife,
     progress: null,
   }));
-  logControllerEvent(state, 'warning', 'fence-taken-over', `${next} fences ${target} now: ${why}`);
+  logControllerEvent(
+    state,
+    'warning',
+    'fence-taken-over',
+    `${next} takes over fencing of ${target}: ${why}`,
+  );
   requestHere(state, id);
   return true;
 }
@@ -141,7 +146,7 @@ export function onFenceAsk(
 ): void {
   if (state.replica.seniority[0] !== state.config.self) return;
   const { id, target, action, device, origin } = command;
-  const reason = `asked for on ${origin}${device === null ? '' : ` as a drill of ${device}`}`;
+  const reason = `requested on ${origin}${device === null ? '' : ` as a drill of ${device}`}`;
   const wish = { id, target, action, reason, byHand: true, device: device ?? undefined };
   multicastFenceOrder(state, wish, now);
 }
@@ -169,7 +174,7 @@ function endFences(
     entries.length > 0 && entries.every(({ id }) => state.supersededFences.has(id));
   const outcome = isOutlived && command.outcome === 'failed' ? 'withdrawn' : command.outcome;
   const isOver = (entry: FenceHistoryEntry): boolean =>
-    outcome !== 'failed' || !reassignFence(state, entry, `${entry.origin} could not: ${detail}`);
+    outcome !== 'failed' || !reassignFence(state, entry, `${entry.origin} failed: ${detail}`);
   const over = entries.filter(isOver);
   if (over.length === 0 && outcome === 'failed') return;
   const overIds = over.map(({ id }) => id);
@@ -194,7 +199,7 @@ function endFences(
   const awaited = overIds.filter((id) =>
     completeDcTransitionAction(state, id, outcome === 'fenced'),
   );
-  if (awaited.length === 0) state.transitionRunner.dirty ??= `a fence of ${target} ended`;
+  if (awaited.length === 0) state.transitionRunner.dirty ??= `fencing of ${target} finished`;
 }
 
 /** An end is said again in a new view. By then another member may run the fence, and this is not its failure. */
@@ -240,7 +245,7 @@ function proven(
 ): void {
   const { replica } = state;
   if (entries.length > 0 && entries.every(({ action }) => action === 'on')) {
-    logControllerEvent(state, 'notice', 'fence-confirmed', `${target} is switched on`);
+    logControllerEvent(state, 'notice', 'fence-confirmed', `${target} is powered on`);
     return;
   }
   const life = replica.incarnations.get(target) ?? '';
@@ -250,20 +255,20 @@ function proven(
       state,
       'warning',
       'fence-stale',
-      `fencing of ${target} ended (${detail}), but holdfastd on ${target} has restarted since; ${target} does not count as fenced`,
+      `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`,
     );
     return;
   }
   replica.attempts.delete(target);
   if (!isProofShared(state, target, provenIn)) {
-    const text = `fencing of ${target} ended (${detail}) before the current membership formed; ${target} may have returned since, and is fenced again if necessary`;
+    const text = `fencing of ${target} completed (${detail}) before the current membership formed; ${target} may have rejoined since, and will be fenced again if necessary`;
     logControllerEvent(state, 'notice', 'fence-stale', text);
     return;
   }
   witnessNodeDown(state, target);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markNodeDown(replica, cibNodeRef(state, target));
-  logControllerEvent(state, 'notice', 'fence-confirmed', `${target} is fenced: ${detail}`);
+  logControllerEvent(state, 'notice', 'fence-confirmed', `${target} was fenced: ${detail}`);
   if (target === localNodeName(state)) onOwnFence(state);
 }
 
@@ -283,7 +288,7 @@ function isProofShared(
 /** All members take this node to be off; it is not, and must stop. */
 function onOwnFence(state: ControllerState): void {
   const reaction = clusterOption(state.store.configuration, 'fence-reaction');
-  const text = `this node was reported as fenced, but is still running: check the fence device and its plugs; holdfastd stops now (fence-reaction ${reaction})`;
+  const text = `this node was reported as fenced, but is still running: check the fence device and its plugs; stopping holdfastd now (fence-reaction ${reaction})`;
   logControllerEvent(state, 'error', 'fenced-alive', text);
   emitControllerEffect(state, { kind: 'fenced-alive', reaction });
 }

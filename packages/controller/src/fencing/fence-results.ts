@@ -45,7 +45,7 @@ function withoutInterruptedWait({ witness }: ControllerState, result: FenceResul
   if (result.kind !== 'fenced' || result.by !== 'watchdog') return result;
   const { ids, target, action } = result;
   if (!witness.interruptedWaits.has(target)) return result;
-  const reason = `the watchdog wait does not prove that ${target} was reset: quorum, the membership or the rules changed meanwhile`;
+  const reason = `cannot confirm that the watchdog reset ${target}: quorum, membership or the voting rules changed during the wait`;
   return { kind: 'fence-failed', ids, target, action, reason, isHopeless: false };
 }
 
@@ -86,10 +86,10 @@ function endOf(input: FenceResult): End {
       const took = Math.round(tookMs);
       const detail =
         by === 'watchdog'
-          ? `${target} counts as reset by its watchdog, after waiting ${took} ms`
+          ? `${target} is assumed reset by its watchdog after a wait of ${took} ms`
           : action === 'on'
-            ? `${target} is switched on, in ${took} ms`
-            : `${target} is off, proven in ${took} ms`;
+            ? `${target} powered on in ${took} ms`
+            : `${target} confirmed off in ${took} ms`;
       return { ...none, outcome: 'fenced', by, devices, tookMs: took, detail };
     }
     case 'fence-failed':

@@ -35,14 +35,14 @@ export function planFenceRetry(state: ControllerState, now: Instant): void {
       )
     : fenceRetryDelay(failures);
   deciding.retryAt = earliestInstant(deciding.retryAt, instantAfter(now, pause));
-  const tries = `${failures} ${failures === 1 ? 'try' : 'tries'}`;
+  const tries = `${failures} ${failures === 1 ? 'attempt' : 'attempts'}`;
   const next = isGivenUp
-    ? `it is given up until something changes: repair the device and run crm resource cleanup, or see that ${target} is off and run crm fence confirm ${target}`
-    : `next try in ${formatDuration(pause)}`;
+    ? `giving up until the cluster state changes: repair the device and run crm resource cleanup, or make sure that ${target} is off and run crm fence confirm ${target}`
+    : `retrying in ${formatDuration(pause)}`;
   logControllerEvent(
     state,
     'error',
     isGivenUp ? 'fence-gave-up' : 'fence-retry',
-    `${target} is not proven off after ${tries}; nothing it may be running is started elsewhere; ${next}`,
+    `${target} is not confirmed off after ${tries}; its resources cannot be recovered elsewhere; ${next}`,
   );
 }

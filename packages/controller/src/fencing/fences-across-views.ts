@@ -107,7 +107,7 @@ function isHeld(
 
 /** Only a fence that an operator asked for is given to another member; others are decided again. */
 function takeOver(state: ControllerState, fence: FenceHistoryEntry, atMs: number): void {
-  const why = `${fence.origin}, which ran it, has left`;
+  const why = `its executor ${fence.origin} has left`;
   const isWanted = fence.byHand && !isOver(state, fence);
   if (isWanted && reassignFence(state, fence, why)) return;
   endUnproven(state, fence, why, atMs);
@@ -121,8 +121,8 @@ function withdrawOwn(state: ControllerState): void {
   for (const target of state.local.jobs.keys()) {
     if (own.some((fence) => fence.target === target && !isOver(state, fence))) continue;
     const why = isViewMember(state, target)
-      ? `${target} is back in the membership`
-      : 'it is not on record in the current membership';
+      ? `${target} has rejoined the cluster`
+      : 'the current membership has no record of the request';
     emitControllerEffect(state, { kind: 'fence-withdraw', target, why });
   }
 }
@@ -145,7 +145,7 @@ export function withdrawFencesWithoutQuorum(state: ControllerState): void {
     emitControllerEffect(state, {
       kind: 'fence-withdraw',
       target,
-      why: 'this partition has lost its quorum',
+      why: 'this partition has lost quorum',
     });
   }
 }
@@ -199,7 +199,7 @@ export function onFenceReleased(
   );
   if (state.fencesInFlight.length === before) return;
   if (state.fencesInFlight.length === 0)
-    state.transitionRunner.dirty ??= 'no fencing of a member is in progress any more';
+    state.transitionRunner.dirty ??= 'no member is being fenced any longer';
 }
 
 /** Members that are held, for those who look. */

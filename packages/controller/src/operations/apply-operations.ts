@@ -104,7 +104,7 @@ function applyResult(
     `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`,
   );
   const isGood = !hasFailed || isFailureIgnored(action);
-  const ended = `${what} ended with ${entry.rc}`;
+  const ended = `${what} returned ${entry.rc}`;
   if (!completeDcTransitionAction(state, entry.transitionKey, isGood))
     state.transitionRunner.dirty ??= ended;
   else if (!isGood) noteDcActionFailure(state, ended);

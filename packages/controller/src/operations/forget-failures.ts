@@ -73,7 +73,7 @@ export function applyCleanup(
   mirrorAttributes(state);
   if (tag !== undefined && completeDcTransitionAction(state, tag, true)) return;
   state.replica.attempts.clear();
-  state.transitionRunner.dirty ??= 'failures were forgotten';
+  state.transitionRunner.dirty ??= 'failures were cleared';
 }
 
 /** The history of any other node is the only record of what may be active there, so no cleanup erases it. */

@@ -107,6 +107,6 @@ export function excuseDemoteAsDc(
   const order = { resource, task: 'promote' } as const;
   const left = before.ops.find(({ transitionKey }) => transitionKey === keyOf(order, incarnation));
   if (left === undefined) return entry;
-  const exitReason = 'its promotion was interrupted, and it is stopped next';
+  const exitReason = 'promotion was interrupted; the resource will be stopped';
   return { ...left, transitionKey: entry.transitionKey, exitReason };
 }

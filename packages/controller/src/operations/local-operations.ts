@@ -190,7 +190,7 @@ export function onOperationRefused(
   restoreReplicaHistory(state.replica, from, resource, history);
   const wasUnderWay = state.underWay.delete(transitionKey);
   if (completeDcTransitionAction(state, transitionKey, false) || wasUnderWay)
-    state.transitionRunner.dirty ??= `${from} did not begin an operation on ${resource}`;
+    state.transitionRunner.dirty ??= `${from} did not start an operation on ${resource}`;
 }
 
 /** An agreed cleanup of this node's own record. */

@@ -27,11 +27,13 @@ export function requestSimulatedFailure(
   const command = { kind: 'simulated-failure', resource, node, atMs } as const;
   const record = state.replica.nodes.get(node)?.history.find((each) => each.resource === resource);
   if (record === undefined)
-    refuse(`nothing is on record of ${resource} on ${node}: name a node where it runs`);
+    refuse(`${resource} has no operation history on ${node}: specify a node where it is running`);
   else if (state.replica.nodes.get(node)?.inCluster !== true)
-    refuse(`${node} is not a member of the cluster: name an online node where ${resource} runs`);
+    refuse(
+      `${node} is not a member of the cluster: specify an online node where ${resource} is running`,
+    );
   else if (!isCommandSupported(state.protocol, command))
-    refuse('a member does not know failures on demand: upgrade Holdfast on every node');
+    refuse('a member does not support simulated failures: upgrade Holdfast on every node');
   else multicastClusterCommand(state, command, id);
 }
 
@@ -50,7 +52,7 @@ export function applySimulatedFailure(
     state.local.own = { ...own, history: addHistoryEntry(own.history, resource, agent, entry) };
     mirrorAttributes(state);
   }
-  state.transitionRunner.dirty ??= `${resource} was told to have failed on ${node}`;
+  state.transitionRunner.dirty ??= `a failure of ${resource} on ${node} was simulated`;
 }
 
 function failureEntry(

@@ -110,12 +110,12 @@ export function applyProposedOperation(
       return applyChange(root, operation.change, isVerified);
     case 'confirm':
       return unconfirmedUntilMs(root) === undefined
-        ? fail('stale: no change waits for a confirmation any more')
+        ? fail('stale: no change is awaiting confirmation any longer')
         : ok(withoutUnconfirmedCommits(root));
     case 'undo-unconfirmed':
       return unconfirmedUntilMs(root) === operation.untilMs
         ? ok(undoUnconfirmedCommits(root).root)
-        : fail('stale: what was to be undone does not wait for a confirmation any more');
+        : fail('stale: the change to be rolled back is no longer awaiting confirmation');
   }
 }
 
@@ -127,7 +127,7 @@ function applyChange(
   const changed = applyCibChange(cibConfigurationElement(root), change);
   if (!changed.ok) return conflict(describeCibChangeConflict(changed.fault));
   const broken = isVerified ? undefined : cibChangeReferenceFault(changed.value, change);
-  if (broken !== undefined) return conflict(`with what others have changed, ${broken}`);
+  if (broken !== undefined) return conflict(`after concurrent changes, ${broken}`);
   return ok(changeChild(root, 'configuration', () => changed.value));
 }
 

@@ -98,7 +98,7 @@ export function stepReplicatedCibStore(
       queueStore(state);
       break;
     case 'begin-term':
-      assert(input.term > state.term, 'a term only rises');
+      assert(input.term > state.term, 'the term must increase');
       state.term = input.term;
       queueStore(state);
       break;
@@ -266,7 +266,7 @@ function onDisk(
         note(
           'error',
           'cib-not-stored',
-          `configuration ${formatCibVersion(job.version)} could not be written: ${failure}; it is tried again, and until it is written no change is acknowledged`,
+          `configuration ${formatCibVersion(job.version)} could not be written: ${failure}; retrying, and no change will be acknowledged until the write succeeds`,
         ),
       );
       return;

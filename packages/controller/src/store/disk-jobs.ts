@@ -32,7 +32,7 @@ type CibDiskQueue = {
 const JOBS_MAX = 64;
 
 export function queueCibDiskJob({ jobs }: CibDiskQueue, job: CibDiskJob): void {
-  assert(jobs.length < JOBS_MAX, 'the disk queue is bounded');
+  assert(jobs.length < JOBS_MAX, 'the disk job queue must not overflow');
   jobs.push(job);
 }
 

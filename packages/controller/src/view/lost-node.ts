@@ -12,7 +12,7 @@ export function recordAbsentNode(state: ControllerState, name: NodeName): void {
   markNodeAbsent(state.replica, name);
   if (node?.inCluster !== true || node.expected !== 'member') return;
   const ran = node.history.flatMap(describeActiveResource);
-  const text = `${name} is lost; it ran ${ran.join(', ') || 'no resources'}`;
+  const text = `${name} was lost; it was running ${ran.join(', ') || 'no resources'}`;
   logControllerEvent(state, 'warning', 'node-lost', text);
 }
 

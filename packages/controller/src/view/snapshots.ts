@@ -80,7 +80,7 @@ function installConfiguration(
     state,
     'notice',
     'cib-installed',
-    `configuration ${theirs} taken over from ${nodeNameOf(state, from)} (was ${mine})`,
+    `installed configuration ${theirs} from ${nodeNameOf(state, from)} (was ${mine})`,
   );
   if (isOursKept) reportLostChanges(state, nodeNameOf(state, from), lost);
 }

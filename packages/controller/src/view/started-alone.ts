@@ -58,6 +58,6 @@ export function isLastRunningNode(state: ControllerState): boolean {
 export function startedAloneWarnings(state: ControllerState): readonly string[] {
   if (state.local.start !== 'alone') return [];
   return [
-    `${localNodeName(state)} has not met another node since it started: its configuration and data may be stale; start the other nodes as soon as possible`,
+    `${localNodeName(state)} has not seen another node since it started: its configuration and data may be stale; start the other nodes as soon as possible`,
   ];
 }

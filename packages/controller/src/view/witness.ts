@@ -116,7 +116,7 @@ function judgeAbsentNode(state: ControllerState, offers: Offers, name: NodeName)
   }
   replica.nodes.delete(name);
   replica.fenced.delete(name);
-  const text = `${name} is no longer considered down: too few members can confirm that it has not returned; it is treated as at cluster startup`;
+  const text = `${name} is no longer considered down: too few members can confirm that it has not returned; treating it as unseen, as at cluster startup`;
   logControllerEvent(state, 'notice', 'node-unconfirmed', text);
 }
 

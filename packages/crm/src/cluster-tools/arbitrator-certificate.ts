@@ -27,12 +27,15 @@ export async function fetchArbitratorCertificate(
   host: string,
   cluster: string,
 ): Promise<Result<string, string>> {
-  const connection = (await shell.io.connect?.(host)) ?? fail('no host can be reached from here');
+  const connection =
+    (await shell.io.connect?.(host)) ?? fail('remote hosts cannot be reached from this shell');
   const pem = connection.ok ? await askHost(connection.value, cluster) : connection;
   if (connection.ok) connection.value.end();
   if (pem.ok && isCertificateWithKey(pem.value)) return pem;
-  const why = pem.ok ? 'its answer is none' : pem.fault;
-  return fail(`${host} has given no certificate (${why}); without TLS: --qdevice-tls off`);
+  const why = pem.ok ? 'the response is not a valid certificate' : pem.fault;
+  return fail(
+    `could not get a certificate from ${host} (${why}); to disable TLS, use --qdevice-tls off`,
+  );
 }
 
 async function askHost(
@@ -54,7 +57,7 @@ async function askHost(
     const certificates = lines.map((line) => new X509Certificate(Buffer.from(line, 'base64')));
     return ok([key, ...certificates.map(String)].join(''));
   } catch {
-    return fail('what corosync-qnetd-certutil has written cannot be read');
+    return fail('could not parse the output of corosync-qnetd-certutil');
   }
 }
 

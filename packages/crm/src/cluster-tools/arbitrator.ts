@@ -90,7 +90,7 @@ async function absenceOf(
   const absent = hosts.filter(({ name }) => !members.some((each) => sameNodeName(each, name)));
   if (absent.length === 0) return undefined;
   const names = absent.map(({ name }) => name).join(' and ');
-  return `start ${names} first: the others would lose their quorum until the arbitrator answers`;
+  return `start ${names} first: the other nodes would lose quorum until the arbitrator responds`;
 }
 
 /** Does this host reach the arbitrator of that file, and has it the programs of its heuristics? */
@@ -106,11 +106,13 @@ export async function checkHostForArbitrator(
   };
   const { host, port } = net;
   if (!(await succeeds('bash', '-c', 'exec 3<>"/dev/tcp/$1/$2"', 'bash', host, String(port))))
-    return fail(`nobody answers at ${host}, port ${port}; is "holdfast arbiter" running there?`);
+    return fail(`cannot connect to ${host}, port ${port}; is "holdfast arbiter" running there?`);
   for (const { words } of heuristics?.commands ?? []) {
     const [program = ''] = words;
     if (!(await succeeds('sh', '-c', '[ -f "$1" ] && [ -x "$1" ]', 'sh', program)))
-      return fail(`there is no program ${program} for the heuristics; install it, or name another`);
+      return fail(
+        `heuristics program ${program} is missing or not executable; install it or specify another`,
+      );
   }
   return ok(undefined);
 }
@@ -138,7 +140,7 @@ async function shareCertificate(
   const answers = await onClusterHosts(shell, hosts, (access) =>
     access.writeFile(path, text, 0o600),
   );
-  return reportHostAnswers(shell, answers, `${path} is written`);
+  return reportHostAnswers(shell, answers, `wrote ${path}`);
 }
 
 async function takeOver(shell: CrmShell, host: string): Promise<ShellExitCode> {
@@ -146,7 +148,7 @@ async function takeOver(shell: CrmShell, host: string): Promise<ShellExitCode> {
   const answer = await callDaemonFromShell(shell, 'corosync.reload', { dry: false, user });
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
   shell.io.out(
-    `All nodes ask ${host} from now on; crm corosync status qdevice shows the answer.\n`,
+    `All nodes now use the arbitrator ${host}; check its vote with crm corosync status qdevice.\n`,
   );
   return SHELL_EXIT_OK;
 }

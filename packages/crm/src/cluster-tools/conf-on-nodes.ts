@@ -43,7 +43,7 @@ export async function writeConfOnNodes(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
   { path, text }: ShellConfText,
-  next = '; crm corosync reload takes it over',
+  next = '; run crm corosync reload to apply it',
 ): Promise<ShellExitCode> {
   const others = hosts.filter(({ isLocal }) => !isLocal);
   const conf = parseCorosyncConf(text, path);
@@ -51,7 +51,7 @@ export async function writeConfOnNodes(
   const answers = await onClusterHosts(shell, others, (access) =>
     access.writeFile(path, text, mode),
   );
-  return reportHostAnswers(shell, answers, `${path} is written${next}`);
+  return reportHostAnswers(shell, answers, `wrote ${path}${next}`);
 }
 
 export async function diffCorosyncConf(
@@ -73,7 +73,7 @@ export async function pullCorosyncConf(shell: CrmShell, node: string): Promise<S
     readConf(access.readFile(own.value.path), own.value.path),
   );
   if (other?.answer.ok !== true)
-    return reportShellError(shell, `${node}: ${other?.answer.fault ?? 'no answer'}`);
+    return reportShellError(shell, `${node}: ${other?.answer.fault ?? 'no response'}`);
   return corosyncConfWriteCommand(shell, own.value, other.answer.value);
 }
 
@@ -83,7 +83,7 @@ async function readConf(
 ): Promise<Result<string, string>> {
   const read = await reading;
   if (!read.ok) return read;
-  return read.value === undefined ? fail(`there is no ${path}`) : decodeTextFile(read.value);
+  return read.value === undefined ? fail(`${path} does not exist`) : decodeTextFile(read.value);
 }
 
 /** Another node's file; a fault where it is not the same as here. */
@@ -94,7 +94,7 @@ export async function readSameConf(
 ): Promise<Result<string, string>> {
   const text = await readConf(access.readFile(path), path);
   if (!text.ok || text.value === own || isAsGood(text.value)) return text;
-  return fail(`${path} is another one there; see crm corosync diff`);
+  return fail(`${path} differs from the local copy; see crm corosync diff`);
 }
 
 /** On all nodes or on none: each must have the same file before. */
@@ -113,17 +113,19 @@ export async function renameCluster(shell: CrmShell, name: string): Promise<Shel
       found.filter(({ answer }) => !answer.ok),
       '',
     );
-    return reportShellError(shell, 'nothing was renamed');
+    return reportShellError(shell, 'the cluster was not renamed');
   }
   const written = await corosyncConfWriteCommand(shell, own.value, renamed.value.text);
   if (written !== SHELL_EXIT_OK) return written;
   const there = { path: own.value.path, text: renamed.value.text };
   const code = await writeConfOnNodes(shell, hosts.value, there);
-  shell.io.out(`The cluster is called ${name} once holdfastd was restarted on every node.\n`);
+  shell.io.out(
+    `The new name ${name} takes effect once holdfastd has been restarted on every node.\n`,
+  );
   const arbitrator = getConfValues(own.value.text, 'quorum.device.net.host');
   if (arbitrator.ok)
     shell.io.out(
-      `A certificate is for one name: then crm cluster init qdevice --qnetd-hostname ${arbitrator.value.at(-1) ?? ''} gets a new one.\n`,
+      `The arbitrator certificate is tied to the cluster name. After the restart, run crm cluster init qdevice --qnetd-hostname ${arbitrator.value.at(-1) ?? ''} to get a new one.\n`,
     );
   return code;
 }

@@ -57,7 +57,8 @@ export async function copyToCluster(
 ): Promise<ShellExitCode> {
   const path = resolve(file);
   const status = await stat(path).catch(() => undefined);
-  if (status?.isFile() !== true) return reportShellError(shell, `there is no file ${path}`);
+  if (status?.isFile() !== true)
+    return reportShellError(shell, `${path} does not exist or is not a regular file`);
   const hosts = await findClusterHosts(shell, nodes);
   if (!hosts.ok) return reportShellError(shell, hosts.fault);
   const content = await shell.io.readBytes(path);
@@ -65,7 +66,7 @@ export async function copyToCluster(
   const answers = await onClusterHosts(shell, others, (access) =>
     access.writeFile(path, content, status.mode & 0o777),
   );
-  return reportHostAnswers(shell, answers, `${path} is written`);
+  return reportHostAnswers(shell, answers, `wrote ${path}`);
 }
 
 /** One line for each node. */
@@ -97,7 +98,7 @@ export async function diffOnCluster(
   const answers = await onClusterHosts(shell, others, async (access, { name }) => {
     const read = await access.readFile(path);
     if (!read.ok) return read;
-    if (read.value === undefined) return fail(`there is no ${path}`);
+    if (read.value === undefined) return fail(`${path} does not exist`);
     const labels = ['--label', `${self}:${path}`, '--label', `${name}:${path}`];
     const end = await runHostProgramWithInput('diff', ['-u', ...labels, path, '-'], read.value);
     if (end.code === 0 || end.code === 1) return ok(end.stdout.toString('utf8'));
@@ -105,7 +106,7 @@ export async function diffOnCluster(
   });
   for (const { host, answer } of answers) {
     if (!answer.ok) reportShellError(shell, `${host.name}: ${answer.fault}`);
-    else shell.io.out(answer.value === '' ? `${host.name}: the same\n` : answer.value);
+    else shell.io.out(answer.value === '' ? `${host.name}: identical\n` : answer.value);
   }
   const isSame = answers.every(({ answer }) => answer.ok && answer.value === '');
   return isSame ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;

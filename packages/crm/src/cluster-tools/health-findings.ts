@@ -64,16 +64,16 @@ function differences(nodes: readonly NodeHealthFacts[]): readonly HealthFinding[
   return [
     ...(versions.size < 2
       ? []
-      : [warning(`versions differ: ${list(({ version }) => version)}; upgrade the older ones`)]),
+      : [warning(`versions differ: ${list(({ version }) => version)}; upgrade the older nodes`)]),
     ...(sections.length === 0
       ? []
       : [
           error(
-            `corosync.conf differs in ${sections.join(', ')}: see crm corosync diff; then crm corosync push, and reload`,
+            `corosync.conf differs in ${sections.join(', ')}: check with crm corosync diff, then run crm corosync push and reload`,
           ),
         ]),
     ...(parts.includes('key')
-      ? [error('the nodes have different keys: copy the right authkey to all of them')]
+      ? [error('the nodes have different keys: copy the correct authkey to all of them')]
       : []),
   ];
 }
@@ -85,18 +85,18 @@ function clocks({ clockOffsetsMs }: ClusterHealthInput): readonly HealthFinding[
       const seconds = (Math.abs(offsetMs) / 1000).toFixed(1);
       const how = offsetMs > 0 ? 'ahead' : 'behind';
       return warning(
-        `the clock is ${seconds} s ${how}: dates in rules and logs are wrong; run chrony on all nodes`,
+        `the clock is ${seconds} s ${how}, which affects date-based rules and log timestamps; run chrony on all nodes`,
         node,
       );
     });
 }
 
 function daemonProblems({ node, daemon }: NodeHealthFacts): readonly HealthFinding[] {
-  if (daemon === null) return [error('holdfastd does not answer: crm cluster start', node)];
+  if (daemon === null) return [error('holdfastd is not responding: run crm cluster start', node)];
   const down = daemon.links.filter(({ state }) => state !== 'up');
   return [
     ...down.map((link) =>
-      warning(`link ${link.link} to ${link.node} is down: look at its cable and addresses`, node),
+      warning(`link ${link.link} to ${link.node} is down: check its cable and addresses`, node),
     ),
     ...daemon.warnings.map((text) => warning(text, node)),
   ];
@@ -121,7 +121,10 @@ function diskProblems({ node, disks }: NodeHealthFacts): readonly HealthFinding[
     )
     .map(({ path, freeBytes }) => {
       const left = Math.floor(freeBytes / 1024 / 1024);
-      return warning(`${path} has ${left} MiB left: make room before changes are refused`, node);
+      return warning(
+        `${path} has only ${left} MiB free: free up space, or changes will be rejected`,
+        node,
+      );
     });
 }
 
@@ -133,7 +136,10 @@ function bootProblems(
   const rivals = RIVALS.filter((unit) => bootUnits.includes(unit));
   return [
     ...rivals.map((unit) =>
-      error(`${unit} starts at boot, beside Holdfast: systemctl disable ${unit}`, node),
+      error(
+        `${unit} starts at boot and conflicts with Holdfast: run systemctl disable ${unit}`,
+        node,
+      ),
     ),
     ...(configuration === undefined
       ? []
@@ -161,13 +167,13 @@ function fencingProblems(
     const days = Math.floor((nowMs - good) / DAY_MS);
     const drill = `crm fence drill ${node}`;
     return [
-      ...failing.map((way) => error(`${failureOf(way)}; mend it, then ${drill}`, node)),
+      ...failing.map((way) => error(`${failureOf(way)}; fix the cause, then run ${drill}`, node)),
       ...(ways.length === 0
-        ? [error('no fence device can switch it off: add one (docs/fencing.md)', node)]
+        ? [error('no fence device can fence this node: add one (docs/fencing.md)', node)]
         : good === -Infinity
-          ? [error(`fencing was never proven: ${drill}`, node)]
+          ? [error(`fencing has never been verified: run ${drill}`, node)]
           : days > PROOF_DAYS_MAX
-            ? [warning(`fencing was proven ${days} days ago: ${drill}`, node)]
+            ? [warning(`fencing was last verified ${days} days ago: run ${drill}`, node)]
             : []),
     ];
   });
@@ -185,17 +191,17 @@ function unprovableDevices(configuration: Configuration | undefined): ReadonlySe
 
 function withoutProof(node: string): HealthFinding {
   const text =
-    'nothing but a watchdog or a person fences it, and neither can be drilled (docs/watchdog.md)';
+    'only a watchdog or manual fencing is available, and neither can be tested with a drill (docs/watchdog.md)';
   return { severity: 'note', node, text };
 }
 
 function failureOf({ device, executor, last }: FencePath): string {
-  return `${device}, used from ${executor}, has failed last: ${last?.words ?? ''}`;
+  return `the last use of ${device} from ${executor} failed: ${last?.words ?? ''}`;
 }
 
 function withoutWatchdog({ node }: NodeHealthFacts): HealthFinding {
   const text =
-    'no watchdog: a node that hangs is ended by its fence device alone (docs/watchdog.md)';
+    'no watchdog: if this node hangs, only its fence device can stop it (docs/watchdog.md)';
   return { severity: 'note', node, text };
 }
 

@@ -45,7 +45,7 @@ export async function checkClusterHealth(
     ...answers.flatMap(({ host, answer }): readonly HealthFinding[] =>
       answer.ok
         ? []
-        : [{ severity: 'warning', node: host.name, text: `could not be asked: ${answer.fault}` }],
+        : [{ severity: 'warning', node: host.name, text: `could not be queried: ${answer.fault}` }],
     ),
     ...findHealthProblems({
       nodes,
@@ -82,14 +82,16 @@ async function askNode(
       readonly nodes: readonly NodeHealthFacts[];
     };
     const [facts] = answer.nodes;
-    if (facts === undefined) return fail('it answers nothing about itself');
+    if (facts === undefined) return fail('the node returned no health data');
     const ahead = Math.max(0, facts.nowMs - answeredAt);
     return ok({
       facts: { ...facts, node: name },
       offsetMs: ahead || -Math.max(0, askedAt - facts.nowMs),
     });
   } catch {
-    return fail(`its crm cannot tell (${end.value.stderr.trim().split('\n')[0] ?? ''})`);
+    return fail(
+      `crm on that node returned no valid result (${end.value.stderr.trim().split('\n')[0] ?? ''})`,
+    );
   }
 }
 
@@ -100,5 +102,5 @@ function healthText(findings: readonly HealthFinding[], nodes: readonly NodeHeal
   });
   const isWell = findings.every(({ severity }) => severity === 'note');
   const names = nodes.map(({ node }) => node).join(', ');
-  return `${lines.join('')}${isWell ? `All is well on ${names}.\n` : ''}`;
+  return `${lines.join('')}${isWell ? `No problems found on ${names}.\n` : ''}`;
 }

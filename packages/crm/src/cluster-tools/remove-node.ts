@@ -69,7 +69,7 @@ export async function removeNodeFromCluster(
   if (node.value.isLocal)
     return reportShellError(
       shell,
-      `this is ${name}: remove it from another node`,
+      `${name} is the local node: run this command on another node`,
       SHELL_EXIT_UNSAFE,
     );
   const read = await fetchCib(shell);
@@ -85,13 +85,13 @@ export async function removeNodeFromCluster(
   if (dangers.length > 0 && !shell.options.isForced)
     return reportShellError(
       shell,
-      `without ${name} the cluster would not be safe; mend that first, or do it with --force`,
+      `the cluster would not be safe without ${name}; fix the problems above, or use --force`,
       SHELL_EXIT_UNSAFE,
     );
-  if (!(await askConfirmation(shell, `Stop ${name}, and remove it from the cluster for good?`)))
+  if (!(await askConfirmation(shell, `Stop ${name} and permanently remove it from the cluster?`)))
     return reportShellError(
       shell,
-      'nothing was removed; without a human it is done with --force',
+      'nothing was removed; use --force to remove the node without confirmation',
       SHELL_EXIT_UNSAFE,
     );
   const left = await stopAndClean(shell, node.value);
@@ -111,7 +111,7 @@ async function absentNodes(
     .filter((host) => host.name !== name && !members.includes(host.name))
     .map(
       (host) =>
-        `${host.name} is not in the cluster: without ${name} as well, the rest may lose its quorum and stop everything`,
+        `${host.name} is offline: if ${name} also leaves, the remaining nodes may lose quorum and stop all resources`,
     );
 }
 
@@ -131,7 +131,7 @@ export function describeNodeRemovalRisks(
     ...faultsOf(after, 'error', hasArbitrator).filter((text) => !before.has(text)),
     ...(isPairWithoutFencing
       ? [
-          'a pair would be left, and fencing is off: after a cut both nodes would run everything; crm configure property stonith-enabled=true, with a device for each node',
+          'two nodes would remain with fencing disabled, so both would run all resources after a split; add a fence device for each node and run crm configure property stonith-enabled=true',
         ]
       : []),
   ];
@@ -196,7 +196,7 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     if (!stopped.ok) return stopped;
     // 102: no daemon answers there. What it ran may go on, unless it has left properly.
     if (stopped.value.code === 102 && (await stateOfNode(shell, node.name)) !== 'down')
-      return fail('no daemon answers there, and its services may still run');
+      return fail('its daemon is not responding, and its resources may still be running');
     if (![0, 102].includes(stopped.value.code)) return fail(stopped.value.stderr.trim());
     await access.run(crmOnHost(['--root', root, 'cluster', 'disable']));
     const deleted = await troubleOf(access, ['rm', '-rf', '--', ...files.value]);
@@ -206,22 +206,22 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
   if (end?.answer.ok === true) {
     const trouble = end.answer.value;
     if (trouble === undefined)
-      printShellInfo(shell, `${node.name} has left; its key and its configuration are deleted`);
+      printShellInfo(shell, `${node.name} has left; its key and configuration were deleted`);
     else
       printShellWarning(
         shell,
-        `${node.name} has left, and still has the key (${trouble}): delete ${list} there, or make a new key (holdfast keygen)`,
+        `${node.name} has left, but still has the key (${trouble}): delete ${list} on that node, or generate a new key (holdfast keygen)`,
       );
     return ok(undefined);
   }
   const state = await stateOfNode(shell, node.name);
   if (state !== 'down')
     return fail(
-      `${node.name} ${state === 'member' ? 'is a member' : 'is not proven off'}, and cannot be told to leave (${end?.answer.fault ?? ''}); stop it there, or crm node fence ${node.name}`,
+      `${node.name} ${state === 'member' ? 'is still a member' : 'is not confirmed off'} and could not be stopped (${end?.answer.fault ?? ''}); stop the cluster on that node, or run crm node fence ${node.name}`,
     );
   printShellWarning(
     shell,
-    `${node.name} could not be reached, and still has the key: delete ${list} there, or make a new key (holdfast keygen)`,
+    `${node.name} could not be reached and still has the key: delete ${list} on that node, or generate a new key (holdfast keygen)`,
   );
   return ok(undefined);
 }
@@ -283,7 +283,7 @@ async function forgetNode(
   if (there !== SHELL_EXIT_OK)
     return reportShellError(
       shell,
-      'the ring still has the node: crm corosync push, then crm corosync reload',
+      'the node is still configured in the ring: run crm corosync push, then crm corosync reload',
     );
   const { user } = shell.options;
   const reloaded = await callDaemonFromShell(shell, 'corosync.reload', { dry: false, user });

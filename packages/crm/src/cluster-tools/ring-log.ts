@@ -17,7 +17,7 @@ const RING_EVENTS =
 export async function showRingLog(shell: CrmShell, lines = LINES): Promise<ShellExitCode> {
   const path = join(shell.options.root, LOG);
   const text = await shell.io.readFile(path).catch(() => undefined);
-  if (text === undefined) return reportShellError(shell, `${path} cannot be read`);
+  if (text === undefined) return reportShellError(shell, `cannot read ${path}`);
   const told = text.split('\n').flatMap(ringLine).slice(-lines);
   shell.io.out(told.map((line) => `${line}\n`).join(''));
   return SHELL_EXIT_OK;

@@ -25,7 +25,7 @@ export async function waitForStartup(shell: CrmShell, limitMs: number): Promise<
         : answer.fault.message;
       return reportShellError(
         shell,
-        `this node is not in its cluster yet: ${why}`,
+        `this node has not joined its cluster yet: ${why}`,
         SHELL_EXIT_TIMEOUT,
       );
     }

@@ -60,7 +60,7 @@ function moveConstraints(cib: XmlElement, from: readonly string[], to: string): 
     // Between two members it stays as it is: nothing comes before itself.
     if (namesIn(constraint).join() === names.join() || new Set(names).size < names.length) continue;
     next = replaceXmlElement(next, constraint, moved);
-    notes.push(`the constraint ${constraint.attributes['id'] ?? ''} is for ${to} now`);
+    notes.push(`constraint ${constraint.attributes['id'] ?? ''} now applies to ${to}`);
   }
   return { cib: next, notes };
 }

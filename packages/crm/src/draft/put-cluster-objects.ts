@@ -128,7 +128,9 @@ export function putFencingTopology(
       : [{ ...level, target: level.target }],
   );
   if (levels.length > 0 && targeted.length === 0) {
-    return fail('fencing_topology: there are no nodes yet; name the targets (haone: device …)');
+    return fail(
+      'fencing_topology: no nodes are configured yet; specify the targets (haone: device …)',
+    );
   }
   const empty = changeCibSection(cib, 'fencing-topology', (found) => withChildren(found, []));
   const elements = targeted.map(({ target, index, devices }) =>

@@ -34,7 +34,7 @@ export function putCrmResource(
   for (const member of members) {
     const taken = takeMember(cib, object, member);
     if (!taken.ok) return taken;
-    if (inside.includes(taken.value)) return fail(`${id} names ${member} twice`);
+    if (inside.includes(taken.value)) return fail(`${id} lists ${member} twice`);
     inside.push(taken.value);
   }
   const own = nestedResources(object);
@@ -100,10 +100,11 @@ function takeMember(
     collection.name === 'clone' || collection.name === 'master'
       ? found.name === 'primitive' || found.name === 'group'
       : found.name === 'primitive';
-  if (!isFit) return fail(`a ${collection.name} cannot hold ${member}, which is a ${found.name}`);
+  if (!isFit)
+    return fail(`a ${collection.name} cannot contain ${member}, which is a ${found.name}`);
   const parent = parentResource(cib, member);
   if (parent !== undefined && idOf(parent) !== idOf(collection)) {
-    return fail(`${member} is in ${idOf(parent)} already`);
+    return fail(`${member} is already in ${idOf(parent)}`);
   }
   return ok(found);
 }
@@ -121,7 +122,7 @@ export function putCrmOperation(
   const primitive = findResourceElement(cib, resource);
   if (primitive === undefined) return fail(noResource(cib, resource));
   if (primitive.name !== 'primitive')
-    return fail(`${resource} is a ${primitive.name}; name the primitive in it`);
+    return fail(`${resource} is a ${primitive.name}; specify one of its primitives`);
   const next = changeChild(primitive, 'operations', (operations) =>
     withChildren(operations, [...operations.children, operation]),
   );

@@ -72,13 +72,13 @@ function clash(cib: XmlElement, object: XmlElement, isUpdate: boolean): string |
   const existing = sameNamed(cib, object);
   if (existing === undefined) {
     return idsTakenInDraft(cib).has(id)
-      ? `the id ${id} is taken by a part of another object`
+      ? `the id ${id} is already used by an element of another object`
       : undefined;
   }
   if (existing.name !== object.name && cibSectionOf(existing.name) !== cibSectionOf(object.name)) {
-    return `${id} exists already, as ${existing.name}`;
+    return `${id} already exists as ${existing.name}`;
   }
-  return isUpdate ? undefined : `${id} exists already; change it with "set", or delete it first`;
+  return isUpdate ? undefined : `${id} already exists; change it with "set", or delete it first`;
 }
 
 function putPlain(
@@ -117,7 +117,8 @@ function putXml(
     for (const set of childElements(object)) next = putPropertySet(next, name, set);
     return ok(next);
   }
-  if (cibSectionOf(name) === undefined) return fail(`xml: there is no place for <${name}>`);
+  if (cibSectionOf(name) === undefined)
+    return fail(`xml: <${name}> does not belong to any configuration section`);
   if (object.attributes['id'] === undefined) return fail(`xml: <${name}> needs an id`);
   if (!isCrmResourceElement(object)) return putPlain(cib, object, isUpdate);
   const refusal = clash(cib, object, isUpdate);

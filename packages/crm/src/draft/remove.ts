@@ -48,7 +48,7 @@ function removeEmptied(cib: XmlElement, notes: readonly string[]): Removal {
   const cleaned = removeReferences(replaceXmlElement(cib, emptied, undefined), id);
   return removeEmptied(cleaned.cib, [
     ...notes,
-    `${id} is empty now and was deleted`,
+    `${id} is now empty and was deleted`,
     ...cleaned.notes,
   ]);
 }
@@ -63,8 +63,8 @@ function removeReferences(cib: XmlElement, id: string): Removal {
     const own = constraint.attributes['id'] ?? '';
     notes.push(
       rest === undefined
-        ? `the constraint ${own} was deleted with ${id}`
-        : `${id} was taken out of the constraint ${own}`,
+        ? `constraint ${own} was deleted along with ${id}`
+        : `${id} was removed from constraint ${own}`,
     );
   }
   for (const tag of cibSectionElements(next, 'tags')) {
@@ -84,7 +84,7 @@ function removeReferences(cib: XmlElement, id: string): Removal {
       level,
       rest.length === 0 ? undefined : withAttributes(level, { devices: rest.join(',') }),
     );
-    notes.push(`${id} was taken out of the fencing topology`);
+    notes.push(`${id} was removed from the fencing topology`);
   }
   return { cib: next, notes };
 }

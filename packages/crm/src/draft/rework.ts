@@ -33,9 +33,10 @@ export function renameCrmObject(
   to: string,
 ): Result<XmlElement, string> {
   const object = findCrmObject(cib, from);
-  if (object === undefined) return fail(`there is no ${from}.${suggestCrmObject(cib, from)}`);
-  if (object.name === 'node') return fail('a node is renamed in corosync.conf, not here');
-  if (idsTakenInDraft(cib).has(to)) return fail(`the id ${to} is taken`);
+  if (object === undefined)
+    return fail(`object ${from} does not exist.${suggestCrmObject(cib, from)}`);
+  if (object.name === 'node') return fail('a node can be renamed only in corosync.conf');
+  if (idsTakenInDraft(cib).has(to)) return fail(`the id ${to} is already in use`);
   return ok(
     mapElements(cib, (each) => {
       const isReference = /^(resource_ref|obj_ref)$/.test(each.name);
@@ -65,13 +66,13 @@ export function suggestCrmObject(cib: XmlElement, id: string): string {
 export function modifyGroup(cib: XmlElement, words: readonly string[]): Result<XmlElement, string> {
   const [id = '', action = '', member = '', where, anchor = ''] = words;
   const surplus = surplusOfModgroup(words);
-  if (surplus !== undefined) return fail(`"${surplus}" is one word too many`);
+  if (surplus !== undefined) return fail(`unexpected argument "${surplus}"`);
   const group = findResourceElement(cib, id);
   if (group?.name !== 'group') return fail(`there is no group ${id}.${suggestCrmObject(cib, id)}`);
   const isInside = childElements(group).some((each) => each.attributes['id'] === member);
   switch (action) {
     case 'add':
-      if (isInside && where === undefined) return fail(`${member} is in ${id} already`);
+      if (isInside && where === undefined) return fail(`${member} is already in ${id}`);
       return addToGroup(cib, group, { member, where, anchor });
     case 'remove':
       return isInside ? removeFromGroup(cib, group, member) : fail(`${member} is not in ${id}`);
@@ -97,10 +98,10 @@ function addToGroup(
   if (found === undefined)
     return fail(`there is no resource ${member}.${suggestCrmObject(cib, member)}`);
   if (found.name !== 'primitive')
-    return fail(`a group cannot hold ${member}, which is a ${found.name}`);
+    return fail(`a group cannot contain ${member}, which is a ${found.name}`);
   const parent = parentResource(cib, member);
   if (parent !== undefined && parent !== group)
-    return fail(`${member} is in ${parent.attributes['id'] ?? ''} already`);
+    return fail(`${member} is already in ${parent.attributes['id'] ?? ''}`);
   const rest = replaceXmlElement(cib, found, undefined);
   const current = findResourceElement(rest, id) ?? group;
   const children = [...current.children];
@@ -143,7 +144,7 @@ export function setDraftValue(
   const name = rest.at(-1);
   const cib = rest.length === 1 ? withOptionName(draft, id, name ?? '') : draft;
   const object = findCrmObject(cib, id);
-  if (object === undefined) return fail(`there is no ${id}.${suggestCrmObject(cib, id)}`);
+  if (object === undefined) return fail(`object ${id} does not exist.${suggestCrmObject(cib, id)}`);
   if (name === undefined) return fail('expected set ID.[OP.[INTERVAL.]]ATTRIBUTE VALUE');
   const changed =
     rest.length === 1 ? setPairBelow(object, name, value) : setOpValue(object, rest, value);

@@ -103,7 +103,8 @@ export function selectCrmObjects(
       continue;
     }
     const found = selected(all, { before, cib }, word);
-    if (found === undefined) return fail(`there is no ${word}.${suggestCrmObject(cib, word)}`);
+    if (found === undefined)
+      return fail(`object ${word} does not exist.${suggestCrmObject(cib, word)}`);
     const kept = chosen;
     chosen = new Set(
       joint === 'and' ? found.filter((each) => kept.has(each)) : [...kept, ...found],

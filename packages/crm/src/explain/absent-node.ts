@@ -27,11 +27,12 @@ function describeAbsence(
 ): string {
   if (fence === undefined)
     return wasSeen
-      ? 'it stopped answering'
+      ? 'it stopped responding'
       : `it has not joined since holdfastd started on ${facts.cluster.node}`;
   const when = timeText(fence.endedAtMs ?? fence.startedAtMs, facts.now);
-  if (isConfirmedByHand(fence)) return `it was lost, and ${fence.detail} to be off at ${when}`;
-  return `it was fenced (${fence.action}) at ${when}, and has not come back`;
+  if (isConfirmedByHand(fence))
+    return `it was lost, and its power-off was ${fence.detail} at ${when}`;
+  return `it was fenced (${fence.action}) at ${when} and has not rejoined`;
 }
 
 export function isConfirmedByHand({ detail }: FenceRecord): boolean {
@@ -60,7 +61,9 @@ export function silenceNotes(facts: ClusterFacts, absent: readonly string[]): re
   const links = downLinks(facts, absent);
   if (links.length === 0) return [];
   const where = absent.length === 1 ? namesText(links.map(linkText)) : 'any link';
-  return [`nothing answers on ${where}: no power, no holdfastd, or no network`];
+  return [
+    `no response on ${where}: the host is off, holdfastd is not running, or the network is down`,
+  ];
 }
 
 /** From here a host without power cannot be told from one behind a cut link: there is a way for each. */
@@ -72,8 +75,8 @@ export function returnWays(facts: ClusterFacts, name: string): readonly WayOut[]
   if (isSwitchedOff && last === fenceSinceLoss(facts, name))
     return [wayOut({ command: `crm fence on ${name}` })];
   return [
-    { ...startWay(name), first: `if ${name} is off, switch it on` },
-    wayOut({ purpose: 'if it is on, ask it what is wrong', node: name, command: 'crm status' }),
+    { ...startWay(name), first: `if ${name} is off, power it on` },
+    wayOut({ purpose: 'if it is on, check its status', node: name, command: 'crm status' }),
   ];
 }
 

@@ -21,7 +21,7 @@ export type Answer = {
   readonly notes: readonly string[];
   /** Alternatives, the best first. */
   readonly ways: readonly WayOut[];
-  /** In the place of "Way out", where nothing is broken. */
+  /** In the place of "Fix", where nothing is broken. */
   readonly waysLabel?: string;
   /** When this state began; null: unknown. */
   readonly sinceMs: number | null;
@@ -53,7 +53,7 @@ export function wayOutText({ first, purpose, node, command }: WayOut): string {
   return before === '' ? command : `${before}: ${command}`;
 }
 
-function wayOutLines({ ways, waysLabel = 'Way out' }: Answer): readonly string[] {
+function wayOutLines({ ways, waysLabel = 'Fix' }: Answer): readonly string[] {
   return ways.map((way, index) => `${index === 0 ? waysLabel : 'Or'}: ${wayOutText(way)}`);
 }
 
@@ -67,7 +67,7 @@ export function answerLines(answer: Answer): readonly string[] {
 
 export function fullAnswerLines(answer: FullAnswer): readonly string[] {
   const { state, reason, notes, record } = answer;
-  const recorded = record.length === 0 ? [] : ['On record:', ...record.map(indent)];
+  const recorded = record.length === 0 ? [] : ['History:', ...record.map(indent)];
   return [state, ...[reason, ...notes].map(indent), ...wayOutLines(answer), ...recorded];
 }
 

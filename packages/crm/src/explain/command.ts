@@ -33,7 +33,8 @@ export async function runExplainCommand(
   const topic = asExplainTopic(subject);
   if (input.topic || name !== undefined) {
     if (topic !== undefined) return explainTopic(shell, topic, input);
-    const what = name === undefined ? 'is no topic' : `takes no second name, found "${name}"`;
+    const what =
+      name === undefined ? 'is not a topic' : `takes no further argument, but got "${name}"`;
     return reportShellError(
       shell,
       `explain: "${subject}" ${what}; the topics are ${EXPLAIN_TOPICS.join(', ')}`,
@@ -46,7 +47,7 @@ export async function runExplainCommand(
     if (known === undefined) return explainTopic(shell, topic, input);
     printShellInfo(
       shell,
-      `${known} is a name in this cluster; for the topic: crm explain --topic ${topic}`,
+      `${known} is also a node or resource name; for the topic, run crm explain --topic ${topic}`,
     );
   }
   if (at !== undefined) {
@@ -88,7 +89,7 @@ async function explainNow(
       shell.io.out(notices);
       return SHELL_EXIT_OK;
     }
-    shell.io.out('What the scheduler makes of it:\n');
+    shell.io.out("Scheduler's explanation:\n");
   }
   const liveFields = { ...extra, ...(obstacle && { answer: lines, obstacle }) };
   const code = await runSimulateCommand(shell, simulateArguments(subject, all, json), liveFields);
@@ -130,7 +131,7 @@ async function readLiveObstacle(
 async function showRecord(shell: CrmShell, subject: string): Promise<ShellExitCode> {
   const answer = await callDaemonFromShell(shell, 'explain', { subject });
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);
-  shell.io.out('On record:\n');
+  shell.io.out('History:\n');
   for (const line of answer.value.lines) shell.io.out(`  ${line}\n`);
   return SHELL_EXIT_OK;
 }

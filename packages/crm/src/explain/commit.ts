@@ -33,12 +33,12 @@ function currentObstacle(facts: ClusterFacts): Answer | undefined {
 
 function explainNoRefusal(facts: ClusterFacts): Answer {
   const obstacle = currentObstacle(facts);
-  const answer = { state: 'no member has a refused change on record', sinceMs: null };
+  const answer = { state: 'no member has recorded a refused change', sinceMs: null };
   if (obstacle === undefined)
-    return { ...answer, reason: 'the cluster takes changes', notes: [], ways: [] };
+    return { ...answer, reason: 'the cluster is accepting changes', notes: [], ways: [] };
   return {
     ...answer,
-    reason: `one would be refused now: ${obstacle.state}`,
+    reason: `a change would be refused now: ${obstacle.state}`,
     notes: [obstacle.reason],
     ways: obstacle.ways,
   };
@@ -46,7 +46,7 @@ function explainNoRefusal(facts: ClusterFacts): Answer {
 
 function explainRefusal(facts: ClusterFacts, refusal: RefusalRecord): Answer {
   const { atMs, reasons, version, code } = refusal;
-  const [reason = `${code}; access rules hide the reason from you`, ...others] = reasons;
+  const [reason = `${code}; your ACLs hide the reason`, ...others] = reasons;
   const current = formatCibVersion(facts.found.cib.version);
   const isOutdated = configurationOf(current) !== configurationOf(version);
   const answer = {
@@ -63,7 +63,7 @@ function explainRefusal(facts: ClusterFacts, refusal: RefusalRecord): Answer {
             : `${others.length} more reasons: crm explain commit --all`,
         ];
   const later = isOutdated
-    ? [`the configuration has been changed since (now version ${current})`]
+    ? [`the configuration has changed since then (now version ${current})`]
     : [];
   const { notes, ways } = explainRepeat(facts, refusal, isOutdated);
   return { ...answer, notes: [...more, ...notes, ...later], ways };
@@ -94,7 +94,7 @@ function explainRepeat(
       ways: disk === undefined ? obstacle.ways : [diskWayOut(disk)],
     };
   }
-  const notes = ['no member reports an obstacle now'];
+  const notes = ['no member currently reports a problem'];
   // It may have been repeated already.
   const mayBeMade = isOutdated || refusal.reasons.some((reason) => reason.includes('look whether'));
   if (mayBeMade)
@@ -102,7 +102,7 @@ function explainRepeat(
       notes,
       ways: [
         wayOut({
-          purpose: 'repeat it unless it is there; to see that',
+          purpose: 'retry the change unless it was applied; to check',
           command: 'crm configure history',
         }),
       ],
@@ -111,14 +111,14 @@ function explainRepeat(
 }
 
 const FAULTS_OF_THE_CHANGE: Readonly<Record<string, WayOut>> = {
-  invalid: wayOut({ first: 'correct what the reason names, and repeat the change' }),
-  unsafe: wayOut({ first: 'do what the reason says, and repeat the change' }),
+  invalid: wayOut({ first: 'correct the error above and retry the change' }),
+  unsafe: wayOut({ first: 'follow the advice above and retry the change' }),
   stale: wayOut({
-    purpose: 'make it again on what is in force; to see what others changed',
+    purpose: 'redo the change on the current configuration; to see what others changed',
     command: 'crm configure history',
   }),
   forbidden: wayOut({
-    purpose: 'have root make it, or give the user a role; to see the roles',
+    purpose: 'make the change as root, or assign the user a role; to list the roles',
     command: 'crm configure show type:role',
   }),
 };
@@ -126,5 +126,5 @@ const FAULTS_OF_THE_CHANGE: Readonly<Record<string, WayOut>> = {
 /** The command itself where it can be typed as it is on record. */
 function repeatWay({ words }: RefusalRecord): WayOut {
   const isWhole = /^(configure|resource|node|maintenance) [\w .:=@%,+/-]+$/.test(words);
-  return wayOut(isWhole ? { command: `crm ${words}` } : { first: 'repeat the change' });
+  return wayOut(isWhole ? { command: `crm ${words}` } : { first: 'retry the change' });
 }

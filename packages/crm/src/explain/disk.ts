@@ -4,7 +4,7 @@ import { type Answer, wayOut, type WayOut } from './answer.ts';
 
 export function explainDiskTrouble(disk: DiskTroubleRecord): Answer {
   const { node, trouble, folder, sinceMs } = disk;
-  const place = folder === '' ? 'its state' : folder;
+  const place = folder === '' ? 'its state directory' : folder;
   return {
     state: `${node} cannot write to its disk, so the configuration cannot be changed`,
     reason: isDiskFull(trouble) ? `the file system of ${place} is full` : `${place}: ${trouble}`,
@@ -21,10 +21,10 @@ function isDiskFull(trouble: string): boolean {
 /** No command can know what may be deleted: this one shows where to look. */
 export function diskWayOut({ node, trouble, mountPoint }: DiskTroubleRecord): WayOut {
   if (!isDiskFull(trouble)) {
-    const purpose = `repair the file system; to see what is wrong with it`;
+    const purpose = `repair the file system; to see the errors`;
     return wayOut({ purpose, node, command: 'dmesg | tail' });
   }
-  const purpose = `free some space; to see what takes it`;
+  const purpose = `free some space; to see what is using it`;
   const path = /^[\w./-]+$/.test(mountPoint) ? mountPoint : '/var';
   return wayOut({ purpose, node, command: `du -xah ${path} | sort -h | tail -5` });
 }

@@ -81,11 +81,11 @@ function describeOtherLosses(
     .filter((name) => name !== node);
   return others
     .slice(0, 1)
-    .map((name) => `lost with it: ${namesText(others)} (crm explain failover ${name})`);
+    .map((name) => `lost at the same time: ${namesText(others)} (crm explain failover ${name})`);
 }
 
 function describeEvent({ node }: Failover, event: string, text: string): string {
-  if (event === 'node-lost') return `${node} is lost`;
+  if (event === 'node-lost') return `${node} was lost`;
   return event === 'fence-failed' ||
     event === 'fence-taken-over' ||
     event === 'fence-level' ||
@@ -188,19 +188,19 @@ function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly S
   const lost = `${node} was lost at ${timeText(sinceMs, facts.now)}`;
   const reason =
     steps.map(({ name, ms }) => `${name} ${secondsText(ms)}`).join(', ') ||
-    'the log has no times of it';
+    'the log contains no timing information';
   const answer = { reason, notes: [], ways: [], sinceMs };
   if (returnedMs !== null)
     return {
       ...answer,
-      state: `${lost}, and was back after ${secondsText(returnedMs - sinceMs)}; ${failover.observer} moved nothing`,
+      state: `${lost} and rejoined after ${secondsText(returnedMs - sinceMs)}; ${failover.observer} moved no resources`,
     };
   const open = nodesToFence(facts).find(({ name }) => name === node && failover.fencedMs === null);
   if (open !== undefined) {
     const fence = explainOpenFence(facts, open);
     return {
       ...answer,
-      state: `${lost}, and is not proven off yet`,
+      state: `${lost} and is not confirmed off yet`,
       notes: [fence.reason],
       ways: fence.ways,
     };
@@ -223,19 +223,21 @@ function explainSteps(facts: ClusterFacts, failover: Failover, steps: readonly S
   return {
     ...answer,
     state,
-    waysLabel: 'To shorten it',
+    waysLabel: 'To speed it up',
     ...(longest && explainLongest(facts, failover, longest)),
   };
 }
 
 function describeOutcome({ resources, hasUnknownResources }: Failover, took: string): string {
   if (resources.length === 0 && hasUnknownResources)
-    return 'what it ran is no longer configured, or hidden from you';
+    return 'its resources are no longer configured, or your ACLs hide them';
   const done = resources.filter(({ atMs }) => atMs !== null);
   if (done.length === 0)
-    return resources.length === 0 ? 'it ran nothing that had to move' : 'nothing was recovered';
+    return resources.length === 0
+      ? 'it had no resources that needed to move'
+      : 'nothing was recovered';
   const places = [...new Set(done.flatMap(({ node }) => node ?? []))];
-  return `${namesText(done.map(({ resource }) => resource))} ran again on ${namesText(places)} after ${took}`;
+  return `${namesText(done.map(({ resource }) => resource))} recovered on ${namesText(places)} after ${took}`;
 }
 
 function explainLongest(
@@ -245,11 +247,14 @@ function explainLongest(
 ): Pick<Answer, 'notes' | 'ways'> {
   const { node, resources } = failover;
   const longest = (what: string, way: WayOut): Pick<Answer, 'notes' | 'ways'> => ({
-    notes: [`the longest step: ${what}`],
+    notes: [`longest step: ${what}`],
     ways: [way],
   });
   if (name === 'fenced') {
-    const way = wayOut({ purpose: 'see how the fence went', command: `crm explain fence ${node}` });
+    const way = wayOut({
+      purpose: 'review the fencing operation',
+      command: `crm explain fence ${node}`,
+    });
     return longest(describeFenceWait(facts, failover), way);
   }
   if (name === 'started') {
@@ -258,13 +263,14 @@ function explainLongest(
       purpose: 'see what it waited for',
       command: `crm history resource ${last.resource}`,
     });
-    return longest(`until the ${last.task} of ${last.resource} had ended`, way);
+    return longest(`waiting for the ${last.task} of ${last.resource} to finish`, way);
   }
   const setting =
-    name === 'noticed' ? 'totem.token' : 'totem.consensus, 1.2 times totem.token unless set';
-  const purpose = 'lower totem.token on all nodes, at the risk of fencing a node that is only slow';
+    name === 'noticed' ? 'totem.token' : 'totem.consensus, by default 1.2 times totem.token';
+  const purpose =
+    'lower totem.token on all nodes, at the risk of fencing a node that is merely slow';
   return longest(
-    `waiting for ${node} to answer (${setting})`,
+    `waiting for ${node} to respond (${setting})`,
     wayOut({ purpose, command: 'crm corosync edit' }),
   );
 }
@@ -276,15 +282,15 @@ function describeFenceWait(
   const failed =
     failedFences === 0
       ? ''
-      : `, after ${failedFences} failed ${failedFences === 1 ? 'fence' : 'fences'}`;
-  if (isConfirmedByHand) return `until an operator confirmed that ${node} is off${failed}`;
+      : `, after ${failedFences} failed fencing ${failedFences === 1 ? 'attempt' : 'attempts'}`;
+  if (isConfirmedByHand) return `waiting for an operator to confirm that ${node} was off${failed}`;
   const fence = fences.find(
     ({ target, state, endedAtMs }) =>
       target === node && state === 'done' && (endedAtMs ?? 0) >= agreedMs - SAME_LOSS_MS,
   );
   const devices =
     fence === undefined || fence.devices.length === 0 ? '' : ` by ${namesText(fence.devices)}`;
-  return `until ${node} was proven off${devices}${failed}`;
+  return `waiting for ${node} to be confirmed off${devices}${failed}`;
 }
 
 function explainUnknown(
@@ -295,18 +301,18 @@ function explainUnknown(
   const logs = namesText(histories.map((history) => history.node));
   const answer = { notes: missing, sinceMs: null };
   if (elsewhere === undefined) {
-    const state = `no failover${node === undefined ? '' : ` from ${node}`} is on record`;
+    const state = `no failover${node === undefined ? '' : ` from ${node}`} has been recorded`;
     return {
       ...answer,
       state,
-      reason: `the log of ${logs} has no such loss in the last ${FAILOVER_DAYS} days`,
+      reason: `the log of ${logs} shows no matching node loss in the last ${FAILOVER_DAYS} days`,
       ways: [],
     };
   }
   return {
     ...answer,
-    state: `the last failover is not on record on ${cluster.node}`,
-    reason: `${cluster.node} was fenced by ${elsewhere}, and has no log of that time`,
+    state: `${cluster.node} has no record of the last failover`,
+    reason: `${cluster.node} was fenced by ${elsewhere} and has no log for that period`,
     ways: [wayOut({ node: elsewhere, command: `crm explain failover ${cluster.node}` })],
   };
 }

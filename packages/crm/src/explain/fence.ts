@@ -70,7 +70,7 @@ export function explainOpenFence(facts: ClusterFacts, node: ClusterNode): Answer
   const obstacle = explainObstacle(facts, node, pending);
   return {
     ...obstacle,
-    state: `${name} is not proven off${held.length === 0 ? '' : `, so ${namesText(held)} cannot be recovered`}`,
+    state: `${name} is not confirmed off${held.length === 0 ? '' : `, so ${namesText(held)} cannot be recovered`}`,
     notes: [`it must be fenced because ${causeText(cause)}`, ...obstacle.notes],
     sinceMs: lostSinceMs(facts, name) ?? firstTryMs(facts, name),
   };
@@ -100,15 +100,12 @@ function explainPending(facts: ClusterFacts, fence: FenceRecord): Obstacle {
   const { origin, action, progress, startedAtMs, tried } = fence;
   const nowMs = facts.now.getTime();
   const untilMs = progress?.untilMs ?? null;
-  const limit = untilMs === null ? '' : `, for at most ${secondsText(untilMs - nowMs)} more`;
+  const limit = untilMs === null ? '' : `, with at most ${secondsText(untilMs - nowMs)} remaining`;
   const step = progress === null ? '' : `: ${progress.words}${limit}`;
   return {
     reason: `${origin} has been fencing it (${action}) for ${secondsText(nowMs - startedAtMs)}${step}`,
-    notes: tried.length === 0 ? [] : [`${namesText(tried)} tried before, and failed`],
-    ways: [
-      wayOut({ first: 'wait until the fence has ended' }),
-      ...confirmWays(facts, fence.target),
-    ],
+    notes: tried.length === 0 ? [] : [`earlier attempts by ${namesText(tried)} failed`],
+    ways: [wayOut({ first: 'wait for fencing to finish' }), ...confirmWays(facts, fence.target)],
   };
 }
 
@@ -134,7 +131,9 @@ function explainFailures(
   return {
     reason: `fencing${by} failed ${failures === 1 ? 'once' : `${failures} times`}: ${reason}`,
     notes: [
-      isGivenUp ? 'the cluster has given up until something changes' : 'the cluster keeps trying',
+      isGivenUp
+        ? 'the cluster has stopped retrying until its state changes'
+        : 'the cluster is still retrying',
     ],
     ways: [repair, ...confirmWays(facts, name)],
   };
@@ -144,19 +143,19 @@ function explainFailures(
 function explainNotBegun(facts: ClusterFacts, { name }: ClusterNode): Obstacle {
   const confirm = confirmWays(facts, name);
   if (facts.ledger()?.explainNode(name)?.fence !== undefined) {
-    const ways = [wayOut({ first: 'wait until the fence has ended' }), ...confirm];
-    return { reason: 'its fence is decided, and about to begin', notes: [], ways };
+    const ways = [wayOut({ first: 'wait for fencing to finish' }), ...confirm];
+    return { reason: 'fencing is scheduled and about to start', notes: [], ways };
   }
   if (!facts.found.options.isFencing) {
     const ways = [wayOut({ command: 'crm configure property stonith-enabled=true' }), ...confirm];
-    return { reason: 'nobody fences it: stonith-enabled=false', notes: [], ways };
+    return { reason: 'it cannot be fenced: stonith-enabled=false', notes: [], ways };
   }
   if (!facts.cluster.quorum.quorate) {
     const ways = [wayOut({ purpose: 'regain quorum; to see how', command: 'crm explain quorum' })];
-    return { reason: 'nobody fences it: this partition has no quorum', notes: [], ways };
+    return { reason: 'it cannot be fenced: this partition has no quorum', notes: [], ways };
   }
   return {
-    reason: 'nobody fences it: there is no fence device for it',
+    reason: 'it cannot be fenced: no fence device is configured for it',
     notes: [],
     ways: [...confirm, addDeviceWay(name)],
   };
@@ -181,7 +180,7 @@ function devicesOf({ fencing }: ClusterFacts, name: string): readonly string[] {
 function explainNoFence(facts: ClusterFacts, name: string | undefined): Answer {
   const { found, fencing } = facts;
   const answer = {
-    state: `no fence${name === undefined ? '' : ` of ${name}`} is on record`,
+    state: `no fencing${name === undefined ? '' : ` of ${name}`} has been recorded`,
     notes: [],
     sinceMs: null,
   };
@@ -190,14 +189,14 @@ function explainNoFence(facts: ClusterFacts, name: string | undefined): Answer {
       first: 'configure a fence device for each node',
       command: 'crm configure property stonith-enabled=true',
     });
-    return { ...answer, reason: 'the cluster fences no node: stonith-enabled=false', ways: [way] };
+    return { ...answer, reason: 'fencing is disabled: stonith-enabled=false', ways: [way] };
   }
   const targets = fencing.targets.filter(({ node }) => (name ?? node) === node);
   const bare = targets.filter(({ levels }) => levels.length === 0).map(({ node }) => node);
   const notes = bare.length === 0 ? [] : [`no fence device is configured for ${namesText(bare)}`];
   return {
     ...answer,
-    reason: `${name ?? 'no node'} ${name === undefined ? 'has to be' : 'need not be'} fenced`,
+    reason: `${name ?? 'no node'} ${name === undefined ? 'needs to be' : 'does not need to be'} fenced`,
     notes,
     ways: [],
   };

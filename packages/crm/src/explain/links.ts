@@ -14,16 +14,16 @@ export function interfaceFault(
 ): LinkFault | undefined {
   const found = interfaces.find(({ addresses }) => addresses.includes(address));
   if (found === undefined) {
-    const first = `give ${node} its address ${address} again; it joins by itself`;
-    return { reason: `no interface of ${node} has the address ${address}`, way: wayOut({ first }) };
+    const first = `restore the address ${address} on ${node}; the node then joins automatically`;
+    return { reason: `no interface on ${node} has the address ${address}`, way: wayOut({ first }) };
   }
   const { name, state } = found;
-  const subject = `${name} of ${node} (${address})`;
+  const subject = `${name} on ${node} (${address})`;
   if (state === 'down') {
     const way = wayOut({ node, command: `ip link set ${name} up` });
-    return { reason: `${subject} is switched off`, way };
+    return { reason: `${subject} is administratively down`, way };
   }
-  const first = `reconnect ${name} of ${node} (cable, switch port); the link comes back by itself`;
+  const first = `reconnect ${name} on ${node} (cable, switch port); the link then recovers automatically`;
   return state === 'up'
     ? undefined
     : { reason: `${subject} has no carrier`, way: wayOut({ first }) };
@@ -65,13 +65,13 @@ export function explainDownLink(facts: ClusterFacts, link: LinkRecord): Answer {
   const { node, sinceMs = null } = link;
   const local = localFaultOf(facts, link);
   const ask = wayOut({
-    purpose: 'check cable, switch and firewall of this link; to see its other end',
+    purpose: "check this link's cable, switch and firewall; to see the other end",
     node,
     command: 'crm status',
   });
   return {
-    state: `link ${link.link} between ${facts.cluster.node} and ${node} is down; another link carries on`,
-    reason: local?.reason ?? `${node} does not answer on ${linkText(link)}`,
+    state: `link ${link.link} between ${facts.cluster.node} and ${node} is down; traffic is using another link`,
+    reason: local?.reason ?? `${node} is not responding on ${linkText(link)}`,
     notes: [],
     ways: local === undefined ? [ask] : [local.way],
     sinceMs,

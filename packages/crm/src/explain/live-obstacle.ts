@@ -38,7 +38,7 @@ function resourceObstacle(facts: ClusterFacts, id: string): Answer | undefined {
   }
   const host = open.find(({ name }) => parts.some(({ active }) => active.includes(name)));
   if (host === undefined) return undefined;
-  const state = `${id} was last seen on ${host.name}, and is not recovered until ${host.name} is proven off`;
+  const state = `${id} was last seen on ${host.name} and cannot be recovered until ${host.name} is confirmed off`;
   return { ...explainOpenFence(facts, host), state };
 }
 

@@ -31,7 +31,7 @@ async function explainAwaitedAddress(shell: CrmShell): Promise<readonly string[]
   if (last === undefined || address === undefined) return undefined;
   const fault = interfaceFault((await readHostInterfaces()) ?? [], address, last.node);
   if (fault === undefined) return undefined;
-  const state = `holdfastd on ${last.node} does not answer: it began to wait for its network at ${timeText(last.atMs, now)}`;
+  const state = `holdfastd on ${last.node} is not responding: it has been waiting for its network since ${timeText(last.atMs, now)}`;
   return answerLines({
     state,
     reason: fault.reason,

@@ -17,14 +17,14 @@ export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answe
     const drill = wayOut({ first: 'repair the device', command: `crm fence drill ${target}` });
     return {
       ...answer,
-      state: `${ended}; it is a member now`,
+      state: `${ended}; it is now a member`,
       notes,
       ways: state === 'failed' ? [drill] : [],
     };
   }
   return {
     ...answer,
-    state: `${ended}; it is offline now`,
+    state: `${ended}; it is now offline`,
     notes: notes.concat(localLinkFault(facts, [target])?.reason ?? []),
     ways: returnWays(facts, target),
   };
@@ -42,26 +42,26 @@ function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | u
 
 function describeEarlierTries(failed: readonly FenceRecord[]): readonly string[] {
   const count = failed.length === 1 ? '1 try' : `${failed.length} tries`;
-  return failed.slice(-1).map(({ detail }) => `${count} before it failed: ${detail}`);
+  return failed.slice(-1).map(({ detail }) => `${count} failed earlier: ${detail}`);
 }
 
 function describeFenceEnd(fence: FenceRecord): string {
   const { target, state, action } = fence;
-  if (isConfirmedByHand(fence)) return `${target} was confirmed to be off`;
+  if (isConfirmedByHand(fence)) return `${target} was confirmed off`;
   const ends = {
     done: `${target} was fenced (${action})`,
     failed: `fencing of ${target} failed`,
     withdrawn: `fencing of ${target} was withdrawn`,
-    pending: `fencing of ${target} began`,
+    pending: `fencing of ${target} started`,
   };
   return ends[state];
 }
 
 function describeExecution(fence: FenceRecord): string {
   const { origin, devices, detail, tried } = fence;
-  if (isConfirmedByHand(fence)) return `no device proved it: ${detail}`;
-  const device = devices.length === 0 ? '' : ` with ${namesText(devices)}`;
-  const after = tried.length === 0 ? '' : `, after ${namesText(tried)} could not`;
+  if (isConfirmedByHand(fence)) return `not confirmed by a fence device: ${detail}`;
+  const device = devices.length === 0 ? '' : ` using ${namesText(devices)}`;
+  const after = tried.length === 0 ? '' : `, after ${namesText(tried)} failed`;
   return `by ${origin}${device}${after}: ${detail}`;
 }
 
@@ -84,13 +84,13 @@ export function failuresBefore(
 
 /** The scheduler's words, as a clause. */
 export function causeText(cause: string | undefined): string {
-  if (cause === undefined) return 'of a reason that is not on record';
+  if (cause === undefined) return 'of a reason that was not recorded';
   if (cause.startsWith('asked for on '))
     return `an operator ${cause.replace('asked for', 'asked for it')}`;
   return CAUSES[cause] ?? cause;
 }
 
 const CAUSES: Readonly<Record<string, string>> = {
-  'peer is no longer part of the cluster': 'it stopped answering',
+  'peer is no longer part of the cluster': 'it stopped responding',
   'peer has not been seen by the cluster': 'it has not joined since the cluster started',
 };

@@ -42,10 +42,10 @@ function explainQuorate(facts: ClusterFacts): Answer {
   const [first] = absent;
   const spare = quorum.totalVotes - quorum.needed;
   const margin = quorum.flags.includes('2Node')
-    ? 'two_node: each node has quorum alone, and only fencing keeps them apart'
+    ? 'two_node: each node has quorum on its own, so only fencing prevents split brain'
     : spare <= 0
-      ? 'quorum is lost with the next vote'
-      : `${spare} more ${spare === 1 ? 'vote' : 'votes'} may be lost`;
+      ? 'losing one more vote would lose quorum'
+      : `it can lose ${spare} more ${spare === 1 ? 'vote' : 'votes'} and keep quorum`;
   return {
     state: `this partition (${namesText(ring.members)}) has quorum`,
     reason: `it has ${votesText(facts)}`,
@@ -67,11 +67,11 @@ export function explainNoQuorum(facts: ClusterFacts): Answer {
   const missing = absent.length === 0 ? '' : `; absent: ${namesText(absent)}`;
   const partition = ring.members.length === 0 ? cluster.node : namesText(ring.members);
   const since =
-    quorumSinceMs === null ? [] : [`it has had none since ${timeText(quorumSinceMs, now)}`];
+    quorumSinceMs === null ? [] : [`it has had no quorum since ${timeText(quorumSinceMs, now)}`];
   return {
     state: `this partition (${partition}) has no quorum, so ${POLICY_EFFECTS[found.options.quorumPolicy] ?? POLICY_EFFECTS['stop'] ?? ''}`,
     reason: isWaiting
-      ? `it waits for ${namesText(quorum.waitingFor)}: after a start, all nodes must have been seen once (wait_for_all)`
+      ? `it is waiting for ${namesText(quorum.waitingFor)}: after startup, all nodes must be seen at least once (wait_for_all)`
       : `it has ${votesText(facts)}${missing}`,
     notes: [...arbitratorNotes(facts), ...silenceNotes(facts, absent), ...since],
     ways: quorumWays(facts, absent, isWaiting),
@@ -80,22 +80,22 @@ export function explainNoQuorum(facts: ClusterFacts): Answer {
 }
 
 const POLICY_EFFECTS: Readonly<Record<string, string>> = {
-  stop: 'it runs no resources and takes no changes',
-  freeze: 'it starts no resources and takes no changes (no-quorum-policy=freeze)',
-  demote: 'it runs only unpromoted instances and takes no changes (no-quorum-policy=demote)',
+  stop: 'it runs no resources and accepts no changes',
+  freeze: 'it starts no resources and accepts no changes (no-quorum-policy=freeze)',
+  demote: 'it runs only unpromoted instances and accepts no changes (no-quorum-policy=demote)',
   fence: 'its nodes are fenced (no-quorum-policy=fence)',
-  ignore: 'it would stop, but goes on (no-quorum-policy=ignore)',
+  ignore: 'it would normally stop, but keeps running (no-quorum-policy=ignore)',
 };
 
 function arbitratorNotes({ arbitrator }: ClusterFacts): readonly string[] {
   if (arbitrator === null || arbitrator.counted) return [];
   const { host, port, isConnected, trouble, word, heuristics } = arbitrator;
   const subject = `the arbitrator ${host}:${port}`;
-  if (!isConnected) return [`${subject} is not reached${trouble === null ? '' : `: ${trouble}`}`];
+  if (!isConnected) return [`${subject} is unreachable${trouble === null ? '' : `: ${trouble}`}`];
   if (word !== 'no') return [`${subject} has not voted yet`];
   const failure = heuristics?.failure ?? null;
   return [
-    `${subject} does not vote for this partition${failure === null ? '' : `; its heuristics fail: ${failure}`}`,
+    `${subject} is not voting for this partition${failure === null ? '' : `; this partition's heuristics are failing: ${failure}`}`,
   ];
 }
 
@@ -112,8 +112,8 @@ function quorumWays(
     wayOut({
       first:
         absent.length === 1
-          ? `see that ${first} has power and network`
-          : `see that the absent nodes have power and network, ${first} for one`,
+          ? `check that ${first} has power and network connectivity`
+          : `check that the absent nodes have power and network connectivity, starting with ${first}`,
       node: first,
       command: 'crm cluster start',
     });

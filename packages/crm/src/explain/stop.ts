@@ -88,26 +88,26 @@ function explainFailedStop(
   const stop = {
     resource,
     node,
-    state: `${resource.id} could not be stopped on ${node.name}, and is started nowhere else`,
+    state: `${resource.id} could not be stopped on ${node.name}, so it cannot be started elsewhere`,
     reason: `its stop failed: ${failedOperationText(entry)}`,
     sinceMs: entry.lastRcChange > 0 ? entry.lastRcChange * 1000 : null,
   };
   const cleanup = wayOut({
-    first: `mend that on ${node.name}, or stop ${resource.xmlId} there by hand`,
+    first: `fix the cause on ${node.name}, or stop ${resource.xmlId} there manually`,
     command: `crm resource cleanup ${resource.xmlId} ${node.name}`,
   });
   if (!node.isUnclean) {
     const why = facts.found.options.isFencing ? 'on-fail=block' : 'stonith-enabled=false';
     return {
       ...stop,
-      notes: [`it may still run, and ${node.name} is not fenced for it: ${why}`],
+      notes: [`it may still be running, and ${node.name} will not be fenced: ${why}`],
       ways: [cleanup],
     };
   }
   const fence = explainOpenFence(facts, node);
   return {
     ...stop,
-    notes: [`${node.name} must be fenced for it; ${fence.reason}`],
+    notes: [`${node.name} must be fenced to recover it; ${fence.reason}`],
     ways: [...fence.ways.slice(0, 1), cleanup],
   };
 }
@@ -123,12 +123,12 @@ function explainHeldStop(
   const stop = {
     resource,
     node,
-    state: `${id} is not stopped on ${node.name}`,
+    state: `${id} has not stopped on ${node.name}`,
     notes: [],
     sinceMs: null,
   };
   if (pending?.task === 'stop' && (pendingNode ?? node) === node) {
-    const ways = [wayOut({ first: 'wait: the stop ends at its timeout at the latest' })];
+    const ways = [wayOut({ first: 'wait for the stop to finish or time out' })];
     return [{ ...stop, reason: 'its agent is still stopping it', ways }];
   }
   if (node.isUnclean) {
@@ -136,7 +136,7 @@ function explainHeldStop(
     return [
       {
         ...stop,
-        reason: `${node.name} is not proven off: ${fence.reason}`,
+        reason: `${node.name} is not confirmed off: ${fence.reason}`,
         ways: fence.ways,
         sinceMs: fence.sinceMs,
       },
@@ -174,7 +174,7 @@ function describeHeldLeave({ cluster, stopping }: ClusterFacts, { name }: Cluste
     inMs === null
       ? 'after shutdown-escalation'
       : `in ${formatDuration(milliseconds(Math.ceil(inMs / 1000) * 1000))} (shutdown-escalation)`;
-  return `this keeps ${name} from leaving the cluster; it leaves anyway ${when}`;
+  return `this prevents ${name} from leaving the cluster; it will leave anyway ${when}`;
 }
 
 function explainUnblocked(
@@ -185,7 +185,12 @@ function explainUnblocked(
   const answer = { notes: [], sinceMs: null };
   if (leaving === undefined) {
     const state = `no stop${name === undefined ? '' : ` of ${name}`} is blocked`;
-    return { ...answer, state, reason: 'none has failed, waits or is under way', ways: [] };
+    return {
+      ...answer,
+      state,
+      reason: 'no stop has failed, is waiting or is in progress',
+      ways: [],
+    };
   }
   const state = `${leaving.name} is leaving the cluster`;
   const [wait] = leaving.name === facts.cluster.node ? (facts.stopping?.waitsFor ?? []) : [];
@@ -195,12 +200,12 @@ function explainUnblocked(
         ? []
         : [
             wayOut({
-              purpose: 'to see what it waits for',
+              purpose: 'to see what it is waiting for',
               node: leaving.name,
               command: 'crm explain stop',
             }),
           ];
-    return { ...answer, state, reason: 'no stop is blocked there', ways };
+    return { ...answer, state, reason: 'no stop is blocked on that node', ways };
   }
   const limit =
     wait.ageMs === null || wait.limitMs === null
@@ -209,7 +214,7 @@ function explainUnblocked(
   return {
     ...answer,
     state,
-    reason: `it waits for ${wait.what}${limit}`,
-    ways: [wayOut({ first: 'wait until that has ended' })],
+    reason: `it is waiting for ${wait.what}${limit}`,
+    ways: [wayOut({ first: 'wait for that to finish' })],
   };
 }

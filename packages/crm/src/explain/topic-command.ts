@@ -67,11 +67,13 @@ function checkTopicWords(
   nowMs: number,
 ): Result<number | undefined, string> {
   if (name !== undefined && topic === 'quorum')
-    return fail(`it takes no name, found "${name}"; ask on the node whose partition you mean`);
+    return fail(
+      `unexpected argument "${name}"; run the command on a node in the partition that you want explained`,
+    );
   if (at === undefined) return ok(undefined);
   if (topic !== 'fence' && topic !== 'failover')
     return fail(
-      '--at is for fence, failover, resources and nodes; "crm history events" lists what happened before',
+      '--at applies only to fence, failover, resources and nodes; use "crm history events" to list past events',
     );
   const span = parseMomentSpan(at, nowMs);
   return span.ok ? ok(span.value.toMs) : span;
@@ -122,7 +124,7 @@ async function answerTopic(
             read.value.refusals.filter(({ node }) => (name ?? node) === node),
           ),
         );
-      const message = `holdfastd on ${facts.cluster.node} is from before an upgrade and keeps no refused changes: crm cluster restart starts the new one`;
+      const message = `holdfastd on ${facts.cluster.node} is an older version that does not record refused changes: run crm cluster restart to start the upgraded one`;
       return read.fault.code === 'unknown-method' ? fail({ code: 'unsupported', message }) : read;
     }
     case 'failover': {

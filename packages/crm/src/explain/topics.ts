@@ -9,10 +9,10 @@ export function asExplainTopic(word: string): ExplainTopic | undefined {
 }
 
 export const EXPLAIN_TOPIC_HELP: Readonly<Record<ExplainTopic, string>> = {
-  fence: 'why a node was fenced, by whom, and why a fence fails or waits',
-  quorum: 'why this partition has quorum, or has none',
-  stop: 'why a resource is not stopped, or a node does not leave',
-  commit: 'why the last change of the configuration was refused',
+  fence: 'why a node was fenced, by which node, and why fencing is failing or waiting',
+  quorum: 'why this partition does or does not have quorum',
+  stop: 'why a resource has not stopped, or a node has not left',
+  commit: 'why the last configuration change was refused',
   failover: 'how long the recovery from a lost node took, step by step',
 };
 

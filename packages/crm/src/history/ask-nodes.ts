@@ -46,7 +46,7 @@ async function askOtherNodes(
   { fromMs, toMs }: ReportWindow,
 ): Promise<readonly Result<NodeHistory, string>[]> {
   const hosts = await findClusterHosts(shell);
-  if (!hosts.ok) return [fail(`other nodes were not asked: ${hosts.fault}`)];
+  if (!hosts.ok) return [fail(`could not query the other nodes: ${hosts.fault}`)];
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const members = status.ok ? status.value.ring.members : hosts.value.map(({ name }) => name);
   const others = hosts.value.filter(({ name, isLocal }) => !isLocal && name !== self);
@@ -60,9 +60,9 @@ async function askOtherNodes(
   const absent = others.filter(({ name }) => !members.includes(name));
   return [
     ...answers.map(({ host, answer }) =>
-      answer.ok ? answer : fail(`what only ${host.name} knows is missing: ${answer.fault}`),
+      answer.ok ? answer : fail(`the history of ${host.name} is missing: ${answer.fault}`),
     ),
-    ...absent.map(({ name }) => fail(`what only ${name} knows is missing: it is not a member`)),
+    ...absent.map(({ name }) => fail(`the history of ${name} is missing: it is not a member`)),
   ];
 }
 
@@ -79,11 +79,11 @@ async function askHistory(
   const [said = ''] = stderr.trim().split('\n');
   // What an older shell says of a word that it does not know.
   if (code !== 0 && /is not here|no command/.test(said))
-    return fail('its Holdfast is older and keeps no history: upgrade it');
+    return fail('it runs an older Holdfast version that keeps no history: upgrade it');
   try {
     return ok(JSON.parse(stdout.toString('utf8')) as unknown);
   } catch {
-    return fail(`its crm cannot tell (${said})`);
+    return fail(`crm on that node returned no valid result (${said})`);
   }
 }
 
@@ -107,5 +107,5 @@ export async function fetchDecision(
     },
   );
   if (answer !== undefined) return answer.answer;
-  return fail(own.ok ? `decision ${number} of ${node} is no longer there` : own.fault.message);
+  return fail(own.ok ? `decision ${number} of ${node} is no longer available` : own.fault.message);
 }

@@ -39,7 +39,7 @@ export async function explainPastDecision(
   const { cib } = read.value;
   const again = simulateWhatIf({ cib, now: epochMs(decision.atMs), explain: true });
   if (!again.ok || again.value.ledger === undefined)
-    return reportShellError(shell, `decision ${found.value.name} cannot be made again`);
+    return reportShellError(shell, `decision ${found.value.name} cannot be replayed`);
   if (!isJson) {
     const { name, node, atMs, why } = found.value;
     shell.io.out(`Decision ${name}, ${momentText(atMs)} on ${node}: ${why}\n`);

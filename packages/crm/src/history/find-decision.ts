@@ -12,7 +12,7 @@ export function findDecision(
   name: string | undefined,
 ): Result<ClusterDecision, string> {
   const last = decisions.at(-1);
-  if (last === undefined) return fail('no decision is on record');
+  if (last === undefined) return fail('no decisions have been recorded');
   if (name === undefined) return ok(last);
   const isMeant = (each: ClusterDecision): boolean =>
     each.name === name || `${each.number}@${each.node}` === name;
@@ -21,10 +21,12 @@ export function findDecision(
   const same = decisions.filter(({ number }) => String(number) === name);
   if (same.length > 0) {
     const names = same.map((each) => each.name).join(' and ');
-    return fail(`"${name}" may be ${names}; name one`);
+    return fail(`"${name}" is ambiguous: it matches ${names}; specify one of them`);
   }
   const newest = decisions.slice(-NAMES_TOLD).map((each) => each.name);
-  return fail(`there is no decision "${name}", or no longer; the newest are ${newest.join(', ')}`);
+  return fail(
+    `decision "${name}" does not exist or has been deleted; the newest are ${newest.join(', ')}`,
+  );
 }
 
 const MINUTE_MS = 60_000;
@@ -58,8 +60,8 @@ export function findDecisionAt(
   const found = within.at(-1) ?? made.at(-1);
   if (found !== undefined) return ok(found);
   const [oldest] = decisions;
-  if (oldest === undefined) return fail('no decision is on record');
+  if (oldest === undefined) return fail('no decisions have been recorded');
   return fail(
-    `no decision from before ${clockText(fromMs)} is on record; the oldest is from ${momentText(oldest.atMs)}`,
+    `no decision was recorded before ${clockText(fromMs)}; the oldest is from ${momentText(oldest.atMs)}`,
   );
 }

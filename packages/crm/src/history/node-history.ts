@@ -45,7 +45,7 @@ export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Pr
     missing: [
       ...(decisions.ok ? [] : [missingDecisions(node, decisions.fault)]),
       ...(status.ok ? missingForDisk(status.value) : []),
-      ...(isLogRefused ? [`the log of ${node} is for root: its events are missing`] : []),
+      ...(isLogRefused ? [`only root can read the log of ${node}: its events are missing`] : []),
     ],
   };
 }
@@ -53,7 +53,7 @@ export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Pr
 function missingForDisk({ node, disks = [] }: ClusterStatus): readonly string[] {
   if (!disks.some((each) => each.node === node)) return [];
   return [
-    `${node} keeps no decisions while its disk takes no writes, and deletes the old ones where it is full (crm status)`,
+    `${node} cannot record decisions while its disk is not writable, and deletes old ones if the disk is full (crm status)`,
   ];
 }
 
@@ -63,7 +63,7 @@ function isRefused(cause: unknown): boolean {
 
 function missingDecisions(node: string, { code, message }: RpcFault): string {
   return code === 'unknown-method'
-    ? `holdfastd on ${node} is from before an upgrade and keeps no decisions: crm cluster restart starts the new one`
+    ? `holdfastd on ${node} is an older version that does not record decisions: run crm cluster restart to start the upgraded one`
     : `the decisions of ${node} are missing: ${message}`;
 }
 

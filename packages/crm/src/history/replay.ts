@@ -17,7 +17,7 @@ export function replayDecision(
   unless: readonly string[],
 ): Result<DecisionReplay, string> {
   const parsed = parseXml(xml);
-  if (!parsed.ok) return fail(`its CIB is damaged: ${parsed.fault.what}`);
+  if (!parsed.ok) return fail(`the decision's CIB is corrupt: ${parsed.fault.what}`);
   const now = epochMs(decision.atMs);
   let { cib } = readCibElement(parsed.value);
   for (const cause of unless) {
@@ -35,11 +35,11 @@ export function decisionReplayText(
   const listed = (lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? ['  nothing'] : lines.map((line) => `  ${line}`);
   const isSame = was.join('\n') === would.join('\n');
-  const title = unless.length === 0 ? 'Decided again' : `Unless ${unless.join(', and ')}`;
+  const title = unless.length === 0 ? 'Replayed' : `Unless ${unless.join(', and ')}`;
   return [
-    'What was to be done:',
+    'Planned actions:',
     ...listed(was),
-    ...(isSame ? [`${title}: the same.`] : [`${title}:`, ...listed(would)]),
+    ...(isSame ? [`${title}: no difference.`] : [`${title}:`, ...listed(would)]),
     '',
   ].join('\n');
 }

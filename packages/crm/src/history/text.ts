@@ -49,7 +49,7 @@ export function decisionListText(
   count: number,
 ): string {
   const shown = decisions.slice(-count);
-  if (shown.length === 0) return 'No decision is on record.\n';
+  if (shown.length === 0) return 'No decisions have been recorded.\n';
   const width = Math.max(...shown.map(({ name }) => name.length));
   const lines = linesByDay(shown, (decision) => {
     const { name, atMs, node, why, summary } = decision;
@@ -65,18 +65,18 @@ export function decisionListText(
   const hidden = decisions.length - shown.length;
   const more = hidden > 0 ? [`${hidden} older: crm history list ${decisions.length}`] : [];
   const last = decisions.at(-1)?.name ?? '';
-  const help = `crm history show ${last} tells what led to the last one and what it caused.`;
+  const help = `Run crm history show ${last} to see the causes and results of the last decision.`;
   return `${[...lines, ...more, help].join('\n')}\n`;
 }
 
 /** Only what an operator has to know: nearly all are complete. */
 function failureText({ end, transition }: ClusterDecision): string {
-  if (transition === null) return '; nothing could be done';
+  if (transition === null) return '; no action could be taken';
   return end === undefined || end.outcome === 'complete' ? '' : `; ${end.outcome}`;
 }
 
 export function eventListText(events: readonly ClusterEvent[]): string {
-  if (events.length === 0) return 'Nothing is on record.\n';
+  if (events.length === 0) return 'No events have been recorded.\n';
   return `${linesByDay(events, (event) => [eventLine(event)]).join('\n')}\n`;
 }
 
@@ -96,16 +96,16 @@ export function decisionText(
   const took = end && formatDuration(milliseconds(Math.max(0, end.atMs - atMs)));
   return [
     `Decision ${name}, made by ${node} on ${statusTimeText(new Date(atMs))}: ${why}`,
-    ...section('What happened before', newest(before, BEFORE_MAX).map(eventLine)),
+    ...section('Preceding events', newest(before, BEFORE_MAX).map(eventLine)),
     ...section(
-      'What was to be done',
+      'Planned actions',
       summary.map((line) => `  ${line}`),
     ),
-    ...section('What it caused', effects.map(effectLine)),
+    ...section('Results', effects.map(effectLine)),
     ...section('Meanwhile', newest(meanwhile, OTHERS_MAX).map(eventLine)),
-    ...(end === undefined ? [] : [`It was ${end.outcome} after ${took ?? ''}.`]),
-    ...(decision.transition === null ? ['Nothing of it could be done.'] : []),
-    `Why a resource is where it is: crm explain --at "${momentText(atMs)}" RESOURCE`,
+    ...(end === undefined ? [] : [`The transition was ${end.outcome} after ${took ?? ''}.`]),
+    ...(decision.transition === null ? ['None of the actions could be carried out.'] : []),
+    `To explain a resource's placement: crm explain --at "${momentText(atMs)}" RESOURCE`,
     '',
   ].join('\n');
 }
@@ -126,5 +126,5 @@ function section(title: string, lines: readonly string[]): readonly string[] {
 }
 
 function effectLine({ action, event }: DecisionStory['effects'][number]): string {
-  return event === undefined ? `            ${action}: its end is not on record` : eventLine(event);
+  return event === undefined ? `            ${action}: no result recorded` : eventLine(event);
 }

@@ -25,7 +25,7 @@ td, th { text-align: left; vertical-align: top; padding: 4px 12px 4px 0; border-
 
 export function timelinePage(timeline: Timeline, cluster: string): string {
   const { fromMs, toMs, decisions } = timeline;
-  const title = `What happened in ${cluster}`;
+  const title = `Timeline of ${cluster}`;
   const head = newXmlElement('head', {}, [
     newXmlElement('meta', { charset: 'utf-8' }),
     newXmlElement('meta', { name: 'viewport', content: 'width=device-width' }),
@@ -42,7 +42,9 @@ export function timelinePage(timeline: Timeline, cluster: string): string {
       timelineDrawing(detail),
     ]),
     withText('h2', 'Decisions'),
-    ...(decisions.length === 0 ? [withText('p', 'There were none.')] : [decisionTable(timeline)]),
+    ...(decisions.length === 0
+      ? [withText('p', 'No decisions in this period.')]
+      : [decisionTable(timeline)]),
   ]);
   return `<!DOCTYPE html>\n${formatXml(newXmlElement('html', { lang: 'en' }, [head, body]))}`;
 }
@@ -57,8 +59,8 @@ function legend({ nodes }: Timeline): XmlElement {
     newXmlElement('rect', { width: '14', height: '12', rx: '2', ...look });
   return newXmlElement('p', { class: 'legend' }, [
     entry('member, or link up', box({ class: 'up' })),
-    entry('no member, or link down', box({ class: 'down' })),
-    entry('proven off, or shut down', box({ class: 'off' })),
+    entry('not a member, or link down', box({ class: 'down' })),
+    entry('confirmed off, or shut down', box({ class: 'off' })),
     entry('fencing', box({ class: 'fencing' })),
     entry('failure', newXmlElement('circle', { cx: '7', cy: '6', r: '5', class: 'mark' })),
     entry(
@@ -66,14 +68,14 @@ function legend({ nodes }: Timeline): XmlElement {
       newXmlElement('line', { x1: '7', x2: '7', y1: '0', y2: '12', class: 'decision' }),
     ),
     ...nodes.map((name, place) =>
-      entry(`runs on ${name}`, box({ style: `fill: ${nodeColor(place)}` })),
+      entry(`running on ${name}`, box({ style: `fill: ${nodeColor(place)}` })),
     ),
   ]);
 }
 
 function decisionTable({ decisions }: Timeline): XmlElement {
   const row = (cells: readonly XmlNode[]): XmlElement => newXmlElement('tr', {}, cells);
-  const names = ['Decision', 'Time', 'Why', 'What was to be done'];
+  const names = ['Decision', 'Time', 'Why', 'Planned actions'];
   return newXmlElement('table', {}, [
     row(names.map((name) => withText('th', name))),
     ...decisions.map(({ name, atMs, why, summary }) =>

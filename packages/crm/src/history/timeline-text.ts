@@ -44,5 +44,5 @@ function signOf(state: string, nodes: readonly string[]): string {
 
 function legend(nodes: readonly string[]): string {
   const places = nodes.map((name) => `${signOf(name, nodes)} ${name}`).join(', ');
-  return `= there  . lost  # off  F fencing  ! failed  ^ a decision (crm history list); resources run on: ${places}`;
+  return `= up  . lost  # off  F fencing  ! failed  ^ decision (crm history list); resources run on: ${places}`;
 }

@@ -47,7 +47,7 @@ function deviceLanes(
         fromMs: Math.max(fromMs, startedAtMs),
         toMs: Math.min(toMs, endedAtMs ?? toMs),
         state: 'fencing',
-        text: `${action} of ${target} for ${origin}: ${detail}`,
+        text: `${action} of ${target} by ${origin}: ${detail}`,
       })),
       marks: own
         .filter(({ state }) => state === 'failed')

@@ -97,11 +97,13 @@ export function withoutCause(cib: Cib, text: string, now: EpochMs): Result<Cib, 
   for (const words of text.trim().replace(/\s+/g, ' ').split('; ')) {
     const removals = readCause(words, scope);
     if (removals === undefined) {
-      return fail(`"${words}" cannot be left out; write it as crm explain does: ${EXAMPLES}`);
+      return fail(
+        `unrecognized cause "${words}"; write it as crm explain prints it, for example ${EXAMPLES}`,
+      );
     }
     // A later cause may be in the way only once the earlier ones are gone.
     if (![cib, changed].some((of) => removals.some((each) => wasSo(of, each)))) {
-      return fail(`"${words}" was not so: nothing in the CIB says it`);
+      return fail(`"${words}" does not apply: the CIB contains no such condition`);
     }
     changed = cibWithout(changed, removals);
   }

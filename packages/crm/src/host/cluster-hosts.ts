@@ -31,7 +31,7 @@ export async function findClusterHosts(
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return read;
   const conf = parseCorosyncConf(read.value.text, read.value.path);
-  if (!conf.ok) return fail(`${read.value.path} cannot be read; see crm corosync verify`);
+  if (!conf.ok) return fail(`cannot parse ${read.value.path}; see crm corosync verify`);
   const view = await shell.io.host?.([]);
   const self = view === undefined ? undefined : findLocalConfNode(conf.value, view);
   const hosts = conf.value.nodes.map(({ id, name, addresses: [address = name] }) => ({
@@ -62,7 +62,7 @@ export function clusterHostNamed(
 ): Result<ClusterHost, string> {
   const host = hosts.find((each) => sameNodeName(each.name, name));
   return host === undefined
-    ? fail(`there is no node ${name}; there are ${hosts.map((each) => each.name).join(', ')}`)
+    ? fail(`unknown node ${name}; known nodes: ${hosts.map((each) => each.name).join(', ')}`)
     : ok(host);
 }
 

@@ -6,7 +6,7 @@ export function describeHostFault(cause: unknown): string | undefined {
   if (!(cause instanceof Error) || !('syscall' in cause)) return undefined;
   const { code, path } = cause as NodeJS.ErrnoException;
   if (code === 'ENOSPC' || code === 'EDQUOT')
-    return `the disk is full${path === undefined ? '' : `: ${path} cannot be written`}; make room there`;
+    return `the disk is full${path === undefined ? '' : `: cannot write ${path}`}; free some space`;
   return cause.message;
 }
 

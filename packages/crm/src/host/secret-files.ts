@@ -109,7 +109,7 @@ async function changeFiles(
   if (!end.ok) return end;
   const { code, stderr } = end.value;
   if (code === 0) return ok(undefined);
-  return fail(stderr.trim() || `${words.join(' ')} ended with exit code ${code}`);
+  return fail(stderr.trim() || `${words.join(' ')} failed with exit code ${code}`);
 }
 
 /** The value on each node; the fault says why it cannot be used there. */
@@ -133,9 +133,9 @@ async function readSecret(
   const [file, sign] = [await access.readFile(path), await access.readFile(`${path}.sign`)];
   if (!file.ok) return file;
   if (!sign.ok) return sign;
-  if (file.value === undefined) return fail(`there is no ${path}`);
+  if (file.value === undefined) return fail(`${path} does not exist`);
   const value = file.value.toString('utf8').trimEnd();
   return sign.value?.toString('utf8').trim() === md5(value)
     ? ok(value)
-    : fail(`${path}.sign is not the MD5 sum of ${path}`);
+    : fail(`${path}.sign does not match the MD5 checksum of ${path}`);
 }

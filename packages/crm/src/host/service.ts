@@ -24,7 +24,8 @@ export async function setDaemonAtBoot(
   root: string,
   isStarted: boolean,
 ): Promise<Result<void, string>> {
-  if (!isSystemdNode(root)) return fail('no systemd runs here: nobody starts holdfastd at boot');
+  if (!isSystemdNode(root))
+    return fail('systemd is not running, so holdfastd cannot be started at boot');
   const fault = await changeBootUnit(root, UNIT, isStarted ? 'enable' : 'disable');
   return fault === undefined ? ok(undefined) : fail(`systemctl: ${fault}`);
 }
@@ -51,7 +52,7 @@ export async function startDaemonOfHost(
     if (why !== undefined) return fail(why);
     if (monotonicNow() > end)
       return fail(
-        `holdfastd does not answer after ${START_MS_MAX / 1000} s: ${status.fault.message}`,
+        `holdfastd did not respond within ${START_MS_MAX / 1000} s: ${status.fault.message}`,
       );
     await sleep(LOOK_EVERY_MS);
   }
@@ -80,7 +81,7 @@ function launch(root: string, node: string | undefined): () => string | undefine
     ended = cause.message;
   });
   child.on('exit', (code) => {
-    ended = readFileSync(path, 'utf8').trim() || `holdfastd ended with code ${code ?? 'none'}`;
+    ended = readFileSync(path, 'utf8').trim() || `holdfastd exited with code ${code ?? 'none'}`;
   });
   child.unref();
   return () => ended;
@@ -98,6 +99,6 @@ export async function awaitDaemonEnd(shell: CrmShell): Promise<Result<void, stri
     await sleep(LOOK_EVERY_MS);
   }
   return fail(
-    `holdfastd has left the cluster, and has not ended after ${END_MS_MAX / 1000} s: repeat the command`,
+    `holdfastd has left the cluster but has not exited after ${END_MS_MAX / 1000} s: retry the command`,
   );
 }

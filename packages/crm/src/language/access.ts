@@ -35,7 +35,7 @@ function takePermission(place: WordCursor): XmlElement {
   const description = parseShellOption(place, 'description');
   if (description !== undefined) attributes['description'] = description;
   while (!isAtEnd(place) && !isKeywordNext(place, ...RIGHTS)) {
-    Object.assign(attributes, permissionTarget(nextWord(place, 'what the permission is for')));
+    Object.assign(attributes, permissionTarget(nextWord(place, 'the target of the permission')));
   }
   return newXmlElement('acl_permission', attributes);
 }
@@ -56,7 +56,7 @@ function permissionTarget(word: string): Readonly<Record<string, string>> {
     default: {
       const xpath = aclShortcutXpath(word);
       if (xpath === undefined)
-        throw new CommandSyntaxError(`"${word}" names nothing a permission can be for`);
+        throw new CommandSyntaxError(`"${word}" is not a valid permission target`);
       return { xpath };
     }
   }

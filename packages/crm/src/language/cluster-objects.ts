@@ -69,13 +69,13 @@ export function parseNode(place: WordCursor): ParsedCrmObject {
 
 export function parseTag(place: WordCursor): ParsedCrmObject {
   const label = parseShellLabel(place);
-  const id = label ?? parseShellId(place, 'the tag');
-  if (!isId(id)) throw new CommandSyntaxError(`expected the tag, found "${id}"`);
+  const id = label ?? parseShellId(place, 'the id of the tag');
+  if (!isId(id)) throw new CommandSyntaxError(`expected the id of the tag, found "${id}"`);
   if (peekWord(place) === ':') place.at += 1;
   const objects = [];
   while (!isAtEnd(place))
     objects.push(newXmlElement('obj_ref', { id: parseShellId(place, 'an id') }));
-  if (objects.length === 0) throw new CommandSyntaxError('a tag needs something to stand for');
+  if (objects.length === 0) throw new CommandSyntaxError('a tag needs at least one object');
   return { kind: 'tag', element: newXmlElement('tag', { id }, objects) };
 }
 
@@ -123,6 +123,6 @@ export function parseShellXmlObject(place: WordCursor): ParsedCrmObject {
   const text = place.words.slice(place.at).join(' ');
   place.at = place.words.length;
   const parsed = parseXml(text);
-  if (!parsed.ok) throw new CommandSyntaxError(`this is not XML: ${parsed.fault.what}`);
+  if (!parsed.ok) throw new CommandSyntaxError(`invalid XML: ${parsed.fault.what}`);
   return { kind: 'xml', element: parsed.value };
 }

@@ -152,7 +152,7 @@ export function parseTicket(place: WordCursor): ParsedCrmObject {
   const id = parseShellId(place, 'the id of the constraint');
   const ticket = parseShellLabel(place);
   if (ticket === undefined)
-    throw new CommandSyntaxError('expected the ticket, with a colon behind it');
+    throw new CommandSyntaxError('expected a ticket name followed by a colon');
   const attributes: Record<string, string> = { id, ticket };
   const sets = takeSets(place, 'role');
   const policy = parseShellOption(place, 'loss-policy');
@@ -191,7 +191,7 @@ function asPair(sets: readonly SetDraft[]): readonly [Reference, Reference] | un
   );
   const [first, second] = all;
   if (first === undefined || second === undefined) {
-    throw new CommandSyntaxError('a constraint names at least two resources');
+    throw new CommandSyntaxError('a constraint needs at least two resources');
   }
   return all.length === 2 ? [first, second] : undefined;
 }
@@ -199,7 +199,7 @@ function asPair(sets: readonly SetDraft[]): readonly [Reference, Reference] | un
 /** After `{`: sets up to the closing brace. */
 function takeBracedSets(place: WordCursor): readonly XmlElement[] {
   const sets = takeSets(place, 'none');
-  if (!acceptKeyword(place, '}')) throw new CommandSyntaxError('expected "}" behind the resources');
+  if (!acceptKeyword(place, '}')) throw new CommandSyntaxError('expected "}" after the resources');
   return asXml(sets, 'none');
 }
 
@@ -233,7 +233,7 @@ function takeBracketed(
     addReference(sets, takeReference(place, qualifier), bracket);
   }
   if (sets.length === 0)
-    throw new CommandSyntaxError(`there is nothing inside ${bracket} ${close}`);
+    throw new CommandSyntaxError(`expected resources inside ${bracket} ${close}`);
   return sets;
 }
 

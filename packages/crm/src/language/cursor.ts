@@ -74,7 +74,7 @@ export function isId(word: string): boolean {
 
 export function mustEnd(place: WordCursor): void {
   const word = peekWord(place);
-  if (word !== undefined) throw new CommandSyntaxError(`"${word}" does not belong here`);
+  if (word !== undefined) throw new CommandSyntaxError(`unexpected "${word}"`);
 }
 
 /** ` Did you mean X?`, or nothing where nothing is near. */

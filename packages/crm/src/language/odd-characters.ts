@@ -37,7 +37,7 @@ export function unquotePastedWord(word: string): Result<string, string> {
     if (quoted?.end === word.length) return ok(word.slice(0, at) + quoted.text);
     const quote = word.charAt(at);
     if (QUOTES.test(quote))
-      return fail(`${word}: ${quote} is no quote to your shell; write ' or "`);
+      return fail(`${word}: your shell does not treat ${quote} as a quote; use ' or "`);
   }
   return ok(word);
 }
@@ -55,13 +55,11 @@ export function findOddCharacter(line: string, at: number): Result<Read, string>
   const character = line.charAt(at);
   if (INVISIBLE.test(character)) return ok({ text: '', end: at + 1 });
   if (QUOTES.test(character) && isBeginning(line, at)) {
-    return fail(
-      `column ${at + 1}: ${character} is no quote that can be read here; write " around the value`,
-    );
+    return fail(`column ${at + 1}: ${character} is not a valid quote here; enclose the value in "`);
   }
   if (!CONTROL.test(character)) return undefined;
   return fail(
-    `column ${at + 1}: there is an invisible character, ${formatCodePoint(character)}; delete it`,
+    `column ${at + 1}: found the invisible character ${formatCodePoint(character)}; delete it`,
   );
 }
 
@@ -69,7 +67,7 @@ export function findOddCharacter(line: string, at: number): Result<Read, string>
 export function explainQuotedCharacter(text: string): string | undefined {
   const character = findNonXmlCharacter(text);
   if (character === undefined) return undefined;
-  return `there is an invisible character, ${formatCodePoint(character)}, in "${text.replace(character, '')}"; delete it`;
+  return `found the invisible character ${formatCodePoint(character)} in "${text.replace(character, '')}"; delete it`;
 }
 
 const DASHES = /[‐‑‒–—―−]/;
@@ -80,5 +78,5 @@ export function explainDash(words: readonly string[]): string {
   const [dash] = DASHES.exec(word ?? '') ?? [];
   return word === undefined || dash === undefined
     ? ''
-    : ` (the ${dash} in "${word}" is not the - of the keyboard)`;
+    : ` (the ${dash} in "${word}" is not an ASCII hyphen)`;
 }

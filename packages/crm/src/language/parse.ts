@@ -54,7 +54,7 @@ export function parseCrmObject(words: readonly string[]): Result<ParsedCrmObject
   const parser = Object.hasOwn(PARSERS, command) ? PARSERS[command] : undefined;
   if (parser === undefined) {
     return fail(
-      `there is nothing called "${words[0] ?? ''}" to configure.${suggestShellWord(command, OBJECT_COMMANDS)}`,
+      `unknown object type "${words[0] ?? ''}".${suggestShellWord(command, OBJECT_COMMANDS)}`,
     );
   }
   place.at = 1;

@@ -56,7 +56,7 @@ export function parsePrimitive(place: WordCursor, isTemplate: boolean): ParsedCr
   const id = parseShellId(place, 'the id of the resource');
   const type = nextWord(place, 'an agent such as ocf:heartbeat:IPaddr2');
   if (isTemplate && type.startsWith('@')) {
-    throw new CommandSyntaxError('a template names an agent, not another template');
+    throw new CommandSyntaxError('a template must name an agent, not another template');
   }
   const agent = type.startsWith('@') ? { template: type.slice(1) } : agentAttributes(type);
   const parts: PrimitiveParts = { attributes: { id, ...agent }, blocks: [], operations: undefined };
@@ -110,14 +110,14 @@ function agentAttributes(text: string): Readonly<Record<string, string>> {
   }
   if (!CLASSES.includes(first)) {
     throw new CommandSyntaxError(
-      `there is no class of agents "${first}".${suggestShellWord(first, CLASSES)}`,
+      `unknown agent class "${first}".${suggestShellWord(first, CLASSES)}`,
     );
   }
   if ((first === 'ocf') !== (parts.length === 3)) {
     throw new CommandSyntaxError(
       first === 'ocf'
-        ? `an OCF agent has a provider: ocf:heartbeat:${second}`
-        : `an agent of class ${first} has no provider: ${first}:${third}`,
+        ? `an OCF agent needs a provider, as in ocf:heartbeat:${second}`
+        : `an agent of class ${first} takes no provider: use ${first}:${third}`,
     );
   }
   return first === 'ocf'
@@ -168,7 +168,7 @@ function takeOpAttribute(
   if (OP_NAMES.has(name) && !OF_AGENTS.has(name)) {
     if (instance.length > 0) {
       throw new CommandSyntaxError(
-        `${name} must stand before what goes to the agent (OCF_CHECK_LEVEL)`,
+        `${name} must come before the agent's parameters (such as OCF_CHECK_LEVEL)`,
       );
     }
     attributes[name] = pair.attributes['value'] ?? '';
@@ -176,7 +176,7 @@ function takeOpAttribute(
   }
   if (!/^OCF_/.test(name) && name !== 'trace_ra') {
     throw new CommandSyntaxError(
-      `an operation has no attribute "${name}".${suggestShellWord(name, OP_NAMES)} For the agent's own parameters write op_params ${name}=…`,
+      `unknown operation attribute "${name}".${suggestShellWord(name, OP_NAMES)} To pass a parameter to the agent, use op_params ${name}=…`,
     );
   }
   instance.push(pair);

@@ -60,7 +60,7 @@ function takeRule(place: WordCursor): XmlElement {
   while (isKeywordNext(place, 'and', 'or')) {
     const word = nextWord(place, 'and or or').toLowerCase();
     if (joint !== undefined && joint !== word) {
-      throw new CommandSyntaxError('a rule joins its terms with "and" or with "or", not with both');
+      throw new CommandSyntaxError('a rule cannot mix "and" and "or"');
     }
     joint = word;
     terms.push(takeTerm(place));
@@ -85,7 +85,7 @@ function takeTerm(place: WordCursor): XmlElement {
   }
   if (type !== undefined && !VALUE_TYPES.includes(type)) {
     throw new CommandSyntaxError(
-      `expected a type of value (${VALUE_TYPES.join(', ')}), found "${type}"`,
+      `expected a value type (${VALUE_TYPES.join(', ')}), found "${type}"`,
     );
   }
   const typed: Record<string, string> = type === undefined ? {} : { type };

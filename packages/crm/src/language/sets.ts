@@ -70,7 +70,8 @@ export function parseShellSet(place: WordCursor, tag: string, setId?: string): X
     attributes['score'] = score;
   }
   const children: XmlNode[] = [...parseShellRules(place)];
-  if (children.length > 1) throw new CommandSyntaxError('a block of values has one rule at most');
+  if (children.length > 1)
+    throw new CommandSyntaxError('a block of values can have at most one rule');
   for (let pair = parseShellPair(place); pair !== undefined; pair = parseShellPair(place))
     children.push(pair);
   return newXmlElement(tag, attributes, children);

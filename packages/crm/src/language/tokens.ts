@@ -144,5 +144,5 @@ function takeQuoted(line: string, start: number): Result<Taken, string> {
       text += line.charAt(at);
     } else text += character;
   }
-  return fail(`the quote at ${line.slice(start, start + 20)} is not closed`);
+  return fail(`unclosed quote at ${line.slice(start, start + 20)}`);
 }

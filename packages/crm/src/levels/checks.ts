@@ -159,8 +159,8 @@ function checkMeta(shell: CrmShell, id: string, { attributes }: XmlElement): rea
     name,
     META_ATTRIBUTES.map((each) => each.name),
   );
-  if (hint !== '') return [`${id}: there is no meta-attribute ${name}.${hint}`];
-  printShellWarning(shell, `${id}: the cluster does nothing with the meta-attribute ${name}`);
+  if (hint !== '') return [`${id}: unknown meta-attribute ${name}.${hint}`];
+  printShellWarning(shell, `${id}: the cluster ignores the meta-attribute ${name}`);
   return [];
 }
 
@@ -210,7 +210,7 @@ function checkNamed(
   if (option !== undefined) return wrongValue(what, name, value, option);
   if (CLUSTER_WRITTEN.test(name)) return [];
   return [
-    `${what}: there is no ${name}.${suggestShellWord(
+    `${what}: unknown option ${name}.${suggestShellWord(
       name,
       table.flatMap((each) => [each.name, ...each.aliases]),
     )}`,
@@ -228,7 +228,7 @@ function checkConstraint(
   if (node === undefined || known.includes(node)) return [];
   const hint = suggestShellWord(node, known);
   if (hint !== '') return [`${id}: there is no node ${node}.${hint}`];
-  printShellWarning(shell, `${id}: there is no node ${node} (yet)`);
+  printShellWarning(shell, `${id}: node ${node} does not exist yet`);
   return [];
 }
 

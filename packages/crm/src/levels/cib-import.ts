@@ -19,7 +19,9 @@ export async function findCibToImport(
     const [, whole, number] = /^(pe-\w+-(\d+))\.bz2$/.exec(name) ?? [];
     return file === whole || file === number;
   });
-  if (first === undefined) return fail(`there is no file ${file}, neither here nor in ${folder}`);
+  if (first === undefined) return fail(`file ${file} was not found here or in ${folder}`);
   if (more.length === 0) return ok(join(folder, first));
-  return fail(`${file} is one of ${[first, ...more].join(', ')}: give the whole name`);
+  return fail(
+    `${file} is ambiguous: it matches ${[first, ...more].join(', ')}; specify the full name`,
+  );
 }

@@ -36,7 +36,7 @@ const FORCE = { name: '--force', word: 'force' } as const;
 const WITH_STATUS = {
   name: '--withstatus',
   word: 'withstatus',
-  help: 'accepted: a copy always knows what runs',
+  help: 'accepted for compatibility; a copy always includes the status',
 } as const;
 
 export const cibLevel: ShellLevel = {
@@ -44,40 +44,40 @@ export const cibLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'new',
-      help: "Copies the cluster's configuration, and goes on with the copy.",
+      help: "Copy the cluster's configuration and switch to the copy.",
       details:
-        'Until "cib use live", all commands read and change the copy. Nothing runs in it; "configure simulate" tells what would.',
+        'All commands read and change the copy until you run "cib use live". No resources run in a copy; use "configure simulate" to see what would happen.',
       arguments: [{ name: 'NAME', kind: 'text' }],
       options: [
-        { ...FORCE, help: 'in the place of a copy that is there' },
-        { name: '--empty', word: 'empty', help: 'with nothing in it' },
+        { ...FORCE, help: 'overwrite an existing copy' },
+        { name: '--empty', word: 'empty', help: 'start with an empty configuration' },
         WITH_STATUS,
       ],
       run: createCopy,
     }),
     defineShellCommand({
       names: 'use',
-      help: 'Goes on with a copy, or with the cluster.',
-      arguments: [{ ...COPY, isOptional: true, help: 'default: live, the cluster' }],
+      help: 'Switch to a copy or to the live cluster.',
+      arguments: [{ ...COPY, isOptional: true, help: 'default: live (the running cluster)' }],
       options: [WITH_STATUS],
       run: (shell, { name = LIVE_CIB }) => useCibCopy(shell, name),
     }),
-    defineShellCommand({ names: 'list', help: 'Lists the copies.', run: listCopies }),
+    defineShellCommand({ names: 'list', help: 'List the copies.', run: listCopies }),
     defineShellCommand({
       names: 'diff',
-      help: 'Shows how a copy differs from what the cluster has.',
+      help: 'Show how a copy differs from the live configuration.',
       arguments: [CHOSEN],
       run: (shell, { name }) => withCopy(shell, name, (path) => showDifference(shell, path)),
     }),
     defineShellCommand({
       names: 'commit',
-      help: 'Makes the changes of a copy in the cluster.',
-      details: 'What others have changed in the cluster since stays.',
+      help: 'Apply the changes in a copy to the cluster.',
+      details: 'Changes made to the cluster since the copy was created are preserved.',
       arguments: [CHOSEN],
       options: [
         {
           ...FORCE,
-          help: 'puts the copy in the place of the configuration, whatever others changed',
+          help: "replace the whole configuration with the copy, discarding other users' changes",
         },
       ],
       run: (shell, { name, force }) =>
@@ -85,22 +85,26 @@ export const cibLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'reset',
-      help: 'Makes a copy anew from what the cluster has.',
+      help: 'Reset a copy to the live configuration.',
       arguments: [CHOSEN],
       run: (shell, { name }) => withCopy(shell, name, (path) => copyCluster(shell, path, false)),
     }),
     defineShellCommand({
       names: 'import',
-      help: 'Makes a copy of a file.',
+      help: 'Create a copy from a file.',
       arguments: [
-        { name: 'FILE', kind: 'file', help: 'a CIB, or the number of an input that was filed' },
-        { name: 'NAME', kind: 'text', isOptional: true, help: 'default: as the file is called' },
+        {
+          name: 'FILE',
+          kind: 'file',
+          help: 'a CIB file, or the number of a stored scheduler input',
+        },
+        { name: 'NAME', kind: 'text', isOptional: true, help: 'default: the name of the file' },
       ],
       run: (shell, { file, name }) => importCopy(shell, file, name),
     }),
     defineShellCommand({
       names: 'delete',
-      help: 'Deletes a copy.',
+      help: 'Delete a shadow CIB.',
       arguments: [COPY],
       run: (shell, { name }) => withCopy(shell, name, (path) => removeCopy(shell, path)),
     }),
@@ -126,14 +130,11 @@ async function withCopy(
 ): Promise<ShellExitCode> {
   const name = named ?? (shell.cibFile && cibFileName(shell.cibFile.path));
   if (name === undefined)
-    return reportShellError(
-      shell,
-      'no copy is in use: name one ("cib list" tells which there are)',
-    );
+    return reportShellError(shell, 'no copy is in use: specify one (see "cib list")');
   const path = cibCopyPath(shell, name);
   if (!path.ok) return reportShellError(shell, path.fault);
   if ((await cibCopyNames(shell)).includes(name)) return use(path.value);
-  return reportShellError(shell, `there is no copy ${name}; "cib new ${name}" makes one`);
+  return reportShellError(shell, `copy ${name} does not exist; create it with "cib new ${name}"`);
 }
 
 async function createCopy(
@@ -157,7 +158,7 @@ async function freePath(
   if (isForced || !(await cibCopyNames(shell)).includes(name)) return path.value;
   return reportShellError(
     shell,
-    `there is a copy ${name} already; "cib use ${name}" goes on with it`,
+    `copy ${name} already exists; switch to it with "cib use ${name}"`,
     SHELL_EXIT_UNSAFE,
   );
 }
@@ -167,7 +168,7 @@ function goOnWith(shell: CrmShell, path: string): ShellExitCode {
   const name = cibFileName(path);
   printShellInfo(
     shell,
-    `changes go into the copy ${name} now; "crm -c ${name}" comes back to it, "cib commit ${name}" makes them in the cluster`,
+    `now using the copy ${name}; return to it with "crm -c ${name}", and apply it to the cluster with "cib commit ${name}"`,
   );
   return SHELL_EXIT_OK;
 }
@@ -205,7 +206,7 @@ async function writeCopy(
     return SHELL_EXIT_OK;
   } catch (cause) {
     const what = errorMessage(cause);
-    return reportShellError(shell, `the copy cannot be written: ${what}`);
+    return reportShellError(shell, `cannot write the copy: ${what}`);
   }
 }
 
@@ -239,7 +240,7 @@ async function commitCopy(
     const name = cibFileName(path);
     return reportShellError(
       shell,
-      `${name} was not copied from the cluster by "cib new", and would take the place of the whole configuration; see "cib diff ${name}", then "cib commit ${name} force"`,
+      `${name} was not created by "cib new" and would replace the whole configuration; review it with "cib diff ${name}", then run "cib commit ${name} force"`,
       SHELL_EXIT_UNSAFE,
     );
   }

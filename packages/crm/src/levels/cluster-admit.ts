@@ -4,9 +4,9 @@ import { defineShellCommand } from './level.ts';
 
 export const clusterAdmitCommand = defineShellCommand({
   names: 'admit',
-  help: 'Answers crm cluster join of another host; nobody types this.',
+  help: 'Respond to crm cluster join on another host (internal use only).',
   details:
-    'One request in JSON on standard input, one answer on standard output. The answer may hold the key of the cluster.',
+    'Reads one JSON request from standard input and writes one response to standard output. The response may contain the cluster key.',
   run: async (shell) => {
     const { answerAdmission, parseAdmissionRequest } = await import('../node-setup/admission.ts');
     const request = parseAdmissionRequest(await shell.io.readFile('-'));

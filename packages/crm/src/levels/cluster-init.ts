@@ -13,44 +13,44 @@ const STAGE = {
   name: 'STAGE',
   kind: ['qdevice'],
   isOptional: true,
-  help: 'qdevice: gives the cluster that is there an arbitrator',
+  help: 'qdevice: add an arbitrator to an existing cluster',
 } as const;
 
 const QDEVICE_OPTIONS = [
   {
     name: '--qnetd-hostname',
     value: { name: 'HOST', kind: 'address' },
-    help: 'the host of the arbitrator',
+    help: 'host name or address of the arbitrator',
   },
   {
     name: '--qdevice-port',
     value: { name: 'PORT', kind: { from: 1, to: 65_535 } },
-    help: 'its port (5403)',
+    help: 'port of the arbitrator (default: 5403)',
   },
   {
     name: '--qdevice-algo',
     value: { name: 'ALGORITHM', kind: ['ffsplit', 'lms'] },
-    help: 'who gets its vote (ffsplit: one of two halves)',
+    help: 'algorithm that decides which partition gets the vote (default: ffsplit)',
   },
   {
     name: '--qdevice-tie-breaker',
     value: { name: 'WHO', kind: 'text' },
-    help: 'of equal halves: lowest, highest or a nodeid (lowest)',
+    help: 'winner of an even split: lowest, highest or a nodeid (default: lowest)',
   },
   {
     name: '--qdevice-tls',
     value: { name: 'TLS', kind: ['on', 'off', 'required'] },
-    help: 'whether the connection is encrypted (on: where the arbitrator can)',
+    help: 'encrypt the connection (default: on, if the arbitrator supports it)',
   },
   {
     name: '--qdevice-heuristics',
     value: { name: 'COMMANDS', kind: 'text' },
-    help: 'with whole paths, and ; between them: the half in which they pass is preferred',
+    help: 'semicolon-separated commands with full paths; a partition in which they succeed is preferred',
   },
   {
     name: '--qdevice-heuristics-mode',
     value: { name: 'MODE', kind: ['sync', 'on', 'off'] },
-    help: 'when they are run (sync: at a new membership; on: also every 30 s)',
+    help: 'when to run the heuristics (sync: at each membership change; on: also every 30 s)',
   },
 ] as const;
 
@@ -68,7 +68,7 @@ function arbitratorOptions(input: QdeviceInput): Omit<ConfArbitrator, 'host'> {
 }
 
 function refuseWithoutHost(shell: CrmShell, command: string): ShellExitCode {
-  const text = `${command}: name the host of the arbitrator: --qnetd-hostname HOST`;
+  const text = `${command}: specify the arbitrator's host with --qnetd-hostname HOST`;
   return reportShellError(shell, text, SHELL_EXIT_USAGE);
 }
 
@@ -80,16 +80,12 @@ async function initQdevice(shell: CrmShell, input: QdeviceInput): Promise<ShellE
 
 export const clusterInitCommand = defineShellCommand({
   names: 'init',
-  help: 'Makes this host the first node of a new cluster, or takes over that of a Pacemaker.',
-  details: `Asks what it cannot see by itself; each question has an option, and without a terminal nothing is asked. Then it makes the key that seals the cluster's datagrams, writes corosync.conf, starts the daemon and adds the fence device of this host. The next host joins with: crm cluster join.
-
-A setup that was interrupted goes on when it is repeated. --undo takes it back as long as this node is alone in its cluster; files that were there before come back.
-
---from-pacemaker reads the corosync.conf and the CIB of a Pacemaker on this host, says what will be different, and shows what both would do with them. Once Pacemaker is stopped on every node it switches this host over: configuration, CIB, key, what starts at boot. With --dry-run it only tells, also while Pacemaker runs.
-
-With --qnetd-hostname the cluster begins with an arbitrator (docs/arbiter.md); with --fence watchdog as well, two nodes need no power switch. qdevice gives a running cluster one, or changes its settings: each node must reach it, and gets a certificate from it; then corosync.conf is changed on all nodes and reloaded.
-
---back-to-pacemaker takes all of that back. What was changed in the CIB since is written into Pacemaker's, or left, as --changes says.`,
+  help: 'Create a new cluster with this host as its first node, or migrate a Pacemaker cluster.',
+  details: `Prompts for any setting that it cannot detect. Each prompt has a matching option, and there are no prompts without a terminal. It then generates the key that encrypts cluster traffic, writes corosync.conf, starts the daemon and adds this host's fence device. Add the next host with: crm cluster join.
+To resume an interrupted setup, run the command again. --undo rolls the setup back and restores any replaced files, as long as this is the only node in the cluster.
+--from-pacemaker reads the corosync.conf and CIB of a Pacemaker installation on this host, reports what will change, and compares what Pacemaker and Holdfast would do with them. Once Pacemaker is stopped on every node, it migrates this host's configuration, CIB, key and boot-time services. With --dry-run it only prints the report, which also works while Pacemaker is running.
+With --qnetd-hostname, the cluster is created with an arbitrator (docs/arbiter.md). If you also use --fence watchdog, two nodes need no power fencing. The qdevice stage adds an arbitrator to a running cluster or changes its settings. Every node must be able to reach the arbitrator and receives a certificate from it, and corosync.conf is then updated on all nodes and reloaded.
+--back-to-pacemaker reverts the migration. --changes determines whether CIB changes made since then are written to Pacemaker's CIB or dropped.`,
   arguments: [STAGE],
   options: [
     {
@@ -98,15 +94,15 @@ With --qnetd-hostname the cluster begins with an arbitrator (docs/arbiter.md); w
       help: 'name the cluster (default: ha- and eight random characters)',
     },
     ...NODE_OPTIONS,
-    { name: '--force', help: 'replaces the files of another cluster, and keeps them beside it' },
-    { name: '--undo', help: 'takes back what init or join has done on this host' },
-    { name: '--from-pacemaker', help: 'takes over the cluster of a Pacemaker' },
-    { name: '--dry-run', help: 'only tells what would be done' },
-    { name: '--back-to-pacemaker', help: 'takes that back' },
+    { name: '--force', help: 'replace the files of another cluster, keeping backups next to them' },
+    { name: '--undo', help: 'roll back what init or join did on this host' },
+    { name: '--from-pacemaker', help: 'migrate a Pacemaker cluster to Holdfast' },
+    { name: '--dry-run', help: 'only show what would be done' },
+    { name: '--back-to-pacemaker', help: 'revert the migration from Pacemaker' },
     {
       name: '--changes',
       value: { name: 'WHAT', kind: ['keep', 'drop'] },
-      help: 'what becomes of changes made since, on the way back',
+      help: 'whether --back-to-pacemaker keeps the changes made since the migration',
     },
     ...QDEVICE_OPTIONS,
   ],
@@ -114,7 +110,7 @@ With --qnetd-hostname the cluster begins with an arbitrator (docs/arbiter.md); w
     if (input.stage === 'qdevice') return initQdevice(shell, input);
     const { fromPacemaker, backToPacemaker, undo, dryRun } = input;
     if ([fromPacemaker, backToPacemaker, undo].filter(Boolean).length > 1) {
-      const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker exclude each other';
+      const text = 'init: --undo, --from-pacemaker and --back-to-pacemaker are mutually exclusive';
       return reportShellError(shell, text, SHELL_EXIT_USAGE);
     }
     if (fromPacemaker || backToPacemaker) {
@@ -125,7 +121,7 @@ With --qnetd-hostname the cluster begins with an arbitrator (docs/arbiter.md); w
     }
     if (dryRun || input.changes !== undefined) {
       const text =
-        'init: --dry-run and --changes belong to --from-pacemaker and --back-to-pacemaker';
+        'init: --dry-run and --changes apply only to --from-pacemaker and --back-to-pacemaker';
       return reportShellError(shell, text, SHELL_EXIT_USAGE);
     }
     const arbitrator = arbitratorOptions(input);

@@ -3,7 +3,7 @@ import { defineShellCommand } from './level.ts';
 
 export const clusterInviteCommand = defineShellCommand({
   names: 'invite',
-  help: 'Lets one more host join without ssh, by a code that is good once.',
-  details: `Shows a code and waits for ten minutes. On the other host, crm cluster join --code - asks for it. Both sides prove to each other that they know it, and the key of the cluster travels encrypted. Five wrong tries end it. Where the cluster has several members, the new host needs a code of each.`,
+  help: 'Issue a one-time code that lets another host join without ssh.',
+  details: `Prints a code and waits for up to ten minutes. On the other host, run crm cluster join --code - and enter the code. Both sides prove that they know the code, and the cluster key is sent encrypted. The invitation is canceled after five wrong attempts. If the cluster has several members, the new host needs a code from each.`,
   run: async (shell) => (await import('../node-setup/invitation.ts')).inviteHost(shell),
 });

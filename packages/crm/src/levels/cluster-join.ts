@@ -5,30 +5,35 @@ import { defineShellCommand } from './level.ts';
 
 export const clusterJoinCommand = defineShellCommand({
   names: 'join',
-  help: 'Makes this host a node of the cluster that HOST is in.',
-  details: `HOST is any member, reached over ssh: HOST, USER@HOST or USER@HOST:PORT. Another user than root needs sudo there. Keys of ssh's agent and of ~/.ssh are tried, then a password is asked for. Without ssh, crm cluster invite on a member gives a code: crm cluster join --code -. Where the cluster has several members, each gives one.
-
-This host gets the cluster's files, starts, and waits; only then the others let it in, without a pause in what they run. At the end every fence device is asked about every node.
-
-A join that was interrupted goes on when it is repeated, and crm cluster init --undo takes it back.`,
-  arguments: [{ name: 'HOST', kind: 'host', isOptional: true, help: 'a member, as ssh knows it' }],
+  help: 'Add this host to the cluster that HOST belongs to.',
+  details: `HOST is any member that is reachable over ssh, given as HOST, USER@HOST or USER@HOST:PORT. A user other than root needs sudo on that host. Keys from the ssh agent and ~/.ssh are tried first, and then you are prompted for a password. To join without ssh, get a code from crm cluster invite on a member and run crm cluster join --code -. If the cluster has several members, you need a code from each.
+This host receives the cluster's files, starts its daemon and waits. Only then do the other nodes admit it, without interrupting their resources. Finally, every fence device is queried about every node.
+To resume an interrupted join, run the command again. To roll it back, run crm cluster init --undo.`,
+  arguments: [
+    {
+      name: 'HOST',
+      kind: 'host',
+      isOptional: true,
+      help: 'an existing member, as an ssh destination',
+    },
+  ],
   options: [
     {
       name: '--code',
       value: { name: 'CODE', kind: 'text' },
       isRepeated: true,
-      help: 'from crm cluster invite on each member; - asks for them, so that nobody else here can read them',
+      help: 'code from crm cluster invite on each member; - prompts for the codes, which hides them from other local users',
     },
     {
       name: '--replace',
       value: { name: 'NODE', kind: 'node' },
-      help: 'takes the place of a node that is lost for good',
+      help: 'replace a node that is permanently lost',
     },
     {
       name: '--host-key',
       value: { name: 'SHA256', kind: 'text' },
       isRepeated: true,
-      help: "fingerprint of HOST's ssh key, where it is not known yet; then those of the other members",
+      help: "fingerprint of HOST's ssh key if it is not known yet; repeat for the other members",
     },
     {
       name: '--identity',
@@ -37,12 +42,12 @@ A join that was interrupted goes on when it is repeated, and crm cluster init --
       help: 'private key to log in with',
     },
     ...NODE_OPTIONS,
-    { name: '--force', help: 'replaces the files of another cluster, and keeps them beside it' },
+    { name: '--force', help: 'replace the files of another cluster, keeping backups next to them' },
   ],
   run: async (shell, input) => {
     const { host, code, hostKey, identity: identityFile } = input;
     if ((host === undefined) === (code.length === 0)) {
-      const text = 'join: name a member of the cluster, or give the --code of crm cluster invite';
+      const text = 'join: specify either a cluster member or a --code from crm cluster invite';
       return reportShellError(shell, text, SHELL_EXIT_USAGE);
     }
     const { joinCluster } = await import('../node-setup/joining-node.ts');

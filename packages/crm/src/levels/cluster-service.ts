@@ -19,18 +19,18 @@ import { watchStopFromShell } from './stop-progress.ts';
 export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'start',
-    help: 'Starts the daemon of this node.',
+    help: 'Start the daemon on this node.',
     run: start,
   }),
   defineShellCommand({
     names: 'stop',
-    help: 'Stops everything on this node, then leaves the cluster.',
-    details: `Resources move to other nodes first. The command ends when this node has left, and says meanwhile what it waits for; Ctrl-C ends the waiting, not the stop. On a terminal it asks, unless --force is given to crm.`,
+    help: 'Stop all resources on this node and leave the cluster.',
+    details: `Resources move to other nodes first. The command reports what it is waiting for, and returns when this node has left. Ctrl-C stops waiting but does not cancel the shutdown. On a terminal, the command asks for confirmation unless crm is run with --force.`,
     run: stop,
   }),
   defineShellCommand({
     names: 'restart',
-    help: 'Stops everything on this node, leaves the cluster, and comes back.',
+    help: 'Stop all resources on this node, leave the cluster, and rejoin.',
     run: async (shell) => {
       const stopped = await stop(shell);
       return stopped === SHELL_EXIT_OK ? start(shell) : stopped;
@@ -38,12 +38,12 @@ export const CLUSTER_SERVICE_COMMANDS: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'enable',
-    help: 'Has this node join its cluster at every boot.',
+    help: 'Start the cluster on this node at boot.',
     run: (shell) => atBoot(shell, true),
   }),
   defineShellCommand({
     names: 'disable',
-    help: 'Has this node stay out of its cluster after a boot, until crm cluster start.',
+    help: 'Do not start the cluster on this node at boot; use crm cluster start instead.',
     run: (shell) => atBoot(shell, false),
   }),
 ];
@@ -55,8 +55,8 @@ async function start(shell: CrmShell): Promise<ShellExitCode> {
   if (!started.ok) return reportShellError(shell, started.fault);
   const { node: name, quorum } = started.value;
   const waiting =
-    quorum.waitingFor.length === 0 ? '' : `; it waits for ${quorum.waitingFor.join(', ')}`;
-  printShellInfo(shell, `holdfastd runs on ${name}${waiting}`);
+    quorum.waitingFor.length === 0 ? '' : `; it is waiting for ${quorum.waitingFor.join(', ')}`;
+  printShellInfo(shell, `holdfastd is running on ${name}${waiting}`);
   return SHELL_EXIT_OK;
 }
 
@@ -64,7 +64,7 @@ async function start(shell: CrmShell): Promise<ShellExitCode> {
 async function stop(shell: CrmShell): Promise<ShellExitCode> {
   if (
     shell.io.confirm !== undefined &&
-    !(await askConfirmation(shell, 'Stop everything on this node and leave the cluster?'))
+    !(await askConfirmation(shell, 'Stop all resources on this node and leave the cluster?'))
   ) {
     return reportShellError(shell, 'nothing was stopped', SHELL_EXIT_UNSAFE);
   }
@@ -73,7 +73,7 @@ async function stop(shell: CrmShell): Promise<ShellExitCode> {
   if (answer === 'interrupted') {
     printShellInfo(
       shell,
-      'this node goes on leaving; crm cluster stop tells again what it waits for',
+      'the shutdown continues; run crm cluster stop again to see what it is waiting for',
     );
     return SHELL_EXIT_INTERRUPTED;
   }
@@ -89,7 +89,9 @@ async function atBoot(shell: CrmShell, isStarted: boolean): Promise<ShellExitCod
   if (!done.ok) return reportShellError(shell, done.fault);
   printShellInfo(
     shell,
-    isStarted ? 'this node joins its cluster at boot' : 'this node does not start at boot',
+    isStarted
+      ? 'this node will join its cluster at boot'
+      : 'this node will not join its cluster at boot',
   );
   return SHELL_EXIT_OK;
 }

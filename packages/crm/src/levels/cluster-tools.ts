@@ -6,9 +6,9 @@ const NODES = { name: 'NODE', kind: 'node', isOptional: true, isRepeated: true }
 export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'health',
-    help: 'Says what is wrong with a cluster that seems well, and the way out.',
-    details: `Versions, corosync.conf, keys and clocks of all nodes are compared; links, disks, proofs of fencing, and what systemd starts at boot are looked at. The exit code is 0 where nothing but notes was found, else 1.`,
-    options: [JSON_OPTION, { name: '--local', help: 'asks no other node' }],
+    help: 'Check the cluster for hidden problems and suggest fixes.',
+    details: `Compares the versions, corosync.conf, keys and clocks of all nodes, and checks links, disks, fencing tests and the services that systemd starts at boot. The exit code is 0 if there are no errors or warnings, and 1 otherwise.`,
+    options: [JSON_OPTION, { name: '--local', help: 'check only this node' }],
     run: async (shell, { json, local }) =>
       (await import('../cluster-tools/health.ts')).checkClusterHealth(shell, {
         isJson: json,
@@ -17,45 +17,53 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'run',
-    help: 'Runs a command line on all nodes, or on some.',
-    arguments: [{ name: 'COMMAND', kind: 'text', help: 'in quotes, for sh' }, NODES],
+    help: 'Run a shell command on all nodes, or on the given nodes.',
+    arguments: [
+      { name: 'COMMAND', kind: 'text', help: 'a quoted command line, run with sh' },
+      NODES,
+    ],
     run: async (shell, { command, node }) =>
       (await import('../cluster-tools/everywhere.ts')).runOnCluster(shell, command, node),
   }),
   defineShellCommand({
     names: 'copy',
-    help: 'Copies a file of this node to the same place on the others.',
+    help: 'Copy a local file to the same path on the other nodes.',
     arguments: [{ name: 'FILE', kind: 'file' }, NODES],
     run: async (shell, { file, node }) =>
       (await import('../cluster-tools/everywhere.ts')).copyToCluster(shell, file, node),
   }),
   defineShellCommand({
     names: 'diff',
-    help: 'Shows how a file differs on the other nodes.',
+    help: 'Show how a file differs on the other nodes.',
     arguments: [{ name: 'FILE', kind: 'file' }, NODES],
     run: async (shell, { file, node }) =>
       (await import('../cluster-tools/everywhere.ts')).diffOnCluster(shell, file, node),
   }),
   defineShellCommand({
     names: 'remove',
-    help: 'Stops another node and removes it from the cluster for good.',
-    details: `Its services move first. It is taken out of corosync.conf on all nodes, out of the ring and out of the configuration, and its key, the file of its watchdog and its copy of the configuration are deleted. Refused where the rest would not be safe, such as a pair without fencing, and where the node cannot be reached and is not proven off.`,
+    help: 'Stop another node and permanently remove it from the cluster.',
+    details: `The node's resources move first. It is then removed from corosync.conf on all nodes, from the ring and from the CIB, and its key, watchdog configuration and copy of the CIB are deleted. The command is refused if the remaining cluster would be unsafe, such as two nodes without fencing, or if the node is unreachable and not confirmed off.`,
     arguments: [{ name: 'NODE', kind: 'node' }],
     run: async (shell, { node }) =>
       (await import('../cluster-tools/remove-node.ts')).removeNodeFromCluster(shell, node),
   }),
   defineShellCommand({
     names: 'rename',
-    help: 'Gives the cluster another name, on all nodes or on none.',
+    help: 'Rename the cluster, either on all nodes or not at all.',
     arguments: [{ name: 'NAME', kind: 'text' }],
     run: async (shell, { name }) =>
       (await import('../cluster-tools/conf-on-nodes.ts')).renameCluster(shell, name),
   }),
   defineShellCommand({
     names: 'wait_for_startup',
-    help: 'Waits until this node is part of its cluster.',
+    help: 'Wait until this node has joined its cluster.',
     arguments: [
-      { name: 'TIME', kind: 'duration', isOptional: true, help: 'at most so long; default 10s' },
+      {
+        name: 'TIME',
+        kind: 'duration',
+        isOptional: true,
+        help: 'maximum time to wait; default 10s',
+      },
     ],
     run: async (shell, { time = 10_000 }) =>
       (await import('../cluster-tools/startup.ts')).waitForStartup(shell, time),
@@ -66,29 +74,31 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
 export const COROSYNC_TOOL_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'diff',
-    help: 'Shows how corosync.conf differs on the other nodes.',
+    help: 'Show how corosync.conf differs on the other nodes.',
     arguments: [NODES],
     run: async (shell, { node }) =>
       (await import('../cluster-tools/conf-on-nodes.ts')).diffCorosyncConf(shell, node),
   }),
   defineShellCommand({
     names: 'push',
-    help: 'Copies corosync.conf of this node to the others.',
+    help: "Copy this node's corosync.conf to the other nodes.",
     arguments: [NODES],
     run: async (shell, { node }) =>
       (await import('../cluster-tools/conf-on-nodes.ts')).pushCorosyncConf(shell, node),
   }),
   defineShellCommand({
     names: 'pull',
-    help: 'Copies corosync.conf of another node to this one.',
+    help: "Copy another node's corosync.conf to this node.",
     arguments: [{ name: 'NODE', kind: 'node' }],
     run: async (shell, { node }) =>
       (await import('../cluster-tools/conf-on-nodes.ts')).pullCorosyncConf(shell, node),
   }),
   defineShellCommand({
     names: 'log',
-    help: 'Shows what the log of this node has about the ring.',
-    arguments: [{ name: 'LINES', kind: 'number', isOptional: true, help: 'the last so many' }],
+    help: "Show the ring-related entries in this node's log.",
+    arguments: [
+      { name: 'LINES', kind: 'number', isOptional: true, help: 'number of recent lines to show' },
+    ],
     run: async (shell, { lines }) =>
       (await import('../cluster-tools/ring-log.ts')).showRingLog(shell, lines),
   }),

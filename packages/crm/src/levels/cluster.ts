@@ -21,7 +21,7 @@ export const clusterLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'status',
-      help: 'Who is in the cluster, and whether it may act.',
+      help: 'Show the cluster membership and quorum.',
       options: [JSON_OPTION],
       run: (shell, { json }) => showClusterStatus(shell, json),
     }),

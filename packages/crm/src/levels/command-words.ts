@@ -59,7 +59,7 @@ function takeOptions(
       const fault = takeOption(option, isFollowed ? words[at] : joined, values);
       if (fault !== undefined) return fail(fault);
     } else if (takesAnyText || !/^(--[a-z]|-[a-z]$)/i.test(word)) rest.push(word);
-    else return fail(`there is no option ${name}${hint(name, optionNames(table.options))}`);
+    else return fail(`unknown option ${name}${hint(name, optionNames(table.options))}`);
   }
   return ok(rest);
 }
@@ -115,7 +115,7 @@ function takeOption(
   if (text === undefined) return `${name} needs a value: ${expectedWord(value)}`;
   const read = readWord(value.kind, text);
   if (read === undefined) return `${name}: ${expectation(value, text)}`;
-  if (isRepeated !== true && values[key] !== undefined) return `${name} is given twice`;
+  if (isRepeated !== true && values[key] !== undefined) return `${name} was given more than once`;
   put(values, key, read.value, isRepeated);
   return undefined;
 }
@@ -151,7 +151,7 @@ function takeInOrder(
     const found = findArgument(open, word);
     if (found === undefined) {
       const [next] = open;
-      return next === undefined ? `"${word}" is one word too many` : expectation(next, word);
+      return next === undefined ? `unexpected argument "${word}"` : expectation(next, word);
     }
     const { argument, value } = found;
     put(values, inputName(argument.name), value, argument.isRepeated);

@@ -103,7 +103,7 @@ export async function removeObjects(
   const ids = words.filter((word) => !/^(--force|-f)$/.test(word));
   const missing = ids.filter((id) => findCrmObject(draft.cib, id) === undefined);
   for (const id of missing)
-    reportShellError(shell, `there is no ${id}.${suggestCrmObject(draft.cib, id)}`);
+    reportShellError(shell, `object ${id} does not exist.${suggestCrmObject(draft.cib, id)}`);
   if (missing.length > 0) return SHELL_EXIT_FAILED;
   const running = await runningResources(
     shell,
@@ -132,8 +132,8 @@ function whyNotRemoved(cib: XmlElement, running: readonly string[]): string {
   const [names, command] = [running.join(', '), `resource stop ${running.join(' ')}`];
   const one = running.length === 1;
   if (isStopping)
-    return `${names} ${one ? 'is' : 'are'} still stopping; "crm -w ${command}" waits for it`;
-  return `${names} ${one ? 'is running; stop it' : 'are running; stop them'} first (crm -w ${command}), or delete --force`;
+    return `${names} ${one ? 'is' : 'are'} still stopping; run "crm -w ${command}" to wait for the stop`;
+  return `${names} ${one ? 'is running; stop it' : 'are running; stop them'} first (crm -w ${command}), or use delete --force`;
 }
 
 async function runningResources(
@@ -160,7 +160,7 @@ export function showProperty(shell: CrmShell, draft: ConfigureDraft, name: strin
   const [effective] = effectiveOptionItems(merged, { setTag, name }, ([each]) => each);
   const value =
     effective?.[1] ?? pair?.attributes['value'] ?? findOption(CLUSTER_PROPERTIES, name)?.fallback;
-  if (value === undefined) return reportShellError(shell, `there is no property ${name}`);
+  if (value === undefined) return reportShellError(shell, `unknown property ${name}`);
   shell.io.out(`${value}\n`);
   return SHELL_EXIT_OK;
 }
@@ -173,7 +173,7 @@ export async function eraseConfiguration(
   if (!isForced && !(await askConfirmation(shell, 'Erase the whole configuration?'))) {
     return reportShellError(
       shell,
-      'erase deletes every resource of the cluster; it is done only with --force',
+      'erase deletes every resource in the cluster; use --force to proceed',
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -188,7 +188,10 @@ export function showSchema(
 ): ShellExitCode {
   const schema = draft.cib.attributes['validate-with'] ?? 'none';
   if (wanted !== undefined && wanted !== schema)
-    return reportShellError(shell, `the schema stays ${schema}: every older form is read as it is`);
+    return reportShellError(
+      shell,
+      `the schema remains ${schema}: all older formats are supported without conversion`,
+    );
   shell.io.out(`${schema}\n`);
   return SHELL_EXIT_OK;
 }

@@ -18,18 +18,18 @@ import { defineShellCommand, type ShellCommand } from './level.ts';
 export const CONFIGURE_COMMIT_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'commit',
-    help: 'Makes the changes, all of them or none.',
+    help: 'Commit the pending changes atomically.',
     details:
-      'With "confirmed 5m" the cluster undoes them after that time, whatever has become of this node, unless "confirm" or another "commit" follows. What others have changed meanwhile stays.',
+      'With "confirmed 5m", the cluster rolls the changes back after that time unless you run "confirm" or another "commit", even if this node has failed. Changes that others made in the meantime are preserved.',
     options: [
-      { name: '--force', word: 'force', help: 'also where something is wrong with them' },
+      { name: '--force', word: 'force', help: 'commit even if validation fails' },
       {
         name: '--confirmed',
         word: 'confirmed',
         value: { name: 'TIME', kind: 'duration' },
-        help: 'undoes them after this time, unless somebody confirms them',
+        help: 'roll the changes back after this time unless they are confirmed',
       },
-      { name: '--replace', word: 'replace', help: 'accepted as in crmsh' },
+      { name: '--replace', word: 'replace', help: 'accepted for compatibility with crmsh' },
     ],
     run: (shell, { force, confirmed }) =>
       confirmed === undefined
@@ -38,13 +38,13 @@ export const CONFIGURE_COMMIT_COMMANDS: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'confirm',
-    help: 'Keeps what was changed with "commit confirmed".',
+    help: 'Make the changes from "commit confirmed" permanent.',
     run: async (shell) => {
       const confirmed = await confirmChanges(shell);
       if (confirmed !== 'nothing-waits') return confirmed;
       return reportShellError(
         shell,
-        'no change waits for a confirmation. What nobody confirms in time is undone: "history" shows it',
+        'no change is awaiting confirmation. Changes that are not confirmed in time are rolled back; see "history"',
       );
     },
   }),
@@ -65,23 +65,23 @@ async function commitForTime(
   if (within === 0)
     return reportShellError(
       shell,
-      'commit confirmed: expected a length of time such as 5m, found 0',
+      'commit confirmed: expected a duration such as 5m, found 0',
       SHELL_EXIT_USAGE,
     );
   // A fault of usage: the end of a script would make the changes for good.
   if (shell.cibFile !== undefined)
     return reportShellError(
       shell,
-      `${shell.cibFile.path} is a copy of the configuration, in which nothing would undo the changes; "commit" alone makes them`,
+      `${shell.cibFile.path} is a copy of the configuration and does not support automatic rollback; use a plain "commit"`,
       SHELL_EXIT_USAGE,
     );
   if (!DRAFT_CHANGES.arePending(shell))
-    return reportShellError(shell, 'there is nothing to commit: change something first');
+    return reportShellError(shell, 'there are no changes to commit');
   const code = await commitDraft(shell, isForced, within);
   if (code === SHELL_EXIT_OK)
     printShellInfo(
       shell,
-      `this is undone after ${formatDuration(within)}, unless "crm configure confirm" follows`,
+      `the changes will be rolled back in ${formatDuration(within)} unless you run "crm configure confirm"`,
     );
   return code;
 }

@@ -154,9 +154,9 @@ function refuseIncomplete(shell: CrmShell, isAllowed: boolean): string | undefin
   const which = lines.length === 1 ? 'line' : 'lines';
   const others =
     refusedCommit === undefined
-      ? ', or have the good lines committed with "crm --keep-good" or "commit force"'
+      ? ', or commit the valid lines with "crm --keep-good" or "commit force"'
       : '';
-  return `nothing was committed, since ${which} ${lines.join(', ')} could not be taken. Mend the script${others}`;
+  return `nothing was committed because ${which} ${lines.join(', ')} failed. Fix the script${others}`;
 }
 
 /** Says what is wrong with the configuration as it would be, and was not before. */
@@ -207,7 +207,7 @@ function reportVerifiedDraft(
   ]);
   if (stopping.length + ofAgents.length === 0) return SHELL_EXIT_OK;
   if (isForced) {
-    printShellInfo(shell, 'committed all the same, as asked (force)');
+    printShellInfo(shell, 'committing despite the errors (force)');
     return SHELL_EXIT_OK;
   }
   return reportShellError(shell, 'nothing was committed');
@@ -269,5 +269,5 @@ function onTopOf(cib: XmlElement, draft: ConfigureDraft): Result<XmlElement, str
   const changed = applyCibChange(cibConfigurationElement(cib), cibChangeBetween(before, ours));
   if (changed.ok) return ok(changeChild(cib, 'configuration', () => changed.value));
   const why = describeCibChangeConflict(changed.fault);
-  return fail(`${why}; nothing was committed. "refresh" and repeat the changes`);
+  return fail(`${why}; nothing was committed. Run "refresh" and repeat the changes`);
 }

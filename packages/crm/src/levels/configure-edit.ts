@@ -30,7 +30,8 @@ export async function filterDraft(
   const chosen = textOf(draft, words);
   if (!chosen.ok) return reportShellError(shell, chosen.fault);
   const changed = await shell.io.filter?.(program, chosen.value.text);
-  if (changed === undefined) return reportShellError(shell, 'no programs can be run from here');
+  if (changed === undefined)
+    return reportShellError(shell, 'external programs cannot be run from this shell');
   if (!changed.ok) return reportShellError(shell, `${program}: ${changed.fault}`);
   const taken = await takeCrmText(shell, draft.cib, { text: changed.value }, chosen.value.objects);
   if (!taken.ok) return reportTextFaults(shell, program, taken.fault, 'nothing was changed');
@@ -51,7 +52,7 @@ export async function editDraft(
   for (;;) {
     const changed = await shell.io.edit?.(before, isXml ? '.xml' : '.crm');
     if (changed === undefined)
-      return reportShellError(shell, 'there is no editor: set EDITOR, or use "filter"');
+      return reportShellError(shell, 'no editor is available: set EDITOR, or use "filter"');
     if (!changed.ok) return reportShellError(shell, changed.fault);
     const clean = withoutMarks(changed.value);
     if (clean === text) return SHELL_EXIT_OK;

@@ -80,7 +80,7 @@ function replaceByXml(
   if (hasMaskedSecrets(configuration) && !hasMaskedSecrets(old))
     return reportShellError(
       shell,
-      `${path}: it has the mask that "show" prints in place of secrets; "save xml FILE" writes the real values`,
+      `${path}: secrets in this file are masked, as in the output of "show"; use "save xml FILE" to write the real values`,
     );
   draft.cib = replaceChild(draft.cib, old, configuration);
   const lines = linesOfXmlElements(text, parsed.value);

@@ -29,29 +29,34 @@ const LINE_MAX = 160;
 export const CONFIGURE_HISTORY_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'history',
-    help: 'Lists earlier configurations: who changed what, when and on which node.',
+    help: 'List earlier configurations: who changed what, when, and on which node.',
     arguments: [
-      { name: 'COUNT', kind: 'number', isOptional: true, help: `so many; ${VERSIONS_SHOWN}` },
+      {
+        name: 'COUNT',
+        kind: 'number',
+        isOptional: true,
+        help: `number of versions to list; default ${VERSIONS_SHOWN}`,
+      },
     ],
     options: [JSON_OPTION],
     run: (shell, { count, json }) => showVersions(shell, count ?? VERSIONS_SHOWN, json),
   }),
   defineShellCommand({
     names: 'diff',
-    help: 'Shows what has changed since a version, or between two.',
+    help: 'Show the changes since a version, or between two versions.',
     arguments: [
-      { name: 'VERSION', kind: 'text', help: 'as "history" has it' },
-      { name: 'OTHER', kind: 'text', isOptional: true, help: 'default: what is in force' },
+      { name: 'VERSION', kind: 'text', help: 'as listed by "history"' },
+      { name: 'OTHER', kind: 'text', isOptional: true, help: 'default: the current configuration' },
     ],
     options: [JSON_OPTION],
     run: (shell, { version, other, json }) => showDifference(shell, [version, other], json),
   }),
   defineShellCommand({
     names: 'revert',
-    help: 'Brings an earlier configuration back, whole.',
+    help: 'Restore an earlier configuration in its entirety.',
     details:
-      'It is a change like any other: what the cluster will do is told first, and the history keeps both.',
-    arguments: [{ name: 'VERSION', kind: 'text', help: 'as "history" has it' }],
+      'A revert is an ordinary change: its effects on the cluster are shown first, and the history keeps both versions.',
+    arguments: [{ name: 'VERSION', kind: 'text', help: 'as listed by "history"' }],
     run: (shell, { version }) => withDraft(shell, (draft) => revertDraft(shell, draft, version)),
   }),
 ];
@@ -84,7 +89,7 @@ async function showVersions(
 function versionLine(version: CibVersionRecord, width: number): string {
   const { name, at, user, node, words, isCurrent } = version;
   const who = [at, ...(user === '' ? [] : [`by ${user}`]), ...(node === '' ? [] : [`on ${node}`])];
-  const mark = isCurrent ? ' (in force)' : '';
+  const mark = isCurrent ? ' (current)' : '';
   return `${name.padEnd(width)}  ${who.join(' ').trim()}${mark}${words === '' ? '' : `: ${words}`}`;
 }
 
@@ -99,7 +104,10 @@ async function fetchVersion(
   if (!answer.ok) return answer;
   const parsed = parseXml(answer.value.xml);
   if (parsed.ok) return ok({ name: answer.value.name, cib: parsed.value });
-  return fail({ code: 'garbled', message: `Version ${name} is no XML: ${parsed.fault.what}.` });
+  return fail({
+    code: 'garbled',
+    message: `Version ${name} is not valid XML: ${parsed.fault.what}.`,
+  });
 }
 
 async function showDifference(
@@ -131,10 +139,13 @@ async function revertDraft(
   const earlier = firstChild(version.value.cib, 'configuration');
   const current = firstChild(draft.cib, 'configuration');
   if (earlier === undefined || current === undefined)
-    return reportShellError(shell, `version ${name} has no configuration that you may see`);
+    return reportShellError(
+      shell,
+      `you do not have permission to read the configuration of version ${name}`,
+    );
   const reverted = replaceChild(draft.cib, current, earlier);
   if (sameConfiguration(draft.cib, reverted)) {
-    printShellInfo(shell, `nothing is different in version ${name}`);
+    printShellInfo(shell, `version ${name} is identical to the current configuration`);
     return SHELL_EXIT_OK;
   }
   draft.cib = reverted;

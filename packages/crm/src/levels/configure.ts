@@ -39,7 +39,7 @@ const SELECTION = {
   kind: 'object',
   isOptional: true,
   isRepeated: true,
-  help: 'also changed, type:T, tag:T, related:ID; "and" narrows the choice, "or" widens it',
+  help: 'or a selector: changed, type:T, tag:T, related:ID; combine them with "and" or "or"',
 } as const;
 
 /** What `ptest` of crmsh shows besides is always shown. */
@@ -48,7 +48,7 @@ const SIMULATION_PARTS = {
   kind: ['scores', 'actions', 'utilization', 'nograph', 'v', 'vv', 'vvv', 'vvvv'],
   isOptional: true,
   isRepeated: true,
-  help: 'scores: why each resource would be where it is; others are accepted as in crmsh',
+  help: 'scores: show the placement scores; the others are accepted for compatibility with crmsh',
 } as const;
 
 /** What is looked at, and nothing changed. */
@@ -56,20 +56,20 @@ const READING: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'show',
     usage: 'show [xml] [ID …]',
-    help: 'Shows the configuration.',
+    help: 'Show the configuration.',
     arguments: [SELECTION],
     run: (shell, words) => withDraft(shell, (draft) => showObjects(shell, draft, words)),
   }),
   defineShellCommand({
     names: 'get_property get-property',
-    help: 'Shows one cluster property, or its default.',
+    help: 'Show a cluster property, or its default.',
     arguments: [{ name: 'NAME', kind: 'property' }],
-    options: [{ name: '--true', short: '-t', help: 'accepted, as crmsh has it' }],
+    options: [{ name: '--true', short: '-t', help: 'accepted for compatibility with crmsh' }],
     run: (shell, { name }) => withDraft(shell, (draft) => showProperty(shell, draft, name)),
   }),
   defineShellCommand({
     names: 'verify',
-    help: 'Says what is wrong with the configuration as it would be.',
+    help: 'Check the configuration, including pending changes, for errors.',
     run: (shell) =>
       withDraft(shell, (draft) =>
         verifyDraft(shell, { ...draft, before: eraseDraft(draft.cib, true) }),
@@ -77,27 +77,27 @@ const READING: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'simulate ptest',
-    help: 'Shows what the cluster would do, were the changes committed.',
+    help: 'Show what the cluster would do if the changes were committed.',
     arguments: [SIMULATION_PARTS],
     run: (shell, { part }) =>
       withDraft(shell, (draft) => simulateDraft(shell, draft, part.includes('scores'))),
   }),
   defineShellCommand({
     names: 'graph',
-    help: 'Writes the resources and their constraints as a graph for Graphviz.',
+    help: 'Write the resources and their constraints as a Graphviz graph.',
     arguments: [{ name: 'FILE', kind: 'file', isOptional: true }],
     run: (shell, { file = '-' }) =>
       withDraft(shell, (draft) => writeDraftText(shell, file, crmConfigurationGraph(draft.cib))),
   }),
   defineShellCommand({
     names: 'schema',
-    help: 'Shows which schema of Pacemaker the configuration follows.',
+    help: 'Show the Pacemaker schema that the configuration uses.',
     arguments: [{ name: 'SCHEMA', kind: 'text', isOptional: true }],
     run: (shell, { schema }) => withDraft(shell, (draft) => showSchema(shell, draft, schema)),
   }),
   defineShellCommand({
     names: 'upgrade',
-    help: 'Accepted, as crmsh has it: every older form is read as it is.',
+    help: 'Do nothing (accepted for compatibility with crmsh; older formats need no upgrade).',
     options: [{ name: '--force', short: '-f', word: 'force', help: 'accepted' }],
     run: (shell) => withDraft(shell, (draft) => showSchema(shell, draft, undefined)),
   }),
@@ -107,15 +107,15 @@ const CHANGING: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'delete rm',
     usage: 'delete [--force] ID …',
-    help: 'Deletes objects, and the constraints that name them.',
+    help: 'Delete objects and the constraints that refer to them.',
     arguments: [{ name: 'ID', kind: 'object', isRepeated: true }],
-    options: [{ name: '--force', short: '-f', help: 'also what is running' }],
+    options: [{ name: '--force', short: '-f', help: 'delete resources even if they are running' }],
     least: 1,
     run: (shell, words) => withDraft(shell, (draft) => removeObjects(shell, draft, words)),
   }),
   defineShellCommand({
     names: 'rename',
-    help: 'Gives an object another id.',
+    help: "Change an object's id.",
     arguments: [
       { name: 'OLD', kind: 'object' },
       { name: 'NEW', kind: 'text' },
@@ -125,7 +125,7 @@ const CHANGING: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'modgroup',
     usage: 'modgroup GROUP (add RESOURCE [after|before RESOURCE] | remove RESOURCE)',
-    help: 'Changes the members of a group.',
+    help: 'Change the members of a group.',
     arguments: [
       { name: 'GROUP', kind: 'resource' },
       { name: 'ACTION', kind: ['add', 'remove'] },
@@ -137,7 +137,7 @@ const CHANGING: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'set',
     usage: 'set ID.[OP.[INTERVAL.]]ATTRIBUTE VALUE',
-    help: 'Changes one value.',
+    help: 'Change a single value.',
     least: 2,
     most: 2,
     run: (shell, [path = '', value = '']) =>
@@ -146,15 +146,15 @@ const CHANGING: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'edit',
     usage: 'edit [xml] [ID …]',
-    help: 'Opens the configuration in the editor that EDITOR names.',
-    details: 'What cannot be read comes back with the reason above its line.',
+    help: 'Edit the configuration with the editor set in EDITOR.',
+    details: 'If the text is invalid, it can be reopened with each error shown above its line.',
     arguments: [SELECTION],
     run: (shell, words) => withDraft(shell, (draft) => editDraft(shell, draft, words)),
   }),
   defineFreeShellCommand({
     names: 'filter',
     usage: 'filter PROGRAM [xml] [ID …]',
-    help: 'Sends the configuration through a program, and takes what comes out.',
+    help: 'Pipe the configuration through a program and load the output.',
     details: 'For example: filter "sed s/10.0.1/10.0.2/"',
     arguments: [{ name: 'PROGRAM', kind: 'text' }, SELECTION],
     least: 1,
@@ -162,11 +162,11 @@ const CHANGING: readonly ShellCommand[] = [
   }),
   defineShellCommand({
     names: 'erase',
-    help: 'Deletes everything.',
+    help: 'Delete the whole configuration.',
     arguments: [
-      { name: 'NODES', kind: ['nodes'], isOptional: true, help: 'the entries of nodes, too' },
+      { name: 'NODES', kind: ['nodes'], isOptional: true, help: 'also delete the node entries' },
     ],
-    options: [{ name: '--force', short: '-f', help: 'without asking' }],
+    options: [{ name: '--force', short: '-f', help: 'do not ask for confirmation' }],
     run: (shell, { nodes, force }) => eraseConfiguration(shell, nodes !== undefined, force),
   }),
 ];
@@ -175,7 +175,7 @@ const SESSION: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'load',
     usage: 'load [xml] update|replace|push FILE|-',
-    help: 'Takes commands or XML from a file.',
+    help: 'Load commands or XML from a file.',
     arguments: [
       { name: 'METHOD', kind: ['update', 'replace', 'push'] },
       { name: 'FILE', kind: 'file' },
@@ -186,14 +186,14 @@ const SESSION: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'save',
     usage: 'save [xml] [ID …] FILE|-',
-    help: 'Writes the configuration to a file, secrets included.',
+    help: 'Write the configuration to a file, including secrets.',
     arguments: [SELECTION, { name: 'FILE', kind: 'file' }],
     least: 1,
     run: (shell, words) => withDraft(shell, (draft) => saveDraft(shell, draft, words)),
   }),
   defineShellCommand({
     names: 'refresh reset',
-    help: 'Throws the changes away and reads the configuration again.',
+    help: 'Discard pending changes and reload the configuration.',
     run: (shell) => {
       discardDraft(shell);
       return SHELL_EXIT_OK;
@@ -219,7 +219,7 @@ function objectCommand(name: string): ShellCommand {
   return defineFreeShellCommand({
     names: name,
     usage: OBJECT_USAGE[name] ?? name,
-    help: OBJECT_HELP[name] ?? `Defines: ${name}.`,
+    help: OBJECT_HELP[name] ?? `Define an object of type ${name}.`,
     run: (shell, words) =>
       withDraft(shell, (draft) => putObjectInDraft(shell, draft, [name, ...words])),
   });

@@ -37,7 +37,7 @@ export async function corosyncConfShowCommand(
       return fail(`${path} cannot be read: ${errorMessage(cause)}`);
     }
   }
-  return fail(`there is neither ${COROSYNC_CONF_PLACES.join(' nor ')} under ${shell.options.root}`);
+  return fail(`neither ${COROSYNC_CONF_PLACES.join(' nor ')} exists under ${shell.options.root}`);
 }
 
 export type OwnCorosyncConf = ShellConfText & { readonly conf: CorosyncConf };
@@ -73,7 +73,7 @@ export async function readStartableConf(
 }
 
 export function reportUnstartableConf(shell: CrmShell, faults: readonly string[]): ShellExitCode {
-  reportShellError(shell, 'nothing was written: with this change the daemon would not start');
+  reportShellError(shell, 'nothing was written: the daemon would not start with this change');
   for (const fault of faults) reportShellError(shell, fault);
   return SHELL_EXIT_BAD_CONFIGURATION;
 }
@@ -86,7 +86,7 @@ export async function corosyncConfWriteCommand(
   shell: CrmShell,
   { path, text: before }: ShellConfText,
   text: string,
-  next = '; make it the same on the others, then crm corosync reload',
+  next = '; copy it to the other nodes, then run crm corosync reload',
 ): Promise<ShellExitCode> {
   const parsed = await readStartableConf(shell, { path, text });
   if (!parsed.ok) return reportUnstartableConf(shell, parsed.fault);
@@ -102,6 +102,6 @@ export async function corosyncConfWriteCommand(
     const words = errorMessage(cause);
     return reportShellError(shell, `${path} cannot be written: ${words}`);
   }
-  printShellInfo(shell, `written to ${path} on this node${next}`);
+  printShellInfo(shell, `wrote ${path} on this node${next}`);
   return SHELL_EXIT_OK;
 }

@@ -51,7 +51,7 @@ export async function editCorosyncLinks(
 function show(shell: CrmShell, { path, text }: ShellConfText): ShellExitCode {
   const parsed = parseCorosyncConf(text, path);
   if (!parsed.ok)
-    return reportShellError(shell, `${path} cannot be read; crm corosync verify tells why`);
+    return reportShellError(shell, `cannot parse ${path}; run crm corosync verify for details`);
   const { nodes, totem } = parsed.value;
   for (const each of totem.links) {
     shell.io.out(
@@ -111,10 +111,10 @@ async function remove(
     return reportShellError(shell, `usage: ${COROSYNC_LINK_USAGE}`, SHELL_EXIT_USAGE);
   const removed = removeConfLink(file.text, which);
   if (!removed.ok) return reportShellError(shell, removed.fault);
-  if (!(await askConfirmation(shell, `Link ${which} would be gone from every node. Remove it?`))) {
+  if (!(await askConfirmation(shell, `Remove link ${which} from every node?`))) {
     return reportShellError(
       shell,
-      'nothing was removed; without a human it is done with --force',
+      'nothing was removed; use --force to remove the link without confirmation',
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -140,7 +140,7 @@ function readWords(words: readonly string[]): Result<LinkWords, string> {
   for (const [name, value] of given) {
     const known = CONF_LINK_OPTIONS.find((each) => each === name);
     if (known === undefined) {
-      return fail(`a link has no option ${name}; there are ${CONF_LINK_OPTIONS.join(', ')}`);
+      return fail(`unknown link option ${name}; valid options: ${CONF_LINK_OPTIONS.join(', ')}`);
     }
     options.set(known, value);
   }

@@ -32,11 +32,11 @@ export async function removeCorosyncNode(shell: CrmShell, node: string): Promise
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
   const removed = removeConfNode(read.value.text, node);
   if (!removed.ok) return reportShellError(shell, removed.fault);
-  const question = `${node} would not be let into the cluster any more; is it stopped? Remove it?`;
+  const question = `${node} will no longer be able to join the cluster and must already be stopped. Remove it?`;
   if (!(await askConfirmation(shell, question)))
     return reportShellError(
       shell,
-      'nothing was removed; without a human it is done with --force',
+      'nothing was removed; use --force to remove the node without confirmation',
       SHELL_EXIT_UNSAFE,
     );
   return corosyncConfWriteCommand(shell, read.value, removed.value);

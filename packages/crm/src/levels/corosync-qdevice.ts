@@ -11,9 +11,9 @@ import {
 import { joinShellLines } from './cluster.ts';
 
 const WORDS: Readonly<Record<string, string>> = {
-  yes: 'yes: its vote is for this partition',
-  no: 'no: its vote is for another partition',
-  waiting: 'it has not decided yet',
+  yes: 'yes: voting for this partition',
+  no: 'no: voting for another partition',
+  waiting: 'not decided yet',
   none: 'none',
 };
 
@@ -37,7 +37,7 @@ function deviceLines(device: QuorumDeviceRecord): readonly string[] {
   return [
     `Arbitrator:  ${host}:${port} (${algorithm})`,
     `Connection:  ${isConnected ? 'connected' : `not connected${why}`}`,
-    `Answer:      ${isConnected && word === 'none' ? 'none yet' : (WORDS[word] ?? word)}`,
+    `Response:    ${isConnected && word === 'none' ? 'none yet' : (WORDS[word] ?? word)}`,
     `Votes:       ${votes}, ${counted ? 'counted' : 'not counted'} here`,
     ...heuristicsLines(device),
   ];

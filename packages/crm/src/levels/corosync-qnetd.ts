@@ -27,14 +27,14 @@ export async function showQnetdStatus(shell: CrmShell, isJson: boolean): Promise
     const missing = host === undefined ? 'quorum.device.net.host' : 'totem.cluster_name';
     return reportShellError(
       shell,
-      `${read.value.path} names no arbitrator: there is no ${missing}`,
+      `${read.value.path} does not configure an arbitrator: ${missing} is not set`,
     );
   }
   const connection = await shell.io.connect?.(host);
   if (connection?.ok !== true) {
-    const why = connection?.fault ?? 'no other host can be reached from here';
-    const way = `on ${host}, "holdfast arbiter status ${cluster}" tells the same`;
-    return reportShellError(shell, `the arbitrator cannot be asked (${why}); ${way}`);
+    const why = connection?.fault ?? 'remote hosts cannot be reached from this shell';
+    const way = `run "holdfast arbiter status ${cluster}" on ${host} instead`;
+    return reportShellError(shell, `cannot query the arbitrator (${why}); ${way}`);
   }
   const ran = await askArbitrator(connection.value, [cluster, ...(isJson ? ['--json'] : [])]);
   if (!ran.ok) return reportShellError(shell, `${host}: ${ran.fault}`);

@@ -85,7 +85,7 @@ async function nameFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly
   for (const { name, line } of names) {
     if (await shell.io.resolves(name)) continue;
     faults.push(
-      `${conf.file}:${line}: nodelist.node "${name}" is no address and resolves to none; write the IP address.`,
+      `${conf.file}:${line}: nodelist.node "${name}" is not an IP address and cannot be resolved; use the IP address.`,
     );
   }
   return faults;
@@ -98,8 +98,8 @@ async function keyFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly 
   const fault = clusterKeyFault(conf, own.ok ? own.value.path : join(shell.options.root, usual));
   if (fault === undefined) return [];
   if (fault.kind !== 'forbidden')
-    return [`${conf.file}: datagrams are to be sealed. ${describeKeyFault(fault)}`];
-  printShellWarning(shell, `whether the key is right, only root can tell: ${fault.path}`);
+    return [`${conf.file}: encryption is enabled. ${describeKeyFault(fault)}`];
+  printShellWarning(shell, `only root can verify the key: ${fault.path}`);
   return [];
 }
 
@@ -127,9 +127,9 @@ async function compareWithRunning(shell: CrmShell): Promise<void> {
     return;
   }
   const count = answer.value.changes.length;
-  if (count === 0) shell.io.out('the daemon here runs with this file\n');
+  if (count === 0) shell.io.out('the running daemon is using this file\n');
   else
     shell.io.out(
-      `the daemon here runs with another version: ${count} difference${count === 1 ? '' : 's'} (crm corosync reload --dry-run)\n`,
+      `the running daemon is using a different version of this file: ${count} difference${count === 1 ? '' : 's'} (crm corosync reload --dry-run)\n`,
     );
 }

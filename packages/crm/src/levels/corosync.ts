@@ -37,7 +37,7 @@ export const corosyncLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'status',
-      help: 'Ring and votes; with qdevice, how this node stands with the arbitrator; with qnetd, what that says.',
+      help: "Show the ring and votes, this node's arbitrator connection (qdevice), or the arbitrator's own status (qnetd).",
       arguments: [{ name: 'PART', kind: ['ring', 'quorum', 'qdevice', 'qnetd'], isOptional: true }],
       options: [JSON_OPTION],
       run: (shell, { part, json }) => {
@@ -57,18 +57,18 @@ export const corosyncLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'show',
-      help: 'Shows corosync.conf as it is on this node.',
+      help: "Show this node's corosync.conf.",
       run: show,
     }),
     defineShellCommand({
       names: 'get',
-      help: 'Shows a value of corosync.conf: get totem.token.',
+      help: 'Show a value from corosync.conf, as in: get totem.token.',
       arguments: [PATH],
       run: (shell, { path }) => get(shell, path),
     }),
     defineShellCommand({
       names: 'set',
-      help: 'Changes a value in corosync.conf on this node.',
+      help: "Change a value in this node's corosync.conf.",
       arguments: [
         PATH,
         { name: 'VALUE', kind: 'text' },
@@ -76,20 +76,20 @@ export const corosyncLevel: ShellLevel = {
           name: 'INDEX',
           kind: { from: 0, to: 999 },
           isOptional: true,
-          help: 'which of several sections of this name, from 0',
+          help: 'index of the section, starting at 0, if several have this name',
         },
       ],
       run: set,
     }),
     defineShellCommand({
       names: 'edit',
-      help: 'Opens corosync.conf of this node in the editor that EDITOR names.',
+      help: "Edit this node's corosync.conf with the editor set in EDITOR.",
       run: edit,
     }),
     defineFreeShellCommand({
       names: 'link',
       usage: COROSYNC_LINK_USAGE,
-      help: 'Shows and changes the links between the nodes.',
+      help: 'Show or change the links between the nodes.',
       arguments: [
         { name: 'ACTION', kind: ['show', 'add', 'update', 'remove'], isOptional: true },
         { name: 'NODE=ADDRESS', kind: 'text', isOptional: true, isRepeated: true },
@@ -98,28 +98,28 @@ export const corosyncLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'add-node',
-      help: 'One node more in corosync.conf.',
+      help: 'Add a node to corosync.conf.',
       arguments: [
-        { name: 'ADDRESSES', kind: 'address', help: 'one for each link, with commas' },
+        { name: 'ADDRESSES', kind: 'address', help: 'one address per link, separated by commas' },
         { name: 'NAME', kind: 'text', isOptional: true },
       ],
       run: (shell, { addresses, name }) => addCorosyncNode(shell, addresses, name),
     }),
     defineShellCommand({
       names: 'del-node',
-      help: 'One node less in corosync.conf; stop it first.',
+      help: 'Remove a node from corosync.conf. Stop the node first.',
       arguments: [{ name: 'NODE', kind: 'node' }],
       run: (shell, { node }) => removeCorosyncNode(shell, node),
     }),
     defineShellCommand({
       names: 'reload',
-      help: 'Makes all members reload corosync.conf.',
-      options: [{ name: '--dry-run', help: 'only tells what would change' }],
+      help: 'Reload corosync.conf on all members.',
+      options: [{ name: '--dry-run', help: 'only show what would change' }],
       run: (shell, { dryRun }) => reload(shell, dryRun),
     }),
     defineShellCommand({
       names: 'verify',
-      help: 'Says what is wrong with corosync.conf, and what it means.',
+      help: 'Check corosync.conf for errors and show the effective voting rules.',
       arguments: [{ name: 'FILE', kind: 'file', isOptional: true }],
       run: (shell, { file }) => corosyncConfVerifyCommand(shell, file),
     }),
@@ -150,9 +150,9 @@ async function showRingStatus(shell: CrmShell, isJson: boolean): Promise<ShellEx
 /** `Link 0 to hatwo:  up, 0.21 ms there and back`. */
 function linkLine({ link, node, state, rttMs, downs }: LinkRecord): string {
   const head = `Link ${link} to ${node}:`.padEnd(18);
-  const trip = rttMs === null || state !== 'up' ? '' : `, ${rttMs.toFixed(2)} ms there and back`;
+  const trip = rttMs === null || state !== 'up' ? '' : `, ${rttMs.toFixed(2)} ms round trip`;
   const past = downs === 0 ? '' : `, was down ${downs === 1 ? 'once' : `${downs} times`}`;
-  return `${head}${state === 'no-interface' ? 'down: no interface here has its address' : state}${trip}${past}`;
+  return `${head}${state === 'no-interface' ? 'down: no local interface has its address' : state}${trip}${past}`;
 }
 
 async function show(shell: CrmShell): Promise<ShellExitCode> {
@@ -188,7 +188,7 @@ async function edit(shell: CrmShell): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
   if (shell.io.edit === undefined)
-    return reportShellError(shell, 'there is no terminal for an editor; see "corosync set"');
+    return reportShellError(shell, 'an editor needs a terminal; use "corosync set" instead');
   for (let { text } = read.value; ;) {
     const edited = await shell.io.edit(text, '.conf');
     if (!edited.ok) return reportShellError(shell, edited.fault);
@@ -218,13 +218,15 @@ async function reload(shell: CrmShell, dry: boolean): Promise<ShellExitCode> {
 
 /** What is in force now stands before what waits for a restart. */
 function changeLines(changes: readonly ConfChangeRecord[]): readonly string[] {
-  if (changes.length === 0) return ['Nothing differs from what runs.'];
+  if (changes.length === 0) return ['No differences from the running configuration.'];
   const said = ({ key, from, to }: ConfChangeRecord): string =>
     `  ${key}: ${from === '' ? '(none)' : from} → ${to === '' ? '(none)' : to}`;
   const now = changes.filter(({ effect }) => effect === 'now').map(said);
   const later = changes.filter(({ effect }) => effect === 'restart').map(said);
   return [
-    ...(now.length === 0 ? [] : ['In force at once:', ...now]),
-    ...(later.length === 0 ? [] : ['After a restart of holdfastd on every node:', ...later]),
+    ...(now.length === 0 ? [] : ['Effective immediately:', ...now]),
+    ...(later.length === 0
+      ? []
+      : ['Effective after holdfastd is restarted on every node:', ...later]),
   ];
 }

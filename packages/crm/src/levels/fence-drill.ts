@@ -44,9 +44,9 @@ async function askDevices(shell: CrmShell, { node, device }: DrillRequest): Prom
 
 /** Each device once, with the node back in the cluster before the next. */
 async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<ShellExitCode> {
-  const question = `A drill in earnest switches ${node} OFF and on again; what runs there is recovered elsewhere. Go on?`;
+  const question = `This drill will power ${node} OFF and on again, and its resources will be recovered elsewhere. Continue?`;
   if (!(await askConfirmation(shell, question))) {
-    const text = `${node} was not drilled: --really cuts its power, and is done without a human only with --force`;
+    const text = `the drill of ${node} was not run: --really cuts its power and requires confirmation or --force`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const goesDown = await warnIfLocalNode(shell, node);
@@ -67,7 +67,7 @@ async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<S
       return goesDown && isDaemonGone(answer.fault)
         ? SHELL_EXIT_OK
         : reportShellDaemonFault(shell, answer.fault);
-    shell.io.out(`${node} by ${each}: ${answer.value.outcome}\n`);
+    shell.io.out(`${node} via ${each}: ${answer.value.outcome}\n`);
   }
   return SHELL_EXIT_OK;
 }
@@ -90,13 +90,13 @@ const LOOK_EVERY_MS = 2000;
 
 /** Until the node is a member again; ten minutes are enough for any machine to boot. */
 async function waitFor(shell: CrmShell, node: string): Promise<ShellExitCode> {
-  printShellInfo(shell, `waiting for ${node} to come back before the next device is tried`);
+  printShellInfo(shell, `waiting for ${node} to rejoin before testing the next device`);
   for (let look = 0; look < LOOKS_MAX; look += 1) {
     const status = await callDaemonFromShell(shell, 'cluster.status', {});
     if (!status.ok) return reportShellDaemonFault(shell, status.fault);
     if (status.value.ring.members.includes(node)) return SHELL_EXIT_OK;
     await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
   }
-  reportShellError(shell, `${node} has not come back; the other devices were not tried`);
+  reportShellError(shell, `${node} has not rejoined; the remaining devices were not tested`);
   return SHELL_EXIT_FAILED;
 }

@@ -7,18 +7,18 @@ export function fenceHistoryLine(entry: FenceRecord): string {
   const { action, target, origin, state, detail, devices, startedAtMs, endedAtMs, progress } =
     entry;
   const when = new Date(endedAtMs ?? startedAtMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  const by = devices.length === 0 ? '' : ` by ${devices.join(', ')}`;
+  const by = devices.length === 0 ? '' : ` using ${devices.join(', ')}`;
   const took =
     endedAtMs === null
       ? ''
       : ` in ${formatDuration(milliseconds(Math.max(0, endedAtMs - startedAtMs)))}`;
   const words = {
-    pending: 'is under way',
+    pending: 'is in progress',
     done: 'succeeded',
     failed: 'FAILED',
     withdrawn: 'was withdrawn',
   } as const;
-  const now = progress === null ? '' : `; now ${progress.words}`;
+  const now = progress === null ? '' : `; current step: ${progress.words}`;
   const more = `${detail === '' ? '' : `: ${detail}`}${now}`;
-  return `${when} ${action} of ${target} for ${origin} ${words[state]}${by}${took}${more}`;
+  return `${when} ${action} of ${target} by ${origin} ${words[state]}${by}${took}${more}`;
 }

@@ -27,11 +27,11 @@ function raceText({ cuts, notes }: FenceRace): string {
 function cutLines({ sides, shots, verdict, isSafe }: FenceCut): readonly string[] {
   const title = sides.map((side) => side.join(' ')).join(' | ');
   return [
-    `Cut ${title}`,
+    `Split ${title}`,
     ...shots.map(({ by, target, devices, leastMs, mostMs }) => {
       const from = seconds(leastMs);
       const when = leastMs === mostMs ? `after ${from}` : `after ${from} to ${seconds(mostMs)}`;
-      return `  ${by} fences ${target} ${when}, by ${devices.join(' and ')}`;
+      return `  ${by} fences ${target} ${when}, using ${devices.join(' and ')}`;
     }),
     `  ${isSafe ? '=>' : 'DANGER:'} ${verdict}`,
   ];

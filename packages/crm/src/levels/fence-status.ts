@@ -52,7 +52,10 @@ export async function showFenceStatus(
   for (const line of statusLines(found, shell.io.now())) shell.io.out(`${line}\n`);
   if (devices.length > 0 || found.targets.some(({ levels }) => levels.length > 0))
     return SHELL_EXIT_OK;
-  return reportShellError(shell, 'there is no fence device: nothing is recovered from a lost node');
+  return reportShellError(
+    shell,
+    'no fence device is configured: resources cannot be recovered from a lost node',
+  );
 }
 
 type Found = FencingStatus & { readonly pending: readonly FenceRecord[] };
@@ -76,23 +79,27 @@ function targetLines({ levels, isHeld, budgetMs, node }: Target): readonly strin
   const most = formatDuration(milliseconds(budgetMs));
   const plan =
     levels.length === 0
-      ? [`  NO DEVICE fences it: what runs on ${node} is not recovered when it is lost`]
+      ? [`  NO DEVICE can fence it: if ${node} is lost, its resources cannot be recovered`]
       : levels.map((devices, index) => `  level ${index + 1}: ${devices.join(' and ')}`);
   const held = isHeld
     ? ['  it is back online, but rejoins only when the fencing in progress has finished']
     : [];
-  return [...plan, ...(levels.length === 0 ? [] : [`  at most ${most}, delays included`]), ...held];
+  return [
+    ...plan,
+    ...(levels.length === 0 ? [] : [`  takes at most ${most}, including delays`]),
+    ...held,
+  ];
 }
 
 /** `by pdu2 from haone: proven 3 days ago by a drill (status: on, 40 ms)`. */
 function pathLine({ device, executor, goodAtMs, last }: FencePath, now: number): string {
-  const way = `  by ${device} from ${executor}`;
-  if (last === null) return `${way}: NEVER PROVEN`;
+  const way = `  via ${device} from ${executor}`;
+  if (last === null) return `${way}: NEVER TESTED`;
   const { kind, isGood, words, tookMs, atMs } = last;
-  const how = kind === 'cycled' ? 'by a fence in earnest' : 'by a drill';
+  const how = kind === 'cycled' ? 'by real fencing' : 'by a drill';
   const took = formatDuration(milliseconds(tookMs));
-  if (isGood) return `${way}: proven ${formatAge(atMs, now)} ${how} (${words}, ${took})`;
+  if (isGood) return `${way}: verified ${formatAge(atMs, now)} ${how} (${words}, ${took})`;
   const before =
-    goodAtMs === null ? 'it never was good' : `it was good ${formatAge(goodAtMs, now)}`;
-  return `${way}: FAILED ${formatAge(atMs, now)} ${how} (${words}); ${before}`;
+    goodAtMs === null ? 'it has never worked' : `it last worked ${formatAge(goodAtMs, now)}`;
+  return `${way}: FAILED when tested ${formatAge(atMs, now)} ${how} (${words}); ${before}`;
 }

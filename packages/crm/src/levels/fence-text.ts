@@ -8,11 +8,11 @@ type Target = FencingStatus['targets'][number];
 export function failedFenceLines({ attempts, node }: Target, now: number): readonly string[] {
   if (attempts === null) return [];
   const { failures, reason, nextAtMs } = attempts;
-  const tries = `${failures} ${failures === 1 ? 'fence' : 'fences'} in a row FAILED: ${reason}`;
+  const tries = `${failures} consecutive fencing ${failures === 1 ? 'attempt' : 'attempts'} FAILED: ${reason}`;
   const next =
     nextAtMs === null
-      ? `given up; waiting for a human: repair the device and run "crm resource cleanup", or see that ${node} is off and run "crm fence confirm ${node}"`
-      : `next try ${nextAtMs <= now ? 'now' : `in ${formatDuration(milliseconds(nextAtMs - now))}`}`;
+      ? `retries exhausted, manual action required: repair the device and run "crm resource cleanup", or make sure that ${node} is off and run "crm fence confirm ${node}"`
+      : `retrying ${nextAtMs <= now ? 'now' : `in ${formatDuration(milliseconds(nextAtMs - now))}`}`;
   return [`  ${tries}; ${next}`];
 }
 
@@ -43,9 +43,9 @@ export function fenceProofSentence(paths: readonly FencePath[], now: number): st
     path.goodAtMs === null ? [] : [{ ...path, at: path.goodAtMs }],
   );
   const [oldest] = proven.sort((a, b) => a.at - b.at);
-  const bad = failing === 0 ? '' : `; ${failing} FAILED the last time`;
+  const bad = failing === 0 ? '' : `; ${failing} FAILED the last test`;
   if (never > 0)
-    return `Fencing: ${never} of ${paths.length} ways were NEVER PROVEN${bad} (crm fence drill)`;
+    return `Fencing: ${never} of ${paths.length} paths were NEVER TESTED${bad} (crm fence drill)`;
   if (oldest === undefined) return '';
-  return `Fencing: the oldest proof is from ${formatAge(oldest.at, now)} (${oldest.target} by ${oldest.device} from ${oldest.executor})${bad}`;
+  return `Fencing: the oldest successful test was ${formatAge(oldest.at, now)} (${oldest.target} via ${oldest.device} from ${oldest.executor})${bad}`;
 }

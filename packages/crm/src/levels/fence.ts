@@ -22,45 +22,49 @@ export const fenceShellLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'history',
-      help: 'What was fenced, newest last.',
+      help: 'Show the fencing history, newest last.',
       arguments: [MAYBE_NODE],
       options: [JSON_OPTION],
       run: (shell, { node, json }) => history(shell, node, json),
     }),
     defineShellCommand({
       names: 'status',
-      help: 'How each node can be fenced, and what is done.',
+      help: 'Show how each node can be fenced, and any fencing in progress.',
       arguments: [MAYBE_NODE],
       options: [JSON_OPTION],
       run: (shell, { node, json }) => showFenceStatus(shell, node, json),
     }),
     defineShellCommand({
       names: 'race',
-      help: 'Which node fences which after a network split, and which survives.',
+      help: 'Show which node fences which after a network split, and which survives.',
       options: [JSON_OPTION],
       run: (shell, { json }) => showFenceRace(shell, json),
     }),
     defineShellCommand({
       names: 'drill',
-      help: 'Proves every way to fence a node.',
-      details: 'The devices are asked whether they could do it. With --really each of them does.',
+      help: 'Test every fencing path of a node.',
+      details:
+        'Each device is queried for the status of the node. With --really, each device power-cycles the node.',
       arguments: [NODE],
       options: [
         {
           name: '--device',
           value: { name: 'DEVICE', kind: 'device' },
-          help: 'this fence device alone',
+          help: 'test only this fence device',
         },
-        { name: '--really', help: 'switches the node off and on; what runs there is recovered' },
+        {
+          name: '--really',
+          help: 'power the node off and on; its resources are recovered elsewhere',
+        },
       ],
       run: runFenceDrillCommand,
     }),
-    powerCommand('reboot', 'Cuts the power of a node, and gives it back.'),
-    powerCommand('off', 'Cuts the power of a node.'),
-    powerCommand('on', 'Gives a node its power back.'),
+    powerCommand('reboot', 'Power-cycle a node.'),
+    powerCommand('off', 'Power off a node.'),
+    powerCommand('on', 'Power on a node.'),
     defineShellCommand({
       names: 'confirm',
-      help: 'Confirms that a lost node is off. Check it first.',
+      help: 'Confirm that a lost node is off. Verify this first.',
       arguments: [NODE],
       run: (shell, { node }) => confirmNodeOffFromShell(shell, node),
     }),
@@ -90,7 +94,7 @@ async function history(
   const known = entries.length > 0 ? undefined : await resolveNodeName(shell, node);
   if (known?.ok === false) return reportShellDaemonFault(shell, known.fault);
   if (isJson) shell.io.out(`${JSON.stringify(entries, undefined, 2)}\n`);
-  else if (entries.length === 0) shell.io.out('Nothing was fenced.\n');
+  else if (entries.length === 0) shell.io.out('No fencing has been recorded.\n');
   else for (const entry of entries) shell.io.out(`${fenceHistoryLine(entry)}\n`);
   return SHELL_EXIT_OK;
 }

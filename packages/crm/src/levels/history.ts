@@ -20,27 +20,27 @@ import { defineShellCommand, JSON_OPTION, type ShellLevel } from './level.ts';
 
 const DECISIONS_SHOWN = 10;
 
-const LOCAL_OPTION = { name: '--local', help: 'asks no other node' } as const;
+const LOCAL_OPTION = { name: '--local', help: 'query only this node' } as const;
 
 const WINDOW_OPTIONS = [
   {
     name: '--from',
     short: '-f',
     value: { name: 'TIME', kind: 'text' },
-    help: 'where it begins: 2h (ago), 21:02 or "2026-12-21 10:30"; default 12h',
+    help: 'start of the period: 2h (ago), 21:02 or "2026-12-21 10:30"; default 12h',
   },
   {
     name: '--to',
     short: '-t',
     value: { name: 'TIME', kind: 'text' },
-    help: 'where it ends; default now',
+    help: 'end of the period; default now',
   },
   LOCAL_OPTION,
 ] as const;
 
 const RAW_OPTION = {
   name: '--raw',
-  help: 'only what this node has, as JSON, for other nodes; a decision with its CIB, which has passwords',
+  help: "print only this node's data as JSON, for use by other nodes; a decision includes its CIB, which contains passwords",
 } as const;
 
 type HistoryWindowInput = {
@@ -58,13 +58,13 @@ export const historyShellLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'list transitions peinputs',
-      help: 'Lists what the cluster has decided, and why it looked.',
+      help: "List the cluster's decisions and what triggered each one.",
       arguments: [
         {
           name: 'COUNT',
           kind: { from: 1, to: 999_999 },
           isOptional: true,
-          help: `so many; ${DECISIONS_SHOWN}`,
+          help: `number of decisions to list; default ${DECISIONS_SHOWN}`,
         },
       ],
       options: [...WINDOW_OPTIONS, RAW_OPTION, JSON_OPTION],
@@ -72,15 +72,20 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'show transition latest',
-      help: 'Tells what led to a decision, and what it caused.',
+      help: 'Show the causes and results of a decision.',
       arguments: [
-        { name: 'DECISION', kind: 'text', isOptional: true, help: 'as "list" has it; the last' },
+        {
+          name: 'DECISION',
+          kind: 'text',
+          isOptional: true,
+          help: 'as shown by "list"; default: the most recent',
+        },
       ],
       options: [
         {
           name: '--save-input',
           value: { name: 'FILE', kind: 'file' },
-          help: 'writes the CIB it was made from, for crm simulate; it has passwords',
+          help: "write the decision's input CIB to a file for crm simulate; it contains passwords",
         },
         LOCAL_OPTION,
         RAW_OPTION,
@@ -90,14 +95,14 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'replay',
-      help: 'Decides again, as if something had not been so.',
+      help: 'Recompute a decision, optionally without some of its causes.',
       arguments: [{ name: 'DECISION', kind: 'text', isOptional: true }],
       options: [
         {
           name: '--unless',
           value: { name: 'CAUSE', kind: 'text' },
           isRepeated: true,
-          help: 'as explain says it: "fail-count of web on haone", "hatwo is offline"',
+          help: 'a cause to remove, as printed by explain: "fail-count of web on haone", "hatwo is offline"',
         },
         JSON_OPTION,
       ],
@@ -105,9 +110,13 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'timeline',
-      help: 'Draws nodes, links, fence devices and resources over time.',
+      help: 'Draw a timeline of nodes, links, fence devices and resources.',
       options: [
-        { name: '--html', value: { name: 'FILE', kind: 'file' }, help: 'as a page for a browser' },
+        {
+          name: '--html',
+          value: { name: 'FILE', kind: 'file' },
+          help: 'write the timeline as an HTML page',
+        },
         ...WINDOW_OPTIONS,
       ],
       run: async (shell, { html, ...input }) => {
@@ -125,7 +134,7 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'events log',
-      help: 'Lists what all nodes have seen, in one order.',
+      help: 'List the events of all nodes in chronological order.',
       arguments: [{ name: 'NODE', kind: 'node', isOptional: true, isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { node, json, ...input }) =>
@@ -133,7 +142,7 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'resource',
-      help: 'Lists what happened to resources.',
+      help: 'List the events of the given resources.',
       arguments: [{ name: 'RESOURCE', kind: 'resource', isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { resource, json, ...input }) =>
@@ -141,7 +150,7 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'node',
-      help: 'Lists what happened to nodes.',
+      help: 'List the events of the given nodes.',
       arguments: [{ name: 'NODE', kind: 'node', isRepeated: true }],
       options: [...WINDOW_OPTIONS, JSON_OPTION],
       run: (shell, { node, json, ...input }) =>
@@ -149,16 +158,16 @@ export const historyShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'limit timeframe',
-      help: 'Sets where the other commands begin and end, until the shell is left.',
+      help: 'Set the time period for the other history commands in this session.',
       arguments: [
-        { name: 'FROM', kind: 'text', isOptional: true, help: 'without it: the last 12 hours' },
+        { name: 'FROM', kind: 'text', isOptional: true, help: 'default: the last 12 hours' },
         { name: 'TO', kind: 'text', isOptional: true },
       ],
       run: limit,
     }),
     defineShellCommand({
       names: 'info',
-      help: 'Tells from when to when there is a history, and of which nodes.',
+      help: 'Show the period and the nodes that the history covers.',
       options: WINDOW_OPTIONS,
       run: info,
     }),
@@ -231,7 +240,7 @@ async function showRaw(shell: CrmShell, name: string | undefined): Promise<Shell
   if (!/^\d+$/.test(name ?? ''))
     return reportShellError(
       shell,
-      `show --raw: expected the number of a decision of this node, found "${name ?? ''}"`,
+      `show --raw: expected the number of a decision made by this node, found "${name ?? ''}"`,
       SHELL_EXIT_USAGE,
     );
   const answer = await callDaemonFromShell(shell, 'decision.query', { number: Number(name) });

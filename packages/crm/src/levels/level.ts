@@ -162,13 +162,13 @@ export function defineFreeShellCommand(definition: {
 }
 
 /** For commands that have an answer for machines; `crm --json` gives it to all of them. */
-export const JSON_OPTION = { name: '--json', help: 'answers for machines' } as const;
+export const JSON_OPTION = { name: '--json', help: 'print the output as JSON' } as const;
 
 /** `set NAME VALUE`, `show NAME`, `delete NAME`. */
 export const PAIR_ARGUMENTS = [
   { name: 'ACTION', kind: ['set', 'show', 'delete'] },
   { name: 'NAME', kind: 'text' },
-  { name: 'VALUE', kind: 'text', isOptional: true, help: 'for set' },
+  { name: 'VALUE', kind: 'text', isOptional: true, help: 'required for set' },
 ] as const;
 
 const ANY_ARGUMENT_COUNT = Number.MAX_SAFE_INTEGER;

@@ -21,12 +21,16 @@ const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 export const maintenanceLevel: ShellLevel = {
   name: 'maintenance',
   commands: [
-    switchCommand('on', 'true', 'Leaves services alone: none is started, stopped or monitored.'),
-    switchCommand('off', 'false', 'Looks after services again.'),
+    switchCommand(
+      'on',
+      'true',
+      'Enable maintenance mode, in which resources are not started, stopped or monitored.',
+    ),
+    switchCommand('off', 'false', 'Disable maintenance mode and resume managing resources.'),
     defineShellCommand({
       names: 'action',
-      help: 'Calls the agent of a resource here and now, past the cluster.',
-      details: 'Only while the cluster leaves the resource alone.',
+      help: "Run an action of a resource's agent on this node, bypassing the cluster.",
+      details: 'Allowed only while the resource is unmanaged or in maintenance mode.',
       arguments: [RESOURCE, { name: 'OPERATION', kind: 'operation' }],
       run: (shell, { resource, operation }) => runOperation(shell, resource, operation),
     }),
@@ -65,7 +69,7 @@ async function runOperation(
   if (parts.some(({ isManaged }) => isManaged))
     return reportShellError(
       shell,
-      `${resource} is managed, and the cluster would interfere; "crm maintenance on ${resource}" first`,
+      `${resource} is managed, so the cluster would interfere; run "crm maintenance on ${resource}" first`,
       SHELL_EXIT_UNSAFE,
     );
   const { user } = shell.options;
@@ -74,6 +78,6 @@ async function runOperation(
   const { rc, reason, output } = answer.value;
   if (output !== '') shell.io.out(output.endsWith('\n') ? output : `${output}\n`);
   const why = reason === '' ? '' : `: ${reason}`;
-  shell.io.out(`${resource}: ${task} ended with ${rc}${why}\n`);
+  shell.io.out(`${resource}: ${task} returned ${rc}${why}\n`);
   return rc === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }

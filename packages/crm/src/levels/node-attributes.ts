@@ -15,6 +15,6 @@ export async function newerAttributeValue(
   if (record === undefined || record.isUtilization || value === counted) return undefined;
   const what = value === undefined ? `${name} was removed` : `${name} is ${value}`;
   return record.isPrivate
-    ? `${what}, for agents only: it is private`
-    : `${what} by now; that counts when nobody has changed it for ${record.delayMs / 1000} s`;
+    ? `${what}; the attribute is private and visible only to agents`
+    : `${what}; the change takes effect once the attribute has been stable for ${record.delayMs / 1000} s`;
 }

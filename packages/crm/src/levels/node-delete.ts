@@ -24,7 +24,7 @@ export async function deleteNodeFromShell(shell: CrmShell, called: string): Prom
   if (status.value.ring.members.includes(name)) {
     return reportShellError(
       shell,
-      `${name} is online; stop it there first (crm cluster stop), then delete it`,
+      `${name} is online; run crm cluster stop on that node before deleting it`,
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -46,7 +46,7 @@ async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<Shel
   if (isCibNodeDaemonStopped(state)) return refuseLeftActive(shell, name);
   printShellWarning(
     shell,
-    `${name} has neither stopped its resources nor been fenced, and may still run its services; "crm node fence ${name}" makes sure that it does not`,
+    `${name} has neither stopped its resources nor been fenced, so they may still be running; run "crm node fence ${name}" to make sure that they are not`,
   );
   return confirmNodeOffFromShell(shell, name);
 }

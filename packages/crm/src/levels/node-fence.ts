@@ -44,12 +44,12 @@ export async function fenceNodeFromShell(
     wanted !== 'on' &&
     !(await askConfirmation(
       shell,
-      `Fencing ${name} cuts its power now; what runs there is recovered elsewhere. Go on?`,
+      `Fencing ${name} cuts its power immediately, and its resources will be recovered elsewhere. Continue?`,
     ))
   ) {
     return reportShellError(
       shell,
-      `${name} was not fenced: this cuts its power, and is done without a human only with --force`,
+      `${name} was not fenced: fencing cuts its power and requires confirmation or --force`,
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -62,7 +62,7 @@ export async function fenceNodeFromShell(
   if (!clusterOption(configuration, 'stonith-enabled'))
     printShellInfo(
       shell,
-      'fencing is disabled in the configuration; a human asked, so it is tried',
+      'fencing is disabled in the configuration; trying anyway because it was requested manually',
     );
   const answer = await callDaemonFromShell(shell, 'fence.request', {
     node: name,
@@ -81,7 +81,7 @@ export async function fenceNodeFromShell(
 export async function warnIfLocalNode(shell: CrmShell, name: string): Promise<boolean> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok || status.value.node !== name) return false;
-  const text = `${name} is the node that answers here, and goes down before it can say so: "crm fence history" on another node tells how it ended`;
+  const text = `${name} is the local node and will go down before it can report the result: run "crm fence history" on another node to see it`;
   printShellInfo(shell, text);
   return true;
 }
@@ -98,11 +98,11 @@ export async function confirmNodeOffFromShell(
   const known = await resolveNodeName(shell, called);
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);
   const name = known.value;
-  const question = `You confirm that ${name} is off and stays off until it is told to start. If it is not, data will be destroyed. Is it off?`;
+  const question = `You are confirming that ${name} is off and will stay off until it is deliberately started. If it is not, data will be destroyed. Is it off?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
-      `nothing was confirmed: somebody must have seen that ${name} is off; then say so with --force`,
+      `nothing was confirmed: verify that ${name} is off, then repeat the command with --force`,
       SHELL_EXIT_UNSAFE,
     );
   }

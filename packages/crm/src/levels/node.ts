@@ -38,21 +38,21 @@ import { clearNodeStateFromShell, deleteNodeFromShell } from './node-delete.ts';
 import { fenceNodeFromShell, resolveNodeName } from './node-fence.ts';
 
 const NODE = { name: 'NODE', kind: 'node' } as const;
-const THIS_NODE = { ...NODE, isOptional: true, help: 'default: this one' } as const;
+const THIS_NODE = { ...NODE, isOptional: true, help: 'default: the local node' } as const;
 
 export const nodeLevel: ShellLevel = {
   name: 'node',
   commands: [
     defineShellCommand({
       names: 'standby',
-      help: 'Moves everything away from a node, and keeps it away.',
+      help: 'Put a node in standby, moving all resources off it.',
       arguments: [
         THIS_NODE,
         {
           name: 'LIFETIME',
           kind: ['reboot', 'forever'],
           isOptional: true,
-          help: 'until the node leaves the cluster, or until "online" (default)',
+          help: 'reboot: until the node leaves the cluster; forever (default): until "online"',
         },
       ],
       run: (shell, { node, lifetime = 'forever' }) =>
@@ -60,78 +60,78 @@ export const nodeLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'online',
-      help: 'Lets a node run resources again.',
+      help: 'Take a node out of standby, so that it can run resources again.',
       arguments: [THIS_NODE],
       run: (shell, { node }) => online(shell, node),
     }),
     defineShellCommand({
       names: 'maintenance',
-      help: 'Leaves what runs on a node alone.',
+      help: 'Put a node in maintenance mode, leaving its resources unmanaged.',
       arguments: [THIS_NODE],
       run: (shell, { node }) =>
         setAttribute(shell, node, { name: 'maintenance', value: 'true', lifetime: 'forever' }),
     }),
     defineShellCommand({
       names: 'ready',
-      help: 'Ends the maintenance of a node.',
+      help: 'Take a node out of maintenance mode.',
       arguments: [THIS_NODE],
       run: (shell, { node }) =>
         setAttribute(shell, node, { name: 'maintenance', value: 'false', lifetime: 'forever' }),
     }),
     defineShellCommand({
       names: 'attribute',
-      help: 'A lasting attribute of a node.',
+      help: 'Set, show or delete a permanent node attribute.',
       arguments: [NODE, ...PAIR_ARGUMENTS],
       run: (shell, input) => attribute(shell, input, 'forever'),
     }),
     defineShellCommand({
       names: 'status-attr',
-      help: 'An attribute that goes when the node leaves.',
+      help: 'Set, show or delete a transient node attribute, which is cleared when the node leaves.',
       arguments: [NODE, ...PAIR_ARGUMENTS],
       run: (shell, input) => attribute(shell, input, 'reboot'),
     }),
     defineShellCommand({
       names: 'utilization',
-      help: 'What a node has to offer.',
+      help: "Set, show or delete a node's utilization capacity.",
       arguments: [NODE, ...PAIR_ARGUMENTS],
       run: utilization,
     }),
     defineShellCommand({
       names: 'fence',
-      help: 'Has a node switched off and proven off.',
-      details: 'Asks first; where nobody can be asked, crm needs --force.',
+      help: 'Fence a node and wait until it is confirmed off.',
+      details: 'Asks for confirmation. For non-interactive use, run crm with --force.',
       arguments: [NODE],
       run: (shell, { node }) => fenceNodeFromShell(shell, node, undefined),
     }),
     defineShellCommand({
       names: 'clearstate',
-      help: 'Confirms that a lost node is off. Check it first.',
+      help: 'Confirm that a lost node is off. Verify this first.',
       arguments: [NODE],
       run: (shell, { node }) => clearNodeStateFromShell(shell, node),
     }),
     defineShellCommand({
       names: 'delete',
-      help: 'Forgets a node that is gone.',
+      help: 'Delete an offline node from the configuration.',
       details:
-        'A lost node may still run resources: confirm that it is off, or use --force. A node that left with active resources needs crm fence confirm first.',
+        'A lost node may still be running resources: confirm that it is off, or use --force. For a node that left with active resources, run crm fence confirm first.',
       arguments: [NODE],
       run: (shell, { node }) => deleteNodeFromShell(shell, node),
     }),
     defineShellCommand({
       names: 'show list',
-      help: 'Shows nodes as they are configured.',
+      help: 'Show the node configuration.',
       arguments: [{ ...NODE, isOptional: true }],
       run: (shell, { node }) => show(shell, node),
     }),
     defineShellCommand({
       names: 'status',
-      help: 'Shows nodes as XML.',
+      help: 'Show nodes as XML.',
       arguments: [{ ...NODE, isOptional: true }],
       run: (shell, { node }) => statusXml(shell, node),
     }),
     defineShellCommand({
       names: 'server',
-      help: 'Lists the names of nodes.',
+      help: 'List node names.',
       arguments: [{ ...NODE, isOptional: true, isRepeated: true }],
       run: (shell, { node }) => server(shell, node),
     }),

@@ -23,13 +23,13 @@ const NAMES = SHELL_PREFERENCES.map(({ name }) => name);
 export const optionsCommand = defineFreeShellCommand({
   names: 'options',
   usage: 'options [[set] NAME VALUE | show [NAME] | save | reset]',
-  help: 'Shows how this session behaves, or changes it.',
+  help: 'Show or change the preferences of this session.',
   details: [
     ...SHELL_PREFERENCES.map(
       ({ name, choices = ['TEXT'], help }) => `${name} ${choices.join('|')}: ${help}.`,
     ),
-    'set, save: also for later sessions, in ~/.config/crm/crm.conf.',
-    'reset: as if nothing had been chosen.',
+    'set, save: also store the preferences for later sessions in ~/.config/crm/crm.conf.',
+    'reset: restore the defaults.',
   ].join('\n'),
   arguments: [
     { name: 'NAME', kind: [...NAMES, 'set', 'show', 'save', 'reset'], isOptional: true },
@@ -55,7 +55,7 @@ function runOptions(shell: CrmShell, words: readonly string[]): ShellExitCode {
   const [verb = '', ...rest] = words;
   const surplus = rest[WORDS_MAX.get(verb) ?? 1];
   if (surplus !== undefined)
-    return reportShellError(shell, `options: "${surplus}" is one word too many`, SHELL_EXIT_USAGE);
+    return reportShellError(shell, `options: unexpected argument "${surplus}"`, SHELL_EXIT_USAGE);
   switch (verb) {
     case 'save':
       return save(shell);
@@ -77,11 +77,11 @@ function runOptions(shell: CrmShell, words: readonly string[]): ShellExitCode {
 
 function save(shell: CrmShell): ShellExitCode {
   try {
-    printShellInfo(shell, `kept in ${saveShellPreferences(shell)}`);
+    printShellInfo(shell, `saved to ${saveShellPreferences(shell)}`);
     return SHELL_EXIT_OK;
   } catch (cause) {
     const what = errorMessage(cause);
-    return reportShellError(shell, `the options cannot be kept: ${what}`);
+    return reportShellError(shell, `cannot save the options: ${what}`);
   }
 }
 
@@ -98,11 +98,8 @@ export function setOption(shell: CrmShell, words: readonly string[]): ShellExitC
   const found = SHELL_PREFERENCES.find((each) => each.name === name);
   if (found === undefined) {
     if (!FORMER_PREFERENCES.includes(name))
-      return reportShellError(
-        shell,
-        `there is no option ${typed}.${suggestShellWord(name, NAMES)}`,
-      );
-    printShellInfo(shell, `${name} changes nothing here`);
+      return reportShellError(shell, `unknown option ${typed}.${suggestShellWord(name, NAMES)}`);
+    printShellInfo(shell, `${name} has no effect in Holdfast`);
     return SHELL_EXIT_OK;
   }
   if (value === undefined) {
@@ -111,5 +108,8 @@ export function setOption(shell: CrmShell, words: readonly string[]): ShellExitC
   }
   return setShellPreference(shell, found, value)
     ? SHELL_EXIT_OK
-    : reportShellError(shell, `${name} is ${(found.choices ?? []).join(' or ')}, not "${value}"`);
+    : reportShellError(
+        shell,
+        `${name} must be ${(found.choices ?? []).join(' or ')}, not "${value}"`,
+      );
 }

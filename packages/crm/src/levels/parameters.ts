@@ -59,12 +59,12 @@ function checkProof(
   const canTell = actions.length === 0 || actions.some((action) => action['name'] === 'status');
   if (isTrusted && canTell && actions.length > 0)
     return [
-      `${name} can tell whether a node is off, which is the better proof; leave out ${TRUST_EXIT_CODE}`,
+      `${name} can report whether a node is off, which is more reliable than its exit code; remove ${TRUST_EXIT_CODE}`,
     ];
   if (isTrusted || canTell || !supportsFenceStatus({ agent: name.replace(/^stonith:/, '') }))
     return [];
   return [
-    `${name} cannot tell whether a node is off, and so proves nothing; if its success means that the node is off, add ${TRUST_EXIT_CODE}=true`,
+    `${name} cannot report whether a node is off, so fencing cannot be confirmed; if its success guarantees that the node is off, add ${TRUST_EXIT_CODE}=true`,
   ];
 }
 
@@ -136,7 +136,7 @@ function expectedOfType(
       if (isNumber(value)) return undefined;
       // Some agents call a time an integer: `dampen=5s` of ocf:pacemaker:ping.
       if (!isDuration(fallback)) return 'a whole number';
-      return isDuration(value) ? undefined : `a length of time such as ${fallback}`;
+      return isDuration(value) ? undefined : `a duration such as ${fallback}`;
     case 'boolean':
       return parseBoolean(value) === undefined ? 'true or false' : undefined;
     case 'select':

@@ -19,18 +19,18 @@ export const quorumLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'status',
-      help: 'The vote count.',
+      help: 'Show the vote count.',
       options: [JSON_OPTION],
       run: (shell, { json }) => showQuorumStatus(shell, json),
     }),
     defineShellCommand({
       names: 'unblock',
-      help: 'Stops waiting for nodes not seen since the start. Check that they are off first.',
+      help: 'Stop waiting for nodes that have not been seen since startup. Verify that they are off first.',
       run: unblock,
     }),
     defineShellCommand({
       names: 'expected',
-      help: 'Changes the expected votes, on every member.',
+      help: 'Change the expected votes on all members.',
       arguments: [{ name: 'VOTES', kind: { from: 1, to: 999_999 } }],
       run: (shell, { votes }) => expected(shell, votes),
     }),
@@ -54,11 +54,11 @@ async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const { waitingFor } = before.value.quorum;
   const absent = waitingFor.length === 0 ? 'the absent nodes' : waitingFor.join(' and ');
-  const question = `You confirm that ${absent} run no resources of this cluster, and will not until they have joined it. If they do, data will be destroyed. If they ran more recently than this node, its configuration and data are stale, and their changes may be lost. Wait for them no longer?`;
+  const question = `You are confirming that no resources of this cluster are running on ${absent}, and that none will run there before they rejoin. Otherwise data will be destroyed. If those nodes ran more recently than this one, its configuration and data are stale, and their changes may be lost. Stop waiting for them?`;
   if (!(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
-      `nothing was unblocked: somebody must have seen that ${absent} run nothing; then say so with --force`,
+      `quorum was not unblocked: verify that no resources are running on ${absent}, then repeat the command with --force`,
       SHELL_EXIT_UNSAFE,
     );
   }
@@ -73,11 +73,11 @@ async function expected(shell: CrmShell, votes: number): Promise<ShellExitCode> 
   const before = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
   const { expectedVotes } = before.value.quorum;
-  const question = `With ${votes} expected votes instead of ${expectedVotes}, a part of this cluster may be quorate beside another one. Is everybody who is not here off?`;
+  const question = `With ${votes} expected votes instead of ${expectedVotes}, two partitions of this cluster could be quorate at the same time. Are all absent nodes off?`;
   if (votes < expectedVotes && !(await askConfirmation(shell, question))) {
     return reportShellError(
       shell,
-      `expected votes stay ${expectedVotes}: fewer are only safe when whoever is not here is off; then say so with --force`,
+      `expected votes remain ${expectedVotes}: lowering them is safe only if all absent nodes are off; verify this, then repeat the command with --force`,
       SHELL_EXIT_UNSAFE,
     );
   }

@@ -28,7 +28,7 @@ export async function runAgentTest(
   if (wrong !== undefined)
     return reportShellError(
       shell,
-      `"${wrong}" is no parameter: write NAME=VALUE`,
+      `"${wrong}" is not a valid parameter: use NAME=VALUE`,
       SHELL_EXIT_USAGE,
     );
   const parameters = pairs.map((pair) => {

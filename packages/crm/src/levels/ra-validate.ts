@@ -37,7 +37,7 @@ export async function validateAgentParameters(
   if (checked.value.kind !== 'resource') return SHELL_EXIT_FAILED;
   const { element } = checked.value;
   if (!(await canValidate(shell, element))) {
-    shell.io.out('The agent knows these parameters.\n');
+    shell.io.out("The parameters match the agent's metadata.\n");
     return SHELL_EXIT_OK;
   }
   return runValidation(shell, element);
@@ -73,15 +73,13 @@ async function runValidation(shell: CrmShell, element: XmlElement): Promise<Shel
   );
   if (rc === 0) {
     for (const { message } of warnings) printShellWarning(shell, message);
-    shell.io.out('The agent takes these parameters.\n');
+    shell.io.out('The agent accepts these parameters.\n');
     return SHELL_EXIT_OK;
   }
   const privateNames = knownPrivateNames(shell);
   const said = redactSecrets(output.trim(), parameters, privateNames);
   if (said !== '') shell.io.err(`${said}\n`);
   const why =
-    reason === ''
-      ? `its validate-all ended with ${rc}`
-      : redactSecrets(reason, parameters, privateNames);
-  return reportShellError(shell, `the agent does not take these parameters: ${why}`);
+    reason === '' ? `validate-all returned ${rc}` : redactSecrets(reason, parameters, privateNames);
+  return reportShellError(shell, `the agent rejects these parameters: ${why}`);
 }

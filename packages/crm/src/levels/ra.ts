@@ -19,21 +19,20 @@ import { defineFreeShellCommand, defineShellCommand, type ShellLevel } from './l
 
 const CLASSES: readonly string[] = ['lsb', 'ocf', 'service', 'stonith', 'systemd'];
 
-const TEST_DETAILS = `The agent is started, promoted, notified and stopped as a cluster would do it, twice where that must make no difference. Its processes are killed, to see whether monitor notices; a second resource of it runs beside the first. crm_attribute and its like answer from a cluster of this host and two peers that do not exist. Do this where the service may come to harm, never on a host where it is in use.
-
-Exit code 0: no fault was found. 1: there are faults, or the agent cannot run on this host.`;
+const TEST_DETAILS = `The resource is started, promoted, notified and stopped as it would be in a cluster, and idempotent actions are run twice. Its processes are killed to check that monitor detects the failure, and a second resource of the same agent runs alongside the first. Tools such as crm_attribute respond from a simulated cluster of this host and two peers. The test can damage the service, so never run it on a host where the service is in use.
+The exit code is 0 if no errors were found, and 1 if there are errors or the agent cannot run on this host.`;
 
 export const agentLevel: ShellLevel = {
   name: 'ra',
   commands: [
     defineShellCommand({
       names: 'classes',
-      help: 'Lists the classes of agents, and providers.',
+      help: 'List the agent classes and providers.',
       run: classes,
     }),
     defineFreeShellCommand({
       names: 'list',
-      help: 'Lists the agents of a class.',
+      help: 'List the agents of a class.',
       arguments: [
         { name: 'CLASS', kind: CLASSES },
         { name: 'PROVIDER', kind: 'text', isOptional: true },
@@ -44,7 +43,7 @@ export const agentLevel: ShellLevel = {
     }),
     defineFreeShellCommand({
       names: 'providers',
-      help: 'Who provides an agent of this type.',
+      help: 'List the providers of an agent type.',
       arguments: [
         { name: 'TYPE', kind: 'text' },
         { name: 'CLASS', kind: CLASSES, isOptional: true },
@@ -55,13 +54,13 @@ export const agentLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'info meta',
-      help: 'What an agent does and wants to know.',
+      help: "Show an agent's description and parameters.",
       arguments: [{ name: 'AGENT', kind: 'agent', help: '[CLASS:[PROVIDER:]]TYPE' }],
       run: (shell, { agent }) => info(shell, agent),
     }),
     defineShellCommand({
       names: 'validate',
-      help: 'Says whether an agent takes these parameters.',
+      help: 'Check whether an agent accepts the given parameters.',
       arguments: [
         { name: 'AGENT', kind: 'agent', help: '[CLASS:[PROVIDER:]]TYPE' },
         { name: 'NAME=VALUE', kind: 'text', isOptional: true, isRepeated: true },
@@ -73,7 +72,7 @@ export const agentLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'new',
-      help: 'Writes a new agent into a folder of its name: a project that can be tested at once.',
+      help: 'Create a ready-to-test agent project in a new directory called NAME.',
       arguments: [{ name: 'NAME', kind: 'text' }],
       run: async (shell, { name }) => {
         const { createAgentProject } = await import('@holdfast/agent-tester');
@@ -85,17 +84,17 @@ export const agentLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'test',
-      help: 'Runs an agent on this host without a cluster, and says what to change in it.',
+      help: 'Test an agent on this host without a cluster, and report what to fix.',
       details: TEST_DETAILS,
       arguments: [
         {
           name: 'FILE',
           kind: 'file',
-          help: 'its .ts, .js or executable file, or ocf:PROVIDER:TYPE',
+          help: "the agent's .ts, .js or executable file, or ocf:PROVIDER:TYPE",
         },
         { name: 'NAME=VALUE', kind: 'text', isOptional: true, isRepeated: true },
       ],
-      options: [{ name: '--json', help: 'for machines' }],
+      options: [{ name: '--json', help: 'print the output as JSON' }],
       run: async (shell, input) => {
         const { runAgentTest } = await import('./ra-test.ts');
         const { file, json } = input;
@@ -128,7 +127,7 @@ async function list(
   if (!CLASSES.includes(standard)) {
     return reportShellError(
       shell,
-      `there is no class of agents ${standard}.${suggestShellWord(standard, CLASSES)}`,
+      `unknown agent class ${standard}.${suggestShellWord(standard, CLASSES)}`,
     );
   }
   const known = await fetchAgentNames(shell, standard, provider);
@@ -151,7 +150,7 @@ async function providers(
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);
   const names = known.value.filter((agent) => agent.endsWith(`:${type}`)).map(providerOf);
   if (names.length === 0)
-    return reportShellError(shell, `nobody provides ${standard} agent ${type}`, 105);
+    return reportShellError(shell, `no provider found for ${standard} agent ${type}`, 105);
   shell.io.out(`${names.join(' ')}\n`);
   return SHELL_EXIT_OK;
 }

@@ -3,25 +3,30 @@ import { defineShellCommand } from './level.ts';
 
 export const reportCommand = defineShellCommand({
   names: 'report',
-  help: 'Collects logs, configuration and state of all nodes into one archive, without secrets.',
-  details: `The archive opens into one folder; 0-overview.txt is the page to begin with. Other nodes are asked over ssh, and those that cannot be reached are named there. Values of parameters such as password are masked in every file, and keys are not read.`,
+  help: 'Collect the logs, configuration and state of all nodes into one archive, without secrets.',
+  details: `The archive unpacks into a single directory; start with 0-overview.txt. Other nodes are queried over ssh, and the overview lists any that could not be reached. Values of parameters such as password are masked in every file, and keys are not read.`,
   arguments: [
-    { name: 'FILE', kind: 'file', isOptional: true, help: 'a .tar.gz; - is standard output' },
+    {
+      name: 'FILE',
+      kind: 'file',
+      isOptional: true,
+      help: 'a .tar.gz file, or - for standard output',
+    },
   ],
   options: [
     {
       name: '--from',
       short: '-f',
       value: { name: 'TIME', kind: 'text' },
-      help: 'where the logs begin: 2h (ago) or "2026-12-21 10:30"; default 12h',
+      help: 'start of the logs: 2h (ago) or "2026-12-21 10:30"; default 12h',
     },
     {
       name: '--to',
       short: '-t',
       value: { name: 'TIME', kind: 'text' },
-      help: 'where they end; default now',
+      help: 'end of the logs; default now',
     },
-    { name: '--single-node', short: '-S', help: 'only of this node' },
+    { name: '--single-node', short: '-S', help: 'collect data from this node only' },
   ],
   run: async (shell, { file, from, to, singleNode }) => {
     const { makeClusterReport } = await import('../report/report.ts');

@@ -122,7 +122,7 @@ export async function runFailcountCommand(
   const found = requireResource(cib, id);
   if (!found.ok) return reportShellError(shell, found.fault, 105);
   if (found.value.name !== 'primitive')
-    return reportShellError(shell, `${id} is a ${found.value.name}; name the primitive in it`);
+    return reportShellError(shell, `${id} is a ${found.value.name}; specify one of its primitives`);
   const node = findCibNodeName(cib, input.node);
   if (node === undefined) return reportShellError(shell, unknownNodeText(cib, input.node), 105);
   switch (input.action) {

@@ -30,37 +30,37 @@ const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
 const MOVE_WORDS = {
   arguments: [
     RESOURCE,
-    { ...NODE, help: 'without it, the resource leaves the node it runs on' },
+    { ...NODE, help: 'if omitted, the resource is moved off its current node' },
     {
       name: 'LIFETIME',
       kind: 'lifetime',
       isOptional: true,
-      help: 'when the constraint ends by itself: 10m, PT1H',
+      help: 'time after which the constraint expires, such as 10m or PT1H',
     },
   ],
   options: [
-    { name: '--until-done', help: 'the constraint ends when the resource runs where it should' },
-    { name: '--force', word: 'force', help: 'accepted as in crmsh' },
+    { name: '--until-done', help: 'remove the constraint once the resource has moved' },
+    { name: '--force', word: 'force', help: 'accepted for compatibility with crmsh' },
   ],
 } as const;
 
 export const RESOURCE_MOVE_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'move migrate',
-    help: 'Moves a resource and keeps it there until "clear".',
+    help: 'Move a resource and keep it there until "clear".',
     ...MOVE_WORDS,
     run: move,
   }),
   defineShellCommand({
     names: 'ban',
-    help: 'Keeps a resource away from a node until "clear".',
+    help: 'Keep a resource off a node until "clear".',
     ...MOVE_WORDS,
     run: ban,
   }),
   defineShellCommand({
     names: 'clear unmove unmigrate unban',
-    help: 'Removes the constraints that move and ban created.',
-    arguments: [RESOURCE, { ...NODE, help: 'only those for this node' }],
+    help: 'Remove the constraints that move and ban created.',
+    arguments: [RESOURCE, { ...NODE, help: 'remove only the constraints for this node' }],
     run: clear,
   }),
 ];
@@ -110,7 +110,7 @@ function endOfLifetime(shell: CrmShell, lifetime: string | undefined): string | 
 }
 
 function refuseBothEnds(shell: CrmShell, lifetime = ''): ShellExitCode {
-  const text = `--until-done and the lifetime ${lifetime} exclude each other; leave one out`;
+  const text = `--until-done and the lifetime ${lifetime} are mutually exclusive; omit one of them`;
   return reportShellError(shell, text, SHELL_EXIT_USAGE);
 }
 
@@ -143,7 +143,7 @@ async function leaveCurrent(shell: CrmShell, request: MoveRequest): Promise<Shel
   if (only === undefined || places.length > 1) {
     return reportShellError(
       shell,
-      `${request.id} runs on ${places.length === 0 ? 'no node' : 'several nodes'}; name the node`,
+      `${request.id} is ${places.length === 0 ? 'not running' : 'running on several nodes'}; specify the node`,
     );
   }
   return banFrom(shell, request, only.node);
@@ -167,10 +167,11 @@ function printHowItEnds(shell: CrmShell, { id, until, manual }: MoveRequest): vo
   if (manual.isUntilDone)
     printShellInfo(
       shell,
-      `The cluster removes it when ${id} runs where it should and would stay there`,
+      `The cluster will remove this constraint once ${id} has moved and would stay there without it`,
     );
   else if (until === undefined) printShellInfo(shell, `Use ${clear} to remove this constraint`);
-  else printShellInfo(shell, `It ends at ${until}; use ${clear} to remove this constraint earlier`);
+  else
+    printShellInfo(shell, `This constraint expires at ${until}; use ${clear} to remove it earlier`);
 }
 
 async function clear(
@@ -186,10 +187,10 @@ async function clear(
   };
   const code = await changeCib(shell, clearAll, confirmDraftEffects);
   if (code !== SHELL_EXIT_OK) return code;
-  const where = node === undefined ? '' : ` concerning ${node}`;
+  const where = node === undefined ? '' : ` for ${node}`;
   const text = found.isThere
     ? `Removed migration constraints for ${id}`
-    : `${id} has no moves or bans${where}`;
+    : `${id} has no move or ban constraints${where}`;
   printShellInfo(shell, text);
   return SHELL_EXIT_OK;
 }

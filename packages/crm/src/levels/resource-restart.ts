@@ -41,7 +41,7 @@ export async function runRestartCommand(
     if (cib === undefined)
       return reportShellError(
         shell,
-        `${id} is not running, so it cannot be restarted; crm resource start ${id} starts it`,
+        `${id} is not running, so it cannot be restarted; start it with crm resource start ${id}`,
       );
     const code = await restartOne(shell, id, activePrimitives(cib, shell.io.now()));
     if (code !== SHELL_EXIT_OK) return code;
@@ -95,11 +95,11 @@ async function restartOne(
     const starting = await changeCib(shell, (cib) => stopUntil(cib, id, undefined));
     if (starting !== SHELL_EXIT_OK) return starting;
     if (stopped === 'interrupted') {
-      printShellInfo(shell, `interrupted; ${id} goes on running, or is started again`);
+      printShellInfo(shell, `interrupted; ${id} keeps running or will be started again`);
       return SHELL_EXIT_INTERRUPTED;
     }
     if (stopped === 'late')
-      return reportShellError(shell, `${id} did not stop in time; it is to run again`, 124);
+      return reportShellError(shell, `${id} did not stop in time; the restart was canceled`, 124);
     const started = await waitFor(shell, interruption, (cib) => {
       const active = activePrimitives(cib, shell.io.now());
       missing = missing.filter((each) => !active.has(each));
@@ -110,7 +110,7 @@ async function restartOne(
     if (started === 'late')
       return reportShellError(
         shell,
-        `${missing.join(', ')} stopped, but did not start again; crm explain ${first} says why`,
+        `${missing.join(', ')} stopped, but did not start again; run crm explain ${first} to see why`,
         124,
       );
     printShellInfo(shell, `${id} was restarted`);

@@ -35,11 +35,11 @@ export async function runSecretCommand(
 ): Promise<ShellExitCode> {
   const { action, resource, parameter } = input;
   if (!/^\w[\w.-]*$/.test(parameter))
-    return reportShellError(shell, `"${parameter}" cannot be the name of a parameter`);
+    return reportShellError(shell, `"${parameter}" is not a valid parameter name`);
   if (shell.cibFile !== undefined && !/^(show|check)$/.test(action))
     return reportShellError(
       shell,
-      'a copy of the configuration is in use, but the files with secrets are those of the cluster; "cib use live" goes back to it',
+      'a copy of the configuration is in use, but secret files belong to the live cluster; switch to it with "cib use live"',
       SHELL_EXIT_UNSAFE,
     );
   const read = await fetchCib(shell);
@@ -57,7 +57,7 @@ export async function runSecretCommand(
     case 'show':
     case 'check':
       if (now !== SECRET_IN_FILE)
-        return reportShellError(shell, `${parameter} of ${resource} is not kept in a file`, 105);
+        return reportShellError(shell, `${parameter} of ${resource} is not stored in a file`, 105);
       return useSecret(shell, input);
     case 'delete':
       return forgetSecret(shell, input, null);
@@ -69,7 +69,10 @@ async function setSecret(shell: CrmShell, input: SecretInput): Promise<ShellExit
   const prompt = `${input.parameter} of ${input.resource}: `;
   const value = input.value ?? (await shell.io.ask?.(prompt, { isSecret: true }));
   if (value === undefined || value.trim() === '')
-    return reportShellError(shell, 'a value is missing; on a terminal it is asked for');
+    return reportShellError(
+      shell,
+      'missing value; specify it, or run this command in a terminal to be prompted for it',
+    );
   return keepSecret(shell, input, value);
 }
 
@@ -81,9 +84,9 @@ function stashSecret(
   const { resource, parameter } = input;
   // An empty file is no secret to an agent's caller, and the resource would not start.
   if (now === undefined || now.trim() === '')
-    return reportShellError(shell, `${resource} has no ${parameter}`, 105);
+    return reportShellError(shell, `${parameter} is not set for ${resource}`, 105);
   if (now !== SECRET_IN_FILE) return keepSecret(shell, input, now);
-  printShellInfo(shell, `${parameter} of ${resource} is in a file already`);
+  printShellInfo(shell, `${parameter} of ${resource} is already stored in a file`);
   return SHELL_EXIT_OK;
 }
 
@@ -103,13 +106,13 @@ async function keepSecret(
   if (!written.ok)
     return reportShellError(
       shell,
-      `not every node has the secret, so the configuration stays as it is: ${written.fault}. "crm --force" goes on without them`,
+      `could not store the secret on all nodes, so the configuration is unchanged: ${written.fault}. Use "crm --force" to skip those nodes`,
       SHELL_EXIT_UNSAFE,
     );
   for (const fault of written.value)
     printShellWarning(
       shell,
-      `${fault}; ${resource} cannot run there before "crm resource secret ${resource} sync ${parameter}"`,
+      `${fault}; ${resource} cannot run on that node until you run "crm resource secret ${resource} sync ${parameter}"`,
     );
   return changeCib(shell, edit);
 }
@@ -134,14 +137,14 @@ async function useSecret(shell: CrmShell, input: SecretInput): Promise<ShellExit
   const { action, resource, parameter } = input;
   if (action === 'check') return checkSecret(shell, input);
   if (action === 'show') {
-    shell.io.out(`${parameter} of ${resource} is in ${secretPath(shell, input)}\n`);
+    shell.io.out(`${parameter} of ${resource} is stored in ${secretPath(shell, input)}\n`);
     return SHELL_EXIT_OK;
   }
   const read = await readSecretFiles(shell, input, ({ isLocal }) => isLocal);
   if (!read.ok) return reportShellError(shell, read.fault);
   const [own] = read.value;
   if (own?.answer.ok !== true)
-    return reportShellError(shell, own?.answer.fault ?? 'this host is no node of the cluster');
+    return reportShellError(shell, own?.answer.fault ?? 'this host is not a cluster node');
   return action === 'sync'
     ? keepSecret(shell, input, own.answer.value)
     : forgetSecret(shell, input, own.answer.value);
@@ -179,6 +182,6 @@ async function forgetSecret(
   );
   if (code !== SHELL_EXIT_OK) return code;
   const left = await deleteSecretFiles(shell, place);
-  for (const fault of left) reportShellError(shell, `its file is still there: ${fault}`);
+  for (const fault of left) reportShellError(shell, `could not delete the secret file: ${fault}`);
   return left.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }

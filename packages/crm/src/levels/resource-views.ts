@@ -20,14 +20,14 @@ const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 export const RESOURCE_VIEW_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'constraints',
-    help: 'Shows the constraints that name a resource.',
+    help: 'Shows the constraints that refer to a resource.',
     arguments: [RESOURCE],
     run: (shell, { resource }) =>
       withResourceOf(shell, resource, (cib) => showConstraints(shell, cib, resource)),
   }),
   defineShellCommand({
     names: 'operations',
-    help: 'Shows how the last operations on resources ended.',
+    help: 'Shows the results of the latest resource operations.',
     arguments: [
       { ...RESOURCE, isOptional: true },
       { name: 'NODE', kind: 'node', isOptional: true },

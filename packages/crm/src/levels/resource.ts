@@ -31,13 +31,14 @@ import { fetchPrivateNames } from '../shell/private-parameters.ts';
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 const RESOURCES = [{ ...RESOURCE, isRepeated: true }] as const;
 const NODE = { name: 'NODE', kind: 'node', isOptional: true } as const;
-const FORCE = { name: '--force', word: 'force', help: 'accepted as in crmsh' } as const;
+const FORCE = {
+  name: '--force',
+  word: 'force',
+  help: 'accepted for compatibility with crmsh',
+} as const;
 
 const CLEANUP_WORDS = {
-  arguments: [
-    { ...RESOURCE, isOptional: true, help: 'without it, everything is cleaned up' },
-    NODE,
-  ],
+  arguments: [{ ...RESOURCE, isOptional: true, help: 'default: all resources' }, NODE],
   options: [FORCE],
 } as const;
 
@@ -46,36 +47,36 @@ export const resourceLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'status show list locate',
-      help: 'Says where resources run.',
+      help: 'Shows where resources are running.',
       arguments: [{ ...RESOURCE, isRepeated: true, isOptional: true }],
       options: [JSON_OPTION],
       run: (shell, { resource, json }) => showResourceStatus(shell, resource, json),
     }),
-    metaCommand('start', 'target-role', 'Started', 'Has resources started.'),
-    metaCommand('stop', 'target-role', 'Stopped', 'Has resources stopped.'),
-    metaCommand('promote', 'target-role', 'Promoted', 'Has a promotable clone promoted.'),
+    metaCommand('start', 'target-role', 'Started', 'Starts resources.'),
+    metaCommand('stop', 'target-role', 'Stopped', 'Stops resources.'),
+    metaCommand('promote', 'target-role', 'Promoted', 'Promotes a promotable clone.'),
     metaCommand(
       'demote',
       'target-role',
       'Unpromoted',
-      'Keeps a promotable clone from being promoted.',
+      'Demotes a promotable clone and keeps it unpromoted.',
     ),
     metaCommand('manage', 'is-managed', 'true', 'Lets the cluster start and stop resources again.'),
     metaCommand(
       'unmanage',
       'is-managed',
       'false',
-      'Keeps the cluster from starting and stopping resources.',
+      'Prevents the cluster from starting and stopping resources.',
     ),
     defineShellCommand({
       names: 'restart',
-      help: 'Stops resources, waits, and starts them again, also when it is interrupted.',
+      help: 'Restarts resources. They start again even if the command is interrupted.',
       arguments: RESOURCES,
       run: (shell, { resource }) => runRestartCommand(shell, resource),
     }),
     defineFreeShellCommand({
       names: 'maintenance',
-      help: 'Leaves a resource alone: it is neither monitored nor stopped.',
+      help: 'Sets maintenance mode, in which a resource is neither monitored nor stopped.',
       arguments: [RESOURCE, { name: 'STATE', kind: ['on', 'off'], isOptional: true }],
       least: 1,
       most: 2,
@@ -114,23 +115,28 @@ export const resourceLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'failcount',
-      help: 'How often a resource failed on a node.',
+      help: 'Shows or changes the fail count of a resource on a node.',
       arguments: [
         RESOURCE,
         { name: 'ACTION', kind: ['show', 'delete', 'set'] },
         { name: 'NODE', kind: 'node' },
         { name: 'COUNT', kind: 'text', isOptional: true, help: 'for set: a number or INFINITY' },
         { name: 'OPERATION', kind: 'operation', isOptional: true, help: 'default: monitor' },
-        { name: 'INTERVAL', kind: 'text', isOptional: true, help: 'of that operation' },
+        { name: 'INTERVAL', kind: 'text', isOptional: true, help: 'interval of the operation' },
       ],
       run: runFailcountCommand,
     }),
-    pairCommand('param', 'parameter', 'instance_attributes', 'A parameter of a resource.'),
+    pairCommand(
+      'param',
+      'parameter',
+      'instance_attributes',
+      'Shows, sets or deletes a resource parameter.',
+    ),
     defineShellCommand({
       names: 'secret',
-      help: 'Keeps a parameter in files on the nodes, and out of the configuration.',
+      help: 'Stores a parameter in files on the nodes instead of in the configuration.',
       details:
-        'stash moves its value there, unstash back; set takes a new one, and asks for it where none is given; check compares the nodes, sync gives them the value of this one; show tells where it is, and never what. The value goes over the sealed ring, and over ssh to nodes that are not in the cluster; check asks all of them over ssh.',
+        "stash moves the value into the files, and unstash moves it back. set stores a new value and prompts for it if none is given. check compares the nodes, and sync copies this node's value to the others. show prints the file path, never the value. The value is sent over the encrypted ring, or over SSH to nodes that are not currently members. check contacts all nodes over SSH.",
       arguments: [
         RESOURCE,
         { name: 'ACTION', kind: ['set', 'stash', 'unstash', 'delete', 'show', 'check', 'sync'] },
@@ -140,11 +146,21 @@ export const resourceLevel: ShellLevel = {
       run: async (shell, input) =>
         (await import('./resource-secret.ts')).runSecretCommand(shell, input),
     }),
-    pairCommand('meta', 'meta-attribute', 'meta_attributes', 'A meta-attribute of a resource.'),
-    pairCommand('utilization', 'text', 'utilization', 'What a resource needs.'),
+    pairCommand(
+      'meta',
+      'meta-attribute',
+      'meta_attributes',
+      'Shows, sets or deletes a resource meta-attribute.',
+    ),
+    pairCommand(
+      'utilization',
+      'text',
+      'utilization',
+      'Shows, sets or deletes a resource utilization attribute.',
+    ),
     defineFreeShellCommand({
       names: 'trace',
-      help: 'Has the agent write down what it does.',
+      help: 'Enables tracing of a resource agent.',
       arguments: [
         RESOURCE,
         { name: 'OPERATION', kind: 'operation', isOptional: true, help: 'default: all' },
@@ -157,7 +173,7 @@ export const resourceLevel: ShellLevel = {
     }),
     defineFreeShellCommand({
       names: 'untrace',
-      help: 'Ends a trace.',
+      help: 'Stop tracing a resource.',
       arguments: [
         RESOURCE,
         { name: 'OPERATION', kind: 'operation', isOptional: true },
@@ -251,7 +267,7 @@ async function showPair(
   const found = requireResource(read.value.cib, id);
   if (!found.ok) return reportShellError(shell, found.fault, 105);
   const shown = nvpairValue(found.value, tag, name);
-  if (shown === undefined) return reportShellError(shell, `${id} has no ${name}`, 105);
+  if (shown === undefined) return reportShellError(shell, `${name} is not set for ${id}`, 105);
   const isRelevant = (each: string): boolean => each === name;
   const privateNames = await fetchPrivateNames(shell, [read.value.cib], { isRelevant });
   shell.io.out(`${maskSecretValue(name, shown, privateNames)}\n`);

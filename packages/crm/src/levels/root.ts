@@ -29,7 +29,7 @@ export const rootLevel: ShellLevel = {
   commands: [
     defineShellCommand({
       names: 'status st',
-      help: 'Shows how the cluster is.',
+      help: 'Shows the cluster status.',
       arguments: STATUS_ARGUMENTS,
       options: STATUS_OPTIONS,
       run: showStatus,
@@ -37,7 +37,7 @@ export const rootLevel: ShellLevel = {
     defineFreeShellCommand({
       names: 'verify',
       usage: 'verify [scores]',
-      help: 'Says what is wrong with the configuration.',
+      help: 'Checks the configuration for errors.',
       arguments: [{ name: 'SCORES', kind: ['scores'], isOptional: true }],
       most: 1,
       run: async (shell, [scores]) => {
@@ -53,9 +53,9 @@ export const rootLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'explain',
-      help: 'Explains why a resource, a node or the cluster is as it is, and how to change that.',
+      help: 'Explains the state of a resource, a node or the cluster, and how to change it.',
       details: Object.entries(EXPLAIN_TOPIC_HELP)
-        .map(([topic, help]) => `"explain ${topic}" tells ${help}.`)
+        .map(([topic, help]) => `"explain ${topic}" shows ${help}.`)
         .join(' '),
       arguments: [
         {
@@ -67,16 +67,19 @@ export const rootLevel: ShellLevel = {
           name: 'NAME',
           kind: 'explain-name',
           isOptional: true,
-          help: 'after a topic: a node; after stop also a resource',
+          help: 'the node that the topic applies to; for stop, a node or a resource',
         },
       ],
       options: [
-        { name: '--topic', help: 'the topic is meant, not a resource or node of the same name' },
-        { name: '--all', help: 'every score and action, and what is on record' },
+        {
+          name: '--topic',
+          help: 'treat SUBJECT as a topic, even if a resource or node has that name',
+        },
+        { name: '--all', help: 'show all scores and actions, and the recorded history' },
         {
           name: '--at',
           value: { name: 'TIME', kind: 'text' },
-          help: 'as it was decided then: 21:02, 2h (ago) or "2026-12-21 10:30"',
+          help: 'explain the decision at that time: 21:02, 2h (ago) or "2026-12-21 10:30"',
         },
         JSON_OPTION,
       ],

@@ -93,14 +93,14 @@ const TAKES: ReadonlyMap<string, Take> = new Map<string, Take>([
 
 function takeFormat(draft: Draft, value: string): string | undefined {
   const found = FORMATS.find((format) => format === value);
-  if (found === undefined) return `--format is one of ${FORMATS.join(', ')}, not "${value}"`;
+  if (found === undefined) return `--format must be one of ${FORMATS.join(', ')}, not "${value}"`;
   draft.format = found;
   return undefined;
 }
 
 function takeQuorum(draft: Draft, value: string): string | undefined {
   const isQuorate = parseBoolean(value);
-  if (isQuorate === undefined) return `--quorum is yes or no, not "${value}"`;
+  if (isQuorate === undefined) return `--quorum must be yes or no, not "${value}"`;
   draft.injections.push({ kind: 'quorum', isQuorate, text: value });
   return undefined;
 }
@@ -129,7 +129,9 @@ export function parseShellSimulateOptions(
     const [name = '', value] = left.slice(index, index + 2);
     const take = TAKES.get(name);
     if (take === undefined) {
-      return fail(`simulate does not know "${name}"; it knows ${[...TAKES.keys()].join(' ')}`);
+      return fail(
+        `unknown simulate option "${name}"; valid options: ${[...TAKES.keys()].join(' ')}`,
+      );
     }
     if (value === undefined) return fail(`${name} needs a value`);
     const fault = take(draft, value);

@@ -51,7 +51,7 @@ export async function runSimulateCommand(
   const { cib } = read;
   const moment = scheduleTimeOf(cib, options.date, epochMs(shell.io.now()));
   if (moment === undefined)
-    return reportShellError(shell, `"${options.date ?? ''}" is no date`, SHELL_EXIT_USAGE);
+    return reportShellError(shell, `"${options.date ?? ''}" is not a valid date`, SHELL_EXIT_USAGE);
   const { injections, failing } = options;
   const explain = options.explain !== undefined;
   const pretended = simulateWhatIf({ cib, ...moment, injections, failing, explain });

@@ -64,7 +64,7 @@ async function readOrSay(shell: CrmShell, view: CrmStatusView, read: ReadStatus)
 }
 
 function footOf(everyMs: Milliseconds): string {
-  return `every ${formatDuration(everyMs)}; q: end, ?: keys`;
+  return `every ${formatDuration(everyMs)}; q: quit, ?: keys`;
 }
 
 function fitScreen(text: string, { rows }: ShellSize, foot: string): readonly string[] {
@@ -87,20 +87,20 @@ const SECTION_KEYS = {
 
 const HELP_MS_MAX = 60_000;
 const KEYS_HELP = [
-  'Each key shows something, or hides it again:',
-  '  r  what does not run',
-  '  n  resources below their nodes',
-  '  b  resources counted by agent and node',
-  '  R  ids of nodes, a line for each instance',
-  '  f  how often resources failed',
-  '  A  attributes of nodes',
-  '  L  where nothing may run',
-  '  o  what ran on each node; t  with times and results',
-  '  m  all fences on record',
+  'Each key toggles part of the display:',
+  '  r  inactive resources',
+  '  n  resources grouped by node',
+  '  b  resource counts by agent and node',
+  '  R  node IDs and individual instances',
+  '  f  resource fail counts',
+  '  A  node attributes',
+  '  L  negative location constraints',
+  '  o  operation history; t  with times and results',
+  '  m  fencing history',
   '  c  tickets',
-  '  D  the summary',
+  '  D  cluster summary',
   '',
-  'q, Esc and Ctrl-C end it. Any key goes back.',
+  'q, Esc and Ctrl-C quit. Press any key to go back.',
 ];
 
 function changeView(view: CrmStatusView, key: string): CrmStatusView {

@@ -18,7 +18,7 @@ export function missingAgentLines(found: Cluster): readonly string[] {
       const { xmlId } = resource;
       const why = exitReason || `${resourceStatusAgent(resource)} is not installed`;
       return [
-        `${xmlId} cannot run on ${node.name}: ${why}. After a change there: crm resource cleanup ${xmlId}`,
+        `${xmlId} cannot run on ${node.name}: ${why.replace(/\.$/, '')}. After fixing this, run: crm resource cleanup ${xmlId}`,
       ];
     }),
   );

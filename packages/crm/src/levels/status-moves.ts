@@ -27,7 +27,7 @@ function moveLine(constraint: LocationConstraint, now: Date): readonly string[] 
 function doneText({ manual }: LocationConstraint, now: Date): string {
   if (manual?.isUntilDone !== true) return '';
   if (now.getTime() - manual.at < DONE_MS_MAX) return ', until done';
-  return ', until done: it does not run there yet, or would not stay (resource-stickiness is too low)';
+  return ', until done: it is not running there yet, or would move back (resource-stickiness is too low)';
 }
 
 /** With a lifetime, both stand in the rule. */

@@ -86,7 +86,7 @@ function nodeProblem(facts: ClusterFacts, node: ClusterNode): StatusProblem {
   if (node.isUnclean) return problemOf(explainOpenFence(facts, node));
   if (!node.isOnline) return problemOf(explainAbsentNode(facts, node));
   const cause = facts.ledger()?.explainNode(node.name)?.unavailable;
-  const text = cause?.text ?? `${node.name} takes nothing`;
+  const text = cause?.text ?? `${node.name} cannot run resources`;
   return { text, sinceMs: lostSinceMs(facts, node.name), remedy: cause?.remedy ?? null };
 }
 
@@ -107,7 +107,7 @@ function missingProblems(found: Cluster, ledger: Ledger): readonly ResourceProbl
     return [
       {
         resource: resource.id,
-        text: `${resource.id} does not run${why === '' ? '' : `: ${why}`}`,
+        text: `${resource.id} is not running${why === '' ? '' : `: ${why}`}`,
         sinceMs: lastStopMs(found, ids),
         ...remedyOf(answer),
       },

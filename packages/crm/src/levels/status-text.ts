@@ -108,7 +108,7 @@ function statusSections(
       ? []
       : section('Inactive Resources', inactiveLines(found).map(statusBulletLine))),
     ...section(
-      'Moves and Bans (end with "crm resource clear RESOURCE")',
+      'Moves and Bans (remove with "crm resource clear RESOURCE")',
       manualMoveLines(found, now).map(statusBulletLine),
     ),
     ...others.filter(({ title, lines }) => title !== '' && lines.length > 0),
@@ -150,9 +150,7 @@ function problemLines(problem: StatusProblem): readonly string[] {
   const { text, sinceMs, remedy, advice, notes = [], alternatives = [] } = problem;
   const since = sinceMs === null ? '' : ` (since ${statusTimeText(new Date(sinceMs))})`;
   const ways =
-    remedy === null
-      ? []
-      : [`Way out: ${advice ?? remedy}`, ...alternatives.map((way) => `Or: ${way}`)];
+    remedy === null ? [] : [`Fix: ${advice ?? remedy}`, ...alternatives.map((way) => `Or: ${way}`)];
   const below = [...notes, ...ways].map((line) => `  ${statusBulletLine(line)}`);
   return [statusBulletLine(`${text}${since}`), ...below];
 }

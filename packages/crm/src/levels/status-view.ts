@@ -48,7 +48,7 @@ export function crmStatusView(input: CrmStatusInput): CrmStatusView {
     ...(format === 'xml' ? [] : [EXCLUDED]),
     ...include.map((names) => ({ kind: 'include', names }) as const),
   ]);
-  assert(sections.ok, 'sections have names that crm_mon knows');
+  assert(sections.ok, 'all section names are valid for crm_mon');
   return {
     format,
     isSimple: has('simple', 'simpleStatus'),

@@ -79,7 +79,7 @@ function tellNews(
       ageMs === null || limitMs === null
         ? ''
         : `, ${seconds(ageMs)} of at most ${seconds(limitMs)}`;
-    printShellInfo(shell, `waits for ${what}${time}`);
+    printShellInfo(shell, `waiting for ${what}${time}`);
   }
   const isStuck = waitsFor.length > 0 && waitsFor.every(({ limitMs }) => limitMs === null);
   if (!isStuck || escalatesInMs === null || told.has(ESCALATION)) return;
@@ -87,7 +87,7 @@ function tellNews(
   const left = formatDuration(milliseconds(Math.ceil(escalatesInMs / 1000) * 1000));
   printShellInfo(
     shell,
-    `otherwise this node leaves without that in ${left} (shutdown-escalation), and the others fence it`,
+    `if this is not resolved, this node leaves anyway in ${left} (shutdown-escalation) and the other nodes fence it`,
   );
 }
 

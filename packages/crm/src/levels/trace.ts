@@ -55,7 +55,7 @@ async function changeTrace(
     if (!found.ok) return found;
     const resource = found.value;
     if (resource.name !== 'primitive')
-      return fail(`${id} is a ${resource.name}; name the primitive in it`);
+      return fail(`${id} is a ${resource.name}; specify a primitive that it contains`);
     const { class: standard = 'ocf' } = resource.attributes;
     if (directory !== undefined && standard !== 'ocf')
       return fail(

@@ -40,11 +40,11 @@ export async function askVolumeCopies(
     answer.ok ? [] : [`${host.name}: ${answer.fault}`],
   );
   if (wanted.length > 0) return ok({ copies: wanted, faults });
-  const nobody = faults.length === 0 ? 'no node has' : 'no node that answers has';
+  const nobody = faults.length === 0 ? 'no node has' : 'no reachable node has';
   const nothing =
     resource === undefined
-      ? `${nobody} a disk that DRBD replicates`
-      : `${nobody} a copy of ${resource}; there are ${namesOf(copies)}`;
+      ? `${nobody} a DRBD-replicated disk`
+      : `${nobody} a copy of ${resource}; known resources: ${namesOf(copies)}`;
   return faults.length === 0 ? fail(nothing) : ok({ copies: [], faults: [...faults, nothing] });
 }
 

@@ -43,7 +43,8 @@ export async function planVolumeCopy(
     // What DRBD keeps for itself at the end of the disk is not copied.
     const read = await host.run(['cat', `/sys/block/drbd${minor}/size`]);
     const bytes = Number(read.stdout.trim()) * SECTOR_BYTES;
-    if (read.code !== 0 || !(bytes > 0)) return fail(`the size of /dev/drbd${minor} is unknown`);
+    if (read.code !== 0 || !(bytes > 0))
+      return fail(`cannot determine the size of /dev/drbd${minor}`);
     files.push({ disk, path: `${folder}/${name}-${time}-volume${volume}.img`, bytes });
   }
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
@@ -54,7 +55,7 @@ export async function planVolumeCopy(
   const room = { freeBytes: Number(free), totalBytes: Number(total) };
   if (hasRoomForDrbdCopy(bytes, room)) return ok({ folder, bytes, files });
   return fail(
-    `${folder} has no room for a copy of ${formatVolumeBytes(bytes)} (${formatVolumeBytes(room.freeBytes)} are free): name another folder with --copy-to DIR, or go without with --no-copy`,
+    `not enough space in ${folder} for a copy of ${formatVolumeBytes(bytes)} (${formatVolumeBytes(room.freeBytes)} free): choose another directory with --copy-to DIR, or skip the copy with --no-copy`,
   );
 }
 

@@ -53,18 +53,18 @@ export async function resolveSplitBrain(
   const lost = formatVolumeBytes(drbdUnsyncedBytes(dropped));
   shell.io.out(`${describeVolumeCopy(kept)}${describeVolumeCopy(dropped)}`);
   shell.io.out(
-    `The data of ${kept.node} is kept. What ${dropped.node} has written alone is dropped: up to ${lost}.\n`,
+    `The data of ${kept.node} will be kept. Changes made only on ${dropped.node} will be discarded: up to ${lost}.\n`,
   );
 
   const copy = request.keepsCopy ? await planCopy(shell, dropped, request.folder) : ok(undefined);
   if (!copy.ok) return reportShellError(shell, copy.fault, SHELL_EXIT_UNSAFE);
   const where =
     copy.value === undefined
-      ? 'No copy of it is kept.'
-      : `A copy of its disk is kept there, in ${copy.value.folder}.`;
-  const question = `${where} Drop the data of ${dropped.node}?`;
+      ? 'No backup copy will be made.'
+      : `A copy of its disk will be saved on that node in ${copy.value.folder}.`;
+  const question = `${where} Discard the data of ${dropped.node}?`;
   if (!request.isAgreed && !(await askConfirmation(shell, question))) {
-    const text = 'nothing was dropped: without a human to ask it takes --yes';
+    const text = 'nothing was discarded; use --yes to run without confirmation';
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   return carryOut(shell, plan.value, copy.value);
@@ -88,9 +88,9 @@ async function carryOut(
   const { kept, dropped } = recovery;
   const replaced = await onVolumeNode(shell, dropped.node, async (access) => {
     if (copy !== undefined) {
-      printShellInfo(shell, `copies ${formatVolumeBytes(copy.bytes)} on ${dropped.node}`);
+      printShellInfo(shell, `copying ${formatVolumeBytes(copy.bytes)} on ${dropped.node}`);
       const copied = await copyVolume(drbdHostOf(access, COPY_MS_MAX), copy);
-      if (!copied.ok) return fail(`${copied.fault}; nothing was dropped`);
+      if (!copied.ok) return fail(`${copied.fault}; nothing was discarded`);
     }
     return discardData(drbdHostOf(access), recovery);
   });
@@ -100,7 +100,7 @@ async function carryOut(
   );
   for (const file of copy?.files ?? []) shell.io.out(`Copy: ${dropped.node}:${file.path}\n`);
   if (!connected.ok) return reportShellError(shell, connected.fault);
-  shell.io.out(`${dropped.node} takes over the data of ${kept.node}.\n`);
+  shell.io.out(`${dropped.node} is resynchronizing from ${kept.node}.\n`);
   return SHELL_EXIT_OK;
 }
 
@@ -114,9 +114,11 @@ async function discardData(
   if (!now.ok) return now;
   const own = now.value.filter(({ resource }) => resource.name === name);
   const plan = planDrbdRecovery([kept, ...own], kept.node);
-  if (!plan.ok) return fail(`${plan.fault}; nothing was dropped`);
+  if (!plan.ok) return fail(`${plan.fault}; nothing was discarded`);
   if (hasWrittenSince(dropped, plan.value.dropped))
-    return fail(`${name} was written to meanwhile; nothing was dropped: run the command again`);
+    return fail(
+      `${name} was written to in the meantime; nothing was discarded. Run the command again`,
+    );
   const isWaiting = plan.value.dropped.status?.peers.some(
     ({ connection }) => connection !== 'StandAlone',
   );
@@ -137,7 +139,7 @@ async function connectKept(host: DrbdHost, { resource }: DrbdCopy): Promise<Resu
   for (let isAsked = false; ;) {
     const status = await readDrbdStatus(host, resource);
     if (!status.ok) return status;
-    if (status.value === undefined) return fail(`${resource.name} is not up any more`);
+    if (status.value === undefined) return fail(`${resource.name} is no longer up`);
     if (isDrbdConnected(status.value)) return ok(undefined);
     const isAlone = status.value.peers.some(({ connection }) => connection === 'StandAlone');
     if (isAlone && !isAsked) {
@@ -145,7 +147,7 @@ async function connectKept(host: DrbdHost, { resource }: DrbdCopy): Promise<Resu
       if (!done.ok) return done;
       isAsked = true;
     } else if (performance.now() >= end)
-      return fail('the copies have not connected within a minute: see crm volume status');
+      return fail('the copies did not connect within a minute; see crm volume status');
     else await sleep(POLL_MS);
   }
 }

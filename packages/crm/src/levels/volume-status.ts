@@ -57,7 +57,7 @@ function describeVolume({ name, state, copies }: Volume): string {
   const nodes = copies.map(({ node }) => node).join('|');
   const help =
     state.kind === 'diverged'
-      ? `  Choose whose data is kept: crm volume resolve ${name} --keep ${nodes}\n`
+      ? `  Choose the node whose data to keep: crm volume resolve ${name} --keep ${nodes}\n`
       : '';
   return `${name}: ${describeVolumeState(state)}\n${copies.map(describeVolumeCopy).join('')}${help}`;
 }

@@ -21,15 +21,15 @@ export function describeVolumeState(state: DrbdPairState): string {
     case 'connected':
       return 'replicated';
     case 'equal':
-      return 'not connected; the copies are equal';
+      return 'not connected; the copies are identical';
     case 'ahead':
       return `not connected; ${state.node} has newer data`;
     case 'diverged':
       return 'SPLIT BRAIN: each copy has data that the other one lacks';
     case 'unrelated':
-      return 'not connected; the copies have nothing in common';
+      return 'not connected; the copies are unrelated';
     case 'unknown':
-      return 'not known: a copy is down, or cannot be asked';
+      return 'unknown: a copy is down or unreachable';
   }
 }
 
@@ -48,6 +48,6 @@ export function describeVolumeCopy(copy: DrbdCopy): string {
 function describeAloneTime({ from, to, isOver }: DrbdAloneTime): string {
   const [since, until] = [from, to].map((time) => time.replace(/\.\d+Z$/, 'Z'));
   return isOver
-    ? `was primary alone from ${since ?? ''} to ${until ?? ''}`
-    : `is primary alone since ${since ?? ''}`;
+    ? `was primary without a peer from ${since ?? ''} to ${until ?? ''}`
+    : `has been primary without a peer since ${since ?? ''}`;
 }

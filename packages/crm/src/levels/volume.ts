@@ -2,16 +2,20 @@
 import { reportShellError, SHELL_EXIT_USAGE } from '../shell/shell.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from './level.ts';
 
-const RESOURCE = { name: 'RESOURCE', kind: 'text', help: 'as drbd.conf names it' } as const;
+const RESOURCE = {
+  name: 'RESOURCE',
+  kind: 'text',
+  help: 'the resource name in drbd.conf',
+} as const;
 
 export const volumeShellLevel: ShellLevel = {
   name: 'volume',
   commands: [
     defineShellCommand({
       names: 'status',
-      help: 'Shows the copies of replicated disks on all nodes, and which data each of them has alone.',
+      help: 'Shows the copies of replicated disks on all nodes, and how much data each has not replicated.',
       details:
-        'All nodes are asked over ssh. The exit code is 0 where all copies are connected, else 1.',
+        'Queries all nodes over SSH. The exit code is 0 if all copies are connected, otherwise 1.',
       arguments: [{ ...RESOURCE, isOptional: true }],
       options: [JSON_OPTION],
       run: async (shell, { resource, json }) =>
@@ -19,23 +23,27 @@ export const volumeShellLevel: ShellLevel = {
     }),
     defineShellCommand({
       names: 'resolve',
-      help: 'Ends a split brain: the data of one node is kept, what the other one has written alone is dropped.',
+      help: "Resolves a split brain by keeping one node's data and discarding the other node's changes.",
       details:
-        'Says first what is lost. The whole disk of the other node is copied there before, into /var/lib/holdfast-volumes, if a twentieth of the file system, and 100 MiB, stay free; otherwise nothing is done. The copy is an image that can be mounted.',
+        "First shows what will be lost. Then copies the other node's whole disk to a mountable image in /var/lib/holdfast-volumes on that node. If the copy would leave less than 5% of the file system or less than 100 MiB free, nothing is changed.",
       arguments: [RESOURCE],
       options: [
-        { name: '--keep', value: { name: 'NODE', kind: 'node' }, help: 'whose data is kept' },
-        { name: '--yes', help: 'does not ask' },
+        {
+          name: '--keep',
+          value: { name: 'NODE', kind: 'node' },
+          help: 'the node whose data is kept',
+        },
+        { name: '--yes', help: 'do not ask for confirmation' },
         {
           name: '--copy-to',
           value: { name: 'DIR', kind: 'text' },
-          help: 'where the copy is kept, on the other node',
+          help: 'directory for the backup copy, on the other node',
         },
-        { name: '--no-copy', help: 'keeps no copy of what is dropped' },
+        { name: '--no-copy', help: 'do not back up the discarded data' },
       ],
       run: async (shell, { resource, keep, yes, copyTo, noCopy }) => {
         if (keep === undefined) {
-          const text = `whose data is to be kept? crm volume resolve ${resource} --keep NODE`;
+          const text = `specify the node whose data to keep: crm volume resolve ${resource} --keep NODE`;
           return reportShellError(shell, text, SHELL_EXIT_USAGE);
         }
         const { resolveSplitBrain } = await import('./volume-resolve.ts');

@@ -36,7 +36,7 @@ const PACEMAKER_DAEMONS: ReadonlySet<string> = new Set([
   'pacemaker-remot',
 ]);
 
-const DAEMON_RUNS = 'Holdfast runs here: crm cluster stop first, on every node';
+const DAEMON_RUNS = 'Holdfast is running on this host; run crm cluster stop on every node first';
 
 /** What is switched over is the cluster, and nobody should take a copy of its configuration for it. */
 function obstacleOfCopy({ cibFile }: CrmShell): string | undefined {
@@ -91,7 +91,7 @@ async function confirmAndSwitch(
   if (!(await askConfirmation(shell, `Switch ${self} over to Holdfast?${stopped}`)))
     return reportShellError(
       shell,
-      'nothing was changed; without a human it is done with --force, once Pacemaker is stopped on every node',
+      'nothing was changed; to run without confirmation, stop Pacemaker on every node and use --force',
       SHELL_EXIT_UNSAFE,
     );
   const done = await switchToHoldfast(root, cluster, new Date(shell.io.now()).toISOString());
@@ -99,7 +99,7 @@ async function confirmAndSwitch(
   for (const sentence of done.value) printShellInfo(shell, sentence);
   const next = others.length === 0 ? '' : `do the same on ${others.join(', ')}, then `;
   shell.io.out(
-    `${self} is switched over; ${next}crm cluster start. Back: crm cluster init --back-to-pacemaker\n`,
+    `${self} has been switched over; ${next}run crm cluster start. To roll back: crm cluster init --back-to-pacemaker\n`,
   );
   return SHELL_EXIT_OK;
 }
@@ -114,8 +114,8 @@ async function localNodeName(
 }
 
 function tellDifferences(shell: CrmShell, differences: readonly string[]): void {
-  if (differences.length === 0) shell.io.out('Everything is as it was with Pacemaker.\n');
-  else shell.io.out('What is different, or worth knowing:\n');
+  if (differences.length === 0) shell.io.out('No differences from Pacemaker were found.\n');
+  else shell.io.out('Differences and notes:\n');
   for (const each of differences) shell.io.out(`  * ${each}\n`);
 }
 
@@ -146,7 +146,7 @@ function tellPlacement(
   else shell.io.out(planText('Holdfast', byHoldfast));
   if (isSame && byHoldfast.length > 0) shell.io.out('Pacemaker would do the same.\n');
   if (byPacemaker === undefined)
-    printShellWarning(shell, `what Pacemaker would do is not known: ${whyUnknown}`);
+    printShellWarning(shell, `could not determine what Pacemaker would do: ${whyUnknown}`);
   else if (!isSame) shell.io.out(planText('Pacemaker', byPacemaker));
 }
 
@@ -165,9 +165,9 @@ function obstacleOf(
 ): string | undefined {
   const [first] = running;
   if (first !== undefined)
-    return `${first.name} runs here (pid ${first.pid}): stop the whole cluster first, on every node: systemctl stop pacemaker corosync`;
+    return `${first.name} is running on this host (PID ${first.pid}); first stop the cluster on every node: systemctl stop pacemaker corosync`;
   if (resources.length === 0) return undefined;
-  return `${resources.join(', ')} still runs here, though Pacemaker does not: end maintenance mode and stop Pacemaker again, or stop it by hand`;
+  return `${resources.join(', ')} still running on this host although Pacemaker is stopped: disable maintenance mode and stop Pacemaker again, or stop the resources manually`;
 }
 
 /** `changes`: what becomes of changes that were made under Holdfast; undefined: somebody is asked. */
@@ -189,7 +189,7 @@ export async function moveBackToPacemaker(
   if (running.length > 0)
     return reportShellError(
       shell,
-      `${running.join(', ')} still runs here: start Holdfast again and stop it with crm cluster stop, or stop it by hand`,
+      `${running.join(', ')} still running on this host: start Holdfast again and run crm cluster stop, or stop the resources manually`,
       SHELL_EXIT_UNSAFE,
     );
   const { changed } = cibs.value;
@@ -197,7 +197,7 @@ export async function moveBackToPacemaker(
   if (isKept === undefined)
     return reportShellError(
       shell,
-      'nothing was changed; say --changes keep, or --changes drop',
+      'nothing was changed; specify --changes keep or --changes drop',
       SHELL_EXIT_USAGE,
     );
   const cib = isKept ? writeBackCib(cibs.value) : undefined;
@@ -205,7 +205,7 @@ export async function moveBackToPacemaker(
   for (const sentence of await switchBackToPacemaker(root, record, cib, at))
     printShellInfo(shell, sentence);
   shell.io.out(
-    'This host has its Pacemaker again; do the same on the other nodes, then: systemctl start corosync pacemaker\n',
+    'This host has been switched back to Pacemaker; do the same on the other nodes, then run: systemctl start corosync pacemaker\n',
   );
   return SHELL_EXIT_OK;
 }
@@ -216,7 +216,7 @@ async function areChangesKept(
   changed: readonly string[],
   changes: 'keep' | 'drop' | undefined,
 ): Promise<boolean | undefined> {
-  shell.io.out(`Changed since the move: ${changed.join(', ')}\n`);
+  shell.io.out(`Changed since the migration: ${changed.join(', ')}\n`);
   if (changes !== undefined) return changes === 'keep';
   return shell.io.confirm?.("Write these changes into Pacemaker's CIB?");
 }

@@ -28,23 +28,23 @@ const DIFFERENCES: readonly Concern[] = [
       fenceAgentsOf(configuration).length > 0 &&
       clusterOption(configuration, 'stonith-enabled') &&
       clusterOption(configuration, 'stonith-action') === 'reboot',
-    what: 'a lost node is switched off, proven to be off, and switched on again; the reboot command of its device is not used',
+    what: "a lost node is powered off, confirmed off, and powered on again; the device's reboot action is not used",
   },
   {
     concerns: (configuration) =>
       fenceAgentsOf(configuration).some((agent) => !supportsFenceStatus({ agent })),
-    what: 'a fence agent that cannot tell whether a node is off proves nothing, unless pcmk_trust_exit_code=true says so',
+    what: 'a fence agent that cannot report the power state cannot confirm that a node is off, unless pcmk_trust_exit_code=true is set',
   },
   {
     concerns: (configuration) =>
       [...everyResource(configuration.resources)].some((each) =>
         metaOption(metaAttributesOf(configuration, each), 'allow-migrate'),
       ),
-    what: 'what a migrating resource needs is stopped when it has left, and not beside the migration',
+    what: 'resources that a migrating resource depends on are stopped after the migration, not in parallel with it',
   },
   {
     concerns: (_, { quorum }) => quorum.lastManStanding || quorum.autoTieBreaker,
-    what: 'all members count votes alike, from the same moment on; with last_man_standing or auto_tie_breaker those of Corosync may disagree for a while',
+    what: 'all members count votes identically and switch to a new count at the same time; with last_man_standing or auto_tie_breaker, Corosync nodes may disagree for a while',
   },
 ];
 
@@ -73,7 +73,10 @@ function mismatchedNodes({ nodes }: Configuration, conf: CorosyncConf): readonly
   const inConf = new Map(conf.nodes.map(({ id, name }) => [String(id), name]));
   const left = members
     .filter(({ id }) => !inConf.has(id))
-    .map(({ name }) => `${name} is in the CIB, and not in corosync.conf: it has left the cluster`);
+    .map(
+      ({ name }) =>
+        `${name} is in the CIB but not in corosync.conf, so it is no longer part of the cluster`,
+    );
   const renamed = members.flatMap(({ id, name }) => {
     const now = inConf.get(id);
     if (now === undefined || now === name) return [];

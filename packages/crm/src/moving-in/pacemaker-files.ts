@@ -41,7 +41,8 @@ export async function readPacemakerCluster(
 ): Promise<Result<PacemakerCluster, readonly string[]>> {
   const path = join(root, PACEMAKER_CONF);
   const text = await readFile(path, 'utf8').catch(() => undefined);
-  if (text === undefined) return fail([`${path} cannot be read: is Corosync set up here?`]);
+  if (text === undefined)
+    return fail([`${path} cannot be read: is Corosync configured on this host?`]);
   const cib = await readPacemakerCib(root);
   if (!cib.ok) return fail([cib.fault]);
   const key = await readFile(join(root, PACEMAKER_KEY)).catch(() => undefined);
@@ -61,13 +62,15 @@ async function readPacemakerCib(root: string): Promise<Result<XmlElement, string
     [path, `${path}.sig`].map((each) => readFile(each, 'utf8').catch(() => undefined)),
   );
   if (text === undefined)
-    return fail(`${path} cannot be read: Pacemaker has not run here yet, or you are not root`);
+    return fail(
+      `${path} cannot be read: Pacemaker has never run on this host, or you are not root`,
+    );
   const read = decodeCibFile(text);
   if (!read.ok) return fail(`${path} is damaged: ${describeCibFileFault(read.fault)}`);
   const { root: cib } = read.value;
   if (signature !== undefined && signature.trim() !== cibFileDigest(cib)) {
     const way = 'start and stop Pacemaker once, or copy both files from another node';
-    return fail(`${path} was changed by hand: ${path}.sig does not fit it; ${way}`);
+    return fail(`${path} was edited manually and does not match ${path}.sig; ${way}`);
   }
   return ok(cib);
 }

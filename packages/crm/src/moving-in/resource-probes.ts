@@ -59,7 +59,7 @@ async function probe(
   // A remote node is a connection of the cluster's own, and no agent.
   if (agent === undefined || usesRemoteAgent(part)) return {};
   const name = formatAgentName(agent);
-  const missing = `${part.xmlId}: there is no agent ${name} on this host; install its package`;
+  const missing = `${part.xmlId}: agent ${name} was not found on this host; install its package`;
   if (agent.class === 'stonith')
     return (await runners.metadata(name)) === undefined ? { missing } : {};
   const { rc, status, reason } = await runners.runDirectly({

@@ -59,13 +59,15 @@ export async function switchToHoldfast(
 ): Promise<Result<readonly string[], string>> {
   const before = await readPacemakerMoveRecord(root);
   if (before?.isDone === true)
-    return fail(`this host was switched over already, at ${before.at}; start Holdfast`);
+    return fail(`this host was already switched over at ${before.at}; start Holdfast`);
   const files = holdfastFilesFor(cluster);
   const ours = new Set(before?.files.map(({ path }) => path));
   const foreign = files.find(({ path }) => !ours.has(path) && existsSync(join(root, path)));
   if (foreign !== undefined) {
     const path = join(root, foreign.path);
-    return fail(`${path} is there already: this host has a Holdfast; move the file away first`);
+    return fail(
+      `${path} already exists, so Holdfast is already configured on this host; move the file away first`,
+    );
   }
   const units = before?.units ?? (await enabledBootUnits(root, PACEMAKER_UNITS));
   const record: PacemakerMoveRecord = {
@@ -82,10 +84,10 @@ export async function switchToHoldfast(
   const left = await enabledBootUnits(root, units);
   if (left.length > 0)
     return fail(
-      `Holdfast is not switched on, since Pacemaker would still start at boot: ${disabled.join('; ')}. Disable ${left.join(', ')} by hand, then repeat the command`,
+      `Holdfast was not enabled because Pacemaker would still start at boot: ${disabled.join('; ')}. Disable ${left.join(', ')} manually, then repeat the command`,
     );
   const said = [
-    ...files.map(({ path }) => `${join(root, path)} is written`),
+    ...files.map(({ path }) => `wrote ${join(root, path)}`),
     ...disabled,
     ...(await switchBootUnits(root, [HOLDFAST_UNIT], 'enable')),
     ...(await switchPacemakerCommands(root, 'divert')),
@@ -102,7 +104,7 @@ export async function switchBootUnits(
   const said: string[] = [];
   for (const unit of units) {
     const fault = await changeBootUnit(root, unit, to);
-    const how = to === 'enable' ? 'starts at boot' : 'does not start at boot any more';
+    const how = to === 'enable' ? 'starts at boot' : 'no longer starts at boot';
     said.push(fault === undefined ? `${unit} ${how}` : `${unit} could not be ${to}d: ${fault}`);
   }
   return said;
@@ -116,7 +118,7 @@ export async function switchPacemakerCommands(
   const program = join(root, COMMANDS);
   if (!existsSync(program)) return [];
   const { code, stderr } = await runHostProgram(program, [to]);
-  const whose = to === 'divert' ? "Holdfast's" : "those of Pacemaker's packages again";
+  const whose = to === 'divert' ? "Holdfast's" : "Pacemaker's again";
   return [
     code === 0
       ? `crm, crm_mon and the other commands in /usr/sbin are ${whose}`

@@ -109,7 +109,7 @@ async function writePacemakerCib(
   await writeHostFile(kept, await readFile(path), { mode: 0o600 });
   await writeHostFile(path, formatXml(cib), rights);
   await writeHostFile(`${path}.sig`, cibFileDigest(cib), rights);
-  return [`${path} has the changes; the one before is ${kept}`];
+  return [`${path} now includes the changes; the previous version is saved as ${kept}`];
 }
 
 /** What was changed by hand since is kept aside. */
@@ -124,13 +124,13 @@ async function takeFilesAway(
     if (path.startsWith(STATE_FOLDER) || !existsSync(full)) continue;
     if (hostFileDigest(await readFile(full)) === sha256) {
       await rm(full);
-      said.push(`${full} is removed`);
+      said.push(`removed ${full}`);
       continue;
     }
     await mkdir(aside, { recursive: true, mode: 0o700 });
     const kept = join(aside, path.replaceAll('/', '-'));
     await rename(full, kept);
-    said.push(`${full} was changed since; it is kept as ${kept}`);
+    said.push(`${full} was modified after the migration; it is saved as ${kept}`);
   }
   return said;
 }
@@ -143,5 +143,5 @@ async function putStateAside(root: string, aside: string): Promise<readonly stri
   const record = 'from-pacemaker.json';
   for (const name of [...names.filter((each) => each !== record), record])
     await rename(join(folder, name), join(aside, name));
-  return [`what Holdfast knew is in ${aside}`];
+  return [`Holdfast's state is saved in ${aside}`];
 }

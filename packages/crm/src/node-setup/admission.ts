@@ -103,7 +103,7 @@ export function answerAdmission(
 
 async function look(shell: CrmShell): Promise<Result<AdmissionAnswers['look'], string>> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
-  if (!status.ok) return fail(`no daemon answers there; on that host: crm cluster start`);
+  if (!status.ok) return fail(`the daemon is not responding; run crm cluster start on that host`);
   const file = await readOwnCorosyncConf(shell);
   if (!file.ok) return file;
   const read = await fetchCib(shell);
@@ -151,7 +151,7 @@ async function planConf(
   const known = conf.nodes.find(({ name }) => sameNodeName(name, node));
   const names = conf.nodes.map(({ name }) => name).join(', ');
   if (known === undefined) {
-    if (isReplacement) return fail(`there is no node ${node} to replace; there are ${names}`);
+    if (isReplacement) return fail(`there is no node ${node} to replace; the nodes are ${names}`);
     const grown = addConfNode(text, { addresses, name: node });
     return grown.ok ? ok({ ...own.value, grown: grown.value }) : grown;
   }
@@ -160,7 +160,7 @@ async function planConf(
     if (obstacle !== undefined) return fail(obstacle);
   } else {
     return fail(
-      `the cluster has a node ${node}: give this one another name (--node NAME), or --replace ${node} if it takes its place`,
+      `the cluster already has a node ${node}: choose another name (--node NAME), or use --replace ${node} if this host replaces it`,
     );
   }
   let grown = text;
@@ -182,14 +182,14 @@ async function obstacleToPlace(
   if (newcomer.isRepeated && addresses.join(',') === newcomer.addresses.join(',')) return undefined;
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const read = await fetchCib(shell);
-  if (!status.ok || !read.ok) return 'the cluster does not answer';
+  if (!status.ok || !read.ok) return 'the cluster is not responding';
   if (status.value.ring.members.includes(node))
     return newcomer.isReplacement
-      ? `${node} is in the cluster: only a node that is lost can be replaced`
-      : `${node} is in the cluster, at ${addresses.join(', ')}: give this host another name (--node NAME)`;
+      ? `${node} is a cluster member; only a lost node can be replaced`
+      : `${node} is already a cluster member at ${addresses.join(', ')}; give this host another name (--node NAME)`;
   const seen = readClusterFromXml(read.value.cib, shell.io.now()).nodes;
   return seen.find(({ name }) => name === node)?.isUnclean === true
-    ? `${node} is not proven off: make sure that it is, then on a member: crm fence confirm ${node}`
+    ? `${node} is not confirmed off; make sure that it is off, then run on a member: crm fence confirm ${node}`
     : undefined;
 }
 
@@ -208,7 +208,9 @@ async function admit(
   const back = await catchHostFault(async () => ok(await replaceConf(shell, path, text)));
   return back.ok
     ? met
-    : fail(`${met.fault}; ${newcomer.node} stays in its corosync.conf, as ${back.fault}`);
+    : fail(
+        `${met.fault}; ${newcomer.node} could not be removed from that member's corosync.conf: ${back.fault}`,
+      );
 }
 
 /** Every member reads its file again, and all take it over or none. */
@@ -259,7 +261,7 @@ function obstacleToConf({ path, conf: own }: OwnCorosyncConf, text: string): str
   const names = own.nodes.map(({ name }) => name).join(', ');
   return isSame
     ? undefined
-    : `it is in another cluster, ${clusterName ?? 'without a name'} (${names})`;
+    : `it belongs to another cluster, ${clusterName ?? 'unnamed'} (${names})`;
 }
 
 function hasNodesOf({ nodes }: CorosyncConf, other: CorosyncConf): boolean {
@@ -272,7 +274,7 @@ export function parseAdmissionRequest(text: string): Result<AdmissionRequest, st
   try {
     read = JSON.parse(text);
   } catch {
-    return fail('this is no request of crm cluster join');
+    return fail('not a valid crm cluster join request');
   }
   const request = Object(read) as Partial<
     NewMember & { kind: string; conf: string; isReloaded: boolean; isDry: boolean }
@@ -284,7 +286,7 @@ export function parseAdmissionRequest(text: string): Result<AdmissionRequest, st
   const member = readNewMember(request);
   return (kind === 'prepare' || kind === 'admit') && member !== undefined
     ? ok({ kind, ...member })
-    : fail('this is no request of crm cluster join; both hosts need the same version');
+    : fail('not a valid crm cluster join request; both hosts must run the same version');
 }
 
 function readNewMember(request: Partial<NewMember>): NewMember | undefined {

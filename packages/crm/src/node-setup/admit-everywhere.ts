@@ -17,7 +17,7 @@ export async function reachOtherMembers(
     const reached = await host.reachMember(name, addresses[0] ?? name);
     if (!reached.ok) {
       for (const member of members) member.end();
-      return fail(`${name} needs the new corosync.conf, too: ${reached.fault}`);
+      return fail(`cannot reach ${name}, which also needs the new corosync.conf: ${reached.fault}`);
     }
     members.push(reached.value);
   }
@@ -44,7 +44,7 @@ export async function admitEverywhere(
   return faults.length === 0
     ? admitted
     : fail(
-        `${admitted.fault}; the cluster may still expect the vote of ${newcomer.node} (${faults.join('; ')}): on ${host.name}, crm corosync push, then crm corosync reload`,
+        `${admitted.fault}; the cluster may still expect the vote of ${newcomer.node} (${faults.join('; ')}): on ${host.name}, run crm corosync push, then crm corosync reload`,
       );
 }
 

@@ -45,7 +45,7 @@ function unusedOptions(
   const known = new Set(questions.map(({ option }) => option));
   return Object.keys(given)
     .filter((option) => !known.has(option))
-    .map((option) => `--${option} has no meaning with --fence ${given['fence'] ?? ''}`);
+    .map((option) => `--${option} does not apply to --fence ${given['fence'] ?? ''}`);
 }
 
 function unattended(
@@ -55,7 +55,7 @@ function unattended(
   const { answers, missing } = answerSetupUnattended(questionsFor, given);
   if (missing.length === 0) return ok(answers);
   return fail([
-    'there is no terminal to ask on; give these options:',
+    'cannot prompt without a terminal; specify these options:',
     ...missing.map(({ option, text, choices }) => {
       const words = choices === undefined ? '' : ` (${choices.map(({ word }) => word).join(', ')})`;
       return `  --${option}: ${text}${words}`;
@@ -87,5 +87,5 @@ function promptFor(shell: CrmShell, question: SetupQuestion): string {
   shell.io.err(`${text}\n`);
   for (const [index, { word, help }] of choices.entries())
     shell.io.err(`  ${index + 1}  ${word.padEnd(width)}  ${help}\n`);
-  return `Number or word${shown}: `;
+  return `Number or name${shown}: `;
 }

@@ -63,6 +63,6 @@ export function parseAdmissionAnswer<Value>(host: string, text: string): Result<
     return fail(`${host}: ${answer.fault}`);
   } catch {
     const [line = ''] = text.trim().split('\n');
-    return fail(`${host} does not understand: ${line.slice(0, 200)}`);
+    return fail(`unexpected response from ${host}: ${line.slice(0, 200)}`);
   }
 }

@@ -97,12 +97,12 @@ export async function drillFencing(
   const status = await callDaemonFromShell(shell, 'fence.status', {});
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
   const paths = status.value.paths.filter(({ target }) => nodes.includes(target));
-  shell.io.out('\nWho can switch off whom, tried just now (nothing was switched):\n');
+  shell.io.out('\nFencing paths, tested just now (no node was powered off):\n');
   for (const line of fencePathTable(paths)) shell.io.out(`  ${line}\n`);
   const unfenced = nodes.filter(
     (node) => !paths.some(({ target, last }) => target === node && last?.isGood === true),
   );
-  for (const node of unfenced) shell.io.out(`  ${node}: NOBODY can switch it off\n`);
+  for (const node of unfenced) shell.io.out(`  ${node}: CANNOT be fenced by any node\n`);
   for (const fault of faults) shell.io.err(`WARNING: ${fault}\n`);
   return unfenced.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
@@ -115,7 +115,7 @@ export async function fencingDangers(shell: CrmShell): Promise<readonly string[]
     read.ok && !clusterOption(readConfiguration(read.value.cib).configuration, 'stonith-enabled');
   if (isOff)
     return [
-      'fencing is switched off (stonith-enabled): once each node has its device, crm configure property stonith-enabled=true',
+      'fencing is disabled (stonith-enabled); once each node has a device, run crm configure property stonith-enabled=true',
     ];
   return race.ok ? race.value.cuts.flatMap((cut) => (cut.isSafe ? [] : [cut.verdict])) : [];
 }
@@ -124,7 +124,7 @@ function fencePathTable(paths: readonly FencePath[]): readonly string[] {
   const rows = paths.map(({ target, device, executor, last }) => {
     const time = last === null ? '' : ` in ${formatDuration(milliseconds(last.tookMs))}`;
     const result =
-      last === null ? 'not tried' : last.isGood ? `proven${time}` : `FAILED: ${last.words}`;
+      last === null ? 'not tested' : last.isGood ? `proven${time}` : `FAILED: ${last.words}`;
     return [target, `by ${executor}`, `with ${device}`, result] as const;
   });
   const width = (column: number): number =>

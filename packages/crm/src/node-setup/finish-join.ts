@@ -21,7 +21,7 @@ import { writeSetupRecord } from './setup-record.ts';
 
 /** Nobody but its own setup writes this file. */
 const WATCHDOG_THERE =
-  'copy /etc/holdfast/sbd from here to the same place there, then crm cluster restart there';
+  'copy /etc/holdfast/sbd from this host to each of those nodes, then run crm cluster restart on them';
 
 export type JoinedNode = {
   readonly cluster: AdmissionAnswers['look'];
@@ -51,7 +51,7 @@ export async function finishJoin(
   if (fenced !== SHELL_EXIT_OK)
     return reportShellError(
       shell,
-      `${node} has no fence device yet: nothing of it is recovered when it is lost (crm configure primitive fence-${node} stonith:…)`,
+      `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`,
     );
   // A node that is replaced leaves its device behind.
   const there = fenceKindNamed(cluster.known['fence']);
@@ -65,15 +65,15 @@ export async function finishJoin(
       : await fencingDangers(shell)),
   ];
   if (dangers.length > 0)
-    shell.io.out(`\nStill unsafe:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
+    shell.io.out(`\nRemaining risks:\n${dangers.map((each) => `  * ${each}\n`).join('')}`);
   shell.io.out(`
-A first service, and how it is:
+To create a first service and check its status:
 
     crm configure primitive shop ocf:holdfast:service params command="/usr/bin/sleep infinity" op monitor interval=10s
     crm status
 `);
   if (drilled !== SHELL_EXIT_OK)
-    printShellInfo(shell, `mend the device (crm configure show), then: crm fence drill ${node}`);
+    printShellInfo(shell, `fix the device (crm configure show), then run: crm fence drill ${node}`);
   return drilled;
 }
 
@@ -89,7 +89,7 @@ function describeFenceKind(
   return [
     ...(caveat === undefined ? [] : [caveat]),
     ...(isNewNeed
-      ? [`${others.join(' and ')} cannot be fenced that way yet: ${WATCHDOG_THERE}`]
+      ? [`${others.join(' and ')} cannot be fenced with this method yet: ${WATCHDOG_THERE}`]
       : []),
   ];
 }

@@ -37,7 +37,7 @@ export async function planFirstArbitrator(
   const ready = await checkHostForArbitrator(THIS_HOST, read.value);
   if (!ready.ok) return fail([ready.fault]);
   // After an interrupted setup, this node itself may be connected.
-  const fix = 'choose another --name, or leave it out to get a unique one';
+  const fix = 'choose another --name, or omit it to get a unique one';
   const conflict = isRepeated ? undefined : await clusterNameConflict(shell, read.value, fix);
   if (conflict !== undefined) return fail([conflict]);
   await warnAboutArbitratorPlacement(shell, read.value);

@@ -74,12 +74,12 @@ export async function setUpFirstNode(
   const running = await callDaemonFromShell(shell, 'cluster.status', {});
   if (running.ok && interruptedSetupRecord(shell) === undefined) {
     const { node, cluster } = running.value;
-    const text = `${node} is in the cluster ${cluster} already; crm cluster init --undo takes that back`;
+    const text = `${node} is already in cluster ${cluster}; to undo this, run crm cluster init --undo`;
     printShellInfo(shell, text);
     if (input.qnetdHostname !== undefined && running.value.quorum.device === null)
       return reportShellError(
         shell,
-        `it has no arbitrator: crm cluster init qdevice --qnetd-hostname ${input.qnetdHostname}`,
+        `the cluster has no arbitrator; add one with crm cluster init qdevice --qnetd-hostname ${input.qnetdHostname}`,
       );
     return SHELL_EXIT_OK;
   }
@@ -88,19 +88,19 @@ export async function setUpFirstNode(
   const { node, steps, begun } = plan.value;
   const foreign = foreignSetupFiles(shell, steps, begun);
   if (foreign.length > 0 && !input.force && !shell.options.isForced) {
-    const text = `this host has files of another cluster: ${foreign.join(', ')}; crm cluster start goes on with that one, --force makes a new one, and keeps them beside it`;
+    const text = `this host has files of another cluster: ${foreign.join(', ')}; run crm cluster start to keep using that cluster, or use --force to move the files aside and create a new one`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const beganAt = monotonicNow();
   shell.io.out(`Setting up ${node} …\n`);
   const done = await catchHostFault(() => carryOutFirstNode(shell, plan.value));
   if (!done.ok) {
-    const text = `${done.fault}. What is done stays: repeat the command to go on, or take it back with crm cluster init --undo`;
+    const text = `${done.fault}. Completed steps are kept: repeat the command to continue, or roll back with crm cluster init --undo`;
     return reportShellError(shell, text);
   }
   const seconds = ((monotonicNow() - beganAt) / 1000).toFixed(1);
   shell.io.out(
-    `${node} is the first node of a sealed cluster, on ${ringAddresses(plan.value.answers).join(' and ')} (${seconds} s).\n`,
+    `${node} is the first node of an encrypted cluster, on ${ringAddresses(plan.value.answers).join(' and ')} (${seconds} s).\n`,
   );
   tellNextSteps(shell, plan.value);
   return SHELL_EXIT_OK;
@@ -127,7 +127,7 @@ async function planFirstNode(
   if (!asked.ok) return asked;
   const answers = asked.value;
   const kind = fenceKindNamed(answers['fence']);
-  if (kind === undefined) return fail(['there is no such way to fence']);
+  if (kind === undefined) return fail(['unknown fencing method']);
   const watchdog = await findNodeWatchdog(shell, kind, answers);
   if (!watchdog.ok) return fail([watchdog.fault]);
   const conf = confOfFirstNode(shell, { name: input.name, record, node, answers });
@@ -171,7 +171,7 @@ function confOfFirstNode(
   const read = parseCorosyncConf(conf, CLUSTER_CONF_PATH);
   return read.ok && read.value.totem.clusterName === name
     ? ok(conf)
-    : fail(`--name "${name}" cannot stand in corosync.conf: write letters, digits and dashes`);
+    : fail(`--name "${name}" is not valid in corosync.conf; use letters, digits and hyphens`);
 }
 
 /** An arbitrator tells clusters apart by name. */
@@ -188,7 +188,7 @@ async function carryOutFirstNode(
   const ready = await awaitMembers(shell, [node], READY_MS_MAX);
   if (!ready.ok) return ready;
   const fenced = await configureFencing(shell, { kind, node, answers, others: [] });
-  if (fenced !== SHELL_EXIT_OK) return fail('the fence device was not accepted');
+  if (fenced !== SHELL_EXIT_OK) return fail('the fence device configuration was rejected');
   await writeSetupRecord(shell, { ...done.value, isComplete: true });
   return ok(undefined);
 }
@@ -202,38 +202,38 @@ function tellNextSteps(shell: CrmShell, { answers, kind }: FirstNodePlan): void 
   const addresses = ringAddresses(answers);
   const hint = firewallHint(shell.options.root);
   const notes = [
-    'one node alone protects nothing',
+    'a single node provides no redundancy',
     ...(addresses.length > 1
       ? []
-      : ['there is one network between the nodes; a second link outlives a cut cable']),
+      : ['the nodes have only one network link; add a second to survive a cable failure']),
     ...(caveat === undefined ? [] : [caveat]),
-    ...(hint === undefined ? [] : [`a firewall is on; it must let the ring through: ${hint}`]),
+    ...(hint === undefined ? [] : [`a firewall is active and must allow cluster traffic: ${hint}`]),
   ];
   shell.io.out(`
 On the next host, as root:
 
     crm cluster join ${addresses[0] ?? ''}
 
-Without ssh between them, crm cluster invite here gives a code for it.
+If the hosts have no SSH access to each other, run crm cluster invite here to get a join code.
 
-Still unsafe:
+Remaining risks:
 ${notes.map((each) => `  * ${each}\n`).join('')}`);
 }
 
 export async function undoClusterInit(shell: CrmShell): Promise<ShellExitCode> {
   const record = readSetupRecord(shell);
   if (record === undefined)
-    return reportShellError(shell, 'there is nothing to take back: no setup is on record here');
+    return reportShellError(shell, 'nothing to undo: no setup is recorded on this host');
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const members = status.ok ? status.value.ring.members : [];
   const others = members.filter((name) => name !== record.node);
   if (others.length > 0) {
-    const text = `${record.node} is in a cluster with ${others.join(', ')}: there, crm cluster remove ${record.node} takes it out`;
+    const text = `${record.node} is in a cluster with ${others.join(', ')}; to remove it, run crm cluster remove ${record.node} on another node`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const absent = shell.options.isForced ? [] : absentNodes(shell, record);
   if (absent.length > 0) {
-    const text = `${record.node} belongs to a cluster with ${absent.join(', ')}: there, crm cluster remove ${record.node} takes it out; where that is done, crm --force cluster init --undo cleans up here`;
+    const text = `${record.node} belongs to a cluster with ${absent.join(', ')}; run crm cluster remove ${record.node} on another node, then clean up here with crm --force cluster init --undo`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
   const undone = await catchHostFault(() => runSetupUndo(shell, record));

@@ -32,11 +32,11 @@ export function checkSetupPreconditions({
   if (cibFile !== undefined) return nothingRunsInCibFile(cibFile.path).message;
   // A node below another root is one of several on this machine.
   if (root !== '/') return undefined;
-  if (process.getuid?.() !== 0) return 'only root can do this: sudo crm cluster …';
+  if (process.getuid?.() !== 0) return 'this command requires root: sudo crm cluster …';
   const [other] = hostProcessesNamed(root, OTHERS);
   return other === undefined
     ? undefined
-    : `${other.name} runs here (pid ${other.pid}); stop it first: systemctl disable --now ${other.name === 'pacemakerd' ? 'pacemaker' : other.name}`;
+    : `${other.name} is running on this host (PID ${other.pid}); stop it first: systemctl disable --now ${other.name === 'pacemakerd' ? 'pacemaker' : other.name}`;
 }
 
 /** The watchdog to arm, and the disks it looks at, where this way to fence or another of the cluster needs them. */

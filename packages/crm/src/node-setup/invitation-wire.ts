@@ -51,7 +51,7 @@ export async function callInvitingHost(
   });
   const fault = await new Promise<string | undefined>((resolve) => {
     const late = setTimeout(() => {
-      resolve(`${address} does not answer: does a firewall let TCP ${port} through?`);
+      resolve(`${address} is not responding; check that the firewall allows TCP port ${port}`);
     }, REACH_MS);
     socket.once('secureConnect', () => {
       clearTimeout(late);
@@ -71,14 +71,16 @@ export async function callInvitingHost(
 
 function whyUnreached(code = ''): string {
   if (code === 'ECONNREFUSED')
-    return 'nobody waits there any more; get a new code with crm cluster invite';
+    return 'the invitation is no longer open; get a new code with crm cluster invite';
   return ['EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT'].includes(code)
-    ? `it cannot be reached from here (${code}); is this host in its network?`
-    : 'it does not know this code; get a new one with crm cluster invite';
+    ? `host is unreachable (${code}); check that both hosts are on the same network`
+    : 'the code was rejected; get a new one with crm cluster invite';
 }
 
 function hostBehind(socket: TLSSocket, name: string, takeCode: TakeJoinCode): AdmittingMember {
-  const hungUp = fail(`${name} has ended the call; get a new code there with crm cluster invite`);
+  const hungUp = fail(
+    `${name} closed the connection; run crm cluster invite there to get a new code`,
+  );
   let isOver = false;
   let hear: (answer: Result<string, string>) => void = () => undefined;
   readInvitationLines(socket, (line) => {
@@ -99,7 +101,7 @@ function hostBehind(socket: TLSSocket, name: string, takeCode: TakeJoinCode): Ad
           return;
         }
         const late = setTimeout(() => {
-          resolve(fail(`${name} did not answer within ${ANSWER_MS / 1000} s`));
+          resolve(fail(`${name} did not respond within ${ANSWER_MS / 1000} s`));
         }, ANSWER_MS);
         hear = (heard) => {
           clearTimeout(late);

@@ -39,7 +39,12 @@ export async function inviteHost(shell: CrmShell): Promise<ShellExitCode> {
     server.on('tlsClientError', () => {
       attempts += 1;
       if (attempts >= ATTEMPTS_MAX)
-        resolve(reportShellError(shell, `${attempts} calls without the code: the code is void`));
+        resolve(
+          reportShellError(
+            shell,
+            `${attempts} connection attempts without the correct code; the code has been revoked`,
+          ),
+        );
     });
     server.on('secureConnection', (socket) => {
       calls.add(socket);
@@ -51,10 +56,10 @@ export async function inviteHost(shell: CrmShell): Promise<ShellExitCode> {
       resolve(reportShellError(shell, `${address}: ${cause.message}`));
     });
     setTimeout(() => {
-      resolve(reportShellError(shell, 'nobody has joined: the code is void'));
+      resolve(reportShellError(shell, 'no host has joined; the code has expired'));
     }, OPEN_MS).unref();
     forget = shell.io.onInterrupt?.(() => {
-      printShellInfo(shell, 'the code is void');
+      printShellInfo(shell, 'the code has been revoked');
       resolve(SHELL_EXIT_INTERRUPTED);
     });
   });
@@ -75,11 +80,11 @@ function tellCode(shell: CrmShell, code: string): void {
 
     crm cluster join --code -
 
-It asks for this code, which is good for one host and for ${formatDuration(OPEN_MS)}:
+When prompted, enter this code, which is valid for one host and for ${formatDuration(OPEN_MS)}:
 
     ${code}
 
-This command waits for that host; Ctrl-C makes the code void.
+Waiting for that host. Press Ctrl-C to revoke the code.
 `);
 }
 
@@ -91,7 +96,7 @@ function answerCalls(shell: CrmShell, socket: TLSSocket, onJoined: () => void): 
   let hasNewConf = false;
   socket.on('close', () => {
     if (!hasNewConf) return;
-    shell.io.out("The new node is in this node's corosync.conf, too.\n");
+    shell.io.out("The new node was added to this node's corosync.conf.\n");
     onJoined();
   });
   readInvitationLines(socket, async (line) => {
@@ -103,7 +108,7 @@ function answerCalls(shell: CrmShell, socket: TLSSocket, onJoined: () => void): 
     if (request.value.kind === 'take-conf' && request.value.isDry !== true)
       hasNewConf = request.value.isReloaded === undefined;
     if (request.value.kind !== 'admit') return;
-    shell.io.out(`${request.value.node} is in the cluster.\n`);
+    shell.io.out(`${request.value.node} has joined the cluster.\n`);
     onJoined();
   });
 }

@@ -31,12 +31,12 @@ export async function openJoinCodes(
     const { address } = code.value;
     if (name !== undefined && isIP(wanted) !== 0 && !isSameAddress(address, wanted))
       return fail(
-        `this code is of the host at ${address}, and ${name} is at ${wanted}: run crm cluster invite there`,
+        `this code is for the host at ${address}, but ${name} is at ${wanted}; run crm cluster invite on that node`,
       );
     return isPossibleMemberAddress(address, hostAddresses(), where)
       ? ok(code.value)
       : fail(
-          `the code names ${address}, which is in no network that this host shares with others: look for a typing error; where a router is between the hosts, give --address as well`,
+          `the code refers to ${address}, which is not on any network that this host shares with others; check for typos, or add --address if there is a router between the hosts`,
         );
   };
 }
@@ -55,7 +55,7 @@ async function takeGivenCodes({ io }: CrmShell, given: readonly string[]): Promi
   return (name, address = '') => {
     const own = left.findIndex((code) => code.ok && isSameAddress(code.value.address, address));
     const [code] = left.splice(Math.max(0, own), 1);
-    const missing = `run crm cluster invite on ${name ?? 'a member'}, too, and give its code as well`;
+    const missing = `also run crm cluster invite on ${name ?? 'a member'}, and specify its code as well`;
     return Promise.resolve(code ?? fail(missing));
   };
 }

@@ -89,10 +89,10 @@ export async function joinCluster(
 function reportMembership(shell: CrmShell, { node, cluster, ring }: ClusterStatus): ShellExitCode {
   const isAlone = ring.members.length <= 1 && clusterConfNodes(shell).length <= 1;
   if (isAlone && readSetupRecord(shell)?.command === 'init') {
-    const text = `${node} has a cluster of its own here, ${cluster}: crm cluster init --undo takes that back, then join again`;
+    const text = `${node} already has its own cluster, ${cluster}; run crm cluster init --undo, then join again`;
     return reportShellError(shell, text, SHELL_EXIT_UNSAFE);
   }
-  printShellInfo(shell, `${node} is in the cluster ${cluster} already`);
+  printShellInfo(shell, `${node} is already in cluster ${cluster}`);
   return SHELL_EXIT_OK;
 }
 
@@ -105,10 +105,10 @@ async function joinOver(
   if (!cluster.ok) return reportShellError(shell, cluster.fault);
   const { cluster: name, nodes, now } = cluster.value;
   const names = nodes.map((node) => node.name).join(', ');
-  shell.io.out(`${host.name} is in the cluster ${name} (${names}).\n`);
+  shell.io.out(`${host.name} is in cluster ${name} (${names}).\n`);
   const apartMs = Math.abs(shell.io.now() - now);
   if (apartMs > CLOCKS_MS_MAX) {
-    const text = `the clocks of both hosts differ by ${Math.round(apartMs / 1000)} s; on both: timedatectl set-ntp true`;
+    const text = `the clocks of the two hosts differ by ${Math.round(apartMs / 1000)} s; run on both: timedatectl set-ntp true`;
     printShellWarning(shell, text);
   }
   const plan = await planJoin(shell, input, cluster.value);
@@ -123,12 +123,12 @@ async function joinOver(
   if (!joined.ok) {
     if (interruptedSetupRecord(shell) === undefined) return reportShellError(shell, joined.fault);
     const fault = joined.fault.replace(/(?<![.?])$/, '.');
-    const text = `${fault} Repeat the command to go on, or take back what was done here with crm cluster init --undo`;
+    const text = `${fault} Repeat the command to continue, or roll back this host with crm cluster init --undo`;
     return reportShellError(shell, text);
   }
   const seconds = ((monotonicNow() - beganAt) / 1000).toFixed(1);
   const members = joined.value.members.join(' and ');
-  shell.io.out(`${plan.value.newcomer.node} is in the cluster: ${members} (${seconds} s).\n`);
+  shell.io.out(`${plan.value.newcomer.node} has joined the cluster: ${members} (${seconds} s).\n`);
   const { newcomer, answers, kind } = plan.value;
   const { node } = newcomer;
   return finishJoin(shell, { ...joined.value, cluster: cluster.value, node, answers, kind });
@@ -212,7 +212,7 @@ async function carryOutJoin(
   const foreign = foreignSetupFiles(shell, steps.value, resumed.value);
   if (foreign.length > 0 && !force && !shell.options.isForced)
     return fail(
-      `this host has files of another cluster: ${foreign.join(', ')}; --force joins all the same, and keeps them beside it`,
+      `this host has files of another cluster: ${foreign.join(', ')}; use --force to move them aside and join anyway`,
     );
   shell.io.out(`Setting up ${newcomer.node} …\n`);
   const done = await carryOutSetup(shell, steps.value, resumed.value);
@@ -239,5 +239,5 @@ async function resumeJoin(
 function withFirewallHint({ options: { root } }: CrmShell, fault: string): string {
   if (!isMeetingFault(fault)) return fault;
   const hint = firewallHint(root);
-  return `${fault}; ${hint === undefined ? 'does a firewall let UDP 5405 through?' : `here: ${hint}`}`;
+  return `${fault}; ${hint === undefined ? 'check that the firewall allows UDP port 5405' : `on this host, run: ${hint}`}`;
 }

@@ -12,36 +12,44 @@ export const NODE_OPTIONS = [
   {
     name: '--node',
     value: { name: 'NAME', kind: 'text' },
-    help: 'what this node is called (the host name)',
+    help: 'name of this node; default: the host name',
   },
   {
     name: '--address',
     value: { name: 'ADDRESS', kind: 'address' },
     isRepeated: true,
-    help: 'of this host, once for each link',
+    help: 'address of this host; repeat for each link',
   },
   {
     name: '--fence',
     value: { name: 'KIND', kind: ['pdu', 'ipmi', 'sbd', 'watchdog', 'manual', 'none'] },
-    help: 'what can switch this host off',
+    help: 'fencing method for this host',
   },
   {
     name: '--fence-address',
     value: { name: 'ADDRESS', kind: 'host' },
-    help: 'of that device',
+    help: 'address of the fence device',
   },
-  { name: '--fence-plug', value: { name: 'OUTLET', kind: 'text' }, help: 'that feeds this host' },
-  { name: '--fence-user', value: { name: 'USER', kind: 'text' }, help: 'who may switch' },
+  {
+    name: '--fence-plug',
+    value: { name: 'OUTLET', kind: 'text' },
+    help: 'outlet that powers this host',
+  },
+  {
+    name: '--fence-user',
+    value: { name: 'USER', kind: 'text' },
+    help: 'user name for the fence device',
+  },
   {
     name: '--fence-disk',
     value: { name: 'DISK', kind: 'file' },
     isRepeated: true,
-    help: 'shared by all hosts, with SBD on it; one to three',
+    help: 'shared SBD disk; specify one to three',
   },
   {
     name: '--password-file',
     value: { name: 'FILE', kind: 'file' },
-    help: "with the device's password or community; - reads it from standard input",
+    help: "file with the device's password or SNMP community; - for standard input",
   },
 ] as const;
 
@@ -89,7 +97,7 @@ export async function givenSetupAnswers(
 export function setupNodeName(name: string): Result<string, string> {
   return /^[A-Za-z\d][\w.-]*$/.test(name) && !/^localhost\b/.test(name)
     ? ok(name)
-    : fail(`"${name}" is no name for a node: hostnamectl set-hostname NAME, or --node NAME`);
+    : fail(`"${name}" is not a valid node name; use hostnamectl set-hostname NAME or --node NAME`);
 }
 
 export function reportSetupFaults(shell: CrmShell, faults: readonly string[]): ShellExitCode {

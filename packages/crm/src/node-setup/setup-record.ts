@@ -56,7 +56,7 @@ export function obstacleToSetup(
 ): string | undefined {
   if (record === undefined) return undefined;
   if (record.command === command && sameNodeName(record.node, node)) return undefined;
-  return `crm cluster ${record.command} was interrupted here, for the node ${record.node}: repeat that, or take it back with crm cluster init --undo`;
+  return `crm cluster ${record.command} was interrupted on this host for node ${record.node}; repeat it, or roll it back with crm cluster init --undo`;
 }
 
 export function writeSetupRecord(shell: CrmShell, record: SetupRecord): Promise<void> {

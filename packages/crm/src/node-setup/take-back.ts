@@ -63,32 +63,34 @@ export async function takeBackSetupStep(
       const stopped = await callDaemonFromShell(shell, 'cluster.stop', { user });
       if (stopped.ok) {
         const ended = await awaitDaemonEnd(shell);
-        return ended.ok ? ok('holdfastd is stopped') : ended;
+        return ended.ok ? ok('stopped holdfastd') : ended;
       }
       return stopped.fault.code === 'unreachable' ? ok('') : fail(stopped.fault.message);
     }
     case 'no-boot': {
       const done = await setDaemonAtBoot(root, false);
-      return ok(done.ok ? 'it does not start at boot any more' : '');
+      return ok(done.ok ? 'holdfastd no longer starts at boot' : '');
     }
     case 'remove':
       await rm(join(root, undo.path), { force: true });
-      return ok(`${join(root, undo.path)} is removed`);
+      return ok(`removed ${join(root, undo.path)}`);
     case 'put-back':
       // Done already by an undo that was interrupted, or somebody has tidied up.
       if (!existsSync(join(root, undo.from)))
-        return ok(`${join(root, undo.from)} is not there: ${join(root, undo.path)} stays as it is`);
+        return ok(
+          `${join(root, undo.from)} does not exist, so ${join(root, undo.path)} is left unchanged`,
+        );
       if (dirname(undo.from) === undo.path) {
         await moveEntries(join(root, undo.from), join(root, undo.path));
         await rmdir(join(root, undo.from));
       } else await rename(join(root, undo.from), join(root, undo.path));
-      return ok(`${join(root, undo.path)} is what it was before`);
+      return ok(`restored ${join(root, undo.path)}`);
     case 'set-aside': {
       const path = join(root, undo.path);
       if (!existsSync(path) || readdirSync(path).length === 0) return ok('');
       const kept = await setFileAside(shell, undo.path);
       await mkdir(path, { recursive: true, mode: SETUP_STATE_MODE });
-      return ok(`what the cluster has stored is kept in ${join(root, kept)}`);
+      return ok(`the cluster's state is saved in ${join(root, kept)}`);
     }
   }
 }

@@ -8,26 +8,26 @@ import { manualEntries, type ManualPage } from './manual-page.ts';
 
 type Part = ManualPage['parts'][number];
 
-const DESCRIPTION = `crm shows and changes a cluster. With words it runs one command: crm resource stop web. Without, it asks for commands on a terminal, and otherwise reads them from standard input.
-Commands stand in levels. The name of a level alone goes there; changes made in the level configure take effect together, when it is left or with commit.
+const DESCRIPTION = `crm displays and configures a cluster. With arguments, it runs one command, such as crm resource stop web. Without arguments, it prompts for commands on a terminal, or reads them from standard input.
+Commands are grouped into levels. Type the name of a level to enter it. Changes made in the configure level take effect together when you commit or leave the level.
 A backslash at the end of a line joins it to the next. A line that begins with # is a comment.`;
 
 const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
   [0, 'done'],
-  [1, 'failed, or wrong as asked'],
+  [1, 'failed, or invalid request'],
   [3, 'not supported'],
-  [64, 'wrong use of a command'],
-  [66, 'a file is missing'],
-  [75, 'the daemon is in no cluster yet'],
-  [76, 'the daemon speaks another language'],
-  [77, 'not allowed'],
-  [78, 'a configuration is wrong'],
-  [102, 'no daemon answers'],
-  [103, 'somebody else changed the configuration meanwhile'],
-  [105, 'there is no such node or resource'],
+  [64, 'incorrect command usage'],
+  [66, 'file not found'],
+  [75, 'the daemon has not joined a cluster yet'],
+  [76, 'protocol mismatch between crm and holdfastd'],
+  [77, 'permission denied'],
+  [78, 'invalid configuration'],
+  [102, 'the daemon is not reachable'],
+  [103, 'the configuration was changed concurrently'],
+  [105, 'no such node or resource'],
   [106, 'no quorum'],
-  [107, 'dangerous, and not confirmed'],
-  [124, 'no answer in time'],
+  [107, 'unsafe operation, not confirmed'],
+  [124, 'timed out'],
   [130, 'interrupted with Ctrl-C'],
 ];
 
@@ -48,14 +48,14 @@ export async function crmManualPage(): Promise<ManualPage> {
   return {
     name: 'crm',
     version: installedVersion(),
-    summary: 'the shell of a Holdfast cluster',
+    summary: 'command-line shell for Holdfast clusters',
     parts: [
       { kind: 'section', text: 'SYNOPSIS' },
-      { kind: 'entry', name: 'crm [OPTION …] [LEVEL] [COMMAND] [WORD …]', text: '' },
+      { kind: 'entry', name: 'crm [OPTION …] [LEVEL] [COMMAND] [ARGUMENT …]', text: '' },
       { kind: 'section', text: 'DESCRIPTION' },
       { kind: 'paragraph', text: DESCRIPTION },
       { kind: 'section', text: 'OPTIONS' },
-      ...manualEntries([...options, ['-h, --help', 'these options']]),
+      ...manualEntries([...options, ['-h, --help', 'show the options']]),
       { kind: 'section', text: 'COMMANDS' },
       ...commandParts(await loadRootLevel()),
       { kind: 'subsection', text: 'Everywhere' },
@@ -65,13 +65,13 @@ export async function crmManualPage(): Promise<ManualPage> {
       ...manualEntries(EXIT_CODES.map(([code, meaning]) => [String(code), meaning])),
       { kind: 'section', text: 'ENVIRONMENT' },
       ...manualEntries([
-        ['HOLDFAST_ROOT', 'Stands for --root.'],
-        ['HOLDFAST_SOCKET', 'Stands for --socket.'],
-        ['CIB_file, CIB_shadow', 'Work on this file, or on this copy, as -c does.'],
+        ['HOLDFAST_ROOT', 'Equivalent to --root.'],
+        ['HOLDFAST_SOCKET', 'Equivalent to --socket.'],
+        ['CIB_file, CIB_shadow', 'Work on this file or shadow copy, as with -c.'],
       ]),
       { kind: 'section', text: 'FILES' },
       ...manualEntries([
-        ['~/.cache/crm/history', 'What was typed at the prompt, but for lines with secrets.'],
+        ['~/.cache/crm/history', 'Command history, excluding lines that contain secrets.'],
         ['/var/lib/pacemaker/cib/shadow.NAME', 'Copies of the configuration (crm cib).'],
       ]),
       { kind: 'section', text: 'SEE ALSO' },
@@ -99,6 +99,6 @@ function moreLines({
   return [
     ...(details === undefined ? [] : [details]),
     ...[...words, ...options].map(([name, help]) => `${name}: ${help}`),
-    ...(aliases.length === 0 ? [] : [`Other names: ${aliases.join(', ')}.`]),
+    ...(aliases.length === 0 ? [] : [`Aliases: ${aliases.join(', ')}.`]),
   ];
 }

@@ -56,9 +56,10 @@ export async function makeClusterReport(
     if (isPiped) shell.io.outBytes(await readFile(file));
     else shell.io.out(`${file}\n`);
     for (const { host, answer } of others)
-      if (!answer.ok) printShellWarning(shell, `nothing of ${host.name}: ${answer.fault}`);
+      if (!answer.ok)
+        printShellWarning(shell, `no data collected from ${host.name}: ${answer.fault}`);
     if (!isPiped)
-      printShellInfo(shell, 'passwords and keys are left out; look through it all the same');
+      printShellInfo(shell, 'passwords and keys were removed; review the report before sharing it');
     return SHELL_EXIT_OK;
   } finally {
     // At once: where nobody reads the report, the program ends in the next moment.
@@ -118,19 +119,19 @@ function collectFromOthers(
     const end = await access.run(words, { timeoutMs: NODE_MS_MAX });
     if (!end.ok) return end;
     const { code, stdout, stderr } = end.value;
-    if (code !== 0) return fail(`crm report failed there: ${stderr.trim()}`);
+    if (code !== 0) return fail(`crm report failed on that node: ${stderr.trim()}`);
     return unpackNodeReport(join(folder, name), stdout, clean);
   });
 }
 
-const CONTENTS = `In the folder of each node:
+const CONTENTS = `In the directory of each node:
   status.txt, configuration.crm, cib.xml   the cluster as this node sees it
-  verify.txt                               what is wrong with the configuration
-  decisions.txt                            why each resource is where it is
-  history.txt                              what was decided here, and when
-  fences.txt, fencing.txt                  what was fenced, and how it could be
-  var/log/holdfast, journal.txt            logs of that time
-  etc, var/lib/holdfast                    files of the cluster
+  verify.txt                               configuration errors and warnings
+  decisions.txt                            reasons for each resource's placement
+  history.txt                              scheduler decisions made on this node
+  fences.txt, fencing.txt                  fencing history and fencing paths
+  var/log/holdfast, journal.txt            logs for the time window
+  etc, var/lib/holdfast                    cluster configuration and state files
   system.txt, disks.txt, network.txt, clock.txt, processes.txt
 `;
 
@@ -147,7 +148,7 @@ function overviewOf(
     `Logs from ${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}`,
     '',
     'Nodes:',
-    `  ${self}: collected here`,
+    `  ${self}: collected locally`,
     ...lines,
     '',
     CONTENTS,

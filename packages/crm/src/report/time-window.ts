@@ -17,7 +17,7 @@ export function parseReportWindow(
   const begin =
     from === undefined ? ok(end.value - HOURS_BEFORE * 3_600_000) : parseMoment(from, nowMs);
   if (!begin.ok) return begin;
-  if (begin.value >= end.value) return fail('--from is not before --to');
+  if (begin.value >= end.value) return fail('--from must be earlier than --to');
   return ok({ fromMs: begin.value, toMs: end.value });
 }
 
@@ -33,7 +33,7 @@ export function parseMoment(text: string, nowMs: number): Result<number, string>
   const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d.*))?$/.exec(text) ?? [];
   const at = date === undefined ? NaN : Date.parse(`${date}T${time}`);
   return Number.isNaN(at)
-    ? fail(`"${text}" is no time; write 2h for two hours ago, 10:30, or "2026-12-21 10:30"`)
+    ? fail(`"${text}" is not a valid time; use 2h (two hours ago), 10:30, or "2026-12-21 10:30"`)
     : ok(at);
 }
 

@@ -106,14 +106,14 @@ function whyUnknown(agent: string, known: readonly string[]): string {
   const [standard = ''] = agent.split(':');
   if (known.includes(agent)) {
     const words = standard === 'stonith' ? '-o metadata' : 'meta-data';
-    return `${agent} is installed, but does not say what it takes: run it with "${words}" to see why`;
+    return `${agent} is installed, but did not provide metadata; run it with "${words}" to see why`;
   }
   const explained = explainGlueAgent(agent);
   if (explained !== undefined) return explained;
   const near = nearestAgent(agent, known);
   const hint =
     near === undefined
-      ? `"crm ra list ${standard}" tells which there are.`
+      ? `"crm ra list ${standard}" lists the available agents.`
       : `Did you mean ${near}?`;
   return `there is no agent ${agent} on this node. ${hint}`;
 }
@@ -170,7 +170,7 @@ export function readAgentMetadata(name: string, xml: string): Result<ShellAgentM
   if (!parsed.ok) {
     return fail({
       code: 'garbled',
-      message: `the metadata of ${name} is no XML: ${parsed.fault.what}`,
+      message: `the metadata of ${name} is not valid XML: ${parsed.fault.what}`,
     });
   }
   const root = parsed.value;

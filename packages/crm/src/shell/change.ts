@@ -45,7 +45,10 @@ function readFetchedCib({
 }: Methods['cib.query']['result']): Result<FetchedCib, RpcFault> {
   const parsed = parseXml(xml);
   if (parsed.ok) return ok({ cib: parsed.value, version });
-  return fail({ code: 'garbled', message: `The daemon's CIB is no XML: ${parsed.fault.what}.` });
+  return fail({
+    code: 'garbled',
+    message: `The daemon's CIB is not valid XML: ${parsed.fault.what}.`,
+  });
 }
 
 /** The same with an empty status: for whoever changes the configuration. */
@@ -171,7 +174,7 @@ export function reportShellReceipt(shell: CrmShell, receipt: Receipt): ShellExit
   if (!receipt.durable && receipt.storedOn.length > 0) {
     printShellWarning(
       shell,
-      `the change is stored on ${receipt.storedOn.join(', ')}, and is not safe yet: a node that is not proven down may know nothing of it, come back first, and win. Fence the missing node, or wait until it has joined.`,
+      `the change is stored on ${receipt.storedOn.join(', ')} but is not safe from loss yet: a node that is not confirmed off may lack it, come back first, and override it. Fence the missing node, or wait until it has joined.`,
     );
   }
   return SHELL_EXIT_OK;
@@ -190,7 +193,7 @@ export async function awaitShellReceipt(
 /** What is said of a node that the configuration does not know. */
 export function unknownNodeText(cib: XmlElement, name: string): string {
   const names = cibNodeNames(cib);
-  const hint = suggestShellWord(name, names) || ` There are ${names.join(', ')}.`;
+  const hint = suggestShellWord(name, names) || ` Known nodes: ${names.join(', ')}.`;
   return `there is no node ${name}.${names.length === 0 ? '' : hint}`;
 }
 

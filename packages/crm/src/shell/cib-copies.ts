@@ -57,7 +57,7 @@ export function cibCopyPath(shell: CrmShell, name: string): Result<string, strin
   if (name !== LIVE_CIB && /^\w[\w.-]*$/.test(name))
     return ok(shadowCibPath(name, copiesFolder(shell)));
   return fail(
-    `"${name}" cannot be the name of a copy: letters, digits, ".", "_" and "-" can, but for "${LIVE_CIB}"`,
+    `"${name}" is not a valid name for a copy: use letters, digits, ".", "_" and "-"; "${LIVE_CIB}" is reserved`,
   );
 }
 

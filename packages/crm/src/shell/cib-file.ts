@@ -35,7 +35,10 @@ export function openCibFile(shell: CrmShell, path: string): ShellCibFile {
 function refuse(method: string, path: string): Result<never, RpcFault> {
   // As an older daemon says: the shell sends the whole configuration then.
   if (method.startsWith('cib.'))
-    return fail({ code: 'unknown-method', message: `${path} is a file, which knows no ${method}` });
+    return fail({
+      code: 'unknown-method',
+      message: `${path} is a file and does not support ${method}`,
+    });
   return fail(nothingRunsInCibFile(path));
 }
 
@@ -43,7 +46,7 @@ function refuse(method: string, path: string): Result<never, RpcFault> {
 export function nothingRunsInCibFile(path: string): RpcFault {
   return {
     code: 'unsupported',
-    message: `${path} is a copy of the configuration, in which nothing runs; "cib use live" goes back to the cluster`,
+    message: `this command needs the live cluster, but ${path} is a copy of the configuration; switch back with "cib use live"`,
   };
 }
 
@@ -59,8 +62,8 @@ export async function readCibFile(
   }
   const parsed = parseXml(text);
   if (parsed.ok && parsed.value.name === 'cib') return parsed;
-  const what = parsed.ok ? `it begins with <${parsed.value.name}>` : parsed.fault.what;
-  return fail({ code: 'invalid', message: `${path} is no CIB: ${what}` });
+  const what = parsed.ok ? `its root element is <${parsed.value.name}>` : parsed.fault.what;
+  return fail({ code: 'invalid', message: `${path} is not a valid CIB: ${what}` });
 }
 
 function wordsOf(cause: unknown): string {
@@ -91,7 +94,10 @@ async function replaceInCibFile(
   if (!read.ok) return read;
   const version = versionOf(read.value);
   if (base !== version)
-    return fail({ code: 'stale', message: `${path} is now ${version}, and no longer ${base}` });
+    return fail({
+      code: 'stale',
+      message: `${path} has changed from version ${base} to ${version}`,
+    });
   const sent = parseXml(xml);
   if (!sent.ok) return fail({ code: 'invalid', message: sent.fault.what });
   return writeCibFile(
@@ -107,7 +113,7 @@ async function setAttributeInCibFile(
   { node, name, value, lifetime }: Methods['node.attribute']['params'],
 ): Promise<Result<Receipt, RpcFault>> {
   if (lifetime === 'reboot') {
-    const message = `${name} would last until ${node} leaves the cluster; ${path} keeps only what lasts`;
+    const message = `${name} would be a transient attribute of ${node}, but ${path} can store only permanent ones`;
     return fail({ code: 'unsupported', message });
   }
   const read = await readCibFile(shell, path);

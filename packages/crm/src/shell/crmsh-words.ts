@@ -2,41 +2,46 @@
 
 /** By the word, with its level in front of it where others may have such a word, too. */
 const INSTEAD: ReadonlyMap<string, string> = new Map([
+  ['cibstatus', 'use "crm simulate" with --node-fail NODE, --op-fail, --quorum or similar options'],
+  ['script', 'use a plain file with "crm configure load update FILE"'],
+  ['template', 'use "rsc_template" and a plain file with "crm configure load update FILE"'],
+  ['assist', 'use "rsc_template" for settings that resources share'],
+  ['sbd', 'prepare the disks with "holdfast sbd", then specify them in "crm cluster init"'],
+  ['site', 'tickets can only be simulated: "crm simulate --ticket-grant TICKET"'],
+  ['history exclude', 'filter with "resource", "node" or "events NODE"'],
+  ['history detail', 'use "show" for all details of a decision'],
+  ['history setnodes', 'use "events NODE …" to select nodes'],
   [
-    'cibstatus',
-    '"crm simulate --node-fail NODE" pretends it, and --op-fail, --quorum and others do',
+    'history source',
+    'the history always comes from the live cluster; use "crm report" to archive it',
   ],
-  ['script', 'a plain file for "crm configure load update FILE" does it'],
-  ['template', '"rsc_template" and a plain file for "crm configure load update FILE" do it'],
-  ['assist', '"rsc_template" holds what resources have in common'],
-  ['sbd', '"holdfast sbd" prepares the disks, "crm cluster init" asks for them'],
-  ['site', 'tickets can only be pretended: "crm simulate --ticket-grant TICKET"'],
-  ['history exclude', '"resource", "node" and "events NODE" show what you look for'],
-  ['history detail', '"show" tells everything that is known of a decision'],
-  ['history setnodes', '"events NODE …" shows those that you name'],
-  ['history source', 'the history is that of the live cluster; "crm report" packs it up'],
-  ['history refresh', 'every command asks the nodes anew'],
-  ['history session', '"limit" sets the time for this session, and "crm report" keeps it all'],
-  ['history diff', '"crm configure diff VERSION VERSION" shows what was changed'],
-  ['history wdiff', '"crm configure diff VERSION VERSION" shows what was changed'],
+  ['history refresh', 'every command queries the nodes again'],
+  [
+    'history session',
+    'use "limit" to set the time range for this session, and "crm report" to save the history',
+  ],
+  ['history diff', 'use "crm configure diff VERSION VERSION"'],
+  ['history wdiff', 'use "crm configure diff VERSION VERSION"'],
   [
     'history graph',
-    '"show DECISION --save-input FILE" and "crm simulate --xml-file FILE --save-dot FILE" make one',
+    'use "show DECISION --save-input FILE", then "crm simulate --xml-file FILE --save-dot FILE"',
   ],
-  ['cluster crash_test', '"crm fence drill NODE --really" has a node fenced'],
+  ['cluster crash_test', 'use "crm fence drill NODE --really" to fence a node'],
   [
     'configure rsctest',
-    '"crm ra validate AGENT NAME=VALUE …" asks the agent, "crm maintenance action RESOURCE start" calls it past the cluster',
+    'use "crm ra validate AGENT NAME=VALUE …" to check parameters, or "crm maintenance action RESOURCE start" to call the agent directly',
   ],
-  ['configure validate-all', '"crm ra validate AGENT NAME=VALUE …" asks the agent'],
+  ['configure validate-all', 'use "crm ra validate AGENT NAME=VALUE …" to check parameters'],
   [
     'configure default-timeouts',
-    '"crm ra info AGENT" tells what the agent advises; "op_defaults timeout=60s" is for all',
+    '"crm ra info AGENT" shows the recommended timeouts; "op_defaults timeout=60s" sets one for all operations',
   ],
 ]);
 
 /** Undefined: crmsh has no such word either. */
 export function insteadOfCrmshWord(level: string, word: string): string | undefined {
   const instead = INSTEAD.get(`${level} ${word}`) ?? INSTEAD.get(word);
-  return instead === undefined ? undefined : `"${word}" of crmsh is not here: ${instead}`;
+  return instead === undefined
+    ? undefined
+    : `the crmsh command "${word}" is not supported: ${instead}`;
 }

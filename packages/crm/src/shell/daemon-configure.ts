@@ -91,7 +91,7 @@ export async function runCrmConfigure(
 
 /** Ended with Ctrl-C, a shell of its own would change nothing either. */
 function storeWhileThere({ store, isGone }: CrmConfigureCaller): ShellCibStore {
-  const message = 'whoever asked for the change is gone; nothing was changed';
+  const message = 'the client has disconnected; nothing was changed';
   return {
     ...store,
     change: (edited, about) =>
@@ -116,7 +116,7 @@ function ioOf(
   // The terminal's name is sent where messages go to one.
   const isColored = wantsShellColors(undefined, environment['TERM'] !== undefined, environment);
   const notHere = (): never => {
-    throw new Error('this needs a shell of its own');
+    throw new Error('this operation requires a separate shell process');
   };
   return {
     out: (text) => {
@@ -134,7 +134,7 @@ function ioOf(
       if (!isTaken) {
         // Nothing was changed without it: the shell reads it, or says what is wrong with it.
         files.areUnread = true;
-        throw new Error('it is left to the shell');
+        throw new Error('the file must be read by a separate shell process');
       }
       const text = decompressText(bytes.value);
       if (text.ok) return text.value;

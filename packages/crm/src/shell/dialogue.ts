@@ -70,6 +70,6 @@ async function nodeForPrompt(shell: CrmShell): Promise<{ readonly name: string |
 /** A command that waits may want to know itself. Of any other the connection is cut, so that it ends. */
 function interruptCommand(shell: CrmShell): void {
   if (process.emit('SIGINT')) return;
-  printShellInfo(shell, 'interrupted; what the daemon was asked to do may still be done');
+  printShellInfo(shell, 'interrupted; the daemon may still complete the request');
   closeShell(shell);
 }

@@ -53,9 +53,11 @@ export function explainGlueAgent(agent: string): string | undefined {
     type !== agent && Object.hasOwn(SUCCESSORS, type) ? SUCCESSORS[type] : undefined;
   if (successor === undefined)
     return type.startsWith('external/')
-      ? `${agent} is a plugin of cluster-glue, which is not run here; "crm ra list stonith" tells which agents there are.`
+      ? `${agent} is a cluster-glue plugin, which is not supported; "crm ra list stonith" lists the available agents.`
       : undefined;
-  const names = Object.entries(successor.renamed ?? {}).map(([old, name]) => `${name} for ${old}`);
+  const names = Object.entries(successor.renamed ?? {}).map(
+    ([old, name]) => `${name} replaces ${old}`,
+  );
   const parameters = names.length === 0 ? '' : ` (${names.join(', ')})`;
-  return `${agent} is a plugin of cluster-glue, which is not run here. Take stonith:${successor.agent} in its place${parameters}; "crm ra info stonith:${successor.agent}" tells all its parameters.`;
+  return `${agent} is a cluster-glue plugin, which is not supported. Use stonith:${successor.agent} instead${parameters}; "crm ra info stonith:${successor.agent}" lists its parameters.`;
 }

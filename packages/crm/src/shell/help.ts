@@ -6,8 +6,8 @@ import { SHELL_LEVELS } from './levels.ts';
 
 /** Known at every level. */
 export const NAVIGATION_HELP: readonly HelpRow[] = [
-  ['help [LEVEL] [COMMAND]', 'Explains.'],
-  ['ls', 'Lists the commands and levels that are here.'],
+  ['help [LEVEL] [COMMAND]', 'Show help.'],
+  ['ls', 'Lists the commands and sublevels of this level.'],
   ['cd LEVEL, cd ..', 'Goes to another level.'],
   ['up, end', 'Leaves this level.'],
   ['quit, exit, bye', 'Leaves the shell.'],
@@ -27,8 +27,8 @@ export function describeShellLevel(level: ShellLevel, isRoot: boolean): string {
     ...formatHelpRows(NAVIGATION_HELP),
     '',
     isRoot
-      ? 'help COMMAND or help LEVEL COMMAND tells more.'
-      : `help COMMAND tells more, and so does crm ${level.name} COMMAND --help.`,
+      ? 'Use help COMMAND or help LEVEL COMMAND for details.'
+      : `Use help COMMAND or crm ${level.name} COMMAND --help for details.`,
   ].join('\n');
 }
 
@@ -44,7 +44,7 @@ export function describeShellCommand(command: ShellCommand, place: string): stri
     ...(details === undefined ? [] : ['', wrapHelpText(details)]),
     ...(words.length === 0 ? [] : ['', ...formatHelpRows(words)]),
     ...(options.length === 0 ? [] : ['', 'Options:', ...formatHelpRows(shellOptionRows(options))]),
-    ...(aliases.length === 0 ? [] : ['', `Other names: ${aliases.join(', ')}`]),
+    ...(aliases.length === 0 ? [] : ['', `Aliases: ${aliases.join(', ')}`]),
   ].join('\n');
 }
 

@@ -17,27 +17,27 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
   },
   resource: {
     aliases: ['rsc', 'res'],
-    help: 'Starts, stops and moves resources, and tells where they run.',
+    help: 'Starts, stops and moves resources, and shows where they run.',
     load: async () => (await import('../levels/resource.ts')).resourceLevel,
   },
   node: {
-    help: 'Standby, maintenance and attributes of nodes.',
+    help: 'Manages standby, maintenance and node attributes.',
     load: async () => (await import('../levels/node.ts')).nodeLevel,
   },
   cluster: {
-    help: 'The cluster as a whole, and this node in it.',
+    help: "Manages the cluster as a whole and this node's membership.",
     load: async () => (await import('../levels/cluster.ts')).clusterLevel,
   },
   corosync: {
-    help: 'The ring between the nodes, and its file corosync.conf.',
+    help: 'Manages the ring between the nodes and corosync.conf.',
     load: async () => (await import('../levels/corosync.ts')).corosyncLevel,
   },
   quorum: {
-    help: 'Votes, and what is done without enough of them.',
+    help: 'Manages votes and the behavior without quorum.',
     load: async () => (await import('../levels/quorum.ts')).quorumLevel,
   },
   fence: {
-    help: 'Fence devices: what they can do, what they did, and drills.',
+    help: 'Shows fence devices and the fencing history, and runs drills.',
     load: async () => (await import('../levels/fence.ts')).fenceShellLevel,
   },
   alert: {
@@ -45,23 +45,23 @@ export const SHELL_LEVELS: Readonly<Record<string, ShellLevelEntry>> = {
     load: async () => (await import('../levels/alert.ts')).alertShellLevel,
   },
   history: {
-    help: 'What the cluster decided, what led to it, and what it caused.',
+    help: 'Shows past decisions of the cluster, with their causes and effects.',
     load: async () => (await import('../levels/history.ts')).historyShellLevel,
   },
   volume: {
-    help: 'Disks that DRBD replicates: how their copies are, and the end of a split brain.',
+    help: 'Shows the status of DRBD-replicated disks and resolves a split brain.',
     load: async () => (await import('../levels/volume.ts')).volumeShellLevel,
   },
   maintenance: {
-    help: 'The cluster, or one resource, is left alone while somebody works on it.',
+    help: 'Puts the cluster or one resource into maintenance mode.',
     load: async () => (await import('../levels/maintenance.ts')).maintenanceLevel,
   },
   cib: {
-    help: 'Copies of the configuration, to try changes on.',
+    help: 'Manages copies of the configuration for trying out changes.',
     load: async () => (await import('../levels/cib.ts')).cibLevel,
   },
   ra: {
-    help: 'Agents: which there are, and their parameters.',
+    help: 'Lists agents and shows their parameters.',
     load: async () => (await import('../levels/ra.ts')).agentLevel,
   },
 };

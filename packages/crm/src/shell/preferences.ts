@@ -19,18 +19,18 @@ export const SHELL_PREFERENCES: readonly ShellPreference[] = [
     name: 'manage-children',
     choices: ['always', 'never', 'ask'],
     fallback: 'always',
-    help: 'does a change of a group reach the resources in it? "ask" is taken as "always"',
+    help: 'whether changing a group also changes its members; "ask" is treated as "always"',
   },
   {
     name: 'wait',
     choices: ['yes', 'no'],
     fallback: 'no',
-    help: 'is a command over only when the cluster has carried it out?',
+    help: 'whether commands wait until the cluster has applied the change',
   },
   {
     name: 'editor',
     fallback: '',
-    help: 'the program for "edit"; without it, what VISUAL and EDITOR name',
+    help: 'the program for "edit"; default: VISUAL or EDITOR',
   },
 ];
 

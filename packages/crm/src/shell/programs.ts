@@ -22,8 +22,8 @@ function howItEnded(child: {
   readonly signalCode: string | null;
 }): string {
   return child.signalCode === null
-    ? `ended with ${String(child.exitCode)}`
-    : `was ended by ${child.signalCode}`;
+    ? `exited with code ${String(child.exitCode)}`
+    : `was terminated by ${child.signalCode}`;
 }
 
 /** The user's editor for `text`, in a file that nobody else can read. */

@@ -85,7 +85,8 @@ export async function runCrmScript(
       worst = SHELL_EXIT_FAILED;
       level.changes?.refuseLine(shell, wholeCommandName(level, line), number);
       if (await isCibChoice(level, line)) {
-        const text = 'the rest was not run: it is for a configuration that could not be chosen';
+        const text =
+          'the remaining lines were not run, because the configuration that they apply to could not be selected';
         reportShellError(shell, text);
         level.changes?.discard(shell);
         break;
@@ -158,7 +159,10 @@ async function runBesideConfigure(
   rest: readonly string[],
 ): Promise<ShellExitCode> {
   if (rest.length === 0)
-    return reportShellError(place.shell, `here "${name}" needs its command in the same line`);
+    return reportShellError(
+      place.shell,
+      `at this level, "${name}" must be followed by a command on the same line`,
+    );
   const { level } = place;
   place.level = (await loadShellLevel(name)) ?? level;
   const code = await runWords(place, rest);
@@ -169,9 +173,9 @@ async function runBesideConfigure(
 /** Where a word is a command that is unknown here. */
 function whereElse(place: ShellSession, word: string): string {
   if (place.level === place.root) return '';
-  if (word in SHELL_LEVELS) return ` "cd ${word}" goes to that level.`;
+  if (word in SHELL_LEVELS) return ` Use "cd ${word}" to go to that level.`;
   const isAbove = place.root.commands.some(({ names }) => names.includes(word));
-  return isAbove ? ` It is a command of the level above ("up").` : '';
+  return isAbove ? ' It is a command of the parent level ("up").' : '';
 }
 
 /** `crm resource start x` runs one command below and comes back; `resource` alone stays there. */

@@ -12,7 +12,7 @@ export function decompressText(bytes: Uint8Array): Result<string, string> {
   try {
     unpacked = unpack(bytes);
   } catch (cause) {
-    return fail(`cannot be unpacked: ${errorMessage(cause)}`);
+    return fail(`cannot be decompressed: ${errorMessage(cause)}`);
   }
   return decodeTextFile(unpacked);
 }
@@ -30,7 +30,8 @@ function unpackBzip(bytes: Uint8Array): Uint8Array {
   let length = 0;
   bzip.decode(bytes, {
     writeByte: (byte) => {
-      if (length === UNPACKED_MAX) throw new Error(`more than ${UNPACKED_MAX} bytes come out`);
+      if (length === UNPACKED_MAX)
+        throw new Error(`the decompressed data exceeds ${UNPACKED_MAX} bytes`);
       if (length === unpacked.length) {
         const wider = new Uint8Array(length * 2);
         wider.set(unpacked);

@@ -19,7 +19,7 @@ const WATCH_MS = 1000;
 
 export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  timeline.step('7. Broken fencing: the PDU acknowledges and does nothing');
+  timeline.step('7. Broken fencing: the PDU acknowledges commands but ignores them');
   const active = activeDemoInstance(stage);
   const survivor = demoSurvivorOf(active);
   const starts = countDemoServiceStarts(stage);
@@ -30,10 +30,13 @@ export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
   const daemon = outlets.find((each) => each.name === active.node)?.pid;
   if (daemon === undefined || daemon === null) throw new Error(`${active.node} has no power`);
   process.kill(daemon, 'SIGKILL');
-  timeline.say('demo', `holdfastd on ${active.node} is killed; the service it started goes on`);
+  timeline.say(
+    'demo',
+    `killed holdfastd on ${active.node}; the service that it started keeps running`,
+  );
 
   const said = await waitForDemoValue(
-    'the survivor keeps trying and says so',
+    'the survivor retries fencing and logs the failures',
     LIMIT_MS,
     async () => {
       const shots = await pdu.shots(cursor, active.node);
@@ -47,32 +50,32 @@ export async function demoBrokenFencingStep(stage: DemoContext): Promise<void> {
   timeline.say(survivor, last);
   stage.promise({
     name: NAME,
-    promise: 'the survivor keeps trying, and says so',
-    measured: `${shots.length} orders to the PDU in ${formatDemoSeconds(labNowMs() - from)}; it says: ${last}`,
+    promise: 'the survivor retries fencing and logs the failures',
+    measured: `${shots.length} commands to the PDU in ${formatDemoSeconds(labNowMs() - from)}; log: ${last}`,
     held: shots.length >= TRIES_MIN && last.includes(active.node),
   });
   stage.promise({
     name: NAME,
-    promise: 'it does not start the service',
-    measured: `${countDemoServiceStarts(stage) - starts} starts; the old instance still serves, clients ${formatDemoSeconds(outageSince(stage, from))} without service`,
+    promise: 'the survivor does not start the service',
+    measured: `${countDemoServiceStarts(stage) - starts} starts; the old instance is still serving; client outage ${formatDemoSeconds(outageSince(stage, from))}`,
     held: started && activeDemoInstance(stage).pid === active.pid,
   });
 
   await pdu.fault({ lie: false });
   const repairedAt = labNowMs();
-  timeline.say('PDU', 'works again');
+  timeline.say('PDU', 'is working again');
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
   const off = (await pdu.events(cursor)).find((event) => event.kind === 'off');
   timeline.say(
     survivor,
-    `runs the service ${formatDemoSeconds(start.at - repairedAt)} after the repair`,
+    `started the service ${formatDemoSeconds(start.at - repairedAt)} after the repair`,
   );
   await waitForBothNodes(stage, LIMIT_MS);
-  timeline.say(active.node, 'is a member again');
+  timeline.say(active.node, 'has rejoined');
   stage.promise({
     name: NAME,
-    promise: 'when the PDU works again, it recovers, off before start',
-    measured: `service on ${survivor} ${formatDemoSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'never off' : `${formatDemoSeconds(start.at - off.at)} after off`}`,
+    promise: 'once the PDU works again, the node is powered off and then the service is recovered',
+    measured: `service on ${survivor} ${formatDemoSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatDemoSeconds(start.at - off.at)} after power-off`}`,
     held: off !== undefined && off.at < start.at && countDemoServiceStarts(stage) === starts + 1,
   });
 }

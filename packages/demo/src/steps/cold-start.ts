@@ -12,27 +12,31 @@ const WATCH_MS = 2 * DEMO_TOKEN_MS;
 
 export async function demoColdStartStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  timeline.step("1. Cold start: the example's corosync.conf, the addresses filled in");
+  timeline.step('1. Cold start: the example corosync.conf with the addresses filled in');
   timeline.say(
     'demo',
-    `the example has no token line; one is added, token: ${DEMO_TOKEN_MS}, the failover is promised for it`,
+    `the example sets no token timeout; adding token: ${DEMO_TOKEN_MS}, which the failover target assumes`,
   );
   await pdu.switch('haone', 'on');
-  timeline.say('PDU', 'outlet 1 is on: haone boots, alone');
-  const waiting = await waitForDemoValue('haone answers and waits', START_LIMIT_MS, async () => {
-    await failIfEnded(stage);
-    const status = await stage.status('haone');
-    return status !== undefined && status.quorum.waitingFor.length > 0 ? status : undefined;
-  });
-  timeline.say('haone', `waits for ${waiting.quorum.waitingFor.join(', ')}`);
+  timeline.say('PDU', 'outlet 1 is on: haone boots alone');
+  const waiting = await waitForDemoValue(
+    'haone responds and is waiting for its peer',
+    START_LIMIT_MS,
+    async () => {
+      await failIfEnded(stage);
+      const status = await stage.status('haone');
+      return status !== undefined && status.quorum.waitingFor.length > 0 ? status : undefined;
+    },
+  );
+  timeline.say('haone', `is waiting for ${waiting.quorum.waitingFor.join(', ')}`);
   const isPatient = await staysTrue(WATCH_MS, async () => {
     const status = await stage.status('haone');
     return status?.quorum.quorate === false && (await pdu.shots(0)).length === 0;
   });
   stage.promise({
     name: NAME,
-    promise: 'started alone, a node waits, says whom it waits for, and fences no node',
-    measured: `haone waits for ${waiting.quorum.waitingFor.join(', ')}; ${isPatient ? 'still so' : 'no longer so'} ${formatDemoSeconds(WATCH_MS)} later`,
+    promise: 'a node that starts alone waits, names the missing peer, and fences no node',
+    measured: `haone is waiting for ${waiting.quorum.waitingFor.join(', ')}; ${isPatient ? 'still waiting' : 'no longer waiting'} ${formatDemoSeconds(WATCH_MS)} later`,
     held: isPatient && waiting.quorum.waitingFor.join() === 'hatwo',
   });
 
@@ -49,8 +53,8 @@ export async function demoColdStartStep(stage: DemoContext): Promise<void> {
   const shots = await pdu.shots(0);
   stage.promise({
     name: NAME,
-    promise: 'with both there, both are quorate',
-    measured: `quorate ${formatDemoSeconds(tookMs)} after hatwo got power, ${shots.length} fencings`,
+    promise: 'once both nodes are up, both are quorate',
+    measured: `quorate ${formatDemoSeconds(tookMs)} after hatwo was powered on, ${shots.length} fencing operations`,
     held: shots.length === 0,
   });
 }
@@ -60,6 +64,6 @@ async function failIfEnded(stage: DemoContext): Promise<void> {
   const ended = (await stage.pdu.events(0)).find((event) => event.kind === 'exited');
   if (ended === undefined) return;
   throw new Error(
-    `holdfastd ended by itself: ${ended.how}; ${stage.lastWords('haone', 1).join('')}`,
+    `holdfastd exited unexpectedly: ${ended.how}; ${stage.lastWords('haone', 1).join('')}`,
   );
 }

@@ -28,7 +28,7 @@ export async function demoConfigureClusterStep(stage: DemoContext): Promise<void
   const shown = OBJECTS.filter((id) => ran.out.includes(id));
   stage.promise({
     name: NAME,
-    promise: 'a piped block is taken whole, and show repeats it',
+    promise: 'a piped script is applied completely, and show lists its objects',
     measured:
       ran.code === 0
         ? `exit code 0 after ${formatDemoSeconds(performance.now() - from)}, ${shown.length} of ${OBJECTS.length} objects shown`
@@ -36,24 +36,32 @@ export async function demoConfigureClusterStep(stage: DemoContext): Promise<void
     held: ran.code === 0 && shown.length === OBJECTS.length,
   });
 
-  const stored = await waitForDemoValue('both nodes have it on disk', LIMIT_MS, () => {
-    const holders = DEMO_NODE_NAMES.filter((name) => {
-      const cib = readDemoCib(stage.world.folder.root(name));
-      return OBJECTS.every((id) => cib.includes(`id="${id}"`));
-    });
-    return holders.length === DEMO_NODE_NAMES.length ? holders : undefined;
-  });
+  const stored = await waitForDemoValue(
+    'both nodes have the configuration on disk',
+    LIMIT_MS,
+    () => {
+      const holders = DEMO_NODE_NAMES.filter((name) => {
+        const cib = readDemoCib(stage.world.folder.root(name));
+        return OBJECTS.every((id) => cib.includes(`id="${id}"`));
+      });
+      return holders.length === DEMO_NODE_NAMES.length ? holders : undefined;
+    },
+  );
   const start = await waitForService(stage, 'haone', 0, LIMIT_MS);
   await waitForBothNodes(stage, LIMIT_MS);
-  const line = await waitForDemoValue('crm status shows it running', LIMIT_MS, async () => {
-    const status = await stage.crm('hatwo', ['status']);
-    return status.out.split('\n').find((each) => /\bweb\b.*Started haone/.test(each));
-  });
+  const line = await waitForDemoValue(
+    'crm status shows the service running',
+    LIMIT_MS,
+    async () => {
+      const status = await stage.crm('hatwo', ['status']);
+      return status.out.split('\n').find((each) => /\bweb\b.*Started haone/.test(each));
+    },
+  );
   timeline.say('crm', line.trim());
   stage.promise({
     name: NAME,
-    promise: 'both nodes have it on disk, and crm status shows the service running',
-    measured: `on disk of ${stored.join(' and ')}; ${line.trim()} (pid ${start.pid})`,
+    promise: 'both nodes have the configuration on disk, and crm status shows the service running',
+    measured: `stored on ${stored.join(' and ')}; ${line.trim()} (PID ${start.pid})`,
     held: true,
   });
 }

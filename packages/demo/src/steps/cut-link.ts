@@ -31,22 +31,26 @@ export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
   const from = labNowMs();
   await stage.link('cut');
   timeline.say('link', 'cut: every datagram between the nodes is dropped');
-  const [shot] = await waitForDemoValue('somebody shoots', LIMIT_MS, async () => {
+  const [shot] = await waitForDemoValue('a node is fenced', LIMIT_MS, async () => {
     const shots = await pdu.shots(cursor);
     return shots.length > 0 ? shots : undefined;
   });
   timeline.say(
     'PDU',
-    `the first fencing came ${formatDemoSeconds((shot?.at ?? from) - from)} after the cut`,
+    `the first fencing command arrived ${formatDemoSeconds((shot?.at ?? from) - from)} after the cut`,
   );
-  const waitingFor = await waitForDemoValue(`${loser} reboots and waits`, LIMIT_MS, async () => {
-    if (!(await hasBooted(stage, cursor, loser))) return undefined;
-    const status = await stage.status(loser);
-    return status !== undefined && status.quorum.waitingFor.length > 0
-      ? status.quorum.waitingFor
-      : undefined;
-  });
-  timeline.say(loser, `is up again and waits for ${waitingFor.join(', ')}`);
+  const waitingFor = await waitForDemoValue(
+    `${loser} has rebooted and is waiting for its peer`,
+    LIMIT_MS,
+    async () => {
+      if (!(await hasBooted(stage, cursor, loser))) return undefined;
+      const status = await stage.status(loser);
+      return status !== undefined && status.quorum.waitingFor.length > 0
+        ? status.quorum.waitingFor
+        : undefined;
+    },
+  );
+  timeline.say(loser, `is up again and waiting for ${waitingFor.join(', ')}`);
   const isCalm = await staysTrue(WATCH_MS, async () => {
     const [shots, status] = await Promise.all([pdu.shots(cursor), stage.status(loser)]);
     return (
@@ -65,8 +69,8 @@ export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
   });
   stage.promise({
     name: NAME,
-    promise: 'the node that the delay protects survives, and serves all the time',
-    measured: `${active.node} has had power all the time, clients ${formatDemoSeconds(outageMs)} without service`,
+    promise: 'the node that the delay protects survives and serves without interruption',
+    measured: `${active.node} never lost power; client outage ${formatDemoSeconds(outageMs)}`,
     held:
       (await pdu.shots(cursor, active.node)).length === 0 &&
       isSame(stage, active.pid) &&
@@ -74,8 +78,8 @@ export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
   });
   stage.promise({
     name: NAME,
-    promise: 'the loser reboots, waits (wait_for_all), fences nobody, starts nothing',
-    measured: `${loser} waits for ${waitingFor.join(', ')}; ${isCalm ? 'still so' : 'no longer so'} ${formatDemoSeconds(WATCH_MS)} later`,
+    promise: 'the fenced node reboots, waits (wait_for_all), fences no node and starts nothing',
+    measured: `${loser} is waiting for ${waitingFor.join(', ')}; ${isCalm ? 'still waiting' : 'no longer waiting'} ${formatDemoSeconds(WATCH_MS)} later`,
     held: isCalm && waitingFor.join() === active.node,
   });
   await heal(stage, { cursor, starts, pid: active.pid });
@@ -88,7 +92,7 @@ async function heal(
   const healedAt = labNowMs();
   await stage.link('heal');
   stage.timeline.say('link', 'healed');
-  await waitForDemoCondition('the loser is a member', LIMIT_MS, async () => {
+  await waitForDemoCondition('the fenced node has rejoined', LIMIT_MS, async () => {
     const status = await stage.status('haone');
     return status?.ring.members.length === 2;
   });
@@ -98,8 +102,9 @@ async function heal(
   const shots = await stage.pdu.shots(before.cursor);
   stage.promise({
     name: NAME,
-    promise: 'the link heals, the loser rejoins, nothing moves and no node is fenced',
-    measured: `rejoined after ${formatDemoSeconds(tookMs)}, ${shots.length - 1} more fencings`,
+    promise:
+      'when the link is restored, the fenced node rejoins, nothing moves and no node is fenced',
+    measured: `rejoined after ${formatDemoSeconds(tookMs)}, ${shots.length - 1} more fencing operations`,
     held: isCalm && shots.length === 1 && isSame(stage, before.pid),
   });
 }

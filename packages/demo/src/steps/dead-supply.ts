@@ -18,7 +18,7 @@ const WATCH_MS = 1000;
 
 export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  timeline.step('9. Two supplies: one PDU is dead, and the BMC, too');
+  timeline.step('9. Two power supplies: one PDU and the BMC are dead');
   const active = activeDemoInstance(stage);
   const survivor = demoSurvivorOf(active);
   const starts = countDemoServiceStarts(stage);
@@ -31,9 +31,12 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
   if (daemon === undefined) throw new Error(`${active.node} has no power`);
   const from = labNowMs();
   process.kill(daemon, 'SIGKILL');
-  timeline.say('demo', `holdfastd on ${active.node} is killed; the service it started goes on`);
+  timeline.say(
+    'demo',
+    `killed holdfastd on ${active.node}; the service that it started keeps running`,
+  );
 
-  const failed = await waitForDemoValue('the fence fails', LIMIT_MS, () =>
+  const failed = await waitForDemoValue('fencing fails', LIMIT_MS, () =>
     stage.log(survivor, from).find(({ event }) => event === 'fence-failed'),
   );
   timeline.say(survivor, failed.msg);
@@ -46,14 +49,15 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
   );
   stage.promise({
     name: NAME,
-    promise: 'one supply without power is no proof: nothing is recovered, and crm status says why',
-    measured: `${countDemoServiceStarts(stage) - starts} starts, the old instance serves; ${line === '' ? 'status says nothing' : 'status names the dead PDU'}`,
+    promise:
+      'cutting one of two supplies does not confirm the node off: nothing is recovered, and crm status shows why',
+    measured: `${countDemoServiceStarts(stage) - starts} starts; the old instance is still serving; ${line === '' ? 'status shows no cause' : 'status names the dead PDU'}`,
     held: isCalm && line !== '',
   });
 
   await pdu.fault({ silent: false }, demoBmcOf(active.node));
   const repairedAt = labNowMs();
-  timeline.say('demo', `the BMC of ${active.node} answers again`);
+  timeline.say('demo', `the BMC of ${active.node} is responding again`);
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
   const off = (await pdu.events(cursor)).find(
     (event) => event.kind === 'machine' && event.power === 'off',
@@ -63,11 +67,12 @@ export async function demoDeadSupplyStep(stage: DemoContext): Promise<void> {
     (await pdu.status()).outlets.every(({ power }) => power === 'on'),
   );
   await pdu.fault({ silent: false }, 'second-pdu');
-  timeline.say(active.node, 'is a member again, on both supplies');
+  timeline.say(active.node, 'has rejoined, with both supplies powered');
   stage.promise({
     name: NAME,
-    promise: 'with the BMC alive it recovers, off before start; the supply that was cut comes back',
-    measured: `service on ${survivor} ${formatDemoSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'never off' : `${formatDemoSeconds(start.at - off.at)} after off`}`,
+    promise:
+      'once the BMC works, the node is powered off, then the service is recovered; the cut supply is restored',
+    measured: `service on ${survivor} ${formatDemoSeconds(start.at - repairedAt)} after the repair, ${off === undefined ? 'no power-off' : `${formatDemoSeconds(start.at - off.at)} after power-off`}`,
     held: off !== undefined && off.at < start.at && countDemoServiceStarts(stage) === starts + 1,
   });
 }

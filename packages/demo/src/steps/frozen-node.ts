@@ -20,7 +20,7 @@ const WATCH_MS = 2000;
 
 export async function demoFrozenNodeStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  timeline.step('6. Frozen node: SIGSTOP for the active node, past the token time');
+  timeline.step('6. Frozen node: the active node gets SIGSTOP for longer than the token timeout');
   const active = activeDemoInstance(stage);
   const survivor = demoSurvivorOf(active);
   const starts = countDemoServiceStarts(stage);
@@ -35,33 +35,33 @@ export async function demoFrozenNodeStep(stage: DemoContext): Promise<void> {
   const offAt = off?.at ?? Infinity;
   timeline.say(
     survivor,
-    `runs the service ${formatDemoSeconds(start.at - frozenAt)} after the freeze`,
+    `started the service ${formatDemoSeconds(start.at - frozenAt)} after the freeze`,
   );
   stage.promise({
     name: NAME,
-    promise: 'the peer fences before it starts the service',
+    promise: 'the peer fences the frozen node before it starts the service',
     measured:
       off === undefined
-        ? 'the frozen node was never switched off'
-        : `off ${formatDemoSeconds(offAt - frozenAt)} after the freeze, started at ${formatDemoSeconds(start.at - frozenAt)}; clients ${formatDemoSeconds(outageSince(stage, frozenAt))} without service`,
+        ? 'the frozen node was never powered off'
+        : `powered off ${formatDemoSeconds(offAt - frozenAt)} after the freeze, service started after ${formatDemoSeconds(start.at - frozenAt)}; client outage ${formatDemoSeconds(outageSince(stage, frozenAt))}`,
     held: offAt < start.at && off?.by.kind === 'snmp',
   });
 
   const awake = frozen.filter((each) => thaw(each));
   timeline.say(
     'demo',
-    `SIGCONT to the ${frozen.length} that were frozen: ${awake.length} are there`,
+    `sent SIGCONT to the ${frozen.length} frozen processes; ${awake.length} still exist`,
   );
   await waitForBothNodes(stage, LIMIT_MS);
-  timeline.say(active.node, 'is a member again');
+  timeline.say(active.node, 'has rejoined');
   const stays = await staysTrue(WATCH_MS, () => countDemoServiceStarts(stage) === starts + 1);
   const words = stage
     .journal()
     .filter((entry) => entry.pid === active.pid && entry.at > frozenAt + DEMO_BEAT_MS);
   stage.promise({
     name: NAME,
-    promise: 'the frozen node never thaws into a running one; it rejoins, and nothing moves back',
-    measured: `${awake.length} of ${frozen.length} processes woke up, ${words.length} journal entries from the frozen service; the service is on ${activeDemoInstance(stage).node}`,
+    promise: 'the frozen processes never resume; the node rejoins, and nothing moves back',
+    measured: `${awake.length} of ${frozen.length} processes resumed, ${words.length} journal entries from the frozen service; the service is on ${activeDemoInstance(stage).node}`,
     held: awake.length === 0 && words.length === 0 && stays,
   });
 }

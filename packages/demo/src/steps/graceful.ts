@@ -39,7 +39,7 @@ async function standby(stage: DemoContext): Promise<void> {
   stage.promise({
     name: NAME,
     promise: 'standby moves the service away',
-    measured: `from ${from} to ${to}, clients ${formatDemoSeconds(outageMs)} without it`,
+    measured: `from ${from} to ${to}; client outage ${formatDemoSeconds(outageMs)}`,
     held:
       away.code === 0 &&
       activeDemoInstance(stage).node === to &&
@@ -55,7 +55,7 @@ async function standby(stage: DemoContext): Promise<void> {
     promise: 'online does not move it back',
     measured: stays
       ? `still on ${to} ${formatDemoSeconds(WATCH_MS)} later`
-      : 'it was started again',
+      : 'the service was started again',
     held: back.code === 0 && stays && activeDemoInstance(stage).node === to,
   });
 }
@@ -71,14 +71,14 @@ async function killed(stage: DemoContext): Promise<void> {
     () => readLabProcess(pid) === undefined,
   );
   stage.kills.push({ kind: 'killed', pid, at: labNowMs() });
-  stage.timeline.say('demo', `the service's process ${pid} on ${node} is killed`);
+  stage.timeline.say('demo', `killed the service process ${pid} on ${node}`);
   const next = await waitForService(stage, node, starts, LIMIT_MS);
   await waitForBothNodes(stage, LIMIT_MS);
   const tookMs = next.at - from;
   stage.promise({
     name: NAME,
-    promise: `a killed service process is restarted by its monitor within ${formatDemoSeconds(RESTART_MS_MAX)}`,
-    measured: `restarted on ${node} after ${formatDemoSeconds(tookMs)}, clients ${formatDemoSeconds(outageSince(stage, from))} without it`,
+    promise: `a killed service process is detected and restarted within ${formatDemoSeconds(RESTART_MS_MAX)}`,
+    measured: `restarted on ${node} after ${formatDemoSeconds(tookMs)}; client outage ${formatDemoSeconds(outageSince(stage, from))}`,
     held: tookMs <= RESTART_MS_MAX && countDemoServiceStarts(stage) === starts + 1,
   });
 }

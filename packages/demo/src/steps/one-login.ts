@@ -15,7 +15,7 @@ const WATCH_MS = 2000;
 export async function demoSingleLoginPduStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   timeline.step(
-    '10. One login: an old PDU through which both nodes fence each other at once, without any delay',
+    '10. One login: both nodes fence each other without a delay, through an old PDU that allows one session',
   );
   await plugInto(stage, 'old');
   await configure(stage, configurationFor(stage.world));
@@ -27,30 +27,35 @@ export async function demoSingleLoginPduStep(stage: DemoContext): Promise<void> 
     (await pdu.events(cursor)).flatMap((event) =>
       event.kind === 'machine' && event.power === 'off' ? [event.machine] : [],
     );
-  const loser = await waitForDemoValue('one of them is off', LIMIT_MS, async () => {
+  const loser = await waitForDemoValue('one node is powered off', LIMIT_MS, async () => {
     const names = await killed();
     return DEMO_NODE_NAMES.find((name) => names.includes(name));
   });
   const survivor = otherDemoNode(loser);
   timeline.say(
     'PDU',
-    `${survivor} was let in first: ${loser} is off ${formatDemoSeconds(labNowMs() - from)} after the cut`,
+    `${survivor} logged in first: ${loser} was powered off ${formatDemoSeconds(labNowMs() - from)} after the cut`,
   );
-  await waitForDemoCondition(`the service runs on ${survivor}`, LIMIT_MS, () =>
+  await waitForDemoCondition(`the service is running on ${survivor}`, LIMIT_MS, () =>
     isServedOn(stage, survivor),
   );
-  await waitForDemoCondition(`${loser} is up again and waits`, LIMIT_MS, async () => {
-    const status = await stage.status(loser);
-    return status !== undefined && status.quorum.waitingFor.length > 0;
-  });
+  await waitForDemoCondition(
+    `${loser} is up again and waiting for its peer`,
+    LIMIT_MS,
+    async () => {
+      const status = await stage.status(loser);
+      return status !== undefined && status.quorum.waitingFor.length > 0;
+    },
+  );
   const isCalm = await staysTrue(WATCH_MS, async () => (await killed()).length === 1);
   const turnedAway = (await pdu.events(cursor)).filter(
     (event) => event.kind === 'session' && event.what === 'busy',
   );
   stage.promise({
     name: NAME,
-    promise: 'of two nodes that fence each other at once exactly one survives, and serves',
-    measured: `${survivor}; ${(await killed()).length} node was switched off, ${turnedAway.length} logins were turned away`,
+    promise:
+      'when two nodes fence each other at the same time, exactly one survives and runs the service',
+    measured: `${survivor}; ${(await killed()).length} node was powered off, ${turnedAway.length} logins were refused`,
     held: isCalm && activeDemoInstance(stage).node === survivor,
   });
   await stage.link('heal');
@@ -77,7 +82,10 @@ async function plugInto(stage: DemoContext, which: 'old' | 'new'): Promise<void>
   const modern = ['rack-pdu', 'second-pdu'] as const;
   await all('on', which === 'old' ? ['old-pdu'] : modern);
   await all('off', which === 'old' ? modern : ['old-pdu']);
-  const text = which === 'old' ? 'both nodes hang on the old one now' : 'both are back on the two';
+  const text =
+    which === 'old'
+      ? 'both nodes are now powered by the old PDU'
+      : 'both nodes are back on the two newer PDUs';
   stage.timeline.say('PDU', text);
 }
 

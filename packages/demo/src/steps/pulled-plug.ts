@@ -23,7 +23,7 @@ const POWER_RETURNS_LIMIT_MS = 5000;
 
 export async function demoPulledPlugStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  timeline.step('4. Pulled plug: the active node loses its power');
+  timeline.step('4. Pulled plug: the active node loses power');
   const active = activeDemoInstance(stage);
   const survivor = demoSurvivorOf(active);
   const starts = countDemoServiceStarts(stage);
@@ -31,17 +31,20 @@ export async function demoPulledPlugStep(stage: DemoContext): Promise<void> {
   await pdu.switch(active.node, 'off');
   const cut = (await pdu.events(cursor)).find((event) => event.kind === 'cutting');
   if (cut === undefined) throw new Error('the PDU has no record of the cut');
-  timeline.say('PDU', `power of ${active.node} is cut by hand`);
+  timeline.say('PDU', `manually cut the power of ${active.node}`);
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
   const news = readNews(stage.log(survivor, cut.at));
-  timeline.say(survivor, `members again after ${formatDemoSeconds(news.membershipAt - cut.at)}`);
+  timeline.say(
+    survivor,
+    `formed a new membership after ${formatDemoSeconds(news.membershipAt - cut.at)}`,
+  );
   timeline.say(survivor, news.confirmed.msg);
   timeline.say('client', `${formatDemoSeconds(outageSince(stage, cut.at))} without service`);
 
   const noticedMs = news.membershipAt - cut.at;
   stage.promise({
     name: NAME,
-    promise: `from the cut to the new membership at most ${formatDemoSeconds(MEMBERSHIP_MS_MAX)} (token 1 s)`,
+    promise: `the new membership forms within ${formatDemoSeconds(MEMBERSHIP_MS_MAX)} of the power cut (token 1 s)`,
     measured: formatDemoSeconds(noticedMs),
     held: noticedMs >= 0 && noticedMs <= MEMBERSHIP_MS_MAX,
   });
@@ -49,15 +52,15 @@ export async function demoPulledPlugStep(stage: DemoContext): Promise<void> {
   const limitMs = START_MS_MAX + news.deviceMs;
   stage.promise({
     name: NAME,
-    promise: `from membership to the service's start at most ${formatDemoSeconds(START_MS_MAX)} plus the device's own time`,
-    measured: `${formatDemoSeconds(tookMs)}, of it ${formatDemoSeconds(news.deviceMs)} the device's`,
+    promise: `the service starts within ${formatDemoSeconds(START_MS_MAX)} of the new membership, plus the fence device's time`,
+    measured: `${formatDemoSeconds(tookMs)}, including ${formatDemoSeconds(news.deviceMs)} for the device`,
     held: tookMs <= limitMs,
   });
   const asked = await offConfirmedAt(stage, cursor, active.node);
   stage.promise({
     name: NAME,
     promise:
-      'the survivor fences, has "off" confirmed by the PDU, and only then starts the service',
+      'the survivor fences the node, and starts the service only after the PDU confirms "off"',
     measured: `off confirmed ${formatDemoSeconds(start.at - asked)} before the start`,
     held: asked < start.at && news.confirmed.time <= start.at,
   });
@@ -75,18 +78,18 @@ async function powerReturns(
   };
   // A fence that reboots gives the power back itself.
   const gaveBack = await waitForDemoValue(
-    'the fence gives the power back',
+    'fencing restores power',
     POWER_RETURNS_LIMIT_MS,
     isOn,
   ).catch(() => undefined);
   if (gaveBack === undefined) await stage.pdu.switch(victim, 'on');
-  stage.timeline.say('PDU', `power of ${victim} returns`);
+  stage.timeline.say('PDU', `power to ${victim} is restored`);
   await waitForBothNodes(stage, LIMIT_MS);
-  stage.timeline.say(victim, 'is a member again');
+  stage.timeline.say(victim, 'has rejoined');
   const stays = await staysTrue(WATCH_MS, () => countDemoServiceStarts(stage) === starts + 1);
   stage.promise({
     name: NAME,
-    promise: 'power returns, the node rejoins, nothing moves back',
+    promise: 'when power returns, the node rejoins and nothing moves back',
     measured: stays
       ? `rejoined; the service is still on ${activeDemoInstance(stage).node} ${formatDemoSeconds(WATCH_MS)} later`
       : 'the service was started again',
@@ -108,7 +111,7 @@ function readNews(log: readonly DemoLogEntry[]): News {
     return entry;
   };
   const confirmed = find('fence-confirmed');
-  const said = /proven in (\d+) ms/.exec(confirmed.msg)?.[1];
+  const said = /confirmed off in (\d+) ms/.exec(confirmed.msg)?.[1];
   const deviceMs = said === undefined ? confirmed.time - find('fence-started').time : Number(said);
   return { membershipAt: find('membership').time, confirmed, deviceMs };
 }

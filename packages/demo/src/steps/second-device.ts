@@ -30,7 +30,7 @@ export const DEMO_FENCING_TOPOLOGY = `fencing_topology ${DEMO_NODE_NAMES.map(
 
 export async function demoSecondDeviceStep(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
-  timeline.step('8. BMC first, two PDUs second: the rack loses its power, and the BMC with it');
+  timeline.step('8. BMC first, then two PDUs: the node loses power, and so does its BMC');
   await configure(stage);
   const active = activeDemoInstance(stage);
   const survivor = demoSurvivorOf(active);
@@ -38,7 +38,7 @@ export async function demoSecondDeviceStep(stage: DemoContext): Promise<void> {
   const cursor = await pdu.cursor();
   const from = labNowMs();
   await Promise.all(SUPPLIES.map((supply) => pdu.switch(active.node, 'off', supply)));
-  timeline.say('PDU', `both plugs of ${active.node} are pulled; its BMC is dead, too`);
+  timeline.say('PDU', `pulled both plugs of ${active.node}; its BMC is dead too`);
   const start = await waitForService(stage, survivor, starts, LIMIT_MS);
   const said = (await pdu.events(cursor)).filter(
     (event) =>
@@ -51,21 +51,22 @@ export async function demoSecondDeviceStep(stage: DemoContext): Promise<void> {
   const next = stage
     .log(survivor, from)
     .find(({ event, msg }) => event === 'fence-level' && msg.includes(demoBmcOf(active.node)));
-  timeline.say(survivor, next?.msg ?? 'says nothing of the BMC');
+  timeline.say(survivor, next?.msg ?? 'logged nothing about the BMC');
   stage.promise({
     name: NAME,
-    promise: 'a silent BMC is no proof: both PDUs must say "off" before the service starts',
-    measured: `"off" said by ${provenBy.join(' and ')}; service on ${survivor} ${formatDemoSeconds(start.at - from)} after the cut, ${formatDemoSeconds(DEMO_PROTECTING_DELAY_MS)} of it the delay`,
+    promise:
+      'an unresponsive BMC confirms nothing: both PDUs must report "off" before the service starts',
+    measured: `"off" reported by ${provenBy.join(' and ')}; service on ${survivor} ${formatDemoSeconds(start.at - from)} after the cut, including a fencing delay of ${formatDemoSeconds(DEMO_PROTECTING_DELAY_MS)}`,
     held: provenBy.length === SUPPLIES.length && next !== undefined,
   });
   await waitForBothNodes(stage, LIMIT_MS);
-  timeline.say(active.node, 'has power again, and is a member');
+  timeline.say(active.node, 'has power again and has rejoined');
 }
 
 async function configure(stage: DemoContext): Promise<void> {
   const { timeline, pdu } = stage;
   await Promise.all(DEMO_NODE_NAMES.map((name) => pdu.switch(name, 'on', 'second-pdu')));
-  timeline.say('PDU', 'a second one feeds the second supply of both nodes');
+  timeline.say('PDU', 'a second PDU now feeds the second supply of both nodes');
   const block = configurationFor(stage.world);
   for (const line of block.split('\n')) if (line !== '') timeline.say('crm', line);
   const ran = [
@@ -78,8 +79,8 @@ async function configure(stage: DemoContext): Promise<void> {
   const verdict = ran[3]?.out.split('\n').find((line) => line.includes('=>')) ?? 'no survivor';
   stage.promise({
     name: NAME,
-    promise: 'crm verify has nothing to say, and crm fence race names the survivor of a cut',
-    measured: `${verify === '' ? 'nothing' : verify}; ${verdict.trim()}`,
+    promise: 'crm verify finds no problems, and crm fence race names the survivor of a split',
+    measured: `${verify === '' ? 'no problems' : verify}; ${verdict.trim()}`,
     held: ran.every(({ code }) => code === 0) && verify === '',
   });
   await waitForBothNodes(stage, LIMIT_MS);

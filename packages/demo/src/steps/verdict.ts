@@ -16,8 +16,8 @@ export async function judgeWholeDemo(stage: DemoContext): Promise<void> {
     promise: 'no two instances of the service ever overlapped',
     measured:
       worst === undefined
-        ? `${instances.length} instances, each certainly over before the next began; ${refusals.length} found the address in use`
-        : `${overlaps.length} overlaps: ${worst.second.node} began while ${worst.first.node} was not over`,
+        ? `${instances.length} instances, each confirmed stopped before the next started; ${refusals.length} found the address in use`
+        : `${overlaps.length} overlaps: ${worst.second.node} started before ${worst.first.node} had stopped`,
     held: overlaps.length === 0 && refusals.length === 0 && instances.length > 0,
   });
 }

@@ -9,22 +9,22 @@ import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 import { changeToolTransient } from '../transient.ts';
 
 const OPTIONS = {
-  name: { spelled: '-n --name', value: 'NAME', help: 'the attribute' },
-  pattern: { spelled: '-P --pattern', value: 'REGEX', help: 'all attributes that match it' },
+  name: { spelled: '-n --name', value: 'NAME', help: 'attribute name' },
+  pattern: { spelled: '-P --pattern', value: 'REGEX', help: 'select all matching attributes' },
   update: { spelled: '-U --update -v', value: 'VALUE', help: 'set the value' },
   updateBoth: { spelled: '-B --update-both', value: 'VALUE', help: 'set the value and its delay' },
-  updateDelay: { spelled: '-Y --update-delay', help: 'set the delay alone' },
+  updateDelay: { spelled: '-Y --update-delay', help: 'set only the delay' },
   query: { spelled: '-Q --query', help: 'show the value (default)' },
   delete: { spelled: '-D --delete', help: 'remove the value' },
-  refresh: { spelled: '-R --refresh', help: 'let all values count now, whatever their delay' },
+  refresh: { spelled: '-R --refresh', help: 'apply all values now, ignoring their delay' },
   delay: {
     spelled: '-d --delay',
     value: 'TIME',
-    help: 'a value counts when it has not changed for so long',
+    help: 'apply a value only after it has been stable for this long',
   },
   node: { spelled: '-N --node', value: 'NODE', help: 'default: this node' },
   all: { spelled: '-A --all', help: 'show the values of all nodes' },
-  private: { spelled: '-p --private', help: 'keep it out of the CIB' },
+  private: { spelled: '-p --private', help: 'do not write the attribute to the CIB' },
   utilization: { spelled: '-z --utilization', help: "a node's capacity" },
   set: { spelled: '-s --set', value: 'SET' },
   lifetime: { spelled: '-l --lifetime', value: 'LIFETIME' },
@@ -48,7 +48,7 @@ export const attrdUpdater = defineTool({
     }
     const name = options.text('name');
     if (name === undefined && (command === 'query' || !options.has('pattern')))
-      return toolFailure(call, CRM_EXIT.usage, 'say which attribute: --name NAME');
+      return toolFailure(call, CRM_EXIT.usage, 'specify the attribute with --name NAME');
     const node = yield* nodeOf(call, options);
     if (!node.ok) return node.fault;
     if (command === 'query') return yield* query(call, options, name ?? '', node.value);
@@ -68,7 +68,7 @@ function* nodeOf(call: ToolCall, options: Options): ToolSteps<Result<string, Too
   if (!read.ok) return fail(refused(call, read.fault));
   const node = findToolKnownNode(read.value.cib, target);
   return node === undefined
-    ? fail(toolFailure(call, CRM_EXIT.noSuch, `there is no node ${target}`))
+    ? fail(toolFailure(call, CRM_EXIT.noSuch, `unknown node ${target}`))
     : ok(node.name);
 }
 
@@ -104,9 +104,9 @@ function* change(
   const delay = options.text('delay');
   const delayMs = parseDurationLeniently(delay);
   if (delay !== undefined && delayMs === undefined)
-    return toolFailure(call, CRM_EXIT.usage, `--delay ${delay}: expected a time, as in 5s`);
+    return toolFailure(call, CRM_EXIT.usage, `--delay ${delay}: expected a duration, such as 5s`);
   if (command === 'updateDelay' && delayMs === undefined)
-    return toolFailure(call, CRM_EXIT.usage, 'say which delay: --delay TIME');
+    return toolFailure(call, CRM_EXIT.usage, 'specify the delay with --delay TIME');
   const value = command === 'delete' ? null : options.text(command);
   return yield* changeToolTransient(call, {
     ...(pattern === undefined ? { name: name ?? '' } : { pattern }),

@@ -22,24 +22,40 @@ import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
 const OPTIONS = {
   query: { spelled: '-Q --query', help: 'show the CIB, or a part of it' },
   create: { spelled: '-C --create', help: 'add an object that does not exist yet' },
-  modify: { spelled: '-M --modify', help: 'set attributes of an object, and add to it' },
-  replace: { spelled: '-R --replace', help: 'put an object in the place of the one with its id' },
-  delete: { spelled: '-D --delete', help: 'remove the first object that looks like the XML' },
-  deleteAll: { spelled: '-d --delete-all', help: 'with --xpath: remove everything it finds' },
-  patch: { spelled: '-P --patch', help: 'apply a difference that crm_diff wrote' },
+  modify: { spelled: '-M --modify', help: 'modify or extend an existing object' },
+  replace: { spelled: '-R --replace', help: 'replace the object that has the same ID' },
+  delete: { spelled: '-D --delete', help: 'remove the first object that matches the XML' },
+  deleteAll: { spelled: '-d --delete-all', help: 'with --xpath: remove all matches' },
+  patch: { spelled: '-P --patch', help: 'apply a patch created by crm_diff' },
   erase: { spelled: '-E --erase', help: 'remove the whole configuration' },
-  bump: { spelled: '-B --bump', help: 'raise the epoch' },
-  upgrade: { spelled: '-u --upgrade', help: 'accepted: every schema is read as it is' },
+  bump: { spelled: '-B --bump', help: 'increment the epoch' },
+  upgrade: {
+    spelled: '-u --upgrade',
+    help: 'ignored; all schema versions are read without upgrading',
+  },
   empty: { spelled: '-a --empty', value: '[SCHEMA]', help: 'show an empty CIB' },
-  digest: { spelled: '-5 --md5-sum', help: 'digest of the XML as a file' },
-  versionedDigest: { spelled: '-6 --md5-sum-versioned', help: 'digest of the XML between nodes' },
+  digest: { spelled: '-5 --md5-sum', help: 'calculate the on-disk digest of the XML' },
+  versionedDigest: {
+    spelled: '-6 --md5-sum-versioned',
+    help: 'calculate the on-the-wire digest of the XML',
+  },
   ...XML_INPUT_OPTIONS,
-  scope: { spelled: '-o --scope', value: 'SECTION', help: 'only in this section' },
-  xpath: { spelled: '-A --xpath', value: 'XPATH', help: 'only where this leads' },
-  nodePath: { spelled: '-e --node-path', help: 'with --query --xpath: paths of what is found' },
-  bare: { spelled: '-n --no-children', help: 'without what is inside' },
-  mayCreate: { spelled: '-c --allow-create', help: 'with --modify: add the object if need be' },
-  force: { spelled: '-f --force', help: 'for what cannot be undone' },
+  scope: { spelled: '-o --scope', value: 'SECTION', help: 'limit the operation to this section' },
+  xpath: {
+    spelled: '-A --xpath',
+    value: 'XPATH',
+    help: 'limit the operation to the XPath matches',
+  },
+  nodePath: {
+    spelled: '-e --node-path',
+    help: 'with --query --xpath: show the paths of the matches',
+  },
+  bare: { spelled: '-n --no-children', help: 'omit child elements' },
+  mayCreate: {
+    spelled: '-c --allow-create',
+    help: 'with --modify: create the object if it does not exist',
+  },
+  force: { spelled: '-f --force', help: 'confirm an irreversible operation' },
   user: { spelled: '-U --user', value: 'USER' },
   access: { spelled: '-S --show-access', value: '[HOW]' },
   local: { spelled: '-l --local' },
@@ -68,15 +84,15 @@ export const cibadmin = defineTool({
   *run(call, options) {
     const [word] = options.words;
     if (word !== undefined)
-      return toolFailure(call, CRM_EXIT.usage, `"${word}" belongs to no option`);
+      return toolFailure(call, CRM_EXIT.usage, `unexpected argument "${word}"`);
     const asOther = options.last('user', 'access');
     if (asOther !== undefined) {
-      const words = `--${asOther === 'user' ? 'user' : 'show-access'} is not supported: call cibadmin as the user whose access rules count`;
+      const words = `--${asOther === 'user' ? 'user' : 'show-access'} is not supported: run cibadmin as the user whose ACLs should apply`;
       return toolFailure(call, CRM_EXIT.unsupported, words);
     }
     const command = options.last(...CHANGES, ...OTHERS);
     if (command === undefined) {
-      return toolFailure(call, CRM_EXIT.usage, 'say what to do, as in cibadmin --query');
+      return toolFailure(call, CRM_EXIT.usage, 'specify a command, such as cibadmin --query');
     }
     return yield* runCommand(call, options, command);
   },
@@ -86,7 +102,7 @@ const DANGEROUS: ReadonlySet<Command> = new Set(['erase', 'deleteAll', 'upgrade'
 
 function* runCommand(call: ToolCall, options: Options, command: Command): ToolSteps<ToolResult> {
   if (DANGEROUS.has(command) && !options.has('force')) {
-    const words = `--${OPTIONS[command].spelled.split('--')[1] ?? ''} changes much at once: repeat it with --force`;
+    const words = `--${OPTIONS[command].spelled.split('--')[1] ?? ''} makes extensive changes: repeat the command with --force`;
     return toolFailure(call, CRM_EXIT.unsafe, words);
   }
   if (isChange(command)) return yield* change(call, options, command);
@@ -143,7 +159,7 @@ function* digest(
     return toolFailure(
       call,
       CRM_EXIT.usage,
-      'say which XML, with --xml-text, --xml-file or --xml-pipe',
+      'specify the XML with --xml-text, --xml-file or --xml-pipe',
     );
   }
   if (!data.ok) return data.fault;

@@ -8,9 +8,9 @@ import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 type Value = readonly [type: 'str' | 'u8' | 'u32', value: string | number];
 
 export const corosyncCmapctl = defineTool({
-  summary: 'the settings of corosync.conf and the members, as keys',
+  summary: 'show corosync.conf settings and the membership as keys',
   options: {
-    get: { spelled: '-g', help: 'these very keys; without it, all that begin with a word given' },
+    get: { spelled: '-g', help: 'match keys exactly (default: match by prefix)' },
     binary: { spelled: '-b' },
     map: { spelled: '-m', value: 'MAP' },
     set: { spelled: '-s' },
@@ -22,7 +22,7 @@ export const corosyncCmapctl = defineTool({
       return toolFailure(
         call,
         CRM_EXIT.error,
-        'nothing is changed here; edit corosync.conf, then use crm corosync reload',
+        'keys are read-only; edit corosync.conf, then use crm corosync reload',
       );
     const conf = yield* ask('conf.read', {});
     const status = yield* ask('cluster.status', {});

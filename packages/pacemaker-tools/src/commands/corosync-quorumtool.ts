@@ -10,15 +10,15 @@ import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 const OPTIONS = {
   status: {
     spelled: '-s',
-    help: 'votes, quorum and members (default); exit code 2 without quorum',
+    help: 'show votes, quorum and members (default); exit code 2 without quorum',
   },
-  list: { spelled: '-l', help: 'the members alone' },
-  parsable: { spelled: '-p', help: 'with a column for the quorum device' },
-  hexadecimal: { spelled: '-H', help: 'node ids in hexadecimal' },
-  addresses: { spelled: '-i', help: 'addresses in place of names' },
-  order: { spelled: '-o', value: 'a|n|i', help: 'by address, name or id' },
+  list: { spelled: '-l', help: 'list only the members' },
+  parsable: { spelled: '-p', help: 'include a column for the quorum device' },
+  hexadecimal: { spelled: '-H', help: 'show node IDs in hexadecimal' },
+  addresses: { spelled: '-i', help: 'show addresses instead of names' },
+  order: { spelled: '-o', value: 'a|n|i', help: 'sort by address, name or ID' },
   all: { spelled: '-a' },
-  expected: { spelled: '-e', value: 'VOTES', help: 'expect so many votes from now on' },
+  expected: { spelled: '-e', value: 'VOTES', help: 'set the expected votes' },
   votes: { spelled: '-v', value: 'VOTES' },
   node: { spelled: '-n', value: 'NODEID' },
   forget: { spelled: '-f' },
@@ -30,19 +30,19 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 const NOT_QUORATE = 2;
 
 export const corosyncQuorumtool = defineTool({
-  summary: 'votes and quorum',
+  summary: 'show votes and quorum',
   options: OPTIONS,
   *run(call, options) {
     if (options.last('votes', 'forget') !== undefined)
       return toolFailure(
         call,
         CRM_EXIT.error,
-        'votes stand in corosync.conf; edit it, then use crm corosync reload',
+        'votes are configured in corosync.conf; edit it, then use crm corosync reload',
       );
     const expected = options.text('expected');
     if (expected !== undefined) {
       if (!/^[1-9]\d{0,5}$/.test(expected))
-        return toolFailure(call, CRM_EXIT.error, `-e ${expected}: expected a whole number from 1`);
+        return toolFailure(call, CRM_EXIT.error, `-e ${expected}: expected a positive integer`);
       const set = { votes: Number(expected), user: call.user };
       const answer = yield* ask('quorum.expect', set);
       return answer.ok ? toolSuccess('') : toolFailure(call, CRM_EXIT.error, answer.fault.message);

@@ -19,20 +19,20 @@ const OPTIONS = {
   originalText: {
     spelled: '-O --original-string',
     value: 'XML',
-    help: 'the old CIB, in this word',
+    help: 'the old CIB, as a string',
   },
   new: { spelled: '-n --new', value: 'FILE', help: 'the new CIB' },
-  newText: { spelled: '-N --new-string', value: 'XML', help: 'the new CIB, in this word' },
-  patch: { spelled: '-p --patch', value: 'FILE', help: 'apply this difference to the old CIB' },
+  newText: { spelled: '-N --new-string', value: 'XML', help: 'the new CIB, as a string' },
+  patch: { spelled: '-p --patch', value: 'FILE', help: 'apply this patch to the old CIB' },
   cib: { spelled: '-c --cib' },
-  stdin: { spelled: '-s --stdin', help: 'read what is not named from standard input' },
-  noVersion: { spelled: '-u --no-version', help: 'a difference that fits every version' },
+  stdin: { spelled: '-s --stdin', help: 'read unspecified input from standard input' },
+  noVersion: { spelled: '-u --no-version', help: 'create a patch that applies to any version' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
 
 export const crmDiff = defineTool({
-  summary: 'compare two configurations, or apply a difference',
+  summary: 'compare two configurations, or apply a patch',
   options: OPTIONS,
   isLong: true,
   *run(call, options) {
@@ -67,12 +67,12 @@ function* readPartText(
   const name = options.last(...names);
   const given = name === undefined ? undefined : options.text(name);
   if (given === undefined || name === undefined) {
-    if (!options.has('stdin')) return fail(`it is missing: name it with --${names[0] ?? ''}`);
+    if (!options.has('stdin')) return fail(`no input given; specify it with --${names[0] ?? ''}`);
     return decodeTextFile(yield* ask('input.read', {}));
   }
   if (name.endsWith('Text')) return ok(given);
   const file = yield* ask('file.read', { path: given });
-  return file.ok ? decodeTextFile(file.value) : fail(`${given}: cannot be read: ${file.fault}`);
+  return file.ok ? decodeTextFile(file.value) : fail(`could not read ${given}: ${file.fault}`);
 }
 
 function* readPart(

@@ -10,28 +10,33 @@ import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 import { toolTransientNames, toolTransientValue } from '../transient.ts';
 
 const OPTIONS = {
-  query: { spelled: '-G --query --get-value', help: 'show how often it has failed' },
-  delete: { spelled: '-D --delete --delete-attr', help: 'forget its failures' },
-  resource: { spelled: '-r --resource --resource-id', value: 'RESOURCE', help: 'which resource' },
-  operation: { spelled: '-n --operation', value: 'NAME', help: 'only of this operation' },
-  interval: { spelled: '-I --interval', value: 'TIME', help: 'and with this interval' },
+  query: { spelled: '-G --query --get-value', help: 'show the fail count' },
+  delete: { spelled: '-D --delete --delete-attr', help: 'clear the failures' },
+  resource: { spelled: '-r --resource --resource-id', value: 'RESOURCE', help: 'resource name' },
+  operation: { spelled: '-n --operation', value: 'NAME', help: 'limit to this operation' },
+  interval: {
+    spelled: '-I --interval',
+    value: 'TIME',
+    help: 'limit to the operation with this interval',
+  },
   node: { spelled: '-N --node -U --uname', value: 'NODE', help: 'default: this node' },
-  quiet: { spelled: '-q --quiet -Q', help: 'the number alone' },
+  quiet: { spelled: '-q --quiet -Q', help: 'print only the number' },
 } as const;
 
 export const crmFailcount = defineTool({
-  summary: "query or forget a resource's failures",
+  summary: "query or clear a resource's fail count",
   options: OPTIONS,
   *run(call, options) {
     const resource = options.text('resource');
     const command = options.last('query', 'delete');
     if (resource === undefined) return toolFailure(call, CRM_EXIT.usage, 'resource name required');
-    if (command === undefined) return toolFailure(call, CRM_EXIT.usage, 'say --query or --delete');
+    if (command === undefined)
+      return toolFailure(call, CRM_EXIT.usage, 'specify --query or --delete');
     const read = yield* readToolCib(call);
     if (!read.ok) return read.fault;
     const target = toolTargetNodeName(call, options.text('node'));
     const node = findToolKnownNode(read.value.cib, target);
-    if (node === undefined) return toolFailure(call, CRM_EXIT.noSuch, `there is no node ${target}`);
+    if (node === undefined) return toolFailure(call, CRM_EXIT.noSuch, `unknown node ${target}`);
     if (command === 'query') {
       const name = `fail-count-${resource}${operationKey(options)}`;
       const count = failures(read.value.cib, node.name, name);

@@ -4,10 +4,14 @@ import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
 import { defineTool } from '../tool.ts';
 
 export const crmMaster = defineTool({
-  summary: "query and change a resource's promotion score (as crm_attribute --promotion)",
+  summary: "query and change a resource's promotion score (like crm_attribute --promotion)",
   options: {
     ...CRM_ATTRIBUTE_OPTIONS,
-    resource: { spelled: '-r --resource', value: 'RESOURCE', help: 'default: that of the agent' },
+    resource: {
+      spelled: '-r --resource',
+      value: 'RESOURCE',
+      help: "default: the calling agent's resource",
+    },
   },
   *run(call, options) {
     const resource = options.text('resource') ?? call.environment['OCF_RESOURCE_INSTANCE'] ?? '';

@@ -21,32 +21,47 @@ import { xmlResult } from '../pacemaker-result.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 const OPTIONS = {
-  once: { spelled: '-1 --one-shot', help: 'show the status once and end' },
+  once: { spelled: '-1 --one-shot', help: 'show the status once and exit' },
   format: { spelled: '--output-as', value: 'FORMAT', help: 'console, text, xml or html' },
-  file: { spelled: '--output-to', value: 'FILE', help: 'write it there; - is standard output' },
-  include: { spelled: '-I --include', value: 'SECTIONS', help: 'show these too; see list' },
-  exclude: { spelled: '-U --exclude', value: 'SECTIONS', help: 'leave these out' },
+  file: { spelled: '--output-to', value: 'FILE', help: 'write to this file; - is standard output' },
+  include: {
+    spelled: '-I --include',
+    value: 'SECTIONS',
+    help: 'also show these sections; see list',
+  },
+  exclude: { spelled: '-U --exclude', value: 'SECTIONS', help: 'hide these sections' },
   byNode: { spelled: '-n --group-by-node', help: 'list the resources of each node' },
-  inactive: { spelled: '-r --inactive', help: 'show also what does not run' },
-  failcounts: { spelled: '-f --failcounts', help: 'show how often resources failed' },
-  operations: { spelled: '-o --operations', help: 'show what ran on each node' },
-  timing: { spelled: '-t --timing-details', help: 'the same, with times and results' },
+  inactive: { spelled: '-r --inactive', help: 'also show inactive resources' },
+  failcounts: { spelled: '-f --failcounts', help: 'show resource fail counts' },
+  operations: { spelled: '-o --operations', help: 'show the operation history of each node' },
+  timing: {
+    spelled: '-t --timing-details',
+    help: 'show the operation history with times and results',
+  },
   tickets: { spelled: '-c --tickets', help: 'show tickets' },
-  fences: { spelled: '-m --fence-history', value: '[LEVEL]', help: '0: no fences, 2: all of them' },
-  bans: { spelled: '-L --neg-locations', value: '[PREFIX]', help: 'show where nothing may run' },
-  attributes: { spelled: '-A --show-node-attributes', help: 'show the attributes of nodes' },
-  noHeaders: { spelled: '-D --hide-headers', help: 'leave out the summary' },
-  simple: { spelled: '-s --simple-status', help: 'one line, for monitoring' },
-  interval: { spelled: '-i --interval', value: 'TIME', help: 'how often (default: 5s)' },
-  daemonize: { spelled: '-d --daemonize', help: 'in the background; needs --output-to' },
-  pidFile: { spelled: '-p --pid-file', value: 'FILE', help: 'where its process id is written' },
-  title: { spelled: '--html-title', value: 'TITLE', help: 'of the page' },
-  stylesheet: { spelled: '--html-stylesheet', value: 'URL', help: 'of the page' },
+  fences: {
+    spelled: '-m --fence-history',
+    value: '[LEVEL]',
+    help: 'show the fencing history (0: none, 2: all)',
+  },
+  bans: {
+    spelled: '-L --neg-locations',
+    value: '[PREFIX]',
+    help: 'show negative location constraints',
+  },
+  attributes: { spelled: '-A --show-node-attributes', help: 'show node attributes' },
+  noHeaders: { spelled: '-D --hide-headers', help: 'hide the summary' },
+  simple: { spelled: '-s --simple-status', help: 'print one line for monitoring systems' },
+  interval: { spelled: '-i --interval', value: 'TIME', help: 'refresh interval (default: 5s)' },
+  daemonize: { spelled: '-d --daemonize', help: 'run in the background; requires --output-to' },
+  pidFile: { spelled: '-p --pid-file', value: 'FILE', help: 'write the PID to this file' },
+  title: { spelled: '--html-title', value: 'TITLE', help: 'title of the HTML page' },
+  stylesheet: { spelled: '--html-stylesheet', value: 'URL', help: 'stylesheet of the HTML page' },
   asHtml: { spelled: '-h --as-html', value: 'FILE' },
   asXml: { spelled: '-X --as-xml' },
   plain: { spelled: '-N --disable-ncurses' },
   quiet: { spelled: '-Q --quiet' },
-  detail: { spelled: '-R --show-detail', help: 'ids of nodes, a line for each instance' },
+  detail: { spelled: '-R --show-detail', help: 'show node IDs and one line per instance' },
   brief: { spelled: '-b --brief', help: 'count resources by agent and node' },
   node: { spelled: '--node', value: 'NODE' },
   resource: { spelled: '--resource', value: 'RESOURCE' },
@@ -59,7 +74,7 @@ const OPTIONS = {
 type Options = ToolOptions<keyof typeof OPTIONS>;
 
 export const crmMon = defineTool({
-  summary: 'the state of the cluster',
+  summary: 'show the cluster status',
   options: OPTIONS,
   *run(call, options) {
     const fault = wrongUse(call, options);
@@ -98,7 +113,7 @@ function wrongUse(call: ToolCall, options: Options): ToolResult | undefined {
     return toolFailure(
       call,
       CRM_EXIT.usage,
-      `--output-as is console, text, xml or html: ${format}`,
+      `--output-as must be console, text, xml or html, not ${format}`,
     );
   if (options.has('daemonize') && fileOf(options) === undefined)
     return toolFailure(call, CRM_EXIT.usage, '--daemonize requires --output-to');
@@ -114,7 +129,7 @@ function fileOf(options: Options): string | undefined {
 function* save(call: ToolCall, path: string, shown: ToolResult): ToolSteps<ToolResult> {
   const answer = yield* ask('file.write', { path, content: shown.stdout });
   if (answer.ok) return { ...shown, stdout: '' };
-  return toolFailure(call, CRM_EXIT.ioError, `${path}: cannot be written: ${answer.fault}`);
+  return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${answer.fault}`);
 }
 
 /** Refused, so that nobody takes what is missing for an answer. */

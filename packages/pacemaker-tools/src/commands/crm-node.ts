@@ -8,25 +8,29 @@ import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 const OPTIONS = {
-  id: { spelled: '-i --cluster-id', help: "this node's number" },
-  list: { spelled: '-l --list', help: 'all nodes, and which are members' },
-  name: { spelled: '-n --name', help: "this node's name" },
-  partition: { spelled: '-p --partition', help: 'names of the members' },
-  quorum: { spelled: '-q --quorum', help: '1 with quorum, 0 without' },
+  id: { spelled: '-i --cluster-id', help: "show this node's ID" },
+  list: { spelled: '-l --list', help: 'list all nodes and their membership state' },
+  name: { spelled: '-n --name', help: "show this node's name" },
+  partition: { spelled: '-p --partition', help: 'list the members of this partition' },
+  quorum: { spelled: '-q --quorum', help: 'print 1 if quorate, otherwise 0' },
   nameForId: {
     spelled: '-N --name-for-id',
     value: 'ID',
-    help: 'name of the node with this number',
+    help: 'show the name of the node with this ID',
   },
-  remove: { spelled: '-R --remove', value: 'NAME', help: 'forget a node that is gone' },
-  force: { spelled: '-f --force', help: 'needed with --remove' },
+  remove: {
+    spelled: '-R --remove',
+    value: 'NAME',
+    help: 'remove a node that has left the cluster',
+  },
+  force: { spelled: '-f --force', help: 'required with --remove' },
   quiet: { spelled: '-Q --quiet' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
 
 export const crmNode = defineTool({
-  summary: "this node's name, members and quorum",
+  summary: "show this node's name, the members and quorum",
   options: OPTIONS,
   *run(call, options) {
     const command = options.last(
@@ -39,7 +43,7 @@ export const crmNode = defineTool({
       'remove',
     );
     if (command === undefined)
-      return toolFailure(call, CRM_EXIT.usage, 'say what to show, as in crm_node --name');
+      return toolFailure(call, CRM_EXIT.usage, 'specify what to show, such as crm_node --name');
     if (command === 'name') return toolSuccess(`${toolTargetNodeName(call, undefined)}\n`);
     if (command === 'id') return toolSuccess(`${call.node.id}\n`);
     const read = yield* readToolCib(call);
@@ -94,9 +98,9 @@ function listText(cib: Cib): string {
 function removeNode(call: ToolCall, options: Options, cib: Cib): ToolResult {
   const name = options.text('remove') ?? '';
   if (!options.has('force'))
-    return toolFailure(call, CRM_EXIT.usage, `forgetting ${name} takes --force; nothing was done`);
+    return toolFailure(call, CRM_EXIT.usage, `removing ${name} requires --force; nothing was done`);
   const known = findToolKnownNode(cib, name);
   if (known === undefined) return toolSuccess('');
-  const way = `take it out of corosync.conf, and use crm node delete ${known.name}`;
+  const way = `remove it from corosync.conf, then use crm node delete ${known.name}`;
   return toolFailure(call, CRM_EXIT.unsafe, `${known.name} is a node of this cluster: ${way}`);
 }

@@ -31,43 +31,68 @@ import { crmResourceWait } from '../resource/wait.ts';
 import { defineTool, toolFailure } from '../tool.ts';
 
 const VERB_OPTIONS = {
-  list: { spelled: '-L --list', help: 'all resources, and where they run (default)' },
-  raw: { spelled: '-l --list-raw', help: 'the id of every instance' },
-  operations: { spelled: '-O --list-operations', help: 'what active resources did' },
-  allOperations: { spelled: '-o --list-all-operations', help: 'what ran anywhere' },
-  locate: { spelled: '-W --locate', help: 'where it runs' },
-  xml: { spelled: '-q --query-xml', help: 'its configuration' },
-  rawXml: { spelled: '-w --query-xml-raw', help: 'the same' },
+  list: { spelled: '-L --list', help: 'list all resources and where they run (default)' },
+  raw: { spelled: '-l --list-raw', help: 'list the ID of every instance' },
+  operations: { spelled: '-O --list-operations', help: 'list the operations of active resources' },
+  allOperations: {
+    spelled: '-o --list-all-operations',
+    help: 'list the operations of all resources',
+  },
+  locate: { spelled: '-W --locate', help: 'show where the resource is running' },
+  xml: { spelled: '-q --query-xml', help: "show the resource's XML configuration" },
+  rawXml: { spelled: '-w --query-xml-raw', help: 'same as --query-xml' },
   get: { spelled: '-g --get-parameter', value: 'NAME', help: 'show a parameter' },
-  set: { spelled: '-p --set-parameter', value: 'NAME', help: 'set it, with --parameter-value' },
-  delete: { spelled: '-d --delete-parameter', value: 'NAME', help: 'delete it' },
-  remove: { spelled: '-D --delete', help: 'delete the resource itself, with --resource-type' },
-  why: { spelled: '-Y --why', help: 'whether it runs, and what is against it' },
-  move: { spelled: '-M --move', help: 'to --node, or away from where it is' },
-  ban: { spelled: '-B --ban', help: 'keep it off --node, or off where it is' },
+  set: {
+    spelled: '-p --set-parameter',
+    value: 'NAME',
+    help: 'set a parameter to --parameter-value',
+  },
+  delete: { spelled: '-d --delete-parameter', value: 'NAME', help: 'delete a parameter' },
+  remove: { spelled: '-D --delete', help: 'delete the resource; requires --resource-type' },
+  why: { spelled: '-Y --why', help: 'show whether the resource is running, and why not' },
+  move: {
+    spelled: '-M --move',
+    help: 'move the resource to --node, or away from its current node',
+  },
+  ban: { spelled: '-B --ban', help: 'ban the resource from --node, or from its current node' },
   clear: { spelled: '-U --clear', help: 'undo --move and --ban' },
-  cleanup: { spelled: '-C --cleanup', help: 'forget its failures, and look anew' },
-  refresh: { spelled: '-R --refresh', help: 'look for it anew, whether it has failed or not' },
-  fail: { spelled: '-F --fail', help: 'recover it as if it had failed on --node' },
-  constraints: { spelled: '-a --constraints', help: 'where it may be, and with which others' },
-  stack: { spelled: '-A --stack', help: 'the same, with those of the others' },
-  forceStart: { spelled: '--force-start', help: 'start it on this node, beside the cluster' },
-  forceStop: { spelled: '--force-stop', help: 'stop it on this node' },
-  forceCheck: { spelled: '--force-check', value: '[LEVEL]', help: 'ask its agent on this node' },
-  forcePromote: { spelled: '--force-promote', help: 'promote it on this node' },
-  forceDemote: { spelled: '--force-demote', help: 'demote it on this node' },
+  cleanup: { spelled: '-C --cleanup', help: "clear the resource's failures and probe it again" },
+  refresh: { spelled: '-R --refresh', help: 'probe the resource again, even if it has not failed' },
+  fail: { spelled: '-F --fail', help: 'recover the resource as if it had failed on --node' },
+  constraints: { spelled: '-a --constraints', help: 'show location and colocation constraints' },
+  stack: { spelled: '-A --stack', help: 'like --constraints, but follow colocations recursively' },
+  forceStart: {
+    spelled: '--force-start',
+    help: 'start the resource on this node, bypassing the cluster',
+  },
+  forceStop: { spelled: '--force-stop', help: 'stop the resource on this node' },
+  forceCheck: {
+    spelled: '--force-check',
+    value: '[LEVEL]',
+    help: 'run a monitor operation on this node',
+  },
+  forcePromote: { spelled: '--force-promote', help: 'promote the resource on this node' },
+  forceDemote: { spelled: '--force-demote', help: 'demote the resource on this node' },
   validate: {
     spelled: '--validate',
     value: '[LEVEL]',
-    help: 'have its agent check the parameters',
+    help: 'validate the parameters with the agent',
   },
-  wait: { spelled: '--wait', help: 'until the cluster has nothing left to do' },
-  restart: { spelled: '--restart', help: 'stop and start it, and wait for both' },
-  standards: { spelled: '--list-standards', help: 'classes of agents' },
-  providers: { spelled: '--list-ocf-providers', help: 'who made OCF agents' },
-  alternatives: { spelled: '--list-ocf-alternatives', value: 'AGENT', help: 'who made this one' },
-  agents: { spelled: '--list-agents', value: 'CLASS[:PROVIDER]', help: 'agents on this node' },
-  metadata: { spelled: '--show-metadata', value: 'AGENT', help: 'what an agent says of itself' },
+  wait: { spelled: '--wait', help: 'wait until the cluster is idle' },
+  restart: { spelled: '--restart', help: 'restart the resource and wait for completion' },
+  standards: { spelled: '--list-standards', help: 'list agent standards' },
+  providers: { spelled: '--list-ocf-providers', help: 'list OCF providers' },
+  alternatives: {
+    spelled: '--list-ocf-alternatives',
+    value: 'AGENT',
+    help: 'list the providers of this agent',
+  },
+  agents: {
+    spelled: '--list-agents',
+    value: 'CLASS[:PROVIDER]',
+    help: 'list the agents installed on this node',
+  },
+  metadata: { spelled: '--show-metadata', value: 'AGENT', help: "show an agent's metadata" },
 } as const;
 
 const VERBS: Readonly<Record<keyof typeof VERB_OPTIONS, CrmResourceVerb>> = {
@@ -106,13 +131,14 @@ const VERBS: Readonly<Record<keyof typeof VERB_OPTIONS, CrmResourceVerb>> = {
   metadata: crmResourceShowMetadata,
 };
 
-const VALIDATE = '"crm ra validate AGENT NAME=VALUE …" asks an agent without a resource';
+const VALIDATE =
+  'use "crm ra validate AGENT NAME=VALUE …" to validate parameters without a resource';
 
 /** Refused with what does the same, so that nobody takes silence for success. */
 const MISSING = {
   digests: {
     spelled: '--digests',
-    instead: '"crm configure simulate" tells whether a changed parameter restarts a resource',
+    instead: 'use "crm configure simulate" to see whether a parameter change restarts a resource',
   },
   class: { spelled: '--class', value: 'CLASS', instead: VALIDATE },
   agent: { spelled: '--agent', value: 'AGENT', instead: VALIDATE },
@@ -124,7 +150,7 @@ const verbNames = Object.keys(VERBS) as (keyof typeof VERBS)[];
 const missingNames = Object.keys(MISSING) as (keyof typeof MISSING)[];
 
 export const crmResource = defineTool({
-  summary: 'resources of the cluster',
+  summary: 'query and manage cluster resources',
   options: { ...VERB_OPTIONS, ...CRM_RESOURCE_SETTINGS, ...MISSING },
   *run(call, options) {
     const missing = missingNames.find((name) => options.has(name));

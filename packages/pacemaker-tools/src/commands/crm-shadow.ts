@@ -20,29 +20,44 @@ import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 const QUERIES = {
-  which: { spelled: '-w --which', help: 'which copy CIB_shadow names' },
-  display: { spelled: '-p --display', help: 'show it' },
+  which: { spelled: '-w --which', help: 'show the name of the active shadow copy' },
+  display: { spelled: '-p --display', help: 'show the shadow copy' },
   edit: { spelled: '-E --edit' },
-  diff: { spelled: '-d --diff', help: 'how it differs from the cluster' },
-  file: { spelled: '-F --file', help: 'the file it is in' },
+  diff: { spelled: '-d --diff', help: 'show its differences from the live configuration' },
+  file: { spelled: '-F --file', help: 'show the path of its file' },
 } as const;
 
 const CHANGES = {
-  create: { spelled: '-c --create', value: 'NAME', help: 'copy the configuration' },
-  createEmpty: { spelled: '-e --create-empty', value: 'NAME', help: 'make one that is empty' },
-  commit: { spelled: '-C --commit', value: 'NAME', help: 'make its changes in the cluster' },
+  create: {
+    spelled: '-c --create',
+    value: 'NAME',
+    help: 'create a shadow copy of the configuration',
+  },
+  createEmpty: { spelled: '-e --create-empty', value: 'NAME', help: 'create an empty shadow copy' },
+  commit: {
+    spelled: '-C --commit',
+    value: 'NAME',
+    help: "apply a shadow copy's changes to the cluster",
+  },
   delete: { spelled: '-D --delete', value: 'NAME', help: 'delete a copy' },
-  reset: { spelled: '-r --reset', value: 'NAME', help: 'copy the configuration again' },
-  switch: { spelled: '-s --switch', value: 'NAME', help: 'tell how to go on with a copy' },
+  reset: {
+    spelled: '-r --reset',
+    value: 'NAME',
+    help: 'reset a shadow copy to the live configuration',
+  },
+  switch: { spelled: '-s --switch', value: 'NAME', help: 'show how to switch to a shadow copy' },
 } as const;
 
 const OPTIONS = {
   ...QUERIES,
   ...CHANGES,
-  force: { spelled: '-f --force', help: 'for --commit, --delete, and a name that is taken' },
-  schema: { spelled: '-v --validate-with', value: 'SCHEMA', help: 'for --create-empty' },
-  batch: { spelled: '-b --batch', help: 'accepted: no new shell is opened' },
-  all: { spelled: '-a --all', help: 'accepted: the status is what the nodes report' },
+  force: {
+    spelled: '-f --force',
+    help: 'required for --commit, --delete, and to overwrite a copy',
+  },
+  schema: { spelled: '-v --validate-with', value: 'SCHEMA', help: 'schema for --create-empty' },
+  batch: { spelled: '-b --batch', help: 'ignored; a new shell is never opened' },
+  all: { spelled: '-a --all', help: 'ignored; the status section is managed by the cluster' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
@@ -63,13 +78,17 @@ export const crmShadow = defineTool({
     const query = options.last(...queryNames);
     const change = options.last(...changeNames);
     if (change === undefined && query === undefined)
-      return toolFailure(call, CRM_EXIT.usage, 'say what to do, as in crm_shadow --create NAME');
+      return toolFailure(
+        call,
+        CRM_EXIT.usage,
+        'specify a command, such as crm_shadow --create NAME',
+      );
     const name = change === undefined ? call.environment['CIB_shadow'] : options.text(change);
     if (name === undefined || name === '')
-      return toolFailure(call, CRM_EXIT.noSuch, 'CIB_shadow names no copy');
+      return toolFailure(call, CRM_EXIT.noSuch, 'no active shadow copy: CIB_shadow is not set');
     const shadow = shadowOf(call, name);
     if (shadow === undefined)
-      return toolFailure(call, CRM_EXIT.usage, `"${name}" cannot be the name of a copy`);
+      return toolFailure(call, CRM_EXIT.usage, `"${name}" is not a valid shadow copy name`);
     if (change !== undefined) return yield* changeShadow(call, options, { shadow, change });
     return yield* showShadow(call, shadow, query ?? 'which');
   },
@@ -114,16 +133,20 @@ function* changeShadow(
     return toolFailure(
       call,
       CRM_EXIT.usage,
-      `--${change} cannot be undone: repeat it with --force`,
+      `--${change} cannot be undone: repeat the command with --force`,
     );
   const isNew = change === 'create' || change === 'createEmpty';
   const copy = yield* readCopy(call, path);
   if (!isNew && !copy.ok) return copy.fault;
   if (isNew && copy.ok && !isForced)
-    return toolFailure(call, CRM_EXIT.exists, `there is a copy ${name} already; use --force`);
+    return toolFailure(
+      call,
+      CRM_EXIT.exists,
+      `shadow copy ${name} already exists; use --force to overwrite it`,
+    );
   switch (change) {
     case 'create':
-      return yield* copyCluster(call, shadow, `The copy ${name} was made. ${howToUse(name)}`);
+      return yield* copyCluster(call, shadow, `Created shadow copy ${name}. ${howToUse(name)}`);
     case 'createEmpty':
       return yield* createEmpty(call, shadow, options.text('schema'));
     case 'reset':
@@ -138,17 +161,17 @@ function* changeShadow(
 }
 
 function howToUse(name: string): string {
-  return `To go on with it, type\n  CIB_shadow=${name} ; export CIB_shadow\n`;
+  return `To use it, type\n  CIB_shadow=${name} ; export CIB_shadow\n`;
 }
 
 function* readCopy(call: ToolCall, path: string): ToolSteps<Result<XmlElement, ToolResult>> {
   const file = yield* ask('file.read', { path });
   if (!file.ok)
-    return fail(toolFailure(call, CRM_EXIT.noSuch, `${path}: cannot be read: ${file.fault}`));
+    return fail(toolFailure(call, CRM_EXIT.noSuch, `could not read ${path}: ${file.fault}`));
   const text = decodeTextFile(file.value);
   const parsed = text.ok ? parseXml(text.value) : undefined;
   if (parsed?.ok === true && parsed.value.name === 'cib') return ok(parsed.value);
-  return fail(toolFailure(call, CRM_EXIT.configuration, `${path}: is no CIB`));
+  return fail(toolFailure(call, CRM_EXIT.configuration, `${path} is not a valid CIB`));
 }
 
 /** `origin`: what its changes are found by when it is committed; undefined: all of it is one. */
@@ -166,7 +189,7 @@ function* writeCopy(
   if (written.ok) written = yield* write(path, copy);
   if (written.ok && origin !== undefined) written = yield* write(originPath, origin);
   if (written.ok) return undefined;
-  return toolFailure(call, CRM_EXIT.ioError, `${path}: cannot be written: ${written.fault}`);
+  return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${written.fault}`);
 }
 
 function* copyCluster(call: ToolCall, { path, live }: Shadow, said: string): ToolSteps<ToolResult> {
@@ -184,17 +207,17 @@ function* createEmpty(
   const read = yield* readToolCib(live);
   const empty = withAttributes(emptyCib(), schema === undefined ? {} : { 'validate-with': schema });
   const fault = yield* writeCopy(call, path, empty, read.ok ? read.value.root : undefined);
-  return fault ?? toolSuccess(`The empty copy ${name} was made. ${howToUse(name)}`);
+  return fault ?? toolSuccess(`Created empty shadow copy ${name}. ${howToUse(name)}`);
 }
 
 function* deleteCopy(call: ToolCall, { name, path }: Shadow): ToolSteps<ToolResult> {
   for (const each of [path, shadowCibOriginPath(path)]) {
     const removed = yield* ask('file.remove', { path: each });
     if (!removed.ok)
-      return toolFailure(call, CRM_EXIT.ioError, `${each}: cannot be deleted: ${removed.fault}`);
+      return toolFailure(call, CRM_EXIT.ioError, `could not delete ${each}: ${removed.fault}`);
   }
   const isInUse = call.environment['CIB_shadow'] === name;
-  return toolSuccess(isInUse ? 'To go on with the cluster, type\n  unset CIB_shadow\n' : '');
+  return toolSuccess(isInUse ? 'To return to the live cluster, type\n  unset CIB_shadow\n' : '');
 }
 
 /** What was changed in the copy, and nothing else: what others have changed in the cluster stays. */

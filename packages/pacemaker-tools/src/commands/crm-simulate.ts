@@ -13,12 +13,19 @@ import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 const OPTIONS = {
-  live: { spelled: '-L --live-check', help: 'the cluster as it is now' },
-  file: { spelled: '-x --xml-file', value: 'FILE', help: 'a CIB in a file' },
-  run: { spelled: '-R --run', help: 'also what would be done' },
-  simulate: { spelled: '-S --simulate', help: 'the same, and the status after it' },
-  scores: { spelled: '-s --show-scores', help: 'the same, and why: scores of resources on nodes' },
-  date: { spelled: '-t --set-datetime', value: 'DATE', help: 'as if it were then' },
+  live: { spelled: '-L --live-check', help: 'use the live CIB' },
+  file: { spelled: '-x --xml-file', value: 'FILE', help: 'read the CIB from a file' },
+  run: { spelled: '-R --run', help: 'also show the planned actions' },
+  simulate: { spelled: '-S --simulate', help: 'show the planned actions and the resulting status' },
+  scores: {
+    spelled: '-s --show-scores',
+    help: 'show the planned actions and the assignment scores',
+  },
+  date: {
+    spelled: '-t --set-datetime',
+    value: 'DATE',
+    help: 'use this date and time as the current time',
+  },
   quiet: { spelled: '-Q --quiet' },
 } as const;
 
@@ -28,20 +35,21 @@ const TRANSITION = '\nTransition Summary:\n';
 const EXECUTION = '\nExecuting Cluster Transition:\n';
 
 export const crmSimulate = defineTool({
-  summary: 'what the cluster would do',
+  summary: 'show what the cluster would do',
   options: OPTIONS,
   isLong: true,
   *run(call, options) {
     const file = options.text('file');
     const isFile = file !== undefined || toolCibFileOf(call) !== undefined;
     if (!isFile && !options.has('live'))
-      return toolFailure(call, CRM_EXIT.usage, 'say --live-check or --xml-file=FILE');
+      return toolFailure(call, CRM_EXIT.usage, 'specify --live-check or --xml-file=FILE');
     const read = yield* readToolCib(file === undefined ? call : withCibFile(call, file));
     if (!read.ok) return read.fault;
     const { cib } = read.value;
     const date = options.text('date');
     const moment = scheduleTimeOf(cib, date, epochMs(call.nowMs));
-    if (moment === undefined) return toolFailure(call, CRM_EXIT.usage, `${date ?? ''} is no date`);
+    if (moment === undefined)
+      return toolFailure(call, CRM_EXIT.usage, `${date ?? ''} is not a valid date`);
     const pretended = simulateWhatIf({ cib, ...moment });
     if (!pretended.ok)
       return toolFailure(call, CRM_EXIT.dataError, describeWhatIfSimulationFault(pretended.fault));

@@ -11,11 +11,11 @@ import { defineTool, toolFailure } from '../tool.ts';
 import { readXmlInput, XML_INPUT_OPTIONS } from '../xml-input.ts';
 
 const OPTIONS = {
-  live: { spelled: '-L --live-check', help: "the cluster's configuration" },
+  live: { spelled: '-L --live-check', help: 'check the live configuration' },
   ...XML_INPUT_OPTIONS,
-  save: { spelled: '-S --save-xml', value: 'FILE', help: 'write what was checked to a file' },
-  verbose: { spelled: '-V --verbose', help: 'also what is probably not meant' },
-  quiet: { spelled: '-q --quiet', help: 'no text, only the exit code' },
+  save: { spelled: '-S --save-xml', value: 'FILE', help: 'save the checked XML to a file' },
+  verbose: { spelled: '-V --verbose', help: 'also show warnings' },
+  quiet: { spelled: '-q --quiet', help: 'print nothing; only set the exit code' },
   output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
 } as const;
 
@@ -51,12 +51,12 @@ function* readChecked(call: ToolCall, options: Options): ToolSteps<Result<XmlEle
   const data = yield* readXmlInput(options);
   if (data === undefined) {
     return fail(
-      toolFailure(call, CRM_EXIT.error, 'say what to check, as in crm_verify --live-check'),
+      toolFailure(call, CRM_EXIT.error, 'specify what to check, such as crm_verify --live-check'),
     );
   }
   if (!data.ok) return fail({ ...data.fault, code: CRM_EXIT.error });
   if (data.value.name === 'cib') return data;
-  const words = `only whole configurations can be checked: the XML begins with <${data.value.name}>, expected <cib>`;
+  const words = `only complete configurations can be checked: the root element is <${data.value.name}>, expected <cib>`;
   return fail(toolFailure(call, CRM_EXIT.protocol, words));
 }
 

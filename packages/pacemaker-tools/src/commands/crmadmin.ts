@@ -9,24 +9,24 @@ import { defineTool, toolFailure, toolSuccess } from '../tool.ts';
 
 const OPTIONS = {
   status: { spelled: '-S --status', value: 'NODE', help: "a node's controller" },
-  dc: { spelled: '-D --dc_lookup', help: 'the node that decides' },
-  nodes: { spelled: '-N --nodes', value: '[TYPE]', help: 'all nodes with their numbers' },
-  pacemakerd: { spelled: '-P --pacemakerd', help: 'the daemon of this node' },
-  timeout: { spelled: '-t --timeout', value: 'TIME', help: 'accepted; the answer comes at once' },
-  export: { spelled: '-B --bash-export', help: 'with --nodes: as commands for a shell' },
+  dc: { spelled: '-D --dc_lookup', help: 'show which node is the DC' },
+  nodes: { spelled: '-N --nodes', value: '[TYPE]', help: 'list all nodes with their IDs' },
+  pacemakerd: { spelled: '-P --pacemakerd', help: 'show the status of the local daemon' },
+  timeout: { spelled: '-t --timeout', value: 'TIME', help: 'ignored; the response is immediate' },
+  export: { spelled: '-B --bash-export', help: 'with --nodes: print shell export commands' },
   ipcName: { spelled: '-i --ipc-name', value: 'NAME' },
-  quiet: { spelled: '-q --quiet', help: 'the answer alone' },
+  quiet: { spelled: '-q --quiet', help: 'print only the result' },
 } as const;
 
 type Options = ToolOptions<keyof typeof OPTIONS>;
 
 export const crmadmin = defineTool({
-  summary: "ask the cluster's controllers",
+  summary: "query the cluster's controllers",
   options: OPTIONS,
   *run(call, options) {
     const command = options.last('status', 'dc', 'nodes', 'pacemakerd');
     if (command === undefined)
-      return toolFailure(call, CRM_EXIT.usage, 'say what to ask, as in crmadmin --dc_lookup');
+      return toolFailure(call, CRM_EXIT.usage, 'specify a query, such as crmadmin --dc_lookup');
     const read = yield* readToolCib(call);
     if (!read.ok) return read.fault;
     const { cib } = read.value;
@@ -46,8 +46,7 @@ export const crmadmin = defineTool({
 });
 
 function dcResult(call: ToolCall, options: Options, { dc }: Cib): ToolResult {
-  if (dc === undefined)
-    return toolFailure(call, CRM_EXIT.noDc, 'no node decides for the cluster now');
+  if (dc === undefined) return toolFailure(call, CRM_EXIT.noDc, 'the cluster currently has no DC');
   return toolSuccess(options.has('quiet') ? `${dc}\n` : `Designated Controller is: ${dc}\n`);
 }
 
@@ -78,7 +77,7 @@ function* controllerStatus(call: ToolCall, options: Options, cib: Cib): ToolStep
   const node = findToolKnownNode(cib, name);
   const state = cib.status.nodes.find((each) => each.name === node?.name);
   if (node === undefined || state?.inCluster !== true || state.daemonOnline !== true)
-    return toolFailure(call, CRM_EXIT.timeout, `the controller on ${name} does not answer`);
+    return toolFailure(call, CRM_EXIT.timeout, `the controller on ${name} is not responding`);
   let word = 'S_NOT_DC';
   if (node.name === cib.dc) {
     const answer = yield* ask('cluster.status', {});

@@ -3,15 +3,17 @@ import { CRM_EXIT } from '../exit-codes.ts';
 import { defineTool, toolFailure, toolSuccess, versionText } from '../tool.ts';
 
 export const pacemakerd = defineTool({
-  summary: 'the version of Pacemaker that these commands stand for',
-  options: { features: { spelled: '-F --features', help: 'the version, and what it can do' } },
+  summary: 'show the Pacemaker version that these commands emulate',
+  options: {
+    features: { spelled: '-F --features', help: 'show the version and supported features' },
+  },
   *run(call, options) {
     if (options.has('features'))
       return toolSuccess(`${versionText(call)} Supporting v3.19.0: corosync-ge-2 systemd\n`);
     return toolFailure(
       call,
       CRM_EXIT.unsupported,
-      'the daemon of this node is holdfastd; it runs already',
+      'the cluster daemon on this node is holdfastd, which is already running',
     );
   },
 });

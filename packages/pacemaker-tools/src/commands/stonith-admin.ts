@@ -14,26 +14,56 @@ import type { ToolOptions } from '../options.ts';
 import { defineTool, toolFailure } from '../tool.ts';
 
 const OPTIONS = {
-  list: { spelled: '-l --list', value: 'NODE', help: 'devices that can fence this node' },
-  registered: { spelled: '-L --list-registered', help: 'all devices' },
-  installed: { spelled: '-I --list-installed', help: 'fence agents on this node' },
-  targets: { spelled: '-s --list-targets', value: 'DEVICE', help: 'nodes that it can fence' },
-  metadata: { spelled: '-M --metadata', help: "an agent's metadata; needs --agent" },
-  query: { spelled: '-Q --query', value: 'DEVICE', help: 'does this device answer?' },
-  history: { spelled: '-H --history', value: 'NODE', help: "fences of a node, or of all ('*')" },
-  last: { spelled: '-h --last', value: 'NODE', help: 'when this node was fenced' },
-  fence: { spelled: '-F --fence', value: 'NODE', help: 'switch a node off' },
-  reboot: { spelled: '-B --reboot', value: 'NODE', help: 'switch a node off and on' },
-  unfence: { spelled: '-U --unfence', value: 'NODE', help: 'switch a node on' },
-  confirm: { spelled: '-C --confirm', value: 'NODE', help: 'you have seen that a node is off' },
-  tolerance: { spelled: '--tolerance', value: 'TIME', help: 'not if it was done so lately' },
-  agent: { spelled: '-a --agent', value: 'AGENT', help: 'for --metadata' },
-  quiet: { spelled: '-q --quiet', help: 'with --history: only when' },
-  verbose: { spelled: '-V --verbose', help: 'with --history: failed and pending ones too' },
+  list: { spelled: '-l --list', value: 'NODE', help: 'list the devices that can fence this node' },
+  registered: { spelled: '-L --list-registered', help: 'list all fence devices' },
+  installed: {
+    spelled: '-I --list-installed',
+    help: 'list the fence agents installed on this node',
+  },
+  targets: {
+    spelled: '-s --list-targets',
+    value: 'DEVICE',
+    help: 'list the nodes that this device can fence',
+  },
+  metadata: { spelled: '-M --metadata', help: "show an agent's metadata; requires --agent" },
+  query: { spelled: '-Q --query', value: 'DEVICE', help: 'check whether this device responds' },
+  history: {
+    spelled: '-H --history',
+    value: 'NODE',
+    help: "show the fencing history of a node, or of all nodes ('*')",
+  },
+  last: { spelled: '-h --last', value: 'NODE', help: 'show when this node was last fenced' },
+  fence: { spelled: '-F --fence', value: 'NODE', help: 'power a node off' },
+  reboot: { spelled: '-B --reboot', value: 'NODE', help: 'power-cycle a node' },
+  unfence: { spelled: '-U --unfence', value: 'NODE', help: 'power a node on' },
+  confirm: {
+    spelled: '-C --confirm',
+    value: 'NODE',
+    help: 'confirm that you have verified that a node is off',
+  },
+  tolerance: {
+    spelled: '--tolerance',
+    value: 'TIME',
+    help: 'do nothing if the same action succeeded within this time',
+  },
+  agent: { spelled: '-a --agent', value: 'AGENT', help: 'fence agent for --metadata' },
+  quiet: { spelled: '-q --quiet', help: 'with --history: print only the timestamps' },
+  verbose: {
+    spelled: '-V --verbose',
+    help: 'with --history: include failed and pending operations',
+  },
   output: { spelled: '--output-as', value: 'FORMAT', help: 'text or xml' },
-  timeout: { spelled: '-t --timeout', value: 'SECONDS', help: 'accepted; the devices’ own count' },
-  delay: { spelled: '-y --delay', value: 'SECONDS', help: 'accepted; the devices’ own count' },
-  tag: { spelled: '-T --tag', value: 'TEXT', help: 'who asks, for the history' },
+  timeout: {
+    spelled: '-t --timeout',
+    value: 'SECONDS',
+    help: "ignored; each device's own timeout applies",
+  },
+  delay: {
+    spelled: '-y --delay',
+    value: 'SECONDS',
+    help: "ignored; each device's own delay applies",
+  },
+  tag: { spelled: '-T --tag', value: 'TEXT', help: 'identify the requester in the history' },
   cleanup: { spelled: '-c --cleanup' },
   broadcast: { spelled: '-b --broadcast' },
   register: { spelled: '-R --register', value: 'DEVICE' },
@@ -90,7 +120,7 @@ export const stonithAdmin = defineTool({
       return toolFailure(
         call,
         CRM_EXIT.usage,
-        'say what to do, as in stonith_admin --list-registered',
+        'specify a command, such as stonith_admin --list-registered',
       );
     }
     return yield* answer(call, options, { command, subject: options.text(command) ?? '' });
@@ -135,4 +165,4 @@ function* answer(
 }
 
 const ELSEWHERE =
-  'fence devices and levels are part of the configuration, and checked there: crm configure primitive … stonith:…, crm configure fencing_topology';
+  'fence devices and levels are defined and validated in the cluster configuration; use crm configure primitive … stonith:… or crm configure fencing_topology';

@@ -20,7 +20,7 @@ export function crmResourceDirectRun(name: string, task: string): CrmResourceVer
       return toolFailure(
         call,
         CRM_EXIT.unsupported,
-        'CIB_file or CIB_shadow is set: nothing runs in a file',
+        'CIB_file or CIB_shadow is set, but this command requires the live cluster',
       );
     const found = yield* readCrmResourceInstances(resourceCall);
     if (!found.ok) return found.fault;
@@ -44,13 +44,13 @@ function refusalOf(
 ): ToolResult | undefined {
   const [resource] = instances;
   if (resource?.variant !== 'primitive') {
-    const words = `${name} has no agent of its own: name the primitive in it`;
+    const words = `${name} has no agent of its own: specify one of its primitives`;
     return crmResourceFailure(call, CRM_EXIT.unsupported, words);
   }
   if (!RISKY.has(task) || resource.number !== undefined || options.has('force')) return undefined;
   const elsewhere = resource.active.find((node) => node.name !== call.node.name);
   if (elsewhere === undefined) return undefined;
-  const words = `${name} is active on ${elsewhere.name}: a second one here may harm its data; stop it first, or say --force`;
+  const words = `${name} is active on ${elsewhere.name}: a second instance here may corrupt its data; stop it first, or use --force`;
   return crmResourceFailure(call, CRM_EXIT.unsafe, words);
 }
 

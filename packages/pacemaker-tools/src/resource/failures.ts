@@ -25,7 +25,11 @@ export const crmResourceCleanup: CrmResourceVerb = function* (resourceCall) {
 export const crmResourceRefresh: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
   if (options.has('operation'))
-    return toolFailure(call, CRM_EXIT.usage, '--operation goes with --cleanup, not with --refresh');
+    return toolFailure(
+      call,
+      CRM_EXIT.usage,
+      '--operation is valid with --cleanup, not with --refresh',
+    );
   return yield* forget(resourceCall, {});
 };
 
@@ -40,13 +44,11 @@ function operationOf({ call, options }: CrmResourceCall): Result<Extent, ToolRes
   const interval = options.text('interval');
   if (operation === undefined) {
     if (interval === undefined) return ok({});
-    return fail(
-      toolFailure(call, CRM_EXIT.usage, '--interval is that of an --operation: name both'),
-    );
+    return fail(toolFailure(call, CRM_EXIT.usage, '--interval requires --operation'));
   }
   const length = parseDuration(interval ?? '0');
   if (length.ok) return ok({ operation, intervalMs: length.value });
-  const words = `--interval is a duration like 10s: ${interval ?? ''}`;
+  const words = `--interval must be a duration such as 10s, not ${interval ?? ''}`;
   return fail(toolFailure(call, CRM_EXIT.usage, words));
 }
 
@@ -56,7 +58,7 @@ function* forget(resourceCall: CrmResourceCall, extent: Extent): ToolSteps<ToolR
     return toolFailure(
       call,
       CRM_EXIT.unsupported,
-      'CIB_file or CIB_shadow is set: a file has no failures to forget',
+      'CIB_file or CIB_shadow is set, but failures can be cleared only in the live cluster',
     );
   const found = yield* readCrmResourceChoice(resourceCall);
   if (!found.ok) return found.fault;
@@ -128,7 +130,7 @@ export const crmResourceFail: CrmResourceVerb = function* (resourceCall) {
     return toolFailure(
       call,
       CRM_EXIT.unsupported,
-      'CIB_file or CIB_shadow is set: nothing runs in a file',
+      'CIB_file or CIB_shadow is set, but this command requires the live cluster',
     );
   const found = yield* readCrmResourceInstances(resourceCall);
   if (!found.ok) return found.fault;
@@ -137,12 +139,12 @@ export const crmResourceFail: CrmResourceVerb = function* (resourceCall) {
   const node = findNode(resourceCall, found.value);
   if (!node.ok) return node.fault;
   if (node.value === undefined)
-    return toolFailure(call, CRM_EXIT.usage, 'say on which node, as in --fail -r web --node haone');
+    return toolFailure(call, CRM_EXIT.usage, 'specify the node, as in --fail -r web --node haone');
   if (resource?.variant !== 'primitive')
     return toolFailure(
       call,
       CRM_EXIT.usage,
-      `${name} is no primitive: name the one in it that fails`,
+      `${name} is not a primitive: specify which of its primitives should fail`,
     );
   const params = { resource: resource.xmlId, node: node.value.name, user: call.user };
   const answer = yield* ask('resource.fail', params);

@@ -40,7 +40,7 @@ export const crmResourceMove: CrmResourceVerb = function* (resourceCall) {
     return crmResourceFailure(
       call,
       CRM_EXIT.exists,
-      `${found.value.name} is running on ${node.value} already`,
+      `${found.value.name} is already running on ${node.value}`,
     );
   const until = expiry(call, options);
   if (!until.ok) return until.fault;
@@ -192,9 +192,9 @@ function onlyPlace(
   const places = placesOf(found, options);
   const [place] = places;
   if (place !== undefined && places.length === 1) return ok(place);
-  const where = places.length === 0 ? 'runs nowhere' : `runs on ${places.join(', ')}`;
+  const where = places.length === 0 ? 'is not running' : `runs on ${places.join(', ')}`;
   return fail(
-    toolFailure(call, CRM_EXIT.usage, `${found.name} ${where}: say with --node which node`),
+    toolFailure(call, CRM_EXIT.usage, `${found.name} ${where}: specify the node with --node`),
   );
 }
 
@@ -215,7 +215,7 @@ function expiry(
   if (text === undefined) return ok(undefined);
   const length = parseDuration(text);
   if (length.ok) return ok(isoTime(new Date(nowMs + length.value)));
-  const words = `--lifetime is a duration like PT1H: ${text}`;
+  const words = `--lifetime must be a duration such as PT1H, not ${text}`;
   return fail(toolFailure({ nowMs, ...call }, CRM_EXIT.usage, words));
 }
 
@@ -271,6 +271,6 @@ function banText({ resource, node, role }: Wish, options: CrmResourceOptions): s
   if (options.has('quiet')) return '';
   const what = role === 'Promoted' ? 'being promoted' : 'running';
   const id = `cli-ban-${resource}-on-${node}`;
-  const when = 'even where no other node is left, until crm_resource --clear removes it';
+  const when = 'even if no other node is available, until it is removed with crm_resource --clear';
   return `WARNING: ${id} keeps ${resource} from ${what} on ${node}, ${when}\n`;
 }

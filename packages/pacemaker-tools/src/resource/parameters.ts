@@ -113,7 +113,7 @@ export function* changeCrmResourcePair(
     const before = unifyOptionName(stored, choice.tag, pair.name);
     const resource = before.attributes['id'] ?? id;
     const after = setPair(before, choice, pair);
-    const parent = `'${id}' is an instance of '${resource}', whose '${pair.name}' is changed\n`;
+    const parent = `'${id}' is an instance of '${resource}', so '${pair.name}' is changed on the clone\n`;
     const told = `${target === found ? '' : parent}${changeText(before, after, { choice, pair })}`;
     return ok([replaceElement(root, stored, after), told] as const);
   });

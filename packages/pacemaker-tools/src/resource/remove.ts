@@ -22,7 +22,7 @@ export const crmResourceDelete: CrmResourceVerb = function* ({ call, options }) 
     const resource = findCrmResourcePath(root, id)?.at(-1);
     if (resource === undefined) return fail(crmResourceNotFound(call, 'Resource', id));
     if (resource.name === type) return ok([without(root, resource), ''] as const);
-    return ok([root, `${id} is a ${resource.name}, no ${type}: nothing was deleted\n`] as const);
+    return ok([root, `${id} is a ${resource.name}, not a ${type}: nothing was deleted\n`] as const);
   });
   return changed.ok ? { ...toolSuccess(''), stderr: changed.value } : changed.fault;
 };

@@ -18,7 +18,7 @@ export const crmResourceRestart: CrmResourceVerb = function* (resourceCall) {
     return toolFailure(
       call,
       CRM_EXIT.unsupported,
-      'CIB_file or CIB_shadow is set: nothing runs in a file',
+      'CIB_file or CIB_shadow is set, but this command requires the live cluster',
     );
   const timeout = crmResourceTimeout(call, options.text('timeout'));
   if (!timeout.ok) return timeout.fault;

@@ -176,6 +176,6 @@ function obstacles(resource: ClusterResource, name: string): readonly string[] {
       : []),
     ...(resource.isManaged
       ? []
-      : [`The cluster neither starts nor stops '${name}': it is unmanaged`]),
+      : [`The cluster cannot start or stop '${name}' because it is unmanaged`]),
   ];
 }

@@ -18,7 +18,7 @@ export const crmResourceWait: CrmResourceVerb = function* ({ call, options }) {
   if (!end.ok) return toolFailure(call, toolExitCodeOfFault(end.fault), end.fault.message);
   return end.value === 'idle'
     ? toolSuccess('')
-    : toolFailure(call, CRM_EXIT.timeout, 'the cluster is still busy: the time is up');
+    : toolFailure(call, CRM_EXIT.timeout, 'timed out waiting for the cluster to become idle');
 };
 
 export function crmResourceTimeout(
@@ -28,5 +28,7 @@ export function crmResourceTimeout(
   if (text === undefined) return ok(DEFAULT_TIMEOUT_MS);
   const length = parseDuration(text);
   if (length.ok && length.value > 0) return length;
-  return fail(toolFailure(call, CRM_EXIT.usage, `--timeout is a duration like 20s: ${text}`));
+  return fail(
+    toolFailure(call, CRM_EXIT.usage, `--timeout must be a duration such as 20s, not ${text}`),
+  );
 }

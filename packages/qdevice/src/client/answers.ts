@@ -34,7 +34,7 @@ export function onQdeviceMessage(
 ): void {
   const read = frame.kind === 'message' ? decodeQdeviceMessage(frame.type, frame.body) : undefined;
   if (read?.ok !== true) {
-    const why = `it has sent message ${frame.type}, which cannot be read`;
+    const why = `it sent an unreadable message of type ${frame.type}`;
     loseQdeviceConnection(state, why, now, out);
     return;
   }
@@ -46,7 +46,7 @@ export function onQdeviceMessage(
 }
 
 function unexpected({ kind }: QdeviceMessage): string {
-  return `it has sent ${kind}, which is not expected now`;
+  return `it sent an unexpected ${kind} message`;
 }
 
 /** Undefined, or why the connection is of no use. */
@@ -79,9 +79,9 @@ function agreeOnTls(
   server: QdeviceTlsSupport,
 ): 'clear' | 'secured' | { readonly fault: string } {
   if (tls === 'required' && server === 'unsupported')
-    return { fault: 'it has no TLS, and quorum.device.net.tls is required' };
+    return { fault: 'it does not support TLS, but quorum.device.net.tls is set to required' };
   if (tls === 'off' && server === 'required')
-    return { fault: 'it requires TLS, and quorum.device.net.tls is off' };
+    return { fault: 'it requires TLS, but quorum.device.net.tls is off' };
   return tls === 'off' || server === 'unsupported' ? 'clear' : 'secured';
 }
 

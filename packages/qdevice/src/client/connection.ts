@@ -90,6 +90,6 @@ function pause(state: QdeviceClientState, now: Instant): void {
 function tellTrouble(state: QdeviceClientState, why: string, out: QdeviceClientEffect[]): void {
   if (state.trouble === why) return;
   state.trouble = why;
-  const text = `the arbitrator has no vote here: ${why}; it is tried again`;
+  const text = `no vote from the arbitrator: ${why}; retrying`;
   out.push(note('warning', 'qdevice-lost', text));
 }

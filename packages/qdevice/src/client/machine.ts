@@ -220,7 +220,8 @@ function onOpeningTimeout(
   out: QdeviceClientEffect[],
 ): void {
   const graceEnd = qdeviceGraceEnd(state, now);
-  const why = phase.step === 'connect' ? 'nobody answers there' : 'it has stopped answering';
+  const why =
+    phase.step === 'connect' ? 'the connection attempt timed out' : 'it stopped responding';
   if (graceEnd === undefined) loseQdeviceConnection(state, why, now, out);
   else if (phase.step !== 'init') abandonQdeviceAttempt(state, why, now, out);
   // The server may have accepted INIT, and would take a close as the return of the vote.
@@ -239,7 +240,7 @@ function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[
   if (echo !== undefined) {
     // The server would take a close as the return of the vote.
     if (qdeviceGraceEnd(state, now) !== undefined) state.echoAt = instantAfter(now, soonMs);
-    else loseQdeviceConnection(state, 'it has stopped answering', now, out);
+    else loseQdeviceConnection(state, 'it stopped responding', now, out);
     return;
   }
   state.echoSeq += 1;

@@ -73,7 +73,7 @@ export function onQdeviceHeuristics(
 }
 
 function heuristicsNote(failure: string | undefined): Note {
-  if (failure === undefined) return note('notice', 'qdevice-heuristics', 'the heuristics pass');
-  const text = `the heuristics fail: ${failure}; the arbitrator prefers a half in which they pass`;
+  if (failure === undefined) return note('notice', 'qdevice-heuristics', 'heuristics passed');
+  const text = `heuristics failed: ${failure}; in an even split, the arbitrator prefers the half whose heuristics pass`;
   return note('warning', 'qdevice-heuristics', text);
 }

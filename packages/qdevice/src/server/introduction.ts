@@ -85,7 +85,7 @@ export function onSecured(
   const { client, clusterName = '' } = connection;
   if (state.config.isClientCertRequired && commonName !== clusterName) {
     state.connections.delete(client);
-    const text = `A node of cluster "${clusterName}" was refused: its certificate is for "${commonName ?? ''}". Make one with: holdfast arbiter certificate ${clusterName}`;
+    const text = `A node of cluster "${clusterName}" was refused: its certificate is for "${commonName ?? ''}". Create one with: holdfast arbiter certificate ${clusterName}`;
     return [note('error', 'arbiter-wrong-certificate', text), { kind: 'close', client }];
   }
   connection.tls = 'on';
@@ -139,7 +139,7 @@ function refusalNote(
 ): QnetdEffect {
   const hint =
     error === QDEVICE_ERROR.duplicateNodeId
-      ? ' If it does not go away by itself, two clusters have the same name.'
+      ? ' If this persists, two clusters have the same name.'
       : '';
   const text = `Node ${nodeId} of cluster "${clusterName}" was refused: ${describeQdeviceError(error)}.${hint}`;
   return note('warning', 'arbiter-node-refused', text);

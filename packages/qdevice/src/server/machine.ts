@@ -103,7 +103,7 @@ function silentAt({ node, heardAt, connectedAt }: QnetdConnection): Instant {
 }
 
 function onConnected(state: QnetdState, client: number, now: Instant): readonly QnetdEffect[] {
-  assert(!state.connections.has(client), 'each connection has a number of its own');
+  assert(!state.connections.has(client), 'each connection has a unique number');
   state.connections.set(client, {
     client,
     connectedAt: now,
@@ -190,9 +190,13 @@ function onTick(state: QnetdState, now: Instant): readonly QnetdEffect[] {
 
 function closingNote({ clusterName, node }: QnetdConnection): QnetdEffect {
   if (node === undefined) {
-    return note('info', 'arbiter-no-introduction', 'A connection was closed: it said nothing.');
+    return note(
+      'info',
+      'arbiter-no-introduction',
+      'A connection was closed because its handshake timed out.',
+    );
   }
-  const text = `Node ${node.nodeId} of cluster "${clusterName ?? ''}" is silent, and is taken for lost.`;
+  const text = `Node ${node.nodeId} of cluster "${clusterName ?? ''}" has stopped responding and is considered lost.`;
   return note('notice', 'arbiter-node-silent', text);
 }
 

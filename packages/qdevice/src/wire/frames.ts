@@ -70,7 +70,7 @@ function takeHeader(reader: QdeviceFrameReader, bytes: Uint8Array): Uint8Array {
 
 function takeBody(reader: QdeviceFrameReader, bytes: Uint8Array): Uint8Array {
   const { body } = reader;
-  assert(body !== undefined, 'a header came before');
+  assert(body !== undefined, 'the header has been read');
   const part = bytes.subarray(0, body.length - reader.bodyBytes);
   body.set(part, reader.bodyBytes);
   reader.bodyBytes += part.length;

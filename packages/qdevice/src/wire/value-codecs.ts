@@ -19,8 +19,8 @@ export type ValueCodec<Value> = {
 function unsigned(bytes: 1 | 2 | 4): ValueCodec<number> {
   return {
     write: (value) => {
-      assert(Number.isInteger(value), 'an option has an integer');
-      assert(value >= 0, 'an option has no negative number');
+      assert(Number.isInteger(value), 'an option value is an integer');
+      assert(value >= 0, 'an option value is not negative');
       assert(value < 2 ** (8 * bytes), 'a number fits its option');
       const out = new Uint8Array(bytes);
       for (let at = bytes - 1, rest = value; at >= 0; at--, rest = Math.floor(rest / 256)) {

@@ -17,6 +17,6 @@ export function scheduleFailCountClearing(
     requiredBy: 'fail-count',
   });
   addActionMeta(action, 'op_no_wait', 'true');
-  rareScheduledActionFields(action).purpose = `its failures are forgotten: ${reason}`;
+  rareScheduledActionFields(action).purpose = `its failures are cleared: ${reason}`;
   return action;
 }

@@ -51,7 +51,7 @@ export function triedActionReason({ without }: ScheduleTrials, reason: ActionRea
     (each) => isNeeded(each) && actionLabelOf(each) === action,
   );
   return isStillNeeded === true
-    ? { ...reason, why: `${why}; it is needed without that, too` }
+    ? { ...reason, why: `${why}; also required for another reason` }
     : reason;
 }
 
@@ -60,7 +60,7 @@ type Need = Pick<ActionReason, 'why' | 'removals'>;
 function whyNeeded(cluster: Cluster, action: ScheduledAction, resource: ClusterResource): Need {
   const { rare, isOptional } = action;
   if (rare?.purpose !== undefined) return { why: rare.purpose };
-  if (isOptional) return { why: 'something that stands around it is done' };
+  if (isOptional) return { why: 'a related action is scheduled' };
   const [cause, own] = needCauseOf(action);
   if (cause === undefined) return { why: whyRole(action, resource) };
   if (typeof cause === 'string') return { why: NEEDED[cause] ?? whyRole(action, resource) };
@@ -95,24 +95,24 @@ function neededBy(other: ScheduledAction, action: ScheduledAction): Need {
     ...orderConstraintsBetween({ first: other, then: action }),
     ...orderConstraintsBetween({ first: action, then: other }),
   ];
-  const by = [...new Set(orders)].map((id) => `, by order ${id}`).join('');
+  const by = [...new Set(orders)].map((id) => `, via order ${id}`).join('');
   const removals = orders.map((id) => ({ kind: 'constraint', id }) as const);
-  return { why: `${actionLabelOf(other)} needs it${by}`, removals };
+  return { why: `required by ${actionLabelOf(other)}${by}`, removals };
 }
 
 const NEEDED: Readonly<Record<string, string>> = {
-  'multiple-active': 'it is active on several nodes',
-  migration: 'a live migration left it there, or came to nothing',
-  configuration: 'it is configured otherwise now',
+  'multiple-active': 'it is active on multiple nodes',
+  migration: 'a live migration failed or left it active there',
+  configuration: 'its configuration has changed',
   removed: 'it is no longer configured',
-  'unknown-state': 'nobody knows yet whether it runs there',
-  'shutdown-lock': 'it is no longer kept for its node',
+  'unknown-state': 'its state on that node is unknown',
+  'shutdown-lock': 'its shutdown lock is being cleared',
   shutdown: 'its node is shutting down',
   'node-state': 'its node must be fenced',
-  unfencing: 'the node has no way to its storage yet',
-  utilization: 'what makes room goes first',
-  parts: 'its parts are changed',
-  notification: 'its instances are told',
+  unfencing: 'the node must be unfenced first',
+  utilization: 'capacity must be freed first',
+  parts: 'its members or instances have scheduled actions',
+  notification: 'its instances must be notified',
 };
 
 /** What it is for, by what is done. */
@@ -120,33 +120,33 @@ function whyRole({ task, intervalMs, node }: ScheduledAction, resource: ClusterR
   const { isFailed } = resource;
   switch (task) {
     case 'monitor':
-      return intervalMs > 0 ? 'it is to be watched' : 'nobody knows yet whether it runs there';
+      return intervalMs > 0 ? 'it must be monitored' : 'its state on that node is unknown';
     case 'start':
       return isFailed
-        ? 'it failed, and is started anew'
-        : `it is to run on ${node?.name ?? 'none'}`;
+        ? 'it failed and will be restarted'
+        : `it is assigned to ${node?.name ?? 'none'}`;
     case 'stop':
       return whyStopped(resource, node?.name);
     case 'migrate_to':
     case 'migrate_from':
-      return 'it is to move without a restart';
+      return 'it will be live-migrated';
     case 'promote':
-      return 'it is to be promoted';
+      return 'it was chosen for promotion';
     case 'demote':
-      return 'it is to be promoted no longer';
+      return 'it must be demoted';
     case 'cancel':
-      return 'it is no longer to be watched like that';
+      return 'this monitor is no longer needed';
     default:
-      return 'the cluster needs it';
+      return 'required by the cluster';
   }
 }
 
 function whyStopped(resource: ClusterResource, node: string | undefined): string {
-  if (resource.children.length > 0) return 'its parts are changed';
+  if (resource.children.length > 0) return 'its members or instances have scheduled actions';
   const { next, held, stuck } = partPlaceOf(resource);
   if (held !== undefined) return 'it cannot run';
-  if (next === undefined || stuck !== undefined) return 'it is to run nowhere';
-  return next === node ? 'it is started anew' : `it is to run on ${next}`;
+  if (next === undefined || stuck !== undefined) return 'it is not assigned to any node';
+  return next === node ? 'it will be restarted' : `it is assigned to ${next}`;
 }
 
 function blockersOf(action: ScheduledAction): readonly string[] {
@@ -157,15 +157,15 @@ function blockersOf(action: ScheduledAction): readonly string[] {
     )
     .map(({ first }) => actionLabelOf(first));
   if (blockers.length > 0) return [...new Set(blockers)];
-  return [whyBlocked(action) ?? 'something that it needs'];
+  return [whyBlocked(action) ?? 'a prerequisite'];
 }
 
 const BLOCKED: Readonly<Record<string, string>> = {
-  'no-quorum': 'the lack of quorum',
-  'no-node': 'the lack of a node for it',
-  unmanaged: 'its being unmanaged',
-  'too-few': 'too few running instances of what it needs',
-  parts: 'its parts',
+  'no-quorum': 'lack of quorum',
+  'no-node': 'lack of an eligible node',
+  unmanaged: 'its unmanaged state',
+  'too-few': 'too few running instances of a required clone',
+  parts: 'its members or instances',
   'next-role': 'its start',
 };
 
@@ -176,8 +176,8 @@ function whyBlocked({ rare, node }: ScheduledAction): string | undefined {
   if (cause === 'node-state') return `the state of ${node?.name ?? 'its node'}`;
   if (typeof cause === 'string') return BLOCKED[cause] ?? cause;
   if ('task' in cause)
-    return cause.isGraphed ? 'the sequence of the other actions' : actionLabelOf(cause);
+    return cause.isGraphed ? 'the ordering of other actions' : actionLabelOf(cause);
   return cause.kind === 'colocation'
     ? `the start of ${cause.primary.id}`
-    : `${cause.entry.operationKey} failed`;
+    : `the failure of ${cause.entry.operationKey}`;
 }

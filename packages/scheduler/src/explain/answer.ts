@@ -80,7 +80,7 @@ export function leftLines({ parts, unmanagedBy }: ResourceScheduleExplanation): 
   if (unmanagedBy.length > 0) {
     const left = parts.filter(({ isManaged }) => !isManaged).map(({ id }) => id);
     const subject = left.length === parts.length ? 'it' : listOf(left);
-    return [`  nothing is done with ${subject}: ${causesText(unmanagedBy)}`];
+    return [`  the cluster does not manage ${subject}: ${causesText(unmanagedBy)}`];
   }
   const kept = parts.find(({ keptBy }) => keptBy.length > 0);
   if (kept === undefined) return [];
@@ -100,11 +100,11 @@ export function describeResourceState({ id, parts }: ResourceScheduleExplanation
   if (now.length === 0) {
     return next.length === 0
       ? `${id} is stopped`
-      : `${id} is stopped; it starts on ${listOf(next)}${roles}`;
+      : `${id} is stopped; it will start on ${listOf(next)}${roles}`;
   }
   const isUnknown = parts.every(({ active, lost }) => lost.length === active.length);
-  const runs = `${id} ${isUnknown ? 'may still run' : 'runs'} on ${listOf(now)}`;
-  if (next.length === 0) return `${runs}; it stops`;
+  const runs = `${id} ${isUnknown ? 'may still be running' : 'runs'} on ${listOf(now)}`;
+  if (next.length === 0) return `${runs}; it will stop`;
   if (next.join() === now.join()) return `${runs}${roles}`;
   return `${runs}; it will run on ${listOf(next)}${roles}`;
 }
@@ -132,7 +132,7 @@ function placeLines(
     const reason = whyNotThere(standing, resource);
     byReason.set(reason, [...(byReason.get(reason) ?? []), standing.node]);
   }
-  const lines = [...byReason].map(([reason, nodes]) => `  not ${nodes.join(', ')}: ${reason}`);
+  const lines = [...byReason].map(([reason, nodes]) => `  not on ${nodes.join(', ')}: ${reason}`);
   if (lines.length <= NODE_LINES_MAX) return lines;
   const more = lines.length - NODE_LINES_MAX + 1;
   return [
@@ -150,14 +150,14 @@ export function whyNotThere(
     const why = causesText(barriers);
     return isBelowZero ? `its score there is below 0 (${score}): ${why}` : why;
   }
-  if (best === undefined) return 'it is to run nowhere';
+  if (best === undefined) return 'it is not assigned to any node';
   if (wish < best.wish) {
-    const sums = `${formatScheduleScore(wish)} against ${formatScheduleScore(best.wish)}`;
+    const sums = `${formatScheduleScore(wish)} vs. ${formatScheduleScore(best.wish)}`;
     return `its score there is lower (${sums}): ${causesText(weakerBy)}`;
   }
   const stays = parts.some(({ active }) => active.includes(best.node));
-  const why = stays ? 'where it runs already' : 'where fewer resources run, or which comes first';
-  return `as good as ${best.node}, ${why}`;
+  const why = stays ? 'where it is already running' : 'which runs fewer resources or sorts first';
+  return `same score as ${best.node}, ${why}`;
 }
 
 /** Why the others are not promoted: the one that was first, then the best. */
@@ -176,8 +176,8 @@ function whyNotPromoted(
 ): string {
   const weakest = promoted.find((each) => each.score >= score);
   if (barriers.length > 0) return causesText(barriers);
-  if (score < 0 || weakest === undefined) return 'it is not to be promoted';
-  const sums = `${formatScheduleScore(score)} against ${formatScheduleScore(weakest.score)}`;
+  if (score < 0 || weakest === undefined) return 'it is not eligible for promotion';
+  const sums = `${formatScheduleScore(score)} vs. ${formatScheduleScore(weakest.score)}`;
   if (score === weakest.score)
     return `its promotion score is the same as on ${weakest.node} (${sums})`;
   return `its promotion score is lower than on ${weakest.node} (${sums})`;

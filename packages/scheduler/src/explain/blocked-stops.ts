@@ -82,7 +82,7 @@ function causesOf(
     for (const each of awaited) reached.add(each);
   }
   if (causes.length > 0) return distinctCauses([...recorded, ...causes]);
-  return [ruleCause('order constraints form a loop; crm verify names them')];
+  return [ruleCause('order constraints form a loop; run crm verify to list them')];
 }
 
 function awaitedBy(
@@ -104,7 +104,7 @@ function rootCauses(
   const { resource, task } = action;
   const unmanaged = resource && unmanagedCause(cluster, resource);
   if (resource !== undefined && unmanaged !== undefined) {
-    const text = `it waits for the ${task} of ${resource.id}, and ${resource.id} is left alone: ${unmanaged.text}`;
+    const text = `it waits for the ${task} of ${resource.id}, and ${resource.id} is unmanaged: ${unmanaged.text}`;
     return [{ ...unmanaged, text }];
   }
   const own = heldActionCauses(cluster, action);

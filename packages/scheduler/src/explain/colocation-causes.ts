@@ -48,7 +48,7 @@ export function colocationCause(
     const behind = places.length === 0 ? { behind: primary.id } : { isOfPlacement: true };
     const cause = { kind: 'resource', id: primary.id, remedy: undefined, ...behind } as const;
     if (group?.variant !== 'group' || group !== primary.parent) {
-      return { ...cause, text: `it goes with ${primary.id}, which ${where}` };
+      return { ...cause, text: `it must run with ${primary.id}, which ${where}` };
     }
     const owner = group.xmlId;
     const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
@@ -83,9 +83,10 @@ function whereText(
     (role === 'Promoted' ? promotedPlacesOf : placesOfResource)(primary),
   );
   if (places.length === 0) {
-    if (role === 'Promoted') return `is ${running.size === 0 ? '' : 'to be '}promoted nowhere`;
-    if (role !== undefined) return 'is to be unpromoted nowhere';
-    return running.size === 0 ? 'runs nowhere' : 'is to run nowhere';
+    if (role === 'Promoted')
+      return `is ${running.size === 0 ? 'not ' : 'not going to be '}promoted on any node`;
+    if (role !== undefined) return 'is not assigned the Unpromoted role on any node';
+    return running.size === 0 ? 'is stopped' : 'is not assigned to any node';
   }
   const state = role === undefined ? '' : `${role.toLowerCase()} `;
   const isDone = role !== 'Unpromoted' && places.every((each) => running.has(each));

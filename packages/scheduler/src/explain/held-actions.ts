@@ -109,7 +109,7 @@ function ownCauses(search: Search, action: ScheduledAction): readonly DecisionCa
   }
   const id = colocationIdOf(cluster, cause);
   const { primary, isExplicit } = cause;
-  const text = `${isExplicit ? `colocation ${id}` : 'it goes'} with ${primary.id}, which cannot start`;
+  const text = `${isExplicit ? `colocation ${id}` : 'it must run'} with ${primary.id}, which cannot start`;
   const removals = isExplicit ? { removals: [{ kind: 'constraint', id } as const] } : {};
   const further = startsOf(primary).flatMap((start) => causesOf(search, start));
   return linkedCauses(
@@ -138,7 +138,7 @@ const OWN: Readonly<Record<string, (asked: Asked) => Found>> = {
   unmanaged: ({ cluster, resource }) => {
     const cause = unmanagedCause(cluster, resource);
     if (cause === undefined) return [];
-    return [{ ...cause, text: `${resource.id} is left alone: ${cause.text}` }];
+    return [{ ...cause, text: `${resource.id} is unmanaged: ${cause.text}` }];
   },
   parts: (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),
   'next-role': (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),

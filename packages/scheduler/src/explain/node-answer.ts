@@ -56,8 +56,8 @@ export function nodeAnswerLines({
   const isSame = [...runs].sort().join() === [...next].sort().join();
   const state = isSame ? now : `${now}; it will run ${listed(next)}`;
   const lines = [state];
-  if (fence !== undefined) lines.push(`  it is fenced (${fence.op}): ${fence.why}`);
-  else if (barriers.length > 0) lines.push(`  it takes nothing: ${causesText(barriers)}`);
+  if (fence !== undefined) lines.push(`  it will be fenced (${fence.op}): ${fence.why}`);
+  else if (barriers.length > 0) lines.push(`  it cannot run resources: ${causesText(barriers)}`);
   return [...lines, ...wayOutLines(wayOut)];
 }
 

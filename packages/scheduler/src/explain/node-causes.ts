@@ -58,7 +58,7 @@ export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause
   const { reason, constraint } = fenceCause;
   const failures = fencedFailures(cluster, node);
   const text = failures.length > 0 ? failureCause(failures, { remedy: undefined }).text : reason;
-  const by = constraint === undefined ? '' : `, by constraint ${constraint}`;
+  const by = constraint === undefined ? '' : `, via constraint ${constraint}`;
   const removals = fenceRemovals(cluster, node);
   const cause = { kind: 'node', id: name, text: `${text}${by}`, remedy: undefined } as const;
   return removals.length === 0 ? cause : { ...cause, removals };
@@ -108,7 +108,7 @@ function standbyCause(cluster: Cluster, node: ClusterNode): DecisionCause | unde
 function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, kind, connection } = node;
   if (kind === 'member' || node.isStandby || node.isMaintenance) return undefined;
-  if (connection === undefined) return ruleCause(`nothing connects to ${name}`, name);
+  if (connection === undefined) return ruleCause(`${name} has no connection resource`, name);
   const [state] = stateOf(node);
   for (const each of [connection.launcher, connection]) {
     const stop = each === undefined ? undefined : stopCause(cluster, each);
@@ -121,7 +121,7 @@ function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | u
     return { ...cause, text: `${name} ${state}: ${cause.text}` };
   }
   const { id } = connection.launcher ?? connection;
-  const text = `${name} ${state}: it needs ${id}`;
+  const text = `${name} ${state}: it requires ${id}`;
   return { kind: 'resource', id, text, remedy: undefined, behind: id };
 }
 
@@ -130,13 +130,13 @@ function stateOf(
 ): readonly [state: string, remedy: string | undefined, attribute?: string] {
   const { name, kind } = node;
   if (node.isUnclean) {
-    return [node.isOnline ? 'must be fenced first' : 'is lost and not proven off', undefined];
+    return [node.isOnline ? 'must be fenced first' : 'is lost and not confirmed off', undefined];
   }
   if (!node.isOnline) {
     return ['is offline', kind === 'member' ? `crm cluster start (on ${name})` : undefined];
   }
   if (node.isPending) return ['has not joined yet', undefined];
-  if (node.isLeaving) return ['is leaving', undefined];
+  if (node.isLeaving) return ['is shutting down', undefined];
   if (node.isStandby) return ['is on standby', `crm node online ${name}`, 'standby'];
   return ['is in maintenance', `crm node ready ${name}`, 'maintenance'];
 }
@@ -155,7 +155,7 @@ function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCause | und
   const { options } = cluster;
   if (!options.isFencing) return propertyCause('stonith-enabled', 'false');
   if (!isFencingAvailable(cluster)) {
-    const text = 'there is nothing to fence with';
+    const text = 'no fence device is available';
     return { kind: 'property', id: 'stonith-enabled', text, remedy: undefined };
   }
   return noQuorumCause(cluster);
@@ -195,7 +195,7 @@ export function missingEntryCauses(
   return [
     {
       ...cause,
-      text: `${cause.text}, and nothing allows ${id} there`,
+      text: `${cause.text}, and no constraint allows ${id} there`,
       ...allowRemedy(id, node.name),
     },
   ];
@@ -206,7 +206,7 @@ const DISCOVERY = 'resource-discovery-enabled';
 function undiscoveredCause({ name, attributes }: ClusterNode): DecisionCause {
   if (!attributes.has(DISCOVERY)) return ruleCause(`${name} is not configured as a node`, name);
   const removals = [{ kind: 'node-attribute', node: name, name: DISCOVERY }] as const;
-  const text = `${DISCOVERY}=false of ${name}`;
+  const text = `${DISCOVERY}=false on ${name}`;
   return { kind: 'attribute', id: name, text, remedy: undefined, removals };
 }
 

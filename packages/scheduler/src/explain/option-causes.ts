@@ -49,7 +49,7 @@ export function metaCause(
   return {
     kind: 'meta-attribute',
     id: name,
-    text: `${name}=${origin?.value ?? usual} of ${owner}`,
+    text: `${name}=${origin?.value ?? usual} for ${owner}`,
     ...(value === undefined ? { remedy: undefined } : optionRemedy(changed, name, value)),
     removals: [{ kind: 'option', owner, ...optionWithout(name, origin?.value) }],
   };
@@ -80,7 +80,7 @@ export function stopCause(cluster: Cluster, resource: ClusterResource): Decision
     failure !== undefined &&
     resource.unresolvedFailures.some(({ onFail }) => onFail === 'stop')
   ) {
-    return failureCause([failure], cleanupRemedy(resource), ', and on-fail says stop');
+    return failureCause([failure], cleanupRemedy(resource), ', and the on-fail policy is stop');
   }
   const { remoteNode } = resource;
   if (remoteNode === undefined || !isShutdownRequested(remoteNode)) return undefined;
@@ -118,7 +118,7 @@ export function unmanagedCause(
     return ruleCause('it is no longer configured, and stop-removed-resources=false', xmlId);
   }
   const fencing = propertyCause('stonith-enabled', 'true');
-  return { ...fencing, text: `${fencing.text}, and there is nothing to fence with` };
+  return { ...fencing, text: `${fencing.text}, but no fence device is available` };
 }
 
 /** What nothing may follow until somebody has looked. */
@@ -143,7 +143,7 @@ function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCaus
   }
   const { entry } = blockCause;
   const failures = cluster.failures.filter((each) => each.entry === entry);
-  const after = ', and nothing may follow until somebody has looked';
+  const after = ', and recovery is blocked until an administrator intervenes';
   return failureCause(
     failures.length > 0 ? failures : recordedFailure(cluster, resource, entry),
     remedy,

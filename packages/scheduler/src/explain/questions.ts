@@ -175,7 +175,9 @@ function unpromotedCauses(
     .find(({ isRunnable }) => !isRunnable);
   if (held !== undefined) return heldActionCauses(cluster, held);
   if (own.some(({ nextRole }) => nextRole === 'Promoted')) {
-    return [ruleCause('it is chosen, but its promotion is not part of this transition')];
+    return [
+      ruleCause('it was chosen for promotion, but the promotion is not part of this transition'),
+    ];
   }
   return cluster.options.isQuorate ? [] : [noQuorumCause(cluster)];
 }

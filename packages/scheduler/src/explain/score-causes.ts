@@ -84,7 +84,7 @@ function explainWord(
     case 'node-state':
       return nodeStateCause(cluster, node) ?? nodeScoreCause(cluster, node);
     case 'unmanaged':
-      return unmanagedCause(cluster, resource) ?? ruleCause('it was not managed');
+      return unmanagedCause(cluster, resource) ?? ruleCause('it was unmanaged');
     case 'multiple-active':
       return metaCause(cluster, resource, {
         name: 'multiple-active',
@@ -101,7 +101,7 @@ function explainWord(
     case 'shutdown-lock':
       return propertyCause('shutdown-lock', 'true');
     case 'stopped':
-      return stopCause(cluster, resource) ?? ruleCause('no node may run it');
+      return stopCause(cluster, resource) ?? ruleCause('it has no eligible node');
     case 'promotion-score':
     case 'role-choice':
       return promotionScoreCause(asked, firstPrimitiveOf(resource));
@@ -113,9 +113,9 @@ function explainWord(
     case 'clone-node-max':
       return instanceLimitCause(cluster, wholeOf(resource), word);
     case 'remote-node':
-      return ruleCause('it may not run on a remote node');
+      return ruleCause('it cannot run on a remote node');
     case 'guest':
-      return ruleCause('what is inside a bundle or guest runs only in it');
+      return ruleCause('a resource inside a bundle or guest can run only there');
   }
 }
 
@@ -127,7 +127,7 @@ export function instanceLimitCause(
 ): DecisionCause {
   if (clone.variant === 'bundle' && name === 'clone-max') {
     const removals = [{ kind: 'option', owner: clone.id, ...optionWithout('replicas') }] as const;
-    const text = `replicas=${clone.replicas.length} of ${clone.id}`;
+    const text = `replicas=${clone.replicas.length} for ${clone.id}`;
     return { kind: 'meta-attribute', id: name, text, remedy: undefined, removals };
   }
   if (name === 'clone-node-max' && (clone.variant === 'bundle' || !clone.isUnique)) {
@@ -147,7 +147,7 @@ function capacityCause(users: readonly ClusterResource[]): DecisionCause {
   return {
     kind: 'attribute',
     id: ids.join(),
-    text: `the utilization of ${ids.join(', ')} is more than is left there`,
+    text: `the utilization of ${ids.join(', ')} exceeds the remaining capacity there`,
     remedy: undefined,
     removals: ids.map((resource) => ({ kind: 'utilization', resource })),
   };
@@ -176,7 +176,7 @@ function missingPromotionScoreCause({ resource, node }: PlacementQuestion): Deci
   const { xmlId } = firstPrimitiveOf(resource);
   const name = `master-${xmlId}`;
   if (node.attributes.has(name)) {
-    return ruleCause(`the promotion score of ${xmlId} does not count there yet`);
+    return ruleCause(`the promotion score of ${xmlId} does not apply there yet`);
   }
   const removals = [{ kind: 'new-attribute', node: node.name, name, value: '0' }] as const;
   const text = `no promotion score of ${xmlId}`;
@@ -194,13 +194,15 @@ function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCaus
   const missing = parts.find(({ assigned }) => assigned === undefined);
   if (missing !== undefined) {
     const { id } = missing;
-    const text = `it goes with ${id}, which is to run nowhere`;
+    const text = `it must run with ${id}, which is not assigned to any node`;
     return { kind: 'resource', id, text, remedy: undefined, behind: id };
   }
   const failures = cluster.failures.filter((each) => parts.includes(each.resource));
   const [first] = failures;
   if (first !== undefined) return failureCause(failures, cleanupRemedy(first.resource));
-  return cluster.options.isQuorate ? ruleCause('it is not to be promoted') : noQuorumCause(cluster);
+  return cluster.options.isQuorate
+    ? ruleCause('it is not eligible for promotion')
+    : noQuorumCause(cluster);
 }
 
 function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCause {

@@ -129,7 +129,7 @@ function writtenIds(cluster: Cluster, colocations: readonly ScoreColocation[]): 
 /** Each colocation is told once, even if it leads there and back. */
 function broughtBy(cause: DecisionCause, ids: readonly string[]): DecisionCause {
   const more = ids.filter((id) => id !== cause.id && cause.through?.includes(id) !== true);
-  const by = more.map((id) => `, by colocation ${id}`).join('');
+  const by = more.map((id) => `, via colocation ${id}`).join('');
   return { ...cause, text: `${cause.text}${by}`, through: [...(cause.through ?? []), ...more] };
 }
 
@@ -144,14 +144,14 @@ function wholePreference(
 ): DecisionCause {
   const remedy = undefined;
   if (isExplicit) {
-    const text = `colocation ${id}, by what ${speaker} prefers`;
+    const text = `colocation ${id}, through the preferences of ${speaker}`;
     const removals = [{ kind: 'constraint', id }] as const;
     return { kind: 'constraint', id, text, remedy: `crm configure delete ${id}`, removals };
   }
   const cause = { kind: 'resource', id: speaker, remedy } as const;
   if (parent?.variant !== 'group')
-    return { ...cause, text: `it goes with what ${speaker} prefers` };
+    return { ...cause, text: `it follows the preferences of ${speaker}` };
   const owner = parent.xmlId;
   const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
-  return { ...cause, text: `group ${owner}, by what ${speaker} prefers`, removals };
+  return { ...cause, text: `group ${owner}, through the preferences of ${speaker}`, removals };
 }

@@ -12,7 +12,7 @@ import type { ScheduleTrials } from './trials.ts';
 const ROUNDS_MAX = 8;
 
 /** Ends a line whose causes are true, and are not all. */
-const MORE = ruleCause('more is in the way than that');
+const MORE = ruleCause('there are further obstacles');
 
 const UNCLEAN_MEMBER = ' must be fenced first: ';
 

@@ -12,7 +12,7 @@ import { rejectedStandings, type ResourceScheduleExplanation } from './resource-
 import type { ExplainedTerm } from './score-terms.ts';
 
 const TRIED =
-  '  "tried": the score with and without that cause, where more changes with it; other infinite causes are left out';
+  '  "tried": the score with and without a cause that also has indirect effects; other infinite causes are ignored';
 
 /** Undefined where nothing is called so. */
 export function explainText(ledger: ScheduleExplanation, name: string): string | undefined {
@@ -20,7 +20,7 @@ export function explainText(ledger: ScheduleExplanation, name: string): string |
   if (found === undefined) return undefined;
   const fences = [...new Set(ledger.fences.map(({ node }) => node))]
     .flatMap((node) => ledger.explainNode(node)?.fence ?? [])
-    .map(({ node, op, why }) => `${node} is fenced (${op}): ${why}`);
+    .map(({ node, op, why }) => `${node} will be fenced (${op}): ${why}`);
   const terms = [...found.standings, ...found.roles].flatMap((each) => each.terms);
   const lines = [
     describeResourceState(found),
@@ -44,11 +44,11 @@ function partLines({ parts, unmanagedBy }: ResourceScheduleExplanation): readonl
     return parts.map(whyStopped).flatMap((why) => (why === '' ? [] : `  it cannot run: ${why}`));
   }
   return [
-    '  Its parts:',
+    '  Members and instances:',
     ...parts.map((part) => {
       const { id, next, isPromoted } = part;
       const why = whyStopped(part);
-      if (next === undefined) return `    ${id}: nowhere${why === '' ? '' : `: ${why}`}`;
+      if (next === undefined) return `    ${id}: stopped${why === '' ? '' : `: ${why}`}`;
       return `    ${id}: on ${next}${isPromoted ? ', promoted' : ''}`;
     }),
   ];
@@ -57,7 +57,7 @@ function partLines({ parts, unmanagedBy }: ResourceScheduleExplanation): readonl
 function roleTermLines({ roles, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
   if (unmanagedBy.length > 0) return [];
   const lines = roles.flatMap(({ node, terms }) => terms.map((term) => termLine(node, term)));
-  return lines.length === 0 ? [] : ['  What its promotion scores are made of:', ...lines];
+  return lines.length === 0 ? [] : ['  Promotion score breakdown:', ...lines];
 }
 
 function termLine(node: string, { amount, cause, tried }: ExplainedTerm): string {
@@ -72,8 +72,8 @@ function placeLines(resource: ResourceScheduleExplanation): readonly string[] {
   const others = rejectedStandings(standings, parts);
   if (unmanagedBy.length > 0 || others.length === 0) return [];
   return [
-    '  Why nowhere else:',
-    ...others.map((standing) => `    not ${standing.node}: ${whyNotThere(standing, resource)}`),
+    '  Rejected nodes:',
+    ...others.map((standing) => `    not on ${standing.node}: ${whyNotThere(standing, resource)}`),
   ];
 }
 
@@ -85,16 +85,16 @@ function termLines({ standings, unmanagedBy }: ResourceScheduleExplanation): rea
   const lines = standings.flatMap(({ node, terms }) =>
     terms.map((term) => termLine(node.padEnd(width), term)),
   );
-  return lines.length === 0 ? [] : ['  What its scores are made of:', ...lines];
+  return lines.length === 0 ? [] : ['  Score breakdown:', ...lines];
 }
 
 function actionLines({ actions }: ResourceScheduleExplanation): readonly string[] {
-  if (actions.length === 0) return ['  Nothing is to be done with it.'];
+  if (actions.length === 0) return ['  No actions are scheduled.'];
   return [
-    '  What is to be done:',
+    '  Actions:',
     ...actions.flatMap(({ action, isDone, why, waitsFor, blockedBy }) => [
-      `    ${isDone ? '' : 'CANNOT BE DONE: '}${action}: ${why}`,
-      ...(blockedBy.length === 0 ? [] : [`      held up by ${blockedBy.join(', ')}`]),
+      `    ${isDone ? '' : 'BLOCKED: '}${action}: ${why}`,
+      ...(blockedBy.length === 0 ? [] : [`      blocked by ${blockedBy.join(', ')}`]),
       ...(waitsFor.length === 0 ? [] : [`      after ${waitsFor.join(', ')}`]),
     ]),
   ];

@@ -26,7 +26,7 @@ export function wayOutLines(
 ): readonly string[] {
   if (wayOut === undefined) return [];
   const { commands, isEnough, to } = wayOut;
-  const title = isEnough ? 'Way out' : 'Part of the way out';
+  const title = isEnough ? 'Fix' : 'Partial fix';
   const text = needsFix ? afterFixText(commands.join('; ')) : commands.join('; ');
   return [`${to === undefined ? title : `To have it on ${to}`}: ${text}`];
 }

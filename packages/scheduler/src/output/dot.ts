@@ -8,7 +8,7 @@ import { actionLabelOf } from './names.ts';
 
 export function scheduledGraphDot(work: SchedulerWork, graph: GraphBuild): string {
   const { before } = graph;
-  assert(before !== undefined, 'a picture needs a calculation that keeps scores');
+  assert(before !== undefined, 'DOT output requires a calculation that keeps scores');
   const lines = [' digraph "g" {'];
   const shown = new Set<ScheduledAction>();
   const actions = [...work.actions].reverse();

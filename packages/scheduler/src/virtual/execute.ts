@@ -21,7 +21,7 @@ export function executionOrder(
   const order: ExecutedAction[] = [];
   walkTransitionGraphAtOnce(transitionGraphOf(work, graph).graph, (id) => {
     const action = work.actions[id - 1];
-    assert(action !== undefined, 'the graph is made of these actions');
+    assert(action !== undefined, 'every action in the graph is a scheduled action');
     const rc = failureOf(action);
     order.push({ action, rc });
     return rc === undefined;

@@ -40,11 +40,11 @@ export type WhatIfFault =
 export function describeWhatIfSimulationFault(fault: WhatIfFault): string {
   switch (fault.kind) {
     case 'bad-op':
-      return `"${fault.text}" is no result of an operation: write RESOURCE_OPERATION_INTERVAL@NODE=RC, such as web_monitor_10000@haone=7`;
+      return `"${fault.text}" is not a valid operation result; use RESOURCE_OPERATION_INTERVAL@NODE=RC, such as web_monitor_10000@haone=7`;
     case 'unknown-node':
-      return `there is no node "${fault.name}": the cluster has ${fault.known.join(', ')}`;
+      return `unknown node "${fault.name}"; the cluster nodes are ${fault.known.join(', ')}`;
     case 'unknown-resource':
-      return `there is no primitive "${fault.name}"`;
+      return `unknown primitive "${fault.name}"`;
   }
 }
 

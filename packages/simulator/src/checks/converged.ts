@@ -16,15 +16,15 @@ export function whyNotConverged(
 function members(hosts: readonly SimulatedHost[]): string | undefined {
   const views = new Set<string>();
   for (const host of hosts) {
-    if (host.daemon === undefined) return `${host.name} has no daemon running`;
+    if (host.daemon === undefined) return `${host.name} has no running daemon`;
     const { view } = host.daemon.node.controller;
-    if (view.kind !== 'agreed') return `${host.name} is in no agreed view`;
+    if (view.kind !== 'agreed') return `${host.name} has no agreed view`;
     if (view.members.length !== hosts.length)
       return `${host.name} sees ${view.members.length} of ${hosts.length} members`;
     if (!readNodeMachine(host.daemon.node).quorum.quorate) return `${host.name} is not quorate`;
     views.add(view.id);
   }
-  return views.size === 1 ? undefined : `the nodes are in ${views.size} views`;
+  return views.size === 1 ? undefined : `the nodes are in ${views.size} different views`;
 }
 
 function running(resources: readonly string[], owners: OwnershipChecker): string | undefined {
@@ -49,7 +49,7 @@ function decided(hosts: readonly SimulatedHost[]): string | undefined {
 /** What two members at rest must hold in common; undefined: they do. */
 export function differenceBetweenHosts(hosts: readonly SimulatedHost[]): string | undefined {
   const [first] = hosts;
-  if (first?.daemon === undefined) return 'nobody is there to compare with';
+  if (first?.daemon === undefined) return 'no running node to compare with';
   const model = readNodeMachine(first.daemon.node);
   const status = JSON.stringify(byName(model.cib.status.nodes));
   for (const host of hosts) {
@@ -59,14 +59,14 @@ export function differenceBetweenHosts(hosts: readonly SimulatedHost[]): string 
       return `the configurations of ${first.name} and ${host.name} differ`;
     const { term } = host.daemon.node.controller.store;
     if (term !== first.daemon.node.controller.store.term)
-      return `${first.name} and ${host.name} are in different terms`;
+      return `${first.name} and ${host.name} have different term numbers`;
     if (JSON.stringify(byName(cib.status.nodes)) !== status)
-      return `the status on ${first.name} and on ${host.name} differ`;
+      return `the status sections of ${first.name} and ${host.name} differ`;
     if (fencesOf(host) !== fencesOf(first))
-      return `${first.name} and ${host.name} remember different fences`;
+      return `the fencing histories of ${first.name} and ${host.name} differ`;
     const onDisk = host.disk.read();
     if (!sameXml(onDisk.root, root))
-      return `${host.name} has another configuration on disk than in force`;
+      return `the configuration on disk on ${host.name} differs from the active one`;
   }
   return undefined;
 }

@@ -43,7 +43,7 @@ export class DampeningChecker {
     reportViolation(
       this.#stage,
       'dampening',
-      `${SIMULATED_DAMPENED_ATTRIBUTE.name} counts as ${describe(counted)} on ${host.name}, ${now - before.changedAt} ms after the last change; the newest values are ${describe(newest)}`,
+      `${SIMULATED_DAMPENED_ATTRIBUTE.name} took effect as ${describe(counted)} on DC ${host.name}, ${now - before.changedAt} ms after the last change; the newest values are ${describe(newest)}`,
     );
   }
 }
@@ -65,5 +65,5 @@ function differs(after: Values, before: Values): boolean {
 }
 
 function describe(values: Values): string {
-  return [...values].map(([node, value]) => `${value} of ${node}`).join(', ');
+  return [...values].map(([node, value]) => `${value} on ${node}`).join(', ');
 }

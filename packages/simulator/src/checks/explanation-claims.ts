@@ -7,7 +7,7 @@ import type { WorldRecord } from './world-record.ts';
 /** The result of an operation has reached the DC after so long in one ring, whatever was lost on the way. */
 const DELIVERED_MS = 10_000;
 
-const UNTRUE = 'the record of the world says otherwise';
+const UNTRUE = "the simulator's record contradicts it";
 
 export type ClaimContext = {
   readonly record: WorldRecord;

@@ -65,7 +65,7 @@ export class ExplanationChecker {
   /** A device is asked to switch a node off, and no operator has asked for it. */
   onFenceOrdered(node: NodeName, target: NodeName): void {
     if (!this.#explainedFences.has(target))
-      this.#object(`${node} fences ${target}, and no decision has said why`);
+      this.#object(`${node} fences ${target}, but no decision explains why`);
   }
 
   onDecision(dc: NodeName, { cib, wallMs, graph }: SimulatedDecision): void {
@@ -113,7 +113,7 @@ export class ExplanationChecker {
     this.counts.fences += 1;
     this.#explainedFences.add(target);
     if (!/^ +it is fenced \(\w+\): /m.test(answer))
-      this.#object(`${context.dc} fences ${target}, and says only: ${answer}`);
+      this.#object(`${context.dc} fences ${target} without giving a reason: ${answer}`);
     this.#checkReasons(answer, { ...context, nodes: [target] });
   }
 
@@ -135,7 +135,7 @@ export class ExplanationChecker {
     if (isHeld === true) {
       this.counts.blocks += 1;
       if (!/^ +[\w-]+ cannot /m.test(answer))
-        this.#object(`${dc} does not start ${id}, and says only: ${answer}`);
+        this.#object(`${dc} does not start ${id} and gives no reason: ${answer}`);
       return;
     }
     const [first = id] = subject;
@@ -150,7 +150,7 @@ export class ExplanationChecker {
     const all = explainText(ledger(), id) ?? '';
     const line = all.split('\n').find((each) => each.trim().startsWith(`not ${from}: `));
     if (line === undefined)
-      this.#object(`${context.dc} moves ${id} away from ${from}, and says only: ${all}`);
+      this.#object(`${context.dc} moves ${id} away from ${from} without giving a reason: ${all}`);
     else this.#checkReasons(line, context);
   }
 
@@ -174,7 +174,9 @@ export class ExplanationChecker {
     const isTold = (each: string): boolean =>
       [undefined, ...active, ...planned].includes(startsOn(each));
     if (!active.every(isActive) || !planned.every(isPlanned) || !subject.every(isTold))
-      this.#object(`${dc} says "${state}", and the record of the world says otherwise: ${answer}`);
+      this.#object(
+        `${dc} reports "${state}", but the simulator's record contradicts it: ${answer}`,
+      );
   }
 
   #checkReasons(answer: string, context: ClaimContext): void {
@@ -185,7 +187,7 @@ export class ExplanationChecker {
       for (const clause of reasons.split(/[;:] /)) {
         const objection = objectionTo(clause, about);
         if (objection !== undefined)
-          this.#object(`${context.dc} says "${clause}", and ${objection}: ${answer}`);
+          this.#object(`${context.dc} reports "${clause}", but ${objection}: ${answer}`);
       }
     }
   }
@@ -209,6 +211,6 @@ function ledgerOf(cib: Cib, wallMs: number): Ledger {
 
 function firstConfigurationOf({ firstCib }: SimulationPlan): Configuration {
   const file = decodeCibFile(firstCib);
-  assert(file.ok, 'the drawn configuration is stored');
+  assert(file.ok, 'the generated configuration can be decoded');
   return readCibElement(file.value.root).cib.configuration;
 }

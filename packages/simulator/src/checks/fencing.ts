@@ -39,7 +39,7 @@ export class FencingChecker {
     reportViolation(
       this.#stage,
       'fence-loop',
-      `${host.name} has met no other node since it started, and fences ${target}`,
+      `${host.name} fences ${target} without having seen any peer since it started`,
     );
   }
 
@@ -52,7 +52,7 @@ export class FencingChecker {
       reportViolation(
         this.#stage,
         'one-survivor',
-        `one network split, and both nodes were fenced: ${first} first, then ${target}`,
+        `both nodes were fenced in one network split: ${first} first, then ${target}`,
       );
     const since = this.#healedAt;
     if (since === undefined) return;
@@ -96,7 +96,7 @@ export class FencingChecker {
     reportViolation(
       this.#stage,
       'one-survivor',
-      `after a clean split exactly one node was to be fenced, and not ${protectedNode}; fenced were: ${said === '' ? 'none' : said}`,
+      `a clean split must fence exactly one node, other than ${protectedNode}; fenced: ${said === '' ? 'none' : said}`,
     );
   }
 }

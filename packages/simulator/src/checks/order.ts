@@ -29,7 +29,7 @@ export class DeliveryOrderChecker {
       reportViolation(
         this.#stage,
         'delivery-order',
-        `${host.name} delivers before it is in a ring`,
+        `${host.name} delivered a message before joining a ring`,
       );
       return;
     }
@@ -44,7 +44,7 @@ export class DeliveryOrderChecker {
         reportViolation(
           this.#stage,
           'delivery-order',
-          `${host.name} delivers something else than others as number ${position.count} of ring ${position.ring}`,
+          `${host.name} delivered a different message than its peers at position ${position.count} of ring ${position.ring}`,
         );
       }
     }
@@ -61,7 +61,11 @@ export class DeliveryOrderChecker {
     }
     if (position !== undefined) this.#checkEnd(host, position, ring);
     if (!members.includes(host.id as (typeof members)[number])) {
-      reportViolation(this.#stage, 'delivery-order', `${host.name} is told of a ring it is not in`);
+      reportViolation(
+        this.#stage,
+        'delivery-order',
+        `${host.name} received a membership that does not include it`,
+      );
     }
     this.#positions.set(host.id, { ring, count: 0, hash: 0, isTransitional: false });
   }
@@ -82,7 +86,7 @@ export class DeliveryOrderChecker {
     reportViolation(
       this.#stage,
       'delivery-order',
-      `${host.name} and ${other.who} go from ring ${position.ring} to ${next} together, with ${position.count} and ${other.count} messages`,
+      `${host.name} and ${other.who} moved from ring ${position.ring} to ${next} together but delivered different messages (${position.count} and ${other.count})`,
     );
   }
 }

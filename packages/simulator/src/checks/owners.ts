@@ -73,7 +73,7 @@ export class OwnershipChecker {
     reportViolation(
       this.#stage,
       'fenced-before-recovered',
-      `${resource} starts on ${host.name}; ${loss.node}, which ran it, lost its power at ${loss.at} ms, and no device was asked, no watchdog timeout passed and it was not seen restarted since`,
+      `${resource} starts on ${host.name}, but its previous node ${loss.node} lost power at ${loss.at} ms and has not been confirmed off by a device or watchdog timeout, or seen to restart`,
     );
   }
 }

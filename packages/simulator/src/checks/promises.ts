@@ -16,7 +16,7 @@ export function checkAcknowledgedWrites(
       reportViolation(
         stage,
         'refused-returned',
-        `${name} = ${found.value} was refused, and is there`,
+        `${name} = ${found.value} was rejected but is in the CIB`,
       );
     const promised = own.filter(({ outcome }) => outcome === 'durable').at(-1);
     if (promised === undefined) continue;

@@ -29,7 +29,7 @@ export function checkSplitQuorum(
   for (const other of hosts) {
     const members = own.includes(other.id) ? undefined : quorateMembers(other);
     if (members === undefined || members.includes(host.id)) continue;
-    const text = `${own.join(' ')} and ${members.join(' ')} are quorate at once`;
+    const text = `partitions ${own.join(' ')} and ${members.join(' ')} are both quorate`;
     reportViolation(stage, 'two-quorate-parts', text);
   }
 }

@@ -115,12 +115,12 @@ export class RingOrderChecker {
     }
     const key = simulatedPayloadKey(said);
     this.#checkOrigin(life, from, said, key);
-    if (place.seen.has(key)) this.#report('T9.16', `${nameOf(life)} is handed ${word(said)} twice`);
+    if (place.seen.has(key)) this.#report('T9.16', `${nameOf(life)} received ${word(said)} twice`);
     place.seen.add(key);
     this.#checkPlace(life, ring, said, seq);
     const newest = place.newest.get(said.life) ?? 0;
     if (said.number <= newest)
-      this.#report('T9.18', `${nameOf(life)}: ${word(said)} after number ${newest}`);
+      this.#report('T9.18', `${nameOf(life)} received ${word(said)} after payload ${newest}`);
     place.newest.set(said.life, said.number);
     place.handed.get(ring.name)?.add(key);
     if (place.transitional === undefined) this.#inRegular(life, place, ring, said);
@@ -139,7 +139,7 @@ export class RingOrderChecker {
     const known = this.#said.get(key);
     const speaker = this.#lives.get(said.life);
     if (known === undefined || known.bytes > said.bytes || speaker?.id !== from)
-      this.#report('T9.17', `${nameOf(life)}: ${word(said)} was not said by node ${from}`);
+      this.#report('T9.17', `${nameOf(life)}: ${word(said)} was not sent by node ${from}`);
   }
 
   /** One place for everybody, and after what its speaker knew (T9.13, T9.15, T9.21). */
@@ -151,14 +151,14 @@ export class RingOrderChecker {
     else if (known !== position)
       this.#report(
         'T9.15',
-        `${nameOf(life)}: ${word(said)} at ${seq} of ring ${ring.name}, elsewhere at another place`,
+        `${nameOf(life)}: ${word(said)} is at position ${seq} of ring ${ring.name}, but at a different position on another node`,
       );
     const isAfter =
       ring.seq > said.afterRing || (ring.seq === said.afterRing && seq > said.afterSeq);
     if (!isAfter)
       this.#report(
         'T9.21',
-        `${nameOf(life)}: ${word(said)} at ${seq} of ring ${ring.name}, before what it answers`,
+        `${nameOf(life)}: ${word(said)} at position ${seq} of ring ${ring.name} precedes a message that it depends on`,
       );
   }
 
@@ -167,7 +167,7 @@ export class RingOrderChecker {
     const expected = ring.order[place.regular];
     if (expected === undefined) ring.order.push(key);
     else if (expected !== key) {
-      const text = `${nameOf(life)}: number ${place.regular} of ring ${ring.name} is ${word(said)}, elsewhere another`;
+      const text = `${nameOf(life)}: delivery ${place.regular} of ring ${ring.name} is ${word(said)}, but another node delivered a different payload`;
       this.#report('T9.14', text);
     }
     place.regular += 1;
@@ -181,7 +181,7 @@ export class RingOrderChecker {
   ): void {
     const { ring } = place;
     if (ring === undefined || place.transitional !== undefined) {
-      this.#report('T9.5', `${nameOf(life)}: a transitional membership out of place`);
+      this.#report('T9.5', `${nameOf(life)}: unexpected transitional membership`);
       return;
     }
     place.transitional = [];
@@ -190,10 +190,13 @@ export class RingOrderChecker {
     if (outside.length > 0 || !members.includes(life.id))
       this.#report(
         'T9.5',
-        `${nameOf(life)}: ${members.join()} come from ring ${ring.name} with ${ring.members.join()}`,
+        `${nameOf(life)}: transitional membership ${members.join()} does not match ring ${ring.name} with members ${ring.members.join()}`,
       );
     if (ringId.seq <= ring.seq)
-      this.#report('T9.3', `${nameOf(life)}: ring ${ringId.seq} after ${ring.seq}`);
+      this.#report(
+        'T9.3',
+        `${nameOf(life)}: ring sequence ${ringId.seq} is not greater than ${ring.seq}`,
+      );
   }
 
   #onRegular(
@@ -210,11 +213,11 @@ export class RingOrderChecker {
       life.deliveredOwn < sent ||
       life.deliveredOwn > life.said - countSimulatedWaitingPayloads(life)
     ) {
-      const text = `${nameOf(life)} enters ring ${name} having said ${sent}, and was handed ${life.deliveredOwn} of them`;
+      const text = `${nameOf(life)} enters ring ${name} after sending ${sent} payloads but delivering ${life.deliveredOwn} of its own`;
       this.#report('T9.20', text);
     }
     if (!members.includes(life.id) || members[0] !== ringId.representative)
-      this.#report('T9.2', `${nameOf(life)}: ring ${name} with ${members.join()}`);
+      this.#report('T9.2', `${nameOf(life)}: ring ${name} has invalid members ${members.join()}`);
     const ring = this.#rings.get(name) ?? {
       name,
       number: this.#rings.size,
@@ -228,7 +231,7 @@ export class RingOrderChecker {
     if (ring.members.join() !== members.join())
       this.#report(
         'T9.4',
-        `ring ${name} has ${ring.members.join()}, for ${nameOf(life)} ${members.join()}`,
+        `ring ${name} has members ${ring.members.join()}, but ${nameOf(life)} sees ${members.join()}`,
       );
     place.ring = ring;
     place.regular = 0;
@@ -248,14 +251,14 @@ export class RingOrderChecker {
     if (transitional === undefined) {
       this.#report(
         'T9.5',
-        `${nameOf(life)} goes from ring ${ring.name} to ${next.name} without a transitional membership`,
+        `${nameOf(life)} moves from ring ${ring.name} to ${next.name} without a transitional membership`,
       );
       return;
     }
     if (together.some((id) => !next.members.includes(id)))
       this.#report(
         'T9.5',
-        `${nameOf(life)}: ${together.join()} go on into ${next.name} with ${next.members.join()}`,
+        `${nameOf(life)}: transitional membership ${together.join()} is not a subset of ring ${next.name} with members ${next.members.join()}`,
       );
     const exit: Exit = {
       who: nameOf(life),
@@ -272,7 +275,7 @@ export class RingOrderChecker {
       )
         this.#report(
           'T9.6',
-          `${known.who} goes with ${known.together}, ${nameOf(life)} with ${exit.together}`,
+          `${known.who} has transitional membership ${known.together}, but ${nameOf(life)} has ${exit.together}`,
         );
     }
     const known = ring.exits.get(key);
@@ -282,7 +285,7 @@ export class RingOrderChecker {
 
   #compare(ring: string, a: Exit, b: Exit): void {
     if (a.regular === b.regular && a.transitional.join() === b.transitional.join()) return;
-    const text = `${a.who} and ${b.who} leave ring ${ring} together, with ${a.regular}+${a.transitional.length} and ${b.regular}+${b.transitional.length} messages`;
+    const text = `${a.who} and ${b.who} leave ring ${ring} together but delivered different messages (${a.regular}+${a.transitional.length} and ${b.regular}+${b.transitional.length})`;
     this.#report('T9.19', text);
   }
 
@@ -304,7 +307,7 @@ export class RingOrderChecker {
     if ((life.isDead || life.hasLeft) && !this.#hasGoneOn(ring, place)) return;
     const missing = [...ring.safe].filter((key) => handed?.has(key) !== true);
     if (missing.length > 0) {
-      const text = `${nameOf(life)} lacks ${missing.length} of ring ${ring.name} that were safe for others`;
+      const text = `${nameOf(life)} is missing ${missing.length} messages of ring ${ring.name} that other members delivered as safe`;
       this.#report('T9.22', text);
     }
   }

@@ -85,7 +85,7 @@ export class RingStepChecker {
     const installs = effects.some(({ kind }) => kind === 'regular');
     const handsUp = effects.some(({ kind }) => kind === 'delivered' || kind === 'transitional');
     if (wasForming && handsUp && !installs)
-      this.#say('T9.9', life, `hands something up in ${before.phase.kind}`);
+      this.#say('T9.9', life, `delivers an event in the ${before.phase.kind} phase`);
     if (phase.kind === 'commit' && before.phase.kind !== 'commit') this.#sign(life);
     if (wasForming && !installs) this.#untouched(life);
   }
@@ -110,7 +110,7 @@ export class RingStepChecker {
   /** The sequence on disk rises over all incarnations of a node (T9.3). */
   persisted(life: SimulatedIncarnation, seq: number): void {
     const last = this.#signed.get(life.id) ?? -1;
-    if (seq <= last) this.#say('T9.3', life, `signs for ring ${seq} after ${last}`);
+    if (seq <= last) this.#say('T9.3', life, `commits to ring ${seq} after ring ${last}`);
     this.#signed.set(life.id, seq);
   }
 
@@ -119,11 +119,11 @@ export class RingStepChecker {
     const { phase, processors, failed, config } = life.state;
     if (isSettled(before.phase) || isSettled(phase)) return;
     if (failed.has(config.self) || !processors.has(config.self))
-      this.#say('T9.12', life, 'does not count on itself');
+      this.#say('T9.12', life, 'excludes itself from the proposed membership');
     const isLess =
       [...before.processors].some((id) => !processors.has(id)) ||
       [...before.failed].some((id) => !failed.has(id));
-    if (isLess) this.#say('T9.12', life, 'forgets somebody while it gathers');
+    if (isLess) this.#say('T9.12', life, 'drops a node from its sets during the gather phase');
   }
 
   /** Exactly the timers of the phase run (T9.53). */
@@ -133,7 +133,11 @@ export class RingStepChecker {
     const running = bitsOf(timers);
     if ((running & ~may) === 0 && (running & must) === must) return;
     const names = Object.entries(timers).filter(([, at]) => at !== undefined);
-    this.#say('T9.53', life, `in ${phase.kind}: running are ${names.map(([name]) => name).join()}`);
+    this.#say(
+      'T9.53',
+      life,
+      `has the wrong timers running in the ${phase.kind} phase: ${names.map(([name]) => name).join()}`,
+    );
   }
 
   /** Every token is taken once, by one member; the window holds (T9.7, T9.8, T9.35). */
@@ -146,12 +150,12 @@ export class RingStepChecker {
     const { lastTokenSeq } = rotation;
     if (lastTokenSeq === before.tokenSeq) return;
     if (lastTokenSeq < before.tokenSeq)
-      this.#say('T9.8', life, `takes token ${lastTokenSeq} after ${before.tokenSeq}`);
+      this.#say('T9.8', life, `accepts token ${lastTokenSeq} after ${before.tokenSeq}`);
     const store = phase.kind === 'recovery' ? phase.recovery.store : life.state.store;
     const key = `${store.ringId.representative}.${store.ringId.seq}/${lastTokenSeq}`;
     const other = this.#taken.get(key);
     if (other !== undefined)
-      this.#say('T9.7', life, `takes token ${key}, as incarnation ${other} did`);
+      this.#say('T9.7', life, `accepts token ${key}, which incarnation ${other} already accepted`);
     this.#taken.set(key, life.number);
     this.#window(life, rotation, before);
   }
@@ -164,7 +168,7 @@ export class RingStepChecker {
     if (sent > window + perVisit)
       this.#say('T9.35', life, `sees ${sent} messages in a rotation; the window is ${window}`);
     if (rotation.sentLastVisit > perVisit)
-      this.#say('T9.35', life, `sends ${rotation.sentLastVisit} messages in a visit`);
+      this.#say('T9.35', life, `sends ${rotation.sentLastVisit} messages in one token visit`);
   }
 
   /** What is freed, every member of the ring has; nothing grows without end (T9.23, T9.36). */
@@ -173,12 +177,12 @@ export class RingStepChecker {
     if (store.high - store.freed >= STORE_WINDOW)
       this.#say('T9.36', life, `keeps ${store.high - store.freed} messages`);
     if (store.freed > store.delivered || store.delivered > store.high)
-      this.#say('T9.36', life, 'frees what it has not handed up');
+      this.#say('T9.36', life, 'frees messages that it has not delivered');
     if (store.freed <= before.freed || life.state.phase.kind !== 'operational') return;
     for (const other of this.#lives()) {
       const theirs = storeOf(other.state, store.ringId);
       if (theirs !== undefined && theirs.aru < store.freed) {
-        const text = `frees up to ${store.freed}, and ${simulatedIncarnationName(other)} has up to ${theirs.aru}`;
+        const text = `frees messages up to ${store.freed}, but ${simulatedIncarnationName(other)} has received only up to ${theirs.aru}`;
         this.#say('T9.23', life, text);
       }
     }
@@ -197,7 +201,7 @@ export class RingStepChecker {
       this.#say(
         'frozen',
         life,
-        `was not run for ${now - (before.wantedAt ?? now)} ms and does not say so`,
+        `was frozen for ${now - (before.wantedAt ?? now)} ms but does not report it`,
       );
     const acts = effects.some(
       (effect) => effect.kind === 'delivered' || (effect.kind === 'send' && !isJoin(effect.bytes)),

@@ -24,7 +24,7 @@ export class RingWireChecker {
   sent(life: SimulatedIncarnation, bytes: Uint8Array, diskSeq: number): void {
     const frame = decodeRingFrame(bytes, DRAWN_PROTOCOL);
     if (frame === undefined) {
-      this.#report('T9.48', `${simulatedIncarnationName(life)} sends what is no frame`);
+      this.#report('T9.48', `${simulatedIncarnationName(life)} sends an invalid frame`);
       return;
     }
     this.#check(life, frame.message, diskSeq);
@@ -41,7 +41,7 @@ export class RingWireChecker {
         if (known !== undefined && known !== sum)
           this.#report(
             'T9.13',
-            `${simulatedIncarnationName(life)} sends another message as ${key}`,
+            `${simulatedIncarnationName(life)} sends a different message as ${key}`,
           );
         return;
       }
@@ -52,7 +52,7 @@ export class RingWireChecker {
         if (!isSorted || isOver || requests.length > REQUESTS_MAX || aru > seq)
           this.#report(
             'T9.37',
-            `${simulatedIncarnationName(life)} sends a token that asks for ${requests.join()} of ${seq}`,
+            `${simulatedIncarnationName(life)} sends an invalid token with requests ${requests.join()} and sequence number ${seq}`,
           );
         return;
       }
@@ -60,7 +60,7 @@ export class RingWireChecker {
         if (diskSeq < message.ringId.seq)
           this.#report(
             'T9.10',
-            `${simulatedIncarnationName(life)} signs for ring ${message.ringId.seq} with ${diskSeq} on disk`,
+            `${simulatedIncarnationName(life)} commits to ring ${message.ringId.seq} with only ${diskSeq} on disk`,
           );
         return;
       case 'join':

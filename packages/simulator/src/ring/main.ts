@@ -71,7 +71,7 @@ function runOne({ from: seed, nodes, plant, isStory }: RingSimulatorOptions): Ri
 
 function sayTotals(tally: Tally, { nodes, plant }: RingSimulatorOptions, realMs: number): void {
   printSimulatorLine(
-    `${tally.seeds} seeds, ${tally.broken.length} broken: ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.rings} memberships, ${tally.datagrams} datagrams, ${tally.delivered} deliveries in ${formatSimulatorSeconds(realMs)}; slowest to one ring after the heal ${Math.round(tally.convergedMsMax)} ms`,
+    `${tally.seeds} seeds, ${tally.broken.length} failed: ${Math.round(tally.virtualMs / 60_000)} virtual minutes, ${tally.faults} faults, ${tally.rings} memberships, ${tally.datagrams} datagrams, ${tally.delivered} deliveries in ${formatSimulatorSeconds(realMs)}; slowest convergence after repair ${Math.round(tally.convergedMsMax)} ms`,
   );
   const [first] = tally.broken;
   if (first === undefined) return;
@@ -79,7 +79,7 @@ function sayTotals(tally: Tally, { nodes, plant }: RingSimulatorOptions, realMs:
     nodes === undefined ? '' : ` --nodes ${nodes}`,
     plant === undefined ? '' : ` --plant ${plant}`,
   ].join('');
-  printSimulatorLine(`the whole story: npm run sim:ring -- --seed ${first.seed}${more} --story`);
+  printSimulatorLine(`full log: npm run sim:ring -- --seed ${first.seed}${more} --story`);
 }
 
 async function simulateAll(options: RingSimulatorOptions): Promise<boolean> {

@@ -39,7 +39,7 @@ function weather({ network }: RingWorld, dice: Prng): string {
   const doublePercent = dice.chance(1, 2) ? 0 : dice.below(15);
   const latePercent = dice.chance(1, 2) ? 0 : dice.below(20);
   network.weather = { lossPercent, doublePercent, latePercent, delayMsMax: 1 + dice.below(20) };
-  return `weather: ${lossPercent} % lost, ${doublePercent} % doubled, ${latePercent} % late`;
+  return `network: ${lossPercent}% lost, ${doublePercent}% duplicated, ${latePercent}% delayed`;
 }
 
 function partition({ ids, network }: RingWorld, dice: Prng): string {
@@ -54,7 +54,7 @@ function oneWayCut(w: RingWorld, dice: Prng): string {
   const from = anyOf(w, dice);
   const targets = dice.chance(1, 2) ? [anyOf(w, dice)] : w.ids;
   for (const to of targets) if (to !== from) w.network.cut(from, to);
-  return `cut one way: ${from} to ${targets.join()}`;
+  return `one-way cut: ${from} to ${targets.join()}`;
 }
 
 function mend({ network }: RingWorld): string {
@@ -71,7 +71,7 @@ function crash(w: RingWorld, dice: Prng): string {
 function crashWithin(w: RingWorld, dice: Prng): string {
   const id = anyOf(w, dice);
   w.node(id).crashWithin(1 + dice.below(60));
-  return `crash of ${id} in the middle of something`;
+  return `crash of ${id} in the middle of a step`;
 }
 
 function restart(w: RingWorld): string {
@@ -96,7 +96,7 @@ function leave(w: RingWorld, dice: Prng): string {
 function deafen(w: RingWorld, dice: Prng): string {
   const id = anyOf(w, dice);
   w.network.deafen(id);
-  return `${id} hears tokens, and hardly a message`;
+  return `${id} receives tokens but almost no messages`;
 }
 
 function reload(w: RingWorld, dice: Prng): string {
@@ -105,5 +105,5 @@ function reload(w: RingWorld, dice: Prng): string {
     const node = w.node(id);
     node.configure({ ...node.config, tokenMs });
   }
-  return `token ${tokenMs} ms from now`;
+  return `token timeout is now ${tokenMs} ms`;
 }

@@ -17,13 +17,13 @@ const NODES_MAX = 64;
 export const RING_SIMULATOR_USAGE = `npm run sim:ring -- [--seed N | --seeds COUNT [--from N]] [--nodes 2..${NODES_MAX}]
                     [--plant NAME] [--workers N] [--story] [--json]
 
-  --seed N       one seed; --seeds COUNT: so many, from 1 or from --from N
-  --nodes N      that many nodes in every ring, instead of a drawn number from 2 to 9
-  --plant NAME   a ring that breaks one rule, to see the checks object:
+  --seed N       run one seed; --seeds COUNT runs COUNT seeds, starting at 1 or at --from N
+  --nodes N      use N nodes in every ring (default: random, from 2 to 9)
+  --plant NAME   inject a bug that violates one rule, to test the checks:
                  ${Object.keys(RING_SIMULATOR_BUGS).join(', ')}
-  --workers N    threads to use; 2 unless set
-  --story        with --seed: everything that happened
-  --json         a JSON object as the last line`;
+  --workers N    use N threads (default: 2)
+  --story        print the full log (with --seed)
+  --json         print a JSON object as the last line`;
 
 export function readRingSimulatorOptions(
   argv: readonly string[],

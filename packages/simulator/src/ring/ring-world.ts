@@ -64,7 +64,7 @@ export function ringWorld({ seed, shape, plant, tell }: WorldOptions): RingWorld
   );
   const node = (id: NodeId): SimulatedRingNode => {
     const found = nodes.get(id);
-    assert(found !== undefined, 'a node of this world');
+    assert(found !== undefined, 'the node exists in this simulation');
     return found;
   };
   let waitingBefore = 0;

@@ -152,7 +152,7 @@ function heal(w: RingWorld, dice: Prng): number {
   if (w.broken.length === 0 && !isOne(w))
     w.broken.push({
       rule: 'T9.39',
-      text: `no one ring of ${aliveIds(w).join()} after the heal: ${ringsNow(w)}`,
+      text: `nodes ${aliveIds(w).join()} did not form a single ring after the repair: ${ringsNow(w)}`,
     });
   return convergedMs;
 }
@@ -202,7 +202,7 @@ function lastWords(w: RingWorld, dice: Prng): void {
   const { joins } = w.wire;
   run(w, 500);
   if (w.wire.joins !== joins && w.broken.length === 0)
-    w.broken.push({ rule: 'T9.41', text: `${w.wire.joins - joins} joins on a quiet ring` });
+    w.broken.push({ rule: 'T9.41', text: `${w.wire.joins - joins} join messages on an idle ring` });
 }
 
 function expectHeard(
@@ -220,6 +220,6 @@ function expectHeard(
     bytes: 0,
   });
   if (w.broken.length > 0 || w.order.hasHeard(life, key)) return;
-  const text = `${simulatedIncarnationName(life)} never hears payload ${number} of ${simulatedIncarnationName(speaker)}`;
+  const text = `${simulatedIncarnationName(life)} never received payload ${number} from ${simulatedIncarnationName(speaker)}`;
   w.broken.push({ rule: 'T9.40', text });
 }

@@ -125,11 +125,11 @@ export function outcomeOfFailure(
   const has = (event: RegExp): boolean => lines.some((line) => event.test(line));
   const runsOn = (host: SimulatedHost): boolean =>
     host.services.active.has('web') && !host.isFrozen();
-  const stayed = has(/web (is stopped|begins to run) here/) ? 'restarts' : 'stays';
+  const stayed = has(/web (has stopped|starts running)/) ? 'restarts' : 'stays';
   const service = runsOn(haone) ? stayed : runsOn(hatwo) ? 'moves' : 'stops';
   const ended = cluster.hosts.flatMap(({ name }) => {
     const first = lines.find((line) =>
-      new RegExp(`outlet ${name} is off|${name} +its watchdog fires`).test(line),
+      new RegExp(`outlet ${name} is off|${name} +watchdog fires`).test(line),
     );
     return first === undefined ? [] : [`${name} ${first.includes('outlet') ? 'fenced' : 'reset'}`];
   });

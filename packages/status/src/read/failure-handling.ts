@@ -31,11 +31,11 @@ export function applyOnFail(reading: HistoryReading, isActive: boolean): void {
       node.isStandbyOnFail = true;
       return;
     case 'block':
-      assert(reading.failure !== undefined, 'only a failure blocks');
+      assert(reading.failure !== undefined, 'on-fail=block requires a failure');
       blockResource(resource, { kind: 'operation', entry: reading.failure });
       return;
     case 'ban':
-      assert(reading.failure !== undefined, 'only a failure bans');
+      assert(reading.failure !== undefined, 'on-fail=ban requires a failure');
       addNodeScore(resource, node, MINUS_INFINITY, { kind: 'operation', entry: reading.failure });
       return;
     case 'restart':

@@ -15,6 +15,7 @@ export {
   resourceId,
   sameNodeName,
 } from './ids.ts';
+export type { LogFields } from './log-fields.ts';
 export { type Note, note, type LogSeverity } from './note.ts';
 export { explainOddCharacter, formatCodePoint } from './odd-character.ts';
 export { errorMessage, errorStack } from './error-text.ts';

@@ -1,4 +1,5 @@
 /** A log message as an effect, so that transcripts and logs have the same ones. */
+import type { LogFields } from './log-fields.ts';
 
 export type LogSeverity = 'debug' | 'info' | 'notice' | 'warning' | 'error' | 'critical';
 
@@ -8,8 +9,9 @@ export type Note = {
   readonly severity: LogSeverity;
   readonly event: string;
   readonly text: string;
+  readonly fields?: LogFields;
 };
 
-export function note(severity: LogSeverity, event: string, text: string): Note {
-  return { kind: 'note', severity, event, text };
+export function note(severity: LogSeverity, event: string, text: string, fields?: LogFields): Note {
+  return { kind: 'note', severity, event, text, ...(fields && { fields }) };
 }

@@ -10,6 +10,8 @@ export type CibFault = {
   readonly value: string;
   /** What is wrong and what was expected, in words. */
   readonly what: string;
+  /** A stable identifier, set for the diagnostics that programs need to recognize, such as `fence-race`. */
+  readonly code?: string;
 };
 
 /** One sentence: place, value, way out. */

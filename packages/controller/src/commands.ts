@@ -114,6 +114,8 @@ export type FenceHistoryEntry = {
   /** Why it was ordered; absent where an older member has made the entry. */
   readonly reason?: string;
   readonly failure?: FencedFailure;
+  /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
+  readonly isConfirmedByHand?: boolean;
   /** The reason while it is pending, then how it ended. */
   readonly detail: string;
   /** What is being done about it, while it is pending. */

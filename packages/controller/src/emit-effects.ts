@@ -1,5 +1,5 @@
 /** Sends commands into the agreed stream, and collects the effects for the driver. */
-import { note, type LogSeverity } from '@holdfast/base';
+import { note, type LogFields, type LogSeverity } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import type { ClusterCommand, ViewOffer } from './commands.ts';
 import { encodeClusterCommand, isCommandSupported, PARTS_PROTOCOL } from './command-codec.ts';
@@ -16,9 +16,13 @@ export function logControllerEvent(
   state: ControllerState,
   severity: LogSeverity,
   event: string,
-  text: string,
+  message: string | (LogFields & { readonly text: string }),
 ): void {
-  emitControllerEffect(state, note(severity, event, text));
+  if (typeof message === 'string') emitControllerEffect(state, note(severity, event, message));
+  else {
+    const { text, ...fields } = message;
+    emitControllerEffect(state, note(severity, event, text, fields));
+  }
 }
 
 /**

@@ -136,7 +136,7 @@ function onGoodbye(
     active === ''
       ? `${node} left the cluster; all its resources have stopped`
       : `${node} left the cluster but is not down; resources still active on it: ${active}`;
-  logControllerEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', text);
+  logControllerEvent(state, active === '' ? 'notice' : 'warning', 'goodbye', { text, node });
   if (node === localNodeName(state)) leave(state, active);
 }
 

@@ -50,6 +50,8 @@ export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
     tried: fence.tried,
     ...(fence.reason === undefined ? {} : { reason: fence.reason }),
     ...(fence.failure && { failure: fence.failure }),
+    ...(fence.byHand && fence.reason !== undefined && { isRequested: true }),
+    ...(fence.isConfirmedByHand === true && { isConfirmedByHand: true }),
     detail: fence.detail,
     progress: fence.progress,
     devices: fence.devices,

@@ -16,5 +16,5 @@ export function toApiFault({
     'not-ready': 'not-ready',
     unsafe: 'unsafe',
   };
-  return { code: codes[code] ?? 'failed', message };
+  return { code: codes[code] ?? 'failed', message, ...(code === 'lost' && { isOutcomeUnknown: true }) };
 }

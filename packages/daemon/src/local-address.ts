@@ -21,7 +21,7 @@ export async function waitForDaemonAddress(
   if (isHere()) return;
   const wanted = addresses.join(' or ');
   const text = `no interface on this host has the address ${wanted}; holdfastd is waiting for it before joining the cluster`;
-  log.write(note('warning', 'address-awaited', text));
+  log.write(note('warning', 'address-awaited', text, { addresses }));
   while (!isHere()) await sleep(LOOK_EVERY_MS);
   log.write(note('notice', 'address-awaited', `the address ${wanted} is now available`));
 }

@@ -32,8 +32,8 @@ export function openDaemonLog(path: string, node: string, echo: boolean): Daemon
   );
   return {
     write: (entry, data = {}) => {
-      const { severity, event, text } = entry;
-      logger[PINO_LEVEL[severity]]({ ...data, severity, event }, text);
+      const { severity, event, text, fields } = entry;
+      logger[PINO_LEVEL[severity]]({ ...data, severity, event, fields }, text);
       if (echo && severity !== 'debug' && severity !== 'info') {
         process.stderr.write(`${node}: ${severity}: ${text}\n`);
       }

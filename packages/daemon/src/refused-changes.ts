@@ -17,20 +17,21 @@ export type RefusedChange = {
   readonly words?: string | undefined;
   /** What was to come into force: a reason may quote its secrets. */
   readonly sent?: XmlElement | undefined;
+  readonly isOutcomeUnknown?: boolean | undefined;
 };
 
 /** A conflict with another writer is left out: clients repeat such a change, and say so if they give up. */
 export function recordRefusedRequest(
   world: NodeDriver,
   change: RefusedChange,
-  { code, message, details = [] }: RpcFault,
+  { code, message, details = [], isOutcomeUnknown }: RpcFault,
 ): void {
-  if (code !== 'stale') void recordRefusal(world, change, code, [message, ...details]);
+  if (code !== 'stale') void recordRefusal(world, { ...change, isOutcomeUnknown }, code, [message, ...details]);
 }
 
 export async function recordRefusal(
   world: NodeDriver,
-  { user, words = '', sent }: RefusedChange,
+  { user, words = '', sent, isOutcomeUnknown }: RefusedChange,
   code: string,
   reasons: readonly string[],
 ): Promise<void> {
@@ -46,6 +47,7 @@ export async function recordRefusal(
     code,
     reasons: [...new Set(reasons)].slice(0, REASONS_MAX).map(clean),
     version: formatCibVersion(readCibVersion(root)),
+    ...(isOutcomeUnknown === true && { isOutcomeUnknown }),
   };
   const what = report.words === '' ? '' : ` (${report.words})`;
   const text = `a change by ${report.user}${what} was rejected: ${report.reasons[0] ?? code}`;
@@ -63,7 +65,7 @@ export function apiRefusals(machine: NodeMachine, access: ApiAccess): readonly R
   const isHidden =
     access.kind === 'rules' && access.permissions.some(({ right }) => right === 'deny');
   return [...readMemberReports(machine, 'refusal')]
-    .map(([node, { atMs, user, words, code, reasons, version }]) => ({
+    .map(([node, { atMs, user, words, code, reasons, version, isOutcomeUnknown }]) => ({
       node,
       atMs: reportTime(atMs) ?? 0,
       user: reportText(user),
@@ -71,6 +73,7 @@ export function apiRefusals(machine: NodeMachine, access: ApiAccess): readonly R
       code: reportText(code),
       reasons: isHidden || !Array.isArray(reasons) ? [] : reasons.map(reportText),
       version: reportText(version),
+      ...(isOutcomeUnknown === true && { isOutcomeUnknown }),
     }))
     .sort((a, b) => b.atMs - a.atMs);
 }

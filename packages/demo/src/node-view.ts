@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LogFields } from '@holdfast/base';
 import { type ClusterStatus, connect, socketPath } from '@holdfast/ipc';
 import { DEMO_CRM_MAIN, PROJECT_FOLDER } from './paths.ts';
 
@@ -9,7 +10,7 @@ const ASK_LIMIT_MS = 2000;
 const CRM_LIMIT_MS = 60_000;
 
 /** `time`: ms since the epoch. `event`: the kind of event; `msg`: the sentence. */
-export type DemoLogEntry = { readonly time: number; readonly event: string; readonly msg: string };
+export type DemoLogEntry = { readonly time: number; readonly event: string; readonly msg: string; readonly fields?: LogFields };
 
 export type DemoCrmResult = { readonly code: number | null; readonly out: string };
 
@@ -79,9 +80,9 @@ function readLine(line: string): DemoLogEntry | undefined {
     return undefined;
   }
   if (typeof value !== 'object' || value === null) return undefined;
-  const { time, event, msg } = value as Record<string, unknown>;
+  const { time, event, msg, fields } = value as Record<string, unknown>;
   if (typeof time !== 'number' || typeof event !== 'string') return undefined;
-  return { time, event, msg: typeof msg === 'string' ? msg : '' };
+  return { time, event, msg: typeof msg === 'string' ? msg : '', fields: fields ?? {} };
 }
 
 function readOrNothing(path: string): string {

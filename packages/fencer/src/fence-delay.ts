@@ -16,7 +16,7 @@ export function fenceJobDelayMs(
   }
   if (isUnreadable) {
     const text = `${device.id}: the delay for fencing ${job.target} is invalid; using ${waitMs / 1000} s. See crm verify`;
-    turn.effects.push(note('error', 'fence-delay-unreadable', text));
+    turn.effects.push(note('error', 'fence-delay-unreadable', text, { node: job.target }));
   }
   const own = job.hasWaited ? 0 : (job.order.delayMs ?? 0);
   job.hasWaited = true;

@@ -192,7 +192,7 @@ function withdraw(turn: FencerStepContext, target: NodeName, why: string): void 
   const ids = (['reboot', 'off'] as const).flatMap((each) => takeRequests(turn, job, each));
   if (ids.length > 0) {
     const text = `fencing of ${target} was withdrawn: ${why}`;
-    turn.effects.push(note('notice', 'fence-withdrawn', text));
+    turn.effects.push(note('notice', 'fence-withdrawn', text, { node: target }));
     turn.effects.push({ kind: 'fence-withdrawn', ids, target, why });
   }
   continueFenceJob(turn, job);

@@ -96,11 +96,7 @@ function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void 
   }
   job.phase = { kind: 'delaying', until: instantAfter(turn.now, milliseconds(waitMs)) };
   turn.effects.push(
-    note(
-      'notice',
-      'fence-delay',
-      `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`,
-    ),
+    note('notice', 'fence-delay', `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`, { node: job.target }),
   );
 }
 
@@ -215,7 +211,7 @@ function giveUpDevice(turn: FencerStepContext, job: FenceJob, failure: string): 
   if (next !== undefined) {
     if (failure !== '') {
       const text = `${job.lastFailure}; trying ${next.id} next to fence ${job.target}`;
-      turn.effects.push(note('warning', 'fence-level', text));
+      turn.effects.push(note('warning', 'fence-level', text, { node: job.target }));
     }
     approach(turn, job);
     return;

@@ -16,6 +16,9 @@ import { type FenceWait, waitOfFenceLevel, withoutManualFencing } from './level-
 import { isSbdFenceDevice } from './proof.ts';
 import { fenceLevelsFor, fencePlanFor } from './topology.ts';
 
+/** The code of every diagnostic in this file. */
+export const FENCE_RACE = 'fence-race';
+
 export function checkRace(
   configuration: Configuration,
   config: FencingConfig,
@@ -31,11 +34,6 @@ export function checkRace(
   const second = waitBefore(fencer, two);
   if (first === undefined || second === undefined) return checkAnyDelay(devices, members);
   return areApart(first, second) ? [] : checkOverlap(devices, [one, two], [first, second]);
-}
-
-/** Every fault of this file names this danger. */
-export function isRaceFault({ what }: CibFault): boolean {
-  return what.includes('may fence each other');
 }
 
 function areApart(first: FenceWait, second: FenceWait): boolean {
@@ -57,7 +55,7 @@ function checkOverlap(
 }
 
 function onResources(what: string): CibFault {
-  return { severity: 'warning', element: 'resources', attribute: '', value: '', what };
+  return { severity: 'warning', element: 'resources', attribute: '', value: '', what, code: FENCE_RACE };
 }
 
 /** It is waited for the node whose resources have the higher priority: without any, for none. */
@@ -67,6 +65,7 @@ function checkPriority(
   priorityMs: number,
 ): readonly CibFault[] {
   const place = {
+    code: FENCE_RACE,
     severity: 'warning',
     element: 'cib-bootstrap-options',
     attribute: 'priority-fencing-delay',

@@ -18,7 +18,7 @@ import {
 import { isSbdFenceDevice } from './proof.ts';
 import { checkFencingLevels } from './verify-levels.ts';
 import { checkFenceDevicePlacement } from './verify-device-placement.ts';
-import { checkRace, isRaceFault } from './verify-race.ts';
+import { checkRace, FENCE_RACE } from './verify-race.ts';
 import { checkSharedSwitches } from './verify-shared-switch.ts';
 import { checkLiveFencing, type FencingSurroundings } from './verify-live-cluster.ts';
 import { checkFenceDeviceParameters } from './verify-device-parameters.ts';
@@ -97,17 +97,17 @@ function checkMeans(
     devices.length === 0
       ? 'fencing is enabled, but there is no fence device, so no resources are started or recovered from a lost node; add one (crm configure primitive … stonith:…)'
       : 'all fence devices are disabled by their target-role, so no resources are recovered from a lost node; start one (crm resource start …)';
-  return [{ ...NO_MEANS, severity: 'error', value: '', what }];
+  return [{ code: NO_MEANS, severity: 'error', element: 'resources', attribute: '', value: '', what }];
 }
 
-const NO_MEANS = { element: 'resources', attribute: '' } as const;
+const NO_MEANS = 'no-fence-device';
 
 /** Fencing without means: an error, and still how every cluster begins. */
-export function isMissingFenceMeans({ element, attribute }: CibFault): boolean {
-  return element === NO_MEANS.element && attribute === NO_MEANS.attribute;
+export function isMissingFenceMeans({ code }: CibFault): boolean {
+  return code === NO_MEANS;
 }
 
-const USELESS_IN_PAIR = 'a watchdog without a shared disk proves nothing in a cluster of two';
+const USELESS_IN_PAIR = 'two-node-watchdog';
 
 /** The CIB does not tell whether there is an arbitrator: with one, only one half of a pair keeps its quorum. */
 export function cibFaultsWithArbitrator(
@@ -115,7 +115,7 @@ export function cibFaultsWithArbitrator(
   hasArbitrator: boolean,
 ): readonly CibFault[] {
   if (!hasArbitrator) return faults;
-  return faults.filter((fault) => !fault.what.startsWith(USELESS_IN_PAIR) && !isRaceFault(fault));
+  return faults.filter(({ code }) => code !== USELESS_IN_PAIR && code !== FENCE_RACE);
 }
 
 /** In a pair both halves keep their quorum, so that no watchdog fires: its silence proves nothing. */
@@ -126,13 +126,10 @@ function checkWatchdog(
   const given = clusterOption(configuration, 'stonith-watchdog-timeout');
   if (given === 0 || membersOf(configuration).length !== 2) return [];
   if (devices.some(({ device }) => isSbdFenceDevice(device))) return [];
-  const rest =
-    devices.length === 0
-      ? 'so no node can ever be confirmed off'
-      : 'so only the fence devices are used';
-  const what = `${USELESS_IN_PAIR}, because both sides of a split keep running; it is ignored, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a shared disk`;
+  const rest = devices.length === 0 ? 'so no node can ever be confirmed off' : 'so only the fence devices are used';
+  const what = `a watchdog without a shared disk proves nothing in a cluster of two, because both sides of a split keep running; it is ignored, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a shared disk`;
   const severity = devices.length === 0 ? 'error' : 'warning';
   const attribute = 'stonith-watchdog-timeout';
   const value = given === 'auto' ? '-1' : `${given / 1000}s`;
-  return [{ severity, element: 'cib-bootstrap-options', attribute, value, what }];
+  return [{ code: USELESS_IN_PAIR, severity, element: 'cib-bootstrap-options', attribute, value, what }];
 }

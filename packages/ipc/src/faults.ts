@@ -36,6 +36,8 @@ export type RpcFault = {
   readonly message: string;
   /** Where there is more than one thing to say: one sentence each. */
   readonly details?: readonly string[];
+  /** Set if the change may have been applied despite the error. Versions up to 0.2.0 do not set it. */
+  readonly isOutcomeUnknown?: boolean;
 };
 
 /** JSON-RPC's own numbers where they fit; every other fault of ours is -32000 and told apart by its word. */

@@ -12,6 +12,10 @@ export type FenceRecord = {
   readonly reason?: string;
   /** The failed operation that the node is fenced for. */
   readonly failure?: Readonly<Record<'resource' | 'operation' | 'reason', string>>;
+  /** Set if an operator requested the fencing. Versions up to 0.2.0 do not set it. */
+  readonly isRequested?: boolean;
+  /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
+  readonly isConfirmedByHand?: boolean;
   /** What the fencer is doing or why it failed, in words. */
   readonly detail: string;
   /** What is being done now, and until when at most; null: nothing. */

@@ -11,6 +11,8 @@ export type RefusalRecord = {
   readonly code: string;
   /** One sentence each, the decisive one first; empty: hidden by access rules. */
   readonly reasons: readonly string[];
+  /** Set if the change may have been applied despite the error. Versions up to 0.2.0 do not set it. */
+  readonly isOutcomeUnknown?: boolean;
   /** The version of the configuration that stayed in force. */
   readonly version: string;
 };

@@ -199,6 +199,8 @@ export type RpcCibFault = {
   readonly attribute: string;
   readonly value: string;
   readonly what: string;
+  /** A stable identifier, set for the diagnostics that programs need to recognize. */
+  readonly code?: string;
 };
 
 export type CibVersionRecord = {

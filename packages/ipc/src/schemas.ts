@@ -44,7 +44,8 @@ function changeOf(fields: Readonly<Record<string, Schema>>): Schema {
 const cibFault = record({
   severity: oneOf('error', 'warning'),
   ...textFields('element', 'attribute', 'value', 'what'),
-});
+  code: text,
+}, ['code']);
 
 const quorumDevice = record(
   {
@@ -75,7 +76,8 @@ const refusal = record({
   ...textFields('node', 'user', 'words', 'code', 'version'),
   atMs: count,
   reasons: texts,
-});
+  isOutcomeUnknown: flag,
+}, ['isOutcomeUnknown']);
 
 const decision = record({
   ...textFields('node', 'why', 'version'),

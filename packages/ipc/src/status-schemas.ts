@@ -16,12 +16,14 @@ const fenceRecord = record(
     state: oneOf('pending', 'done', 'failed', 'withdrawn'),
     tried: texts,
     failure: record(textFields('resource', 'operation', 'reason')),
+    isRequested: flag,
+    isConfirmedByHand: flag,
     progress: orNull(record({ words: text, untilMs: orNull(count) })),
     devices: texts,
     startedAtMs: count,
     endedAtMs: orNull(count),
   },
-  ['reason', 'failure'],
+  ['reason', 'failure', 'isRequested', 'isConfirmedByHand'],
 );
 
 const fencingStatus = record({

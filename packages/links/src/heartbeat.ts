@@ -180,7 +180,7 @@ function goUp(state: LinksState, peer: LinkPeer, path: LinkPath): void {
   const rttMs = path.rtt.mean;
   state.out.push({ kind: 'link-up', peer: peer.id, link: path.link, rttMs });
   const text = `link ${path.link} to node ${peer.id} is up (${rttMs.toFixed(2)} ms round trip)`;
-  state.out.push(note('notice', 'link-up', text));
+  state.out.push(note('notice', 'link-up', text, { link: path.link, peerId: peer.id }));
   if (peer.isReachable) return;
   peer.isReachable = true;
   state.out.push({ kind: 'reachable', peer: peer.id });
@@ -214,7 +214,7 @@ export function markPathDown(
       ? `link ${others.join(', ')} is still up`
       : 'no other link to that node is up';
   const text = `link ${path.link} to node ${peer.id} is down: ${WHY[why]}; ${rest}`;
-  state.out.push(note('warning', 'link-down', text));
+  state.out.push(note('warning', 'link-down', text, { link: path.link, peerId: peer.id }));
   if (others.length > 0) return;
   peer.isReachable = false;
   state.out.push({ kind: 'unreachable', peer: peer.id });

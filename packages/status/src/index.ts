@@ -92,6 +92,7 @@ export {
   hasUnreachableNodeStatus,
   markNodeStatusUnclean,
 } from './read/fencing.ts';
+export { parseResourceFenceReason } from './model/fence-reason.ts';
 export { guestConnectionOf, usesRemoteAgent, hasRemoteNode } from './read/guests.ts';
 export { findResource } from './read/instance-choice.ts';
 export { findConfiguredOperation, isOperationDisabled, parseIntervalMs } from './read/intervals.ts';

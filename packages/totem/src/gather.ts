@@ -1,5 +1,5 @@
 /** Who is there? Joins until all agree, then a commit token for the ring they agreed on (T1.50–T1.61). */
-import { instantAfter, milliseconds, type NodeId } from '@holdfast/base';
+import { instantAfter, milliseconds, type NodeId, note } from '@holdfast/base';
 import { RING_NODES_MAX } from './fields.ts';
 import {
   type TotemCommitToken,
@@ -30,9 +30,9 @@ const JOIN_GAP_SHARE = 5;
 /** The view may be over: ask who is there. Nothing of the old ring is delivered or sent from here on. */
 export function enterGather(state: RingState, reason: string): void {
   if (state.phase.kind === 'operational') {
-    // `crm explain failover` reads the time.
-    const silence = `the last token came ${Math.round(state.now - state.tokenSeenAt)} ms ago`;
-    emitTotemNote(state, 'info', 'gather', `looking for members: ${reason}; ${silence}`);
+    const silentMs = Math.round(state.now - state.tokenSeenAt);
+    const text = `looking for members: ${reason}; the last token came ${silentMs} ms ago`;
+    state.out.push(note('info', 'gather', text, { silentMs }));
   }
   state.counters.gathers += 1;
   state.processors.add(state.config.self);

@@ -115,7 +115,8 @@ function judgeProbe(
   facts: AgentTestFacts,
 ): CheckFindings {
   const how = `monitor before the first start ${describeCallEnd(end)}`;
-  if (describeCallEnd(end) === facts.metadataFailure && how.includes('saying')) {
+  const hasMessage = code !== OCF.ok && end?.how.kind === 'exited' && agentWords(end) !== '';
+  if (hasMessage && describeCallEnd(end) === facts.metadataFailure) {
     facts.obstacle = 'every action fails in the same way';
     return checkFault('monitor fails in the same way: fix that first');
   }

@@ -150,7 +150,7 @@ function advance(state: ControllerState, effects: readonly TransitionEffect[], n
           state,
           'info',
           'transition',
-          `transition ${deciding.phase.number} is ${effect.outcome}`,
+          { text: `transition ${deciding.phase.number} is ${effect.outcome}`, transition: deciding.phase.number, outcome: effect.outcome },
         );
         deciding.phase = { kind: 'idle' };
         if (effect.outcome === 'complete') deciding.monitorsDueAt = undefined;

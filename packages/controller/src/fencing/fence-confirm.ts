@@ -18,7 +18,7 @@ export function onFenceConfirm(
   const pending = pendingFences(state.replica).filter((each) => each.target === target);
   const ids = pending.map(({ id }) => id);
   const end = { detail: `confirmed by ${by}`, devices: [], endedAtMs: atMs } as const;
-  recordFenceEnds(state.replica, ids, { ...end, state: 'done' });
+  recordFenceEnds(state.replica, ids, { ...end, state: 'done', isConfirmedByHand: true });
   if (ids.length === 0) beginConfirmed(state, command, end.detail);
   const entry = state.replica.fences.findLast((each) => each.target === target);
   emitFenceAlert(state, entry, 'fenced', end.detail);
@@ -29,7 +29,7 @@ export function onFenceConfirm(
     state,
     'warning',
     'fence-by-hand',
-    `${by} manually confirmed that ${target} is off`,
+    { text: `${by} manually confirmed that ${target} is off`, node: target, isOff: true },
   );
   if (pending.some(({ origin }) => origin === localNodeName(state))) {
     emitControllerEffect(state, {
@@ -62,6 +62,7 @@ function beginConfirmed(
     origin,
     originLife: '',
     byHand: true,
+    isConfirmedByHand: true,
     detail: `confirmed by ${by}`,
     startedAtMs: atMs,
     endedAtMs: null,

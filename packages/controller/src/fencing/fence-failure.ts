@@ -1,5 +1,5 @@
 /** Finds the failed operation that a node is fenced for. The fencing erases the node's history, so its record keeps a copy. */
-import { failedOperationText } from '@holdfast/status';
+import { failedOperationText, parseResourceFenceReason } from '@holdfast/status';
 import type { ClusterCommand, FencedFailure } from '../commands.ts';
 import { isFailedOperation, resourceBaseName } from '../operations/operation-history.ts';
 import type { ReplicatedState } from '../view/replica.ts';
@@ -9,8 +9,8 @@ export function findFencedFailure(
   { target, reason }: ClusterCommand & { kind: 'fence-begin' },
 ): FencedFailure | undefined {
   // The command has only the scheduler's text, which names the instance of a clone.
-  const [named = ''] = reason.split(' ', 1);
-  if (reason !== `${named} failed there`) return undefined;
+  const named = parseResourceFenceReason(reason);
+  if (named === undefined) return undefined;
   const resource = resourceBaseName(named);
   const entry = (nodes.get(target)?.history ?? [])
     .filter((record) => resourceBaseName(record.resource) === resource)

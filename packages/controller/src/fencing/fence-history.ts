@@ -31,7 +31,7 @@ function trimmed(fences: readonly FenceHistoryEntry[]): readonly FenceHistoryEnt
 export function recordFenceEnds(
   state: ReplicatedState,
   ids: readonly string[],
-  end: Pick<FenceHistoryEntry, 'state' | 'detail' | 'devices' | 'endedAtMs'>,
+  end: Pick<FenceHistoryEntry, 'state' | 'detail' | 'devices' | 'endedAtMs' | 'isConfirmedByHand'>,
 ): void {
   changePendingFences(state, ids, (each) => ({ ...each, ...end, progress: null }));
 }

@@ -62,7 +62,7 @@ export function onFenceBegin(
     state,
     'warning',
     'fence-started',
-    `${origin} is fencing ${target} (${action}): ${reason}`,
+    { text: `${origin} is fencing ${target} (${action}): ${reason}`, node: target },
   );
   requestHere(state, id, delayMs);
 }
@@ -128,12 +128,7 @@ export function reassignFence(
     originLife,
     progress: null,
   }));
-  logControllerEvent(
-    state,
-    'warning',
-    'fence-taken-over',
-    `${next} takes over fencing of ${target}: ${why}`,
-  );
+  logControllerEvent(state, 'warning', 'fence-taken-over', { text: `${next} takes over fencing of ${target}: ${why}`, node: target });
   requestHere(state, id);
   return true;
 }
@@ -194,7 +189,7 @@ function endFences(
       state,
       'notice',
       'fence-withdrawn',
-      `fencing of ${target} was withdrawn: ${detail}`,
+      { text: `fencing of ${target} was withdrawn: ${detail}`, node: target },
     );
   const awaited = overIds.filter((id) =>
     completeDcTransitionAction(state, id, outcome === 'fenced'),
@@ -218,7 +213,7 @@ function failed(
   { target, detail, isHopeless, atMs }: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
 ): void {
-  logControllerEvent(state, 'error', 'fence-failed', `fencing ${target} failed: ${detail}`);
+  logControllerEvent(state, 'error', 'fence-failed', { text: `fencing ${target} failed: ${detail}`, node: target });
   if (!entries.some(({ byHand }) => !byHand)) return;
   const most = clusterOption(state.store.configuration, 'stonith-max-attempts');
   countFailedFence(state.replica, target, { reason: detail, isHopeless, atMs }, most);
@@ -240,12 +235,12 @@ function rememberTold(
 
 function proven(
   state: ControllerState,
-  { target, detail, life: ended, provenIn }: ClusterCommand & { kind: 'fence-end' },
+  { target, detail, life: ended, provenIn, tookMs }: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
 ): void {
   const { replica } = state;
   if (entries.length > 0 && entries.every(({ action }) => action === 'on')) {
-    logControllerEvent(state, 'notice', 'fence-confirmed', `${target} is powered on`);
+    logControllerEvent(state, 'notice', 'fence-confirmed', { text: `${target} is powered on`, node: target, isOff: false });
     return;
   }
   const life = replica.incarnations.get(target) ?? '';
@@ -255,20 +250,20 @@ function proven(
       state,
       'warning',
       'fence-stale',
-      `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`,
+      { text: `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`, node: target },
     );
     return;
   }
   replica.attempts.delete(target);
   if (!isProofShared(state, target, provenIn)) {
     const text = `fencing of ${target} completed (${detail}) before the current membership formed; ${target} may have rejoined since, and will be fenced again if necessary`;
-    logControllerEvent(state, 'notice', 'fence-stale', text);
+    logControllerEvent(state, 'notice', 'fence-stale', { text, node: target });
     return;
   }
   witnessNodeDown(state, target);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markNodeDown(replica, cibNodeRef(state, target));
-  logControllerEvent(state, 'notice', 'fence-confirmed', `${target} was fenced: ${detail}`);
+  logControllerEvent(state, 'notice', 'fence-confirmed', { text: `${target} was fenced: ${detail}`, node: target, isOff: true, tookMs });
   if (target === localNodeName(state)) onOwnFence(state);
 }
 

@@ -43,6 +43,6 @@ export function planFenceRetry(state: ControllerState, now: Instant): void {
     state,
     'error',
     isGivenUp ? 'fence-gave-up' : 'fence-retry',
-    `${target} is not confirmed off after ${tries}; its resources cannot be recovered elsewhere; ${next}`,
+    { text: `${target} is not confirmed off after ${tries}; its resources cannot be recovered elsewhere; ${next}`, node: target },
   );
 }

@@ -96,12 +96,13 @@ function applyResult(
   if (sender === localNodeName(state)) mirrorAttributes(state);
   const hasFailed = isFailedOperation(entry);
   const what = describeOperation(action, sender);
+  const { resource, task, intervalMs } = action;
   const isBad = hasFailed && !hasProbeFoundResource(entry);
   logControllerEvent(
     state,
     isBad ? 'warning' : 'info',
     isBad ? 'op-failed' : 'op-done',
-    `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`,
+    { text: `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`, node: sender, operation: { resource, task, intervalMs, rc: entry.rc } },
   );
   const isGood = !hasFailed || isFailureIgnored(action);
   const ended = `${what} returned ${entry.rc}`;

@@ -77,7 +77,7 @@ export function onViewMembership(
     state,
     'notice',
     'membership',
-    `membership changed; members: ${names.join(', ')}`,
+    { text: `membership changed; members: ${names.join(', ')}`, members: names },
   );
   multicastClusterCommand(state, {
     kind: 'offer',

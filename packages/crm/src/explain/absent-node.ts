@@ -1,6 +1,7 @@
 /** Why a node that counts as off is not a member, and how it comes back. */
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
+import { isLegacyManualConfirmation } from '../host/legacy-text.ts';
 import { type Answer, namesText, timeText, wayOut, type WayOut } from './answer.ts';
 import { type ClusterFacts, lostSinceMs } from './facts.ts';
 import { downLinks, linkText, localLinkFault } from './links.ts';
@@ -35,8 +36,8 @@ function describeAbsence(
   return `it was fenced (${fence.action}) at ${when} and has not rejoined`;
 }
 
-export function isConfirmedByHand({ detail }: FenceRecord): boolean {
-  return detail.startsWith('confirmed by ');
+export function isConfirmedByHand(fence: FenceRecord): boolean {
+  return fence.isConfirmedByHand ?? isLegacyManualConfirmation(fence);
 }
 
 /** A fence that ends while its target is still a member comes shortly before the loss. */

@@ -2,6 +2,7 @@
 import { formatCibVersion } from '@holdfast/cib';
 import type { RefusalRecord } from '@holdfast/ipc';
 import { momentText } from '../history/text.ts';
+import { isLegacyUnknownOutcome } from '../host/legacy-text.ts';
 import { type Answer, type FullAnswer, timeText, wayOut, type WayOut } from './answer.ts';
 import { diskWayOut, explainDiskTrouble } from './disk.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -96,7 +97,7 @@ function explainRepeat(
   }
   const notes = ['no member currently reports a problem'];
   // It may have been repeated already.
-  const mayBeMade = isOutdated || refusal.reasons.some((reason) => reason.includes('look whether'));
+  const mayBeMade = isOutdated || (refusal.isOutcomeUnknown ?? isLegacyUnknownOutcome(refusal));
   if (mayBeMade)
     return {
       notes,

@@ -12,6 +12,7 @@ import {
   wayOut,
   type WayOut,
 } from './answer.ts';
+import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ClusterFacts } from './facts.ts';
 import { explainOpenFence, nodesToFence } from './fence.ts';
 
@@ -77,7 +78,7 @@ function describeOtherLosses(
     .filter(
       ({ event, atMs }) => event === 'node-lost' && Math.abs(atMs - agreedMs) <= SAME_MOMENT_MS,
     )
-    .map(({ text }) => text.slice(0, text.indexOf(' ')))
+    .flatMap((loss) => logFieldsOf(loss).node ?? [])
     .filter((name) => name !== node);
   return others
     .slice(0, 1)

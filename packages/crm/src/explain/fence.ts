@@ -11,7 +11,7 @@ import {
   type WayOut,
 } from './answer.ts';
 import { type ClusterFacts, lostSinceMs, powerCutsOf } from './facts.ts';
-import { causeText, explainPastFence, failuresBefore } from './past-fence.ts';
+import { causeText, explainPastFence, failuresBefore, fenceReasonOf } from './past-fence.ts';
 
 type FenceAttempts = NonNullable<FencingStatus['targets'][number]['attempts']>;
 
@@ -66,7 +66,7 @@ export function explainOpenFence(facts: ClusterFacts, node: ClusterNode): Answer
   const pending = powerCutsOf(facts, name).findLast(({ state }) => state === 'pending');
   const held = running.filter(({ agent }) => agent?.class !== 'stonith').map(({ id }) => id);
   const cause =
-    pending?.reason ?? facts.ledger()?.explainNode(name)?.fence?.why ?? node.fenceCause?.reason;
+    fenceReasonOf(pending) ?? facts.ledger()?.explainNode(name)?.fence?.why ?? node.fenceCause?.reason;
   const obstacle = explainObstacle(facts, node, pending);
   return {
     ...obstacle,

@@ -1,6 +1,6 @@
 /** A daemon that waits for its address has no socket yet: its log and the host tell why. */
 import type { RpcFault } from '@holdfast/ipc';
-import { parseDaemonLogLine } from '../host/daemon-log.ts';
+import { logFieldsOf, parseDaemonLogLine } from '../host/daemon-log.ts';
 import { readHostInterfaces } from '../host/interfaces.ts';
 import { readDaemonLogs } from '../report/host-texts.ts';
 import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../shell/shell.ts';
@@ -24,10 +24,7 @@ async function explainAwaitedAddress(shell: CrmShell): Promise<readonly string[]
     'holdfast.log',
   );
   const last = parseDaemonLogLine(logs[0]?.text.trimEnd().split('\n').at(-1) ?? '');
-  const [, address] =
-    (last?.event === 'address-awaited' &&
-      /has the address ([^\s]+?)(?::? or |: holdfastd)/.exec(last.text)) ||
-    [];
+  const [address] = last?.event === 'address-awaited' ? (logFieldsOf(last).addresses ?? []) : [];
   if (last === undefined || address === undefined) return undefined;
   const fault = interfaceFault((await readHostInterfaces()) ?? [], address, last.node);
   if (fault === undefined) return undefined;

@@ -1,5 +1,6 @@
 /** A fence that is over: why it was ordered, who carried it out, and what failed before it. */
 import type { FenceRecord } from '@holdfast/ipc';
+import { isLegacyFenceRequest } from '../host/legacy-text.ts';
 import { fencedFailureText } from '../levels/resource-notices.ts';
 import { isConfirmedByHand, returnWays } from './absent-node.ts';
 import { type Answer, namesText, timeText, wayOut } from './answer.ts';
@@ -34,8 +35,8 @@ export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answe
 function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | undefined {
   return (
     fencedFailureText(fence) ??
-    fence.reason ??
-    failed.at(-1)?.reason ??
+    fenceReasonOf(fence) ??
+    fenceReasonOf(failed.at(-1)) ??
     (isConfirmedByHand(fence) ? 'it was absent' : undefined)
   );
 }
@@ -82,11 +83,16 @@ export function failuresBefore(
   return failed;
 }
 
+/** Returns the recorded reason. That of an operator's request has no subject, so one is added. */
+export function fenceReasonOf(fence: FenceRecord | undefined): string | undefined {
+  if (fence?.reason === undefined) return undefined;
+  const isRequested = fence.isRequested ?? isLegacyFenceRequest(fence);
+  return isRequested ? `fencing was ${fence.reason}` : fence.reason;
+}
+
 /** The scheduler's words, as a clause. */
 export function causeText(cause: string | undefined): string {
   if (cause === undefined) return 'of a reason that was not recorded';
-  if (cause.startsWith('asked for on '))
-    return `an operator ${cause.replace('asked for', 'asked for it')}`;
   return CAUSES[cause] ?? cause;
 }
 

@@ -7,6 +7,7 @@ import {
   findClusterHosts,
   onClusterHosts,
 } from '../host/cluster-hosts.ts';
+import { isLegacyUnknownCommand } from '../host/legacy-text.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import { callDaemonFromShell, type CrmShell, printShellWarning } from '../shell/shell.ts';
 import { type ClusterDecision, type ClusterHistory, mergeNodeHistories } from './merge.ts';
@@ -77,8 +78,7 @@ async function askHistory(
   if (!end.ok) return end;
   const { code, stdout, stderr } = end.value;
   const [said = ''] = stderr.trim().split('\n');
-  // What an older shell says of a word that it does not know.
-  if (code !== 0 && /is not here|no command/.test(said))
+  if (code !== 0 && isLegacyUnknownCommand(said))
     return fail('it runs an older Holdfast version that keeps no history: upgrade it');
   try {
     return ok(JSON.parse(stdout.toString('utf8')) as unknown);

@@ -1,4 +1,7 @@
 /** What a decision was made for, and what it caused: its actions, found again in the events after it. */
+import { milliseconds, nodeName } from '@holdfast/base';
+import { describeOperation } from '@holdfast/transition';
+import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ClusterDecision, ClusterEvent, ClusterHistory } from './merge.ts';
 
 export type DecisionStory = {
@@ -45,9 +48,11 @@ export function tellDecision(
 
 const FENCE_END = /^fence-(confirmed|failed|withdrawn|stale)$/;
 
-function isEndOf(action: string, { event, text }: ClusterEvent): boolean {
-  const [, target] = /^fence (\S+)$/.exec(action) ?? [];
-  return target === undefined
-    ? text.startsWith(`${action}: `)
-    : FENCE_END.test(event) && text.split(/[\s:]+/).includes(target);
+/** A decision stores its actions as labels, so the label is rebuilt from the event. */
+function isEndOf(action: string, line: ClusterEvent): boolean {
+  const { node, operation } = logFieldsOf(line);
+  if (node === undefined) return false;
+  if (operation === undefined) return FENCE_END.test(line.event) && action === `fence ${node}`;
+  const intervalMs = milliseconds(operation.intervalMs);
+  return action === describeOperation({ ...operation, intervalMs }, nodeName(node));
 }

@@ -1,5 +1,5 @@
 /** Failovers as one node has logged them: all times of one come from one clock. */
-import type { DaemonLogLine } from '../host/daemon-log.ts';
+import { type DaemonLogLine, logFieldsOf } from '../host/daemon-log.ts';
 import type { NodeHistory } from './node-history.ts';
 
 export type RecoveredResource = {
@@ -46,15 +46,14 @@ export function findFailovers(
   { isKnown, isInstance }: ResourceKinds,
 ): readonly Failover[] {
   return events.flatMap((loss, place) => {
-    const [, node, ran] =
-      (loss.event === 'node-lost' && /^(\S+) is lost; it ran (.*)$/.exec(loss.text)) || [];
-    if (node === undefined || ran === undefined) return [];
+    const { node, active } = loss.event === 'node-lost' ? logFieldsOf(loss) : {};
+    if (node === undefined || active === undefined) return [];
     const gather = events
       .slice(0, place)
       .findLast(({ event }) => event === 'gather' || event === 'start');
-    const wanted = parseResources(ran).filter(
-      ({ resource, task }) => isKnown(resource) && (task === 'promote' || !isInstance(resource)),
-    );
+    const wanted = active
+      .filter(({ resource, isPromoted }) => isKnown(resource) && (isPromoted || !isInstance(resource)))
+      .map(({ resource, isPromoted }): WantedResource => ({ resource, task: isPromoted ? 'promote' : 'start' }));
     const recovery = readRecovery(node, wanted, events.slice(place + 1));
     const notice = readNotice(gather);
     const before = gather?.event === 'gather' ? [gather] : [];
@@ -63,7 +62,7 @@ export function findFailovers(
         node,
         observer,
         agreedMs: loss.atMs,
-        hasUnknownResources: parseResources(ran).some(({ resource }) => !isKnown(resource)),
+        hasUnknownResources: active.some(({ resource }) => !isKnown(resource)),
         ...notice,
         ...recovery,
         events: [...before, loss, ...recovery.events],
@@ -74,18 +73,10 @@ export function findFailovers(
 
 type WantedResource = Pick<RecoveredResource, 'resource' | 'task'>;
 
-function parseResources(ran: string): readonly WantedResource[] {
-  if (ran === 'no resources') return [];
-  return ran.split(', ').map((each) => {
-    const [resource = '', role] = each.split(' ');
-    return { resource, task: role === undefined ? 'start' : 'promote' };
-  });
-}
-
 function readNotice(gather: DaemonLogLine | undefined): Pick<Failover, 'lastSeenMs' | 'noticedMs'> {
-  const [, silentMs] = /the last token came (\d+) ms ago$/.exec(gather?.text ?? '') ?? [];
+  const silentMs = gather && logFieldsOf(gather).silentMs;
   if (gather === undefined || silentMs === undefined) return { lastSeenMs: null, noticedMs: null };
-  return { lastSeenMs: gather.atMs - Number(silentMs), noticedMs: gather.atMs };
+  return { lastSeenMs: gather.atMs - silentMs, noticedMs: gather.atMs };
 }
 
 type Recovery = Omit<
@@ -98,24 +89,11 @@ function readRecovery(
   wanted: readonly WantedResource[],
   later: readonly DaemonLogLine[],
 ): Recovery {
-  const [all, end] = splitAt(
-    later,
-    ({ event, text }) =>
-      event === 'start' || (event === 'node-lost' && text.startsWith(`${node} `)),
-  );
-  const [absent, back] = splitAt(
-    all,
-    ({ event, text }) => event === 'membership' && text.split(/[:,] /).includes(node),
-  );
-  const fences = absent.filter(
-    ({ event, text }) => event.startsWith('fence-') && text.split(/[\s:;]+/).includes(node),
-  );
-  const [tries, proof] = splitAt(
-    fences,
-    ({ event, text }) =>
-      event === 'fence-by-hand' ||
-      (event === 'fence-confirmed' && text.startsWith(`${node} is fenced`)),
-  );
+  const isAboutNode = (line: DaemonLogLine): boolean => logFieldsOf(line).node === node;
+  const [all, end] = splitAt(later, (line) => line.event === 'start' || (line.event === 'node-lost' && isAboutNode(line)));
+  const [absent, back] = splitAt(all, (line) => line.event === 'membership' && logFieldsOf(line).members?.includes(node) === true);
+  const fences = absent.filter((line) => line.event.startsWith('fence-') && isAboutNode(line));
+  const [tries, proof] = splitAt(fences, (line) => logFieldsOf(line).isOff === true);
   // Where it came back unfenced, what starts later is no recovery from its loss.
   const starts = firstStarts(proof === undefined ? absent : all);
   const found = wanted.map((each) => ({
@@ -156,10 +134,10 @@ function firstStarts(
   const starts = new Map<string, { readonly node: string; readonly event: DaemonLogLine }>();
   for (const event of events) {
     if (event.event !== 'op-done') continue;
-    const [, resource, task, node] =
-      /^(\S+?)(?::\d+)? (start|promote) on (\S+): /.exec(event.text) ?? [];
-    const key = `${resource ?? ''} ${task ?? ''}`;
-    if (node !== undefined && !starts.has(key)) starts.set(key, { node, event });
+    const { node, operation } = logFieldsOf(event);
+    if (node === undefined || operation === undefined) continue;
+    const key = `${operation.resource.replace(/:\d+$/, '')} ${operation.task}`;
+    if (!starts.has(key)) starts.set(key, { node, event });
   }
   return starts;
 }

@@ -3,7 +3,7 @@
  * place of the stream is in all logs, and tells by how much.
  */
 import type { DecisionRecord } from '@holdfast/ipc';
-import type { DaemonLogLine } from '../host/daemon-log.ts';
+import { type DaemonLogLine, logFieldsOf } from '../host/daemon-log.ts';
 import { CONFIGURATION_EVENT, type NodeHistory } from './node-history.ts';
 
 export type ClusterEvent = DaemonLogLine & {
@@ -57,8 +57,12 @@ export function mergeNodeHistories(histories: readonly NodeHistory[]): ClusterHi
   };
 }
 
-function keyOf({ event, text }: DaemonLogLine): string {
-  return `${event} ${text}`;
+/** Identifies a replicated event by its fields, because members of different versions word it differently. */
+function keyOf(line: DaemonLogLine): string {
+  const { node, members, isOff, operation } = isReplicatedEvent(line) ? logFieldsOf(line) : {};
+  if (node === undefined && members === undefined) return `${line.event} ${line.text}`;
+  const { resource, task, intervalMs, rc } = operation ?? {};
+  return JSON.stringify([line.event, node, members, isOff, resource, task, intervalMs, rc]);
 }
 
 /** By how much the second clock is ahead: the middle of what events say that each of them has once. */
@@ -128,13 +132,12 @@ function endOf(
   events: readonly ClusterEvent[],
 ): ClusterDecision['end'] {
   if (transition === null) return undefined;
-  const start = `transition ${transition} is `;
   const end = events.find(
     (each) =>
       each.event === 'transition' &&
       each.atMs >= atMs &&
       each.nodes.includes(node) &&
-      each.text.startsWith(start),
+      logFieldsOf(each).transition === transition,
   );
-  return end === undefined ? undefined : { atMs: end.atMs, outcome: end.text.slice(start.length) };
+  return end && { atMs: end.atMs, outcome: logFieldsOf(end).outcome ?? '' };
 }

@@ -1,4 +1,5 @@
 /** Links between nodes over time, as either end has seen them. */
+import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterEvent } from './merge.ts';
 import {
@@ -20,11 +21,13 @@ export function linkLanes(
   window: ReportWindow,
 ): readonly TimelineLane[] {
   const changes = new Map<string, TimelineChange[]>(links.map(({ name }) => [name, []]));
-  for (const { event, text, atMs, node } of events) {
-    const [, link, id] = /^link (\d+) to node (\d+) is /.exec(text) ?? [];
-    if (link === undefined || (event !== 'link-up' && event !== 'link-down')) continue;
-    const peer = nodes.find((each) => each.id === id)?.name ?? `node ${id ?? ''}`;
-    const name = timelineLinkName(Number(link), [node, peer]);
+  for (const line of events) {
+    const { event, text, atMs, node } = line;
+    if (event !== 'link-up' && event !== 'link-down') continue;
+    const { link, peerId } = logFieldsOf(line);
+    if (link === undefined || peerId === undefined) continue;
+    const peer = nodes.find(({ id }) => id === String(peerId))?.name ?? `node ${peerId}`;
+    const name = timelineLinkName(link, [node, peer]);
     const state = event === 'link-up' ? 'up' : 'down';
     const known = changes.get(name) ?? [];
     known.push({ atMs, state, text: `${node}: ${text}` });

@@ -1,4 +1,5 @@
 /** Nodes over time: members, lost, proven off. */
+import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterEvent } from './merge.ts';
 import {
@@ -33,24 +34,19 @@ export function nodeLanes(
       const members = membersOf(event);
       if (members?.includes(name) === true) return [{ atMs, state: 'up', text }];
       if (members !== undefined) return isAlive(atMs) ? [] : [{ atMs, state: 'down', text }];
-      if (event.event === 'fence-by-hand' && text.endsWith(` ${name} is off`))
-        return [{ atMs, state: 'off', text }];
-      const [subject] = text.split(' ');
-      if (subject !== name) return [];
-      if (event.event === 'goodbye') return [{ atMs, state: 'off', text }];
-      const isOff = event.event === 'fence-confirmed' && text.includes(' is fenced');
-      return isOff ? [{ atMs, state: 'off', text }] : [];
+      const { node, isOff = event.event === 'goodbye' } = logFieldsOf(event);
+      return node === name && isOff ? [{ atMs, state: 'off', text }] : [];
     });
     const [earliest] = changes;
     const hasJustBegun = events.some(
-      ({ event, text, atMs }) =>
-        atMs <= (earliest?.atMs ?? 0) &&
-        (event === 'start' || (event === 'link-up' && text.includes(` to node ${id} `))),
+      (line) =>
+        line.atMs <= (earliest?.atMs ?? 0) &&
+        (line.event === 'start' || (line.event === 'link-up' && String(logFieldsOf(line).peerId) === id)),
     );
     const wasUp = earliest === undefined ? isOnline : !hasJustBegun;
     const first = wasUp ? { state: 'up', text: `${name} is a member` } : undefined;
     const marks = events
-      .filter(({ event, text }) => event === 'fence-failed' && text.startsWith(`fencing ${name} `))
+      .filter((line) => line.event === 'fence-failed' && logFieldsOf(line).node === name)
       .map(({ atMs, text }) => ({ atMs, text }));
     return { kind: 'node', name, spans: timelineSpans(keepOff(changes), first, window), marks };
   });
@@ -65,8 +61,6 @@ function keepOff(changes: readonly TimelineChange[]): readonly TimelineChange[] 
   });
 }
 
-/** `membership changed; members: haone, hatwo` */
-function membersOf({ event, text }: ClusterEvent): readonly string[] | undefined {
-  const [, names] = event === 'membership' ? (/members: (.*)$/.exec(text) ?? []) : [];
-  return names?.split(', ');
+function membersOf(line: ClusterEvent): readonly string[] | undefined {
+  return line.event === 'membership' ? logFieldsOf(line).members : undefined;
 }

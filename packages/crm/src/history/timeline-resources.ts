@@ -1,4 +1,5 @@
 /** Resources over time: where each runs, and what of it has failed. */
+import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterEvent } from './merge.ts';
 import {
@@ -64,16 +65,15 @@ function hasOverlap(sorted: readonly TimelineSpan[]): boolean {
   return sorted.some((span, place) => span.fromMs < (sorted[place - 1]?.toMs ?? 0));
 }
 
-/** `web monitor every 10000 ms on haone: exit code 7 (…)` */
-function readOperation({ event, text, atMs }: ClusterEvent): readonly Operation[] {
-  if (event !== 'op-done' && event !== 'op-failed') return [];
-  const [, name = '', task = '', every, node = '', rc] =
-    /^(\S+) (\S+)( every \d+ ms)? on (\S+): exit code (-?\d+)/.exec(text) ?? [];
-  if (rc === undefined || task === 'notify') return [];
-  const resource = name.replace(/:\d+$/, '');
-  const isRecurring = every !== undefined;
+function readOperation(line: ClusterEvent): readonly Operation[] {
+  const { event, text, atMs } = line;
+  const { node, operation } = logFieldsOf(line);
+  if (node === undefined || operation === undefined || operation.task === 'notify') return [];
+  const { task, rc } = operation;
+  const resource = operation.resource.replace(/:\d+$/, '');
+  const isRecurring = operation.intervalMs > 0;
   const hasFailed = event === 'op-failed';
-  return [{ atMs, text, resource, task, isRecurring, node, rc: Number(rc), hasFailed }];
+  return [{ atMs, text, resource, task, isRecurring, node, rc, hasFailed }];
 }
 
 /** When it ran on one node. It ends with its node, too. */

@@ -18,8 +18,9 @@ type Scope = {
 /** Undefined: the words are not understood. */
 type Reader = (words: Words, scope: Scope) => readonly CauseRemoval[] | undefined;
 
-const UNCLEAN = '(?:must be fenced first|is lost and not proven off)';
-const AWAY = '(?:is offline|is lost|is leaving|has not joined yet)';
+// The forms also accept the wording of 0.2.0, which users may have in scripts and notes.
+const UNCLEAN = '(?:must be fenced first|is lost and not (?:confirmed|proven) off)';
+const AWAY = '(?:is offline|is lost|is shutting down|is leaving|has not joined yet)';
 /** Without a node it means every node. */
 const PLACE = '(?: there| on (@))?';
 
@@ -33,10 +34,10 @@ function attribute(name: string): Reader {
 /** The first that fits counts; `@` stands for a name. */
 const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
   ['(.+?)(?: \\((?:see crm explain|tried:) [^)]*\\))', inner],
-  ['(.+?)(?:, by colocation @)+', inner],
+  ['(.+?)(?:, (?:via|by) colocation @)+', inner],
   [`(@) ${UNCLEAN}: (.+)`, unclean],
   ['(@) would be fenced: (.+)', ([node, why = ''], scope) => readCause(why, { ...scope, node })],
-  [`@ (?:${AWAY}|is left alone): (.+)`, inner],
+  [`@ (?:${AWAY}|is unmanaged|is left alone): (.+)`, inner],
   ['(?:ticket constraint|constraint|colocation|order|location) (@?)(?:[:,]? .*)?', constraint],
   [
     'group (@?)[:,] .*',
@@ -70,12 +71,13 @@ const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
   ['fencing was requested', attribute('terminate')],
   ['(peer .+)', ([reason], { cluster }) => lostNodes(cluster(), reason)],
   [
-    '(.+), by constraint (@)',
+    '(.+), (?:via|by) constraint (@)',
     ([why = '', id = ''], scope) => [...(readCause(why, scope) ?? []), { kind: 'constraint', id }],
   ],
   [`(@) (?:${AWAY}|${UNCLEAN})`, presence],
   ['loss of (@)', presence],
-  ['([\\w-]+)(?:=(@?))? of (@)', option],
+  ['([\\w-]+)(?:=(@?))? (?:for|of) (@)', option],
+  ['(resource-discovery-enabled)(?:=(@?))? on (@)', option],
   [
     '([\\w-]+)=(@?)(?:, and .*)?',
     ([name = '', value]) => [{ kind: 'property', ...optionWithout(name, value) }],

@@ -111,8 +111,7 @@ function readNews(log: readonly DemoLogEntry[]): News {
     return entry;
   };
   const confirmed = find('fence-confirmed');
-  const said = /confirmed off in (\d+) ms/.exec(confirmed.msg)?.[1];
-  const deviceMs = said === undefined ? confirmed.time - find('fence-started').time : Number(said);
+  const deviceMs = confirmed.fields?.tookMs ?? confirmed.time - find('fence-started').time;
   return { membershipAt: find('membership').time, confirmed, deviceMs };
 }
 

@@ -105,7 +105,7 @@ function rootCauses(
   const unmanaged = resource && unmanagedCause(cluster, resource);
   if (resource !== undefined && unmanaged !== undefined) {
     const text = `it waits for the ${task} of ${resource.id}, and ${resource.id} is unmanaged: ${unmanaged.text}`;
-    return [{ ...unmanaged, text }];
+    return [{ ...unmanaged, text, unmanaged: resource.id }];
   }
   const own = heldActionCauses(cluster, action);
   if (action === stop) return own.length > 0 ? own : [ruleCause('its node cannot run the stop')];

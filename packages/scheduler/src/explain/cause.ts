@@ -17,6 +17,12 @@ export type DecisionCause = {
   readonly id: string;
   /** As it stands in a sentence: `constraint web-never-on-hathree`. */
   readonly text: string;
+  /** The text for a cause found only in a trial, if `text` states where another resource is. */
+  readonly supposedText?: string;
+  /** The text for a node that is a member only in a trial, if `text` states that the member must be fenced. */
+  readonly returnedText?: string;
+  /** The ID of the unmanaged resource that blocks the action. */
+  readonly unmanaged?: string;
   /** The command that takes it away, where there is one. */
   readonly remedy: string | undefined;
   /** What is otherwise without it; none: there is nothing to try. */
@@ -59,10 +65,22 @@ export function linkedCauses(
 
 /** For a line that is not about that node: `there` is given its name. */
 export function causeOnNode(cause: DecisionCause, node: string): DecisionCause {
-  const text = cause.text
-    .replace(/ there(?=,|$)/, ` on ${node}`)
-    .replace(/^(?:no )?promotion score of [^\s,]+(?=,|$)/, (words) => `${words} on ${node}`);
-  return { ...cause, text };
+  return rewordCause(cause, (text) =>
+    text
+      .replace(/ there(?=,|$)/, ` on ${node}`)
+      .replace(/^(?:no )?promotion score of [^\s,]+(?=,|$)/, (words) => `${words} on ${node}`),
+  );
+}
+
+/** Applies `reword` to the text and to each of its variants. */
+export function rewordCause(cause: DecisionCause, reword: (text: string) => string): DecisionCause {
+  const { text, supposedText, returnedText } = cause;
+  return {
+    ...cause,
+    text: reword(text),
+    ...(supposedText !== undefined && { supposedText: reword(supposedText) }),
+    ...(returnedText !== undefined && { returnedText: reword(returnedText) }),
+  };
 }
 
 export function causesText(causes: readonly DecisionCause[]): string {

@@ -42,53 +42,59 @@ export function colocationCause(
   const { dependent, primary, primaryRole, isExplicit } = via;
   const places = placesInRole(primary, primaryRole);
   const isThere = places.includes(node.name);
-  const where = whereText(via, places, node.name);
+  const [actual, supposed] = whereTexts(via, places, node.name);
+  const texts = (subject: string): Pick<DecisionCause, 'text' | 'supposedText'> => ({
+    text: `${subject} ${actual}`,
+    supposedText: `${subject} ${supposed}`,
+  });
   if (!isExplicit) {
     const group = dependent.parent;
     const behind = places.length === 0 ? { behind: primary.id } : { isOfPlacement: true };
     const cause = { kind: 'resource', id: primary.id, remedy: undefined, ...behind } as const;
     if (group?.variant !== 'group' || group !== primary.parent) {
-      return { ...cause, text: `it must run with ${primary.id}, which ${where}` };
+      return { ...cause, ...texts(`it must run with ${primary.id}, which`) };
     }
     const owner = group.xmlId;
     const removals = [{ kind: 'option', owner, name: 'collocated', value: 'false' }] as const;
-    return { ...cause, text: `group ${owner}: ${primary.id} ${where}`, removals };
+    return { ...cause, ...texts(`group ${owner}: ${primary.id}`), removals };
   }
   const start = `colocation ${id} with ${primary.id}, which`;
   const forget = `crm configure delete ${id}`;
   const removals = [{ kind: 'constraint', id }] as const;
   if (places.length === 0) {
-    const text = `${start} ${where}`;
-    return { kind: 'constraint', id, text, remedy: undefined, removals, behind: primary.id };
+    return { kind: 'constraint', id, ...texts(start), remedy: undefined, removals, behind: primary.id };
   }
   const remedy = isThere ? { remedy: forget } : moveRemedy(primary, node.name);
   return {
     kind: 'constraint',
     id,
-    text: `${start} ${where}`,
+    ...texts(start),
     ...remedy,
     removals,
     isOfPlacement: !isThere,
   };
 }
 
+const ROLE_ON = { Promoted: 'promoted on', Unpromoted: 'assigned the Unpromoted role on' } as const;
+
 /** It goes by the node that the other was given, even where that cannot start there, or cannot be stopped elsewhere. */
-function whereText(
+function whereTexts(
   { primary, primaryRole }: ScoreColocation,
   places: readonly string[],
   node: string,
-): string {
+): readonly [actual: string, supposed: string] {
   const role = primaryRole === 'Promoted' || primaryRole === 'Unpromoted' ? primaryRole : undefined;
   const running = new Set<string>(
     (role === 'Promoted' ? promotedPlacesOf : placesOfResource)(primary),
   );
   if (places.length === 0) {
-    if (role === 'Promoted')
-      return `is ${running.size === 0 ? 'not ' : 'not going to be '}promoted on any node`;
-    if (role !== undefined) return 'is not assigned the Unpromoted role on any node';
-    return running.size === 0 ? 'is stopped' : 'is not assigned to any node';
+    if (role === undefined && running.size === 0) return ['is stopped', 'would be stopped'];
+    const lacking = `${role === undefined ? 'assigned to' : ROLE_ON[role]} any node`;
+    const verb = role === 'Promoted' && running.size > 0 ? 'will not be' : 'is not';
+    return [`${verb} ${lacking}`, `would not be ${lacking}`];
   }
   const state = role === undefined ? '' : `${role.toLowerCase()} `;
   const isDone = role !== 'Unpromoted' && places.every((each) => running.has(each));
-  return `is ${isDone ? '' : 'meant to be '}${state}${places.includes(node) ? 'there' : `on ${places.join(', ')}`}`;
+  const where = `${state}${places.includes(node) ? 'there' : `on ${places.join(', ')}`}`;
+  return [`${isDone ? 'is' : 'is meant to be'} ${where}`, `would be ${where}`];
 }

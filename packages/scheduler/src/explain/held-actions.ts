@@ -109,11 +109,12 @@ function ownCauses(search: Search, action: ScheduledAction): readonly DecisionCa
   }
   const id = colocationIdOf(cluster, cause);
   const { primary, isExplicit } = cause;
-  const text = `${isExplicit ? `colocation ${id}` : 'it must run'} with ${primary.id}, which cannot start`;
+  const start = `${isExplicit ? `colocation ${id}` : 'it must run'} with ${primary.id}, which`;
+  const texts = { text: `${start} cannot start`, supposedText: `${start} could not start` };
   const removals = isExplicit ? { removals: [{ kind: 'constraint', id } as const] } : {};
   const further = startsOf(primary).flatMap((start) => causesOf(search, start));
   return linkedCauses(
-    { kind: 'constraint', id, text, remedy: undefined, ...removals, behind: primary.id },
+    { kind: 'constraint', id, ...texts, remedy: undefined, ...removals, behind: primary.id },
     further,
   );
 }
@@ -138,7 +139,7 @@ const OWN: Readonly<Record<string, (asked: Asked) => Found>> = {
   unmanaged: ({ cluster, resource }) => {
     const cause = unmanagedCause(cluster, resource);
     if (cause === undefined) return [];
-    return [{ ...cause, text: `${resource.id} is unmanaged: ${cause.text}` }];
+    return [{ ...cause, text: `${resource.id} is unmanaged: ${cause.text}`, unmanaged: resource.id }];
   },
   parts: (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),
   'next-role': (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),

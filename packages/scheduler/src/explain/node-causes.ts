@@ -13,7 +13,7 @@ import {
 } from '@holdfast/status';
 import { placementPreferences } from '../constraints/locations.ts';
 import type { CauseRemoval } from './cause-removal.ts';
-import { causesText, type DecisionCause, removalsOf, ruleCause } from './cause.ts';
+import { type DecisionCause, removalsOf, rewordCause, ruleCause } from './cause.ts';
 import { failureCause, propertyCause, stopCause } from './option-causes.ts';
 import { allowRemedy, cleanupRemedy, wholeOf } from './remedies.ts';
 
@@ -46,9 +46,16 @@ function ownStateCause(cluster: Cluster, node: ClusterNode): DecisionCause {
   const why = fenceCauseOf(cluster, node);
   return {
     ...cause,
-    text: `${name} ${state}${why === undefined ? '' : `: ${why.text}`}`,
+    ...(why === undefined ? { text: `${name} ${state}` } : stateTexts(node, why.text)),
     removals: [presence, ...(why?.removals ?? [])],
   };
+}
+
+function stateTexts(node: ClusterNode, why: string): Pick<DecisionCause, 'text' | 'returnedText'> {
+  const [state] = stateOf(node);
+  const text = `${node.name} ${state}: ${why}`;
+  if (!node.isUnclean || !node.isOnline) return { text };
+  return { text, returnedText: `${node.name} would be fenced: ${why}` };
 }
 
 /** What the status found first; of a resource that failed, the operation. */
@@ -65,9 +72,9 @@ export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause
 }
 
 function fencedFailures({ failures }: Cluster, node: ClusterNode): readonly FailedOperation[] {
-  const reason = node.fenceCause?.reason;
+  const failed = node.fenceCause?.resource;
   return failures.filter(
-    ({ resource, node: at }) => at === node && reason === `${resource.id} failed there`,
+    ({ resource, node: at }) => at === node && resource.id === failed,
   );
 }
 
@@ -81,11 +88,11 @@ function fenceRemovals(cluster: Cluster, node: ClusterNode): readonly CauseRemov
   if (fenceCause?.constraint !== undefined) {
     removals.push({ kind: 'constraint', id: fenceCause.constraint });
   }
-  if (fenceCause?.reason === 'fencing was requested') {
+  if (fenceCause?.code === 'requested') {
     removals.push({ kind: 'node-attribute', node: name, name: 'terminate' });
   }
-  if (fenceCause?.reason === 'cluster does not have quorum') removals.push({ kind: 'quorum' });
-  if (fenceCause?.reason.startsWith('peer ') === true)
+  if (fenceCause?.code === 'no-quorum') removals.push({ kind: 'quorum' });
+  if (fenceCause?.code === 'membership')
     removals.push({ kind: 'presence', node: name });
   return removals;
 }
@@ -109,20 +116,18 @@ function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | u
   const { name, kind, connection } = node;
   if (kind === 'member' || node.isStandby || node.isMaintenance) return undefined;
   if (connection === undefined) return ruleCause(`${name} has no connection resource`, name);
-  const [state] = stateOf(node);
   for (const each of [connection.launcher, connection]) {
     const stop = each === undefined ? undefined : stopCause(cluster, each);
     // A node that shuts down stops its connection, and not the other way round.
     if (stop?.kind === 'rule') return undefined;
-    if (stop !== undefined) return { ...stop, text: `${name} ${state}: ${stop.text}` };
+    if (stop !== undefined) return { ...stop, ...stateTexts(node, stop.text) };
     const failures = cluster.failures.filter(({ resource }) => resource === each);
     if (failures.length === 0 || each === undefined) continue;
     const cause = failureCause(failures, cleanupRemedy(each));
-    return { ...cause, text: `${name} ${state}: ${cause.text}` };
+    return { ...cause, ...stateTexts(node, cause.text) };
   }
   const { id } = connection.launcher ?? connection;
-  const text = `${name} ${state}: it requires ${id}`;
-  return { kind: 'resource', id, text, remedy: undefined, behind: id };
+  return { kind: 'resource', id, ...stateTexts(node, `it requires ${id}`), remedy: undefined, behind: id };
 }
 
 function stateOf(
@@ -146,7 +151,7 @@ export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionC
   const [state, unfenced] = [nodeStateCause(cluster, node), unfencedCause(cluster, node)];
   if (state === undefined || unfenced === undefined) return state;
   const removals = removalsOf([state, unfenced]);
-  return { ...state, text: causesText([state, unfenced]), removals };
+  return { ...rewordCause(state, (text) => `${text}; ${unfenced.text}`), removals };
 }
 
 /** Why a lost node is not fenced; undefined: it is, or need not be. */

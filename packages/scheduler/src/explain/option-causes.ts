@@ -84,7 +84,7 @@ export function stopCause(cluster: Cluster, resource: ClusterResource): Decision
   }
   const { remoteNode } = resource;
   if (remoteNode === undefined || !isShutdownRequested(remoteNode)) return undefined;
-  return ruleCause(`${remoteNode.name} is shutting down`, resource.id);
+  return ruleCause(`${remoteNode.name} is being shut down`, resource.id);
 }
 
 /** Why nothing is done with it; undefined: the cluster cares for it. */

@@ -115,7 +115,7 @@ function explainWord(
     case 'remote-node':
       return ruleCause('it cannot run on a remote node');
     case 'guest':
-      return ruleCause('a resource inside a bundle or guest can run only there');
+      return ruleCause('a resource inside a bundle or guest cannot run outside it');
   }
 }
 
@@ -195,7 +195,8 @@ function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCaus
   if (missing !== undefined) {
     const { id } = missing;
     const text = `it must run with ${id}, which is not assigned to any node`;
-    return { kind: 'resource', id, text, remedy: undefined, behind: id };
+    const supposedText = `it must run with ${id}, which would not be assigned to any node`;
+    return { kind: 'resource', id, text, supposedText, remedy: undefined, behind: id };
   }
   const failures = cluster.failures.filter((each) => parts.includes(each.resource));
   const [first] = failures;

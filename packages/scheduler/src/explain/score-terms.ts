@@ -7,7 +7,7 @@ import {
   type ScoreColocation,
   type ScoreTerm,
 } from '@holdfast/status';
-import type { DecisionCause } from './cause.ts';
+import { type DecisionCause, rewordCause } from './cause.ts';
 import { colocationIdOf } from './colocation-causes.ts';
 import { missingEntryCauses, nodeStateCause } from './node-causes.ts';
 import { stopCause } from './option-causes.ts';
@@ -130,7 +130,7 @@ function writtenIds(cluster: Cluster, colocations: readonly ScoreColocation[]): 
 function broughtBy(cause: DecisionCause, ids: readonly string[]): DecisionCause {
   const more = ids.filter((id) => id !== cause.id && cause.through?.includes(id) !== true);
   const by = more.map((id) => `, via colocation ${id}`).join('');
-  return { ...cause, text: `${cause.text}${by}`, through: [...(cause.through ?? []), ...more] };
+  return { ...rewordCause(cause, (text) => `${text}${by}`), through: [...(cause.through ?? []), ...more] };
 }
 
 export function sumOf(terms: readonly ExplainedTerm[]): number {

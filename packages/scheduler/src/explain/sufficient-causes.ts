@@ -14,8 +14,6 @@ const ROUNDS_MAX = 8;
 /** Ends a line whose causes are true, and are not all. */
 const MORE = ruleCause('there are further obstacles');
 
-const UNCLEAN_MEMBER = ' must be fenced first: ';
-
 export type ScheduleFinding = {
   readonly isOpen: boolean;
   readonly causes: readonly DecisionCause[];
@@ -115,21 +113,17 @@ function newCauses(
 
 /** Where another resource is in a decision that was only tried is no fact. */
 function supposed(cause: DecisionCause): DecisionCause {
-  const text = cause.text
-    .replace(/(, which|^group \S+ \S+) (?:is to run|runs) /, '$1 would run ')
-    .replace(/(, which|^group \S+ \S+) is (?:(?:meant )?to be )?/, '$1 would be ')
-    .replace(', which cannot ', ', which could not ');
-  return { ...cause, text };
+  return { ...cause, text: cause.supposedText ?? cause.text };
 }
 
 /** A node that is absent is a member only in a trial. Why it is fenced there does not replace its absence. */
 function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): DecisionCause {
   const isPresence = (removal: CauseRemoval): boolean =>
     removal.kind === 'presence' && removal.node === cause.id;
-  const text = cause.text.replace(UNCLEAN_MEMBER, ' would be fenced: ');
-  const absences = known.filter((each) => !each.text.includes(UNCLEAN_MEMBER));
-  if (text === cause.text || !removalsOf(absences).some(isPresence)) return cause;
-  return { ...cause, text, removals: (cause.removals ?? []).filter((each) => !isPresence(each)) };
+  const { returnedText: text, ...rest } = cause;
+  const absences = known.filter(({ returnedText }) => returnedText === undefined);
+  if (text === undefined || !removalsOf(absences).some(isPresence)) return cause;
+  return { ...rest, text, removals: (cause.removals ?? []).filter((each) => !isPresence(each)) };
 }
 
 /** Leaves out what goes away with the others; what leads to another cause is told with it. */

@@ -61,6 +61,10 @@ export type ClusterNode = {
 
 export type NodeFenceCause = {
   readonly reason: string;
+  /** Identifies the reasons that an explanation can trace back to its input. */
+  readonly code?: 'membership' | 'no-quorum' | 'requested' | 'resource-failed';
+  /** The ID of the resource, if the code is `resource-failed`. */
+  readonly resource?: string;
   /** The constraint that asked for it, if one did. */
   readonly constraint: string | undefined;
 };

@@ -1,5 +1,6 @@
 /** What the hardest failure on a node asks for (A2.6.5 d, B1.7.3). */
 import { assert, MINUS_INFINITY } from '@holdfast/base';
+import { formatResourceFenceReason } from '../model/fence-reason.ts';
 import type { ClusterResource } from '../model/resource.ts';
 import { blockResource } from './active.ts';
 import { addNodeScore } from './allowed-nodes.ts';
@@ -24,7 +25,7 @@ export function applyOnFail(reading: HistoryReading, isActive: boolean): void {
       });
       return;
     case 'fence':
-      addFencingStatusFinding(cluster, node, `${resource.id} failed there`);
+      addFencingStatusFinding(cluster, node, { code: 'resource-failed', resource: resource.id, reason: formatResourceFenceReason(resource.id) });
       return;
     case 'standby':
       node.isStandby = true;

@@ -31,11 +31,12 @@ export function markNodeStatusUnclean(node: ClusterNode, cause: NodeFenceCause):
 export function addFencingStatusFinding(
   { findings }: Cluster,
   node: ClusterNode,
-  reason: string,
+  reason: string | Omit<NodeFenceCause, 'constraint'>,
   hasPriorityDelay = false,
 ): void {
-  if (markNodeStatusUnclean(node, { reason, constraint: undefined })) {
-    findings.push({ kind: 'fence', node, reason, hasPriorityDelay });
+  const cause = typeof reason === 'string' ? { reason } : reason;
+  if (markNodeStatusUnclean(node, { ...cause, constraint: undefined })) {
+    findings.push({ kind: 'fence', node, reason: cause.reason, hasPriorityDelay });
   }
 }
 

@@ -36,7 +36,7 @@ function readState(cluster: Cluster, node: ClusterNode, state: CibNodeState): vo
   if (!node.isOnline || node.isLeaving) node.score = MINUS_INFINITY;
   const { isQuorate, quorumPolicy } = cluster.options;
   if (node.isOnline && !isQuorate && quorumPolicy === 'fence') {
-    addFencingStatusFinding(cluster, node, 'cluster does not have quorum');
+    addFencingStatusFinding(cluster, node, { code: 'no-quorum', reason: 'cluster does not have quorum' });
   }
 }
 
@@ -70,7 +70,7 @@ function withoutFencing(
     node.isOnline = state.join?.toLowerCase() === 'member';
     return;
   }
-  if (node.isExpectedUp) addFencingStatusFinding(cluster, node, 'peer is unexpectedly down');
+  if (node.isExpectedUp) addFencingStatusFinding(cluster, node, membershipCause('peer is unexpectedly down'));
 }
 
 /** A2.2.5: the first that holds. */
@@ -85,14 +85,14 @@ function withFencing(
     return;
   }
   if (isMember === undefined) {
-    addFencingStatusFinding(cluster, node, 'peer has not been seen by the cluster');
+    addFencingStatusFinding(cluster, node, membershipCause('peer has not been seen by the cluster'));
     return;
   }
   if (state.join === 'banned') {
-    addFencingStatusFinding(cluster, node, 'peer failed Pacemaker membership criteria');
+    addFencingStatusFinding(cluster, node, membershipCause('peer failed Pacemaker membership criteria'));
   } else if (isTerminating(node)) {
     if (!isMember && !isPeer && state.join === 'down') return;
-    addFencingStatusFinding(cluster, node, 'fencing was requested');
+    addFencingStatusFinding(cluster, node, { code: 'requested', reason: 'fencing was requested' });
   } else {
     judgeUnbidden(cluster, node, state, { isMember, isPeer });
   }
@@ -113,18 +113,18 @@ function judgeUnbidden(
 ): void {
   if (state.expected === undefined || state.expected === 'down') {
     if (isOverdue(cluster, state, isPeer)) {
-      addFencingStatusFinding(cluster, node, 'peer pending timed out on joining the process group');
+      addFencingStatusFinding(cluster, node, membershipCause('peer pending timed out on joining the process group'));
     } else if (isMember || isPeer) {
       setPending(node);
     }
   } else if (!isMember) {
-    addFencingStatusFinding(cluster, node, 'peer is no longer part of the cluster', true);
+    addFencingStatusFinding(cluster, node, membershipCause('peer is no longer part of the cluster'), true);
   } else if (!isPeer) {
-    addFencingStatusFinding(cluster, node, 'peer process is no longer available');
+    addFencingStatusFinding(cluster, node, membershipCause('peer process is no longer available'));
   } else if (state.join === 'pending' || state.join === 'down') {
     setPending(node);
   } else if (state.join?.toLowerCase() !== 'member') {
-    addFencingStatusFinding(cluster, node, 'peer was in an unknown state');
+    addFencingStatusFinding(cluster, node, membershipCause('peer was in an unknown state'));
   }
 }
 
@@ -143,4 +143,8 @@ function isOverdue(
   if (timeout <= 0 || inClusterSince <= 0 || isPeer) return false;
   noteStatusRecheck(cluster, inClusterSince + timeout);
   return cluster.now >= inClusterSince + timeout;
+}
+
+function membershipCause(reason: string): { readonly code: 'membership'; readonly reason: string } {
+  return { code: 'membership', reason };
 }

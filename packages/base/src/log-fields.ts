@@ -1,0 +1,33 @@
+/**
+ * The facts of a log record, stored under `fields` in `holdfast.log`. Programs read these and the `event` code, never
+ * the message, whose wording may change. Each event sets only the fields that apply to it.
+ */
+export type LogFields = {
+  /** The node that the event is about: lost, leaving, being fenced, or running the operation. */
+  readonly node?: string;
+  /** `membership`: the names of all members. */
+  readonly members?: readonly string[];
+  /** `node-lost`: the resources that were active on the node. */
+  readonly active?: readonly { readonly resource: string; readonly isPromoted: boolean }[];
+  /** `fence-confirmed`, `fence-by-hand`: true if the node is off, false if it was powered on. */
+  readonly isOff?: boolean;
+  /** `fence-confirmed`: how long the fence device or the watchdog wait took. */
+  readonly tookMs?: number;
+  /** `gather`: the time since the last token arrived. */
+  readonly silentMs?: number;
+  /** `op-done`, `op-failed`: the operation and its exit code. */
+  readonly operation?: {
+    readonly resource: string;
+    readonly task: string;
+    readonly intervalMs: number;
+    readonly rc: number;
+  };
+  /** `link-up`, `link-down`: the link number and the node ID of its other end. */
+  readonly link?: number;
+  readonly peerId?: number;
+  /** `transition`: the number and outcome of a transition that has finished. */
+  readonly transition?: number;
+  readonly outcome?: string;
+  /** `address-awaited`: the addresses of which the daemon needs one. */
+  readonly addresses?: readonly string[];
+};

@@ -1,0 +1,85 @@
+/**
+ * Recovers facts from the messages of Holdfast 0.1.0 and 0.2.0, which logged and sent them only as text. The patterns
+ * describe released versions: they do not follow changes to the current messages.
+ */
+import type { LogFields } from '@holdfast/base';
+import type { FenceRecord, RefusalRecord } from '@holdfast/ipc';
+
+type Groups = readonly (string | undefined)[];
+type Format = readonly [event: RegExp, text: RegExp, read: (groups: Groups) => LogFields];
+
+const aboutNode = ([node = '']: Groups): LogFields => ({ node });
+const nodeIsOff = ([node = '']: Groups): LogFields => ({ node, isOff: true });
+
+/** The first format that matches is used. */
+const FORMATS: readonly Format[] = [
+  [
+    /^op-(done|failed)$/,
+    /^(\S+) (\S+)(?: every (\d+) ms)? on (\S+): exit code (-?\d+)/,
+    ([resource = '', task = '', interval = '0', node = '', rc]) => ({
+      node,
+      operation: { resource, task, intervalMs: Number(interval), rc: Number(rc) },
+    }),
+  ],
+  [/^membership$/, /members(?: now)?: (.*)$/, ([names = '']) => ({ members: names.split(', ') })],
+  [/^node-lost$/, /^(\S+) is lost; it ran (.*)$/, readLoss],
+  [/^goodbye$/, /^(\S+) /, aboutNode],
+  [/^gather$/, /the last token came (\d+) ms ago$/, ([ms]) => ({ silentMs: Number(ms) })],
+  [
+    /^link-(up|down)$/,
+    /^link (\d+) to node (\d+) is /,
+    ([link, peerId]) => ({ link: Number(link), peerId: Number(peerId) }),
+  ],
+  [
+    /^transition$/,
+    /^transition (\d+) is (.*)$/,
+    ([number, outcome = '']) => ({ transition: Number(number), outcome }),
+  ],
+  [
+    /^address-awaited$/,
+    /has the address (.+): holdfastd/,
+    ([list = '']) => ({ addresses: list.split(' or ') }),
+  ],
+  [/^fence-confirmed$/, /^(\S+) is fenced/, nodeIsOff],
+  [/^fence-confirmed$/, /^(\S+) is switched on/, ([node = '']) => ({ node, isOff: false })],
+  [/^fence-by-hand$/, / that (\S+) is off$/, nodeIsOff],
+  [/^fence-(started|taken-over|delay)$/, / fences (\S+)/, aboutNode],
+  [/^fence-(failed|stale|withdrawn)$/, /^(?:fencing(?: of)?|a fence of) (\S+) /, aboutNode],
+  [/^fence-(withdrawn|retry|gave-up)$/, /^(\S+) is no/, aboutNode],
+  [/^fence-level$/, /; (\S+) is fenced by \S+ next$/, aboutNode],
+  [/^fence-delay-unreadable$/, / before (\S+) is fenced /, aboutNode],
+];
+
+function readLoss([node = '', ran = '']: Groups): LogFields {
+  const active = (ran === 'no resources' ? [] : ran.split(', ')).map((each) => {
+    const [resource = '', role] = each.split(' ');
+    return { resource, isPromoted: role !== undefined };
+  });
+  return { node, active };
+}
+
+/** Returns the fields that the current version logs with the same event. */
+export function legacyLogFields(event: string, text: string): LogFields {
+  for (const [events, pattern, read] of FORMATS) {
+    const match = events.test(event) ? pattern.exec(text) : null;
+    if (match !== null) return read(match.slice(1));
+  }
+  return {};
+}
+
+export function isLegacyManualConfirmation({ detail }: FenceRecord): boolean {
+  return detail.startsWith('confirmed by ');
+}
+
+export function isLegacyFenceRequest({ reason }: FenceRecord): boolean {
+  return reason?.startsWith('asked for on ') === true;
+}
+
+export function isLegacyUnknownOutcome({ reasons }: RefusalRecord): boolean {
+  return reasons.some((reason) => reason.includes('look whether'));
+}
+
+/** Returns true for the error that `crm history` printed before the command existed. */
+export function isLegacyUnknownCommand(stderr: string): boolean {
+  return /is not here|no command/.test(stderr);
+}

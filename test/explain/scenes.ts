@@ -45,7 +45,7 @@ async function pullPlug(session: OperatorSession): Promise<void> {
     'haone',
     'fence',
     /stopped responding/,
-    /by haone with fence-hatwo/,
+    /by haone using fence-hatwo/,
   );
   session.tell('hatwo is plugged in again; holdfastd is not enabled at boot there');
   await pair.plugPower('hatwo', true);
@@ -78,7 +78,7 @@ async function cutLink(session: OperatorSession): Promise<void> {
   const answer = await session.explain('haone', 'hatwo', /no response on link 0/);
   session.tell('hatwo is on');
   const there = await session.follow(answer, 'Or', { code: 102 });
-  assert.match(there.text, /eth0 of hatwo .* has no carrier\nFix: reconnect eth0/);
+  assert.match(there.text, /eth0 on hatwo .* has no carrier\nFix: reconnect eth0/);
   session.tell('the cable is plugged in again');
   session.pair.plugRingCable('hatwo', true);
   await session.seeAllWell('haone');
@@ -86,7 +86,7 @@ async function cutLink(session: OperatorSession): Promise<void> {
     'hatwo',
     'fence',
     /hatwo was fenced \(reboot\).*now a member/,
-    /by haone with fence-hatwo/,
+    /by haone using fence-hatwo/,
   );
   await session.explain('hatwo', 'quorum', /has quorum/);
   await session.showAllWell('haone');

@@ -17,6 +17,6 @@ void t.test('it is out of reach', async (t) => {
   const arbitrator = { ...SERVER, isConnected: false, trouble: 'refused', word: 'none' };
   const { ask } = await given(t, { hatwo: 'down', quorum, daemon: { arbitrator } });
   const { out } = await ask('explain quorum');
-  t.match(out, 'the arbitrator third:5403 is not reached: refused\n');
+  t.match(out, 'the arbitrator third:5403 is unreachable: refused\n');
   t.match(out, /make sure that hatwo is off; then: crm quorum expected 1\n$/);
 });

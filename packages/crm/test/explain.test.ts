@@ -31,10 +31,22 @@ const ROWS: readonly (readonly [
     /^hatwo was fenced \(reboot\) at .*; it is now a member\n {2}because it stopped responding\n {2}by haone using pdu: .*\n {2}1 try failed earlier: pdu: no answer\n$/,
   ],
   [
-    'one that an operator asked for',
+    'one that an operator requested',
+    { daemon: { fences: [fence({ reason: 'requested on haone', isRequested: true })] } },
+    'fence hatwo',
+    /because fencing was requested on haone/,
+  ],
+  [
+    'one that an operator confirmed',
+    { daemon: { fences: [fence({ detail: 'any wording', isConfirmedByHand: true })] } },
+    'fence hatwo',
+    /^hatwo was confirmed off/,
+  ],
+  [
+    'one that an operator requested from 0.2.0',
     { daemon: { fences: [fence({ reason: 'asked for on haone' })] } },
     'fence HATWO',
-    /because an operator asked for it on haone/,
+    /because fencing was asked for on haone/,
   ],
   [
     'none of this node',
@@ -120,7 +132,7 @@ const ROWS: readonly (readonly [
     'wait_for_all',
     { hatwo: 'down', quorum: { ...NO_QUORUM, needed: 1, waitingFor: ['hatwo'] } },
     'quorum',
-    /it waits for hatwo[^]*: crm quorum unblock\n$/,
+    /it is waiting for hatwo[^]*: crm quorum unblock\n$/,
   ],
   [
     'a resource without quorum',
@@ -138,7 +150,7 @@ const ROWS: readonly (readonly [
     'a stop of what is not managed',
     { ops: STARTED, webMeta: meta('target-role', 'Stopped') + meta('is-managed', 'false') },
     'stop hatwo',
-    /is-managed=false of web\nFix: crm resource manage web\n$/,
+    /is-managed=false for web\nFix: crm resource manage web\n$/,
   ],
   [
     'a stop behind one that has failed',
@@ -179,7 +191,19 @@ const ROWS: readonly (readonly [
     'words with a masked secret are not to be typed',
     { daemon: refusal({ words: 'configure set pdu.password ******' }) },
     'commit',
-    /\nFix: repeat the change\n$/,
+    /\nFix: retry the change\n$/,
+  ],
+  [
+    'its outcome is unknown',
+    { daemon: refusal({ isOutcomeUnknown: true }) },
+    'commit',
+    /unless it was applied; to check: crm configure history\n$/,
+  ],
+  [
+    'its outcome is unknown to 0.2.0',
+    { daemon: refusal({ reasons: ['the membership changed; look whether it was made'] }) },
+    'commit',
+    /unless it was applied; to check: crm configure history\n$/,
   ],
   [
     'it may have been repeated',
@@ -256,7 +280,7 @@ void t.test(
       err: 'crm explain --topic fence',
     });
     t.match(await ask('explain --topic fence'), { out: /^no fencing has been recorded/ });
-    t.match(await ask('explain fence hatwo'), { out: /^no fence of hatwo/ });
+    t.match(await ask('explain fence hatwo'), { out: /^no fencing of hatwo/ });
   },
 );
 
@@ -265,10 +289,10 @@ void t.test('wrong words get one sentence', async (t) => {
   const rows = [
     ['quorom', 1, /no resource, node or topic quorom.*quorum/],
     ['web hatwo', 64, /"web" takes no further argument, but got "hatwo"/],
-    ['--topic web', 64, /"web" is no topic; the topics are fence, /],
+    ['--topic web', 64, /"web" is not a topic; the topics are fence, /],
     ['quorum haone', 64, /unexpected argument "haone"/],
     ['quorum --at 5m', 64, /--at applies only to fence, failover/],
-    ['fence --at soon', 64, /"soon" is no time/],
+    ['fence --at soon', 64, /"soon" is not a valid time/],
     ['fence hatow', 105, /there is no node hatow.*hatwo/],
     ['stop wob', 105, /there is no resource or node wob.*web/],
   ] as const;

@@ -98,7 +98,7 @@ void t.test('a decision is told with what led to it and what it caused', (t) => 
   t.match(text, /^Decision 2, made by haone on .*: the membership changed\n/);
   t.match(text, /Results:\n.*web start on haone: exit code 0\n/);
   t.match(text, 'web monitor every 2000 ms on haone: no result recorded');
-  t.match(text, 'It was complete after 30ms.');
+  t.match(text, 'The transition was complete after 30ms.');
   const failed = line('haone', START, 'fence-failed', 'fencing hatwo failed: no answer');
   t.match(eventLine({ ...failed, severity: 'error', nodes: ['haone'] }), /ERROR: fencing hatwo/);
   t.end();
@@ -108,14 +108,16 @@ void t.test('a decision is found by its name, and by the time', (t) => {
   const { decisions } = mergeNodeHistories([ONE, TWO]);
   t.match(findDecision(decisions, '2'), { ok: true, value: { name: '2' } });
   t.match(findDecision(decisions, '1@hatwo'), { ok: true, value: { node: 'hatwo' } });
-  t.match(findDecision(decisions, '1'), { fault: '"1" may be 1@hatwo and 1@haone; name one' });
+  t.match(findDecision(decisions, '1'), {
+    fault: '"1" is ambiguous: it matches 1@hatwo and 1@haone; specify one of them',
+  });
   t.match(findDecision(decisions, '9'), { fault: /the newest are 1@hatwo, 1@haone, 2$/ });
   t.match(findDecision([], undefined), { fault: 'no decisions have been recorded' });
   const at = (ago: string) => findDecisionAt(decisions, { at: ago, subject: 'web' }, NOW);
   t.match(at('5m'), { value: { name: '2' } }, 'the last one before');
   t.match(at('15m'), { value: { name: '1@haone' } }, 'the one of that minute');
   t.match(at('1h'), { fault: /^no decision was recorded before .*; the oldest is from / });
-  t.match(at('soon'), { fault: /"soon" is no time/ });
+  t.match(at('soon'), { fault: /"soon" is not a valid time/ });
   t.end();
 });
 

@@ -55,7 +55,7 @@ void t.test(
 
 void t.test('the page has a legend, the close-ups, and no name that is read as markup', (t) => {
   const page = timelinePage(TIMELINE, 'shop');
-  t.match(page, 'runs on hatwo');
+  t.match(page, 'running on hatwo');
   t.equal(page.split('<h2>Close-up').length - 1, 2);
   t.notMatch(page, 'web<');
   t.end();

@@ -60,6 +60,12 @@ const table: readonly (readonly [words: string, ...removals: CauseRemoval[]])[] 
   ['constraint likes-two, by colocation other', CONSTRAINT],
   ['constraint likes-two (tried: 10 with it, 5 without)', CONSTRAINT],
   ['likes-two', CONSTRAINT],
+  ['constraint likes-two, via colocation other', CONSTRAINT],
+  ['deadman ticket was lost, via constraint likes-two', CONSTRAINT],
+  ['hathree is lost and not confirmed off: peer is no longer part of the cluster', PRESENCE],
+  ['guest is shutting down: target-role=Stopped for web', STARTED],
+  ['db is unmanaged: target-role=Stopped for web', STARTED],
+  ['db is left alone: target-role=Stopped of web', STARTED],
   ['stonith-enabled=false', { kind: 'property', name: 'stonith-enabled', value: 'true' }],
   [
     'symmetric-cluster=false, and nothing allows web on haone',

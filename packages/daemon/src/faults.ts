@@ -16,5 +16,9 @@ export function toApiFault({
     'not-ready': 'not-ready',
     unsafe: 'unsafe',
   };
-  return { code: codes[code] ?? 'failed', message, ...(code === 'lost' && { isOutcomeUnknown: true }) };
+  return {
+    code: codes[code] ?? 'failed',
+    message,
+    ...(code === 'lost' && { isOutcomeUnknown: true }),
+  };
 }

@@ -26,7 +26,8 @@ export function recordRefusedRequest(
   change: RefusedChange,
   { code, message, details = [], isOutcomeUnknown }: RpcFault,
 ): void {
-  if (code !== 'stale') void recordRefusal(world, { ...change, isOutcomeUnknown }, code, [message, ...details]);
+  if (code !== 'stale')
+    void recordRefusal(world, { ...change, isOutcomeUnknown }, code, [message, ...details]);
 }
 
 export async function recordRefusal(

@@ -10,7 +10,12 @@ const ASK_LIMIT_MS = 2000;
 const CRM_LIMIT_MS = 60_000;
 
 /** `time`: ms since the epoch. `event`: the kind of event; `msg`: the sentence. */
-export type DemoLogEntry = { readonly time: number; readonly event: string; readonly msg: string; readonly fields?: LogFields };
+export type DemoLogEntry = {
+  readonly time: number;
+  readonly event: string;
+  readonly msg: string;
+  readonly fields?: LogFields;
+};
 
 export type DemoCrmResult = { readonly code: number | null; readonly out: string };
 

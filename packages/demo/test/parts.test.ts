@@ -213,7 +213,7 @@ void t.test('waiting ends with the answer, or with a sentence', async (t) => {
   );
   await t.rejects(
     waitForDemoValue('never', 30, () => undefined),
-    /^never: not within 0\.0 s/,
+    /^timed out after 0\.0 s waiting until never/,
   );
   t.equal(await staysTrue(60, () => true), true);
   t.equal(await staysTrue(5000, () => false), false);

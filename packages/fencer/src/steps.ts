@@ -96,7 +96,12 @@ function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void 
   }
   job.phase = { kind: 'delaying', until: instantAfter(turn.now, milliseconds(waitMs)) };
   turn.effects.push(
-    note('notice', 'fence-delay', `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`, { node: job.target }),
+    note(
+      'notice',
+      'fence-delay',
+      `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`,
+      { node: job.target },
+    ),
   );
 }
 

@@ -55,7 +55,14 @@ function checkOverlap(
 }
 
 function onResources(what: string): CibFault {
-  return { severity: 'warning', element: 'resources', attribute: '', value: '', what, code: FENCE_RACE };
+  return {
+    severity: 'warning',
+    element: 'resources',
+    attribute: '',
+    value: '',
+    what,
+    code: FENCE_RACE,
+  };
 }
 
 /** It is waited for the node whose resources have the higher priority: without any, for none. */

@@ -97,7 +97,9 @@ function checkMeans(
     devices.length === 0
       ? 'fencing is enabled, but there is no fence device, so no resources are started or recovered from a lost node; add one (crm configure primitive … stonith:…)'
       : 'all fence devices are disabled by their target-role, so no resources are recovered from a lost node; start one (crm resource start …)';
-  return [{ code: NO_MEANS, severity: 'error', element: 'resources', attribute: '', value: '', what }];
+  return [
+    { code: NO_MEANS, severity: 'error', element: 'resources', attribute: '', value: '', what },
+  ];
 }
 
 const NO_MEANS = 'no-fence-device';
@@ -126,10 +128,15 @@ function checkWatchdog(
   const given = clusterOption(configuration, 'stonith-watchdog-timeout');
   if (given === 0 || membersOf(configuration).length !== 2) return [];
   if (devices.some(({ device }) => isSbdFenceDevice(device))) return [];
-  const rest = devices.length === 0 ? 'so no node can ever be confirmed off' : 'so only the fence devices are used';
+  const rest =
+    devices.length === 0
+      ? 'so no node can ever be confirmed off'
+      : 'so only the fence devices are used';
   const what = `a watchdog without a shared disk proves nothing in a cluster of two, because both sides of a split keep running; it is ignored, ${rest}; add an arbitrator (crm cluster init qdevice), a third node or a shared disk`;
   const severity = devices.length === 0 ? 'error' : 'warning';
   const attribute = 'stonith-watchdog-timeout';
   const value = given === 'auto' ? '-1' : `${given / 1000}s`;
-  return [{ code: USELESS_IN_PAIR, severity, element: 'cib-bootstrap-options', attribute, value, what }];
+  return [
+    { code: USELESS_IN_PAIR, severity, element: 'cib-bootstrap-options', attribute, value, what },
+  ];
 }

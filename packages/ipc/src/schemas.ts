@@ -41,11 +41,14 @@ function changeOf(fields: Readonly<Record<string, Schema>>): Schema {
   return record({ ...fields, user: word, ...note }, Object.keys(note));
 }
 
-const cibFault = record({
-  severity: oneOf('error', 'warning'),
-  ...textFields('element', 'attribute', 'value', 'what'),
-  code: text,
-}, ['code']);
+const cibFault = record(
+  {
+    severity: oneOf('error', 'warning'),
+    ...textFields('element', 'attribute', 'value', 'what'),
+    code: text,
+  },
+  ['code'],
+);
 
 const quorumDevice = record(
   {
@@ -72,12 +75,15 @@ const cibVersion = record({
   isCurrent: flag,
 });
 
-const refusal = record({
-  ...textFields('node', 'user', 'words', 'code', 'version'),
-  atMs: count,
-  reasons: texts,
-  isOutcomeUnknown: flag,
-}, ['isOutcomeUnknown']);
+const refusal = record(
+  {
+    ...textFields('node', 'user', 'words', 'code', 'version'),
+    atMs: count,
+    reasons: texts,
+    isOutcomeUnknown: flag,
+  },
+  ['isOutcomeUnknown'],
+);
 
 const decision = record({
   ...textFields('node', 'why', 'version'),

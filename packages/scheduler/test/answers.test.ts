@@ -48,7 +48,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web is stopped',
-      '  it cannot run: order db-first: it starts after db; target-role=Stopped of db',
+      '  it cannot run: order db-first: it starts after db; target-role=Stopped for db',
       'Fix: crm resource start db',
     ],
   },
@@ -63,7 +63,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web is stopped',
-      '  it cannot run: symmetric-cluster=false, and nothing allows web on hatwo',
+      '  it cannot run: symmetric-cluster=false, and no constraint allows web on hatwo',
       'Fix: crm configure location web-on-hatwo web 0: hatwo',
     ],
   },
@@ -80,7 +80,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'db runs on haone; it will run on hatwo',
-      '  not haone: its score there is lower (0 against 1000): constraint web-likes-two, by colocation web-with-db',
+      '  not on haone: its score there is lower (0 vs. 1000): constraint web-likes-two, via colocation web-with-db',
       'To have it on haone: crm resource move db haone',
     ],
   },
@@ -97,7 +97,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'dbs runs on haone and hatwo, promoted on hatwo',
-      '  not promoted on haone: its promotion score is lower than on hatwo (5 against 10)',
+      '  not promoted on haone: its promotion score is lower than on hatwo (5 vs. 10)',
     ],
   },
   {
@@ -125,7 +125,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'g runs on haone',
-      '  disk cannot run: target-role=Stopped of disk',
+      '  disk cannot run: target-role=Stopped for disk',
       'Fix: crm resource start disk',
     ],
   },
@@ -140,8 +140,8 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web is stopped',
-      '  it cannot run: haone is on standby; target-role=Stopped of web',
-      '  not hatwo: constraint never-two; target-role=Stopped of web',
+      '  it cannot run: haone is on standby; target-role=Stopped for web',
+      '  not on hatwo: constraint never-two; target-role=Stopped for web',
       'Fix: crm node online haone; crm resource start web',
     ],
   },
@@ -156,7 +156,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'web is stopped',
-      '  it cannot run: colocation web-with-db with db, which runs nowhere; target-role=Stopped of db',
+      '  it cannot run: colocation web-with-db with db, which is stopped; target-role=Stopped for db',
       'Fix: crm resource start db',
     ],
   },
@@ -183,8 +183,8 @@ const table: readonly Answered[] = [
       nodes: { haone: { is: 'lost', has: { web: RUNS } }, hatwo: online },
     },
     answer: [
-      'web may still run on haone',
-      '  it cannot be stopped there: haone is lost and not proven off: peer is no longer part of the cluster; this partition has no quorum, no-quorum-policy=stop',
+      'web may still be running on haone',
+      '  it cannot be stopped there: haone is lost and not confirmed off: peer is no longer part of the cluster; this partition has no quorum, no-quorum-policy=stop',
     ],
   },
   {
@@ -193,7 +193,7 @@ const table: readonly Answered[] = [
     shape: { resources: primitive('web'), nodes: { haone: online, hatwo: { is: 'unseen' } } },
     answer: [
       'hatwo runs nothing',
-      '  it is fenced (reboot): it has not joined since the cluster started',
+      '  it will be fenced (reboot): it has not joined since the cluster started',
     ],
   },
   {
@@ -217,7 +217,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'g runs on haone',
-      '  not hatwo: hatwo is on standby; constraint never-two; fail-count INFINITY of web there',
+      '  not on hatwo: hatwo is on standby; constraint never-two; fail-count INFINITY of web there',
       'To have it on hatwo: crm node online hatwo; crm configure delete never-two; crm resource cleanup web hatwo; crm resource move g hatwo',
     ],
   },
@@ -234,7 +234,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'hatwo runs web; it will run nothing',
-      '  it takes nothing: hatwo is on standby',
+      '  it cannot run resources: hatwo is on standby',
       'Fix: crm node online hatwo',
     ],
   },
@@ -250,7 +250,7 @@ const table: readonly Answered[] = [
     },
     answer: [
       'haone runs web; it will run nothing',
-      '  it is fenced (reboot): web_stop_0 failed on haone',
+      '  it will be fenced (reboot): web_stop_0 failed on haone',
     ],
   },
 ];

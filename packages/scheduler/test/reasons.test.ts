@@ -64,7 +64,7 @@ void t.test('every score comes with its sources, and they add up', (t) => {
       node: 'haone',
       score: -1_000_000,
       terms: [
-        { amount: 100, cause: { text: 'resource-stickiness=100 of web' } },
+        { amount: 100, cause: { text: 'resource-stickiness=100 for web' } },
         { amount: -1_000_000, cause: { text: 'haone is on standby' } },
       ],
       barriers: [{ text: 'haone is on standby', remedy: 'crm node online haone' }],
@@ -75,7 +75,7 @@ void t.test('every score comes with its sources, and they add up', (t) => {
       score: 57,
       terms: [
         { amount: 50, cause: { text: 'constraint prefers-two' } },
-        { amount: 7, cause: { text: 'constraint db-prefers-two, by colocation db-near-web' } },
+        { amount: 7, cause: { text: 'constraint db-prefers-two, via colocation db-near-web' } },
       ],
     },
   ]);
@@ -108,7 +108,7 @@ void t.test('an action tells what began it, and by which constraint', (t) => {
   const why = (name: string, action: string): string | undefined =>
     ledger?.explain(name)?.actions.find((each) => each.action === action)?.why;
   t.equal(why('db', 'db_stop_0 haone'), 'db_monitor_10000 failed on haone');
-  t.equal(why('web', 'web_stop_0 haone'), 'db_start_0 haone needs it, by order db-first');
+  t.equal(why('web', 'web_stop_0 haone'), 'required by db_start_0 haone, via order db-first');
   t.end();
 });
 

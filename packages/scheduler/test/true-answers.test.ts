@@ -22,8 +22,8 @@ proveAnswers([
       nodes: { haone: has({ db: STOPPED, web: RUNS }) },
     },
     answer: [
-      'web runs on haone; it stops',
-      '  it cannot run: order db-first: it starts after db; constraint never; target-role=Stopped of db',
+      'web runs on haone; it will stop',
+      '  it cannot run: order db-first: it starts after db; constraint never; target-role=Stopped for db',
       'Fix: crm configure delete never; crm resource start db',
     ],
     all: ['    web_stop_0 haone: it cannot run'],
@@ -43,7 +43,7 @@ proveAnswers([
       '  web cannot run: constraint never',
       'Fix: crm configure delete never',
     ],
-    all: ['    ip: on hatwo', '    web: nowhere: constraint never'],
+    all: ['    ip: on hatwo', '    web: stopped: constraint never'],
   },
   {
     why: 'where it runs nowhere, every node has its reason, and `there` has a name',
@@ -55,7 +55,7 @@ proveAnswers([
     answer: [
       'web is stopped',
       '  it cannot run: fail-count INFINITY of web on haone',
-      '  not hatwo: hatwo is on standby',
+      '  not on hatwo: hatwo is on standby',
       'Fix: crm resource cleanup web haone',
     ],
   },
@@ -70,7 +70,7 @@ proveAnswers([
     },
     answer: [
       'web runs on haone',
-      '  not hatwo: colocation together with db, which is on haone',
+      '  not on hatwo: colocation together with db, which is on haone',
       'To have it on hatwo: crm resource move db hatwo',
     ],
   },
@@ -84,7 +84,7 @@ proveAnswers([
     },
     answer: [
       'web runs on haone',
-      '  not hatwo: colocation web-with-db with db, which is on haone',
+      '  not on hatwo: colocation web-with-db with db, which is on haone',
       'To have it on hatwo: crm configure delete never; crm resource move db hatwo',
     ],
   },
@@ -101,7 +101,7 @@ proveAnswers([
     },
     answer: [
       'web runs on haone',
-      '  not hatwo: hatwo is on standby; colocation web-with-db with db, which would be there',
+      '  not on hatwo: hatwo is on standby; colocation web-with-db with db, which would be there',
       'To have it on hatwo: crm node online hatwo; crm configure delete web-with-db; crm resource move web hatwo',
     ],
   },
@@ -117,7 +117,7 @@ proveAnswers([
     },
     answer: [
       'web runs on haone',
-      '  not hatwo: its score there is lower (70 against 100): constraint rather-not',
+      '  not on hatwo: its score there is lower (70 vs. 100): constraint rather-not',
       'To have it on hatwo: crm resource move web hatwo',
     ],
   },
@@ -130,7 +130,7 @@ proveAnswers([
     },
     answer: [
       'web runs on haone',
-      '  not hatwo: its score there is lower (0 against INFINITY): resource-stickiness=INFINITY of web',
+      '  not on hatwo: its score there is lower (0 vs. INFINITY): resource-stickiness=INFINITY for web',
       'To have it on hatwo: crm resource ban web haone; crm resource move web hatwo',
     ],
   },
@@ -140,7 +140,7 @@ proveAnswers([
     shape: { quorate: false, resources: STOPPED_DB, nodes: { haone: online } },
     answer: [
       'db is stopped',
-      '  it cannot run: target-role=Stopped of db; this partition has no quorum, no-quorum-policy=stop',
+      '  it cannot run: target-role=Stopped for db; this partition has no quorum, no-quorum-policy=stop',
       'Partial fix: crm resource start db',
     ],
   },
@@ -176,7 +176,7 @@ proveAnswers([
     },
     answer: [
       'webs is stopped',
-      '  it cannot run: target-role=Stopped of web',
+      '  it cannot run: target-role=Stopped for web',
       'Fix: crm resource meta web set target-role Started',
     ],
   },
@@ -189,7 +189,7 @@ proveAnswers([
     },
     answer: [
       'g is stopped',
-      '  it cannot run: target-role=Stopped of g',
+      '  it cannot run: target-role=Stopped for g',
       'Fix: crm resource start g',
     ],
   },

@@ -22,7 +22,7 @@ proveAnswers([
       constraints: location('likes', 'webs', 'haone', 'INFINITY'),
       nodes: { haone: has({ web: RUNS }) },
     },
-    all: ['    web:0: on haone', '    web:1: nowhere: another instance is on haone'],
+    all: ['    web:0: on haone', '    web:1: stopped: another instance is on haone'],
   },
   {
     why: 'when the master moves, the one that was is told of',
@@ -37,7 +37,7 @@ proveAnswers([
     },
     answer: [
       'dbs runs on haone, hathree and hatwo, promoted on hatwo',
-      '  not promoted on haone: its promotion score is lower than on hatwo (5 against 20)',
+      '  not promoted on haone: its promotion score is lower than on hatwo (5 vs. 20)',
     ],
   },
   {
@@ -63,7 +63,7 @@ proveAnswers([
     },
     answer: [
       'web is stopped',
-      '  it cannot run: colocation web-with-dbs with dbs, which is promoted nowhere; no promotion score of db on haone',
+      '  it cannot run: colocation web-with-dbs with dbs, which is not promoted on any node; no promotion score of db on haone',
     ],
   },
   {
@@ -79,7 +79,7 @@ proveAnswers([
     },
     all: [
       '    haone        +50  constraint likes (tried: 1 with it, 0 without)',
-      '    haone        -49  colocation g-with-dbs, by what ip prefers',
+      '    haone        -49  colocation g-with-dbs, through the preferences of ip',
     ],
   },
   {
@@ -129,7 +129,7 @@ proveAnswers([
     shape: { nodes: { haone: online, hatwo: { ...standby, is: 'left' } } },
     answer: [
       'hatwo runs nothing',
-      '  it takes nothing: hatwo is offline; hatwo is on standby',
+      '  it cannot run resources: hatwo is offline; hatwo is on standby',
       'Fix: crm cluster start (on hatwo); crm node online hatwo',
     ],
   },
@@ -146,7 +146,7 @@ proveAnswers([
     },
     answer: [
       'haone runs db, web; it will run nothing',
-      '  it is fenced (reboot): db_stop_0 failed on haone; web_stop_0 failed on haone',
+      '  it will be fenced (reboot): db_stop_0 failed on haone; web_stop_0 failed on haone',
     ],
   },
   {
@@ -162,7 +162,7 @@ proveAnswers([
     },
     answer: [
       'ip is stopped; it will start on hatwo',
-      '  not haone: haone must be fenced first: db_stop_0 failed on haone; haone must be fenced first: web_stop_0 failed on haone',
+      '  not on haone: haone must be fenced first: db_stop_0 failed on haone; haone must be fenced first: web_stop_0 failed on haone',
     ],
   },
   {
@@ -175,7 +175,7 @@ proveAnswers([
     },
     answer: [
       'web is stopped; it will start on hatwo',
-      '  not haone: haone is lost and not proven off: peer is no longer part of the cluster; haone would be fenced: db_stop_0 failed on haone',
+      '  not on haone: haone is lost and not confirmed off: peer is no longer part of the cluster; haone would be fenced: db_stop_0 failed on haone',
     ],
   },
 ]);

@@ -181,9 +181,9 @@ function inDaemon(host: Host, daemon: SimulatedDaemon, run: () => void): void {
   if (host.daemon === daemon) host.laterInDaemonNow(run);
 }
 
-function tellNote(host: Host, { severity, event, text }: Note): void {
+function tellNote(host: Host, { severity, event, text, fields }: Note): void {
   if (severity === 'debug' || SAID_OTHERWISE.has(event)) return;
-  if (event.startsWith('op-') && !text.includes(` on ${host.name}:`)) return;
+  if (event.startsWith('op-') && fields?.node !== host.name) return;
   host.tell(`[${event}] ${text}`);
 }
 

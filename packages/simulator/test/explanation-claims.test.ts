@@ -68,7 +68,7 @@ type World = ReturnType<typeof makeWorld>;
 
 const ROWS: readonly [clause: string, makeTrue: (world: World) => void][] = [
   [
-    'hatwo is lost and not proven off',
+    'hatwo is lost and not confirmed off',
     ({ ring }) => {
       ring(haone, hathree);
     },
@@ -92,7 +92,7 @@ const ROWS: readonly [clause: string, makeTrue: (world: World) => void][] = [
     },
   ],
   [
-    'hatwo is leaving',
+    'hatwo is shutting down',
     ({ record }) => {
       record.onRequest(hatwo, 'a', { kind: 'stop' });
     },
@@ -155,8 +155,8 @@ void t.test('a reason that has ended, or that is nearly right, is not believed',
     'fail-count INFINITY of web there',
     'this partition has no quorum, no-quorum-policy=stop',
     'constraint c-1',
-    'resource-stickiness=100 of rsc_defaults',
-    'its score there is lower (50 against 50)',
+    'resource-stickiness=100 for rsc_defaults',
+    'its score there is lower (50 vs. 50)',
   ])
     t.match(objectionTo(clause, context()), /record contradicts it/, clause);
   t.match(objectionTo('the moon is full', context()), /cannot check/, 'unknown words');

@@ -251,11 +251,11 @@ void t.test('the command line is read strictly', (t) => {
     { words: ['--seed', '7', '--nodes', '3', '--ticks', '60', '--json'], why: undefined },
     { words: ['--seeds', '500'], why: undefined },
     { words: ['--sede', '7'], why: /did you mean --seed/ },
-    { words: ['--nodes', '6'], why: /expected a whole number from 2 to 5/ },
+    { words: ['--nodes', '6'], why: /expected an integer from 2 to 5/ },
     { words: ['--seed', 'x'], why: /expected an integer/ },
     { words: ['--seed'], why: /--seed: expected a value/ },
     { words: ['--plant', 'roses'], why: /expected one of/ },
-    { words: ['--seeds', '0'], why: /--seeds 0: expected a whole number from 1/ },
+    { words: ['--seeds', '0'], why: /--seeds 0: expected an integer from 1/ },
   ];
   for (const { words, why } of rows) {
     const read = readSimulatorOptions(words);

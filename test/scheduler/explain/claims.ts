@@ -90,7 +90,7 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     },
   ],
   [
-    /^(\S+) ((?:runs on|may still run on|is stopped).*)$/,
+    /^(\S+) ((?:runs on|may still be running on|is stopped).*)$/,
     ([subject = '', words = '']) => [{ kind: 'state', subject, words }],
   ],
   [/^(\S+) (runs .*)$/, ([subject = '', words = '']) => [{ kind: 'node-state', subject, words }]],
@@ -105,10 +105,10 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     /^ {2}it cannot run resources: (.+)$/,
     ([why], { subject: node }) => [causes('available', { resource: '', node }, why)],
   ],
-  [/^(?: {2}it|(\S+)) is fenced \((\w+)\): (.+)$/, readFence],
+  [/^(?: {2}it|(\S+)) will be fenced \((\w+)\): (.+)$/, readFence],
   [/^ {2}not promoted on (\S+): (.+)$/, readRole],
   [
-    /^ +not (\S+(?:, \S+)*): (.+)$/,
+    /^ +not on (\S+(?:, \S+)*): (.+)$/,
     ([nodes = '', why = ''], { subject: resource }) =>
       nodes.split(', ').flatMap((node) => readRejection(why, { resource, node })),
   ],
@@ -117,7 +117,7 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     /^ {4}(\S+) +([+-](?:INFINITY|\d+)) {2}(.+?)(?: \(tried: (\S+) with it, (\S+) without\))?$/,
     readTerm,
   ],
-  [/^ {4}(\S+): (on \S+(?: promoted)?|nowhere)(?:(?<=nowhere): (.+))?$/, readPart],
+  [/^ {4}(\S+): (on \S+(?: promoted)?|stopped)(?:(?<=stopped): (.+))?$/, readPart],
   [
     /^ {6}(after|blocked by) (.+)$/,
     ([how, others = ''], { action }) => [
@@ -125,7 +125,7 @@ const LINES: readonly (readonly [RegExp, Reader])[] = [
     ],
   ],
   [
-    /^ {4}(CANNOT BE DONE: )?((?:Cancel )?\S+_\d+(?: \S+)?|\w+ \S+): (.+)$/,
+    /^ {4}(BLOCKED: )?((?:Cancel )?\S+_\d+(?: \S+)?|\w+ \S+): (.+)$/,
     ([blocked, action = '', why = ''], context) => {
       context.action = action;
       return [{ kind: 'action', action, isDone: blocked === undefined, why }];
@@ -147,7 +147,7 @@ export function readClaims(answer: string): readonly Claim[] {
 
 function readRejection(why: string, place: Place): readonly ClaimBody[] {
   const [, own, best = '', less] =
-    /^its score there is lower \((\S+) against (\S+)\): (.+)$/.exec(why) ?? [];
+    /^its score there is lower \((\S+) vs\. (\S+)\): (.+)$/.exec(why) ?? [];
   if (own !== undefined) {
     const scores = [scoreOf(own), scoreOf(best)];
     return [{ kind: 'weaker', ...place, scores }, causes('as-good', place, less)];
@@ -166,9 +166,8 @@ function readRole(
   { subject: resource }: Context,
 ): readonly ClaimBody[] {
   const [, how, other = '', ...numbers] =
-    /^its promotion score is (lower than|the same as) on (\S+) \((\S+) against (\S+)\)$/.exec(
-      why,
-    ) ?? [];
+    /^its promotion score is (lower than|the same as) on (\S+) \((\S+) vs\. (\S+)\)$/.exec(why) ??
+    [];
   if (how === undefined) return [causes('may-be-promoted', { resource, node }, why)];
   const scores = numbers.map(scoreOf);
   const [own = 0, best = 0] = scores;

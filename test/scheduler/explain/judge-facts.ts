@@ -43,7 +43,7 @@ export function judgeFact(experiment: Experiment, claim: Fact): Verdict {
   }
 }
 
-const NAMES_ELEMENT = /\b(?:constraint|order|colocation) |=|_\d+ failed/;
+const NAMES_ELEMENT = /\b(?:constraint|order|colocation) |=|_\d+ failed|failure of \S+_\d+/;
 
 function namesIn(list: string | undefined): string {
   return (list ?? '')
@@ -58,7 +58,7 @@ function nodesOf(parts: readonly DecidedPart[], when: 'now' | 'next'): string {
 
 function judgeState(parts: readonly DecidedPart[], words: string): Verdict {
   const [whole, now, stops, next = now, promoted] =
-    /^(?:is stopped|(?:runs|may still run) on (.+?))(?:; (it stops)|; it (?:starts|will run) on (.+?))?(?:, promoted on (.+))?$/.exec(
+    /^(?:is stopped|(?:runs|may still be running) on (.+?))(?:; (it will stop)|; it will (?:start|run) on (.+?))?(?:, promoted on (.+))?$/.exec(
       words,
     ) ?? [];
   if (whole === undefined) return 'not understood';
@@ -112,7 +112,7 @@ function judgeAction(
 
 function needElements(reason: string): readonly NamedElement[] | undefined {
   const [needer = '', ...orders] = reason.split(', via order ');
-  if (needer.endsWith(' needs it')) return orders.map(elementWithId);
+  if (needer.startsWith('required by ')) return orders.map(elementWithId);
   return NAMES_ELEMENT.test(reason) ? readPhrase(reason, '')?.elements : [];
 }
 

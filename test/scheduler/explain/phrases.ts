@@ -59,23 +59,27 @@ function placed(read: (first: string, node: string) => NamedElement): Reader {
 }
 
 function following(elements: readonly NamedElement[], resource: string, words: string): Phrase {
-  return { elements, whereabouts: { resource, words }, isLink: /nowhere$|start$/.test(words) };
+  return {
+    elements,
+    whereabouts: { resource, words },
+    isLink: /(?:stopped|any node|start)$/.test(words),
+  };
 }
 
 const WHERE =
-  '((?:runs|is to run|would run|(?:is|is to be|would be) (?:un)?promoted) nowhere|(?:cannot|could not) start|(?:is|is meant to be|would be) (?:(?:un)?promoted )?(?:there|on @(?:, @)*))';
+  '((?:is|would be) stopped|(?:is not|will not be|would not be) (?:assigned to|promoted on|assigned the Unpromoted role on) any node|(?:cannot|could not) start|(?:is|is meant to be|would be) (?:(?:un)?promoted )?(?:there|on @(?:, @)*))';
 const THERE = '(?: there| on (@))';
-const UNCLEAN = '(?:must be fenced first|is lost and not proven off)';
-const AWAY = '(?:is offline|is leaving|has not joined yet)';
+const UNCLEAN = '(?:must be fenced first|is lost and not confirmed off)';
+const AWAY = '(?:is offline|is shutting down|has not joined yet)';
 
 /** `@` stands for a name. */
 const FORMS: readonly (readonly [form: string, read: Reader])[] = [
   ['(?:ticket )?constraint (@)', constraint],
   ['constraint (@) names other nodes, with resource-discovery=exclusive', constraint],
   ['ticket constraint (@): its ticket is not granted, and loss-policy=freeze', constraint],
-  ['replicas=\\d+ of (@)', ([id = '']) => named(replicas(id))],
-  ['colocation (@), by what @ prefers', constraint],
-  ['group (@), by what @ prefers', ([id = '']) => named(ungrouped(id))],
+  ['replicas=\\d+ for (@)', ([id = '']) => named(replicas(id))],
+  ['colocation (@), through the preferences of @', constraint],
+  ['group (@), through the preferences of @', ([id = '']) => named(ungrouped(id))],
   [
     `colocation (@) with (@), which ${WHERE}`,
     ([id = '', other = '', words = '']) => following([elementWithId(id)], other, words),
@@ -97,7 +101,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     ([node = '']) => named(nodeAttribute(node, 'resource-discovery-enabled')),
   ],
   [
-    '([a-z-]+)=@ of (@)',
+    '([a-z-]+)=@ for (@)',
     ([name = '', owner = '']) => {
       const value = OTHERWISE[name];
       return value === undefined ? undefined : named(meta(owner, name, value));
@@ -142,7 +146,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
   ['(@) is on standby', ([node = '']) => named(nodeAttribute(node, 'standby'))],
   ['(@) is in maintenance', ([node = '']) => named(nodeAttribute(node, 'maintenance'))],
   [`(@) (?:${AWAY}|${UNCLEAN})`, ([node = '']) => named(presence(node))],
-  [`@ (?:${AWAY}|${UNCLEAN}): it needs @`, () => ({ elements: [], isLink: true })],
+  [`@ (?:${AWAY}|${UNCLEAN}): it requires @`, () => ({ elements: [], isLink: true })],
   [
     `(@) ${UNCLEAN}: (.+)`,
     ([node = '', why = '']) => withElements(readPhrase(why, node), [presence(node)]),
@@ -152,7 +156,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
   ['fencing was requested', (_words, node) => named(nodeAttribute(node, 'terminate'))],
   ['peer [A-Za-z ]+', (_words, node) => named(presence(node))],
   [
-    '(.+), by constraint (@)',
+    '(.+), via constraint (@)',
     ([why = '', id = ''], node) => withElements(readPhrase(why, node), [elementWithId(id)]),
   ],
   [
@@ -160,7 +164,7 @@ const FORMS: readonly (readonly [form: string, read: Reader])[] = [
     unchangeable,
   ],
   [
-    'it cannot run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|@ has no connection resource|@ is not configured as a node|@ is shutting down|@ is not connected yet|it follows the preferences of @|the promotion score of @ does not apply there yet|it is not eligible for promotion|it was chosen for promotion, but the promotion is not part of this transition|a resource inside a bundle or guest can run only there|no fence device is available|there are further obstacles',
+    'it cannot run on a remote node|it is no longer configured(?:, and stop-removed-resources=false)?|@ has no connection resource|@ is not configured as a node|@ is being shut down|@ is not connected yet|it follows the preferences of @|the promotion score of @ does not apply there yet|it is not eligible for promotion|it was chosen for promotion, but the promotion is not part of this transition|a resource inside a bundle or guest cannot run outside it|no fence device is available|there are further obstacles',
     unchangeable,
   ],
 ];
@@ -188,7 +192,7 @@ export function readPhrase(text: string, node: string): Phrase | undefined {
     const phrase = readPhrase(referring, node);
     return phrase && { ...phrase, isLink: false };
   }
-  const [, brought, id = ''] = /^(.+), by colocation ([^\s,]+)$/.exec(text) ?? [];
+  const [, brought, id = ''] = /^(.+), via colocation ([^\s,]+)$/.exec(text) ?? [];
   if (brought !== undefined) {
     const phrase = readPhrase(brought, node);
     return phrase && { ...phrase, through: [...(phrase.through ?? []), elementWithId(id)] };

@@ -146,12 +146,11 @@ function advance(state: ControllerState, effects: readonly TransitionEffect[], n
         fire(state, deciding.phase, effect.action, now);
         break;
       case 'finished':
-        logControllerEvent(
-          state,
-          'info',
-          'transition',
-          { text: `transition ${deciding.phase.number} is ${effect.outcome}`, transition: deciding.phase.number, outcome: effect.outcome },
-        );
+        logControllerEvent(state, 'info', 'transition', {
+          text: `transition ${deciding.phase.number} is ${effect.outcome}`,
+          transition: deciding.phase.number,
+          outcome: effect.outcome,
+        });
         deciding.phase = { kind: 'idle' };
         if (effect.outcome === 'complete') deciding.monitorsDueAt = undefined;
         if (effect.outcome === 'failed' && deciding.retryAt === undefined)

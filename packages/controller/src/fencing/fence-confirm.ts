@@ -25,12 +25,11 @@ export function onFenceConfirm(
   state.replica.attempts.delete(target);
   markNodeDown(state.replica, cibNodeRef(state, target));
   witnessNodeDown(state, target);
-  logControllerEvent(
-    state,
-    'warning',
-    'fence-by-hand',
-    { text: `${by} manually confirmed that ${target} is off`, node: target, isOff: true },
-  );
+  logControllerEvent(state, 'warning', 'fence-by-hand', {
+    text: `${by} manually confirmed that ${target} is off`,
+    node: target,
+    isOff: true,
+  });
   if (pending.some(({ origin }) => origin === localNodeName(state))) {
     emitControllerEffect(state, {
       kind: 'fence-withdraw',

@@ -58,12 +58,10 @@ export function onFenceBegin(
     startedAtMs: atMs,
     endedAtMs: null,
   });
-  logControllerEvent(
-    state,
-    'warning',
-    'fence-started',
-    { text: `${origin} is fencing ${target} (${action}): ${reason}`, node: target },
-  );
+  logControllerEvent(state, 'warning', 'fence-started', {
+    text: `${origin} is fencing ${target} (${action}): ${reason}`,
+    node: target,
+  });
   requestHere(state, id, delayMs);
 }
 
@@ -128,7 +126,10 @@ export function reassignFence(
     originLife,
     progress: null,
   }));
-  logControllerEvent(state, 'warning', 'fence-taken-over', { text: `${next} takes over fencing of ${target}: ${why}`, node: target });
+  logControllerEvent(state, 'warning', 'fence-taken-over', {
+    text: `${next} takes over fencing of ${target}: ${why}`,
+    node: target,
+  });
   requestHere(state, id);
   return true;
 }
@@ -185,12 +186,10 @@ function endFences(
     proven(state, command, over);
   } else if (outcome === 'failed') failed(state, command, over);
   else
-    logControllerEvent(
-      state,
-      'notice',
-      'fence-withdrawn',
-      { text: `fencing of ${target} was withdrawn: ${detail}`, node: target },
-    );
+    logControllerEvent(state, 'notice', 'fence-withdrawn', {
+      text: `fencing of ${target} was withdrawn: ${detail}`,
+      node: target,
+    });
   const awaited = overIds.filter((id) =>
     completeDcTransitionAction(state, id, outcome === 'fenced'),
   );
@@ -213,7 +212,10 @@ function failed(
   { target, detail, isHopeless, atMs }: ClusterCommand & { kind: 'fence-end' },
   entries: readonly FenceHistoryEntry[],
 ): void {
-  logControllerEvent(state, 'error', 'fence-failed', { text: `fencing ${target} failed: ${detail}`, node: target });
+  logControllerEvent(state, 'error', 'fence-failed', {
+    text: `fencing ${target} failed: ${detail}`,
+    node: target,
+  });
   if (!entries.some(({ byHand }) => !byHand)) return;
   const most = clusterOption(state.store.configuration, 'stonith-max-attempts');
   countFailedFence(state.replica, target, { reason: detail, isHopeless, atMs }, most);
@@ -240,18 +242,20 @@ function proven(
 ): void {
   const { replica } = state;
   if (entries.length > 0 && entries.every(({ action }) => action === 'on')) {
-    logControllerEvent(state, 'notice', 'fence-confirmed', { text: `${target} is powered on`, node: target, isOff: false });
+    logControllerEvent(state, 'notice', 'fence-confirmed', {
+      text: `${target} is powered on`,
+      node: target,
+      isOff: false,
+    });
     return;
   }
   const life = replica.incarnations.get(target) ?? '';
   const isOfThisLife = ended === life || entries.some((each) => each.life === life || life === '');
   if (!isOfThisLife) {
-    logControllerEvent(
-      state,
-      'warning',
-      'fence-stale',
-      { text: `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`, node: target },
-    );
+    logControllerEvent(state, 'warning', 'fence-stale', {
+      text: `fencing of ${target} completed (${detail}), but holdfastd on ${target} has restarted since; ${target} is not considered fenced`,
+      node: target,
+    });
     return;
   }
   replica.attempts.delete(target);
@@ -263,7 +267,12 @@ function proven(
   witnessNodeDown(state, target);
   if (isViewMember(state, target)) replica.fenced.set(target, life);
   else markNodeDown(replica, cibNodeRef(state, target));
-  logControllerEvent(state, 'notice', 'fence-confirmed', { text: `${target} was fenced: ${detail}`, node: target, isOff: true, tookMs });
+  logControllerEvent(state, 'notice', 'fence-confirmed', {
+    text: `${target} was fenced: ${detail}`,
+    node: target,
+    isOff: true,
+    tookMs,
+  });
   if (target === localNodeName(state)) onOwnFence(state);
 }
 

@@ -39,10 +39,8 @@ export function planFenceRetry(state: ControllerState, now: Instant): void {
   const next = isGivenUp
     ? `giving up until the cluster state changes: repair the device and run crm resource cleanup, or make sure that ${target} is off and run crm fence confirm ${target}`
     : `retrying in ${formatDuration(pause)}`;
-  logControllerEvent(
-    state,
-    'error',
-    isGivenUp ? 'fence-gave-up' : 'fence-retry',
-    { text: `${target} is not confirmed off after ${tries}; its resources cannot be recovered elsewhere; ${next}`, node: target },
-  );
+  logControllerEvent(state, 'error', isGivenUp ? 'fence-gave-up' : 'fence-retry', {
+    text: `${target} is not confirmed off after ${tries}; its resources cannot be recovered elsewhere; ${next}`,
+    node: target,
+  });
 }

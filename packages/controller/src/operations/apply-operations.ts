@@ -98,12 +98,11 @@ function applyResult(
   const what = describeOperation(action, sender);
   const { resource, task, intervalMs } = action;
   const isBad = hasFailed && !hasProbeFoundResource(entry);
-  logControllerEvent(
-    state,
-    isBad ? 'warning' : 'info',
-    isBad ? 'op-failed' : 'op-done',
-    { text: `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`, node: sender, operation: { resource, task, intervalMs, rc: entry.rc } },
-  );
+  logControllerEvent(state, isBad ? 'warning' : 'info', isBad ? 'op-failed' : 'op-done', {
+    text: `${what}: exit code ${entry.rc}${entry.exitReason === '' ? '' : ` (${entry.exitReason})`}`,
+    node: sender,
+    operation: { resource, task, intervalMs, rc: entry.rc },
+  });
   const isGood = !hasFailed || isFailureIgnored(action);
   const ended = `${what} returned ${entry.rc}`;
   if (!completeDcTransitionAction(state, entry.transitionKey, isGood))

@@ -12,13 +12,19 @@ export function recordAbsentNode(state: ControllerState, name: NodeName): void {
   markNodeAbsent(state.replica, name);
   if (node?.inCluster !== true || node.expected !== 'member') return;
   const active = node.history.flatMap(describeActiveResource);
-  const ran = active.map(({ resource, isPromoted }) => isPromoted ? `${resource} (promoted)` : resource);
+  const ran = active.map(({ resource, isPromoted }) =>
+    isPromoted ? `${resource} (promoted)` : resource,
+  );
   const text = `${name} was lost; it was running ${ran.join(', ') || 'no resources'}`;
   logControllerEvent(state, 'warning', 'node-lost', { text, node: name, active });
 }
 
 /** Empty for what is stopped, and for fence devices, which serve no client. */
-function describeActiveResource({ resource, agent, ops }: ResourceHistory): NonNullable<LogFields['active']> {
+function describeActiveResource({
+  resource,
+  agent,
+  ops,
+}: ResourceHistory): NonNullable<LogFields['active']> {
   const last = ops
     .filter(({ intervalMs, task }) => intervalMs === 0 && task !== 'notify')
     .reduce<HistoryEntry | undefined>(

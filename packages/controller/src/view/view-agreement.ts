@@ -73,12 +73,10 @@ export function onViewMembership(
     backlog: [],
   };
   const names = state.view.members.map((id) => nodeNameOf(state, id));
-  logControllerEvent(
-    state,
-    'notice',
-    'membership',
-    { text: `membership changed; members: ${names.join(', ')}`, members: names },
-  );
+  logControllerEvent(state, 'notice', 'membership', {
+    text: `membership changed; members: ${names.join(', ')}`,
+    members: names,
+  });
   multicastClusterCommand(state, {
     kind: 'offer',
     previous: state.previous,

@@ -66,7 +66,9 @@ export function explainOpenFence(facts: ClusterFacts, node: ClusterNode): Answer
   const pending = powerCutsOf(facts, name).findLast(({ state }) => state === 'pending');
   const held = running.filter(({ agent }) => agent?.class !== 'stonith').map(({ id }) => id);
   const cause =
-    fenceReasonOf(pending) ?? facts.ledger()?.explainNode(name)?.fence?.why ?? node.fenceCause?.reason;
+    fenceReasonOf(pending) ??
+    facts.ledger()?.explainNode(name)?.fence?.why ??
+    node.fenceCause?.reason;
   const obstacle = explainObstacle(facts, node, pending);
   return {
     ...obstacle,

@@ -145,7 +145,9 @@ function explainHeldStop(
   const causes = keepingCauses(facts, resource, node);
   if (causes.length === 0) return [];
   const reason = causes.map(({ text }) => text).join('; ');
-  const blocker = failed.find((each) => causes.some(({ unmanaged }) => unmanaged === each.resource.id));
+  const blocker = failed.find((each) =>
+    causes.some(({ unmanaged }) => unmanaged === each.resource.id),
+  );
   const commands = [...new Set(causes.flatMap(({ remedy }) => remedy ?? []))];
   const ways =
     blocker?.ways ?? (commands.length === 0 ? [] : [wayOut({ command: commands.join('; ') })]);
@@ -157,7 +159,11 @@ function keepingCauses(
   facts: ClusterFacts,
   resource: ClusterResource,
   node: ClusterNode,
-): readonly { readonly text: string; readonly remedy: string | undefined; readonly unmanaged?: string }[] {
+): readonly {
+  readonly text: string;
+  readonly remedy: string | undefined;
+  readonly unmanaged?: string;
+}[] {
   const isWanted = resource.meta.get('target-role')?.toLowerCase() === 'stopped' || node.isStandby;
   const ledger = facts.ledger();
   if (!resource.isManaged)

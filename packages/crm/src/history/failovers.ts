@@ -52,8 +52,13 @@ export function findFailovers(
       .slice(0, place)
       .findLast(({ event }) => event === 'gather' || event === 'start');
     const wanted = active
-      .filter(({ resource, isPromoted }) => isKnown(resource) && (isPromoted || !isInstance(resource)))
-      .map(({ resource, isPromoted }): WantedResource => ({ resource, task: isPromoted ? 'promote' : 'start' }));
+      .filter(
+        ({ resource, isPromoted }) => isKnown(resource) && (isPromoted || !isInstance(resource)),
+      )
+      .map(({ resource, isPromoted }): WantedResource => ({
+        resource,
+        task: isPromoted ? 'promote' : 'start',
+      }));
     const recovery = readRecovery(node, wanted, events.slice(place + 1));
     const notice = readNotice(gather);
     const before = gather?.event === 'gather' ? [gather] : [];
@@ -90,8 +95,14 @@ function readRecovery(
   later: readonly DaemonLogLine[],
 ): Recovery {
   const isAboutNode = (line: DaemonLogLine): boolean => logFieldsOf(line).node === node;
-  const [all, end] = splitAt(later, (line) => line.event === 'start' || (line.event === 'node-lost' && isAboutNode(line)));
-  const [absent, back] = splitAt(all, (line) => line.event === 'membership' && logFieldsOf(line).members?.includes(node) === true);
+  const [all, end] = splitAt(
+    later,
+    (line) => line.event === 'start' || (line.event === 'node-lost' && isAboutNode(line)),
+  );
+  const [absent, back] = splitAt(
+    all,
+    (line) => line.event === 'membership' && logFieldsOf(line).members?.includes(node) === true,
+  );
   const fences = absent.filter((line) => line.event.startsWith('fence-') && isAboutNode(line));
   const [tries, proof] = splitAt(fences, (line) => logFieldsOf(line).isOff === true);
   // Where it came back unfenced, what starts later is no recovery from its loss.

@@ -41,7 +41,8 @@ export function nodeLanes(
     const hasJustBegun = events.some(
       (line) =>
         line.atMs <= (earliest?.atMs ?? 0) &&
-        (line.event === 'start' || (line.event === 'link-up' && String(logFieldsOf(line).peerId) === id)),
+        (line.event === 'start' ||
+          (line.event === 'link-up' && String(logFieldsOf(line).peerId) === id)),
     );
     const wasUp = earliest === undefined ? isOnline : !hasJustBegun;
     const first = wasUp ? { state: 'up', text: `${name} is a member` } : undefined;

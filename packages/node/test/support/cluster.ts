@@ -240,6 +240,7 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
       return;
     case 'note':
       host.said.push(`${effect.event}: ${effect.text}`);
+      host.notes.push(effect);
       return;
     case 'member-message':
       return;

@@ -1,7 +1,14 @@
 /** Hosts of a test cluster: what they are made of, before anything happens. */
 import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import type { AlertEvent } from '@holdfast/alerts';
-import { milliseconds, type NodeId, nodeId, type NodeName, nodeName } from '@holdfast/base';
+import {
+  milliseconds,
+  type NodeId,
+  nodeId,
+  type NodeName,
+  nodeName,
+  type Note,
+} from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
 import type { RejoinAttributes, OperatorAnswer, StoppedNodes } from '@holdfast/controller';
 import { newNodeMachine, type NodeInput, type NodeMachine } from '@holdfast/node';
@@ -43,6 +50,7 @@ export type Host = {
   /** Files with secrets: `pdu/community`; null: removed. */
   readonly secrets: Map<string, string | null>;
   readonly said: string[];
+  readonly notes: Note[];
   /** What alert programs would be told here. */
   readonly alerts: AlertEvent[];
   /** What came in while it was frozen; undefined: it runs. */
@@ -109,6 +117,7 @@ export function cluster(names: readonly string[], twoNode: boolean, watchdogMs?:
       told: new Map(),
       secrets: new Map(),
       said: [],
+      notes: [],
       alerts: [],
       held: undefined,
       voidUpTo: 0,

@@ -62,7 +62,14 @@ export function colocationCause(
   const forget = `crm configure delete ${id}`;
   const removals = [{ kind: 'constraint', id }] as const;
   if (places.length === 0) {
-    return { kind: 'constraint', id, ...texts(start), remedy: undefined, removals, behind: primary.id };
+    return {
+      kind: 'constraint',
+      id,
+      ...texts(start),
+      remedy: undefined,
+      removals,
+      behind: primary.id,
+    };
   }
   const remedy = isThere ? { remedy: forget } : moveRemedy(primary, node.name);
   return {

@@ -139,7 +139,9 @@ const OWN: Readonly<Record<string, (asked: Asked) => Found>> = {
   unmanaged: ({ cluster, resource }) => {
     const cause = unmanagedCause(cluster, resource);
     if (cause === undefined) return [];
-    return [{ ...cause, text: `${resource.id} is unmanaged: ${cause.text}`, unmanaged: resource.id }];
+    return [
+      { ...cause, text: `${resource.id} is unmanaged: ${cause.text}`, unmanaged: resource.id },
+    ];
   },
   parts: (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),
   'next-role': (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),

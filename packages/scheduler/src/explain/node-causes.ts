@@ -73,9 +73,7 @@ export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause
 
 function fencedFailures({ failures }: Cluster, node: ClusterNode): readonly FailedOperation[] {
   const failed = node.fenceCause?.resource;
-  return failures.filter(
-    ({ resource, node: at }) => at === node && resource.id === failed,
-  );
+  return failures.filter(({ resource, node: at }) => at === node && resource.id === failed);
 }
 
 function fenceRemovals(cluster: Cluster, node: ClusterNode): readonly CauseRemoval[] {
@@ -92,8 +90,7 @@ function fenceRemovals(cluster: Cluster, node: ClusterNode): readonly CauseRemov
     removals.push({ kind: 'node-attribute', node: name, name: 'terminate' });
   }
   if (fenceCause?.code === 'no-quorum') removals.push({ kind: 'quorum' });
-  if (fenceCause?.code === 'membership')
-    removals.push({ kind: 'presence', node: name });
+  if (fenceCause?.code === 'membership') removals.push({ kind: 'presence', node: name });
   return removals;
 }
 
@@ -127,7 +124,13 @@ function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | u
     return { ...cause, ...stateTexts(node, cause.text) };
   }
   const { id } = connection.launcher ?? connection;
-  return { kind: 'resource', id, ...stateTexts(node, `it requires ${id}`), remedy: undefined, behind: id };
+  return {
+    kind: 'resource',
+    id,
+    ...stateTexts(node, `it requires ${id}`),
+    remedy: undefined,
+    behind: id,
+  };
 }
 
 function stateOf(

@@ -130,7 +130,10 @@ function writtenIds(cluster: Cluster, colocations: readonly ScoreColocation[]): 
 function broughtBy(cause: DecisionCause, ids: readonly string[]): DecisionCause {
   const more = ids.filter((id) => id !== cause.id && cause.through?.includes(id) !== true);
   const by = more.map((id) => `, via colocation ${id}`).join('');
-  return { ...rewordCause(cause, (text) => `${text}${by}`), through: [...(cause.through ?? []), ...more] };
+  return {
+    ...rewordCause(cause, (text) => `${text}${by}`),
+    through: [...(cause.through ?? []), ...more],
+  };
 }
 
 export function sumOf(terms: readonly ExplainedTerm[]): number {

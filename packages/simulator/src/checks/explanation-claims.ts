@@ -27,14 +27,14 @@ export type ClaimContext = {
 type Claim = readonly [RegExp, (context: ClaimContext, ...words: string[]) => boolean];
 
 const CLAIMS: readonly Claim[] = [
-  [/^(\w+) is lost and not proven off$/, isAbsent],
+  [/^(\w+) is lost and not confirmed off$/, isAbsent],
   [
     /^(?:peer is no longer part of the cluster|it has not joined since the cluster started)$/,
     (context) => someNode(context, isAbsent),
   ],
   [/^(\w+) is offline$/, isOffline],
   [/^(\w+) is on standby$/, ({ record, dc }, node) => record.mayBeOnStandby(dc, node)],
-  [/^(\w+) is leaving$/, ({ record }, node) => record.isAskedToStop(node)],
+  [/^(\w+) is shutting down$/, ({ record }, node) => record.isAskedToStop(node)],
   [/^(\w+) must be fenced first$/, (context, node) => isMember(context, node)],
   [
     /^(\w+) would be fenced$/,
@@ -49,26 +49,26 @@ const CLAIMS: readonly Claim[] = [
   ],
   [/^this partition has no quorum, no-quorum-policy=(\w+)$/, lacksQuorum],
   [/^constraint ([\w-]+)$/, isPreferred],
-  [/^resource-stickiness=(\d+) of rsc_defaults$/, hasStickiness],
+  [/^resource-stickiness=(\d+) for rsc_defaults$/, hasStickiness],
   [/^colocation ([\w-]+) with ([\w-]+), which is on (\w+)$/, isColocatedOn],
   [
-    /^colocation ([\w-]+) with ([\w-]+), which (?:is there|(?:runs|is to run|would run) nowhere|(?:cannot|could not) start|(?:is meant to|would) be (?:there|on \w+))$/,
+    /^colocation ([\w-]+) with ([\w-]+), which (?:is there|(?:is|would be) stopped|(?:is not|would not be) assigned to any node|(?:cannot|could not) start|(?:is meant to|would) be (?:there|on \w+))$/,
     isColocated,
   ],
-  [/^colocation ([\w-]+), by what ([\w-]+) prefers$/, isColocated],
+  [/^colocation ([\w-]+), through the preferences of ([\w-]+)$/, isColocated],
   [/^order ([\w-]+)$/, (context, id) => constraintOf(context, id)?.kind === 'order'],
   [/^[\w-]+ starts after ([\w-]+)$/, isOrderedFirst],
   [/^its score there is below 0 \((-?\d+)\)$/, (_, score) => Number(score) < 0],
-  [/^its score there is lower \((\w+) against (\w+)\)$/, (_, a, b) => scoreOf(a) < scoreOf(b)],
+  [/^its score there is lower \((\w+) vs\. (\w+)\)$/, (_, a, b) => scoreOf(a) < scoreOf(b)],
   [
-    /^as good as (\w+), where (?:it runs already|fewer resources run, or which comes first)$/,
+    /^same score as (\w+), (?:where it is already running|which runs fewer resources or sorts first)$/,
     isTie,
   ],
 ];
 
 /** Why the clause is not to be believed; undefined: it is true. A clause that is not understood is not believed. */
 export function objectionTo(clause: string, context: ClaimContext): string | undefined {
-  const [, own, colocation] = /^(.*), by colocation ([\w-]+)$/.exec(clause) ?? [];
+  const [, own, colocation] = /^(.*), via colocation ([\w-]+)$/.exec(clause) ?? [];
   if (own !== undefined && colocation !== undefined)
     return constraintOf(context, colocation)?.kind === 'colocation'
       ? objectionTo(own, context)

@@ -36,7 +36,7 @@ type Inquiry = {
 };
 
 const REASON_LINE =
-  /^ +(?:not ([\w, ]+?)|[\w-]+ cannot (?:run|be stopped (?:there|on \w+))|it is fenced \(\w+\)|it takes nothing|nothing is done with it): (.*)$/;
+  /^ +(?:not on ([\w, ]+?)|[\w-]+ cannot (?:run|be stopped (?:there|on \w+))|it will be fenced \(\w+\)|it cannot run resources|the cluster does not manage it): (.*)$/;
 
 export class ExplanationChecker {
   readonly counts: ExplanationCounts = { fences: 0, moves: 0, blocks: 0 };
@@ -112,7 +112,7 @@ export class ExplanationChecker {
     const answer = scheduleAnswer(ledger(), target) ?? '';
     this.counts.fences += 1;
     this.#explainedFences.add(target);
-    if (!/^ +it is fenced \(\w+\): /m.test(answer))
+    if (!/^ +it will be fenced \(\w+\): /m.test(answer))
       this.#object(`${context.dc} fences ${target} without giving a reason: ${answer}`);
     this.#checkReasons(answer, { ...context, nodes: [target] });
   }
@@ -148,7 +148,7 @@ export class ExplanationChecker {
   #checkMove({ ledger, context }: Inquiry, id: string, from: NodeName): void {
     this.counts.moves += 1;
     const all = explainText(ledger(), id) ?? '';
-    const line = all.split('\n').find((each) => each.trim().startsWith(`not ${from}: `));
+    const line = all.split('\n').find((each) => each.trim().startsWith(`not on ${from}: `));
     if (line === undefined)
       this.#object(`${context.dc} moves ${id} away from ${from} without giving a reason: ${all}`);
     else this.#checkReasons(line, context);
@@ -160,9 +160,9 @@ export class ExplanationChecker {
     const [state = ''] = answer.split('\n');
     const nodesAfter = (words: RegExp): readonly string[] =>
       words.exec(state)?.[1]?.split(/, | and /) ?? [];
-    const active = nodesAfter(/ (?:runs|may still run) on ([^;]+)/);
-    const isUnknown = state.includes(' may still run on ');
-    const planned = nodesAfter(/ it (?:starts|will run) on ([^;]+)/);
+    const active = nodesAfter(/ (?:runs|may still be running) on ([^;]+)/);
+    const isUnknown = state.includes(' may still be running on ');
+    const planned = nodesAfter(/ it will (?:start|run) on ([^;]+)/);
     const isActive = (node: string): boolean =>
       subject.some(
         (each) =>

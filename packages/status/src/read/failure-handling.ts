@@ -25,7 +25,11 @@ export function applyOnFail(reading: HistoryReading, isActive: boolean): void {
       });
       return;
     case 'fence':
-      addFencingStatusFinding(cluster, node, { code: 'resource-failed', resource: resource.id, reason: formatResourceFenceReason(resource.id) });
+      addFencingStatusFinding(cluster, node, {
+        code: 'resource-failed',
+        resource: resource.id,
+        reason: formatResourceFenceReason(resource.id),
+      });
       return;
     case 'standby':
       node.isStandby = true;

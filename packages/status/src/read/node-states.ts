@@ -36,7 +36,10 @@ function readState(cluster: Cluster, node: ClusterNode, state: CibNodeState): vo
   if (!node.isOnline || node.isLeaving) node.score = MINUS_INFINITY;
   const { isQuorate, quorumPolicy } = cluster.options;
   if (node.isOnline && !isQuorate && quorumPolicy === 'fence') {
-    addFencingStatusFinding(cluster, node, { code: 'no-quorum', reason: 'cluster does not have quorum' });
+    addFencingStatusFinding(cluster, node, {
+      code: 'no-quorum',
+      reason: 'cluster does not have quorum',
+    });
   }
 }
 
@@ -70,7 +73,8 @@ function withoutFencing(
     node.isOnline = state.join?.toLowerCase() === 'member';
     return;
   }
-  if (node.isExpectedUp) addFencingStatusFinding(cluster, node, membershipCause('peer is unexpectedly down'));
+  if (node.isExpectedUp)
+    addFencingStatusFinding(cluster, node, membershipCause('peer is unexpectedly down'));
 }
 
 /** A2.2.5: the first that holds. */
@@ -85,11 +89,19 @@ function withFencing(
     return;
   }
   if (isMember === undefined) {
-    addFencingStatusFinding(cluster, node, membershipCause('peer has not been seen by the cluster'));
+    addFencingStatusFinding(
+      cluster,
+      node,
+      membershipCause('peer has not been seen by the cluster'),
+    );
     return;
   }
   if (state.join === 'banned') {
-    addFencingStatusFinding(cluster, node, membershipCause('peer failed Pacemaker membership criteria'));
+    addFencingStatusFinding(
+      cluster,
+      node,
+      membershipCause('peer failed Pacemaker membership criteria'),
+    );
   } else if (isTerminating(node)) {
     if (!isMember && !isPeer && state.join === 'down') return;
     addFencingStatusFinding(cluster, node, { code: 'requested', reason: 'fencing was requested' });
@@ -113,12 +125,21 @@ function judgeUnbidden(
 ): void {
   if (state.expected === undefined || state.expected === 'down') {
     if (isOverdue(cluster, state, isPeer)) {
-      addFencingStatusFinding(cluster, node, membershipCause('peer pending timed out on joining the process group'));
+      addFencingStatusFinding(
+        cluster,
+        node,
+        membershipCause('peer pending timed out on joining the process group'),
+      );
     } else if (isMember || isPeer) {
       setPending(node);
     }
   } else if (!isMember) {
-    addFencingStatusFinding(cluster, node, membershipCause('peer is no longer part of the cluster'), true);
+    addFencingStatusFinding(
+      cluster,
+      node,
+      membershipCause('peer is no longer part of the cluster'),
+      true,
+    );
   } else if (!isPeer) {
     addFencingStatusFinding(cluster, node, membershipCause('peer process is no longer available'));
   } else if (state.join === 'pending' || state.join === 'down') {

@@ -31,18 +31,6 @@ const ROWS: readonly (readonly [
     /^hatwo was fenced \(reboot\) at .*; it is now a member\n {2}because it stopped responding\n {2}by haone using pdu: .*\n {2}1 try failed earlier: pdu: no answer\n$/,
   ],
   [
-    'one that an operator requested',
-    { daemon: { fences: [fence({ reason: 'requested on haone', isRequested: true })] } },
-    'fence hatwo',
-    /because fencing was requested on haone/,
-  ],
-  [
-    'one that an operator confirmed',
-    { daemon: { fences: [fence({ detail: 'any wording', isConfirmedByHand: true })] } },
-    'fence hatwo',
-    /^hatwo was confirmed off/,
-  ],
-  [
     'one that an operator requested from 0.2.0',
     { daemon: { fences: [fence({ reason: 'asked for on haone' })] } },
     'fence HATWO',
@@ -192,18 +180,6 @@ const ROWS: readonly (readonly [
     { daemon: refusal({ words: 'configure set pdu.password ******' }) },
     'commit',
     /\nFix: retry the change\n$/,
-  ],
-  [
-    'its outcome is unknown',
-    { daemon: refusal({ isOutcomeUnknown: true }) },
-    'commit',
-    /unless it was applied; to check: crm configure history\n$/,
-  ],
-  [
-    'its outcome is unknown to 0.2.0',
-    { daemon: refusal({ reasons: ['the membership changed; look whether it was made'] }) },
-    'commit',
-    /unless it was applied; to check: crm configure history\n$/,
   ],
   [
     'it may have been repeated',

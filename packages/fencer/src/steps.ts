@@ -95,14 +95,8 @@ function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void 
     return;
   }
   job.phase = { kind: 'delaying', until: instantAfter(turn.now, milliseconds(waitMs)) };
-  turn.effects.push(
-    note(
-      'notice',
-      'fence-delay',
-      `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`,
-      { node: job.target },
-    ),
-  );
+  const text = `${device.id} is waiting ${waitMs} ms before fencing ${job.target}`;
+  turn.effects.push(note('notice', 'fence-delay', text, { node: job.target }));
 }
 
 function waitForWatchdog(turn: FencerStepContext, job: FenceJob, delayMs: number): void {

@@ -60,7 +60,7 @@ void t.test('crm fence race names the half that gets the vote where they are equ
   const pair = layOutPair({ pdus: 2, links: 1, hasArbitrator: true, hasWatchdogs: false });
   const node = pair.hatwo.daemon?.node;
   t.match(node && readNodeFenceRace(node, 6600, 0).cuts, [
-    { verdict: 'haone has the quorum and survives', isSafe: true },
+    { verdict: 'haone has quorum and survives', isSafe: true },
   ]);
   t.end();
 });

@@ -1,7 +1,9 @@
 /**
- * The arbitrator's certificates: an authority of its own, and the server's certificate, whose name is
- * what corosync-qdevice expects (T7.12). A set imported from corosync-qnetd stands beside them: then the
- * server shows the old certificate, and nodes with old and with new ones are believed.
+ * Manages the arbitrator's certificates: its own certificate authority, and a server certificate with the name that
+ * corosync-qdevice expects (T7.12).
+ *
+ * Certificates imported from corosync-qnetd are stored alongside them. After an import, the server presents the
+ * imported certificate and trusts node certificates from both authorities.
  */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -22,7 +24,7 @@ import { errorMessage, wallClockNow } from '@holdfast/base';
 import { certificatePem, makeCertificate } from '@holdfast/certificates';
 
 const AUTHORITY = 'Holdfast arbiter CA';
-/** corosync-qdevice verifies this name as the host's. */
+/** The server's common name, which corosync-qdevice verifies in place of a host name. */
 const SERVER = 'Qnetd Server';
 const SERVER_NICKNAME = 'QNetd Cert';
 const DAYS = 36_500;
@@ -33,7 +35,7 @@ function pathsIn(folder: string): Paths {
   return { own: join(folder, 'certificates'), imported: join(folder, 'imported-certificates') };
 }
 
-/** What the server shows, and whose certificates it believes. Makes them where there are none. */
+/** Returns the server's certificate and its trusted authorities, creating the certificates if they do not exist. */
 export function openCertificateSet(folder: string): SecureContextOptions {
   const { own, imported } = pathsIn(folder);
   makeAuthority(own);
@@ -52,7 +54,10 @@ export function openCertificateSet(folder: string): SecureContextOptions {
   };
 }
 
-/** Key, certificate, and the certificate of the server's authority, in this order. */
+/**
+ * Creates a client certificate for a cluster. Returns the key, the certificate and the server's CA certificate,
+ * concatenated in that order.
+ */
 export function makeClusterCertificate(folder: string, cluster: string): string {
   const { own, imported } = pathsIn(folder);
   makeAuthority(own);
@@ -65,7 +70,10 @@ export function makeClusterCertificate(folder: string, cluster: string): string 
   return `${key}${cert}${readFileSync(join(shown, 'ca.pem'), 'utf8')}`;
 }
 
-/** `database` is that of corosync-qnetd; a sentence where it cannot be read. */
+/**
+ * Imports the certificates from the corosync-qnetd database in `database`. Returns an error message, or undefined on
+ * success.
+ */
 export function importCertificateSet(folder: string, database: string): string | undefined {
   const authority = join(database, 'qnetd-cacert.crt');
   if (!existsSync(authority)) {
@@ -100,7 +108,10 @@ function readPem(path: string): string {
   return text.includes('-----BEGIN CERTIFICATE-----') ? text : certificatePem(bytes);
 }
 
-/** A folder is there whole or not at all. */
+/**
+ * Creates the certificate authority and the server certificate if they do not exist. Their directory is created
+ * atomically.
+ */
 function makeAuthority(place: string): void {
   if (existsSync(place)) return;
   const fresh = `${place}.${process.pid}`;
@@ -121,7 +132,10 @@ function makeAuthority(place: string): void {
   putInPlace(fresh, place);
 }
 
-/** What root makes belongs to whoever the folder around it belongs to: the server runs as that user. */
+/**
+ * Renames a new directory into place. When run as root, it first gives the files to the owner of the parent
+ * directory, because the server runs as that user.
+ */
 function putInPlace(fresh: string, place: string): void {
   const { uid, gid } = statSync(dirname(place));
   if (process.getuid?.() === 0) {

@@ -1,4 +1,4 @@
-/** One node's connection: bytes in, messages out, TLS from the moment when the node asks for it. */
+/** The connection to one node. It frames and sends messages, and switches to TLS when the node requests it. */
 import type { Socket } from 'node:net';
 import {
   encodeQdeviceMessage,
@@ -9,23 +9,23 @@ import {
   readQdeviceFrame,
 } from '@holdfast/qdevice';
 
-/** A node that reads nothing is sent away with so many unread messages of the largest size. */
+/** A node is disconnected if it leaves this much output unread, which is 32 messages of the maximum size. */
 const QUEUED_BYTES_MAX = 32 * QNETD_MAX_MESSAGE_BYTES;
 
 export type ArbiterConnectionListener = {
   readonly onFrame: (frame: QdeviceFrame) => void;
-  /** `isClean`: the node itself has ended it. */
+  /** `isClean` is true if the node closed the connection itself. */
   readonly onClosed: (isClean: boolean) => void;
 };
 
 export class ArbiterConnection {
-  /** Address and port, as people read them. */
+  /** The peer's address and port, formatted for display. */
   readonly peer: string;
   readonly #listener: ArbiterConnectionListener;
   readonly #reader = makeQdeviceFrameReader(QNETD_MAX_MESSAGE_BYTES);
-  /** Messages that wait for the disk, and all behind them. */
+  /** Messages that are waiting for a disk write, and all messages queued after them. */
   #held: { readonly bytes: Uint8Array; readonly afterVersion: number }[] = [];
-  /** Written together, when all that has come in this turn of the event loop is answered. */
+  /** Messages to write in one batch, after all input of this event loop iteration has been processed. */
   #ready: Uint8Array[] = [];
   #socket: Socket;
   #secure: ((socket: Socket) => void) | undefined;
@@ -36,14 +36,17 @@ export class ArbiterConnection {
     this.#listener = listener;
     this.peer = `${socket.remoteAddress ?? '?'} port ${socket.remotePort ?? 0}`;
     socket.setNoDelay(true);
-    // Also for TLS, which ends the socket below it.
+    // This also covers TLS, which closes the underlying socket.
     socket.once('close', () => {
       this.#listener.onClosed(this.#isClean);
     });
     this.#listen(socket);
   }
 
-  /** What follows the last message is handed to `secure`, which calls `resume` after the handshake. */
+  /**
+   * Switches to TLS. After the current message, the socket is passed to `secure`, which must call `resume` after the
+   * handshake.
+   */
   startTls(secure: (socket: Socket) => void): void {
     this.#secure = secure;
   }
@@ -107,7 +110,7 @@ export class ArbiterConnection {
     this.#flush();
     socket.removeAllListeners('data');
     socket.pause();
-    // The handshake may have begun in the same packet.
+    // The TLS handshake may have started in the same packet.
     if (rest.length > 0) socket.unshift(rest);
     secure(socket);
   }

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** `holdfast arbiter`: the server, and the commands of its host. */
+/** Entry point of `holdfast arbiter`, which runs the server and its local administration commands. */
 import { errorMessage, formatProgramHelp, type Note } from '@holdfast/base';
 import { importCertificateSet, makeClusterCertificate } from './certificate-set.ts';
 import { ARBITER_HELP, type ArbiterOptions, parseArbiterCommand } from './options.ts';
@@ -9,7 +9,7 @@ import { openStatusSocket, readStatusSocket } from './status-socket.ts';
 
 const EXIT = { ok: 0, failed: 1, usage: 64 };
 
-/** The journal takes the number for the severity. */
+/** The numeric levels from which the systemd journal reads a line's severity. */
 const SYSLOG_LEVELS = { critical: 2, error: 3, warning: 4, notice: 5, info: 6, debug: 7 };
 
 function log({ severity, text }: Note): void {
@@ -80,7 +80,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-// The first word is `arbiter`.
+// Skip the first argument, which is `arbiter`.
 main(process.argv.slice(3)).then(
   (code) => {
     process.exitCode = code;

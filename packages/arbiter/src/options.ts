@@ -1,10 +1,10 @@
-/** What `holdfast arbiter` is told on its command line. */
+/** Parses the command line of `holdfast arbiter`. */
 import { fail, ok, parseProgramOptions, type ProgramHelp, type Result } from '@holdfast/base';
 import type { QdeviceTlsSupport } from '@holdfast/qdevice';
 
 export type ArbiterOptions = {
   readonly folder: string;
-  /** Undefined: all addresses. */
+  /** The address to listen on, or undefined for all addresses. */
   readonly listen: string | undefined;
   readonly port: number;
   readonly tls: QdeviceTlsSupport;

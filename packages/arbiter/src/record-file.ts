@@ -1,4 +1,4 @@
-/** The arbitrator's records on disk. A file that is there is whole, and flushed. */
+/** Stores the arbitrator's vote records on disk. The file is replaced atomically and flushed. */
 import { readFileSync } from 'node:fs';
 import { mkdir, open, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The arbitrator's process: sockets, timer and disk around the machine of `@holdfast/qdevice`. */
+/**
+ * The arbitrator's driver, which provides sockets, a timer and disk storage for the state machine in
+ * `@holdfast/qdevice`.
+ */
 import { createServer, type Server, type Socket } from 'node:net';
 import {
   createServer as createTlsServer,
@@ -25,7 +28,7 @@ import type { ArbiterOptions } from './options.ts';
 import { readRecordFile, writeRecordFile } from './record-file.ts';
 import { type ArbiterStatus, arbiterStatus } from './status.ts';
 
-/** Connections that have not said which node they are of; more push out the oldest. */
+/** Maximum number of connections that have not yet identified their node. Beyond this, the oldest is dropped. */
 const STRANGERS_MAX = 100;
 const DISK_RETRY_MS = 1000;
 const BACKLOG = 511;
@@ -37,7 +40,7 @@ export class ArbiterServer {
   readonly #connections = new Map<number, ArbiterConnection>();
   readonly #server: Server;
   readonly #tls: TlsServer | undefined;
-  /** Handshakes under way, by the node's address. */
+  /** The TLS handshakes in progress, keyed by connection address. */
   readonly #handshakes = new Map<string, number>();
   #lastClient = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -68,7 +71,7 @@ export class ArbiterServer {
       const address = listen === undefined ? {} : { host: listen };
       this.#server.listen({ ...address, port, backlog: BACKLOG }, resolve);
     });
-    // Begins the file, so that the next process knows that this one gave no other votes.
+    // Create the file now, so that the next process knows that this one granted no unrecorded votes.
     if (!this.#state.knowsPast) this.#store();
   }
 
@@ -76,7 +79,7 @@ export class ArbiterServer {
     return arbiterStatus(this.#state, (client) => this.#connections.get(client)?.peer ?? '');
   }
 
-  /** Resolves when nothing is written any more. */
+  /** Closes the server. Resolves when all writes have finished. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -153,7 +156,10 @@ export class ArbiterServer {
     connection.resume(socket);
   }
 
-  /** Once this side has closed, the records stay as they are: the next process needs them. */
+  /**
+   * Feeds an input to the state machine. Inputs are ignored after `close`, so that the records stay intact for the
+   * next process.
+   */
   #step(input: QnetdInput): void {
     if (this.#isClosed) return;
     for (const effect of stepQnetd(this.#state, input, monotonicNow())) this.#carryOut(effect);
@@ -184,7 +190,7 @@ export class ArbiterServer {
     }
   }
 
-  /** Once for all messages that came together. */
+  /** Updates the timer once for all messages that arrived together. */
   #schedule(): void {
     if (this.#isScheduling) return;
     this.#isScheduling = true;
@@ -206,7 +212,7 @@ export class ArbiterServer {
     );
   }
 
-  /** One write at a time; what changes meanwhile is in the next one, whichever clusters it is of. */
+  /** Writes the records, one write at a time. Changes made during a write, for any cluster, go into the next one. */
   #store(): void {
     this.#storing ??= this.#storeAll().finally(() => {
       this.#storing = undefined;
@@ -231,7 +237,7 @@ export class ArbiterServer {
   }
 }
 
-/** The two ends of a connection, which a socket and its TLS layer have alike. */
+/** Returns a key made of the connection's endpoints, which is the same for a socket and its TLS wrapper. */
 function socketKey({ remoteAddress, remotePort, localAddress }: Socket): string {
   return `${remoteAddress ?? ''} ${remotePort ?? 0} ${localAddress ?? ''}`;
 }

@@ -1,4 +1,4 @@
-/** A local socket that tells everybody who connects how things are, as one JSON text. */
+/** A local socket that sends the arbitrator's status as JSON to every client that connects. */
 import { rmSync, statSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { chmodSync, mkdirSync } from 'node:fs';
@@ -13,7 +13,7 @@ export async function openStatusSocket(path: string, status: () => ArbiterStatus
     socket.end(JSON.stringify(status()));
   });
   mkdirSync(dirname(path), { recursive: true });
-  // One that answers belongs to a server whose port is taken, so this point is not reached.
+  // An existing socket is stale. If its server were still running, binding the TCP port would already have failed.
   if (isSocket(path)) rmSync(path);
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);

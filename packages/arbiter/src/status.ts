@@ -1,4 +1,4 @@
-/** What the arbitrator knows, as data and as text. */
+/** Builds and formats the arbitrator's status. */
 import {
   type QnetdClusterView,
   type QnetdNodeView,

@@ -1,26 +1,30 @@
 /**
- * The two clocks of a host. No other file reads one: a duration measured by the wall clock is wrong as soon
- * as somebody sets it, and Node's own monotonic clock stands still while the machine is suspended.
+ * The host's monotonic and wall clocks. No other file reads a clock directly, because a duration measured with the
+ * wall clock is wrong if that clock is set, and the monotonic clock of Node.js stops while the machine is suspended.
  */
 import { uptime } from 'node:os';
 import { epochMs, type EpochMs, instant, type Instant } from './time.ts';
 
-/** In milliseconds. */
+/** The underlying clocks, in milliseconds. */
 export type ClockSources = {
-  /** Never set, and stops in a suspended machine (CLOCK_MONOTONIC). */
+  /** CLOCK_MONOTONIC, which is never set and stops while the machine is suspended. */
   readonly monotonic: () => number;
-  /** Set by people and by NTP; moved on by the kernel when a suspended machine wakes up. */
+  /** The wall clock. Administrators and NTP can set it, and the kernel advances it on resume from suspend. */
   readonly wall: () => number;
-  /** Since the machine was started, suspended or not (CLOCK_BOOTTIME); dear, and to 10 ms only. */
+  /**
+   * CLOCK_BOOTTIME, the time since boot including suspension. It is expensive to read and has a resolution of only 10
+   * ms.
+   */
   readonly uptime: () => number;
 };
 
-/** Changes below this are the coarseness of the sources. */
+/** Differences below this threshold are caused by the limited resolution of the clocks. */
 const NOISE_MS = 50;
 
 /**
- * Milliseconds since the machine was started, the time it was suspended included. The uptime is read only
- * when the wall clock has moved against the monotonic one: it was set, or the machine was suspended.
+ * Creates a clock that returns the milliseconds since boot, including time spent suspended. The uptime is read only
+ * when the wall clock has shifted relative to the monotonic clock, which means that it was set or the machine was
+ * suspended.
  */
 export function monotonicClock(sources: ClockSources): () => Instant {
   const { monotonic, wall, uptime } = sources;
@@ -40,8 +44,8 @@ export function monotonicClock(sources: ClockSources): () => Instant {
 }
 
 /**
- * For every length of time, delay and deadline: it goes on while the machine is suspended, is never set, and
- * is the same for all processes and threads of a host, to 20 ms.
+ * The clock for all durations, delays and deadlines. It keeps running while the machine is suspended, is never set,
+ * and agrees to within 20 ms across all processes and threads of a host.
  */
 export const monotonicNow: () => Instant = monotonicClock({
   monotonic: () => Number(process.hrtime.bigint() / 1000n) / 1000,
@@ -49,7 +53,7 @@ export const monotonicNow: () => Instant = monotonicClock({
   uptime: () => uptime() * 1000,
 });
 
-/** The time of day: for people, records and rules on dates, never for a length of time. */
+/** Returns the wall clock time. Use it for display, records and date rules, never to measure a duration. */
 export function wallClockNow(): EpochMs {
   return epochMs(Date.now());
 }

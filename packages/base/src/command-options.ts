@@ -1,8 +1,8 @@
-/** The words behind a command, read strictly: what is not expected is named, with the nearest that is. */
+/** A strict parser for command-line options. It reports unknown options and suggests the closest known one. */
 import { fail, ok, type Result } from './result.ts';
 import { nearestWord } from './nearest-word.ts';
 
-/** What follows an option: nothing, any text, one of these texts, or a whole number within limits. */
+/** The value that an option takes: none, any text, one of a set of choices, or an integer in a range. */
 export type ProgramOptionKind =
   | 'flag'
   | 'text'
@@ -15,7 +15,7 @@ export type ProgramOptions<Option extends string> = {
   readonly number: (option: Option) => number | undefined;
 };
 
-/** Reads `--option value` and `--flag`; the fault is one sentence. Of an option given twice the last counts. */
+/** Parses `--option value` and `--flag`, or returns an error message. If an option is repeated, the last value wins. */
 export function parseProgramOptions<Option extends string>(
   words: readonly string[],
   kinds: Readonly<Record<Option, ProgramOptionKind>>,
@@ -46,7 +46,7 @@ function hint(word: string, known: Iterable<string>): string {
   return near === undefined ? '' : `; did you mean ${near}?`;
 }
 
-/** What a value should have been; undefined: it is. */
+/** Returns a description of the expected value, or undefined if `value` is valid. */
 function expectedOf(kind: ProgramOptionKind, value: string): string | undefined {
   if (typeof kind === 'string') return undefined;
   if ('oneOf' in kind)

@@ -1,6 +1,6 @@
 /**
- * Checksums. With the clock the only file of the pure rooms that enters a `node:` module, and only when
- * something is to be digested: the module takes as long to load as the whole shell.
+ * Checksums. Apart from the clock, this is the only file in the pure packages that uses a `node:` module. The module
+ * is loaded on first use, because it takes as long to load as the whole `crm` shell.
  */
 import type * as Crypto from 'node:crypto';
 
@@ -9,12 +9,12 @@ function hash(algorithm: string, text: string): string {
   return digest(algorithm, text);
 }
 
-/** SHA-256 of `text` as UTF-8, 64 hex digits. */
+/** Returns the SHA-256 digest of the UTF-8 encoding of `text`, as 64 hex digits. */
 export function sha256(text: string): string {
   return hash('sha256', text);
 }
 
-/** MD5 in 32 hex digits: a format others gave us (operation digests), not a protection. */
+/** Returns the MD5 digest as 32 hex digits. It is used only for compatibility (operation digests), not for security. */
 export function md5(text: string): string {
   return hash('md5', text);
 }

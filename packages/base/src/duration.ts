@@ -1,10 +1,10 @@
-/** Durations as operators write them: `20`, `20s`, `15seconds`, `2min`, `1h`, `PT1M30S`. */
+/** Parses and formats durations such as `20`, `20s`, `15seconds`, `2min`, `1h` and `PT1M30S`. */
 import { fail, ok, type Result } from './result.ts';
 import { type Milliseconds, milliseconds } from './time.ts';
 
 export type DurationFault = { readonly kind: 'not-a-duration'; readonly text: string };
 
-/** Of a unit only the beginning counts; the longer beginnings stand first. */
+/** Units are matched by prefix, so longer prefixes come first. */
 const UNITS_MS: readonly (readonly [prefix: string, ms: number])[] = [
   ['ms', 1],
   ['us', 0.001],
@@ -22,9 +22,9 @@ const ISO_UNITS_SECONDS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A duration as the cluster reads its configuration (A0.8), which is as leniently as Pacemaker does:
- * a number without a unit is seconds, fractions are dropped, and of `1m30s` only `1m` counts.
- * Undefined where it is none. `parseDuration` is for what must not be misread.
+ * Parses a duration in the cluster configuration as leniently as Pacemaker does (A0.8). A number without a unit is in
+ * seconds, fractions are dropped, and `1m30s` is read as `1m`. Returns undefined if the text is not a duration. Use
+ * `parseDuration` for input that must not be misread.
  */
 export function parseDurationLeniently(text: string | undefined): Milliseconds | undefined {
   if (text === undefined) return undefined;
@@ -37,7 +37,7 @@ export function parseDurationLeniently(text: string | undefined): Milliseconds |
   return known.ms;
 }
 
-/** The same few texts come again and again. */
+/** Cache of parsed durations, because the same few strings recur constantly. */
 const durations = new Map<string, { readonly ms: Milliseconds | undefined }>();
 const DURATIONS_MAX = 10_000;
 
@@ -54,7 +54,9 @@ function unitMs(unit: string): number | undefined {
   return word === '' ? 1000 : UNITS_MS.find(([prefix]) => word.startsWith(prefix))?.[1];
 }
 
-/** Behind the `P`; the `T` only decides whether M means months or minutes. */
+/**
+ * Parses the part of an ISO 8601 duration after the `P`. The `T` only determines whether `M` means months or minutes.
+ */
 function readIso(text: string): Milliseconds | undefined {
   if (!/^(\d+[YMWD])*(T?(\d+[HMSYWD])*)$/.test(text) || !/\d/.test(text)) return undefined;
   const [date = '', time = ''] = text.split('T');
@@ -70,14 +72,19 @@ function readIso(text: string): Milliseconds | undefined {
   return milliseconds(seconds * 1000);
 }
 
-/** Whole words: `500milliseconds` begins like minutes, so that it is no duration here. */
+/**
+ * Matches complete unit names only. `500milliseconds` is rejected, because prefix matching would read it as minutes.
+ */
 const PLAIN =
   /^(\d{1,12}(?:\.\d+)?)\s*(|s|secs?|seconds?|ms|msecs?|us|usecs?|m|mins?|minutes?|h|hrs?|hours?)$/i;
 
-/** `PT1.5S`: what stands behind the point is read apart. */
+/** Matches fractional seconds, as in `PT1.5S`, so that the fraction can be parsed separately. */
 const ISO_FRACTION = /^(P.*\d)(\.\d+)S$/i;
 
-/** A duration that a person types or gives an agent: fractions count, and nothing may be left over. */
+/**
+ * Strictly parses a duration from user input or an agent parameter. Fractions are kept, and trailing text is an
+ * error.
+ */
 export function parseDuration(text: string): Result<Milliseconds, DurationFault> {
   const trimmed = text.trim();
   const plain = PLAIN.exec(trimmed);
@@ -92,7 +99,7 @@ export function parseDuration(text: string): Result<Milliseconds, DurationFault>
   return ok(milliseconds(Math.floor(ms + Number(fraction) * 1000)));
 }
 
-/** `1500` → `1.5s`, `90000` → `1m30s`, `800` → `800ms`: short, for people. */
+/** Formats a duration compactly for display: `1500` → `1.5s`, `90000` → `1m30s`, `800` → `800ms`. */
 export function formatDuration(length: Milliseconds): string {
   if (length < 1000) return `${Math.round(length)}ms`;
   if (length < 60_000) return `${Number((length / 1000).toFixed(2))}s`;

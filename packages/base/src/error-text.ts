@@ -1,10 +1,10 @@
-/** What was thrown, as text. Most of it are errors; anything can be. */
+/** Returns the message of a thrown value, which is usually an `Error` but can be anything. */
 
 export function errorMessage(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause);
 }
 
-/** With the places in the program, for a bug of ours. */
+/** Returns a thrown value's message with its stack trace, for reporting bugs. */
 export function errorStack(cause: unknown): string {
   return cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
 }

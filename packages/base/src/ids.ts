@@ -1,17 +1,19 @@
-/** Types of ids and names. A constructor checks the value once; afterwards its type is enough. */
+/**
+ * Types for IDs and names. Each constructor validates the value once, and the type guarantees its validity afterward.
+ */
 import { assert } from './assert.ts';
 import type { Brand } from './brand.ts';
 
-/** A node for all time: 1 .. 2^32-1. It outlives addresses and host names. */
+/** The permanent ID of a node, from 1 to 2^32-1. It does not change with addresses or host names. */
 export type NodeId = Brand<number, 'NodeId'>;
 
-/** What operators call a node: `haone`. Unique in the cluster, as `nodelist.node.name` gives it. */
+/** The name of a node, such as `haone`. It comes from `nodelist.node.name` and is unique in the cluster. */
 export type NodeName = Brand<string, 'NodeName'>;
 
-/** A resource instance, as the configuration spells it: `web`, `db:1`. */
+/** The ID of a resource or clone instance as written in the configuration, such as `web` or `db:1`. */
 export type ResourceId = Brand<string, 'ResourceId'>;
 
-/** One run of one operation on this node. Never reused while the process runs. */
+/** The ID of one execution of an operation on this node. It is never reused during the lifetime of the process. */
 export type CallId = Brand<number, 'CallId'>;
 
 export function nodeId(value: number): NodeId {
@@ -26,7 +28,7 @@ export function nodeName(value: string): NodeName {
   return value as NodeName;
 }
 
-/** Names of nodes differ in more than case, as host names do. */
+/** Compares node names case-insensitively, like host names. */
 export function sameNodeName(a: string, b: string): boolean {
   return a === b || (a.length === b.length && a.toLowerCase() === b.toLowerCase());
 }

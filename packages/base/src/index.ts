@@ -67,5 +67,5 @@ export {
   type ProgramHelp,
   wrapHelpText,
 } from './program-help.ts';
-// A name of 0.1.0, which agents need for the type of `log`.
+// The name from version 0.1.0, which agents need for the type of `log`.
 export type { LogSeverity as Severity } from './note.ts';

@@ -1,18 +1,18 @@
 /**
- * `@holdfast/base/installation`: where Holdfast's own files are. A checkout has a `dist` in each package;
- * the bundle that `npm run bundle` makes has one file for each program and thread in `lib`.
+ * `@holdfast/base/installation` locates Holdfast's own files. In a checkout, each package has a `dist` directory. The
+ * bundle built by `npm run bundle` has one file in `lib` for each program and thread.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Written into the bundle when it is made, and unknown everywhere else. */
+/** Defined when the bundle is built, and undefined otherwise. */
 declare const HOLDFAST_BUNDLE_VERSION: string | undefined;
 
 const isBundle = typeof HOLDFAST_BUNDLE_VERSION !== 'undefined';
 
 const ROOT = new URL(isBundle ? '../' : '../../../', import.meta.url);
 
-/** What Holdfast starts by itself as a thread or a process, and its place in a checkout. */
+/** The threads and processes that Holdfast starts itself, with their paths in a checkout. */
 export const INSTALLED_PROGRAMS = {
   'ring-thread': 'packages/ring-thread/dist/thread.js',
   'scheduler-thread': 'packages/daemon/dist/scheduler-thread.js',
@@ -29,14 +29,14 @@ export function installedProgram(name: InstalledProgram): URL {
   return new URL(isBundle ? `lib/${name}.js` : INSTALLED_PROGRAMS[name], ROOT);
 }
 
-/** The module of an agent that came with Holdfast, to be run as a plugin. */
+/** Returns the path of the plugin module of an agent that ships with Holdfast. */
 export function installedAgentModule(name: string): string {
   return fileURLToPath(
     new URL(isBundle ? `lib/agent-${name}.js` : `agents/${name}/dist/index.js`, ROOT),
   );
 }
 
-/** What an agent's author imports, by name, for agents that have no package of that name beside them. */
+/** Maps the agent library's import names to their URLs, for agents that do not have that package installed locally. */
 export function installedAgentLibrary(): Readonly<Record<string, string>> {
   const entrances = { '@holdfast/agent': 'index', '@holdfast/agent/process': 'process' };
   return Object.fromEntries(
@@ -47,7 +47,7 @@ export function installedAgentLibrary(): Readonly<Record<string, string>> {
   );
 }
 
-/** Where a compiler finds the types of what an agent's author imports, as `paths` in tsconfig.json has it. */
+/** Returns the locations of the agent library's type declarations, in the format of `paths` in tsconfig.json. */
 export function installedAgentTypes(): Readonly<Record<string, readonly [string]>> {
   const folder = new URL(isBundle ? 'agents/types/' : 'packages/agent/dist/', ROOT);
   const typesOf = (file: string): readonly [string] => [fileURLToPath(new URL(file, folder))];
@@ -57,21 +57,24 @@ export function installedAgentTypes(): Readonly<Record<string, readonly [string]
   };
 }
 
-/** Executables: agents by provider, fence agents, programs for alerts, and the commands that agents and scripts call. */
+/**
+ * The directories of executables: resource agents by provider, fence agents, alert programs, and the commands that
+ * agents and scripts call.
+ */
 export type InstalledFolder = 'agents/ocf' | 'agents/sbin' | 'agents/alerts' | 'libexec';
 
 export function installedFolder(name: InstalledFolder): string {
-  // An installation has the commands in /usr/lib/holdfast/bin.
+  // In an installation, the commands are in /usr/lib/holdfast/bin.
   const place = isBundle && name === 'libexec' ? 'bin' : name;
   return fileURLToPath(new URL(place, ROOT));
 }
 
-/** What people and service managers start; its launcher finds a Node that is new enough. */
+/** Returns the path of a command for users and service managers. Its launcher finds a sufficiently recent Node.js. */
 export function installedCommand(name: 'holdfastd' | 'crm'): string {
   return fileURLToPath(new URL(`${isBundle ? 'sbin' : 'bin'}/${name}`, ROOT));
 }
 
-/** The version of this build, as `crm status` and the log show it; lerna writes it into a checkout. */
+/** Returns the version of this build, as shown by `crm status` and in the log. In a checkout, lerna maintains it. */
 export function installedVersion(): string {
   if (isBundle) return HOLDFAST_BUNDLE_VERSION;
   const manifest = readFileSync(new URL('packages/base/package.json', ROOT), 'utf8');

@@ -1,9 +1,9 @@
-/** "Did you mean": the nearest known word to a misspelt one. */
+/** Finds the known word closest to a misspelled one, for "did you mean" suggestions. */
 
-/** Words further away than this are no suggestion but a guess. */
+/** Maximum edit distance for a useful suggestion. */
 const DISTANCE_MAX = 3;
 
-/** The known word nearest to `word` by edit distance; undefined where none is near. */
+/** Returns the known word with the smallest edit distance to `word`, or undefined if none is close enough. */
 export function nearestWord(word: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Math.min(DISTANCE_MAX, Math.ceil(word.length / 2)) + 1;
@@ -11,7 +11,7 @@ export function nearestWord(word: string, known: Iterable<string>): string | und
     // The distance is at least the difference in length, and the word may be arbitrarily long.
     if (Math.abs(word.length - candidate.length) >= bestDistance) continue;
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
-    // Of short words, another one may have no letter in common.
+    // Two short words can be within the limit without having any letter in common.
     const isSimilar = distance < Math.max(word.length, candidate.length);
     if (isSimilar && distance < bestDistance) {
       best = candidate;
@@ -21,7 +21,7 @@ export function nearestWord(word: string, known: Iterable<string>): string | und
   return best;
 }
 
-/** Levenshtein distance: insertions, deletions and substitutions between `a` and `b`. */
+/** Returns the Levenshtein distance, the number of insertions, deletions and substitutions that turn `a` into `b`. */
 function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let row = 1; row <= a.length; row += 1) {

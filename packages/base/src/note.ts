@@ -1,9 +1,9 @@
-/** A log message as an effect, so that transcripts and logs have the same ones. */
+/** Represents log messages as effects, so that transcripts and logs contain the same messages. */
 import type { LogFields } from './log-fields.ts';
 
 export type LogSeverity = 'debug' | 'info' | 'notice' | 'warning' | 'error' | 'critical';
 
-/** One sentence for the log. `event` is a stable id that tools may match on: `fence-confirmed`. */
+/** A log message. `event` is a stable ID that tools may match on, such as `fence-confirmed`. */
 export type Note = {
   readonly kind: 'note';
   readonly severity: LogSeverity;

@@ -1,4 +1,4 @@
-/** What the OCF standard and Pacemaker's histories say in numbers. */
+/** The numeric codes of the OCF standard and of Pacemaker's operation history. */
 
 /** Exit codes of resource agents (C0.1). */
 export const OCF = {
@@ -14,7 +14,7 @@ export const OCF = {
   promotedFailed: 9,
   degraded: 190,
   promotedDegraded: 191,
-  /** On record while the operation still runs. */
+  /** Recorded while the operation is still running. */
   pending: 193,
 } as const;
 
@@ -33,12 +33,12 @@ const OCF_EXIT_CODE_TEXTS: ReadonlyMap<number, string> = new Map<number, string>
   [OCF.promotedDegraded, 'promoted (degraded)'],
 ]);
 
-/** As Pacemaker's status says it; undefined for what an agent must not end with. */
+/** Returns Pacemaker's status text for an exit code, or undefined if it is not a valid exit code for an agent. */
 export function ocfExitCodeText(code: number): string | undefined {
   return OCF_EXIT_CODE_TEXTS.get(code);
 }
 
-/** `op-status` of a history entry: did the operation come to an end of its own (C0.2)? */
+/** Values of `op-status` in a history entry, which indicate whether the operation ran to completion (C0.2). */
 export const OCF_OPERATION_STATUS = {
   pending: -1,
   done: 0,

@@ -1,15 +1,15 @@
-/** What a program says about itself, as data: `--help`, manual pages and completion are made from it. */
+/** A program's help as structured data, from which `--help`, manual pages and completion are generated. */
 
-/** A name, and what it means: `--root DIR`, `keygen`. */
+/** A command or option, such as `keygen` or `--root DIR`, and its description. */
 export type HelpRow = readonly [name: string, help: string];
 
 export type ProgramHelp = {
   readonly name: string;
-  /** What it is, without a full stop: `one node of a Holdfast cluster`. */
+  /** A short description without a final period, such as `one node of a Holdfast cluster`. */
   readonly summary: string;
-  /** Each way to call it, from its name on. */
+  /** The usage lines, each starting with the program name. */
   readonly uses: readonly string[];
-  /** Its commands and options. */
+  /** The program's commands and options. */
   readonly rows: readonly HelpRow[];
 };
 
@@ -20,7 +20,7 @@ export function formatProgramHelp({ name, summary, uses, rows }: ProgramHelp): s
   return `${[...lines, ...formatHelpRows(rows)].join('\n')}\n`;
 }
 
-/** A name, and beside it what it means, wrapped under itself. */
+/** Formats rows as two columns, wrapping each description with a hanging indent. */
 export function formatHelpRows(rows: readonly HelpRow[]): readonly string[] {
   const longest = Math.max(0, ...rows.map(([name]) => name.length));
   const indent = Math.min(longest, 26) + 4;
@@ -33,7 +33,7 @@ export function formatHelpRows(rows: readonly HelpRow[]): readonly string[] {
   });
 }
 
-/** Lines of at most `width` characters; breaks of the text stay. */
+/** Wraps text to at most `width` characters per line, preserving existing line breaks. */
 export function wrapHelpText(text: string, width: number = WIDTH): string {
   return text
     .split('\n')

@@ -1,9 +1,9 @@
 /** The rules for recognizing secrets. Every output that hides secrets uses these functions. */
 
-/** Stands in the configuration for a value that is in a file on every node, for one resource alone. */
+/** The placeholder in the configuration for a resource-specific value that is stored in a file on every node. */
 export const SECRET_IN_FILE = 'lrm://';
 
-/** Shown in the place of a secret. */
+/** Shown in place of a secret. */
 export const SECRET_MASK = '******';
 
 /** Shorter values are not searched for in other text, where they would match parts of words. */
@@ -68,7 +68,7 @@ export function redactSecrets(
   );
 }
 
-/** `text` with stars in place of these values. */
+/** Returns `text` with each of these values replaced by the mask. */
 export function redactSecretValues(text: string, secrets: readonly string[]): string {
   return secrets
     .filter((value) => value.length >= LENGTH_MIN && text.includes(value))
@@ -81,7 +81,10 @@ type Replacer = {
   readonly replace: (secret: string) => string;
 };
 
-/** The path of a webhook is its credential. `recipient` stands for the address of an alert's recipient. */
+/**
+ * Matches the names of webhook URLs, whose path is a credential. `recipient` stands for the address of an alert
+ * recipient.
+ */
 const WEBHOOK_NAME = /^recipient$|webhook|hook[_-]?url/i;
 const URL_PATH = /^(https?:\/\/[^/]+\/)(.+)$/s;
 
@@ -112,7 +115,7 @@ const PREFIXED: readonly RegExp[] = [
 const ASSIGNMENT = /(?<![\w.-])(?:([\w.-]+)(?:\\*["'])?\s*[=:]\s*|(--[\w-]+)\s+)/g;
 /** A value ends with its own kind of quote, which is escaped inside JSON. */
 const VALUE = /(\\*["'])((?:(?!\1)(?:\\[\s\S]|[^\\])){0,65536})\1|\\*["']?([^\s"'<>]+)/y;
-/** The ring has a token too, and its timeouts are not secret. */
+/** Matches values of Totem's `token` timeouts, which are not secret despite their name. */
 const RING_TIME = /^\d{1,6}$/;
 
 function replaceInText(text: string, replacer: Replacer): string {

@@ -1,11 +1,11 @@
-/** Lists of which there are tens of thousands, most of them with an item or two. */
+/** Saves memory for lists that exist by the tens of thousands and mostly hold one or two items. */
 
-/** Beyond it an array is given room to grow. */
+/** Arrays up to this length are allocated at their exact size. Longer ones get spare capacity. */
 const FITTED_MAX = 4;
 
 /**
- * `list` with `item` appended, perhaps in place: only the owner of `list` may call this. An array that was pushed to has room for
- * seventeen: the first few items are given arrays that fit.
+ * Returns `list` with `item` appended, possibly in place, so only the owner of `list` may call this. `push` reserves
+ * capacity for 17 items, so short lists are copied into exactly sized arrays instead.
  */
 export function appendItem<Item>(list: readonly Item[], item: Item): readonly Item[] {
   if (list.length === 0) return [item];

@@ -1,15 +1,18 @@
-/** The bytes of a file as text, as Windows, editors and spreadsheets save it. */
+/** Decodes text files in the encodings that Windows, editors and spreadsheets use. */
 import { fail, ok, type Result } from './result.ts';
 
-/** All but quotes, dashes and blanks, which the code pages of Windows have at the same places. */
+/**
+ * Matches the non-ASCII bytes whose meaning depends on the code page. It excludes quotes, dashes and spaces, which
+ * are the same in all Windows code pages.
+ */
 const ONLY_IN_SOME = /[\x80-\x84\x86-\x90\x98-\x9f\xa1-\xff]/;
 
-/** What Windows-1252 has from 0x80 to 0x9f; the rest is as in Latin 1. Node's own decoder lacks these. */
+/** The Windows-1252 characters from 0x80 to 0x9f, which the Node.js decoder lacks. The rest matches Latin-1. */
 const WINDOWS_1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
 
 /**
- * UTF-8, UTF-16, or what the XML declares. A code page nobody names is guessed only where the guess cannot
- * matter; else the fault names the character and its place.
+ * Decodes UTF-8, UTF-16, or the encoding in the XML declaration. An undeclared code page is guessed only if the guess
+ * cannot matter. Otherwise the error names the character and its position.
  */
 export function decodeTextFile(bytes: Uint8Array): Result<string, string> {
   const marked = encodingOf(bytes);
@@ -26,7 +29,7 @@ export function decodeTextFile(bytes: Uint8Array): Result<string, string> {
   return asDeclared === undefined ? decodeCodePage(bytes) : ok(asDeclared);
 }
 
-/** By the byte-order mark; without one, every second byte of plain UTF-16 is 0. */
+/** Detects UTF-16 by its byte order mark or, without one, by the zero in every other byte of ASCII text. */
 function encodingOf(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
@@ -41,7 +44,7 @@ function brokenUtf16(bytes: Uint8Array, encoding: string): string {
   return `line ${sound.split('\n').length}: invalid bytes in a UTF-16 file; save the file again as UTF-8`;
 }
 
-/** Undefined where the bytes are none of it, or nobody knows the name. */
+/** Returns the decoded text, or undefined if the bytes are invalid or the encoding is unknown. */
 function decode(bytes: Uint8Array, encoding: string): string | undefined {
   if (/^(windows-1252|cp1252|iso-8859-1|latin-?1)$/i.test(encoding)) return windows(latin(bytes));
   try {
@@ -62,7 +65,10 @@ function windows(text: string): string {
   );
 }
 
-/** Which code page it was does not matter in comments, nor for what all of them have in common. */
+/**
+ * Decodes text in an unknown code page. This succeeds if non-ASCII bytes occur only in comments or mean the same in
+ * all code pages.
+ */
 function decodeCodePage(bytes: Uint8Array): Result<string, string> {
   const all = latin(bytes);
   const isXml = /^\s*</.test(all);

@@ -1,14 +1,14 @@
-/** Durations and instants. Machines know only these; no clock is read here. */
+/** The duration and instant types that state machines use. This module reads no clock. */
 import { assert } from './assert.ts';
 import type { Brand } from './brand.ts';
 
-/** A length of time in milliseconds. */
+/** A duration in milliseconds. */
 export type Milliseconds = Brand<number, 'Milliseconds'>;
 
-/** A point on one node's monotonic clock, in milliseconds. Never compare two nodes' instants. */
+/** A point on one node's monotonic clock, in milliseconds. Never compare instants from different nodes. */
 export type Instant = Brand<number, 'Instant'>;
 
-/** A point in wall-clock time, in ms since 1970. For people and histories; never for deadlines. */
+/** A wall clock time in milliseconds since 1970. Use it for display and history, never for deadlines. */
 export type EpochMs = Brand<number, 'EpochMs'>;
 
 export function milliseconds(value: number): Milliseconds {
@@ -28,7 +28,7 @@ export function instantAfter(start: Instant, wait: Milliseconds): Instant {
   return (start + wait) as Instant;
 }
 
-/** The earliest of the instants that exist; undefined where none does. */
+/** Returns the earliest of the defined instants, or undefined if there is none. */
 export function earliestInstant(
   ...instants: readonly (Instant | undefined)[]
 ): Instant | undefined {

@@ -1,4 +1,4 @@
-/** Elements of BER and DER, which certificates and SNMP messages are made of (ITU-T X.690). */
+/** Encodes and decodes BER and DER elements, which make up certificates and SNMP messages (ITU-T X.690). */
 
 export const DER_SEQUENCE = 0x30;
 export const DER_SET = 0x31;
@@ -20,7 +20,7 @@ export function derBytes(...values: readonly number[]): Buffer {
 
 type Span = { readonly from: number; readonly to: number };
 
-/** The content of the element at `at`; undefined where there is none of that kind, or it is cut short. */
+/** Returns the span of the content of the element at `at`, or undefined if it has another tag or is truncated. */
 export function derContentAt(data: Buffer, at: number, tag: number): Span | undefined {
   if (data[at] !== tag) return undefined;
   const first = data[at + 1] ?? 0;

@@ -1,4 +1,4 @@
-/** Keys and certificates made on the spot (RFC 5280, in DER). */
+/** Generates keys and certificates in DER (RFC 5280). */
 import {
   createPrivateKey,
   generateKeyPairSync,
@@ -26,19 +26,19 @@ const DER_UTF8_STRING = 0x0c;
 const DER_UTC_TIME = 0x17;
 const DER_GENERAL_TIME = 0x18;
 
-/** Both as PEM. */
+/** A key and its certificate, both in PEM format. */
 export type CertificateWithKey = { readonly key: string; readonly cert: string };
 
 export type CertificateSubject = {
   readonly commonName: string;
   readonly days: number;
-  /** Who signs it; absent: it signs itself. */
+  /** The signer. If absent, the certificate is self-signed. */
   readonly issuer?: { readonly commonName: string; readonly key: string };
-  /** It may sign others. */
+  /** Whether the certificate may sign other certificates. */
   readonly isAuthority?: boolean;
 };
 
-/** Good from yesterday on, for hosts whose clocks differ. */
+/** Creates a key and certificate. Validity starts one day in the past, to allow for clock differences between hosts. */
 export function makeCertificate(subject: CertificateSubject, nowMs: number): CertificateWithKey {
   const { commonName, days, issuer, isAuthority = false } = subject;
   const { publicKey, privateKey } = newKeyPair();
@@ -59,7 +59,7 @@ export function makeCertificate(subject: CertificateSubject, nowMs: number): Cer
   return { key: keyPem(privateKey), cert: certificatePem(whole) };
 }
 
-/** A new key as PEM, and a request in DER that somebody else sign a certificate for it (RFC 2986). */
+/** Returns a new key in PEM format and a certificate signing request for it in DER (RFC 2986). */
 export function makeCertificateRequest(commonName: string): {
   readonly key: string;
   readonly request: Buffer;
@@ -92,7 +92,7 @@ function signed(body: Buffer, key: KeyObject): Buffer {
   return derElement(DER_SEQUENCE, body, signatureAlgorithm(), signature);
 }
 
-/** A certificate in DER as text. */
+/** Converts a certificate from DER to PEM. */
 export function certificatePem(der: Buffer): string {
   const lines = der.toString('base64').match(/.{1,64}/g) ?? [];
   return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`;
@@ -109,7 +109,7 @@ function authorityExtensions(): Buffer {
   const extension = (id: readonly number[], value: Buffer): Buffer =>
     derElement(DER_SEQUENCE, oid(id), isCritical, derElement(DER_OCTET_STRING, value));
   const isAuthority = derElement(DER_SEQUENCE, derElement(DER_BOOLEAN, derBytes(0xff)));
-  /** Signs certificates and revocation lists. */
+  /** The key may sign certificates and revocation lists. */
   const usage = derElement(DER_BIT_STRING, derBytes(1, 0x06));
   const all = [extension(OID.basicConstraints, isAuthority), extension(OID.keyUsage, usage)];
   return derElement(0xa3, derElement(DER_SEQUENCE, ...all));
@@ -119,7 +119,7 @@ function oid(bytes: readonly number[]): Buffer {
   return derElement(DER_OBJECT_ID, Buffer.from(bytes));
 }
 
-/** To the second; the form depends on the year (RFC 5280, 4.1.2.5). */
+/** Encodes a time with a resolution of one second. The encoding depends on the year (RFC 5280, 4.1.2.5). */
 function time(ms: number): Buffer {
   const digits = new Date(ms).toISOString().replace(/[-:T]/g, '').slice(0, 14);
   return digits < '2050'

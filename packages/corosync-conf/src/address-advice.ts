@@ -1,14 +1,14 @@
-/** Addresses and names that are well formed, and under which a node is hardly reached. */
+/** Warns about addresses and names that are well formed but unlikely to reach the node. */
 import { confAddressKind, ipv4Number } from './address.ts';
 import { addConfWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode } from './model.ts';
 
-/** Whether an address is one of every host itself. */
+/** Returns true for a loopback address. */
 export function isLoopback(address: string): boolean {
   return address.startsWith('127.') || address === '::1' || /^::ffff:127\./i.test(address);
 }
 
-/** Why no host is reached under an address; undefined where one may be. */
+/** Returns the reason why the address cannot be used to reach a host, or undefined if it can. */
 function unreachable(address: string): string | undefined {
   const kind = confAddressKind(address);
   if (kind === 'ipv4') {
@@ -25,7 +25,10 @@ function unreachable(address: string): string | undefined {
   return needsZone ? 'is a link-local address and needs an interface suffix (%eth0)' : undefined;
 }
 
-/** The network an address is probably in: hosts differ in the last octet, or the last 64 bits. */
+/**
+ * Returns the address's probable network, assuming that hosts differ in the last octet (IPv4) or the last 64 bits
+ * (IPv6).
+ */
 function networkOf(address: string): string | undefined {
   if (isLoopback(address)) return undefined;
   switch (confAddressKind(address)) {

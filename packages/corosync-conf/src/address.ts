@@ -1,4 +1,4 @@
-/** What an address looks like. Names are resolved by the daemon, never here. */
+/** Syntactic classification of addresses. Names are resolved by the daemon, never here. */
 
 export type ConfAddressKind = 'ipv4' | 'ipv6' | 'name' | 'malformed';
 
@@ -11,7 +11,10 @@ export function confAddressKind(text: string): ConfAddressKind {
     : 'malformed';
 }
 
-/** An IPv4 address as a number of 32 bits, first octet highest; undefined where it is none. */
+/**
+ * Returns an IPv4 address as a 32-bit number with the first octet most significant, or undefined if the text is not
+ * an IPv4 address.
+ */
 export function ipv4Number(text: string): number | undefined {
   const octets = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(text)?.slice(1).map(Number);
   if (octets?.every((octet) => octet <= 255) !== true) return undefined;

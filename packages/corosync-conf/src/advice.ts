@@ -1,6 +1,6 @@
 /**
- * Values that are legal and can hardly be meant: each is named in one sentence, and the daemon runs with
- * it. What contradicts another key is found where the two are read.
+ * Warns about values that are valid but probably unintended. Each produces a one-sentence warning, and the daemon
+ * still uses the value. Conflicts between keys are detected where those keys are read.
  */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import { type CheckedSection, mergedSections } from './check.ts';
@@ -14,7 +14,7 @@ type Settings = {
 };
 
 type Advice = {
-  /** Dotted, as an operator types it. */
+  /** The dotted path of the key, as an operator types it. */
   readonly key: string;
   readonly isOdd: (value: number, settings: Settings) => boolean;
   /** Completes "KEY VALUE …". */
@@ -22,7 +22,7 @@ type Advice = {
   readonly wayOut: (value: number) => string;
 };
 
-/** A time that is far too short in milliseconds, and right in seconds. */
+/** Builds the warning for a time that is far too short in milliseconds but plausible in seconds. */
 function inSeconds(key: string, belowMs: number, what: string): Advice {
   return {
     key,
@@ -91,7 +91,7 @@ const NUMBERS: readonly Advice[] = [
   inSeconds('quorum.device.sync_timeout', 1000, 'the device has no time to respond'),
 ];
 
-/** Every doubt about a file that can be read. */
+/** Adds all warnings about suspicious values in a file that was parsed successfully. */
 export function findConfMistakes(
   root: CheckedSection,
   settings: Settings,
@@ -129,7 +129,7 @@ function adviseVotes({ nodes, quorum }: Settings, found: ConfFindings): void {
   adviseBalance({ nodes, expectedVotes }, quorum, found);
 }
 
-/** Whether a single loss stops everything. */
+/** Warns if the loss of a single node would cost the cluster its quorum. */
 function adviseBalance(
   { nodes, expectedVotes }: { readonly nodes: readonly ConfNode[]; readonly expectedVotes: number },
   { line = 1, twoNode, autoTieBreaker, lastManStanding, device }: QuorumConf,

@@ -1,4 +1,4 @@
-/** Holds the tree of a file against the table of known names, and reads every value by its type. */
+/** Validates a parsed file against the schema of known names, and converts each value to its type. */
 import { nearestWord } from '@holdfast/base';
 import { addConfFault, addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
 import {
@@ -13,7 +13,7 @@ import type { ConfEntry, ConfSection } from './syntax.ts';
 /** A value and the line it was read from. */
 export type ConfValue<Value> = { readonly value: Value; readonly line: number };
 
-/** One section (or, merged, all of one name) with every value already of the right type. */
+/** One section, or all sections of the same name merged, with every value converted to its type. */
 export type CheckedSection = {
   readonly name: string;
   readonly line: number;
@@ -22,12 +22,12 @@ export type CheckedSection = {
   readonly blocks: readonly CheckedSection[];
 };
 
-/** Checks the whole file; what is unknown or malformed is a fault, what has no effect a warning. */
+/** Validates the whole file. Unknown or malformed settings are errors, and settings without effect are warnings. */
 export function checkCorosyncConfFile(root: ConfSection, found: ConfFindings): CheckedSection {
   return checkSection(root, COROSYNC_CONF_SCHEMA, '', found);
 }
 
-/** The blocks called `name` as one: of a key given twice the last one counts (rule T6.5). */
+/** Returns all sections called `name` merged into one. If a key is repeated, the last value wins (rule T6.5). */
 export function mergedSections(parent: CheckedSection, name: string): CheckedSection | undefined {
   const same = parent.blocks.filter((block) => block.name === name);
   const [first] = same;
@@ -156,8 +156,9 @@ function integerHint(value: string): string {
 }
 
 /**
- * A key that is nearly a known one is a setting that silently would not be made: the daemon does not
- * start with it. One that is like nothing is only told, as it does no harm to the reference either.
+ * Reports an unknown key. A key that resembles a known one prevents the daemon from starting, because the intended
+ * setting would otherwise be silently ignored. Any other unknown key only produces a warning, because Corosync
+ * tolerates it too.
  */
 function unknownKey(
   entry: ConfEntry,
@@ -195,7 +196,7 @@ function unknownSection(
   else addConfRefusal(found, place, `is not ${within}`, wayOut);
 }
 
-/** The section a key really belongs to, where it is known in just one. */
+/** Returns the section that a key belongs to, or undefined unless the key is valid in exactly one section. */
 function homeOf(key: string): string | undefined {
   const homes: string[] = [];
   const search = (rule: CorosyncSectionRule, path: string): void => {

@@ -1,35 +1,35 @@
-/** Two configurations side by side: what changed, and what of it a running daemon can take over. */
+/** Compares two configurations to find what changed, and which changes a running daemon can apply. */
 import { HEURISTICS_PATH } from './heuristics-section.ts';
 import type { ConfNode, CorosyncConf, LinkConf, QuorumConf, TotemConf } from './model.ts';
 
 /**
- * What can be taken over while running, as one: `votes` (expected_votes, two_node, quorum_votes, the
- * device), `timers` of the ring, `links` (addresses, ports, heartbeats), `nodes` (members added and
- * removed), `sealing`, `logging`. `fixed` is what no running daemon takes over.
+ * A group of settings that a running daemon applies together: `votes` (expected_votes, two_node, quorum_votes, the
+ * quorum device), `timers` (ring timers), `links` (addresses, ports, heartbeats), `nodes` (added and removed nodes),
+ * `sealing` (encryption) and `logging`. Settings in `fixed` cannot be changed at run time.
  */
 export type ConfReloadGroup =
   'votes' | 'timers' | 'links' | 'nodes' | 'sealing' | 'logging' | 'fixed';
 
 export type ConfChange = {
-  /** As an operator types it: `totem.token`, `nodelist.node.haone.quorum_votes`. */
+  /** The key as an operator types it, such as `totem.token` or `nodelist.node.haone.quorum_votes`. */
   readonly key: string;
-  /** In words; empty where there was none. */
+  /** The old value as text, or an empty string if it was not set. */
   readonly from: string;
   readonly to: string;
   readonly group: ConfReloadGroup;
 };
 
-/** Told as one value each. */
+/** Sections that are reported as a single value. */
 const WHOLE_SECTIONS: ReadonlySet<string> = new Set(['quorum.device.net', HEURISTICS_PATH]);
 
-/** Every difference between what runs and what was read, in the order of the file. */
+/** Returns all differences between the running configuration and the one that was read, in file order. */
 export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly ConfChange[] {
   const settings = [
     ...compareRows(TOTEM_ROWS, running.totem, read.totem, 'totem.'),
     ...compareLinks(running.totem.links, read.totem.links),
     ...compareRows(QUORUM_ROWS, running.quorum, read.quorum, 'quorum.'),
   ];
-  // What only follows from another key is not told beside it.
+  // Do not report values that are only derived from another key.
   const isWritten = ({ key }: ConfChange): boolean =>
     WHOLE_SECTIONS.has(key) || running.written.has(key) || read.written.has(key);
   return [
@@ -41,7 +41,10 @@ export function compareConf(running: CorosyncConf, read: CorosyncConf): readonly
   ];
 }
 
-/** A pair that gives up `two_node` for an arbitrator writes down what had followed from it. */
+/**
+ * Returns true if a two-node cluster replaces `two_node` with an arbitrator and explicitly sets the `wait_for_all`
+ * that `two_node` implied.
+ */
 function keepsWaitForAll(
   { quorum: running }: CorosyncConf,
   { quorum: read }: CorosyncConf,
@@ -50,7 +53,7 @@ function keepsWaitForAll(
   return hasFollowed && read.waitForAll === true && read.device !== undefined;
 }
 
-/** What runs, with the groups in `live` taken over from what was read. */
+/** Returns the running configuration with the groups in `live` replaced by those that were read. */
 export function mergeReloadableChanges(
   running: CorosyncConf,
   read: CorosyncConf,
@@ -118,7 +121,7 @@ function pick<Key extends keyof TotemConf>(
   return picked as Pick<TotemConf, Key>;
 }
 
-/** Who the members are, where they are reached, and what they vote come from three places. */
+/** Builds the node list from three sources: one each for the nodes, their addresses and their votes. */
 function takeOverNodes(
   members: readonly ConfNode[],
   linked: readonly ConfNode[],
@@ -131,7 +134,7 @@ function takeOverNodes(
   }));
 }
 
-/** `totem.token: 1000 → 5000`. */
+/** Formats a change, such as `totem.token: 1000 → 5000`. */
 export function describeConfChange({ key, from, to }: ConfChange): string {
   return `${key}: ${from === '' ? '(none)' : from} → ${to === '' ? '(none)' : to}`;
 }
@@ -170,7 +173,7 @@ const TOTEM_ROWS: readonly Row<TotemConf>[] = [
   ['crypto_cipher', 'sealing', (totem) => totem.crypto.cipher],
   ['crypto_hash', 'sealing', (totem) => totem.crypto.hash],
   ['keyfile', 'sealing', (totem) => totem.keyFile],
-  // A secret: only that it changed is shown, not its value.
+  // The key is a secret, so only the fact that it changed is shown.
   ['key', 'sealing', (totem) => totem.key],
 ];
 
@@ -247,7 +250,10 @@ function shown(key: string, value: string | number | boolean | undefined): strin
   return typeof value === 'boolean' ? (value ? '1' : '0') : String(value);
 }
 
-/** A link that only one side has is told by its addresses, with the nodes. */
+/**
+ * Compares the options of links that exist on both sides. An added or removed link is reported through the nodes'
+ * addresses instead.
+ */
 function compareLinks(running: readonly LinkConf[], read: readonly LinkConf[]): ConfChange[] {
   return running.flatMap((link, index) => {
     const other = read[index];

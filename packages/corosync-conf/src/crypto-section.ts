@@ -1,4 +1,7 @@
-/** secauth, crypto_cipher, crypto_hash: whether datagrams are sealed (rule T4.30). */
+/**
+ * Reads secauth, crypto_cipher and crypto_hash, which determine whether datagrams are encrypted and authenticated
+ * (rule T4.30).
+ */
 import type { CheckedSection, ConfValue } from './check.ts';
 import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
 import type { CryptoConf, TotemConf } from './model.ts';
@@ -7,7 +10,10 @@ import { CONF_CIPHERS, CONF_HASHES } from './schema.ts';
 const WEAK_CIPHERS: ReadonlySet<string> = new Set(['none', 'aes128', 'aes128-ctr']);
 const WEAK_HASHES: ReadonlySet<string> = new Set(['md5', 'sha1']);
 
-/** secauth stands for a cipher and a hash, unless they are given; the default is none. */
+/**
+ * Reads the crypto settings. secauth implies a cipher and a hash unless they are set explicitly. The default is no
+ * encryption.
+ */
 export function readCryptoSection(
   totem: CheckedSection | undefined,
   transport: TotemConf['transport'],

@@ -1,30 +1,36 @@
-/** Whether a quorum device fits the other options, and whether its times leave an arbitrator time to decide. */
+/**
+ * Checks that a quorum device is consistent with the other options, and that its timeouts give the arbitrator time to
+ * decide.
+ */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
 import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode, CorosyncConf, QuorumConf, QuorumDeviceConf } from './model.ts';
 
-/** Of the device's timeout, as in Corosync (T7.13). */
+/** Heartbeat interval as a fraction of the device's timeout, as in Corosync (T7.13). */
 const HEARTBEAT_SHARE = 0.8;
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 120_000;
-/** After so many heartbeats without a word, the arbitrator gives a node up. */
+/** Number of heartbeat intervals without a message after which the arbitrator considers a node lost. */
 const PATIENCE = 1.5;
-/** For the answer itself. */
+/** Time allowed for the arbitrator's response. */
 const MARGIN_MS = 1000;
 
-/** Between two signs of life that a node promises to its arbitrator. */
+/** Returns the heartbeat interval that a node announces to its arbitrator. */
 export function confDeviceHeartbeatMs({
   timeoutMs,
 }: Pick<QuorumDeviceConf, 'timeoutMs'>): Milliseconds {
   return milliseconds(Math.round(timeoutMs * HEARTBEAT_SHARE));
 }
 
-/** The device, where it names an arbitrator that can be asked. */
+/** Returns the quorum device if it specifies an arbitrator host, or undefined otherwise. */
 export function confArbitratorDevice({ device }: QuorumConf): QuorumDeviceConf | undefined {
   return (device?.model ?? 'net') === 'net' && device?.net?.host !== undefined ? device : undefined;
 }
 
-/** The times of this file that `stonith-watchdog-timeout` must cover; undefined: it names no arbitrator. */
+/**
+ * Returns the timeouts in this file that `stonith-watchdog-timeout` must cover, or undefined if no arbitrator is
+ * configured.
+ */
 export function confArbitratorTimes({
   totem,
   quorum,
@@ -34,7 +40,7 @@ export function confArbitratorTimes({
   return device && { tokenMs: totem.effectiveTokenMs, deviceTimeoutMs: device.timeoutMs };
 }
 
-/** The device rows of the matrix (T5.41). */
+/** Checks the quorum device rows of the compatibility matrix (T5.41). */
 export function checkConfDevice(
   nodes: readonly ConfNode[],
   quorum: QuorumConf,
@@ -71,7 +77,7 @@ function checkTieBreaker(
   if (known.includes(value)) return;
   const place = { line, key: 'quorum.device.net.tie_breaker', value };
   const wayOut = `use one of: ${known.join(', ')}`;
-  // The node with this number may be about to join.
+  // Only a warning, because the node with this ID may be about to join.
   if (/^[1-9]\d{0,8}$/.test(value))
     addConfWarning(found, place, 'is not a nodeid in nodelist', wayOut);
   else addConfFault(found, place, 'is not lowest, highest or a nodeid', wayOut);
@@ -109,7 +115,7 @@ function checkVotes(
   }
 }
 
-/** A new membership must not give up before the arbitrator can decide (T7.47). */
+/** Checks the device's timeouts. A new membership must not time out before the arbitrator can decide (T7.47). */
 export function checkConfDeviceTimes(
   quorum: QuorumConf,
   tokenMs: Milliseconds,
@@ -134,7 +140,7 @@ export function checkConfDeviceTimes(
   addConfFault(found, place, `is too short: ${why}`, wayOut);
 }
 
-/** The least `sync_timeout` that will do, and the time that it follows from. */
+/** The minimum sufficient `sync_timeout`, the reason for it, and the setting from which it is derived. */
 type Wait = { readonly leastMs: number; readonly why: string; readonly shorter: string };
 
 function lostNodeWait(device: QuorumDeviceConf): Wait {
@@ -143,7 +149,10 @@ function lostNodeWait(device: QuorumDeviceConf): Wait {
   return { leastMs: patienceMs + MARGIN_MS, why, shorter: 'timeout' };
 }
 
-/** The other half notices a cut up to one token timeout later, and runs its heuristics before it reports. */
+/**
+ * Returns the wait for the other partition, which may detect the split up to one token timeout later and runs its
+ * heuristics before it reports.
+ */
 function reportWait({ heuristics }: QuorumDeviceConf, tokenMs: Milliseconds): Wait {
   const late = `the arbitrator waits for both partitions to report, and one may detect the split ${formatDuration(tokenMs)} (totem.token) later`;
   const leastMs = tokenMs + MARGIN_MS;

@@ -1,4 +1,4 @@
-/** Puts an arbitrator into a corosync.conf. */
+/** Adds an arbitrator to a corosync.conf. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   confSectionsAt,
@@ -11,14 +11,14 @@ import { HEURISTICS_PATH, readHeuristicsCommand } from './heuristics-section.ts'
 import type { QuorumDeviceNetConf } from './model.ts';
 import { HEURISTICS_COMMAND_PREFIX } from './schema.ts';
 
-/** What is left out stays as the file has it, or as it is where nothing is set. */
+/** Arbitrator settings. An omitted setting keeps its value in the file, or its default. */
 export type ConfArbitrator = {
   readonly host: string;
   readonly port: number | undefined;
   readonly algorithm: QuorumDeviceNetConf['algorithm'] | undefined;
   readonly tls: QuorumDeviceNetConf['tls'] | undefined;
   readonly tieBreaker: string | undefined;
-  /** Commands with semicolons between them; they take the place of those that are there. */
+  /** Semicolon-separated commands, which replace the existing ones. */
   readonly heuristics?: string | undefined;
   readonly heuristicsMode?: 'on' | 'sync' | 'off' | undefined;
 };
@@ -26,8 +26,8 @@ export type ConfArbitrator = {
 type Setting = readonly [path: string, value: string];
 
 /**
- * The text with this arbitrator. A pair gives up `two_node` for it, and keeps what followed from that: a node
- * that boots alone waits for the other one.
+ * Returns the text with the arbitrator configured. A two-node cluster turns off `two_node` but keeps the
+ * `wait_for_all` that it implied, so a node that boots alone still waits for its peer.
  */
 export function setConfArbitrator(
   text: string,
@@ -49,7 +49,7 @@ export function setConfArbitrator(
     ...heuristics.value,
   ];
   let changed = text;
-  // With `lms` the device has one vote less than all nodes, which is what it has without this key.
+  // With `lms`, the device needs one vote fewer than all nodes together, which is the default if this key is absent.
   if (arbitrator.algorithm === 'lms') changed = withoutKey(changed, 'quorum.device', 'votes');
   for (const key of arbitrator.heuristics === undefined ? [] : commandKeys(text))
     changed = withoutKey(changed, HEURISTICS_PATH, key);
@@ -77,7 +77,10 @@ function lastValue(text: string, path: string): string | undefined {
   return values.ok ? values.value.at(-1) : undefined;
 }
 
-/** As crmsh: `sync` unless a mode is given, and each command named after its program. */
+/**
+ * Returns the heuristics settings. As in crmsh, the mode defaults to `sync` and each command is named after its
+ * program.
+ */
 function heuristicsSettings(
   text: string,
   { heuristics, heuristicsMode: mode }: ConfArbitrator,
@@ -114,6 +117,6 @@ function commandKeys(text: string): readonly string[] {
 function withoutKey(text: string, path: string, key: string): string {
   const root = parseConfTree(text);
   const sections = root.ok ? confSectionsAt(root.value, path.split('.')) : [];
-  // The last one first: the lines of the others stay where they are.
+  // Remove from the last section first, so that the line numbers of the others remain valid.
   return sections.reduceRight((rest, section) => removeKeyFromSection(rest, section, key), text);
 }

@@ -3,9 +3,9 @@ import { fail, ok, type Result } from '@holdfast/base';
 import { parseConfTree, removeKeyFromSection, confSectionsAt, setKeyInSection } from './edit.ts';
 import type { ConfSection } from './syntax.ts';
 
-/** Links a node can have. */
+/** Maximum number of links per node. */
 const LINKS_MAX = 8;
-/** Options of one link, as its interface section has them. */
+/** Per-link options, as named in the interface section. */
 export const CONF_LINK_OPTIONS = [
   'mcastport',
   'knet_link_priority',
@@ -16,7 +16,7 @@ export const CONF_LINK_OPTIONS = [
 ] as const;
 export type ConfLinkOption = (typeof CONF_LINK_OPTIONS)[number];
 
-/** Every node, by its name, gets one address more: `addresses` must name all of them. */
+/** Adds a link. `addresses` maps node names to their new addresses and must include every node. */
 export function addConfLink(
   text: string,
   addresses: ReadonlyMap<string, string>,
@@ -44,7 +44,7 @@ export function addConfLink(
   return optioned.ok ? ok({ text: optioned.value, link }) : optioned;
 }
 
-/** New addresses (of some nodes) or options for a link that is there. */
+/** Changes the options of an existing link, or the addresses of some of its nodes. */
 export function updateConfLink(
   text: string,
   link: number,
@@ -66,7 +66,10 @@ export function updateConfLink(
   return setOptions(edited, link, options);
 }
 
-/** The last link: those after it would change their numbers, and with them their ports. */
+/**
+ * Removes a link. Only the last link can be removed, because any later ones would be renumbered and would change
+ * ports.
+ */
 export function removeConfLink(text: string, link: number): Result<string, string> {
   const nodes = nodesOf(text);
   if (!nodes.ok) return nodes;
@@ -99,7 +102,7 @@ function nodesOf(text: string): Result<readonly NodePlace[], string> {
   return nodes.length > 0 ? ok(nodes) : fail('nodelist contains no nodes');
 }
 
-/** Found anew after every change: lines move. */
+/** Returns the node's section. It must be looked up again after every edit, because line numbers shift. */
 function placeOf(text: string, name: string): ConfSection | undefined {
   const nodes = nodesOf(text);
   return nodes.ok ? nodes.value.find((node) => node.name === name)?.place : undefined;

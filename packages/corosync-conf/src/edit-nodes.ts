@@ -1,16 +1,16 @@
-/** Adds and removes nodes in the text of a corosync.conf, and lets the votes follow. */
+/** Adds and removes nodes in the text of a corosync.conf, and adjusts the vote settings to match. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseConfTree, confSectionsAt, setKeyInSection } from './edit.ts';
 import type { ConfSection } from './syntax.ts';
 
 export type NewConfNode = {
-  /** One for each link, from link 0 upwards. */
+  /** One address per link, starting with link 0. */
   readonly addresses: readonly string[];
-  /** Undefined: it is called by its first address. */
+  /** If undefined, the node is named after its first address. */
   readonly name: string | undefined;
 };
 
-/** One node more, behind the others, with the next free nodeid. */
+/** Appends a node with the next free nodeid. */
 export function addConfNode(
   text: string,
   { addresses, name }: NewConfNode,
@@ -40,7 +40,7 @@ export function addConfNode(
   return ok(followVotes(lines.toSpliced(last.end, 0, ...added).join('\n'), 1));
 }
 
-/** Without the node of that name or address. */
+/** Removes the node with the given name or address. */
 export function removeConfNode(text: string, wanted: string): Result<string, string> {
   const nodes = nodesOf(text);
   if (!nodes.ok) return nodes;
@@ -55,8 +55,9 @@ export function removeConfNode(text: string, wanted: string): Result<string, str
 }
 
 /**
- * Two nodes with one vote each need two_node, or both would stop when one fails; nobody else may have it. Votes
- * that are expected by number change by the node's own.
+ * Adjusts two_node and expected_votes after a node was added or removed. Two nodes with one vote each need two_node,
+ * or the survivor would stop when its peer fails. No other cluster may set it. An explicit expected_votes changes by
+ * the node's votes.
  */
 function followVotes(text: string, votes: number): string {
   const nodes = nodesOf(text);
@@ -76,7 +77,10 @@ function followVotes(text: string, votes: number): string {
   return setKeyInSection(edited, place, 'expected_votes', `${Number(expected) + votes}`).text;
 }
 
-/** Something else decides between two halves, and excludes two_node. */
+/**
+ * Returns true if a quorum device or auto_tie_breaker decides between equal partitions. Either one rules out
+ * two_node.
+ */
 function hasTieBreaker(quorum: ConfSection): boolean {
   const hasDevice = quorum.sections.some(({ name }) => name === 'device');
   return hasDevice || valueIn(quorum, 'auto_tie_breaker') === '1';

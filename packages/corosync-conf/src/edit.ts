@@ -1,15 +1,15 @@
-/** Changes one value of a corosync.conf in its text: comments, order and layout stay as they are. */
+/** Changes a single value in the text of a corosync.conf, preserving comments, order and layout. */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import { describeConfFault, newConfFindings } from './fault.ts';
 import { confKeyRule, COROSYNC_CONF_SCHEMA, type CorosyncSectionRule } from './schema.ts';
 import { type ConfEntry, parseConfSyntax, type ConfSection } from './syntax.ts';
 
-/** A text with one change made, and the lines that are new in it, as they stand there. */
+/** The edited text, and the lines that were added or rewritten. */
 export type EditedConf = { readonly text: string; readonly lines: readonly string[] };
 
 type Path = { readonly sections: readonly string[]; readonly key: string };
 
-/** Every value at `path` (`totem.token`, `nodelist.node.name`), in the order of the file. */
+/** Returns every value at `path` (such as `totem.token` or `nodelist.node.name`) in file order. */
 export function getConfValues(text: string, path: string): Result<readonly string[], string> {
   const wanted = readPath(path);
   if (!wanted.ok) return wanted;
@@ -23,9 +23,9 @@ export function getConfValues(text: string, path: string): Result<readonly strin
 }
 
 /**
- * The text with `path` set to `value`. Where there are several sections of that name, `index` (from 0)
- * says which; a key that is not there yet is added to its section, and a section that is not there yet
- * to the end of the file. The result is not read: whoever writes it lets `parseCorosyncConf` look first.
+ * Returns the text with `path` set to `value`. If several sections have that name, the zero-based `index` selects
+ * one. A missing key is added to its section, and a missing section is appended to its parent or the file. The result
+ * is not validated, so the caller must run `parseCorosyncConf` before writing it.
  */
 export function setConfValue(
   text: string,
@@ -57,7 +57,7 @@ export function setConfValue(
   return ok(setKeyInSection(text, place, key, value));
 }
 
-/** The line of `key` in `place` written anew, or a line more. */
+/** Rewrites the line for `key` in `place`, or adds one if the key is not set. */
 export function setKeyInSection(
   text: string,
   place: ConfSection,
@@ -65,7 +65,7 @@ export function setKeyInSection(
   value: string,
 ): EditedConf {
   const lines = text.split('\n');
-  // Of a key given twice the last one counts (rule T6.5).
+  // If a key is repeated, the last value wins (rule T6.5).
   const old = place.entries.filter((entry) => entry.key === key).at(-1);
   if (old !== undefined) {
     const line = `${indentOf(lines[old.line - 1])}${key}: ${value}`;
@@ -78,7 +78,7 @@ export function setKeyInSection(
   return replaced(lines, after, 0, [`${indent}${key}: ${value}`]);
 }
 
-/** The text without `key` in `place`. */
+/** Returns the text with `key` removed from `place`. */
 export function removeKeyFromSection(text: string, place: ConfSection, key: string): string {
   const gone = new Set(place.entries.filter((entry) => entry.key === key).map(({ line }) => line));
   return text
@@ -87,7 +87,7 @@ export function removeKeyFromSection(text: string, place: ConfSection, key: stri
     .join('\n');
 }
 
-/** The file as a tree, or the first thing that keeps it from being one. */
+/** Parses the text into a tree, or returns the first syntax error. */
 export function parseConfTree(text: string): Result<ConfSection, string> {
   const found = newConfFindings('corosync.conf');
   const { root, balanced } = parseConfSyntax(text, found);
@@ -98,7 +98,7 @@ export function parseConfTree(text: string): Result<ConfSection, string> {
   return ok(root);
 }
 
-/** All sections at a path of names, in the order of the file. */
+/** Returns all sections at a path, in file order. */
 export function confSectionsAt(root: ConfSection, path: readonly string[]): readonly ConfSection[] {
   return path.reduce<readonly ConfSection[]>(
     (places, name) =>
@@ -107,7 +107,7 @@ export function confSectionsAt(root: ConfSection, path: readonly string[]): read
   );
 }
 
-/** Makes the sections of the path that are missing; the deepest one that is there takes them. */
+/** Creates the missing sections of the path inside the deepest one that exists. */
 function addSections(
   text: string,
   root: ConfSection,
@@ -143,7 +143,7 @@ function indentOf(line: string | undefined): string {
   return /^[ \t]*/.exec(line ?? '')?.[0] ?? '';
 }
 
-/** A dotted path, held against the table of known names: a typing error is not written into a file. */
+/** Parses a dotted path and validates it against the schema, so that a typo is never written to the file. */
 function readPath(path: string): Result<Path, string> {
   const sections = path.split('.');
   const key = sections.pop() ?? '';

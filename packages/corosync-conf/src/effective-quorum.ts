@@ -1,7 +1,7 @@
 /**
- * What the quorum section amounts to, after the matrix of options that exclude each other (rules
- * T5.30, T5.40, T5.41). Where the reference silently counts differently, we say so; what makes it
- * exit at start, we refuse at start.
+ * Derives the effective quorum settings by applying the matrix of mutually exclusive options (rules T5.30, T5.40,
+ * T5.41). A setting that Corosync silently adjusts produces a warning. A setting that makes Corosync exit at startup
+ * is rejected at startup.
  */
 import { fail, type Milliseconds, type NodeId, ok, type Result } from '@holdfast/base';
 import { checkConfDevice } from './device-checks.ts';
@@ -14,7 +14,7 @@ import {
 } from './fault.ts';
 import type { ConfNode, CorosyncConf, QuorumConf, TieBreakerConf } from './model.ts';
 
-/** The same shape as the quorum room's configuration. */
+/** Has the same shape as the configuration of the `quorum` package. */
 export type EffectiveQuorumConf = {
   readonly self: NodeId;
   readonly votes: ReadonlyMap<NodeId, number>;
@@ -23,7 +23,7 @@ export type EffectiveQuorumConf = {
   readonly waitForAll: boolean;
   readonly lastManStanding: { readonly windowMs: Milliseconds } | undefined;
   readonly autoTieBreaker: TieBreakerConf | undefined;
-  /** A clean leave lowers expected votes, never below `floor`; undefined: it does not. */
+  /** If set, a clean shutdown lowers the expected votes, but never below `floor`. */
   readonly downscale: { readonly floor: number } | undefined;
   readonly tracksExpectedVotes: boolean;
   readonly device:
@@ -36,7 +36,7 @@ export type EffectiveQuorumConf = {
     | undefined;
 };
 
-/** The values to count with; faults where the options contradict each other beyond repair. */
+/** Returns the settings to use for counting votes, or errors if the options are irreconcilable. */
 export function effectiveQuorumConf(
   conf: CorosyncConf,
   self: NodeId,
@@ -46,7 +46,7 @@ export function effectiveQuorumConf(
   return found.faults.length > 0 ? fail(found.faults) : ok({ self, ...settled });
 }
 
-/** As `effectiveQuorumConf`, telling every adjustment as a warning and every contradiction as a fault. */
+/** Like `effectiveQuorumConf`, but adds a warning to `found` for every adjustment and an error for every conflict. */
 export function deriveQuorumConf(
   nodes: readonly ConfNode[],
   quorum: QuorumConf,
@@ -73,14 +73,17 @@ export function deriveQuorumConf(
   };
 }
 
-/** Without votes of its own, a device has one less than the nodes together (T5.37). */
+/** Returns the device settings. By default, a device has one vote fewer than all nodes together (T5.37). */
 function deviceOf(total: number, { device }: QuorumConf): EffectiveQuorumConf['device'] {
   if (device === undefined) return undefined;
   const { timeoutMs, syncTimeoutMs, masterWins } = device;
   return { votes: device.votes ?? Math.max(0, total - 1), timeoutMs, syncTimeoutMs, masterWins };
 }
 
-/** The file's expected_votes is where a shrinking cluster stops, not what it starts with (T5.35). */
+/**
+ * Returns the downscale settings. The configured expected_votes is the lower limit of a shrinking cluster, not its
+ * initial value (T5.35).
+ */
 function downscaleOf(
   total: number,
   quorum: QuorumConf,
@@ -118,7 +121,10 @@ function checkProvider({ provider, line }: QuorumConf, found: ConfFindings): voi
   } else addConfFault(found, place, 'is not a valid quorum provider', wayOut);
 }
 
-/** Never below what the nodes hold together: fewer would let one of them alone be quorate. */
+/**
+ * Returns the expected votes. They are never below the total of all node votes, because a lower value could make a
+ * single node quorate.
+ */
 function expectedOf(
   nodes: readonly ConfNode[],
   total: number,
@@ -136,7 +142,10 @@ function expectedOf(
   return total;
 }
 
-/** Safe for two nodes with one vote each, and for nobody else: T5.30 has it refused, not counted. */
+/**
+ * Returns true if two_node takes effect. It is safe only for two nodes with one vote each, so T5.30 requires
+ * rejecting it in any other cluster.
+ */
 function twoNodeFits(
   nodes: readonly ConfNode[],
   expectedVotes: number,

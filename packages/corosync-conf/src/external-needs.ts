@@ -1,18 +1,21 @@
-/** What a configuration asks of the world around it: names that must resolve, a key that must be there. */
+/** The external requirements of a configuration: host names that must resolve and a key that must exist. */
 import { confAddressKind } from './address.ts';
 import type { CorosyncConf } from './model.ts';
 
 export type ConfExternalNeeds = {
-  /** Link addresses given as names, each once, with the line of the first node that has it. */
+  /** The distinct link addresses that are host names, each with the line of the first node that uses it. */
   readonly names: readonly { readonly name: string; readonly line: number }[];
   /**
-   * The key that seals: `inline` where the file holds it, else where to read it (undefined: the
-   * default place). Undefined as a whole where nothing is sealed.
+   * The encryption key, or undefined if encryption is off. `inline` is true if the file contains the key. Otherwise
+   * `path` is the key file, or undefined for the default location.
    */
   readonly key: { readonly inline: boolean; readonly path: string | undefined } | undefined;
 };
 
-/** To be looked up before a daemon starts with `conf`; a pure reader cannot. */
+/**
+ * Returns the requirements that must be checked before a daemon starts with `conf`. The parser cannot check them
+ * because it does no I/O.
+ */
 export function confExternalNeeds(conf: CorosyncConf): ConfExternalNeeds {
   const names = new Map<string, number>();
   for (const { addresses, line } of conf.nodes) {

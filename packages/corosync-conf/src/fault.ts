@@ -1,24 +1,27 @@
-/** What can be wrong with a configuration file, said so that an operator can put it right. */
+/** Errors and warnings about a configuration file, phrased so that an operator can fix them. */
 import { explainOddCharacter } from '@holdfast/base';
 
 /**
- * One thing wrong (or, as a warning, one thing worth knowing). `line` counts from 1; a thing that
- * is missing points at the section it is missing from, or at the last line of the file.
+ * One error or warning. `line` starts at 1. For a missing item, it is the line of the enclosing section or the last
+ * line of the file.
  */
 export type ConfFault = {
   readonly file: string;
   readonly line: number;
-  /** Dotted, as `totem.token`; empty where a line is no key at all. */
+  /** The dotted key, such as `totem.token`, or an empty string if the line has no key. */
   readonly key: string;
-  /** As written; `(hidden)` for a secret; empty where there is none. */
+  /** The value as written, `(hidden)` for a secret, or an empty string if there is none. */
   readonly value: string;
-  /** A clause that completes "KEY VALUE …": `is not a number from 0 to 65535`. */
+  /** A clause that completes "KEY VALUE …", such as `is not a number from 0 to 65535`. */
   readonly what: string;
-  /** What to do about it, as an imperative; empty where nothing needs doing. */
+  /** The fix, phrased as an imperative, or an empty string if no action is needed. */
   readonly wayOut: string;
 };
 
-/** `/etc/corosync/corosync.conf:4: totem.token "fast" is not a number …; write milliseconds.` */
+/**
+ * Formats an error, such as `/etc/corosync/corosync.conf:4: totem.token "fast" is not a whole number …; use digits
+ * only.`
+ */
 export function describeConfFault(fault: ConfFault): string {
   const subject = [fault.key, fault.value === '' ? '' : `"${fault.value}"`]
     .filter((part) => part !== '')
@@ -30,12 +33,12 @@ export function describeConfFault(fault: ConfFault): string {
   return `${fault.file}:${fault.line}: ${said}${wayOut}${end}`;
 }
 
-/** Collects what is found while one file is read; every fault is reported, not only the first. */
+/** The errors and warnings collected while a file is parsed. All errors are reported, not only the first. */
 export type ConfFindings = {
   readonly file: string;
   readonly faults: ConfFault[];
   readonly warnings: ConfFault[];
-  /** What the reference reads without a word, and we read but do not start with. */
+  /** Settings that Corosync's parser accepts silently. Holdfast parses them too, but refuses to start. */
   readonly refusals: ConfFault[];
 };
 
@@ -67,7 +70,7 @@ export function addConfRefusal(
   found.refusals.push({ file: found.file, value: '', ...place, what, wayOut });
 }
 
-/** A refusal among the warnings: it says what will come of it. */
+/** Converts a refusal into a warning that states its consequence. */
 export function asWarning(refusal: ConfFault): ConfFault {
   return { ...refusal, what: `${refusal.what}, so the daemon will refuse to start` };
 }

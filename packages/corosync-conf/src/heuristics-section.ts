@@ -1,4 +1,4 @@
-/** The section quorum.device.heuristics (T7.27). */
+/** Reads the quorum.device.heuristics section (T7.27). */
 import { fail, milliseconds, ok, type Result } from '@holdfast/base';
 import type { CheckedSection } from './check.ts';
 import { addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
@@ -11,10 +11,10 @@ import { HEURISTICS_COMMAND_PREFIX } from './schema.ts';
 
 export const HEURISTICS_PATH = 'quorum.device.heuristics';
 
-/** As in Corosync. */
+/** The same limit as in Corosync. */
 const COMMANDS_MAX = 32;
 
-/** Undefined: nothing is run. */
+/** Returns the heuristics settings, or undefined if no heuristics are run. */
 export function readHeuristicsSection(
   section: CheckedSection | undefined,
   device: Pick<QuorumDeviceConf, 'timeoutMs' | 'syncTimeoutMs'>,
@@ -73,7 +73,10 @@ const QUOTED = /\\.|"(?:\\.|[^"\\])*"/g;
 
 type CommandFault = { readonly what: string; readonly wayOut: string };
 
-/** Program and arguments. Only backslashes and double quotes are special, and PATH is not searched. */
+/**
+ * Splits a command into program and arguments. Only backslashes and double quotes are special, and PATH is not
+ * searched.
+ */
 export function readHeuristicsCommand(text: string): Result<readonly string[], CommandFault> {
   if (/["\\]/.test(text.replace(QUOTED, '')))
     return fail({

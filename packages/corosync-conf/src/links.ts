@@ -10,14 +10,14 @@ const PONGS_DEFAULT = 2;
 const PRECISION_DEFAULT = 2048;
 
 type LinkRules = {
-  /** Addresses of each node. */
+  /** Number of addresses per node. */
   readonly links: number;
-  /** The effective token timeout: heartbeats are derived from it. */
+  /** The effective token timeout, from which the heartbeat times are derived. */
   readonly tokenMs: Milliseconds;
   readonly transport: TotemConf['transport'];
 };
 
-/** Every link the nodes have addresses for; what an interface section leaves out is derived. */
+/** Returns every link for which the nodes have addresses. Settings missing from an interface section are derived. */
 export function readConfLinks(
   totem: CheckedSection | undefined,
   rules: LinkRules,
@@ -37,7 +37,7 @@ export function readConfLinks(
   );
 }
 
-/** Of a key given for one link twice, the last one counts. */
+/** Merges two interface sections for the same link. If a key is repeated, the last value wins. */
 function over(earlier: CheckedSection, later: CheckedSection): CheckedSection {
   return {
     ...later,
@@ -46,7 +46,7 @@ function over(earlier: CheckedSection, later: CheckedSection): CheckedSection {
   };
 }
 
-/** Link i listens on mcastport + i, unless its own interface section says otherwise. */
+/** Reads the settings of one link. Link i listens on mcastport + i unless its own interface section sets a port. */
 function readLink(
   block: CheckedSection | undefined,
   link: number,
@@ -136,7 +136,7 @@ function warnUnused(block: CheckedSection, found: ConfFindings): void {
   }
 }
 
-/** `link_mode`; with one link there is nothing to share. */
+/** Returns the `link_mode`, and warns if it is set although there is only one link. */
 export function confLinkMode(
   read: ConfValue<string> | undefined,
   links: number,

@@ -1,19 +1,19 @@
-/** Which of the listed nodes this host is (rule T6.7). */
+/** Determines which of the listed nodes is the local host (rule T6.7). */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { ConfFault } from './fault.ts';
 import type { ConfNode, CorosyncConf } from './model.ts';
 
-/** What the operating system says of this host. */
+/** The local host's identity, as reported by the operating system. */
 export type CorosyncConfHost = {
   readonly hostname: string;
-  /** Addresses of its interfaces. */
+  /** The addresses of the host's network interfaces. */
   readonly addresses: readonly string[];
 };
 
 /**
- * By host name first (whole, then with domain parts taken off from the right, then short names
- * compared), then by address. A link given as a name that resolves to a local address must be
- * resolved by the caller and handed in among `addresses`.
+ * Returns the node that is the local host. It matches by host name first (the full name, then with domain components
+ * removed from the right, then the short names), and then by address. If a link is given as a name that resolves to a
+ * local address, the caller must resolve it and include it in `addresses`.
  */
 export function findLocalConfNode(
   conf: CorosyncConf,
@@ -41,7 +41,7 @@ export function findLocalConfNode(
   });
 }
 
-/** An IPv4 address has no domain to take off. */
+/** Returns the name without its domain. An IPv4 address is returned unchanged. */
 function short(name: string): string {
   return /^[\d.]+$/.test(name) ? name : (name.split('.')[0] ?? name);
 }

@@ -1,31 +1,37 @@
-/** What a corosync.conf says, typed; every default of corosync.conf(5) filled in. */
+/** The typed contents of a corosync.conf, with all defaults from corosync.conf(5) applied. */
 import type { Milliseconds, NodeId, NodeName } from '@holdfast/base';
 import type { ConfFault } from './fault.ts';
 
 export type CorosyncConf = {
   readonly file: string;
   readonly totem: TotemConf;
-  /** Ascending by id; at least one. */
+  /** Sorted by ID, and never empty. */
   readonly nodes: readonly ConfNode[];
   readonly quorum: QuorumConf;
-  /** The logging section as written; of sections given twice the last value counts. */
+  /** The logging section as written. If the section is repeated, the last value of each key wins. */
   readonly logging: Readonly<Record<string, string>>;
-  /** Every key the file spells out, dotted; of interface sections with their link: `totem.interface.1.mcastport`. */
+  /**
+   * The dotted names of all explicitly set keys. Keys in interface sections include the link, as in
+   * `totem.interface.1.mcastport`.
+   */
   readonly written: ReadonlySet<string>;
-  /** Worth telling, in the order of the file; the daemon runs nevertheless. */
+  /** Warnings in file order. They do not prevent the daemon from starting. */
   readonly warnings: readonly ConfFault[];
-  /** What the daemon does not start with, though the reference reads it; among the warnings too. */
+  /**
+   * Settings that Corosync's parser accepts but that prevent the daemon from starting. They are also listed in
+   * `warnings`.
+   */
   readonly refusals: readonly ConfFault[];
 };
 
 export type ConfNode = {
   readonly id: NodeId;
-  /** As `name` gives it; the address of link 0 where it is absent. */
+  /** The value of `name`, or the address of link 0 if it is not set. */
   readonly name: NodeName;
-  /** One for each link, from ring0_addr upwards: an IP address or a host name. */
+  /** One IP address or host name per link, starting with ring0_addr. */
   readonly addresses: readonly string[];
   readonly votes: number;
-  /** Where the node's section begins. */
+  /** The line on which the node's section starts. */
   readonly line: number;
 };
 
@@ -34,18 +40,18 @@ export type TotemConf = {
   readonly configVersion: number;
   readonly transport: 'udpu' | 'udp' | 'knet';
   readonly ipVersion: 'ipv4' | 'ipv6' | 'ipv4-6' | 'ipv6-4';
-  /** As configured, before the coefficient (rule T3.1). */
+  /** The configured token timeout, before the coefficient is added (rule T3.1). */
   readonly tokenMs: Milliseconds;
   readonly tokenCoefficientMs: Milliseconds;
-  /** `tokenMs` and, from three nodes on, one coefficient for each node beyond two. */
+  /** `tokenMs` plus one coefficient for each node beyond two. */
   readonly effectiveTokenMs: Milliseconds;
   readonly tokenWarningPercent: number;
   readonly tokenRetransmitsBeforeLoss: number;
   readonly tokenRetransmitMs: Milliseconds;
   readonly holdMs: Milliseconds;
-  /** Undefined where the file leaves it out. */
+  /** Undefined if not set in the file. */
   readonly consensusMs: Milliseconds | undefined;
-  /** `consensusMs`, or 1.2 × the effective token. */
+  /** `consensusMs`, or 1.2 × the effective token timeout. */
   readonly effectiveConsensusMs: Milliseconds;
   readonly joinMs: Milliseconds;
   readonly sendJoinMs: Milliseconds;
@@ -56,46 +62,49 @@ export type TotemConf = {
   readonly missCountConst: number;
   readonly windowSize: number;
   readonly maxMessages: number;
-  /** Bytes of one datagram on the wire; undefined where the file leaves it out. */
+  /** Size of a datagram on the wire in bytes, or undefined if not set in the file. */
   readonly netMtu: number | undefined;
-  /** UDP port of link 0: `mcastport`. */
+  /** UDP port of link 0 (`mcastport`). */
   readonly port: number;
-  /** UDP port of every link, as many as the nodes have addresses. */
+  /** The UDP port of each link, one per node address. */
   readonly linkPorts: readonly number[];
-  /** Every link, as many as the nodes have addresses; `links[i].link` is i. */
+  /** The links, one per node address. `links[i].link` is i. */
   readonly links: readonly LinkConf[];
-  /** How several links share the traffic; with one link it means nothing. */
+  /** How traffic is distributed over several links. It has no effect with one link. */
   readonly linkMode: 'passive' | 'active' | 'rr';
-  /** How often the largest datagram that passes is looked for; only where `mtu` is undefined. */
+  /** Interval of path MTU discovery. Used only if `mtu` is undefined. */
   readonly mtuProbeIntervalMs: Milliseconds;
-  /** `knet_mtu`, in bytes: the largest datagram, by hand; undefined: to be found. */
+  /** The maximum datagram size in bytes (`knet_mtu`), or undefined to discover it automatically. */
   readonly mtu: number | undefined;
-  /** Datagrams from addresses that nodelist does not have are dropped. */
+  /** If true, datagrams from addresses that are not in nodelist are dropped. */
   readonly blocksUnlisted: boolean;
-  /** True where secauth or crypto_* ask for it: datagrams are encrypted and authenticated. */
+  /** True if datagrams are encrypted and authenticated, as requested by secauth or crypto_*. */
   readonly sealed: boolean;
-  /** What secauth, crypto_cipher and crypto_hash amount to. */
+  /** The effective result of secauth, crypto_cipher and crypto_hash. */
   readonly crypto: CryptoConf;
-  /** Where the shared key is; undefined: the default place. */
+  /** Path of the shared key, or undefined for the default location. */
   readonly keyFile: string | undefined;
-  /** The key itself, where the file holds it. A secret. */
+  /** The key itself, if the file contains it. This value is secret. */
   readonly key: string | undefined;
 };
 
 /** One link, from its addresses in nodelist and its `interface` section (rules T4.2 to T4.5). */
 export type LinkConf = {
-  /** 0 to 7: the N of ringN_addr. */
+  /** The N of ringN_addr, from 0 to 7. */
   readonly link: number;
   /** UDP port, the same on every node. */
   readonly port: number;
-  /** 0 to 255; passive mode uses the link with the highest, then with the lowest number. */
+  /**
+   * Priority from 0 to 255. Passive mode uses the link with the highest priority, and the lowest link number breaks a
+   * tie.
+   */
   readonly priority: number;
   readonly pingIntervalMs: Milliseconds;
-  /** Without an answer for so long, the link is down. */
+  /** The link is marked down if no response arrives within this time. */
   readonly pingTimeoutMs: Milliseconds;
-  /** Round trips that the mean is made of. */
+  /** Number of round trips used to compute the average latency. */
   readonly pingPrecision: number;
-  /** Answers after which a link is up. */
+  /** Number of responses required before the link is marked up. */
   readonly pongCount: number;
 };
 
@@ -103,64 +112,67 @@ export type CryptoConf = {
   readonly cipher:
     'none' | 'aes128' | 'aes192' | 'aes256' | 'aes128-ctr' | 'aes192-ctr' | 'aes256-ctr';
   readonly hash: 'none' | 'md5' | 'sha1' | 'sha256' | 'sha384' | 'sha512';
-  /** Weaker than this daemon seals: worth saying, never obeyed. */
+  /** True if the configured algorithms are weaker than the daemon's own. They produce a warning and are never used. */
   readonly isWeak: boolean;
 };
 
-/** As written; what is counted with comes from `effectiveQuorumConf`. */
+/** The quorum section as written. `effectiveQuorumConf` returns the settings that are actually used. */
 export type QuorumConf = {
-  /** Where the section begins; undefined where there is none. */
+  /** The line on which the section starts, or undefined if there is no such section. */
   readonly line: number | undefined;
   readonly provider: string | undefined;
   readonly expectedVotes: number | undefined;
   readonly twoNode: boolean;
-  /** Undefined where the file leaves it out: then it follows two_node. */
+  /** Undefined if not set in the file, in which case it defaults to two_node. */
   readonly waitForAll: boolean | undefined;
   readonly lastManStanding: boolean;
   readonly lastManStandingWindowMs: Milliseconds;
   readonly autoTieBreaker: boolean;
   readonly autoTieBreakerNode: TieBreakerConf | undefined;
-  /** A clean leave lowers expected votes, never below `expected_votes`. */
+  /** If true, a clean shutdown lowers the expected votes, but never below `expected_votes`. */
   readonly allowDownscale: boolean;
-  /** The highest expected votes ever seen outlive a restart. */
+  /** If true, the highest expected votes ever seen persist across restarts. */
   readonly expectedVotesTracking: boolean;
-  /** Undefined where no quorum device is configured. */
+  /** Undefined if no quorum device is configured. */
   readonly device: QuorumDeviceConf | undefined;
 };
 
-/** The section quorum.device. */
+/** The quorum.device section. */
 export type QuorumDeviceConf = {
   readonly line: number;
   readonly model: string | undefined;
-  /** Undefined where the file leaves it out: then one less than the nodes hold. */
+  /** Undefined if not set in the file. The default is one vote fewer than all nodes together. */
   readonly votes: number | undefined;
-  /** An answer of the device that is older counts for nothing. */
+  /** A response from the device expires after this time. */
   readonly timeoutMs: Milliseconds;
-  /** How long a new membership waits for the device's answer. */
+  /** How long a new membership waits for the device's response. */
   readonly syncTimeoutMs: Milliseconds;
   readonly masterWins: boolean;
-  /** The section net, for the model of this name; undefined where there is none. */
+  /** The net section, used by the model of the same name. Undefined if absent. */
   readonly net: QuorumDeviceNetConf | undefined;
-  /** Undefined: they are off, or there is no command. */
+  /** Undefined if heuristics are off or have no command. */
   readonly heuristics: QuorumDeviceHeuristicsConf | undefined;
 };
 
-/** Commands whose result tells the arbitrator which of two equal halves is better off. */
+/** Commands whose result helps the arbitrator choose between two equal partitions. */
 export type QuorumDeviceHeuristicsConf = {
-  /** `sync`: at a new membership or connection only; `on`: also every `intervalMs`. */
+  /**
+   * With `sync`, the commands run only on a new membership or connection. With `on`, they also run every
+   * `intervalMs`.
+   */
   readonly mode: 'on' | 'sync';
   readonly timeoutMs: Milliseconds;
   readonly syncTimeoutMs: Milliseconds;
-  /** Where it is not written, `syncTimeoutMs` is half of the device's. */
+  /** True if sync_timeout is set explicitly. Otherwise `syncTimeoutMs` is half of the device's value. */
   readonly isSyncTimeoutWritten: boolean;
   readonly intervalMs: Milliseconds;
   readonly commands: readonly HeuristicsCommandConf[];
 };
 
 export type HeuristicsCommandConf = {
-  /** Its key: `exec_NAME`. */
+  /** The command's key, `exec_NAME`. */
   readonly name: string;
-  /** As written. */
+  /** The command line as written. */
   readonly text: string;
   readonly words: readonly string[];
 };
@@ -170,7 +182,7 @@ export type QuorumDeviceNetConf = {
   readonly port: number;
   readonly tls: 'on' | 'off' | 'required';
   readonly algorithm: 'ffsplit' | 'lms' | '2nodelms' | 'test';
-  /** `lowest`, `highest` or a node id. */
+  /** `lowest`, `highest` or a node ID. */
   readonly tieBreaker: string;
   readonly connectTimeoutMs: Milliseconds | undefined;
   readonly forceIpVersion: 0 | 4 | 6;

@@ -1,21 +1,21 @@
-/** The nodelist section: who the members are (rule T6.12). */
+/** Reads the nodelist section, which lists the cluster nodes (rule T6.12). */
 import { type NodeId, nodeId, nodeName } from '@holdfast/base';
 import { confAddressKind, ipv4Number } from './address.ts';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
 import { addConfFault, addConfRefusal, addConfWarning, type ConfFindings } from './fault.ts';
 import type { ConfNode, TotemConf } from './model.ts';
 
-/** Links a node can have: ring0_addr to ring7_addr. */
+/** Maximum number of links per node (ring0_addr to ring7_addr). */
 const LINKS_MAX = 8;
-/** Members a ring can have (the reference's own limit for membership lists). */
+/** Maximum number of members in a ring, which is Corosync's limit for membership lists. */
 const NODES_MAX = 384;
 
 type NodeRules = {
   readonly transport: TotemConf['transport'];
   readonly clearHighBit: boolean;
-  /** Votes of a node that says nothing: `quorum.votes`. */
+  /** Default votes per node (`quorum.votes`). */
   readonly votes: number;
-  /** Where to point when there is no nodelist at all. */
+  /** The line to report if there is no nodelist. */
   readonly lastLine: number;
 };
 
@@ -119,7 +119,10 @@ function checkName(
   }
 }
 
-/** Absent or 0, the id is the IPv4 address of link 0 as a number; knet wants it written. */
+/**
+ * Returns the node ID. If nodeid is absent or 0, the ID is the IPv4 address of link 0 as a number, except with knet,
+ * which requires an explicit ID.
+ */
 function readId(
   block: CheckedSection,
   addresses: readonly string[],
@@ -157,7 +160,7 @@ function checkUnique(drafts: readonly Draft[], found: ConfFindings): void {
       else {
         const place = { line: at, key: `nodelist.node.${key}`, value };
         const wayOut = 'use a unique value for each node';
-        // The reference looks at ids alone; two nodes with one name or address it starts with.
+        // Corosync checks only the IDs, and starts even if two nodes share a name or an address.
         const add = key === 'nodeid' ? addConfFault : addConfRefusal;
         add(found, place, `is already used by the node on line ${owner}`, wayOut);
       }
@@ -170,7 +173,7 @@ function checkUnique(drafts: readonly Draft[], found: ConfFindings): void {
   }
 }
 
-/** Rules T4.1 and T3.2: all nodes have the same links, one family on each. */
+/** Checks that all nodes have the same links, and that each link uses one address family (rules T4.1 and T3.2). */
 function checkLinks(drafts: readonly Draft[], options: NodeRules, found: ConfFindings): void {
   const most = Math.max(...drafts.map(({ addresses }) => addresses.length));
   for (const { addresses, named, line } of drafts) {

@@ -1,4 +1,4 @@
-/** What of a configuration cannot be right on this host: names and addresses as the host knows them. */
+/** Checks a configuration against the names and addresses that this host actually has. */
 import { confAddressKind } from './address.ts';
 import { isLoopback } from './address-advice.ts';
 import { type ConfFault, type ConfFindings, newConfFindings, addConfWarning } from './fault.ts';
@@ -6,11 +6,11 @@ import { findLocalConfNode, type CorosyncConfHost } from './local-node.ts';
 import type { ConfNode, CorosyncConf } from './model.ts';
 
 export type CorosyncConfHostView = CorosyncConfHost & {
-  /** What the host makes of the names in nodelist. */
+  /** The addresses to which this host resolves the names in nodelist. */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
 };
 
-/** One fault for each; none on a host that the file does not list. */
+/** Returns one warning per problem. The check for swapped nodes is skipped if the file does not list this host. */
 export function corosyncConfFaultsOnHost(
   conf: CorosyncConf,
   host: CorosyncConfHostView,
@@ -22,7 +22,10 @@ export function corosyncConfFaultsOnHost(
   return found.warnings;
 }
 
-/** A name that leads to this host itself is no address for the others: `127.0.1.1 haone` in /etc/hosts. */
+/**
+ * Warns about names that resolve to a loopback address, which other nodes cannot use. A typical cause is `127.0.1.1
+ * haone` in /etc/hosts.
+ */
 function checkNames(
   { nodes }: CorosyncConf,
   { resolved }: CorosyncConfHostView,
@@ -47,7 +50,7 @@ function checkNames(
   }
 }
 
-/** By its name this host is one node, and by its address another. */
+/** Warns if this host matches one node by name and another by address. */
 function checkSwapped(
   { nodes }: CorosyncConf,
   self: ConfNode,

@@ -1,4 +1,4 @@
-/** Reads a corosync.conf, strictly: every fault and every doubt at once, each with its line. */
+/** Strict parser for corosync.conf. It reports all errors and warnings at once, each with its line number. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { adviseCorosyncAddresses } from './address-advice.ts';
 import { findConfMistakes } from './advice.ts';
@@ -13,12 +13,12 @@ import { parseConfSyntax } from './syntax.ts';
 import { readTotemSection, readTransport } from './totem.ts';
 
 /**
- * The configuration, or all that is wrong with it in the order of the file. `file` is only what
- * messages call it.
+ * Returns the configuration, or all errors in file order. `file` is used only in messages.
  *
- * What the reference reads without a word or exits on later (a misspelt key, one address for two
- * nodes, `two_node` beside a quorum device, …) is read here too, as one of the `refusals`: so the verdict on a file is the reference's own, and the daemon still
- * does not start with a typing error that would silently be another policy.
+ * Some mistakes pass Corosync's parser and are then ignored or make it exit later: a misspelled key, one address for
+ * two nodes, `two_node` together with a quorum device, and so on. They are parsed here too and listed in `refusals`.
+ * The parser thus accepts the same files as Corosync's, but the daemon never starts with a typo that would silently
+ * change its policy.
  */
 export function parseCorosyncConf(
   text: string,
@@ -26,11 +26,11 @@ export function parseCorosyncConf(
 ): Result<CorosyncConf, readonly ConfFault[]> {
   const found = newConfFindings(file);
   const { root, lastLine, balanced } = parseConfSyntax(text, found);
-  // Where braces do not match, nobody knows what belongs where: more messages would only mislead.
+  // With unbalanced braces the nesting is unknown, so further messages would be misleading.
   if (!balanced) return fail(inOrder(found.faults));
   const readable = found.faults.length === 0;
   const checked = checkCorosyncConfFile(root, found);
-  // A line that could not be read may be the very one that seems to be missing.
+  // Skip the checks for missing keys, because an unparsable line may contain them.
   if (!readable) return fail(inOrder([...found.faults, ...found.refusals]));
   const clearHighBit =
     mergedSections(checked, 'totem')?.texts.get('clear_node_high_bit')?.value === 'yes';

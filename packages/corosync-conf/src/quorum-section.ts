@@ -1,4 +1,4 @@
-/** The quorum section as written (rule T6.13). What it amounts to: see effective-quorum.ts. */
+/** Reads the quorum section as written (rule T6.13). See effective-quorum.ts for the effective settings. */
 import { milliseconds, type NodeId, nodeId } from '@holdfast/base';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
 import { addConfWarning, type ConfFindings } from './fault.ts';
@@ -10,7 +10,7 @@ const DEVICE_TIMEOUT_MS_DEFAULT = 10_000;
 const SYNC_TIMEOUT_MS_DEFAULT = 30_000;
 const DEVICE_PORT_DEFAULT = 5403;
 
-/** Votes of a node whose own section says nothing. */
+/** Returns the default votes for a node whose section does not set any. */
 export function readDefaultVotes(root: CheckedSection): number {
   return mergedSections(root, 'quorum')?.integers.get('votes')?.value ?? 1;
 }
@@ -86,7 +86,7 @@ function readDeviceNet(net: CheckedSection | undefined): QuorumDeviceNetConf | u
   };
 }
 
-/** The first word is the default. */
+/** Returns the matching word, or the first word as the default. */
 function oneOf<Word extends string>(
   words: readonly [Word, ...Word[]],
   given: string | undefined,
@@ -108,7 +108,10 @@ function readExpected(
   return undefined;
 }
 
-/** `lowest`, `highest`, or node ids in the order of their right; undefined where it is neither. */
+/**
+ * Reads auto_tie_breaker_node: `lowest`, `highest`, or node IDs in order of precedence. Returns undefined for any
+ * other value.
+ */
 function readTieBreaker(
   section: CheckedSection | undefined,
   ids: readonly NodeId[],

@@ -1,9 +1,9 @@
-/** The votes a configuration amounts to, in words: what is in force, not what is written (T5.43). */
+/** Describes the effective voting rules, which may differ from those written in the file (T5.43). */
 import { formatDuration } from '@holdfast/base';
 import type { EffectiveQuorumConf } from './effective-quorum.ts';
 import type { ConfNode } from './model.ts';
 
-/** One sentence for each rule in force. */
+/** Returns one sentence for each active rule. */
 export function describeCorosyncQuorumRules(
   nodes: readonly ConfNode[],
   quorum: Omit<EffectiveQuorumConf, 'self'>,

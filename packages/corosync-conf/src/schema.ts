@@ -1,39 +1,39 @@
-/** Every section and key that corosync.conf(5) knows (rules T6.10 to T6.14), in one table. */
+/** The schema of every section and key in corosync.conf(5) (rules T6.10 to T6.14). */
 
 export type ConfKeyType =
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
   | {
       readonly kind: 'word';
       readonly words: readonly string[];
-      /** Taken here, and refused by the reference: what they stand for. */
+      /** Values that Holdfast accepts but Corosync rejects, mapped to their valid equivalents. */
       readonly tolerated?: Readonly<Record<string, string>>;
-      /** What the reference takes any other value for, without a word. */
+      /** The value that Corosync silently substitutes for any unrecognized one. */
       readonly otherwise?: string;
-      /** Capitals make no difference. */
+      /** If true, matching is case-insensitive. */
       readonly ignoresCase?: boolean;
     }
   | { readonly kind: 'text' }
-  /** A text that is never shown. */
+  /** A string that is never displayed. */
   | { readonly kind: 'secret' };
 
 export type CorosyncKeyRule = {
   readonly type: ConfKeyType;
-  /** Why the key has no effect here; undefined where it has one. */
+  /** The reason why the key has no effect in Holdfast, or undefined if it has an effect. */
   readonly unused: string | undefined;
-  /** The reference looks at the value only when it starts: a bad one is a refusal, not a fault. */
+  /** True if Corosync checks the value only at startup. An invalid value is then a refusal instead of a parse error. */
   readonly isLate: boolean;
 };
 
 export type CorosyncSectionRule = {
   readonly keys: Readonly<Record<string, CorosyncKeyRule>>;
   readonly sections: Readonly<Record<string, CorosyncSectionRule>>;
-  /** Keys that begin like this are texts, with any name after it. */
+  /** Any key that starts with this prefix is accepted as a string. */
   readonly keyPrefix?: string;
-  /** Why the section has no effect here; undefined where it has one. */
+  /** The reason why the section has no effect in Holdfast, or undefined if it has an effect. */
   readonly unused: string | undefined;
-  /** Its keys and sections are not fixed: everything is accepted. */
+  /** If true, the section accepts any keys and subsections. */
   readonly free: boolean;
-  /** The reference refuses keys it does not know here, and nowhere else. */
+  /** True if Corosync rejects unknown keys in this section. It tolerates them everywhere else. */
   readonly isClosed: boolean;
 };
 
@@ -112,7 +112,7 @@ function section(
   return { keys, sections, unused: undefined, free: false, isClosed: false };
 }
 
-/** Undefined: this section has no such key. */
+/** Returns the rule for a key, or undefined if the section has no such key. */
 export function confKeyRule(
   { keys, keyPrefix }: CorosyncSectionRule,
   key: string,
@@ -251,7 +251,7 @@ const LOG_KEYS = {
   ...used(FACILITY, 'syslog_facility'),
   ...used(word('off', 'on', 'trace'), 'debug'),
 };
-/** Of every line, whichever part writes it. */
+/** Keys that apply to every log line, regardless of subsystem. */
 const LINE_KEYS = {
   ...used(ON_OFF, 'fileline', 'function_name', 'blackbox'),
   ...used(word('off', 'on', 'hires'), 'timestamp'),
@@ -259,7 +259,7 @@ const LINE_KEYS = {
 const FOR_ALL = 'belongs directly in the logging section';
 const SUBSYS_KEYS = unused(FOR_ALL, TEXT, ...Object.keys(LINE_KEYS));
 
-/** The file as a whole. */
+/** The schema of the whole file. */
 export const COROSYNC_CONF_SCHEMA: CorosyncSectionRule = section(
   unused(OLD, TEXT, 'compatibility'),
   {

@@ -1,15 +1,15 @@
-/** From text to a tree of sections (rules T6.1 to T6.3); what the names mean is not decided here. */
+/** Parses the text into a tree of sections (rules T6.1 to T6.3) without interpreting any names. */
 import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
 
 /** One `key: value` line. */
 export type ConfEntry = { readonly key: string; readonly value: string; readonly line: number };
 
-/** What stands between `name {` and `}`, in the order of the file. */
+/** The contents between `name {` and `}`, in file order. */
 export type ConfSection = {
-  /** Empty for the file as a whole. */
+  /** Empty for the root section. */
   readonly name: string;
   readonly line: number;
-  /** Where its closing brace stands; of the file as a whole: one line behind the last. */
+  /** The line of the closing brace. For the root section, the line after the last. */
   readonly end: number;
   readonly entries: readonly ConfEntry[];
   readonly sections: readonly ConfSection[];
@@ -18,21 +18,21 @@ export type ConfSection = {
 type SyntaxTree = {
   readonly root: ConfSection;
   readonly lastLine: number;
-  /** False where braces do not match: what is inside what is then a guess. */
+  /** False if the braces are unbalanced, in which case the nesting is unreliable. */
   readonly balanced: boolean;
 };
 
-/** Bytes in one line, its end not counted; the reference's own limit. */
+/** Maximum line length in bytes, excluding the line terminator. This is Corosync's limit. */
 const LINE_BYTES_MAX = 511;
-/** Far more than any real file has; stops a wrong file from filling memory. */
+/** Maximum number of lines. It far exceeds any real file, and keeps a wrong file from exhausting memory. */
 const LINES_MAX = 20_000;
-/** `resources.system.memory_used` is the deepest the reference knows. */
+/** Maximum nesting depth. The deepest section in Corosync is `resources.system.memory_used`. */
 const DEPTH_MAX = 8;
 
-/** Quotes of word processors, and invisible characters: they would be part of the value. */
+/** Typographic quotes and invisible characters, which would become part of the value. */
 const PASTED_CHARACTERS = /[“”„‟‘’‚‛\u00ad\u200b-\u200f\u2028-\u202e\u2060-\u2064\ufeff]/;
 
-/** Some editors write it in front of UTF-8. */
+/** Some editors write a byte order mark at the start of a UTF-8 file. */
 const BYTE_ORDER_MARK = /^\uFEFF/;
 
 type OpenSection = {
@@ -76,14 +76,14 @@ export function parseConfSyntax(text: string, found: ConfFindings): SyntaxTree {
   return { root, lastLine: Math.max(1, lines.length), balanced };
 }
 
-/** How editors save files that are no plain text to anybody else; undefined where it is one. */
+/** Describes an unsupported encoding or line ending, or returns undefined for plain text. */
 function strangeEncoding(text: string): string | undefined {
   if (text.includes('\0')) return 'the file is saved as UTF-16';
   const isOneLine = text.includes('\r') && !text.includes('\n');
   return isOneLine ? 'the file uses CR-only line endings' : undefined;
 }
 
-/** False where the line breaks the nesting of sections. */
+/** Parses one line. Returns false if the line breaks the nesting of sections. */
 function readLine(open: OpenSection[], raw: string, line: number, found: ConfFindings): boolean {
   const text = raw.replace(/\r$/, '').replace(/^[ \t\u00a0]+|[ \t\u00a0]+$/g, '');
   if (text === '' || text.startsWith('#')) return true;
@@ -193,7 +193,7 @@ function closeSection(
   return true;
 }
 
-/** A line as a message may show it: a password's line is not printed. */
+/** Returns a line as it may appear in a message. A line that contains the secret key is masked. */
 function shown(text: string): string {
   return /^key\b/.test(text) ? 'key: (hidden)' : text.slice(0, 80);
 }

@@ -1,4 +1,4 @@
-/** Timers against each other: what the reference takes and cannot work well with (rules T3.3, T3.4). */
+/** Checks for timer combinations that Corosync accepts but that do not work well (rules T3.3, T3.4). */
 import type { CheckedSection } from './check.ts';
 import { addConfWarning, type ConfFindings } from './fault.ts';
 import type { TotemConf } from './model.ts';
@@ -17,7 +17,7 @@ type Timers = Pick<
 >;
 
 type Relation = {
-  /** The keys that could break it; where none is written, nothing is said. */
+  /** The keys that can violate the relation. No warning is given unless one of them is set explicitly. */
   readonly keys: readonly string[];
   readonly isBroken: (timers: Timers) => boolean;
   readonly what: (timers: Timers) => string;
@@ -65,7 +65,7 @@ const RELATIONS: readonly Relation[] = [
   },
 ];
 
-/** Warns of every relation that a written key breaks, at the line of the first such key. */
+/** Adds a warning for every relation that an explicitly set key violates, at the line of the first such key. */
 export function checkTimerRelations(
   totem: CheckedSection,
   timers: Timers,

@@ -1,4 +1,4 @@
-/** The totem section: timers of the ring, ports, sealing (rules T3.1, T3.2, T6.10, T6.11). */
+/** Reads the totem section: ring timers, ports and encryption (rules T3.1, T3.2, T6.10, T6.11). */
 import { milliseconds } from '@holdfast/base';
 import { type CheckedSection, mergedSections, type ConfValue } from './check.ts';
 import { addConfFault, addConfWarning, type ConfFindings } from './fault.ts';
@@ -7,7 +7,7 @@ import type { TotemConf } from './model.ts';
 import { readCryptoSection } from './crypto-section.ts';
 import { checkTimerRelations } from './timer-relations.ts';
 
-/** No timer of the ring may be shorter (rule T3.1). */
+/** Minimum value of a ring timer (rule T3.1). */
 const TIMER_MS_MIN = 30;
 const HOLD_MS_MIN = 14;
 const TIMERS = [
@@ -20,13 +20,13 @@ const TIMERS = [
   'max_network_delay',
 ] as const;
 
-/** Of these, such short ones are mostly meant in seconds. */
+/** Timers for which a value below the minimum was probably meant as seconds. */
 const IN_SECONDS: ReadonlySet<string> = new Set(['token', 'consensus']);
 
-/** `nodes`: how many members the file lists; `links`: addresses of each. */
+/** The number of nodes in the file, and the number of addresses per node. */
 type RingSize = { readonly nodes: number; readonly links: number };
 
-/** What of the section the nodelist must know before it can be read. */
+/** Returns the transport, which is needed before the nodelist can be read. */
 export function readTransport(root: CheckedSection): TotemConf['transport'] {
   const transport = mergedSections(root, 'totem')?.texts.get('transport')?.value;
   return transport === 'udpu' || transport === 'udp' ? transport : 'knet';
@@ -91,7 +91,7 @@ type Constants = Pick<
   | 'mtu'
 >;
 
-/** What stands for itself: nothing is derived from it or checked against another key. */
+/** Reads the settings that are taken as given, without being derived from other keys. */
 function readConstants(totem: CheckedSection | undefined): Constants {
   const number = reader(totem);
   return {
@@ -110,7 +110,7 @@ function readConstants(totem: CheckedSection | undefined): Constants {
   };
 }
 
-/** A number whose 0 means the default. */
+/** Returns a function that reads an integer and treats 0 as the default. */
 function reader(totem: CheckedSection | undefined): (key: string, absent: number) => number {
   return (key, absent) => nonZero(totem?.integers.get(key)?.value) ?? absent;
 }
@@ -144,7 +144,7 @@ type Timers = Pick<
   | 'downcheckMs'
 >;
 
-/** Rule T3.1: what is derived from what, rounded down as the reference does. */
+/** Derives the timers according to rule T3.1, rounding down as Corosync does. */
 function readTimers(totem: CheckedSection | undefined, tokenMs: number, size: RingSize): Timers {
   const number = reader(totem);
   const coefficient = totem?.integers.get('token_coefficient')?.value ?? 650;
@@ -158,7 +158,7 @@ function readTimers(totem: CheckedSection | undefined, tokenMs: number, size: Ri
     tokenRetransmitMs: milliseconds(retransmit),
     holdMs: milliseconds(number('hold', Math.floor(retransmit * 0.8 - 10))),
     consensusMs: consensus === undefined ? undefined : milliseconds(consensus),
-    // In twelfths: 1.2 × token in floating point can fall just below the whole number.
+    // Multiply by 12 first, because 1.2 × token in floating point can fall just below the exact integer.
     effectiveConsensusMs: milliseconds(consensus ?? Math.floor((effective * 12) / 10)),
     joinMs: milliseconds(number('join', 50)),
     mergeMs: milliseconds(number('merge', 200)),
@@ -166,7 +166,7 @@ function readTimers(totem: CheckedSection | undefined, tokenMs: number, size: Ri
   };
 }
 
-/** Rules T3.2 and T3.3. */
+/** Validates the timers (rules T3.2 and T3.3). */
 function checkTimers(totem: CheckedSection | undefined, timers: Timers, found: ConfFindings): void {
   if (totem === undefined) return;
   const at = (key: string): ConfValue<number> | undefined => totem.integers.get(key);
@@ -221,7 +221,7 @@ function checkConsensus(totem: CheckedSection, timers: Timers, found: ConfFindin
   }
 }
 
-/** The consensus timeout that follows from the token may be below a join that is written. */
+/** Checks that an explicit join timeout does not exceed the consensus timeout derived from the token. */
 function checkJoin(
   totem: CheckedSection,
   { joinMs, effectiveConsensusMs }: Timers,

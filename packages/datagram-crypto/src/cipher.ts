@@ -1,4 +1,4 @@
-/** The two authenticated ciphers, and which of them this host is faster with. */
+/** The two authenticated ciphers, and a benchmark that picks the faster one for this host. */
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { type CipherName, TAG_BYTES } from './header.ts';
@@ -6,12 +6,12 @@ import { type CipherName, TAG_BYTES } from './header.ts';
 const NONCE_BYTES = 12;
 const OPTIONS = { authTagLength: TAG_BYTES } as const;
 
-/** What one datagram is sealed with. */
+/** The parameters for encrypting one datagram. */
 type Sealing = {
   readonly cipher: CipherName;
   readonly key: KeyObject;
   readonly counter: number;
-  /** Authenticated, not encrypted. */
+  /** Additional data, which is authenticated but not encrypted. */
   readonly additional: Buffer;
 };
 
@@ -28,7 +28,7 @@ export function encryptDatagram(
   return { text, tag: machine.getAuthTag() };
 }
 
-/** The plain text, or undefined where the tag does not fit: nothing of it may be used then. */
+/** Returns the plaintext, or undefined if the tag does not match, in which case none of the data may be used. */
 export function decryptDatagram(
   { cipher, key, counter, additional }: Sealing,
   text: Uint8Array,
@@ -46,15 +46,18 @@ export function decryptDatagram(
   }
 }
 
-/** Node types the two names apart; the calls are the same. */
+/** Node.js has separate types for the two cipher names, although the calls are identical. */
 function nameOf(cipher: CipherName): 'aes-256-gcm' {
   return cipher as 'aes-256-gcm';
 }
 
-/** Filled for every datagram: the ciphers copy it at once. */
+/** Reused for every datagram; the ciphers copy it immediately. */
 const nonce = Buffer.alloc(NONCE_BYTES);
 
-/** The counter is the nonce: a key belongs to one incarnation of one sender, so none is used twice with it. */
+/**
+ * Returns the nonce, which is the counter. Each key belongs to one incarnation of one sender, so no nonce is reused
+ * with a key.
+ */
 function nonceOf(counter: number): Buffer {
   nonce.writeUInt32BE(Math.floor(counter / 2 ** 32), 4);
   nonce.writeUInt32BE(counter % 2 ** 32, 8);
@@ -63,17 +66,17 @@ function nonceOf(counter: number): Buffer {
 
 const TRIALS = 300;
 const TRIAL_BYTES = 1400;
-/** ChaCha20 must win clearly, or two hosts of one kind would choose differently by chance. */
+/** ChaCha20 must be clearly faster, or measurement noise would make identical hosts choose differently. */
 const CLEARLY = 0.8;
 
-/** AES-256-GCM, unless this host has no instructions for it and ChaCha20 is faster. About 5 ms. */
+/** Returns AES-256-GCM, unless this host lacks AES instructions and ChaCha20 is faster. Takes about 5 ms. */
 export function fasterCipher(): CipherName {
   const aes = trial('aes-256-gcm');
   const chacha = trial('chacha20-poly1305');
   return chacha < aes * CLEARLY ? 'chacha20-poly1305' : 'aes-256-gcm';
 }
 
-/** Time of the fastest of five rounds, in ms. */
+/** Returns the time of the fastest of five rounds, in milliseconds. */
 function trial(cipher: CipherName): number {
   const key = createSecretKey(Buffer.alloc(32));
   const plain = Buffer.alloc(TRIAL_BYTES);

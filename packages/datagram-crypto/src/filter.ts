@@ -1,19 +1,20 @@
 /**
- * A short keyed checksum of the clear header (HalfSipHash-2-4, 32 bits), checked before any costly cryptography: a
- * flood of forged datagrams then costs a fraction of a microsecond each instead of a key derivation, a
- * cipher and an exception. It protects nothing by itself: what passes is still to be authenticated.
+ * A short keyed checksum of the plaintext header (HalfSipHash-2-4, 32 bits), verified before any expensive
+ * cryptography. Each datagram in a flood of forgeries then costs a fraction of a microsecond instead of a key
+ * derivation, a decryption and an exception. The filter provides no security by itself: datagrams that pass must
+ * still be authenticated.
  */
 
-/** Two words of key. */
+/** The key, as two 32-bit words. */
 export type DatagramFilterKey = readonly [number, number];
 
-/** The four words of the hash, one set for all: nothing here waits. */
+/** The four words of hash state. They can be shared by all calls because hashing is synchronous. */
 let v0 = 0;
 let v1 = 0;
 let v2 = 0;
 let v3 = 0;
 
-/** Of the first `length` bytes; a multiple of four. */
+/** Hashes the first `length` bytes. `length` must be a multiple of four. */
 export function datagramFilterHash(
   [k0, k1]: DatagramFilterKey,
   bytes: Buffer,

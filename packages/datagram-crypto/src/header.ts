@@ -1,20 +1,27 @@
 /**
- * The clear part of every datagram: its sender, the sender's incarnation (epoch), and its number.
+ * The plaintext header of every datagram: the sender, its incarnation (epoch), and the datagram's counter.
  *
- *   0       1       2       3       4        8       16        24       28
- *   | 0x53  | ver 1 | key   | flags | sender | epoch | counter | filter | sealed bytes … tag (16)
+ * 0 magic (0x53)
+ * 1 version (1)
+ * 2 key ID
+ * 3 flags
+ * 4 sender
+ * 8 epoch
+ * 16 counter
+ * 24 filter
+ * 28 ciphertext, followed by the 16-byte tag
  *
- * All of it is authenticated. Numbers are in network order.
+ * Each field is listed with its byte offset. The whole header is authenticated. Numbers are in network byte order.
  */
 import type { NodeId } from '@holdfast/base';
 
 const MAGIC = 0x53;
 const VERSION = 1;
 export const DATAGRAM_HEADER_BYTES = 28;
-/** What the filter is made of. */
+/** Number of header bytes that the filter covers. */
 export const FILTERED_BYTES = 24;
 export const TAG_BYTES = 16;
-/** What sealing adds to a plain text. */
+/** Number of bytes that the header and the tag add to a plaintext. */
 export const CRYPTO_OVERHEAD_BYTES = DATAGRAM_HEADER_BYTES + TAG_BYTES;
 
 const SEALED = 1;
@@ -26,22 +33,22 @@ const HALF = 2 ** 32;
 export type CipherName = 'aes-256-gcm' | 'chacha20-poly1305';
 
 export type DatagramHeader = {
-  /** Undefined: the datagram is clear. */
+  /** Undefined if the datagram is not encrypted. */
   readonly cipher: CipherName | undefined;
-  /** Lowest byte of the key's fingerprint; 0 where the datagram is clear. */
+  /** The lowest byte of the key's fingerprint, or 0 if the datagram is not encrypted. */
   readonly keyId: number;
-  /** Meant for one node alone; the receiver's own id is then authenticated too. */
+  /** Whether the datagram is addressed to a single node. If so, the receiver's ID is authenticated too. */
   readonly isDirected: boolean;
   readonly sender: number;
-  /** The sender's incarnation: rises with every start. */
+  /** The sender's incarnation, which increases with every start. */
   readonly epoch: number;
-  /** From 1 upwards, one for each datagram of the sender, over all links and receivers. */
+  /** Starts at 1 and increases with each datagram of the sender, across all links and receivers. */
   readonly counter: number;
-  /** Keyed checksum of the bytes before it; 0 where the datagram is clear. */
+  /** Keyed checksum of the preceding bytes, or 0 if the datagram is not encrypted. */
   readonly filter: number;
 };
 
-/** Writes all but the filter, which is made of what is written here. */
+/** Writes the header with a zero filter, because the filter is computed from the other fields. */
 export function putDatagramHeader(to: Buffer, header: Omit<DatagramHeader, 'filter'>): void {
   const { cipher, isDirected } = header;
   to[0] = MAGIC;
@@ -61,7 +68,7 @@ export function putFilter(to: Buffer, filter: number): void {
   to.writeUInt32BE(filter, FILTERED_BYTES);
 }
 
-/** The header, or undefined for what is no datagram of ours. */
+/** Returns the header, or undefined if the datagram is not in Holdfast's format. */
 export function getDatagramHeader(from: Buffer): DatagramHeader | undefined {
   if (from.length < DATAGRAM_HEADER_BYTES || from[0] !== MAGIC || from[1] !== VERSION)
     return undefined;
@@ -88,10 +95,13 @@ function cipherOf(flags: number): CipherName | undefined {
   return (flags & CHACHA) !== 0 ? 'chacha20-poly1305' : 'aes-256-gcm';
 }
 
-/** Filled for every datagram. */
+/** Reused for every datagram. */
 const additional = Buffer.alloc(DATAGRAM_HEADER_BYTES + 4);
 
-/** Additional data: the header as sent, and to whom: 0 for everybody. Valid until the next call. */
+/**
+ * Returns the additional authenticated data: the header as sent and the receiver's ID (0 for all nodes). The buffer
+ * is valid until the next call.
+ */
 export function additionalData(header: Buffer, to: NodeId | 'all'): Buffer {
   header.copy(additional, 0, 0, DATAGRAM_HEADER_BYTES);
   additional.writeUInt32BE(to === 'all' ? 0 : to, DATAGRAM_HEADER_BYTES);

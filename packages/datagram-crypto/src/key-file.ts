@@ -1,4 +1,4 @@
-/** The shared key on disk: random bytes that only root may read. */
+/** The shared key file: random bytes that only root may read. */
 import { randomBytes } from 'node:crypto';
 import {
   closeSync,
@@ -14,14 +14,14 @@ import {
 } from 'node:fs';
 import { fail, ok, type Result } from '@holdfast/base';
 
-/** Bytes that a new key has. */
+/** Size of a new key in bytes. */
 const KEY_BYTES = 256;
-/** Fewer are too easy to guess; the reference asks for 128 bytes, and its files are taken. */
+/** Shorter keys are too easy to guess. Corosync requires 128 bytes, so its key files are accepted. */
 const KEY_BYTES_MIN = 32;
-/** More are refused, where the reference cuts them off in silence. */
+/** Longer keys are rejected, whereas Corosync silently truncates them. */
 const KEY_BYTES_MAX = 4096;
 const READABLE_BY_OTHERS = 0o077;
-/** Letters are easier to guess than random bytes; a key written into corosync.conf has at least as many. */
+/** Minimum length of a key written in corosync.conf. Text is easier to guess than random bytes. */
 const KEY_LETTERS_MIN = 32;
 
 export type KeyFault =
@@ -53,13 +53,13 @@ export function describeKeyFault(fault: KeyFault): string {
   }
 }
 
-/** A key that is written into the configuration file `path`. */
+/** Validates a key that is written directly in the configuration file `path`. */
 export function readKeyText(path: string, text: string): Result<Buffer, KeyFault> {
   if (text.length >= KEY_LETTERS_MIN) return ok(Buffer.from(text, 'utf8'));
   return fail({ kind: 'short-text', path, letters: text.length });
 }
 
-/** The key, if it is one and nobody else can read it. */
+/** Returns the key, if it has a valid length and no other user can read it. */
 export function readKeyFile(path: string): Result<Buffer, KeyFault> {
   let file: number;
   try {
@@ -81,7 +81,7 @@ export function readKeyFile(path: string): Result<Buffer, KeyFault> {
   }
 }
 
-/** Writes a new random key with mode 0400; never over one that is there. */
+/** Writes a new random key with mode 0400. Never overwrites an existing file. */
 export function writeKeyFile(path: string): Result<undefined, KeyFault> {
   const side = `${path}.new`;
   try {
@@ -94,7 +94,7 @@ export function writeKeyFile(path: string): Result<undefined, KeyFault> {
     } finally {
       closeSync(file);
     }
-    // A link fails where the name is taken; a rename would replace the cluster's key.
+    // Unlike a rename, a link fails if the name exists, so it cannot replace the cluster's key.
     linkSync(side, path);
     return ok(undefined);
   } catch (cause) {

@@ -1,12 +1,13 @@
 /**
- * A change of keys without downtime, as a pure machine. Every node tells in its pings which keys it
- * takes and which one it seals with; so all can see when the next step is safe:
+ * Key rotation without downtime, as a pure state machine. Every node announces in its pings which keys it accepts and
+ * which one it encrypts with, so each node can tell when the next step is safe:
  *
- *   settled ──a new key is loaded──> offering: seals with the old, takes both
- *   offering ──every reachable peer takes the new──> moving: seals with the new, takes both
- *   moving ──every reachable peer seals with the new, for a while──> settled: takes the new alone
+ * 1. settled to offering, when a new key is loaded: encrypts with the old key and accepts both.
+ * 2. offering to moving, when every reachable peer accepts the new key: encrypts with the new key and accepts both.
+ * 3. moving to settled, when every reachable peer has encrypted with the new key for a grace period: accepts only the
+ *    new key.
  *
- * A peer that cannot be reached is not waited for: it needs the new key before it comes back.
+ * Rotation does not wait for unreachable peers. They need the new key before they can rejoin.
  */
 import {
   instantAfter,
@@ -17,7 +18,7 @@ import {
   type Note,
 } from '@holdfast/base';
 
-/** What a node says about its keys, as fingerprints. */
+/** The keys that a node announces, as fingerprints. */
 export type KeyAnnouncement = { readonly sealsWith: number; readonly takes: readonly number[] };
 
 type RotationPhase =
@@ -26,7 +27,7 @@ type RotationPhase =
   | { readonly kind: 'moving'; readonly old: number; settleAt: Instant | undefined };
 
 export type KeyRotationState = {
-  /** How long all must have been seen with the new key before the old one is forgotten. */
+  /** How long all peers must have used the new key before the old one is dropped. */
   readonly graceMs: Milliseconds;
   key: number;
   phase: RotationPhase;
@@ -34,27 +35,27 @@ export type KeyRotationState = {
 };
 
 export type KeyRotationInput =
-  /** The key file holds another key now. */
+  /** The key file now contains a different key. */
   | { readonly kind: 'load'; readonly key: number }
   | { readonly kind: 'news'; readonly peer: NodeId; readonly announcement: KeyAnnouncement }
-  /** The peers that a link reaches. */
+  /** The peers that are reachable over at least one link. */
   | { readonly kind: 'reachable'; readonly peers: ReadonlySet<NodeId> }
   | { readonly kind: 'tick' };
 
 export type KeyRotationEffect =
-  /** Take what is sealed with these keys, and seal with the first. */
+  /** Accept datagrams encrypted with the keys in `take`, and encrypt with `sealWith`. */
   { readonly kind: 'keys'; readonly sealWith: number; readonly take: readonly number[] } | Note;
 
 export function keyRotation(key: number, graceMs: Milliseconds): KeyRotationState {
   return { graceMs, key, phase: { kind: 'settled' }, peers: new Map() };
 }
 
-/** What this node tells the others. */
+/** Returns this node's announcement to its peers. */
 export function keyAnnouncement({ key, phase }: KeyRotationState): KeyAnnouncement {
   return { sealsWith: key, takes: taken(key, phase) };
 }
 
-/** When a tick is due; undefined: never. */
+/** Returns the time of the next tick, or undefined if none is needed. */
 export function keyRotationDeadline({ phase }: KeyRotationState): Instant | undefined {
   return phase.kind === 'moving' ? phase.settleAt : undefined;
 }

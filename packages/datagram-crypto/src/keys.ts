@@ -1,26 +1,26 @@
 /**
- * Keys: one master from the file, and from it one key for every incarnation of every sender, so that no
- * nonce is ever used twice with one key, even after restarts (HKDF, RFC 5869, with SHA-256).
+ * Key derivation (HKDF, RFC 5869, with SHA-256). A master key is derived from the key file, and from it one key per
+ * incarnation of each sender, so that no nonce is ever reused with a key, even after restarts.
  */
 import { createHmac, createSecretKey, type KeyObject } from 'node:crypto';
 import type { DatagramFilterKey } from './filter.ts';
 import type { CipherName } from './header.ts';
 
 const LABEL = 'holdfast datagram v1';
-/** Datagrams after which an incarnation changes to its next key: counters have 32 bits. */
+/** Number of datagrams after which an incarnation switches to its next key (a 32-bit counter range). */
 const GENERATION = 2 ** 32;
 
 export type MasterKey = {
-  /** Tells keys apart without telling them: 32 bits derived from the key. */
+  /** 32 bits derived from the key, which identify it without revealing it. */
   readonly fingerprint: number;
-  /** Lowest byte of the fingerprint, as it stands in the header. */
+  /** The lowest byte of the fingerprint, as sent in the header. */
   readonly keyId: number;
   readonly secret: KeyObject;
-  /** For the filter in front of the ciphers. */
+  /** The key of the filter that is checked before decryption. */
   readonly filter: DatagramFilterKey;
 };
 
-/** The master of a cluster: the key file's bytes, bound to the cluster's name. */
+/** Derives a cluster's master key from the key file's bytes and the cluster name. */
 export function masterKey(bytes: Uint8Array, clusterName: string): MasterKey {
   // HKDF-Extract is one HMAC with the salt as its key.
   const extracted = createHmac('sha256', `${LABEL}\0${clusterName}`).update(bytes).digest();
@@ -33,7 +33,7 @@ export function masterKey(bytes: Uint8Array, clusterName: string): MasterKey {
   return { fingerprint, keyId: fingerprint & 0xff, secret, filter: words };
 }
 
-/** Which key a datagram is sealed with. */
+/** The values that select a datagram's key. */
 export type KeyUse = {
   readonly cipher: CipherName;
   readonly sender: number;
@@ -41,7 +41,7 @@ export type KeyUse = {
   readonly counter: number;
 };
 
-/** The key of one sender's incarnation; a new one every 2^32 datagrams. Costs one HMAC. */
+/** Derives the key of one sender's incarnation, which changes every 2^32 datagrams. Costs one HMAC. */
 export function datagramKey(master: MasterKey, use: KeyUse): KeyObject {
   const info = Buffer.alloc(29);
   info.write('pkt', 0, 'latin1');
@@ -57,7 +57,7 @@ export function keyGenerationOf(counter: number): number {
   return Math.floor(counter / GENERATION);
 }
 
-/** HKDF-Expand to 32 bytes: its first and only block. */
+/** HKDF-Expand to 32 bytes, which takes a single block. */
 function expand(secret: KeyObject, info: Buffer): KeyObject {
   const block = createHmac('sha256', secret)
     .update(info)

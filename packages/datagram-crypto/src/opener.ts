@@ -1,14 +1,15 @@
 /**
- * The receiving side. A datagram that is not authentic changes nothing here but a counter, and always costs
- * the same: a checksum of its header, and where that fits, one key derivation and one tag at most; no
- * memory, no answer.
+ * Authenticates and decrypts received datagrams. A datagram that is not authentic changes nothing but a counter, and
+ * its cost is bounded: a header checksum and, if that matches, at most one key derivation and one tag check. No state
+ * is kept for it, and no response is sent.
  *
- * A sender's incarnation is known by its epoch. A new one is a candidate until it has answered a ping of
- * ours; only then does it replace the one before it. So recorded datagrams cannot open a connection, even
- * after this node has lost its memory in a restart.
+ * A sender's incarnation is identified by its epoch. A new incarnation is only a candidate until it has answered one
+ * of this node's pings; only then does it replace the previous one. Replayed datagrams therefore cannot open a
+ * connection, even after this node has lost its state in a restart.
  *
- * Epochs come from a disk, and where that was lost, from a clock that may have been wrong before. So a
- * lower epoch is over only as long as the present one is heard.
+ * Epochs are stored on disk. If the disk was lost, they come from a clock that may have been wrong earlier, so a
+ * newer incarnation can have a lower epoch. A lower epoch is therefore treated as stale only while the current
+ * incarnation is still responding.
  */
 import type { KeyObject } from 'node:crypto';
 import type { NodeId } from '@holdfast/base';
@@ -31,23 +32,23 @@ import {
   wasSeenInWindow,
 } from './replay-window.ts';
 
-/** Why a datagram was dropped; each is a counter. */
+/** The reason why a datagram was dropped. Each reason has its own counter. */
 export type DatagramRejection =
   /** Not a datagram of this protocol. */
   | 'garbage'
-  /** From a node that the configuration does not list. */
+  /** Sent by a node that is not in the configuration. */
   | 'unlisted'
-  /** Our own, come back. */
+  /** This node's own datagram, reflected back to it. */
   | 'reflected'
-  /** Clear where sealed ones are due, or sealed where clear ones are. */
+  /** Unencrypted when encryption is enabled, or encrypted when it is disabled. */
   | 'otherMode'
-  /** Sealed with a key that this node does not have. */
+  /** Encrypted with a key that this node does not have. */
   | 'otherKey'
-  /** Its tag does not fit. */
+  /** The authentication tag does not match. */
   | 'forged'
-  /** Seen before, or too old to tell: also the copies that a second link brings. */
+  /** Already seen, or too old to check. Includes duplicates that arrive over a second link. */
   | 'replayed'
-  /** From an earlier incarnation of the sender. */
+  /** Sent by an earlier incarnation of the sender. */
   | 'stale';
 
 export type OpenedDatagram =
@@ -56,11 +57,11 @@ export type OpenedDatagram =
       readonly sender: NodeId;
       readonly epoch: number;
       readonly counter: number;
-      /** The sender's incarnation is proven; otherwise only the answer that proves it may be used. */
+      /** Whether the sender's incarnation is confirmed. If not, only the ping response that confirms it may be used. */
       readonly isProven: boolean;
       readonly plain: Uint8Array;
     }
-  /** `sender` as the header says it: it may be forged. */
+  /** `sender` is taken from the header and may be forged. */
   | { readonly kind: 'rejected'; readonly why: DatagramRejection; readonly sender?: NodeId };
 
 export type OpenerCounters = Readonly<Record<DatagramRejection | 'opened', number>>;
@@ -68,15 +69,15 @@ export type OpenerCounters = Readonly<Record<DatagramRejection | 'opened', numbe
 type OpenerOptions = {
   readonly self: NodeId;
   readonly peers: readonly NodeId[];
-  /** One, or two while keys change; empty: datagrams are clear. */
+  /** The accepted keys: one, two during a key rotation, or none if encryption is disabled. */
   readonly masters: readonly MasterKey[];
 };
 
 export type SealedDatagramOpener = {
   readonly open: (datagram: Buffer) => OpenedDatagram;
-  /** That incarnation of the sender answered a ping of ours with that datagram: it is the present one. */
+  /** Marks an incarnation as the sender's current one, after it answered a ping with the datagram `counter`. */
   readonly confirmSender: (sender: NodeId, epoch: number, counter: number) => void;
-  /** All other peers have stopped answering: after a restart they may use any epoch. */
+  /** Marks all peers outside `reachable` as silent, so that they may use any epoch after a restart. */
   readonly distrustUnreachable: (reachable: ReadonlySet<NodeId>) => void;
   readonly accept: (masters: readonly MasterKey[]) => void;
   readonly setPeers: (peers: readonly NodeId[]) => void;
@@ -95,11 +96,11 @@ type Peer = {
   readonly id: NodeId;
   proven: Session | undefined;
   candidate: Session | undefined;
-  /** The proven incarnation was not heard since it stopped answering. */
+  /** Whether the confirmed incarnation has stopped responding and has not been heard from since. */
   isSilent: boolean;
 };
 
-/** Keys kept for a session: two masters, and two generations around their change. */
+/** Keys cached per session: two master keys times two generations, for the time around a change. */
 const DERIVED_MAX = 4;
 
 class DatagramOpener implements SealedDatagramOpener {
@@ -139,7 +140,7 @@ class DatagramOpener implements SealedDatagramOpener {
     const fresh = session ?? { epoch: header.epoch, window: replayWindow(), derived: [] };
     const plain = this.#authenticate(datagram, header, fresh);
     if (typeof plain === 'string') return this.#reject(plain);
-    // From here on it is authentic.
+    // The datagram is authentic from here on.
     if (session === undefined) peer.candidate = fresh;
     markSeenInWindow(fresh.window, header.counter);
     this.#counters.opened += 1;
@@ -155,7 +156,7 @@ class DatagramOpener implements SealedDatagramOpener {
     peer.proven = peer.candidate;
     peer.candidate = undefined;
     peer.isSilent = false;
-    // What it sent before the proof may have been recorded before we were here.
+    // Datagrams sent before the confirmation may be replays recorded before this node started.
     advanceReplayWindow(peer.proven.window, counter);
   }
 
@@ -223,8 +224,8 @@ export function datagramOpener(options: OpenerOptions): SealedDatagramOpener {
 }
 
 /**
- * The session of that epoch; `over` where a later one is proven and still heard; undefined where it is new.
- * The epoch heard last replaces a candidate.
+ * Returns the session of this epoch, `over` if a later epoch is confirmed and still responding, or undefined if the
+ * epoch is new. The most recently heard epoch replaces the candidate.
  */
 function sessionOf(peer: Peer, epoch: number): Session | 'over' | undefined {
   const { proven, candidate, isSilent } = peer;

@@ -1,6 +1,6 @@
-/** Which datagram numbers of one incarnation were seen: a sliding window over the newest of them. */
+/** Replay protection: a sliding window that records which recent counters of one incarnation have been seen. */
 
-/** Numbers kept apart; older ones count as seen. A power of two. */
+/** Number of counters that are tracked individually; older ones count as seen. Must be a power of two. */
 export const REPLAY_WINDOW_SIZE = 4096;
 const WORDS = REPLAY_WINDOW_SIZE / 32;
 
@@ -10,7 +10,7 @@ export function replayWindow(): ReplayWindow {
   return { highest: 0, bits: new Uint32Array(WORDS) };
 }
 
-/** Asks only; what is not authentic must not change anything. */
+/** Checks a counter without updating the window, because an unauthenticated datagram must not change any state. */
 export function wasSeenInWindow({ highest, bits }: ReplayWindow, counter: number): boolean {
   if (counter > highest) return false;
   if (counter <= highest - REPLAY_WINDOW_SIZE) return true;
@@ -27,7 +27,7 @@ export function markSeenInWindow(window: ReplayWindow, counter: number): void {
     bits[wordOf(counter)] = (bits[wordOf(counter)] ?? 0) | maskOf(counter);
 }
 
-/** Everything up to `counter` counts as seen from now on. */
+/** Marks all counters up to and including `counter` as seen. */
 export function advanceReplayWindow(window: ReplayWindow, counter: number): void {
   const last = Math.min(counter, window.highest);
   for (let each = Math.max(1, window.highest - REPLAY_WINDOW_SIZE + 1); each <= last; each += 1)
@@ -38,7 +38,7 @@ export function advanceReplayWindow(window: ReplayWindow, counter: number): void
   }
 }
 
-/** Clears the places of the next `count` numbers. */
+/** Clears the bits of the next `count` counters. */
 function forget({ highest, bits }: ReplayWindow, count: number): void {
   if (count === REPLAY_WINDOW_SIZE) {
     bits.fill(0);

@@ -1,4 +1,4 @@
-/** The sending side: numbers and seals the datagrams of one incarnation of this node. */
+/** Numbers, encrypts and authenticates the outgoing datagrams of one incarnation of this node. */
 import type { KeyObject } from 'node:crypto';
 import { assert, type NodeId } from '@holdfast/base';
 import { encryptDatagram } from './cipher.ts';
@@ -16,22 +16,25 @@ import { datagramKey, keyGenerationOf, type MasterKey } from './keys.ts';
 
 type SealerOptions = {
   readonly self: NodeId;
-  /** This incarnation; greater than every earlier one of this node, and on disk before the first datagram. */
+  /**
+   * This incarnation's epoch. It must exceed all earlier ones of this node, and be on disk before the first datagram
+   * is sent.
+   */
   readonly epoch: number;
   readonly cipher: CipherName;
-  /** Undefined: datagrams are numbered, and neither encrypted nor authenticated. */
+  /** If undefined, datagrams are numbered but neither encrypted nor authenticated. */
   readonly master: MasterKey | undefined;
 };
 
 export type DatagramSealer = {
   /**
-   * One datagram; the same bytes may go out on several links, and to all where it is for all. It is
-   * written into `room` where that is given and large enough.
+   * Builds one datagram. The same bytes may be sent over several links and, if `to` is `all`, to every node. The
+   * datagram is written into `room` if that buffer is given and large enough.
    */
   readonly seal: (plain: Uint8Array, to: NodeId | 'all', room?: Buffer) => Buffer;
-  /** From the next datagram on. Only a sealing sender has a key to change. */
+  /** Switches to another key, starting with the next datagram. Valid only if encryption is enabled. */
   readonly useKey: (master: MasterKey) => void;
-  /** Datagrams sealed in this incarnation. */
+  /** Returns the number of datagrams built in this incarnation. */
   readonly count: () => number;
 };
 

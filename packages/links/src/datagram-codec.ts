@@ -1,11 +1,11 @@
 /**
- * What is inside a datagram, after it was opened: a bundle of ring frames, a piece of a frame that is
- * too large for one datagram, or a heartbeat. Numbers in network order.
+ * Encodes and decodes the contents of a decrypted datagram: a bundle of ring frames, a fragment of a frame that is
+ * too large for one datagram, or a heartbeat. Numbers are in network byte order.
  *
- *   bundle    1 · { length u16 · frame } …
- *   fragment  2 · frame number u32 · index u16 · count u16 · bytes
- *   ping      3 · link u8 (highest bit: heard) · salt f64 · sent at f64 · size u16 · length u8 · keys · padding
- *   pong      4 · the same, as it was asked
+ * bundle    1 · { length u16 · frame } …
+ * fragment  2 · frame number u32 · index u16 · count u16 · bytes
+ * ping      3 · link u8 (highest bit: `isHeard`) · salt f64 · sent at f64 · size u16 · length u8 · keys · padding
+ * pong      4 · the same fields, echoed from the ping
  */
 
 const BUNDLE = 1;
@@ -14,24 +14,27 @@ const PING = 3;
 const PONG = 4;
 
 export const LINK_BUNDLE_HEADER_BYTES = 1;
-/** What bundling adds to every frame. */
+/** Overhead per frame in a bundle. */
 export const LINK_BUNDLE_FRAME_HEADER_BYTES = 2;
 export const LINK_FRAGMENT_HEADER_BYTES = 9;
 const HEARTBEAT_BYTES = 21;
 const HEARD = 0x80;
-/** Pieces of one frame; more are garbage. */
+/** Maximum number of fragments per frame. A higher count is treated as malformed. */
 export const FRAGMENTS_MAX = 512;
 
 export type LinkHeartbeat = {
   readonly kind: 'ping' | 'pong';
   readonly link: number;
-  /** The asker's secret number of its incarnation: an answer to another one does not have it. */
+  /**
+   * A secret random number that identifies the incarnation that sent the ping. A pong for another incarnation does
+   * not match it.
+   */
   readonly salt: number;
-  /** The asker's clock, in ms; comes back unchanged. */
+  /** The ping sender's clock in milliseconds. The pong echoes it unchanged. */
   readonly sentAt: number;
-  /** The sender takes the receiver's frames: the receiver's incarnation is proven there. */
+  /** Whether the sender has verified the receiver's incarnation and therefore accepts its frames. */
   readonly isHeard: boolean;
-  /** What the datagram was padded to, header and all; 0 where it was not. */
+  /** The size to which the datagram was padded, including headers, or 0 if it was not padded. */
   readonly size: number;
   readonly keyAnnouncement: Uint8Array;
 };
@@ -51,7 +54,7 @@ function view(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** `frames` in one datagram, written at the beginning of `into`; they must fit (`bundledSize`). */
+/** Encodes `frames` as one datagram at the start of `into`, which must be large enough (see `bundledSize`). */
 export function encodeLinkFrameBundle(
   frames: readonly Uint8Array[],
   into: Uint8Array = new Uint8Array(bundledSize(frames)),
@@ -86,7 +89,7 @@ export function encodeFragment({ frame, index, count, bytes }: Omit<Fragment, 'k
   return whole;
 }
 
-/** Padded with zeros to `padded` bytes, if it is shorter. */
+/** Encodes a heartbeat, padding it with zeros to at least `padded` bytes. */
 export function encodeLinkHeartbeat(beat: LinkHeartbeat, padded = 0): Uint8Array {
   const { keyAnnouncement: news } = beat;
   const whole = new Uint8Array(Math.max(padded, HEARTBEAT_BYTES + news.length));
@@ -101,7 +104,7 @@ export function encodeLinkHeartbeat(beat: LinkHeartbeat, padded = 0): Uint8Array
   return whole;
 }
 
-/** What the bytes say, or undefined where they are none of these. */
+/** Decodes a datagram, or returns undefined if it is malformed or of an unknown type. */
 export function decodeLinkDatagram(bytes: Uint8Array): Inside | undefined {
   const [kind = 0] = bytes;
   switch (kind) {

@@ -1,4 +1,7 @@
-/** Pings and what they tell: whether a path carries, in both directions, how fast, and how much. */
+/**
+ * Link heartbeats. Pings determine whether a path works in both directions, its round-trip time, and its maximum
+ * datagram size.
+ */
 import { instantAfter, type Instant, instant, milliseconds, note } from '@holdfast/base';
 import {
   addLinkHeartbeatLoss,
@@ -19,16 +22,19 @@ import type {
 } from './state.ts';
 import { encodeLinkHeartbeat, type LinkHeartbeat } from './datagram-codec.ts';
 
-/** Answers to pings and pings out of turn come no closer together than this. */
+/** Minimum gap before an unscheduled ping, such as one triggered by a peer's ping. */
 const PING_GAP_MS = milliseconds(10);
-/** An unanswered ping is repeated so many times in an interval: lost datagrams are no lost link. */
+/**
+ * Number of times per interval that an unanswered ping is retried, so that a few lost datagrams do not take the link
+ * down.
+ */
 const AGAIN = 10;
-/** A path that was up for less has flapped, and must prove itself for longer. */
+/** A path that goes down sooner than this after coming up is flapping and needs more pongs to come up again. */
 const STEADY_MS = 10_000;
 const BACKOFF_MAX = 16;
-/** Pings of one path that may wait for an answer at a time. */
+/** Maximum number of outstanding pings per path. */
 const UNANSWERED_MAX = 64;
-/** Round trips in the mean weigh as in TCP (RFC 6298): the newest counts for an eighth. */
+/** Weight of the newest sample in the smoothed round-trip time, as in TCP (RFC 6298). */
 const WEIGHT = 1 / 8;
 
 export function newLinkPath(state: LinksState, peer: LinkPeer, link: number): LinkPath {
@@ -53,7 +59,7 @@ export function newLinkPath(state: LinksState, peer: LinkPeer, link: number): Li
   };
 }
 
-/** Does what is due on a path: says that it is down, pings, tries sizes. */
+/** Runs the timers of a path that are due: marks it down on timeout, and sends pings and MTU probes. */
 export function runPathTimers(
   state: LinksState,
   peer: LinkPeer,
@@ -66,7 +72,7 @@ export function runPathTimers(
   for (const size of nextMtuProbes(state, path)) pingPadded(state, path, size);
 }
 
-/** When something is due on a path. */
+/** Returns the time at which the next timer of a path is due. */
 export function pathDueAt(
   state: LinksState,
   path: LinkPath,
@@ -81,7 +87,7 @@ function downAt(path: LinkPath, { pingTimeoutMs }: RedundantLinkSettings): Insta
   return instantAfter(path.lastPongAt, milliseconds(pingTimeoutMs + 2 * path.rtt.mean));
 }
 
-/** An ordinary ping; the next one an interval later, or sooner where this one stays unanswered. */
+/** Sends a regular ping. The next one follows after the ping interval, or sooner if this one gets no response. */
 export function sendLinkPing(
   state: LinksState,
   path: LinkPath,
@@ -117,7 +123,10 @@ function sendBeat(state: LinksState, path: LinkPath, beat: LinkHeartbeat): void 
   state.out.push({ kind: 'transmit', audience: peer, routes: [{ peer, link }], plain });
 }
 
-/** A peer asks: it is answered on the same link, and asked back where we know less of it than it of us. */
+/**
+ * Replies to a peer's ping on the same link. Also pings back if the peer is not yet verified or the path is not yet
+ * up on this side.
+ */
 export function onLinkPing(
   state: LinksState,
   path: LinkPath,
@@ -131,7 +140,10 @@ export function onLinkPing(
   sendLinkPing(state, path, how.settings);
 }
 
-/** A peer answers. True where it answers a ping that this incarnation sent, which proves that the peer is running now. */
+/**
+ * Handles a pong. Returns true if it matches a ping from this incarnation, which proves that the peer is currently
+ * running.
+ */
 export function onLinkPong(
   state: LinksState,
   peer: LinkPeer,
@@ -153,7 +165,7 @@ export function onLinkPong(
   addLinkHeartbeatLoss(state, path, 0);
   if (path.isUp) return true;
   if (!beat.isHeard) {
-    // It answers, but would drop our frames: by its own question it will have found out in a moment.
+    // The peer responds but would still drop our frames. Its own ping will verify us shortly, so retry soon.
     path.pingAt = instantAfter(state.now, PING_GAP_MS);
     return true;
   }
@@ -193,7 +205,7 @@ const WHY: Readonly<Record<LinkDownReason, string>> = {
   restarted: 'the node has restarted and has not responded yet',
 };
 
-/** A link lost is a warning; whether a node is lost is for the ring to find out. */
+/** Marks a path as down. This only logs a warning; the ring decides whether the node is lost. */
 export function markPathDown(
   state: LinksState,
   peer: LinkPeer,

@@ -1,6 +1,6 @@
 /**
- * The links: between the ring's frames and sealed datagrams, as a pure machine. It watches every link
- * to every peer, chooses the way for what the ring sends, and tells what came and what broke.
+ * The link layer, a pure state machine between ring frames and encrypted datagrams. It monitors every link to every
+ * peer, routes outgoing frames, and reports received frames and link failures.
  */
 import { type Instant, instant, type NodeId, note } from '@holdfast/base';
 import {
@@ -29,7 +29,7 @@ import { decodeLinkDatagram, type LinkHeartbeat } from './datagram-codec.ts';
 
 type Datagram = Extract<LinksInput, { kind: 'datagram' }>;
 
-/** How late a tick may come before the time lost counts as our own absence, in ms. */
+/** If a tick is late by this many milliseconds or more, the delay is treated as a stall of the local node. */
 const LATE_MS = 50;
 
 export function links(config: LinksConfig, now: Instant): LinksState {
@@ -73,7 +73,7 @@ export function links(config: LinksConfig, now: Instant): LinksState {
   return state;
 }
 
-/** Takes one input at `now`, and answers with what the world must do, in order. */
+/** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
 export function stepLinks(state: LinksState, input: LinksInput, now: Instant): LinksEffect[] {
   state.now = now;
   state.out = [];
@@ -113,7 +113,10 @@ export function stepLinks(state: LinksState, input: LinksInput, now: Instant): L
   return state.out;
 }
 
-/** The ring cuts its messages by it; told when it changes, and only while somebody is reached. */
+/**
+ * Reports the datagram capacity, which the ring uses to fragment messages. It is reported only when it changes and at
+ * least one peer is reachable.
+ */
 function tellCapacity(state: LinksState): void {
   if (state.out.length === 0) return;
   const datagramBytes = datagramCapacityTo(state, 'all');
@@ -122,12 +125,15 @@ function tellCapacity(state: LinksState): void {
   state.out.push({ kind: 'capacity', datagramBytes });
 }
 
-/** When a tick is due; undefined: never. */
+/** Returns the time at which the next tick is due, or undefined if no timer is pending. */
 export function linksDeadline({ dueAt }: LinksState): Instant | undefined {
   return dueAt;
 }
 
-/** Time in which this node did not run counts against nobody: the silence was ours. */
+/**
+ * Extends the link timeouts by the time for which this node was stalled, so that a local stall is not blamed on the
+ * peers.
+ */
 function excuse(state: LinksState): void {
   const late = state.dueAt === undefined ? 0 : state.now - state.dueAt;
   if (late < LATE_MS) return;
@@ -149,7 +155,7 @@ function everyPath(
   }
 }
 
-/** Does what is due, and finds out when something is due next. */
+/** Runs all timers that are due and computes the next deadline. */
 function work(state: LinksState): void {
   if (!state.hasStarted) return;
   let due = Infinity;
@@ -215,7 +221,7 @@ function onBeat(
   if (state.dueAt === undefined || due < state.dueAt) state.dueAt = due;
 }
 
-/** The peer has restarted: drop its incomplete frames, and count it as unreachable until it answers. */
+/** Handles a peer restart: drops its incomplete frames and treats it as unreachable until it responds. */
 function greet(state: LinksState, peer: LinkPeer): void {
   peer.pieces.clear();
   for (const path of peer.paths.values()) {
@@ -256,7 +262,7 @@ function onInterface(state: LinksState, link: number, payloadBytes: number | und
   });
 }
 
-/** Takes over a configuration: links and peers that are new begin, those that are gone end. */
+/** Applies new settings, adding new links and peers and removing those that are no longer configured. */
 function configure(state: LinksState, settings: LinksSettings): void {
   const wanted = new Set(settings.links.map(({ link }) => link));
   for (const peer of state.peers.values()) {

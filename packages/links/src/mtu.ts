@@ -1,38 +1,47 @@
 /**
- * How large a datagram may be on each path. Larger ones are cheaper, even those that the kernel cuts
- * into packets, as long as hardly anything is lost; and some paths drop what is too large without an
- * error. So sizes are tried with padded pings, upwards one by one. The largest size that was sent is
- * tried again twice a second, whatever it is: a path may get narrower at any time. Where it is not
- * answered and a smaller one is, the smaller one is used. (A program in Node cannot forbid fragmentation
- * nor hear of it.)
+ * Path MTU discovery, which finds the largest usable datagram size for each path.
+ *
+ * Larger datagrams are cheaper, even if the kernel fragments them, as long as loss is very low. Some paths silently
+ * drop oversized packets, so sizes are probed in ascending order with padded pings. Because the path MTU can shrink
+ * at any time, the largest size recently sent is probed again twice a second. If that probe gets no response but a
+ * smaller one does, the smaller size is used. (A Node.js program can neither disable IP fragmentation nor detect it.)
  */
 import { instantAfter, type Instant, instant, milliseconds, note } from '@holdfast/base';
 import type { LinksState, MtuSearch, LinkPath } from './state.ts';
 
-/** What every IPv4 path carries, and every IPv6 path (RFC 791, RFC 8200), less the headers. */
+/**
+ * The UDP payload sizes that every IPv4 path (`ALWAYS`, RFC 791) and every IPv6 path (`USUALLY`, RFC 8200) must
+ * support.
+ */
 const ALWAYS = 508;
 const USUALLY = 1232;
-/** What Ethernet carries in one packet over IPv4. */
+/** The UDP payload of one Ethernet packet over IPv4. */
 const ETHERNET = 1472;
-/** UDP over IPv4 ends at 65,507. */
+/** Stays below the UDP payload limit over IPv4, which is 65,507 bytes. */
 export const LINK_DATAGRAM_BYTES_MAX = 60_000;
 const LARGER = [4096, 8192, 16_384, 32_768, LINK_DATAGRAM_BYTES_MAX];
 
-/** Pings without an answer before a larger size is left alone for a while. */
+/** Number of unanswered probes after which a larger size is abandoned for a while. */
 const TRIES = 3;
-/** The same for a size in use, where a smaller one is answered meanwhile; more where pings are lost. */
+/**
+ * The same limit for a size that is in use, provided that a smaller probe gets a response. Lossy paths get more
+ * tries.
+ */
 const TRIES_IN_USE = 2;
 const TRIES_IF_LOSSY = 4;
 const ANSWER_MS_MIN = 250;
 const ANSWER_MS_MAX = 1000;
-/** A size given up is tried again so soon: it may have been a busy host. */
+/** An abandoned size is retried after this short delay, because the host may only have been busy. */
 const AGAIN_MS = 5000;
 const CONFIRM_MS = milliseconds(500);
-/** The newest ping counts for so much in the loss of a path. */
+/** Weight of the newest ping in a path's loss rate. */
 const LOSS_WEIGHT = 1 / 16;
-/** A datagram of forty packets is lost with any of them: with less loss than this they are tried … */
+/**
+ * Multi-packet datagrams are probed only below this loss rate, because losing any one of up to 40 packets loses the
+ * whole datagram.
+ */
 const LOSS_TO_GROW = 0.02;
-/** … and with more than this no longer used. */
+/** Multi-packet datagrams are no longer used above this loss rate. */
 const LOSS_TO_SHRINK = 0.1;
 const NEVER = instant(Infinity);
 
@@ -48,7 +57,7 @@ export function newMtuSearch({ settings }: LinksState): MtuSearch {
   };
 }
 
-/** The sizes to try on a link, ascending. */
+/** Returns the sizes to probe on a link, in ascending order. */
 function mtuCandidates(state: LinksState, link: number): readonly number[] {
   const whole = state.interfaces.get(link) ?? USUALLY;
   const most = state.settings.datagramBytes ?? LINK_DATAGRAM_BYTES_MAX;
@@ -56,14 +65,17 @@ function mtuCandidates(state: LinksState, link: number): readonly number[] {
   return [...new Set(rungs.filter((each) => each <= most))].sort((a, b) => a - b);
 }
 
-/** One more ping was answered (0) or not (1). Lossy paths go back to datagrams of one packet. */
+/**
+ * Updates the loss rate with one ping that was answered (0) or lost (1). A lossy path falls back to single-packet
+ * datagrams.
+ */
 export function addLinkHeartbeatLoss(state: LinksState, path: LinkPath, lost: 0 | 1): void {
   path.loss += (lost - path.loss) * LOSS_WEIGHT;
   const one = onePacket(state, path);
   if (path.loss > LOSS_TO_SHRINK && path.mtu.bytes > one) shrinkTo(state, path, one);
 }
 
-/** What the interface sends in one piece. */
+/** Returns the largest datagram that the interface sends without fragmentation. */
 function onePacket(state: LinksState, { link }: LinkPath): number {
   const whole = state.interfaces.get(link) ?? USUALLY;
   return Math.min(whole, state.settings.datagramBytes ?? whole);
@@ -73,21 +85,22 @@ function shrinkTo(state: LinksState, { mtu }: LinkPath, bytes: number): void {
   mtu.bytes = bytes;
   mtu.isConfirmed = true;
   mtu.probe = undefined;
-  // What was sent in the larger size is sent again in this one: it is looked at without waiting for that.
+  // Data sent at the larger size will be retransmitted at this size, so probe it now instead of waiting for that
+  // traffic.
   mtu.usedBytes = bytes;
   mtu.confirmAt = state.now;
   const wait = Math.min(state.settings.mtuIntervalMs, AGAIN_MS);
   mtu.searchAt = instantAfter(state.now, milliseconds(wait));
 }
 
-/** A path has come up: its size is tried, then larger ones. */
+/** Starts discovery on a path that has come up. The current size is probed first, then larger ones. */
 export function startMtuSearch(state: LinksState, path: LinkPath): void {
   path.mtu.probe = undefined;
   path.mtu.searchAt = state.settings.datagramBytes === undefined ? state.now : NEVER;
   path.mtu.confirmAt = state.now;
 }
 
-/** The size is now given by hand, or no longer: begins anew. */
+/** Restarts discovery after the manually configured size was set, changed or removed. */
 export function restartMtuSearch(state: LinksState, path: LinkPath): void {
   Object.assign(path.mtu, newMtuSearch(state));
   if (path.isUp) startMtuSearch(state, path);
@@ -99,7 +112,7 @@ export function stopMtuSearch({ mtu }: LinkPath): void {
   mtu.confirmAt = NEVER;
 }
 
-/** A datagram of that size goes out: whether such ones pass is asked again soon. */
+/** Records that a datagram of this size is being sent, so that the size is probed again soon. */
 export function notePathMtuUse(state: LinksState, { mtu }: LinkPath, bytes: number): void {
   if (bytes <= ALWAYS || bytes <= mtu.usedBytes) return;
   const isFirst = mtu.usedBytes === 0;
@@ -109,14 +122,14 @@ export function notePathMtuUse(state: LinksState, { mtu }: LinkPath, bytes: numb
   if (state.dueAt === undefined || soonest < state.dueAt) state.dueAt = soonest;
 }
 
-/** When something is due here. */
+/** Returns the time at which the next discovery timer is due. */
 export function mtuSearchDueAt({ mtu, isUp }: LinkPath): Instant {
   if (!isUp) return NEVER;
   if (mtu.probe !== undefined) return mtu.probe.answerBy;
   return mtu.usedBytes > 0 ? instant(Math.min(mtu.searchAt, mtu.confirmAt)) : mtu.searchAt;
 }
 
-/** The sizes to ping with now, if any are due. Called when time has passed. */
+/** Returns the probe sizes that are due now, if any. Called on timer ticks. */
 export function nextMtuProbes(state: LinksState, path: LinkPath): readonly number[] {
   const { mtu } = path;
   if (mtuSearchDueAt(path) > state.now) return [];
@@ -126,13 +139,16 @@ export function nextMtuProbes(state: LinksState, path: LinkPath): readonly numbe
     mtu.usedBytes = 0;
     return [probe(state, path, used)];
   }
-  // An idle path is asked for one packet: what it carries is to be known before it is needed.
+  // Probe the single-packet size even on an idle path, so that its MTU is known before it is needed.
   const next = mtu.isConfirmed ? rungAfter(state, path) : mtu.bytes;
   if (next === undefined) rest(state, path);
   return [probe(state, path, next ?? Math.min(mtu.bytes, onePacket(state, path)))];
 }
 
-/** Not answered in time: asked again, and for smaller sizes too, to know whether the size is the cause. */
+/**
+ * Handles a probe timeout. Retries the probe and also probes smaller sizes, to find out whether the size is the
+ * cause.
+ */
 function onSilence(
   state: LinksState,
   path: LinkPath,
@@ -149,7 +165,7 @@ function onSilence(
   return [...smaller, probe(state, path, bytes, { tries: tries + 1, passed })];
 }
 
-/** A padded ping was answered, perhaps late. The next size to try, if any. */
+/** Handles the response to a probe, which may be late. Returns the next size to probe, if any. */
 export function onMtuProbeAnswered(
   state: LinksState,
   path: LinkPath,
@@ -175,7 +191,7 @@ export function onMtuProbeAnswered(
   return undefined;
 }
 
-/** One packet may always be tried; several in a datagram only where hardly anything is lost. */
+/** A single-packet size may always be probed. A multi-packet size is allowed only if loss is very low. */
 function mayUse(state: LinksState, path: LinkPath, bytes: number): boolean {
   return bytes <= onePacket(state, path) || path.loss < LOSS_TO_GROW;
 }
@@ -196,7 +212,10 @@ function probe(
   return bytes;
 }
 
-/** That size does not pass. The present one stands where it is smaller; else the largest that was answered. */
+/**
+ * Abandons a size that does not get through. Keeps the current size if it is smaller; otherwise falls back to the
+ * largest size that got a response.
+ */
 function giveUp(
   state: LinksState,
   path: LinkPath,
@@ -207,13 +226,13 @@ function giveUp(
   if (bytes <= mtu.bytes) shrinkTo(state, path, passed > 0 ? passed : Math.min(bytes, USUALLY));
   else {
     rest(state, path);
-    // Not even the present size was answered: it is looked at by itself.
+    // Even the current size got no response, so probe it separately.
     if (passed < mtu.bytes) mtu.usedBytes = mtu.bytes;
   }
   if (passed > 0 && bytes <= onePacket(state, path)) tellNarrow(state, path, true);
 }
 
-/** A path that carries less than the interface sends is for the operator to mend. */
+/** Logs when the path MTU falls below the interface MTU, which the operator should fix, and when it recovers. */
 function tellNarrow(state: LinksState, path: LinkPath, isNarrow: boolean): void {
   const { mtu, link, peer } = path;
   if (mtu.isNarrow === isNarrow) return;

@@ -1,15 +1,18 @@
-/** Pieces of frames of one peer, until a frame is whole. Bounded: a frame whose rest is lost gives way. */
+/**
+ * Reassembles the fragmented frames of one peer. Memory is bounded: an incomplete frame is eventually evicted by
+ * newer ones.
+ */
 import type { Fragment } from './datagram-codec.ts';
 
-/** Frames of one peer that may be unfinished at a time. */
+/** Maximum number of frames per peer that are tracked at a time. */
 const OPEN_MAX = 8;
 
 type Open = { readonly pieces: (Uint8Array | undefined)[]; missing: number };
 
-/** Frames by their number, oldest first: unfinished ones, and finished ones while copies may come. */
+/** Frames by frame number, oldest first. Completed frames stay in the map so that duplicate fragments are ignored. */
 export type FragmentReassembly = Map<number, Open>;
 
-/** The frame that this piece completes, if it does. */
+/** Adds a fragment. Returns the frame if it is now complete, otherwise undefined. */
 export function addFragment(open: FragmentReassembly, fragment: Fragment): Uint8Array | undefined {
   const { frame, index, count, bytes } = fragment;
   const known = open.get(frame);

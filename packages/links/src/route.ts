@@ -1,4 +1,4 @@
-/** Frames to datagrams: which links they take, how many share one, and how large ones are cut. */
+/** Packs frames into datagrams: selects the links, bundles small frames, and fragments large ones. */
 import type { NodeId } from '@holdfast/base';
 import { notePathMtuUse } from './mtu.ts';
 import type { LinksState, OutFrame, LinkPath, LinkPeer, LinkRoute } from './state.ts';
@@ -11,22 +11,26 @@ import {
   FRAGMENTS_MAX,
 } from './datagram-codec.ts';
 
-/** The largest datagram there is. */
+/** Large enough for any datagram. */
 const SCRATCH_BYTES = 65_536;
-/** More in one step get room of their own. */
+/** Maximum number of reusable buffers. Further datagrams in the same step get newly allocated buffers. */
 const SCRATCH_MAX = 32;
-/** Below this share of lost datagrams the ring's own repetition is enough. */
+/** Below this datagram loss rate, the ring's own retransmission is sufficient. */
 const LOSS_TO_REPEAT = 0.02;
 const COPIES_MAX = 6;
 const LOST_FRAMES_MAX = 0.1;
 
-/** Sends what the ring sends in one go. Frames for the same receivers share datagrams, in order. */
+/**
+ * Sends one batch of frames from the ring. Consecutive frames for the same recipients share datagrams, and their
+ * order is preserved.
+ */
 export function sendFramesOnLinks(state: LinksState, frames: readonly OutFrame[]): void {
   const onlyPeer = state.peers.size === 1 ? [...state.peers.keys()][0] : undefined;
   let batch: Uint8Array[] = [];
   let to: NodeId | 'all' = 'all';
   for (const frame of frames) {
-    // Where there is one peer, everybody is that peer, and the token travels with the messages.
+    // With a single peer, multicast and unicast have the same recipient, so the token can share a datagram with
+    // messages.
     const target = onlyPeer ?? frame.to;
     if (target !== to && batch.length > 0) {
       sendBatch(state, to, batch);
@@ -66,7 +70,7 @@ function sendBatch(state: LinksState, to: NodeId | 'all', frames: readonly Uint8
   flush();
 }
 
-/** Room for one datagram, nobody else's in this step. */
+/** Returns a buffer for one datagram that is not reused within this step. */
 function scratch(state: LinksState): Uint8Array {
   const index = state.scratchUsed;
   state.scratchUsed += 1;
@@ -98,18 +102,19 @@ function sendPieces(
 }
 
 /**
- * How often to send every piece, so that all of them arrive in nine of ten cases. The ring sends a frame
- * again as a whole: of 40 pieces over a path that loses a fifth, one would always be missing.
+ * Returns how many copies of each fragment to send so that the whole frame arrives with 90% probability. The ring
+ * retransmits only whole frames, so without copies a frame of 40 fragments would almost never get through a path with
+ * 20% loss.
  */
 function copiesOf(state: LinksState, to: NodeId | 'all', pieces: number): number {
   const paths = audience(state, to).flatMap((peer) => [...peer.paths.values()]);
-  // A ping is lost on its way there or on its way back.
+  // Convert the round-trip loss of pings to a one-way loss rate.
   const lost = 1 - Math.sqrt(1 - Math.max(0, ...paths.map(({ isUp, loss }) => (isUp ? loss : 0))));
   if (lost < LOSS_TO_REPEAT) return 1;
   return Math.min(COPIES_MAX, Math.ceil(Math.log(LOST_FRAMES_MAX / pieces) / Math.log(lost)));
 }
 
-/** The largest UDP payload that all of them take; undefined where nobody is reached. */
+/** Returns the largest UDP payload that all recipients can receive, or undefined if none is reachable. */
 export function datagramCapacityTo(state: LinksState, to: NodeId | 'all'): number | undefined {
   let bytes = Infinity;
   for (const peer of audience(state, to))
@@ -138,7 +143,7 @@ function transmit(state: LinksState, to: NodeId | 'all', plain: Uint8Array): voi
   state.out.push({ kind: 'transmit', audience: to, routes, plain });
 }
 
-/** The links that the next datagram to a peer takes (rule T4.2). */
+/** Returns the links to use for the next datagram to a peer (rule T4.2). */
 function chosen(state: LinksState, peer: LinkPeer): readonly LinkPath[] {
   const usable = [...peer.paths.values()].filter(({ isUp }) => isUp);
   const [first] = usable;

@@ -1,25 +1,25 @@
-/** What the link machine knows, takes and asks for. */
+/** The state, inputs and effects of the link state machine. */
 import type { Instant, Milliseconds, NodeId, Note } from '@holdfast/base';
 import type { FragmentReassembly } from './reassembly.ts';
 
-/** How several links to one peer share its traffic. */
+/** How traffic is distributed over multiple links to one peer. */
 export type RedundantLinkMode =
-  /** The one with the highest priority; the others wait for its end. */
+  /** Uses the link with the highest priority. The others are on standby until it fails. */
   | 'passive'
-  /** Everything on every link; the receiver drops the copies. */
+  /** Sends everything on every link. The receiver drops the duplicates. */
   | 'active'
-  /** Each datagram on the next. */
+  /** Round robin: sends each datagram on the next link. */
   | 'rr';
 
 export type RedundantLinkSettings = {
-  /** 0 to 7. */
+  /** The link number, 0 to 7. */
   readonly link: number;
-  /** 0 to 255: the highest goes first; among equals the lowest number. */
+  /** The priority, 0 to 255. The highest priority is preferred, and the lowest link number breaks a tie. */
   readonly priority: number;
   readonly pingIntervalMs: Milliseconds;
-  /** Without an answer for so long, a link is down. */
+  /** Time without a response after which the link is marked down. */
   readonly pingTimeoutMs: Milliseconds;
-  /** Answers after which a link is up. */
+  /** Number of pongs required to mark the link up. */
   readonly pongCount: number;
 };
 
@@ -27,50 +27,55 @@ export type LinksSettings = {
   readonly peers: readonly NodeId[];
   readonly links: readonly RedundantLinkSettings[];
   readonly mode: RedundantLinkMode;
-  /** The largest UDP payload, by hand; undefined: it is found. */
+  /** The manually configured maximum UDP payload, or undefined to discover it automatically. */
   readonly datagramBytes: number | undefined;
-  /** How often a larger datagram is tried. */
+  /** Interval between probes for a larger datagram size. */
   readonly mtuIntervalMs: Milliseconds;
 };
 
 export type LinksConfig = LinksSettings & {
-  /** A random number of this incarnation, below 2^48. */
+  /** A random number below 2^48 that is specific to this incarnation. */
   readonly salt: number;
-  /** What the sealing adds to every datagram. */
+  /** Bytes that encryption and authentication add to every datagram. */
   readonly overheadBytes: number;
 };
 
-/** A way to a peer. */
+/** A route to a peer. */
 export type LinkRoute = { readonly peer: NodeId; readonly link: number };
 
 export type OutFrame = { readonly to: NodeId | 'all'; readonly bytes: Uint8Array };
 
 export type LinksInput =
   | { readonly kind: 'start' }
-  /** An opened datagram, as it came in on `link`. */
+  /** A decrypted datagram that was received on `link`. */
   | {
       readonly kind: 'datagram';
       readonly link: number;
       readonly sender: NodeId;
       readonly epoch: number;
       readonly counter: number;
-      /** The sender's incarnation was proven before. */
+      /** Whether the sender's incarnation has already been verified. */
       readonly isProven: boolean;
       readonly plain: Uint8Array;
     }
-  /** What the ring sends in one go, in order. */
+  /** One batch of frames from the ring, in order. */
   | { readonly kind: 'frames'; readonly frames: readonly OutFrame[] }
-  /** The local end of a link: its interface is there, with this largest unfragmented UDP payload, or gone. */
+  /**
+   * A change of a link's local interface. `payloadBytes` is its largest unfragmented UDP payload, or undefined if the
+   * interface is gone.
+   */
   | { readonly kind: 'interface'; readonly link: number; readonly payloadBytes: number | undefined }
   | { readonly kind: 'configure'; readonly settings: LinksSettings }
-  /** What every ping tells from now on; at most 255 bytes. */
+  /** Sets the key announcement that every ping carries from now on (at most 255 bytes). */
   | { readonly kind: 'news'; readonly keyAnnouncement: Uint8Array }
   | { readonly kind: 'tick' };
 
 export type LinkDownReason = 'silent' | 'no-interface' | 'removed' | 'restarted';
 
 export type LinksEffect =
-  /** Seal once for `audience`, and send the same bytes on each route. `plain` is valid until the next step. */
+  /**
+   * Encrypt `plain` once for `audience` and send the same bytes on each route. `plain` is valid until the next step.
+   */
   | {
       readonly kind: 'transmit';
       readonly audience: NodeId | 'all';
@@ -79,7 +84,7 @@ export type LinksEffect =
     }
   /** A frame for the ring. */
   | { readonly kind: 'deliver'; readonly from: NodeId; readonly bytes: Uint8Array }
-  /** The sender's incarnation answered a ping with that datagram, so it is the current one. */
+  /** This datagram was a response to our ping, so the sender's incarnation is the current one. */
   | {
       readonly kind: 'prove';
       readonly sender: NodeId;
@@ -98,15 +103,18 @@ export type LinksEffect =
       readonly link: number;
       readonly why: LinkDownReason;
     }
-  /** The peer has its first link, or has lost its last one. A hint; the ring decides by its token. */
+  /**
+   * The first link to the peer came up, or the last one went down. This is only a hint; the ring decides based on its
+   * token.
+   */
   | { readonly kind: 'reachable' | 'unreachable'; readonly peer: NodeId }
-  /** The largest UDP payload that every peer in reach takes now; for whoever cuts messages. */
+  /** The largest UDP payload that every reachable peer can currently receive. Used for fragmenting messages. */
   | { readonly kind: 'capacity'; readonly datagramBytes: number }
-  /** What a peer tells in its pings has changed. */
+  /** The key announcement in a peer's pings has changed. */
   | { readonly kind: 'news'; readonly peer: NodeId; readonly keyAnnouncement: Uint8Array }
   | Note;
 
-/** Round trips of one path, in ms. */
+/** Round-trip times of one path, in milliseconds. */
 export type LinkRoundTrips = {
   count: number;
   last: number;
@@ -116,9 +124,12 @@ export type LinkRoundTrips = {
 };
 
 export type MtuSearch = {
-  /** The largest datagram that passed, as UDP payload; at first one that should. */
+  /** The largest UDP payload known to get through. Initially a size that is assumed to work. */
   bytes: number;
-  /** What is being tried, and the largest smaller size that was answered meanwhile; 0: none. */
+  /**
+   * The probe in progress. `passed` is the largest smaller size that has gotten a response in the meantime, or 0 if
+   * none.
+   */
   probe:
     | {
         readonly bytes: number;
@@ -127,15 +138,15 @@ export type MtuSearch = {
         readonly answerBy: Instant;
       }
     | undefined;
-  /** When a larger one is tried again. */
+  /** When to probe a larger size again. */
   searchAt: Instant;
-  /** When the sizes in use are tried again. */
+  /** When to probe the size in use again. */
   confirmAt: Instant;
-  /** The largest datagram sent since then; 0: none that could be too large. */
+  /** The largest datagram sent since the last confirmation probe, or 0 if none could have been too large. */
   usedBytes: number;
-  /** `bytes` itself has passed, and is no mere assumption. */
+  /** Whether `bytes` was confirmed rather than assumed. */
   isConfirmed: boolean;
-  /** It carries less than the interface sends in one packet, and the operator was told. */
+  /** Whether the path MTU is below the interface MTU and a warning has been logged. */
   isNarrow: boolean;
 };
 
@@ -143,19 +154,19 @@ export type LinkPath = {
   readonly peer: NodeId;
   readonly link: number;
   isUp: boolean;
-  /** Answers in a row, while it is down. */
+  /** Number of consecutive pongs received while the path is down. */
   pongs: number;
-  /** How many times `pongCount` it takes to come up: more after flapping. */
+  /** Multiplier for `pongCount`, which increases when the path flaps. */
   backoff: number;
   upSince: Instant;
   lastPongAt: Instant;
-  /** When this node last pinged on it; never twice within a moment. */
+  /** When this node last sent a ping on the path. Used to rate-limit pings. */
   lastPingAt: Instant;
   pingAt: Instant;
   readonly rtt: LinkRoundTrips;
-  /** When the pings were sent that have no answer yet; the oldest first. */
+  /** Send times of the outstanding pings, oldest first. */
   readonly unanswered: number[];
-  /** Share of pings that never had an answer, of late: 0 to 1. Late ones are not lost. */
+  /** The recent ping loss rate, from 0 to 1. Late responses do not count as lost. */
   loss: number;
   readonly mtu: MtuSearch;
   sent: number;
@@ -169,7 +180,7 @@ export type LinkPeer = {
   isReachable: boolean;
   keyAnnouncement: Uint8Array;
   readonly pieces: FragmentReassembly;
-  /** For `rr`. */
+  /** The round-robin position in `rr` mode. */
   turn: number;
 };
 
@@ -179,13 +190,13 @@ export type LinkCounters = Record<
   | 'framesSent'
   | 'framesReceived'
   | 'fragmentsSent'
-  /** Inside of an authentic datagram, and yet none of ours. */
+  /** Authenticated datagrams whose contents could not be decoded. */
   | 'malformed'
-  /** From an incarnation of the peer that has not answered us yet. */
+  /** Datagrams from a peer incarnation that has not yet responded to our pings. */
   | 'unproven'
-  /** Pings that came in on another link than they name: cables or addresses are crossed. */
+  /** Pings that arrived on a different link than the one they name, which indicates swapped cables or addresses. */
   | 'misrouted'
-  /** Frames for peers that no link reaches. */
+  /** Frames for peers that are not reachable on any link. */
   | 'unroutable',
   number
 >;
@@ -195,17 +206,20 @@ export type LinksState = {
   readonly salt: number;
   readonly overheadBytes: number;
   readonly peers: Map<NodeId, LinkPeer>;
-  /** Per link: the largest UDP payload that its interface takes whole; absent where there is no interface. */
+  /**
+   * For each link, the largest UDP payload that its interface sends unfragmented. Links without an interface are
+   * absent.
+   */
   readonly interfaces: Map<number, number>;
   keyAnnouncement: Uint8Array;
   nextFrame: number;
-  /** Room for the bundles of one step, used again in the next: new room for each would be garbage soon. */
+  /** Buffers for the bundles of one step. They are reused in the next step to avoid garbage collection overhead. */
   readonly scratch: Uint8Array[];
   scratchUsed: number;
   readonly counters: LinkCounters;
-  /** The capacity last told. */
+  /** The most recently reported capacity. */
   capacity: number;
-  /** When a tick is due. */
+  /** When the next tick is due. */
   dueAt: Instant | undefined;
   out: LinksEffect[];
   now: Instant;

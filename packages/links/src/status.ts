@@ -1,4 +1,4 @@
-/** The state of the links, for status output. Changes nothing. */
+/** Reads the state of the links for status output, without side effects. */
 import type { NodeId } from '@holdfast/base';
 import type { LinkCounters, LinksState } from './state.ts';
 
@@ -6,17 +6,17 @@ export type LinkPathStatus = {
   readonly peer: NodeId;
   readonly link: number;
   readonly state: 'up' | 'down' | 'no-interface';
-  /** Round trips in ms; undefined before the first. */
+  /** Round-trip times in milliseconds, or undefined before the first sample. */
   readonly rttMs:
     | { readonly last: number; readonly mean: number; readonly min: number; readonly max: number }
     | undefined;
   /** The largest UDP payload in use. */
   readonly datagramBytes: number;
-  /** Something on the way loses packets that the interface sends whole. */
+  /** Whether the path drops packets that fit the interface MTU. */
   readonly isNarrow: boolean;
   readonly datagramsSent: number;
   readonly datagramsReceived: number;
-  /** How often it went down. */
+  /** Number of times that the path has gone down. */
   readonly downs: number;
 };
 

@@ -1,4 +1,4 @@
-/** Orders between two memberships: what an operator asks, what the device and time have brought. */
+/** Applies voting orders between membership changes: operator requests, quorum device votes and timeouts. */
 import { type Instant, type NodeId, note } from '@holdfast/base';
 import { onQuorumRereadOrder, startQuorumReload } from './conf-reload.ts';
 import { answerQuorumAsk, countVotes } from './count.ts';
@@ -8,10 +8,10 @@ import { recountQuorumVotes, type QuorumState, tallyVotes } from './state.ts';
 import { quorumMemberName, quorumView } from './view.ts';
 import { votesNeeded } from './votes.ts';
 
-/** Asks that may wait for their place in the stream at once. */
+/** Maximum number of requests that may be waiting for delivery at a time. */
 const ASKS_MAX = 64;
 
-/** An operator's ask: refused here where it is wrong already, else said in the stream. */
+/** Handles an operator's request. Rejects it locally if it is already invalid, otherwise multicasts it. */
 export function onQuorumAsk(state: QuorumState, id: string, ask: QuorumAsk): QuorumEffect[] {
   const refusal =
     state.members.length === 0
@@ -37,7 +37,7 @@ function orderFor(id: string, ask: QuorumAsk): QuorumVotingOrder {
   }
 }
 
-/** Why it cannot be done, with the way out; undefined where it can (T5.27). */
+/** Returns the reason why the request must be refused, including the fix, or undefined if it is allowed (T5.27). */
 function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
   const { total, needed } = tallyVotes(state);
   switch (ask.kind) {
@@ -62,7 +62,7 @@ function refusalOf(state: QuorumState, ask: QuorumAsk): string | undefined {
   }
 }
 
-/** An order in its place in the stream: the same on every member. */
+/** Applies a delivered order. Every member applies it at the same point in the message order, with the same result. */
 export function onQuorumVotingOrder(
   state: QuorumState,
   from: NodeId,
@@ -116,7 +116,7 @@ function onOperator(
   return [...counted, ...answerQuorumAsk(state, from, order.ask, { isDone: true, text: outcome })];
 }
 
-/** Counts again after what was done; the new count is reported where it differs. */
+/** Recounts the votes after an order. The new count is reported if it has changed or if the order produced effects. */
 function recounted(state: QuorumState, effects: QuorumEffect[]): QuorumEffect[] {
   if (state.pendingUntil !== undefined) return effects;
   const before = JSON.stringify(quorumView(state));
@@ -127,7 +127,7 @@ function recounted(state: QuorumState, effects: QuorumEffect[]): QuorumEffect[] 
     : [...effects, { kind: 'quorum', view: seen }];
 }
 
-/** Who is left after the window is all that is expected from now on. */
+/** Lowers the expected votes to those of the members that remain after the last_man_standing window. */
 function shrink(state: QuorumState, left: number): QuorumEffect[] {
   state.shrinkAt = undefined;
   if (!state.isQuorate || left >= state.expectedVotes || left < tallyVotes(state).total) return [];

@@ -1,6 +1,6 @@
 /**
- * A reload: every member reads its own file again, and all take over what they read, at one place in
- * the stream, or none does (T6.30, T6.32).
+ * Reloads corosync.conf. Every member rereads its own file. Then either all members apply what they read, at the same
+ * point in the message order, or none does (T6.30, T6.32).
  */
 import { type NodeId, note } from '@holdfast/base';
 import { answerQuorumAsk } from './count.ts';
@@ -9,7 +9,7 @@ import type { QuorumEffect, QuorumInput } from './protocol.ts';
 import type { QuorumState, QuorumReload } from './state.ts';
 import { quorumMemberName, differingQuorumDigests } from './view.ts';
 
-/** The order to read again, in its place: everybody does. */
+/** Handles a delivered reload order, which makes every member reread its file. */
 export function startQuorumReload(state: QuorumState, from: NodeId, ask: string): QuorumEffect[] {
   if (state.reload !== undefined) {
     return answerQuorumAsk(state, from, ask, {
@@ -22,7 +22,7 @@ export function startQuorumReload(state: QuorumState, from: NodeId, ask: string)
   return [{ kind: 'reread', of }];
 }
 
-/** A new membership ends a reload that not all members have answered; nothing was taken over. */
+/** Aborts a reload on a membership change if not all members have responded. Nothing has been applied at that point. */
 export function stopQuorumReload(state: QuorumState): QuorumEffect[] {
   if (state.reload === undefined) return [];
   state.reload = undefined;
@@ -31,7 +31,7 @@ export function stopQuorumReload(state: QuorumState): QuorumEffect[] {
   ];
 }
 
-/** What this member's file says now: kept, and told to all. */
+/** Stages the configuration that this member has reread and multicasts the result. */
 export function onQuorumReread(
   state: QuorumState,
   of: string,
@@ -54,7 +54,7 @@ function told(reading: Omit<QuorumVotingOrder & { kind: 'reread' }, 'kind'>): Qu
   return { kind: 'order', order: { kind: 'reread', ...reading } };
 }
 
-/** One member's reading, in its place; the last one settles it for all. */
+/** Handles one member's delivered result. The last result decides the reload for all members. */
 export function onQuorumRereadOrder(
   state: QuorumState,
   from: NodeId,
@@ -80,7 +80,10 @@ export function onQuorumRereadOrder(
   ];
 }
 
-/** Which member cannot read its file, or has another one than the member that asked; undefined: all are alike. */
+/**
+ * Returns an error naming the members whose file is unreadable or differs from that of the requesting member, or
+ * undefined if all files match.
+ */
 function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string | undefined {
   for (const [id, { fault }] of readings) {
     if (fault !== null) return `${quorumMemberName(state, id)}: ${fault}`;
@@ -96,11 +99,14 @@ function refusalOf(state: QuorumState, { readings, from }: QuorumReload): string
   return `${others.join('; ')}, compared with ${quorumMemberName(state, from)}; make the files identical first`;
 }
 
-/** Expected votes follow the file only where the file changed them: what was shrunk stays shrunk. */
+/**
+ * Applies the staged configuration. Expected votes are reset only if the file changes them, so an earlier reduction
+ * is preserved.
+ */
 function takeOver(state: QuorumState, { of, staged, readings }: QuorumReload): QuorumEffect[] {
   if (staged === undefined) return [];
   const { config } = state;
-  // A device's votes were added to the expected ones when it was seen; they go with it.
+  // The device's votes were added to the expected votes when it was first seen, so they are removed together with it.
   const hasLessDevice = (staged.device?.votes ?? 0) < (config.device?.votes ?? 0);
   if (staged.expectedVotes !== config.expectedVotes || hasLessDevice) {
     state.expectedVotes = staged.expectedVotes;

@@ -1,11 +1,11 @@
-/** A membership's votes, counted; and what of it is kept on disk. */
+/** Counts the votes of a membership and persists the relevant part of the result. */
 import { instantAfter, type Instant, type NodeId } from '@holdfast/base';
 import type { QuorumEffect } from './protocol.ts';
 import { areAllNodesHere, recountQuorumVotes, type QuorumState, tallyVotes } from './state.ts';
 import { quorumView } from './view.ts';
 import { agreedExpectedVotes, latestQuorateMembership, memberVotes } from './votes.ts';
 
-/** The votes of a new membership, counted from what all of its members brought. */
+/** Counts the votes of a new membership from the information that its members contributed. */
 export function countVotes(state: QuorumState, now: Instant): QuorumEffect[] {
   const { config, members } = state;
   const remembered = state.highestVotes;
@@ -18,15 +18,19 @@ export function countVotes(state: QuorumState, now: Instant): QuorumEffect[] {
   return [...remember(state, remembered), { kind: 'quorum', view: quorumView(state) }];
 }
 
-/** Waiting ends when all are there, or in the company of somebody quorate who does not wait. */
+/**
+ * Returns true if wait_for_all still applies. Waiting ends when all nodes are present, or when a member is quorate
+ * and not waiting.
+ */
 function mustWait(state: QuorumState): boolean {
   if (areAllNodesHere(state)) return false;
   return !state.members.some(({ info }) => info.isQuorate && !info.isWaiting);
 }
 
 /**
- * Who was quorate before and is fewer than expected shrinks, after a whole window in which nothing
- * else changed (T9.29). With unequal votes last_man_standing, which counts heads, is off (T5.32).
+ * Returns the time at which last_man_standing lowers the expected votes, or undefined if it does not apply. It
+ * applies to a previously quorate partition with fewer votes than expected, after a full window without changes
+ * (T9.29). Because it counts nodes, it is disabled if votes are unequal (T5.32).
  */
 function shrinkTime(state: QuorumState, now: Instant): Instant | undefined {
   const { config, members, expectedVotes } = state;
@@ -37,7 +41,7 @@ function shrinkTime(state: QuorumState, now: Instant): Instant | undefined {
   return instantAfter(now, config.lastManStanding.windowMs);
 }
 
-/** Runs an order, settles what was waiting for it, and keeps on disk what it raised. */
+/** Runs an order, completes anything that was waiting for it, and persists any resulting increase in votes. */
 export function runAndPersistVotes(state: QuorumState, run: () => QuorumEffect[]): QuorumEffect[] {
   const remembered = state.highestVotes;
   return [...run(), ...remember(state, remembered)];
@@ -52,7 +56,7 @@ function remember(state: QuorumState, remembered: number): QuorumEffect[] {
   return [{ kind: 'persist-quorum', record }];
 }
 
-/** To the operator who asked, on the node where the request came in. */
+/** Responds to the operator's request, but only on the node that received it. */
 export function answerQuorumAsk(
   state: QuorumState,
   from: NodeId,

@@ -1,7 +1,9 @@
 /**
- * Quorum: votes in, "may this partition act" out. Every member decides from what all members brought
- * into the membership, and from orders that all of them are given in the same place of one stream: so
- * all of them decide alike (T9.26, T9.34).
+ * The quorum state machine, which decides from the votes whether this partition may act.
+ *
+ * Every member decides based on the information that all members contributed to the membership, and on orders that
+ * all members receive at the same point in the message order. All members therefore reach the same decision (T9.26,
+ * T9.34).
  */
 import { instantAfter, earliestInstant, type Instant, note } from '@holdfast/base';
 import { onQuorumReread, stopQuorumReload } from './conf-reload.ts';
@@ -41,7 +43,7 @@ export function quorumDeadline(state: QuorumState): Instant | undefined {
   );
 }
 
-/** The lowest member says for all what time has brought; the others hear it in the stream. */
+/** Returns true if this is the member with the lowest ID, which multicasts timeouts on behalf of all members. */
 function isSpokesman({ config, members }: QuorumState): boolean {
   return members[0]?.id === config.self;
 }
@@ -71,8 +73,8 @@ function onMembership(
   const isAsked = members.some(({ info }) => info.hasDevice);
   if (!isAsked || !doesDeviceDecide(state, expectedVotes))
     return [...effects, ...countVotes(state, now)];
-  // A vote given to the ring before is void here. Until the device has answered for this one, this
-  // partition is not quorate, and what runs goes on: nobody is told a new count (T5.37, T7.49).
+  // A vote granted to the previous ring is void in this one. Until the device has responded for this ring, the
+  // partition is not quorate, but running resources are left alone because no new count is reported (T5.37, T7.49).
   state.pendingUntil = instantAfter(now, device.syncTimeoutMs);
   if (state.heard !== undefined) {
     const silentUntil = instantAfter(state.pendingUntil, device.timeoutMs);
@@ -110,7 +112,7 @@ function onTick(state: QuorumState, now: Instant): QuorumEffect[] {
   return effects;
 }
 
-/** What the device says is said on to all members; the same again only keeps it fresh. */
+/** Multicasts the device's vote to all members. A repeated identical vote only extends its validity. */
 function onDevice(
   state: QuorumState,
   { cast, ringSeq, until }: QuorumInput & { kind: 'device' },
@@ -124,10 +126,13 @@ function onDevice(
   return state.passedOn === undefined ? [] : passOn(state, 'none');
 }
 
-/** Compared with what was passed on, not with what is counted: that may still be on its way. */
+/**
+ * Multicasts a vote if it has changed. It is compared with the last vote sent rather than the one counted, because
+ * that multicast may still be in flight.
+ */
 function passOn(state: QuorumState, cast: QuorumDeviceVote): QuorumEffect[] {
   const { config, members, ringSeq, pendingUntil } = state;
-  // Members with version 0.1 wait in every ring for the word of who hears from the device.
+  // In every ring, members running version 0.1 wait for a vote from each node that has a device.
   const isAwaited = members.some(({ id, info }) => id === config.self && info.hasDevice);
   const isWaiting = isAwaited || pendingUntil !== undefined;
   const last = state.passedOn ?? (isWaiting ? undefined : 'none');
@@ -137,8 +142,8 @@ function passOn(state: QuorumState, cast: QuorumDeviceVote): QuorumEffect[] {
 }
 
 /**
- * allow_downscale: who leaves politely is not expected any more, down to the floor (T5.35). The reference
- * forgets the votes of those who crashed with it; here they stay expected.
+ * Implements allow_downscale: the votes of a node that leaves cleanly are no longer expected, down to the configured
+ * minimum (T5.35). Corosync also drops the votes of crashed nodes at that point, but here they remain expected.
  */
 function onLeaving(state: QuorumState, id: QuorumMember['id']): QuorumEffect[] {
   const { downscale } = state.config;
@@ -159,7 +164,7 @@ function strangerWords(state: QuorumState): string {
     .join(', ');
 }
 
-/** A member with another configuration is named, once for as long as it is there. */
+/** Logs the members whose configuration differs, once for as long as they remain members. */
 function tellStrangers(state: QuorumState, before: string): QuorumEffect[] {
   const words = strangerWords(state);
   if (words === '' || words === before) return [];

@@ -1,35 +1,35 @@
 /**
- * What changes a vote count between two memberships: said in the agreed stream, applied by every
- * member at the same place in it (T5.5, T9.34).
+ * Orders that change the vote count between membership changes. They are multicast in agreed order, and every member
+ * applies them at the same point (T5.5, T9.34).
  */
 
-/** What the device says to a node: for its partition, against it, or nothing (any more). */
+/** The device's vote as seen by one node: for its partition, against it, or absent or expired. */
 export type QuorumDeviceVote = 'yes' | 'no' | 'none';
 
-/** Checksums of what all members must have alike, by section of the file. */
+/** Checksums, by file section, of the settings that must be identical on all members. */
 export type QuorumDigests = Readonly<Record<string, string>>;
 
 export type QuorumVotingOrder =
   | { readonly kind: 'unblock'; readonly ask: string }
   | { readonly kind: 'expect'; readonly ask: string; readonly votes: number }
-  /** last_man_standing: the window of this ring is over. */
+  /** The last_man_standing window of this ring has expired. */
   | { readonly kind: 'shrink'; readonly ringSeq: number; readonly expectedVotes: number }
   | { readonly kind: 'device'; readonly ringSeq: number; readonly cast: QuorumDeviceVote }
-  /** The device has not answered in time: this ring waits for it no longer. */
+  /** The device did not respond in time, so this ring stops waiting for it. */
   | { readonly kind: 'device-late'; readonly ringSeq: number }
   | { readonly kind: 'reload'; readonly ask: string }
-  /** What one member found when it read its file again; `fault` null: it can be used. */
+  /** One member's result of rereading its file. `fault` is null if the file is usable. */
   | {
       readonly kind: 'reread';
       readonly of: string;
       readonly fault: string | null;
-      /** Of the file as a whole. */
+      /** Digests of the complete file. */
       readonly digests: QuorumDigests;
-      /** Of what this member runs with once it has taken over what it can. */
+      /** Digests of the configuration that this member will run with after applying the reloadable settings. */
       readonly running: QuorumDigests;
     };
 
-/** An order as the wire gave it; undefined: a newer version's, or none at all. */
+/** Validates an order received from the network. Returns undefined if it is malformed or from a newer version. */
 export function readQuorumVotingOrder(value: unknown): QuorumVotingOrder | undefined {
   if (!isRecord(value)) return undefined;
   switch (value['kind']) {

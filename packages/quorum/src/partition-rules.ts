@@ -1,12 +1,12 @@
-/** What the voting rules allow the nodes outside a partition to do. */
+/** Derives from the voting rules what the nodes outside a partition are able to do. */
 import type { QuorumConfig } from './protocol.ts';
 import type { QuorumState } from './state.ts';
 import { sumQuorumVotes, votesNeeded } from './votes.ts';
 
 export type PartitionRules = {
-  /** Two partitions are never quorate at the same time. */
+  /** Whether it is guaranteed that two partitions are never quorate at the same time. */
   readonly isExclusive: boolean;
-  /** Nodes with less than half of the configured node votes can be quorate. */
+  /** Whether nodes with less than half of the configured node votes can be quorate. */
   readonly allowsMinority: boolean;
   /** The fewest node votes with which newly started nodes become quorate on their own. */
   readonly coldStartVotes: number;

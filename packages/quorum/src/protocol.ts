@@ -1,141 +1,146 @@
-/** Everything that goes into the quorum machine and comes out of it. */
+/** The configuration, inputs and effects of the quorum state machine. */
 import type { Instant, Milliseconds, NodeId, Note } from '@holdfast/base';
 import type { QuorumDeviceVote, QuorumDigests, QuorumVotingOrder } from './orders.ts';
 
-/** Effective values, after the compatibility matrix (rules T5.x): what the machine counts with. */
+/** The effective quorum settings, after the compatibility matrix has been applied (rules T5.x). */
 export type QuorumConfig = {
   readonly self: NodeId;
-  /** Every configured node and its name, for what people read. */
+  /** The name of every configured node, for messages. */
   readonly names: ReadonlyMap<NodeId, string>;
-  /** Every configured node and its votes. */
+  /** The votes of every configured node. */
   readonly votes: ReadonlyMap<NodeId, number>;
   readonly expectedVotes: number;
-  /** Two nodes, one vote each: either one alone is quorate, and fencing decides which one survives. */
+  /** Two-node mode, with one vote each. Either node alone is quorate, and fencing decides which one survives. */
   readonly twoNode: boolean;
-  /** After a cold start, not quorate until every node has been seen at once. */
+  /** After a cold start, the cluster is not quorate until all nodes have been members at the same time. */
   readonly waitForAll: boolean;
-  /** Expected votes follow a shrinking membership, `window` after each quorate loss. */
+  /** Lowers the expected votes `windowMs` after each loss of members that leaves the partition quorate. */
   readonly lastManStanding: { readonly windowMs: Milliseconds } | undefined;
-  /** On an even split, the half with this node goes on. */
+  /** In an even split, the half that contains this node remains quorate. */
   readonly autoTieBreaker:
     | { readonly kind: 'lowest' }
     | { readonly kind: 'highest' }
     | { readonly kind: 'list'; readonly nodes: readonly NodeId[] }
     | undefined;
-  /** Expected votes follow members that leave politely, down to `floor` (T5.35). */
+  /** Lowers the expected votes when members leave cleanly, down to `floor` (T5.35). */
   readonly downscale: { readonly floor: number } | undefined;
-  /** The highest expected votes ever seen outlive a restart, whatever the file says (T5.34). */
+  /** Whether the highest expected votes ever seen persist across a restart, regardless of the file (T5.34). */
   readonly tracksExpectedVotes: boolean;
   readonly device: QuorumDevice | undefined;
-  /** Checksums of what all members must have alike, by section of the file. */
+  /** Checksums, by file section, of the settings that must be identical on all members. */
   readonly digests: QuorumDigests;
 };
 
-/** A voter outside the nodes; it votes for one partition at most (T5.37). */
+/** A voter that is not a cluster node. It votes for at most one partition (T5.37). */
 export type QuorumDevice = {
   readonly votes: number;
-  /** A cast vote that is older counts for nothing. */
+  /** Time after which a vote expires. */
   readonly timeoutMs: Milliseconds;
-  /** How long a new membership waits for the device's answer. */
+  /** How long a new membership waits for the device's response. */
   readonly syncTimeoutMs: Milliseconds;
-  /** The partition with the device's vote is quorate, however small it is (T5.38). */
+  /** Whether the partition with the device's vote is quorate regardless of its size (T5.38). */
   readonly masterWins: boolean;
 };
 
-/** What is kept on disk. A restart always waits anew (T5.31); raised expected votes are remembered. */
+/**
+ * The persistent quorum state. Raised expected votes are remembered, but wait_for_all applies again after every
+ * restart (T5.31).
+ */
 export type QuorumRecord = {
-  /** Have all expected votes been seen together since the daemon was started? */
+  /** Whether all expected votes have been present at the same time since the daemon started. */
   readonly allSeen: boolean;
   readonly expectedVotes: number;
 };
 
-/** A membership that was quorate, for tie-breaks: the later one (higher `ringSeq`) is believed. */
+/** A past quorate membership, used for tie-breaking. The one with the higher `ringSeq` takes precedence. */
 export type QuorateMembership = { readonly ringSeq: number; readonly members: readonly NodeId[] };
 
-/** What a member brings into a new membership; all members decide from the same ones (T0.3, T9.26). */
+/**
+ * The information that a member contributes to a new membership. All members decide from the same set (T0.3, T9.26).
+ */
 export type QuorumInfo = {
   readonly isQuorate: boolean;
-  /** Still waits for all to be seen together. */
+  /** Whether the member is still waiting for all nodes (wait_for_all). */
   readonly isWaiting: boolean;
   readonly expectedVotes: number;
   readonly epoch: QuorateMembership | undefined;
-  /** Its own, as its own file says. */
+  /** The member's votes according to its own file. */
   readonly votes: number;
-  /** It hears from the quorum device. */
+  /** Whether the member is in contact with the quorum device. */
   readonly hasDevice: boolean;
   readonly digests: QuorumDigests;
 };
 
 export type QuorumMember = { readonly id: NodeId; readonly info: QuorumInfo };
 
-/** What an operator may ask for. Each is answered exactly once. */
+/** An operator's request. Each request gets exactly one response. */
 export type QuorumAsk =
-  /** Wait for nobody any more: he vouches that the absent nodes run nothing. */
+  /** Stop waiting for absent nodes. The operator confirms that they are running no resources. */
   | { readonly kind: 'unblock' }
   | { readonly kind: 'expect'; readonly votes: number }
-  /** Read the file again, everywhere, and take over what a running daemon can. */
+  /** Reread the file on all members and apply the settings that can change at run time. */
   | { readonly kind: 'reload' };
 
 export type QuorumInput =
-  /** A membership that all members have agreed on, with what each brought. */
+  /** A membership that all members have agreed on, with the information that each contributed. */
   | {
       readonly kind: 'membership';
       readonly ringSeq: number;
       readonly members: readonly QuorumMember[];
     }
-  /** An order in its place in the agreed stream; `order` is as the wire gave it. */
+  /** An order delivered in the agreed message order. `order` is the unvalidated value from the network. */
   | { readonly kind: 'order'; readonly from: NodeId; readonly order: unknown }
   | { readonly kind: 'ask'; readonly id: string; readonly ask: QuorumAsk }
   /**
-   * From this node's device client, again and again; `ringSeq` is the ring it was asked about. `waiting`:
-   * the device is there, and has not decided yet.
+   * A periodic report from this node's device client. `ringSeq` is the ring that it applies to. `waiting` means that
+   * the device is reachable but has not decided yet.
    */
   | {
       readonly kind: 'device';
       readonly cast: QuorumDeviceVote | 'waiting';
       readonly ringSeq: number;
-      /** When it is too old to count; undefined: after the device's timeout. */
+      /** The time at which the vote expires. Defaults to the device's timeout from now. */
       readonly until?: Instant;
     }
-  /** In its place in the stream: this member has stopped everything and leaves. */
+  /** Delivered in the agreed message order: this member has stopped all resources and is leaving. */
   | { readonly kind: 'leaving'; readonly id: NodeId }
-  /** The answer to `reread`: what the file says now, or why it cannot be used. */
+  /** The result of the `reread` effect: the new contents of the file, or the reason why it is unusable. */
   | {
       readonly kind: 'reread';
       readonly of: string;
       readonly reading:
         | {
             readonly kind: 'config';
-            /** What runs, with all of the file that a running daemon takes over. */
+            /** The running configuration, updated with all settings from the file that can change at run time. */
             readonly config: QuorumConfig;
-            /** Of the file as a whole: what only a restart takes over must be alike too. */
+            /** Digests of the complete file, because settings that require a restart must also be identical. */
             readonly digests: QuorumDigests;
           }
         | { readonly kind: 'fault'; readonly text: string };
     }
   | { readonly kind: 'tick' };
 
-/** One vote count, as people and the policy engine see it. */
+/** A vote count, as presented to operators and the scheduler. */
 export type QuorumView = {
   readonly quorate: boolean;
   readonly totalVotes: number;
   readonly expectedVotes: number;
-  /** Votes that make a quorum now. */
+  /** Number of votes currently required for quorum. */
   readonly needed: number;
-  /** As the reference prints them: `2Node`, `Quorate`, `WaitForAll`, `LastManStanding`, … */
+  /** The flags as Corosync prints them: `2Node`, `Quorate`, `WaitForAll`, `LastManStanding`, … */
   readonly flags: readonly string[];
-  /** Nodes that wait_for_all still waits for; empty when it waits for nobody. */
+  /** The nodes that wait_for_all is still waiting for. Empty if it is not waiting. */
   readonly waitingFor: readonly NodeId[];
-  /** Members whose file is another one, with the sections that differ from ours. */
+  /** Members with a different corosync.conf, with the sections that differ from the local file. */
   readonly strangers: readonly { readonly id: NodeId; readonly sections: readonly string[] }[];
-  /** The device's votes, and whether they are counted here; undefined: there is no device. */
+  /** The device's votes and whether they are counted in this partition, or undefined if there is no device. */
   readonly device: { readonly votes: number; readonly isCounted: boolean } | undefined;
 };
 
 export type QuorumEffect =
   | { readonly kind: 'quorum'; readonly view: QuorumView }
   | { readonly kind: 'persist-quorum'; readonly record: QuorumRecord }
-  /** Say this in the agreed stream; it comes back as an `order` input on every member. */
+  /** Multicast this order. It is delivered as an `order` input on every member. */
   | { readonly kind: 'order'; readonly order: QuorumVotingOrder }
   | {
       readonly kind: 'answer';
@@ -143,16 +148,16 @@ export type QuorumEffect =
       readonly isDone: boolean;
       readonly text: string;
     }
-  /** To the device client: this is what all members of this ring count of its word now. */
+  /** Tells the device client which of its votes all members of this ring now count. */
   | {
       readonly kind: 'device-counted';
       readonly ringSeq: number;
       readonly cast: QuorumDeviceVote;
     }
-  /** To the device client: this is the membership to ask about. */
+  /** Tells the device client which membership to request a vote for. */
   | { readonly kind: 'device-poll'; readonly ringSeq: number; readonly members: readonly NodeId[] }
-  /** Read the file again, and answer with `reread` and the same `of`. */
+  /** Reread the file and respond with a `reread` input that has the same `of`. */
   | { readonly kind: 'reread'; readonly of: string }
-  /** What was read for `of` is in force on every member from here on. */
+  /** The configuration read for `of` is now active on every member. */
   | { readonly kind: 'take-over'; readonly of: string }
   | Note;

@@ -1,4 +1,4 @@
-/** What the quorum machine remembers, and the count that follows from it. */
+/** The state of the quorum state machine and the vote count derived from it. */
 import type { Instant, NodeId } from '@holdfast/base';
 import type { QuorumDeviceVote, QuorumVotingOrder } from './orders.ts';
 import type {
@@ -25,37 +25,37 @@ export type QuorumState = {
   ringSeq: number;
   members: readonly QuorumMember[];
   expectedVotes: number;
-  /** The most ever expected: kept on disk. */
+  /** The highest expected votes so far. Stored on disk. */
   highestVotes: number;
   isQuorate: boolean;
-  /** wait_for_all: armed at every start, and again whenever quorum is lost (T5.31). */
+  /** Whether wait_for_all is armed. It is armed at every start and again whenever quorum is lost (T5.31). */
   isWaiting: boolean;
   allSeen: boolean;
   epoch: QuorateMembership | undefined;
-  /** An operator's word counts for more than what was remembered, until the next membership. */
+  /** Whether an operator's request overrides the remembered state until the next membership. */
   isOverridden: boolean;
-  /** last_man_standing: when expected votes shrink to who is left. */
+  /** The time at which last_man_standing lowers the expected votes to those of the remaining members. */
   shrinkAt: Instant | undefined;
-  /** A membership whose votes are not counted yet: it waits for the device's answer. */
+  /** Set while the membership's votes are not yet counted: the deadline for the device's response. */
   pendingUntil: Instant | undefined;
-  /** What the device said to each member of this ring. */
+  /** The device's vote as reported by each member of this ring. */
   readonly casts: Map<NodeId, QuorumDeviceVote>;
-  /** What this node's own device client said last, and when that is too old to count. */
+  /** The last vote from this node's own device client, and its expiration time. */
   heard: { readonly cast: QuorumDeviceVote | 'waiting'; readonly staleAt: Instant } | undefined;
-  /** What this node has passed on of it in this ring; undefined: nothing. */
+  /** The vote that this node last multicast in this ring, or undefined if none. */
   passedOn: QuorumDeviceVote | undefined;
-  /** Members that said goodbye and are still in the ring. */
+  /** Members that have announced that they are leaving but are still in the ring. */
   readonly leavers: Set<NodeId>;
-  /** Asked here, and not yet come back in the stream. */
+  /** Local requests whose orders have not been delivered yet. */
   readonly asks: Map<string, QuorumAsk['kind']>;
   reload: QuorumReload | undefined;
 };
 
 type RereadOrder = Extract<QuorumVotingOrder, { kind: 'reread' }>;
 
-/** All members read their files again, and take them over only if all can and all are alike. */
+/** A reload in progress. All members reread their files and apply them only if all files are usable and identical. */
 export type QuorumReload = {
-  /** Who asked, and his word for it. */
+  /** Identifies the reload by the requesting node and its request ID. */
   readonly of: string;
   readonly from: NodeId;
   readonly ask: string;
@@ -64,7 +64,7 @@ export type QuorumReload = {
   staged: QuorumConfig | undefined;
 };
 
-/** A daemon that has just started: no node is seen yet, whatever `record` says from before the restart. */
+/** Creates the state of a newly started daemon. No node counts as seen yet, regardless of `record`. */
 export function quorum(config: QuorumConfig, record: QuorumRecord | undefined): QuorumState {
   const expectedVotes = Math.max(config.expectedVotes, rememberedVotes(config, record));
   return {
@@ -90,8 +90,8 @@ export function quorum(config: QuorumConfig, record: QuorumRecord | undefined): 
 }
 
 /**
- * Expected votes that were raised before the restart. Unless they are tracked, only as far as today's file
- * can still cast them: a node that was taken out of it is not waited for.
+ * Returns the expected votes remembered from before the restart. Unless expected votes are tracked, they are capped
+ * at the votes in the current file, so that the cluster does not wait for a node that was removed.
  */
 function rememberedVotes(config: QuorumConfig, record: QuorumRecord | undefined): number {
   const remembered = record?.expectedVotes ?? 0;
@@ -103,8 +103,8 @@ function rememberedVotes(config: QuorumConfig, record: QuorumRecord | undefined)
 }
 
 /**
- * What this node brings into the next membership. Expected votes that have shrunk do not count once quorum
- * is lost: the quorate partition may have grown again meanwhile.
+ * Returns the information that this node contributes to the next membership. Lowered expected votes are ignored once
+ * quorum is lost, because the quorate partition may have grown again in the meantime.
  */
 export function quorumInfo(state: QuorumState): QuorumInfo {
   const { config, isQuorate, isWaiting, epoch } = state;
@@ -117,9 +117,9 @@ export function quorumInfo(state: QuorumState): QuorumInfo {
 }
 
 type Tally = {
-  /** Votes that are cast here: the members', and the device's where it votes for this partition. */
+  /** The votes in this partition: those of the members, plus the device's if it votes for this partition. */
   readonly total: number;
-  /** Votes that exist as far as anybody here can see: the device's too, cast or not (T5.11). */
+  /** The votes that are known to exist, including the device's whether or not it votes for this partition (T5.11). */
   readonly seen: number;
   readonly needed: number;
   readonly hasDevice: boolean;
@@ -136,8 +136,8 @@ export function tallyVotes(state: QuorumState): Tally {
 }
 
 /**
- * Counts again, in the membership that is: sets `isQuorate`, remembers the epoch, and arms wait_for_all
- * where quorum is not there (T5.12).
+ * Recounts the votes of the current membership. Sets `isQuorate`, records the epoch, and arms wait_for_all if the
+ * partition is not quorate (T5.12).
  */
 export function recountQuorumVotes(state: QuorumState): void {
   const { config, members, isOverridden } = state;
@@ -152,21 +152,24 @@ export function recountQuorumVotes(state: QuorumState): void {
   if (config.waitForAll && !state.isQuorate) state.isWaiting = true;
 }
 
-/** Nobody waits for the device: it runs nothing that could still be active elsewhere. */
+/**
+ * Returns true if all nodes are members. The device is not waited for, because it runs no resources that could still
+ * be active.
+ */
 export function areAllNodesHere({ config, members, expectedVotes }: QuorumState): boolean {
   const { device, votes } = config;
   if (device === undefined) return memberVotes(members) >= expectedVotes;
-  // Expected votes may not have the device among them yet.
+  // The expected votes may not include the device's votes yet.
   const waited = Math.max(sumQuorumVotes(config, votes.keys()), expectedVotes - device.votes);
   return memberVotes(members) >= waited;
 }
 
-/** Was this partition quorate, and does it now wait for a device that is there? */
+/** Returns true if this partition was quorate and is now waiting for a reachable device. */
 export function isQuorumAwaitingDevice({ isQuorate, pendingUntil }: QuorumState): boolean {
   return isQuorate && pendingUntil !== undefined;
 }
 
-/** Is it the device's vote on which quorum depends here? */
+/** Returns true if this partition's quorum depends on the device's vote. */
 export function doesDeviceDecide(state: QuorumState, expectedVotes: number): boolean {
   const { config, members } = state;
   const nodes = memberVotes(members);
@@ -176,7 +179,10 @@ export function doesDeviceDecide(state: QuorumState, expectedVotes: number): boo
   return config.device.masterWins || total >= votesNeeded(config, expectedVotes, total);
 }
 
-/** By a majority that no other part may outdo, by a tie, or by the device's own word. */
+/**
+ * Returns true if the partition has enough votes: by a majority that no other partition can override, by winning a
+ * tie, or by the device's vote with `masterWins`.
+ */
 function hasVotes(state: QuorumState): boolean {
   const { config, members, expectedVotes } = state;
   const { total, needed, hasDevice } = tallyVotes(state);

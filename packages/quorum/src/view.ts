@@ -1,4 +1,4 @@
-/** One vote count, as people see it. */
+/** Presents the vote count for status output. */
 import type { NodeId } from '@holdfast/base';
 import type { QuorumDigests } from './orders.ts';
 import type { QuorumConfig, QuorumView } from './protocol.ts';
@@ -20,12 +20,15 @@ export function quorumView(state: QuorumState): QuorumView {
   };
 }
 
-/** `hatwo`, or `node-2` for a member that the file does not know. */
+/** Returns a member's name, such as `hatwo`, or a fallback such as `node-2` if it is not in the file. */
 export function quorumMemberName({ config }: QuorumState, id: NodeId): string {
   return config.names.get(id) ?? `node-${id}`;
 }
 
-/** Sections whose checksums differ; one that only a newer version has differs in nothing. */
+/**
+ * Returns the sections whose checksums differ. A section that only one side has, such as one from a newer version, is
+ * ignored.
+ */
 export function differingQuorumDigests(
   mine: QuorumDigests,
   theirs: QuorumDigests,
@@ -41,7 +44,7 @@ function strangersOf({ config, members }: QuorumState): QuorumView['strangers'] 
     .filter(({ id, sections }) => id !== config.self && sections.length > 0);
 }
 
-/** A node without a vote is not waited for, and none waits for itself. */
+/** Returns the absent nodes to wait for, excluding this node and nodes without votes. */
 function absentVoters(config: QuorumConfig, present: readonly NodeId[]): readonly NodeId[] {
   const voters = [...config.votes].filter(([, votes]) => votes > 0).map(([id]) => id);
   const others = voters.filter((id) => id !== config.self && !present.includes(id));

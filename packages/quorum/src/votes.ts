@@ -1,37 +1,48 @@
-/** The arithmetic of votes: pure questions to numbers (T5.10–T5.14). */
+/** Pure functions for vote arithmetic (T5.10–T5.14). */
 import type { NodeId } from '@holdfast/base';
 import type { QuorumDeviceVote } from './orders.ts';
 import type { QuorateMembership, QuorumConfig, QuorumMember } from './protocol.ts';
 
-/** Votes of these nodes together; a node that is not configured has none. */
+/** Returns the total votes of these nodes. A node that is not configured has none. */
 export function sumQuorumVotes(config: QuorumConfig, members: Iterable<NodeId>): number {
   let total = 0;
   for (const id of members) total += config.votes.get(id) ?? 0;
   return total;
 }
 
-/** Votes of the members, each as it says of itself: so that all count the same (T9.26). */
+/**
+ * Returns the total votes of the members. Each member's self-reported votes are used, so that all members get the
+ * same result (T9.26).
+ */
 export function memberVotes(members: readonly QuorumMember[]): number {
   return members.reduce((sum, { info }) => sum + info.votes, 0);
 }
 
 /**
- * Does this partition have the device's vote? The device says yes to one partition at most, to any or
- * all of its members (T9.33). One yes is enough, so that a member without a client of its own counts
- * the same (S118); one no is too much, because it is said before another partition hears yes.
+ * Returns true if this partition has the device's vote.
+ *
+ * The device says yes to at most one partition, to any or all of its members (T9.33). One yes is sufficient, so that
+ * a member without its own client reaches the same count (S118). A single no overrides it, because the device sends
+ * the no before it says yes to another partition.
  */
 export function hasQuorumDeviceVote(casts: ReadonlyMap<NodeId, QuorumDeviceVote>): boolean {
   const said = [...casts.values()];
   return said.includes('yes') && !said.includes('no');
 }
 
-/** More than half of what is expected or present, so that two disjoint views never both have it. */
+/**
+ * Returns the votes required for quorum: more than half of the expected or present votes, so that two disjoint
+ * partitions can never both be quorate.
+ */
 export function votesNeeded(config: QuorumConfig, expectedVotes: number, total: number): number {
   if (config.twoNode && total <= 2) return 1;
   return Math.max(Math.floor(expectedVotes / 2), Math.floor(total / 2)) + 1;
 }
 
-/** Those who were quorate know best how many votes to expect (T5.25); else the most cautious does. */
+/**
+ * Returns the expected votes for a new membership. Previously quorate members take precedence (T5.25). Otherwise the
+ * highest value, which is the most conservative, is used.
+ */
 export function agreedExpectedVotes(
   config: QuorumConfig,
   members: readonly QuorumMember[],
@@ -43,7 +54,7 @@ export function agreedExpectedVotes(
   return Math.max(most === 0 ? config.expectedVotes : most, seen);
 }
 
-/** The most recent quorate membership that any member knows of. */
+/** Returns the most recent quorate membership known to any member. */
 export function latestQuorateMembership(
   members: readonly QuorumMember[],
 ): QuorateMembership | undefined {
@@ -63,13 +74,14 @@ type Counts = {
 };
 
 /**
- * Does a split go to this part, though it has no majority? Only to a part that came out of the most
- * recent quorate membership and holds that membership's tie-break node: a function of common
- * knowledge, so that no two parts can both say yes (T5.33).
+ * Returns true if this partition wins a split although it has no majority.
  *
- * It must hold exactly half of the expected votes; of an odd number, half a vote less (T5.14), and
- * then it must have been in that membership as a whole (see `couldOthersWinQuorumTie` for the others). Nobody in it
- * may be freshly started: what he has forgotten may be the epoch that names the winner.
+ * The partition must descend from the most recent quorate membership and contain that membership's tie-breaker node.
+ * All partitions decide this from common knowledge, so no two of them can both win (T5.33).
+ *
+ * The partition must hold exactly half of the expected votes. If their number is odd, it must hold half a vote less
+ * (T5.14), and all of its members must have been in that membership (see `couldOthersWinQuorumTie` for the other
+ * side). No member may be newly started, because it may have forgotten the epoch that determines the winner.
  */
 export function winsQuorumTie(
   config: QuorumConfig,
@@ -90,9 +102,9 @@ export function winsQuorumTie(
 }
 
 /**
- * Might the others be quorate by an odd tie, without a majority? Then this part must not be, even
- * with one: what has the tie-break node of the last quorate membership, and half of the votes less
- * half a vote, goes on.
+ * Returns true if the other nodes might be quorate without a majority by winning an odd tie. This partition must then
+ * not be quorate even if it has a majority. The winner is the partition that has the tie-breaker node of the last
+ * quorate membership and half of the votes less half a vote.
  */
 export function couldOthersWinQuorumTie(
   config: QuorumConfig,
@@ -108,7 +120,10 @@ export function couldOthersWinQuorumTie(
   return breaker !== undefined && others.includes(breaker);
 }
 
-/** With wait_for_all, as the matrix demands (T5.41), and where a head is a vote. */
+/**
+ * Returns true if odd ties may be broken. This requires wait_for_all, as the compatibility matrix specifies (T5.41),
+ * and exactly one vote per node.
+ */
 function mayBreakOddTies(config: QuorumConfig): boolean {
   const isEqual = [...config.votes.values()].every((votes) => votes === 1);
   return config.autoTieBreaker !== undefined && config.waitForAll && isEqual;
@@ -130,9 +145,11 @@ function tieBreakerOf(
 }
 
 /**
- * Once expected votes have shrunk (last_man_standing, allow_downscale), nodes come back that nobody
- * counts. They may join who is quorate, but not make him so: with their help both halves of what is
- * left could reach a majority at once. True where those who stayed have one by themselves.
+ * Returns true if the members that stayed are quorate without the help of returning nodes.
+ *
+ * After the expected votes have been lowered (last_man_standing, allow_downscale), nodes can return that are no
+ * longer included in them. Such nodes may join a quorate partition but must not make a partition quorate. Otherwise
+ * both halves of the remaining cluster could reach a majority at the same time.
  */
 export function hasQuorumWithoutNewcomers(
   config: QuorumConfig,
@@ -149,7 +166,7 @@ export function hasQuorumWithoutNewcomers(
   return total >= needed || winsQuorumTie(config, members, { total, expectedVotes, needed });
 }
 
-/** Does what was quorate decide what may be quorate? With a plain majority or two_node it does not. */
+/** Returns true if quorum depends on earlier quorate memberships. It does not with a plain majority or two_node. */
 export function dependsOnQuorateMemberships(rules: QuorumConfig): boolean {
   const { autoTieBreaker, lastManStanding, downscale, twoNode } = rules;
   return !twoNode && (autoTieBreaker ?? lastManStanding ?? downscale) !== undefined;

@@ -1,15 +1,15 @@
-/** Buffers for datagrams on their way out, used again when they have left. */
+/** A pool of buffers for outgoing datagrams. A buffer is reused after its datagram has been sent. */
 
-/** The largest datagram there is. */
+/** Large enough for any datagram. */
 const ROOM_BYTES = 65_536;
-/** Rooms kept; what is sent beyond them gets memory of its own. */
+/** Maximum number of pooled buffers. Further datagrams get newly allocated memory. */
 const ROOMS = 64;
 
 export class RingBufferPool {
   readonly #free: Buffer[] = [];
   #made = 0;
 
-  /** A room, or undefined where all are in use. */
+  /** Returns a buffer, or undefined if all are in use. */
   acquire(): Buffer | undefined {
     const free = this.#free.pop();
     if (free !== undefined || this.#made >= ROOMS) return free;

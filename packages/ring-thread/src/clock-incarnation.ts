@@ -1,15 +1,17 @@
-/** The incarnation number of a node whose disk holds none. */
+/** Generates an incarnation number for a node that has none stored on disk. */
 import { randomInt } from 'node:crypto';
 
-/** Incarnations that begin in the same millisecond differ by a random number below this. */
+/** Incarnations that start in the same millisecond differ by a random number below this value. */
 const IN_A_MILLISECOND = 1024;
-/** A clock beyond this is wrong, and its number would be too large for a datagram. */
+/** A later clock value must be wrong, and would produce a number that is too large for a datagram. */
 const WALL_MS_MAX = 2 ** 42;
 
 /**
- * From the wall clock, so that it is mostly greater than an earlier one that was lost. A host without a
- * battery starts every time with the same date, so a random part is added: a sender's key is made of the
- * number, which must not come twice.
+ * Derives an incarnation number from the wall clock, so that it is usually greater than any earlier one that was
+ * lost.
+ *
+ * A random part is added because a host without a clock battery boots with the same date every time. The number must
+ * never repeat, because the sender's encryption key is derived from it.
  */
 export function ringIncarnationFromClock(wallMs: number): number {
   const whole = Math.floor(Math.min(Math.max(0, wallMs), WALL_MS_MAX));

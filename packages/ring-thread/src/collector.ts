@@ -1,35 +1,39 @@
 /**
- * Collections of garbage and a thread with real-time priority: V8 shares them with helper threads that
- * have none, and on a busy host the ring's thread would wait for them, or keep them from working.
+ * Adapts garbage collection to a thread with real-time priority. V8 shares the work with helper threads that have
+ * normal priority. On a busy host, the ring thread would either wait for them or starve them.
  */
 import { constants, performance, PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Young objects are collected on the thread that made them. (Only this flag is looked up at every
- * collection; those for old objects must not be changed in a running process: it ends where a collection
- * is going on.)
+ * Makes V8 collect the young generation on the thread that allocated it. Only this flag is read at every collection.
+ * The flags for the old generation must not be changed at run time, because the process crashes if a collection is in
+ * progress.
  */
 export const RING_GC_FLAG = '--no-parallel-scavenge';
 
-/** For every thread of this process, from now on. */
+/** Applies `RING_GC_FLAG` to all threads of this process from now on. */
 export function collectGarbageOnOwnThread(): void {
   setFlagsFromString(RING_GC_FLAG);
 }
 
-/** MB of young objects, three times what is filled before a collection: more costs memory, less time. */
+/**
+ * Size of the young generation in MB, which is three times the amount allocated between collections. A larger value
+ * costs memory and a smaller one costs time.
+ */
 export const YOUNG_GENERATION_MB = 6;
 
-/** Enough for a helper to get a processor. */
+/** Long enough for a helper thread to be scheduled. */
 const PAUSE_MS = 1;
-/** Pauses after one collection at most. */
+/** Maximum number of pauses after one collection. */
 const PAUSES_MAX = 20;
 
 /**
- * After a collection of old objects V8 asks again and again, without a pause, whether a helper has swept
- * up. A thread that no ordinary one interrupts would keep that helper, and on a small host everybody
- * else, from the processors for up to a second. So the calling thread sleeps now and then, until it has
- * nothing to do for a moment.
+ * Makes the calling thread sleep briefly and repeatedly after a major collection, until its event loop has been idle.
+ *
+ * After a major collection, V8 busy-waits for a helper thread to finish sweeping. Ordinary threads cannot preempt a
+ * real-time thread, so the wait could starve that helper, and on a small host every other process, for up to a
+ * second.
  */
 export function yieldToGarbageCollector(): void {
   const nobody = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));

@@ -1,4 +1,4 @@
-/** The events and the status of a ring's host. */
+/** The events and status of a ring host. */
 import type { Note } from '@holdfast/base';
 import type { LinksEffect, LinksStatus } from '@holdfast/links';
 import type { RingStatus, RingEvent } from '@holdfast/totem';
@@ -10,13 +10,13 @@ export type RingHostLinkEvent = Extract<
 >;
 
 export type RingHostEvents = {
-  /** What the ring hands up in one go, in order. */
+  /** Called with one batch of ring events, in order. */
   readonly onUp: (events: readonly RingEvent[]) => void;
-  /** So many payloads of this node were not taken; why, of the last. */
+  /** Called if this node's payloads were refused, with their number and the reason for the last one. */
   readonly onRefused: (count: number, text: string) => void;
   readonly onLink: (event: RingHostLinkEvent) => void;
   readonly onNote: (note: Note) => void;
-  /** A broken invariant, or a disk that does not keep what it must: the ring has ended. */
+  /** Called if the ring has stopped because of a violated invariant or a failure to persist required state. */
   readonly onBroken: (cause: unknown) => void;
 };
 
@@ -24,6 +24,6 @@ export type RingHostStatus = {
   readonly ring: RingStatus;
   readonly links: LinksStatus;
   readonly sealing: RingCryptoStatus;
-  /** Datagrams dropped because they came from an address that no node has. */
+  /** Number of datagrams dropped because their source address belongs to no node. */
   readonly strangers: number;
 };

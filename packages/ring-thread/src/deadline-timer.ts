@@ -1,11 +1,13 @@
 /**
- * One timer for everything that is due. Where that is put off it is set again, for to be woken for nothing
- * costs more: most of what an idle ring is woken for would be answers that have come. Under load it is put
- * off with every datagram, and the timer stays.
+ * A single timer for all deadlines.
+ *
+ * If the deadline is postponed, the timer is rescheduled, because a spurious wakeup costs more. On an idle ring, most
+ * wakeups would otherwise be timeouts for responses that have already arrived. Under load, the deadline moves with
+ * every datagram, so the timer is eventually left unchanged.
  */
 import type { Instant } from '@holdfast/base';
 
-/** So often it is put off before it fires. */
+/** Maximum number of times that the timer is postponed before it fires. */
 const PUT_OFF_MAX = 8;
 
 export class RingThreadTimer {

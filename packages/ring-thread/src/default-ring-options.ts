@@ -1,4 +1,4 @@
-/** The options of a ring without a corosync.conf: benchmarks, tests, small tools. */
+/** Ring options for use without a corosync.conf, in benchmarks, tests and small tools. */
 import { join } from 'node:path';
 import { milliseconds, nodeId, wallClockNow } from '@holdfast/base';
 import { totemTimeouts } from '@holdfast/totem';
@@ -7,16 +7,16 @@ import { ringIncarnationFromClock } from './clock-incarnation.ts';
 import type { RingThreadOptions } from './options.ts';
 
 export type DefaultRingThreadChoice = {
-  /** From 1. */
+  /** The local node ID, starting at 1. */
   readonly self: number;
-  /** By link, then by node in the order of their ids. */
+  /** Addresses indexed by link, then by node in ID order. */
   readonly addresses: readonly (readonly string[])[];
-  /** The same on every node. */
+  /** The port, which is the same on every node. */
   readonly port: number;
-  /** Where each node keeps its ring sequence and its incarnation. */
+  /** The directory in which each node stores its ring sequence number and incarnation. */
   readonly folder: string;
   readonly tokenMs: number;
-  /** The shared key's bytes; undefined: datagrams are clear. */
+  /** The shared key, or undefined to send datagrams unencrypted. */
   readonly key: Uint8Array | undefined;
 };
 

@@ -1,13 +1,13 @@
 /**
- * Datagrams of another incarnation of a node, while its current one is running. A few are late; where they
- * keep coming, a second daemon runs under the same nodeid, and all its datagrams are rejected.
+ * Detects two daemons that run with the same nodeid. A few datagrams from another incarnation of a running node may
+ * simply be late. If they keep arriving, a second daemon is running, and all of its datagrams are being rejected.
  */
 import type { Instant, NodeId, Note } from '@holdfast/base';
 import { note } from '@holdfast/base';
 
-/** Late datagrams are not later than this, in ms. */
+/** Maximum age of a late datagram, in milliseconds. */
 const LATE_MS = 10_000;
-/** Longer without one, and it is over. */
+/** A longer gap between rejected datagrams restarts the observation. */
 const GAP_MS = 5000;
 const TOLD_EVERY_MS = 600_000;
 
@@ -21,7 +21,7 @@ export class DuplicateNodeDetector {
     this.#tell = tell;
   }
 
-  /** A datagram was rejected; where it came from an incarnation that is over, `node` is its sender. */
+  /** Records a rejected datagram. `node` is its sender if it came from a superseded incarnation. */
   onRejectedDatagram(node: NodeId | undefined, now: Instant): void {
     if (node === undefined) return;
     const seen = this.#seen.get(node);

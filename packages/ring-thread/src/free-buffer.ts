@@ -1,16 +1,16 @@
 /**
- * Gives the memory of a buffer back at once. The collector counts how many objects there are more than
- * how large they are, and lets 32 MB of large buffers lie about before it looks.
+ * Frees the memory of a buffer immediately. The garbage collector is driven more by the number of objects than by
+ * their size, and lets 32 MB of large buffers accumulate before it runs.
  */
 import { MessageChannel } from 'node:worker_threads';
 
-/** Smaller ones are no burden. */
+/** Smaller buffers are not worth freeing explicitly. */
 const WORTH_BYTES = 4096;
 
-/** Whatever is sent to a port that is closed is dropped, and what moves with it is freed. */
+/** A message posted to a closed port is dropped, and the buffers transferred with it are freed. */
 const nowhere = closedPort();
 
-/** The buffer is empty afterwards, and so is every view of it. */
+/** Frees a buffer. Afterward, the buffer and all of its views are empty. */
 export function freeArrayBuffer(buffer: ArrayBuffer): void {
   if (buffer.byteLength >= WORTH_BYTES) nowhere.postMessage(undefined, [buffer]);
 }

@@ -1,7 +1,7 @@
 /**
- * The ring with its sockets: the ring's machine, the links' machine and the keys, wired.
- * It runs wherever it is made; the thread makes one. What comes in is worked off at once, in one go:
- * datagram → opened → links → ring → frames → links → sealed → sent.
+ * Connects the ring state machine, the link state machine, the keys and the sockets. The host runs on the thread that
+ * creates it, normally the ring thread. Each input is processed immediately and to completion: datagram → decrypt →
+ * links → ring → frames → links → encrypt → send.
  */
 import { randomInt } from 'node:crypto';
 import {
@@ -44,12 +44,12 @@ import type { RingThreadOptions, RingReload } from './options.ts';
 
 const SALT_BELOW = 2 ** 47;
 /**
- * So few events are handed up before anything is sent, for that takes less time than a datagram. More of
- * them are packed while the other nodes work on what was sent already.
+ * Up to this many events are delivered before anything is sent, because that takes less time than sending a datagram.
+ * Larger batches are delivered after sending, while the other nodes process what was sent.
  */
 const FEW_UPS = 4;
 
-/** Holds sockets and a timer until `close`. */
+/** A running ring. Holds sockets and a timer until `close` is called. */
 export class RingHost {
   readonly #options: RingThreadOptions;
   readonly #events: RingHostEvents;
@@ -61,7 +61,7 @@ export class RingHost {
   readonly #doubles: DuplicateNodeDetector;
   readonly #reachable = new Set<NodeId>();
   #transport: UdpTransport | undefined;
-  /** What the step at work has produced so far. */
+  /** The output of the current step so far. */
   #ups: RingEvent[] = [];
   #frames: OutFrame[] = [];
   readonly #alarm = new RingThreadTimer(() => {
@@ -84,7 +84,7 @@ export class RingHost {
     this.#links = links({ ...options.links, salt, overheadBytes: CRYPTO_OVERHEAD_BYTES }, now);
   }
 
-  /** Opens the sockets; what arrives before `start` is not answered. */
+  /** Opens the sockets. Datagrams that arrive before `start` get no response. */
   async open(): Promise<Result<undefined, UdpFault>> {
     const { addresses, blocksUnlisted, checkEveryMs } = this.#options;
     const opened = await openUdp({
@@ -111,7 +111,7 @@ export class RingHost {
     return { ok: true, value: undefined };
   }
 
-  /** Looks for the others. */
+  /** Starts looking for the other nodes. */
   start(): void {
     this.#guard(() => {
       const now = this.#now();
@@ -128,7 +128,7 @@ export class RingHost {
     });
   }
 
-  /** Says goodbye; afterwards nothing is sent or handed up. */
+  /** Announces that this node is leaving. Afterward, nothing is sent or delivered. */
   leave(): void {
     this.#guard(() => {
       this.#toRing({ kind: 'leave' }, this.#now());
@@ -136,13 +136,13 @@ export class RingHost {
     this.#isEnded = true;
   }
 
-  /** Takes over members, times, links and perhaps a key; the fault of a link that does not open. */
+  /** Applies new members, timeouts, links and optionally a key. Returns an error if a link cannot be opened. */
   async reload(change: RingReload): Promise<Result<undefined, UdpFault>> {
     this.#guard(() => {
       const now = this.#now();
       this.#keys.opener.setPeers(change.links.peers);
       this.#toLinks({ kind: 'configure', settings: change.links }, now);
-      // The links decide how large messages may be.
+      // The link layer determines the maximum message size.
       const { messageBytes } = this.#ring.config;
       const sized = messageBytes === undefined ? change.ring : { ...change.ring, messageBytes };
       this.#toRing({ kind: 'configure', config: sized }, now);
@@ -152,7 +152,7 @@ export class RingHost {
     return configured ?? { ok: true, value: undefined };
   }
 
-  /** As it is now: whether this node was frozen is looked at first. */
+  /** Returns the current status, after first checking whether this node was frozen. */
   status(): RingHostStatus {
     this.#guard(() => {
       this.#toRing({ kind: 'tick' }, this.#now());
@@ -186,7 +186,7 @@ export class RingHost {
       });
   }
 
-  /** One piece of work: what it produced goes out and up at its end. */
+  /** Runs one unit of work, then sends its frames and delivers its events. */
   #guard(work: () => void): void {
     if (this.#isEnded) return;
     try {
@@ -298,7 +298,10 @@ export class RingHost {
     for (const { peer, link } of routes) this.#transport?.send(peer, link, bytes, onDone);
   }
 
-  /** Messages as large as the links carry well; each is lost or kept as a whole. */
+  /**
+   * Adjusts the message size to what the links carry efficiently, because each message is lost or received as a
+   * whole.
+   */
   #fit(datagramBytes: number, now: Instant): void {
     const messageBytes = ringMessageBytesFor(datagramBytes);
     if (messageBytes === this.#ring.config.messageBytes) return;
@@ -312,7 +315,7 @@ export class RingHost {
     this.#afterKeys(this.#keys.step({ kind: 'reachable', peers: this.#reachable }, now), now);
   }
 
-  /** Keys have moved on: the peers hear of it in the next pings. */
+  /** Logs a key change and announces it to the peers in the next pings. */
   #afterKeys(notes: readonly Note[], now: Instant): void {
     if (notes.length === 0) return;
     for (const each of notes) this.#events.onNote(each);

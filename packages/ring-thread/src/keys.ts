@@ -1,4 +1,4 @@
-/** Sealing as the host uses it: one sender, one opener, and the rotation of keys. */
+/** Encryption for the ring host: one encryptor, one decryptor, and key rotation. */
 import { type Instant, milliseconds, type NodeId, type Note } from '@holdfast/base';
 import {
   fasterCipher,
@@ -20,19 +20,19 @@ import {
 import type { RingThreadOptions } from './options.ts';
 
 export type RingCryptoStatus = {
-  /** `off`, or the cipher. */
+  /** The cipher name, or `off`. */
   readonly cipher: string;
-  /** `settled`, `offering`, `moving`; `none` where nothing is sealed. */
+  /** The rotation phase: `settled`, `offering` or `moving`, or `none` without encryption. */
   readonly keys: string;
-  /** Of the key in use, so that nodes can be compared; no secret. */
+  /** Fingerprint of the key in use, for comparing nodes. It is not secret. */
   readonly fingerprint: string;
   readonly counters: OpenerCounters;
 };
 
-/** Grace after which the old key is forgotten: twice the token time. */
+/** The old key is discarded after a grace period of this many token timeouts. */
 const GRACE_TOKENS = 2;
 
-/** Holds the keys in use until the process ends. */
+/** Holds the keys in use for the lifetime of the process. */
 export class RingThreadKeys {
   readonly opener: SealedDatagramOpener;
   readonly #sealer: DatagramSealer;
@@ -57,7 +57,7 @@ export class RingThreadKeys {
     return this.#sealer.seal(plain, to, room);
   }
 
-  /** A key file was read anew. Where nothing is sealed, nothing changes: that takes a restart. */
+  /** Loads a key file that was reread. Has no effect if encryption is off, because enabling it requires a restart. */
   load(bytes: Uint8Array, now: Instant): readonly Note[] {
     const { fingerprint } = this.#keep(bytes);
     return this.step({ kind: 'load', key: fingerprint }, now);
@@ -78,7 +78,7 @@ export class RingThreadKeys {
     return this.#rotation === undefined ? undefined : rotationDeadline(this.#rotation);
   }
 
-  /** What pings tell of the keys; empty where nothing is sealed. */
+  /** Returns the key announcement for pings, which is empty if encryption is off. */
   announcement(): Uint8Array {
     if (this.#rotation === undefined) return new Uint8Array(0);
     const { sealsWith, takes } = keyAnnouncement(this.#rotation);
@@ -115,7 +115,7 @@ export class RingThreadKeys {
   }
 }
 
-/** What a peer tells in its pings; undefined where it is not that. */
+/** Decodes the key announcement from a peer's ping. Returns undefined if it is malformed. */
 export function readRingKeyAnnouncement(news: Uint8Array): KeyAnnouncement | undefined {
   if (news.length < 8 || news.length % 4 !== 0) return undefined;
   const bytes = Buffer.from(news);

@@ -1,15 +1,15 @@
-/** How large the ring cuts its messages: each is lost or kept as a whole, whatever carries it. */
+/** Chooses the size of ring messages. Each message is lost or received as a whole, however it is transported. */
 
-/** Datagrams from this size on carry large messages, at a fraction of the work for a byte. */
+/** Datagrams of at least this size carry large messages, which cost much less processing per byte. */
 const LARGE_FROM = 8192;
 const LARGE = 8000;
-/** A message that fits one Ethernet packet with all its headers. */
+/** A message size that fits in one Ethernet packet with all headers. */
 const SMALL = 1300;
 const SMALLEST = 1100;
-/** Ring, bundle and sealing headers around a message. */
+/** Size of the ring, bundle and encryption headers around a message. */
 const AROUND = 120;
 
-/** Bytes of payload in one message, where datagrams of so many bytes pass to everybody. */
+/** Returns the payload size of a message, given the datagram size that reaches all peers. */
 export function ringMessageBytesFor(datagramBytes: number): number {
   if (datagramBytes >= LARGE_FROM) return LARGE;
   return Math.min(SMALL, Math.max(SMALLEST, datagramBytes - AROUND));

@@ -1,4 +1,4 @@
-/** What the ring keeps on stable storage: the ring numbers that may have been used, and the incarnation. */
+/** The ring's persistent state: the ring numbers that may have been used, and the incarnation number. */
 import {
   closeSync,
   constants,
@@ -12,7 +12,10 @@ import {
 import { dirname } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 
-/** Writes beside, flushes, renames, flushes the folder; throws where the disk refuses. */
+/**
+ * Replaces a file atomically: writes and flushes a temporary file, renames it, and flushes the directory. Throws on
+ * I/O errors.
+ */
 export function replaceRingNumberFile(path: string, text: string): void {
   const side = `${path}.new`;
   const file = openSync(side, 'w', 0o600);
@@ -31,15 +34,15 @@ export function replaceRingNumberFile(path: string, text: string): void {
   }
 }
 
-/** As many digits as the greatest safe integer has. */
+/** Number of digits in the largest safe integer. */
 const NUMBER_DIGITS = 16;
 
-/** Always equally long, so that the file never needs more room than it has. */
+/** Formats a number with a fixed width, so that the file never needs more disk space than it already has. */
 export function formatNumberFile(value: number): string {
   return `${String(value).padStart(NUMBER_DIGITS, '0')}\n`;
 }
 
-/** Writes a number over the one in the file, which works on a full disk too; throws where it does not. */
+/** Overwrites the number in the file in place, which also works on a full disk. Throws on failure. */
 function overwriteNumber(path: string, value: number): void {
   const file = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
   try {
@@ -51,9 +54,8 @@ function overwriteNumber(path: string, value: number): void {
 }
 
 /**
- * The number of this node's new incarnation: greater than every earlier one, whatever the wall
- * clock says, and on disk before it is used. Throws where the disk refuses. `copy`: a second place, for
- * the case that the first is lost.
+ * Returns this node's new incarnation number. It is greater than all earlier ones regardless of the wall clock, and
+ * it is on disk before it is used. `copy` is a backup file in case the first one is lost. Throws on I/O errors.
  */
 export function beginRingIncarnation(path: string, wallMs: number, copy?: string): number {
   const last = Math.max(readNumberFile(path), copy === undefined ? 0 : readNumberFile(copy));
@@ -63,7 +65,7 @@ export function beginRingIncarnation(path: string, wallMs: number, copy?: string
   return life;
 }
 
-/** What was kept; 0 where there is nothing of use. */
+/** Returns the stored number, or 0 if the file is missing or invalid. */
 export function readNumberFile(path: string): number {
   let text;
   try {
@@ -75,7 +77,7 @@ export function readNumberFile(path: string): number {
   return Number.isSafeInteger(kept) && kept > 0 ? kept : 0;
 }
 
-/** Undefined, or the system's own words. */
+/** Overwrites the number. Returns undefined on success, otherwise the system's error message. */
 export function overwriteNumberFile(path: string, value: number): string | undefined {
   try {
     overwriteNumber(path, value);

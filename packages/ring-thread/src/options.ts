@@ -1,4 +1,4 @@
-/** What a ring needs to run: everything here can be sent to its thread. */
+/** The options of a ring. All values can be passed to its thread. */
 import type { LinksSettings } from '@holdfast/links';
 import type { RingConfig } from '@holdfast/totem';
 import type { UdpLinkAddresses } from '@holdfast/transport-udp';
@@ -7,26 +7,28 @@ export type RingThreadOptions = {
   readonly ring: RingConfig;
   /** The highest ring number that an earlier run may have used. */
   readonly ringSeq: number;
-  /** Where it is kept. */
+  /** The file that stores the ring number. */
   readonly ringSeqPath: string;
-  /** A second place, for the time in which the first cannot be written. */
+  /** A backup file, used while `ringSeqPath` cannot be written. */
   readonly ringSeqCopy?: string;
-  /** This node's incarnation (`beginRingIncarnation`), for the ring, and as the epoch of sealing. */
+  /**
+   * This node's incarnation number (see `beginRingIncarnation`). It is used by the ring and as the encryption epoch.
+   */
   readonly incarnation: number;
   readonly clusterName: string;
   readonly links: LinksSettings;
   readonly addresses: readonly UdpLinkAddresses[];
   readonly blocksUnlisted: boolean;
-  /** How often the interfaces are looked at, in ms. */
+  /** Interval between checks of the network interfaces, in milliseconds. */
   readonly checkEveryMs: number;
-  /** The shared key's bytes; undefined: datagrams are clear. */
+  /** The shared key, or undefined to send datagrams unencrypted. */
   readonly key: Uint8Array | undefined;
-  /** Ask the host for real-time scheduling. */
+  /** Whether to request real-time scheduling. */
   readonly wantsPriority: boolean;
 };
 
-/** What a reload may change. */
+/** The options that a reload can change. */
 export type RingReload = Pick<RingThreadOptions, 'ring' | 'links' | 'addresses'> & {
-  /** Undefined: as it was. */
+  /** The new key, or undefined to keep the current one. */
   readonly key: Uint8Array | undefined;
 };

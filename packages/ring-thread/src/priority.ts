@@ -1,21 +1,21 @@
 /**
- * What the ring's thread gets from the scheduler of the host. A token that waits for a processor is
- * a token that is late; under SCHED_RR no other program delays it. Only this thread gets it: the
- * daemon's own work must never starve the host.
+ * Sets the scheduling priority of the ring thread. The token is late if its thread has to wait for a CPU, and under
+ * SCHED_RR no other program can delay it. Only this thread gets real-time priority, because the daemon's other work
+ * must never starve the host.
  */
 import { execFile } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 
-/** Above ordinary real-time work, below the kernel's own threads that serve the disks. */
+/** Higher than ordinary real-time work, but lower than the kernel threads that handle disk I/O. */
 const REAL_TIME_PRIORITY = 50;
 
-/** Raises the calling thread as far as the host allows, and says how far that was. */
+/** Raises the calling thread's priority as far as the host allows, and returns a description of the result. */
 export async function raiseRingThreadPriority(): Promise<string> {
   const thread = threadId();
   if (thread !== undefined && (await isRealTime(thread))) return `SCHED_RR ${REAL_TIME_PRIORITY}`;
   try {
-    // On Linux 0 is the calling thread, not its process.
+    // On Linux, 0 refers to the calling thread, not the whole process.
     setPriority(0, constants.priority.PRIORITY_HIGHEST);
     return `nice ${constants.priority.PRIORITY_HIGHEST} (the host does not allow SCHED_RR)`;
   } catch {
@@ -23,7 +23,7 @@ export async function raiseRingThreadPriority(): Promise<string> {
   }
 }
 
-/** By another program, while this thread goes on. */
+/** Requests SCHED_RR by running `chrt`, without blocking this thread. Returns true on success. */
 function isRealTime(thread: string): Promise<boolean> {
   const args = ['-r', '-p', String(REAL_TIME_PRIORITY), thread];
   return new Promise((resolve) => {
@@ -34,16 +34,16 @@ function isRealTime(thread: string): Promise<boolean> {
 }
 
 /**
- * Raises the threads that V8 compiles and collects garbage with, for the ring's thread waits for them.
- * Call it where the process has no other threads yet; whoever calls keeps its own priority, and so do
- * the programs it starts.
+ * Raises the priority of V8's compiler and garbage collector threads, because the ring thread waits for them. Call
+ * this before the process has any other threads. The calling thread and the programs that it starts keep their
+ * priority.
  */
 export function raiseV8ThreadPriority(): void {
   for (const thread of helperIds()) {
     try {
       setPriority(thread, constants.priority.PRIORITY_HIGHEST);
     } catch {
-      // It has ended, or the host does not allow it: then the ring waits now and then.
+      // The thread has exited or permission was denied. In the latter case, the ring occasionally has to wait.
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Ring numbers, reserved ahead on disk: a ring forms without waiting for a disk, and also while none
- * works. After a restart the node begins above everything that was reserved.
+ * Reserves ring numbers on disk in advance, so that a ring can form without waiting for the disk, and even while the
+ * disk is failing. After a restart, the node starts above all reserved numbers.
  */
 import { open } from 'node:fs/promises';
 import { errorMessage, note, type Note } from '@holdfast/base';
@@ -8,20 +8,20 @@ import { formatNumberFile, overwriteNumberFile } from './number-files.ts';
 
 /** Enough for thousands of rings, each of which uses a few numbers. */
 const RESERVED_AT_ONCE = 10_000;
-/** A disk that refused is asked again after so long. */
+/** Delay before a failed write is retried. */
 const RETRY_MS = 5000;
 
 type RingNumberFiles = {
   readonly path: string;
-  /** Below `run/`: it outlives the daemon, though not the host's boot. */
+  /** A backup file under `run/`, which survives a daemon restart but not a reboot. */
   readonly copy: string | undefined;
 };
 
-/** May hold a timer until `close`. */
+/** Reserves ring numbers. May hold a timer until `close` is called. */
 export class RingNumbers {
   readonly #files: RingNumberFiles;
   readonly #tell: (told: Note) => void;
-  /** Everything up to here may be used: it is on disk, or at least in the copy. */
+  /** Numbers up to this value may be used. It is stored on disk, or at least in the backup file. */
   #reserved: number;
   #onDisk: number;
   #isWriting = false;
@@ -29,7 +29,7 @@ export class RingNumbers {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** `used`: the highest number that an earlier run may have used. */
+  /** `used` is the highest number that an earlier run may have used. */
   constructor(files: RingNumberFiles, used: number, tell: (told: Note) => void) {
     this.#files = files;
     this.#tell = tell;
@@ -37,7 +37,7 @@ export class RingNumbers {
     this.#onDisk = used;
   }
 
-  /** To be called before `seq` is used. Never fails: a ring without a disk is better than none. */
+  /** Call this before using `seq`. It never fails, because a ring without a disk is better than no ring. */
   use(seq: number): void {
     if (seq + RESERVED_AT_ONCE / 2 <= this.#reserved) return;
     const wanted = seq + RESERVED_AT_ONCE;
@@ -57,7 +57,7 @@ export class RingNumbers {
     clearTimeout(this.#timer);
   }
 
-  /** Beside the ring's work: a disk may take seconds to flush. */
+  /** Writes the reservation in the background, because a flush can take seconds. */
   async #write(): Promise<void> {
     if (this.#isWriting || this.#isClosed) return;
     this.#isWriting = true;
@@ -90,10 +90,10 @@ export class RingNumbers {
   }
 }
 
-/** Undefined, or the system's own words. */
+/** Overwrites and flushes the number. Returns undefined on success, otherwise the system's error message. */
 async function overwriteFlushed(path: string, value: number): Promise<string | undefined> {
   try {
-    // Never made anew where its folder was only just lost: whoever keeps the folder sees to that first.
+    // The directory is never recreated here. If it was just lost, the code that manages it must restore it first.
     const file = await open(path, 'r+').catch(() => open(path, 'w', 0o600));
     try {
       await file.write(formatNumberFile(value), 0);

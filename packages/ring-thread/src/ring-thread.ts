@@ -1,4 +1,7 @@
-/** The ring as the rest of a process sees it: multicast in, deliveries and memberships out. */
+/**
+ * The interface between the ring thread and the rest of the process: multicasts go in, and deliveries and memberships
+ * come out.
+ */
 import { Worker } from 'node:worker_threads';
 import type { NodeId, Note } from '@holdfast/base';
 import { installedProgram } from '@holdfast/base/installation';
@@ -18,34 +21,43 @@ import {
 } from './thread-messages.ts';
 
 export type RingThreadEvents = {
-  /** In the ring's order, memberships among them. The payload is gone when this returns: copy what is kept. */
+  /**
+   * Called in the ring's order, interleaved with membership changes. The payload is valid only until the callback
+   * returns, so copy it to keep it.
+   */
   readonly onDelivered: (from: NodeId, payload: Uint8Array) => void;
   readonly onMembership: (membership: RingMembership) => void;
-  /** So many payloads of this node were not taken, and why the last one was not. */
+  /** Called if this node's payloads were refused, with their number and the reason for the last one. */
   readonly onRefused: (count: number, text: string) => void;
   readonly onLink: (event: RingHostLinkEvent) => void;
   readonly onNote: (note: Note) => void;
-  /** The ring has ended by a bug or a broken disk. */
+  /** Called if the ring has stopped because of a bug or a disk failure. */
   readonly onBroken: (cause: unknown) => void;
 };
 
 export type RingThread = {
-  /** Looks for the others; nothing is handed up before. */
+  /** Starts looking for the other nodes. No events are delivered before this. */
   readonly start: () => void;
   /**
-   * Multicasts in the order of the calls; those of one turn travel together. `isSafe`: delivered only
-   * when every member has it.
+   * Multicasts payloads in call order. Calls in the same event loop turn are batched. With `isSafe`, the payload is
+   * delivered only after every member has received it.
    */
   readonly multicast: (payload: Uint8Array, isSafe?: boolean) => void;
   readonly status: () => Promise<RingThreadStatus>;
-  /** Takes over members, times, links, addresses and perhaps a key; what of it could not be opened. */
+  /**
+   * Applies new members, timeouts, links, addresses and optionally a key. Returns an error if a socket cannot be
+   * opened.
+   */
   readonly reload: (change: RingReload) => Promise<RingOpenResult>;
-  /** Says goodbye to the ring; nothing is delivered afterwards. */
+  /** Leaves the ring. Nothing is delivered afterward. */
   readonly leave: () => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
-/** Makes the thread and opens the sockets; `start` begins. Or the fault of addresses that cannot be had. */
+/**
+ * Creates the ring thread and opens its sockets. Call `start` to begin. Returns an error if an address cannot be
+ * bound.
+ */
 export async function startRingThread(
   options: RingThreadOptions,
   events: RingThreadEvents,
@@ -56,10 +68,10 @@ export async function startRingThread(
   return { ...result, thread: life };
 }
 
-/** How often the thread hears that what it handed up was taken. */
+/** Delivered data is acknowledged to the ring thread each time this many bytes have been consumed. */
 const TAKEN_EVERY_BYTES = 4 * 1024 * 1024;
 
-/** Holds a thread until `close`. */
+/** A running ring thread. Holds the worker until `close` is called. */
 class Life implements RingThread {
   readonly opened: Promise<RingOpenResult>;
   readonly #events: RingThreadEvents;
@@ -68,7 +80,7 @@ class Life implements RingThread {
   readonly #reloads = new Map<number, (result: RingOpenResult) => void>();
   readonly #onOpened: (result: RingOpenResult) => void;
   #onLeft: () => void = () => undefined;
-  /** Multicast in this turn, safe all of them or none. */
+  /** The payloads multicast in this event loop turn. They are either all safe or all not safe. */
   #waiting: Uint8Array[] = [];
   #areSafe = false;
   #nextId = 0;
@@ -103,7 +115,8 @@ class Life implements RingThread {
     this.#areSafe = isSafe;
     this.#waiting.push(payload);
     if (this.#waiting.length > 1) return;
-    // The ring's thread goes before this one: what several clients have asked for at once wakes it once.
+    // The ring thread preempts this one, so batch simultaneous requests from several clients in order to wake it only
+    // once.
     setImmediate(() => {
       this.#sendWaiting();
     });
@@ -128,7 +141,7 @@ class Life implements RingThread {
   leave: RingThread['leave'] = () =>
     new Promise((resolve) => {
       this.#onLeft = resolve;
-      // What was multicast in this turn goes first.
+      // Send this turn's pending multicasts first.
       setImmediate(() => {
         this.#sendWaiting();
         this.#order({ kind: 'leave' });

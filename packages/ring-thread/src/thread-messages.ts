@@ -1,10 +1,10 @@
 /**
- * What passes between the ring's thread and the others: batches of payloads in one buffer that changes
- * hands without a copy, and everything else as plain objects.
+ * The messages between the ring thread and other threads. Payloads are batched into one buffer that is transferred
+ * without copying. Everything else is a plain object.
  *
- * Message ports carry it: measured between two threads of one process, a port delivers in 17 µs (p99
- * 0.4 ms), shared memory with a waiting `Atomics.waitAsync` in 21 µs (p99 0.4 ms), and batches reach
- * millions of payloads a second either way.
+ * Message ports are used as the transport. Measured between two threads of one process, a port delivers in 17 µs (p99
+ * 0.4 ms), and shared memory with a pending `Atomics.waitAsync` in 21 µs (p99 0.4 ms). With batching, both reach
+ * millions of payloads per second.
  */
 import type { Note, Result } from '@holdfast/base';
 import { type NodeId, nodeId } from '@holdfast/base';
@@ -14,13 +14,13 @@ import type { RingHostStatus, RingHostLinkEvent } from './contract.ts';
 import type { RingReload } from './options.ts';
 
 export type RingThreadStatus = RingHostStatus & {
-  /** What the host's scheduler gave the thread. */
+  /** The scheduling priority that the thread was granted. */
   readonly priority: string;
 };
 
 export type ToRingThread =
   | { readonly kind: 'start' }
-  /** `areSafe`: all of the batch, or none. */
+  /** A batch of payloads. `areSafe` applies to the whole batch. */
   | { readonly kind: 'multicast'; readonly batch: ArrayBuffer; readonly areSafe: boolean }
   | { readonly kind: 'taken'; readonly bytes: number }
   | { readonly kind: 'leave' }
@@ -31,7 +31,7 @@ export type ToRingThread =
 export type FromRingThread =
   | { readonly kind: 'opened'; readonly result: RingOpenResult }
   | { readonly kind: 'delivered'; readonly batch: ArrayBuffer }
-  /** One payload that fills its buffer: it changes hands as it is. */
+  /** A single payload that fills its buffer, which is transferred without repacking. */
   | { readonly kind: 'delivered-one'; readonly from: NodeId; readonly payload: ArrayBuffer }
   | { readonly kind: 'membership'; readonly membership: RingMembership }
   | { readonly kind: 'refused'; readonly count: number; readonly text: string }
@@ -49,7 +49,7 @@ type Delivered = Extract<RingEvent, { kind: 'delivered' }>;
 const LENGTH_BYTES = 4;
 const HEADER_BYTES = 8;
 
-/** Payloads, each behind its length. */
+/** Packs payloads into one buffer, each prefixed with its length. */
 export function packThreadPayloads(payloads: readonly Uint8Array[]): ArrayBuffer {
   const size = payloads.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
   const bytes = new Uint8Array(size);
@@ -74,7 +74,7 @@ export function unpackThreadPayloads(batch: ArrayBuffer): Uint8Array[] {
   return payloads;
 }
 
-/** Delivered payloads, each behind its sender and length. */
+/** Packs delivered payloads into one buffer, each prefixed with its sender and length. */
 export function packDelivered(events: readonly Delivered[]): ArrayBuffer {
   const size = events.reduce((sum, { payload }) => sum + HEADER_BYTES + payload.length, 0);
   const bytes = new Uint8Array(size);

@@ -1,4 +1,4 @@
-/** Inside the ring's thread: the host, and the port to the others. */
+/** The entry point of the ring thread. It runs the ring host and communicates with the parent thread. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { assert, errorStack, monotonicNow, note } from '@holdfast/base';
 import type { RingEvent } from '@holdfast/totem';
@@ -13,7 +13,7 @@ import {
   unpackThreadPayloads,
 } from './thread-messages.ts';
 
-/** Bytes handed up and not yet taken; a daemon that is so far behind is not alive. */
+/** Maximum number of bytes delivered but not yet consumed. A daemon that lags this far behind is considered hung. */
 const BEHIND_BYTES_MAX = 256 * 1024 * 1024;
 
 const port = parentPort;
@@ -27,7 +27,7 @@ function say(message: FromRingThread, ...moved: ArrayBuffer[]): void {
   port?.postMessage(message, moved);
 }
 
-/** In order; runs of deliveries share a batch. */
+/** Passes events to the parent thread in order. Consecutive deliveries share a batch. */
 function handUp(events: readonly RingEvent[]): void {
   let run: Extract<RingEvent, { kind: 'delivered' }>[] = [];
   const flush = (): void => {
@@ -56,10 +56,13 @@ function handUp(events: readonly RingEvent[]): void {
     );
 }
 
-/** Payloads from this size on are worth a message of their own. */
+/** Payloads of at least this size are worth sending in a separate message. */
 const ALONE_BYTES = 16_384;
 
-/** The buffer that a large payload fills alone; it was put together for it, and nobody else has it. */
+/**
+ * Returns the buffer of a large payload that fills it completely, otherwise undefined. Such a buffer was assembled
+ * for this payload and has no other references, so it can be transferred.
+ */
 function wholeBuffer({ buffer, byteLength }: Uint8Array): ArrayBuffer | undefined {
   if (byteLength < ALONE_BYTES || byteLength !== buffer.byteLength) return undefined;
   return buffer instanceof ArrayBuffer ? buffer : undefined;
@@ -116,12 +119,11 @@ port.on('message', (order: ToRingThread) => {
 say({ kind: 'opened', result: await host.open() });
 
 /**
- * A thread whose code is still interpreted works for ten times as long, and with real-time priority it
- * would keep the compiler from the processors: many nodes that start on one host would never get warm,
- * nor form a ring.
+ * Warm-up time before the priority is raised. Code that is still interpreted runs ten times slower, and at real-time
+ * priority it would starve the JIT compiler. Many nodes starting on one host would then never warm up or form a ring.
  */
 const WARM_MS = 4000;
-/** For so long a ring that is not complete waits for nodes that may be starting on the same host. */
+/** How long an incomplete ring postpones the priority increase for nodes that may be starting on the same host. */
 const INCOMPLETE_MS = 30_000;
 const mayBeIncompleteAt = monotonicNow() + INCOMPLETE_MS;
 

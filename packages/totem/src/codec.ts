@@ -1,6 +1,6 @@
 /**
- * Frames on the wire: a header with the cluster, the sender and its incarnation, and one message. Every
- * field is checked against the bytes that are there; garbage is undefined, never an exception.
+ * Encodes and decodes frames. A frame consists of a header (cluster, sender and incarnation) and one message. Every
+ * field is bounds-checked, and malformed input yields undefined instead of an exception.
  */
 import type { NodeId } from '@holdfast/base';
 import {
@@ -41,14 +41,14 @@ import type {
 } from './message.ts';
 
 export type RingFrameHeader = {
-  /** Digest of the cluster's name: others' datagrams are dropped. */
+  /** Digest of the cluster name. Datagrams from other clusters are dropped. */
   readonly cluster: number;
   readonly sender: NodeId;
-  /** Rises with every start of the sender. */
+  /** Increases each time the sender starts. */
   readonly incarnation: number;
-  /** Rises with every datagram of this incarnation, so that a repeated one is noticed. */
+  /** Increases with each datagram of this incarnation, so that replays can be detected. */
   readonly count: number;
-  /** Of the protocol that the message is written in; absent: the first. */
+  /** Protocol version of the message. Defaults to the first version. */
   readonly version?: number;
 };
 
@@ -58,16 +58,16 @@ const MAGIC = 0x4866;
 const HEADER_BYTES = 28;
 const MCAST_BYTES = 12 + 8 + 4 + 1 + 2;
 export const RETRANSMIT_REQUESTS_MAX = 64;
-/** A message's payload where nothing else is configured: what Ethernet carries in one piece. */
+/** Default payload size of a message, which fits in one Ethernet frame. */
 export const DEFAULT_TOTEM_PAYLOAD_BYTES = 1300;
-/** Bytes of a frame that are not its message's payload, once more where a ring is recovered. */
+/** Bytes of a frame other than its payload. Encapsulation during recovery adds this overhead a second time. */
 export const FRAME_OVERHEAD_BYTES = HEADER_BYTES + MCAST_BYTES;
 
-/** First byte of a join that takes leave; otherwise it tells the versions its sender speaks. */
+/** Value of the first byte of a join whose sender is leaving. Other values encode the sender's protocol versions. */
 const LEAVING = 1;
 const FIRST_ALONE = { oldest: FIRST_PROTOCOL_VERSION, newest: FIRST_PROTOCOL_VERSION };
 
-/** Flags of a multicast. */
+/** Flags of a multicast message. */
 const ENCAPSULATED = 1;
 const SAFE = 2;
 
@@ -90,7 +90,7 @@ export function frameBytes(message: RingMessage): number {
   return HEADER_BYTES + sizeOf(message);
 }
 
-/** Fills in a frame whose payload, if it is a multicast, may stand in its place already. */
+/** Writes a frame. The payload of a multicast may already be in place in the buffer. */
 export function putFrame(to: WireWriter, { header, message }: RingFrame): void {
   putTotemUint16(to, MAGIC);
   putTotemUint8(to, header.version ?? FIRST_PROTOCOL_VERSION);
@@ -102,7 +102,7 @@ export function putFrame(to: WireWriter, { header, message }: RingFrame): void {
   putMessage(to, message);
 }
 
-/** A frame, or undefined for anything that is not one, or not in a version of `range`. */
+/** Decodes a frame. Returns undefined if it is malformed or its version is outside `range`. */
 export function decodeRingFrame(
   bytes: Uint8Array,
   range = RING_PROTOCOL_VERSIONS,
@@ -123,7 +123,7 @@ export function decodeRingFrame(
   return { header: { cluster, sender, incarnation, count, version }, message };
 }
 
-/** A message of an older ring, to be carried inside another. */
+/** Encodes a message of an old ring for encapsulation in another message. */
 export function encodeMcast(message: TotemMcast): Uint8Array {
   const to = wireWriter(new Uint8Array(sizeOf(message)));
   putMessage(to, message);

@@ -1,29 +1,29 @@
-/** What a ring counts about itself: for `crm status`, and to find out why it is slow. */
+/** Ring statistics, used by `crm status` and for diagnosing performance problems. */
 import type { SendQueueRoom } from './queue.ts';
 
 export type RingCounters = {
-  /** Datagrams taken in, and those that were dropped, by why. */
+  /** Datagrams received. The following counters show how many were dropped for each reason. */
   datagrams: number;
-  /** Not a frame at all. */
+  /** Datagrams that are not valid frames. */
   garbage: number;
-  /** Of another cluster, or of a node that is not configured. */
+  /** Datagrams from another cluster or from a node that is not configured. */
   foreign: number;
-  /** Of an earlier incarnation of its sender. */
+  /** Datagrams from an earlier incarnation of their sender. */
   stale: number;
-  /** Heard already: a copy, or one that somebody recorded. */
+  /** Datagrams that were already received, either duplicated or replayed. */
   replayed: number;
-  /** Of a ring that is over, or that this node is not on. */
+  /** Datagrams of a previous ring or of a ring that this node is not in. */
   stray: number;
-  /** Messages that came again, though nobody had to ask here. */
+  /** Messages received again although this node did not request them. */
   duplicates: number;
   framesSent: number;
   bytesSent: number;
   rotations: number;
-  /** Of a ring at work, in ms; the mean over about the last 16. */
+  /** Token rotation time of the operational ring in ms. The mean covers roughly the last 16 rotations. */
   rotationMsLast: number;
   rotationMsMean: number;
   rotationMsMax: number;
-  /** Times an idle ring's token was held, and let go before its time. */
+  /** Number of times that the token of an idle ring was held, and that a hold was canceled early. */
   holds: number;
   holdsCancelled: number;
   messagesSent: number;
@@ -31,22 +31,22 @@ export type RingCounters = {
   payloadsSent: number;
   payloadsDelivered: number;
   bytesDelivered: number;
-  /** Visits that could send less than waited, for the window or a slow member. */
+  /** Token visits that could not send all queued messages because of the window or a slow member. */
   throttled: number;
   retransmitted: number;
-  /** Requests this node added to tokens, and the longest list it sent on. */
+  /** Retransmit requests that this node added to tokens, and the longest request list that it forwarded. */
   requested: number;
   requestsMax: number;
   tokensRepeated: number;
   tokenLosses: number;
   gathers: number;
-  /** Gathers since a ring was last installed. */
+  /** Failed gather attempts since a ring was last installed. */
   gathersInVain: number;
   joinsReceived: number;
   joinsIgnored: number;
   commits: number;
   rings: number;
-  /** Messages of old rings, sent again in recoveries. */
+  /** Messages of old rings that were retransmitted during recovery. */
   recovered: number;
   failedToReceive: number;
   refused: number;
@@ -100,14 +100,14 @@ export function newRingCounters(): RingCounters {
   };
 }
 
-/** What waits and what is kept, now. */
+/** Current sizes of the send queue and the message store. */
 export type RingQueueDepths = {
   readonly queuePayloads: number;
   readonly queueBytes: number;
   readonly room: SendQueueRoom;
-  /** Messages of the ring that somebody may still miss. */
+  /** Messages retained because a member may still need them. */
   readonly kept: number;
-  /** Of those, such that are not handed up yet. */
+  /** Retained messages that have not been delivered yet. */
   readonly undelivered: number;
 };
 

@@ -1,7 +1,9 @@
 /**
- * Nodes with which no ring forms, though they are heard: a cable that carries one way, or two members that
- * do not hear each other. Each attempt costs everybody a consensus time, so their joins are answered more
- * and more rarely, and the ring works in between (T1.92).
+ * Rate-limits attempts to form a ring with nodes that can be heard but repeatedly fail to join.
+ *
+ * This happens with a one-way link or two members that cannot reach each other. Each attempt costs all members a
+ * consensus timeout, so joins from such nodes are answered with exponential backoff and the ring operates in between
+ * (T1.92).
  */
 import { instantAfter, milliseconds, type NodeId } from '@holdfast/base';
 import type { TotemJoin } from './message.ts';
@@ -10,16 +12,16 @@ import type { RingState } from './state.ts';
 
 /** Failed attempts before a node's joins are answered less often. */
 const IN_VAIN_MAX = 3;
-/** Longest time in which a node's joins are ignored. */
+/** Maximum time for which a node's joins are ignored. */
 const UNHEEDED_MS_MAX = 30_000;
 
-/** Heard, but with other things than joins. */
+/** Marks a node from which only messages other than joins were received. */
 export const NO_TOTEM_JOIN = -1;
 
-/** A ring is installed: who was to be in it and is not, was asked in vain once more. */
+/** Called when a ring is installed. Counts a failed attempt for each proposed node that is not a member. */
 export function noteTotemExclusion(state: RingState, members: readonly NodeId[]): void {
   for (const id of new Set([...state.processors, ...state.failed])) {
-    // Joins may name nodes that nobody has configured; those are not recorded.
+    // Joins may name nodes that are not configured. Those are not recorded.
     if (!members.includes(id) && state.config.nodes.includes(id)) noteInVain(state, id);
   }
   for (const id of members) state.excluded.delete(id);
@@ -40,10 +42,11 @@ function noteInVain(state: RingState, id: NodeId): void {
 }
 
 /**
- * Whether a join from outside the ring is worth an answer. One that counts on us comes from an attempt
- * under way, which fails for sure if we do not answer; so it is answered once while its sender is otherwise
- * ignored. Not so the rest of the attempt in which we left its sender out: until that is over, its ring
- * sequence does not change.
+ * Returns true if a join from outside the ring should be answered.
+ *
+ * A join that lists this node belongs to an attempt in progress, which is certain to fail without an answer. It is
+ * therefore answered once even while its sender is being ignored. This does not apply to late joins of the attempt
+ * from which the sender was excluded, which are recognized by their unchanged ring sequence number.
  */
 export function shouldAnswerTotemJoin(
   state: RingState,
@@ -58,7 +61,7 @@ export function shouldAnswerTotemJoin(
   return isNew;
 }
 
-/** Whether a node outside the ring is worth asking; one that was not heard before always is. */
+/** Returns true if a node outside the ring should be invited. A node that was not heard before is always invited. */
 export function shouldInviteTotemNode(state: RingState, id: NodeId): boolean {
   const excluded = state.excluded.get(id);
   if (excluded?.lastJoin === undefined) return true;

@@ -1,14 +1,17 @@
-/** Fields in a datagram, in network order. A reader that runs past the end turns bad and reads zeros. */
+/**
+ * Reads and writes datagram fields in network byte order. A reader that runs past the end sets `isBad` and returns
+ * zeros.
+ */
 import { type NodeId, nodeId } from '@holdfast/base';
 import type { RingId } from './ring-interface.ts';
 
-/** Nodes in a list; more is garbage. */
+/** Maximum number of nodes in a list. A longer list is malformed. */
 export const RING_NODES_MAX = 384;
 
 export type WireWriter = { readonly bytes: Uint8Array; at: number };
 export type WireReader = { readonly bytes: Uint8Array; at: number; isBad: boolean };
 
-// Bytes are shifted by hand: a DataView for every datagram costs more than all its fields.
+// Bytes are shifted manually because creating a DataView per datagram costs more than handling all of its fields.
 const TWO_32 = 0x1_0000_0000;
 
 export function wireWriter(bytes: Uint8Array): WireWriter {
@@ -19,7 +22,7 @@ export function wireReader(bytes: Uint8Array): WireReader {
   return { bytes, at: 0, isBad: false };
 }
 
-/** Nothing is copied where the bytes stand in their place already. */
+/** Writes length-prefixed bytes, skipping the copy if they are already in place. */
 export function putTotemBytes(to: WireWriter, bytes: Uint8Array): void {
   putTotemUint16(to, bytes.length);
   const isThere =
@@ -28,7 +31,7 @@ export function putTotemBytes(to: WireWriter, bytes: Uint8Array): void {
   to.at += bytes.length;
 }
 
-/** A view of what arrived, not a copy: the caller must not change the bytes afterwards. */
+/** Returns a view of the received bytes, not a copy. The caller must not modify them afterward. */
 export function getTotemBytes(from: WireReader): Uint8Array {
   const length = getTotemUint16(from);
   if (!has(from, length)) return new Uint8Array(0);
@@ -57,7 +60,7 @@ export function putTotemUint32(to: WireWriter, value: number): void {
   to.at = at + 4;
 }
 
-/** A whole number from 0 to 2^53 - 1. */
+/** Writes an integer from 0 to 2^53 - 1. */
 export function putTotemUint64(to: WireWriter, value: number): void {
   putTotemUint32(to, Math.floor(value / TWO_32));
   putTotemUint32(to, value % TWO_32);
@@ -118,7 +121,7 @@ export function getTotemRing(from: WireReader): RingId | undefined {
   return representative === undefined ? undefined : { representative, seq };
 }
 
-/** Ascending and without repetition, or not at all. */
+/** Reads a node list. Returns undefined unless it is strictly ascending. */
 export function getTotemNodes(from: WireReader): readonly NodeId[] | undefined {
   const count = getTotemUint16(from);
   if (count > RING_NODES_MAX) return undefined;

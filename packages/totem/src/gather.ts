@@ -1,4 +1,7 @@
-/** Who is there? Joins until all agree, then a commit token for the ring they agreed on (T1.50–T1.61). */
+/**
+ * The gather phase: nodes exchange joins until they agree on the membership, then circulate a commit token for the
+ * new ring (T1.50–T1.61).
+ */
 import { instantAfter, milliseconds, type NodeId, note } from '@holdfast/base';
 import { RING_NODES_MAX } from './fields.ts';
 import {
@@ -22,12 +25,15 @@ import { sharesProtocolWith, commonProtocolVersion } from './version-negotiation
 import { ascendingNodes, repeatJoin, totemFormingWait } from './send-join.ts';
 import type { RingState } from './state.ts';
 
-/** The original's step between ring sequences; any positive one keeps the order. */
+/** The increment between ring sequence numbers that Corosync uses. Any positive value preserves the order. */
 const RING_SEQ_STEP = 4;
-/** While many start at once, what is learnt within this share of `joinMs` is said in one join. */
+/** When many nodes start at once, changes learned within `joinMs` divided by this value are combined into one join. */
 const JOIN_GAP_SHARE = 5;
 
-/** The view may be over: ask who is there. Nothing of the old ring is delivered or sent from here on. */
+/**
+ * Enters the gather phase to determine the membership. From here on, no messages of the old ring are delivered or
+ * sent.
+ */
 export function enterGather(state: RingState, reason: string): void {
   if (state.phase.kind === 'operational') {
     const silentMs = Math.round(state.now - state.tokenSeenAt);
@@ -49,7 +55,7 @@ export function enterGather(state: RingState, reason: string): void {
   state.phase = { kind: 'gather' };
 }
 
-/** Vain waits for everybody's answer before somebody should look at the network (T1.56). */
+/** Number of consensus timeouts between warnings that suggest a network problem (T1.56). */
 const IN_VAIN_TOLD = 4;
 
 function noteInVain(state: RingState): void {
@@ -67,7 +73,7 @@ function allAgree(state: RingState): boolean {
   return candidates(state).every((id) => state.consensus.has(id));
 }
 
-/** T1.51: which joins are worth considering in which state. */
+/** Handles a join according to the current phase (T1.51). */
 export function onRingJoin(state: RingState, join: TotemJoin): void {
   if (join.sender !== state.config.self) {
     state.counters.joinsReceived += 1;
@@ -108,9 +114,11 @@ export function onRingJoin(state: RingState, join: TotemJoin): void {
 }
 
 /**
- * Whether a member of a forming ring will not sign for it: after it had agreed it heard of others, or
- * gave somebody up. Without this, those who signed would wait for it until the token counts as lost.
- * A join from before it agreed says less than we knew then.
+ * Returns true if a member of a forming ring will not commit to it, because it has discovered other nodes or declared
+ * one failed since it agreed.
+ *
+ * Without this check, the members that have committed would wait for it until the token times out. A join sent before
+ * the member agreed contains only a subset of what this node already knew.
  */
 function hasMovedOn(state: RingState, join: TotemJoin, members: readonly NodeId[]): boolean {
   const isOld = isSubset(join.processors, state.processors) && isSubset(join.failed, state.failed);
@@ -119,7 +127,10 @@ function hasMovedOn(state: RingState, join: TotemJoin, members: readonly NodeId[
   return !sameSet(new Set(members), wanted);
 }
 
-/** More nodes than any cluster has: somebody makes them up. */
+/**
+ * Returns true if the join would raise the node count beyond that of any real cluster, which indicates fabricated
+ * IDs.
+ */
 function isTooMany(state: RingState, join: TotemJoin): boolean {
   const { processors } = state;
   if (processors.size + join.processors.length + join.failed.length <= RING_NODES_MAX) return false;
@@ -130,7 +141,7 @@ function isTooMany(state: RingState, join: TotemJoin): boolean {
   return isOver;
 }
 
-/** A peer with another configuration is named, once for every difference. */
+/** Logs a peer whose configuration differs, once each time that a difference appears. */
 function compareDigest(state: RingState, { sender, digest }: TotemJoin): void {
   const mine = state.config.digest ?? 0;
   if (mine === 0 || digest === 0 || digest === mine) {
@@ -143,7 +154,7 @@ function compareDigest(state: RingState, { sender, digest }: TotemJoin): void {
   emitTotemNote(state, 'error', 'configuration-differs', text);
 }
 
-/** Joins that say what is over, or come from a node with which no ring forms (T1.92). */
+/** Returns true for a join that is outdated or comes from a node with which no ring can be formed (T1.92). */
 function isOverheard(state: RingState, join: TotemJoin): boolean {
   const { sender, ringSeq, isLeaving } = join;
   if (sender === state.config.self) return false;
@@ -158,7 +169,7 @@ function considerAtWork(state: RingState, join: TotemJoin): void {
   state.inbox.push(join);
 }
 
-/** T1.52. True where it led to another state already. */
+/** Processes a join (T1.52). Returns true if it caused a phase transition. */
 function consider(state: RingState, join: TotemJoin): boolean {
   if (isOurs(state, join)) {
     if (!join.isLeaving) state.consensus.add(join.sender);
@@ -169,11 +180,12 @@ function consider(state: RingState, join: TotemJoin): boolean {
   if (state.failed.has(join.sender)) return false;
   const known = state.processors.size + state.failed.size;
   merge(state, join);
-  // Accusations we do not believe change nothing: answering them would make everybody answer for ever.
+  // Failure reports that were not accepted change nothing. Responding to them would cause an endless exchange of
+  // joins.
   if (state.phase.kind === 'gather' && state.processors.size + state.failed.size === known)
     return false;
   enterGather(state, `${join.sender} reports a different membership`);
-  // Where the sender meant the same as we do now, it need not say so again.
+  // If the sender's sets already match the merged ones, count its agreement without waiting for another join.
   if (isOurs(state, join) && !join.isLeaving) state.consensus.add(join.sender);
   return true;
 }
@@ -218,7 +230,7 @@ function isSubset(list: readonly NodeId[], set: ReadonlySet<NodeId>): boolean {
   return list.every((id) => set.has(id));
 }
 
-/** T1.59: adds what we bring, and hands the commit token on. */
+/** Adds this node's recovery information to the commit token and forwards it (T1.59). */
 function enterCommit(state: RingState, commit: TotemCommitToken): void {
   const { store, config } = state;
   const mine: TotemCommitTokenMember = {
@@ -240,7 +252,7 @@ function enterCommit(state: RingState, commit: TotemCommitToken): void {
   unicastRingMessage(state, nextRingMember(commit.members, config.self), sent);
 }
 
-/** Who lacks something that another member of the same old ring has, has not all. */
+/** Clears `hasAll` for each member that lacks a message held by another member of the same old ring. */
 function withHonestFlags(
   info: readonly TotemCommitTokenMember[],
 ): readonly TotemCommitTokenMember[] {
@@ -252,7 +264,9 @@ function withHonestFlags(
   });
 }
 
-/** T1.60 in GATHER: the ring that all have agreed on, and our turn to sign it. */
+/**
+ * Accepts a commit token in the gather phase if it matches the agreed membership and it is this node's turn (T1.60).
+ */
 export function onCommitInGather(state: RingState, commit: TotemCommitToken): void {
   const { self } = state.config;
   const members = candidates(state);
@@ -268,7 +282,7 @@ export function onCommitInGather(state: RingState, commit: TotemCommitToken): vo
   enterCommit(state, commit);
 }
 
-/** T1.55: everybody has had the time to answer. */
+/** Handles the consensus timeout, by which all nodes should have responded (T1.55). */
 export function onConsensusTimeout(state: RingState): void {
   noteInVain(state);
   if (allAgree(state)) {
@@ -280,11 +294,11 @@ export function onConsensusTimeout(state: RingState): void {
   enterGather(state, 'some nodes did not respond');
 }
 
-/** A message of another ring of this cluster: form one with its sender (T1.41, T1.44). */
+/** Handles a message from another ring of this cluster by forming a ring with its sender (T1.41, T1.44). */
 export function onForeignRingMessage(state: RingState, sender: NodeId, ringId: RingId): void {
   const { phase, previousRing } = state;
   if (!state.heard.has(sender)) state.heard.set(sender, NO_TOTEM_JOIN);
-  // A member with a newer ring has restarted, or has given us up: the token of ours will not come back.
+  // A member with a newer ring has restarted or declared this node failed, so the current token will not return.
   const isBehind = ringId.seq <= state.store.ringId.seq;
   const isKnown =
     phase.kind === 'operational'
@@ -296,7 +310,7 @@ export function onForeignRingMessage(state: RingState, sender: NodeId, ringId: R
   enterGather(state, `detected ring ${formatRingId(ringId)} of node ${sender}`);
 }
 
-/** The representative looks for nodes that are configured, but not in its ring. */
+/** On the representative, periodically searches for configured nodes that are not in the ring. */
 export function detectTotemMerges(state: RingState): void {
   if (state.phase.kind !== 'operational' || state.members[0] !== state.config.self) return;
   setRingTimer(state, 'merge', state.config.mergeMs);

@@ -1,4 +1,4 @@
-/** What members say to each other about groups, as payloads of the ring. Garbage is undefined. */
+/** Encodes and decodes process group messages, which are carried as ring payloads. Malformed input yields undefined. */
 import type { NodeId } from '@holdfast/base';
 import {
   getTotemUint32,
@@ -15,12 +15,12 @@ import {
 } from './fields.ts';
 import type { RingId } from './ring-interface.ts';
 
-/** Bytes of a group's name, in UTF-8. */
+/** Maximum length of a group name in UTF-8 bytes. */
 export const CPG_NAME_BYTES_MAX = 128;
-/** Memberships of one node; more are refused. */
+/** Maximum number of group memberships per node. */
 export const MEMBERSHIPS_MAX = 1024;
 
-/** A process of a node in a group; numbers are the caller's, and unique on its node. */
+/** A process in a group. The caller assigns the process number, which must be unique on its node. */
 export type CpgMember = { readonly node: NodeId; readonly process: number };
 
 export type CpgMembership = { readonly group: string; readonly process: number };

@@ -1,9 +1,10 @@
 /**
- * Process groups on a ring, after the manner of CPG: processes join and leave groups by name, every
- * member of a group gets its messages and its views in the same order.
+ * Process groups on top of a ring, modeled on Corosync's CPG. Processes join and leave groups by name, and all
+ * members of a group receive its messages and views in the same order.
  *
- * After a new ring every member says which of its processes are in which groups; when all have, the
- * groups are what was said, and what waited is sent. The ring holds it back until then (`hasBarrier`).
+ * After a new ring forms, every node multicasts the group memberships of its processes. Once all nodes have done so,
+ * the groups are rebuilt from these reports and queued messages are sent. The ring holds those messages back until
+ * then (`hasBarrier`).
  */
 import type { NodeId } from '@holdfast/base';
 import {
@@ -33,7 +34,7 @@ export type CpgView = {
   readonly kind: 'view';
   readonly group: string;
   readonly ringId: RingId;
-  /** Ascending by node, then process. */
+  /** Members sorted by node, then by process. */
   readonly members: readonly CpgMember[];
   readonly joined: readonly CpgMember[];
   readonly left: readonly (CpgMember & { readonly why: 'left' | 'node-lost' })[];
@@ -54,7 +55,7 @@ export type CpgEffect =
       readonly payload: Uint8Array;
     }
   | CpgView
-  /** The name or the number of memberships is beyond a limit. */
+  /** The name length or the number of memberships exceeds a limit. */
   | { readonly kind: 'group-refused'; readonly group: string; readonly text: string };
 
 type Round = {
@@ -66,7 +67,7 @@ type Round = {
 export type CpgState = {
   readonly self: NodeId;
   ringId: RingId;
-  /** Members of every group, ascending. */
+  /** The sorted members of each group. */
   groups: Map<string, readonly CpgMember[]>;
   round: Round | undefined;
 };
@@ -151,7 +152,7 @@ function onMove(state: CpgState, isJoin: boolean, group: string, who: CpgMember)
   return viewOf(state, group, { before, members, nodes: undefined });
 }
 
-/** A round is over when all members have answered; answers for an earlier ring are ignored. */
+/** A synchronization round ends when all members have reported. Reports for an earlier ring are ignored. */
 function onSync(
   state: CpgState,
   node: NodeId,
@@ -184,11 +185,11 @@ function onSync(
 type Change = {
   readonly before: readonly CpgMember[];
   readonly members: readonly CpgMember[];
-  /** Of the new ring; undefined where the ring is the same. */
+  /** Members of the new ring, or undefined if the ring has not changed. */
   readonly nodes: readonly NodeId[] | undefined;
 };
 
-/** A view, where this node has something to do with the group and something changed. */
+/** Returns a view if the group's membership has changed and this node is or was a member. */
 function viewOf(state: CpgState, group: string, change: Change): CpgEffect[] {
   const { before, members, nodes } = change;
   const joined = members.filter((who) => !before.some((each) => isSame(each, who)));

@@ -1,11 +1,14 @@
 /**
- * The ring: Totem's single-ring ordering and membership as a pure machine.
+ * The Totem single-ring ordering and membership protocol as a pure state machine.
  *
- *   gather ──all agree──> commit ──once round──> recovery ──all have all──> operational
- *      ^────────token lost, join, merge, timeout────┴──────────────┴───────────┘
+ * The phases are:
+ * gather → commit, when all nodes agree on the membership
+ * commit → recovery, when the commit token has circulated once
+ * recovery → operational, when all members have all messages
+ * any phase → gather, on token loss, join, merge or timeout
  *
- * Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: The Totem single-ring ordering and membership
- * protocol, ACM TOCS 13(4), 1995; rules T1.x of docs/spec/totem-quorum.md.
+ * See Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: The Totem single-ring ordering and membership protocol, ACM
+ * TOCS 13(4), 1995, and rules T1.x of docs/spec/totem-quorum.md.
  */
 import {
   instantAfter,
@@ -49,7 +52,7 @@ import type { RingId } from './ring-interface.ts';
 import { storeMessage } from './store.ts';
 import { expireRingTimers, expireToken } from './timers.ts';
 
-/** Messages to ourselves that one input may lead to; more is a circle. */
+/** Maximum number of loopback messages that one input may cause. More indicates an endless loop. */
 const INBOX_MAX = 200_000;
 
 export function stepRing(state: RingState, input: RingInput, now: Instant): RingEffect[] {
@@ -73,8 +76,8 @@ export function ringDeadline(state: RingState): Instant | undefined {
 }
 
 /**
- * How long a node was not run, where that is longer than its token time; undefined where all is well. The
- * driver asks before it acts on anything: what the node knew of the ring is void then.
+ * Returns how long the node was frozen if that exceeds the token timeout, otherwise undefined. The driver must check
+ * this before it acts, because a freeze invalidates the node's view of the ring.
  */
 export function ringFrozenMs(state: RingState, now: Instant): Milliseconds | undefined {
   const { wantedAt, config, phase } = state;
@@ -83,7 +86,10 @@ export function ringFrozenMs(state: RingState, now: Instant): Milliseconds | und
   return milliseconds(now - wantedAt);
 }
 
-/** Void before anything else: nothing that came or waited meanwhile is acted upon in the old view. */
+/**
+ * Invalidates the view after a freeze. This runs first, so that no input received or queued in the meantime is
+ * processed in the old view.
+ */
 function checkFrozen(state: RingState): void {
   const { now, config, counters } = state;
   const length = ringFrozenMs(state, now);
@@ -94,9 +100,9 @@ function checkFrozen(state: RingState): void {
   emitTotemNote(state, 'warning', 'frozen', text);
   state.isVoid = true;
   state.voidUpTo = state.store.ringId.seq;
-  // What waits in the socket's buffer was sent before the freeze; running nodes send it again.
+  // Datagrams in the socket buffer predate the end of the freeze. Running nodes will send them again.
   state.deafUntil = instantAfter(now, config.joinMs);
-  // Whom we had given up may be back, and answer only after that.
+  // Nodes that were declared failed may be back, and their responses are accepted only after that pause.
   state.failed = new Set();
   state.aloneFrom = instantAfter(now, milliseconds(3 * totemJoinWait(state)));
   enterGather(state, 'this node was frozen');
@@ -180,7 +186,10 @@ function configure(state: RingState, config: RingConfig): void {
   }
 }
 
-/** Malformed datagrams, and those of other clusters, earlier incarnations or a freeze, are counted and dropped. */
+/**
+ * Counts and drops datagrams that are malformed, come from another cluster or an earlier incarnation, or arrived
+ * during a freeze.
+ */
 function onDatagram(state: RingState, bytes: Uint8Array): void {
   state.counters.datagrams += 1;
   const frame = decodeRingFrame(bytes, state.protocol);
@@ -210,8 +219,8 @@ function onDatagram(state: RingState, bytes: Uint8Array): void {
 }
 
 /**
- * Who was not heard since then is in no ring with us any more. After a freeze nobody was heard: what
- * waits in the socket comes first.
+ * Returns the cutoff before which a silent peer can no longer be in a ring with this node. There is no cutoff right
+ * after a freeze, because no peer could be heard and the socket buffer is read first.
  */
 function silentSince({ config, now, deafUntil }: RingState): Instant {
   if (deafUntil !== undefined && now < deafUntil) return instant(-Infinity);
@@ -276,7 +285,7 @@ function onMcast(state: RingState, message: TotemMcast, sender: NodeId): void {
   }
 }
 
-/** T1.60. */
+/** Handles a commit token according to the current phase (T1.60). */
 function onCommit(state: RingState, commit: TotemCommitToken): void {
   const { phase } = state;
   switch (phase.kind) {
@@ -297,7 +306,7 @@ function onCommit(state: RingState, commit: TotemCommitToken): void {
   }
 }
 
-/** Every member has signed, and they are those we signed for. */
+/** Returns true if every member has added its entry and the members are those that this node committed to. */
 function isWhole(commit: TotemCommitToken, members: readonly NodeId[]): boolean {
   return (
     commit.info.length === members.length &&

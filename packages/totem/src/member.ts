@@ -1,6 +1,6 @@
 /**
- * A member of a ring for use as a library: groups, messages and views. It runs the state machines and
- * carries out their effects; time, timers and sockets come from the caller.
+ * A ring member for use as a library, providing groups, messages and views. It runs the state machines and performs
+ * their effects. The caller supplies the clock, timers and sockets.
  */
 import { ringSendCapacity, type RingStatus, ringStatus } from './ring-status.ts';
 import {
@@ -35,26 +35,26 @@ import { totemTimeouts } from './timeouts.ts';
 
 export type TotemMemberOptions = {
   readonly self: number;
-  /** Every node of the cluster, this one included. */
+  /** All nodes of the cluster, including this one. */
   readonly nodes: readonly number[];
   readonly clusterName: string;
-  /** Without a token for so long, in ms, the ring is lost; 1000 where nothing is said, and 650 more for every node beyond two. */
+  /** Token timeout in ms. The default is 1000, and 650 is added for each node beyond two. */
   readonly tokenMs?: number;
-  /** The ring sequence that was persisted last; 0 for a node that has none. */
+  /** The last persisted ring sequence number, or 0 if there is none. */
   readonly ringSeq: number;
-  /** Greater with every start of this node: the wall clock in ms will do. */
+  /** Must increase each time this node starts. The wall-clock time in ms is sufficient. */
   readonly incarnation: number;
   readonly more?: Partial<RingConfig>;
   readonly world: TotemMemberDriver;
 };
 
 export type TotemMemberDriver = {
-  /** Milliseconds of a clock that only goes forward, and goes on while the process is stopped. */
+  /** Returns the time in ms from a monotonic clock that keeps running while the process is stopped. */
   readonly now: () => number;
-  /** Runs something later; answers how to call it off. */
+  /** Schedules a callback and returns a function that cancels it. */
   readonly later: (run: () => void, ms: number) => () => void;
   readonly send: (to: number, bytes: Uint8Array) => void;
-  /** Must be on stable storage when it returns. */
+  /** Must write the value to stable storage before returning. */
   readonly persist: (ringSeq: number) => void;
   readonly tell?: (note: Note) => void;
 };
@@ -65,22 +65,22 @@ export type CpgHandlers = {
 };
 
 export type CpgHandle = {
-  /** Undefined where it was taken; else a sentence that says why not, and what to do. */
+  /** Returns undefined if the payload was accepted, otherwise an error message with the reason and the fix. */
   readonly send: (payload: Uint8Array, isSafe?: boolean) => string | undefined;
   readonly leave: () => void;
 };
 
 type Desk = { readonly group: string; readonly on: CpgHandlers };
 
-/** Sends and sets timers until `close`. */
+/** Sends datagrams and sets timers until `close` is called. */
 export class TotemMember {
   readonly #world: TotemMemberDriver;
   readonly #config: RingConfig;
   readonly #ring: RingState;
   readonly #groups: CpgState;
-  /** By process; every group joined here is a process of its own. */
+  /** Handlers by process number. Each join creates a separate process. */
   readonly #desks = new Map<number, Desk>();
-  /** One thing after another: a handler may send, and does not find a machine at work. */
+  /** Inputs are queued so that a handler can send without reentering a state machine. */
   readonly #jobs: RingInput[] = [];
   #pendingBytes = 0;
   #processes = 0;
@@ -96,12 +96,12 @@ export class TotemMember {
     this.#feed({ kind: 'start' });
   }
 
-  /** A datagram came in; its bytes are the member's from here on. */
+  /** Processes a received datagram. The member takes ownership of the bytes. */
   receive(bytes: Uint8Array): void {
     if (!this.#isClosed) this.#feed({ kind: 'datagram', bytes });
   }
 
-  /** A process of its own in the group; a sentence where the name or a limit does not allow it. */
+  /** Joins a group as a new process. Returns an error message if the name is invalid or a limit is reached. */
   join(group: string, on: CpgHandlers): Result<CpgHandle, string> {
     this.#processes += 1;
     const process = this.#processes;
@@ -121,7 +121,7 @@ export class TotemMember {
     });
   }
 
-  /** What may be sent now without being refused. */
+  /** Returns how much can be sent now without being rejected. */
   room(): SendQueueRoom {
     const { payloads, bytes } = ringSendCapacity(this.#ring);
     return { payloads: payloads - this.#jobs.length, bytes: bytes - this.#pendingBytes };
@@ -131,7 +131,7 @@ export class TotemMember {
     return ringStatus(this.#ring);
   }
 
-  /** Says goodbye; nothing is sent or delivered afterwards. */
+  /** Leaves the ring. Nothing is sent or delivered afterward. */
   close(): void {
     if (this.#isClosed) return;
     this.#feed({ kind: 'leave' });
@@ -143,7 +143,7 @@ export class TotemMember {
     return instant(this.#world.now());
   }
 
-  /** A sentence where it cannot be done. */
+  /** Submits a group request. Returns an error message if it is rejected. */
   #ask(input: CpgInput): string | undefined {
     const effects = stepCpg(this.#groups, input);
     for (const effect of effects) {
@@ -229,7 +229,7 @@ export class TotemMember {
     }
   }
 
-  /** Our processes that are in the group by now. */
+  /** Returns the handlers of the local processes that are currently in the group. */
   #present(group: string): readonly CpgHandlers[] {
     return (this.#groups.groups.get(group) ?? []).flatMap(({ node, process }) =>
       node === this.#config.self ? (this.#desks.get(process)?.on ?? []) : [],

@@ -1,4 +1,4 @@
-/** The ring's messages (T1.3), as data. */
+/** The message types of the ring protocol (T1.3). */
 import type { NodeId } from '@holdfast/base';
 import type { RingId } from './ring-interface.ts';
 import type { RingProtocolRange } from './versions.ts';
@@ -9,9 +9,9 @@ export type TotemMcast = {
   readonly ringId: RingId;
   readonly seq: number;
   readonly originator: NodeId;
-  /** The payload is a whole message of an older ring, sent again in recovery. */
+  /** Whether the payload is a complete message of an old ring, retransmitted during recovery. */
   readonly isEncapsulated: boolean;
-  /** Handed up only when every member has it (T1.35). */
+  /** Whether the message is delivered only after every member has received it (T1.35). */
   readonly isSafe: boolean;
   readonly payload: Uint8Array;
 };
@@ -19,21 +19,21 @@ export type TotemMcast = {
 export type TotemToken = {
   readonly kind: 'token';
   readonly ringId: RingId;
-  /** Hop counter: a token that is not newer than the last is a repetition. */
+  /** Hop counter. A token that is not newer than the previous one is a retransmission. */
   readonly tokenSeq: number;
   /** Highest sequence number assigned on this ring. */
   readonly seq: number;
-  /** All members have everything up to here. */
+  /** All received up to: every member has all messages up to this sequence number. */
   readonly aru: number;
-  /** Who last lowered `aru`; 0: nobody. */
+  /** The node that last lowered `aru`, or 0 if none. */
   readonly aruOwner: number;
-  /** Messages somebody misses. */
+  /** Sequence numbers requested for retransmission. */
   readonly requests: readonly number[];
-  /** Messages multicast in the last rotation, for flow control. */
+  /** Number of messages multicast in the last rotation, for flow control. */
   readonly flow: number;
-  /** Messages that wait at all members, for fairness among them. */
+  /** Total number of messages queued at all members, used to share the window fairly. */
   readonly backlog: number;
-  /** Recovery: somebody still has old messages to send again. */
+  /** Set during recovery while any member still has old messages to retransmit. */
   readonly isRecovering: boolean;
 };
 
@@ -43,19 +43,19 @@ export type TotemJoin = {
   readonly processors: readonly NodeId[];
   readonly failed: readonly NodeId[];
   readonly ringSeq: number;
-  /** Of the configuration the sender runs with, so that a node with another one is named; 0: none. */
+  /** Digest of the sender's configuration, used to report mismatches, or 0 if there is none. */
   readonly digest: number;
-  /** The sender is going away. */
+  /** Whether the sender is leaving the ring. */
   readonly isLeaving: boolean;
-  /** Versions of the protocol that the sender speaks; absent: the first alone. */
+  /** Protocol versions that the sender supports. Defaults to the first version only. */
   readonly protocol?: RingProtocolRange;
 };
 
-/** What a member of a forming ring brings from its old one. */
+/** The state that a member of a forming ring reports about its old ring. */
 export type TotemCommitTokenMember = {
   readonly oldRingId: RingId;
   readonly aru: number;
-  /** Everything up to here was handed up, or may have been: all members of the old ring have it. */
+  /** Messages up to this sequence number were or may have been delivered. All members of the old ring have them. */
   readonly settled: number;
   readonly hasAll: boolean;
 };
@@ -64,11 +64,11 @@ export type TotemCommitToken = {
   readonly kind: 'commit';
   readonly ringId: RingId;
   readonly tokenSeq: number;
-  /** Ascending. */
+  /** Node IDs in ascending order. */
   readonly members: readonly NodeId[];
   /** Filled in for the first `info.length` members. */
   readonly info: readonly TotemCommitTokenMember[];
-  /** Of the protocol, for the ring that forms; absent: the first. */
+  /** Protocol version of the forming ring. Defaults to the first version. */
   readonly version?: number;
 };
 

@@ -1,4 +1,4 @@
-/** The ring at work: the token's visit, sequenced messages, delivery in order (T1.10, T1.20–T1.38). */
+/** The operational phase: token handling, message sequencing and ordered delivery (T1.10, T1.20–T1.38). */
 import { instantAfter, earliestInstant, milliseconds } from '@holdfast/base';
 import { enterGather } from './gather.ts';
 import { totemFormingWait, sendLeave } from './send-join.ts';
@@ -25,27 +25,30 @@ import { isNextToken, maxMessagesPerVisit, processToken } from './token-visit.ts
 type Operational = RingPhase & { kind: 'operational' };
 
 /**
- * Visits in which nothing moved after a safe message, before the representative of an idle ring holds
- * the token: after three every member has seen twice that all have everything, and handed it up.
- * Otherwise one is enough, for then all have everything; the next message finds the token waiting.
+ * Number of idle token visits after a safe message before the representative holds the token.
+ *
+ * After three visits, every member has seen twice that all members have all messages, and has delivered them. Without
+ * a safe message, one visit is enough because all members then have all messages. The next message finds the token
+ * waiting.
  */
 const IDLE_VISITS = 3;
 /**
- * Messages that the representative of an idle ring sends while it goes on holding the token, and how
- * long after the first of them it lets the token go: only then do the others say what they miss.
+ * Maximum number of messages that the representative of an idle ring sends while it holds the token, and the time
+ * from the first of them until it releases the token. Other members can request retransmissions only after the
+ * release.
  */
 const KEEPING_MESSAGES_MAX = 4;
 const KEEPING_MS = milliseconds(5);
 /**
- * Where a visit sends this share of what it may, or more, the token overtakes half of it, and the next
- * member works while this one still sends (Babay, Amir: Fast total ordering for modern data centers,
- * 2016). What has not arrived is asked for only at the token's next visit.
+ * If a visit sends at least this fraction of its limit, the token is sent ahead of half of the messages, so that the
+ * next member can work while this one is still sending (Babay, Amir: Fast total ordering for modern data centers,
+ * 2016). Missing messages are not requested until the token's next visit.
  */
 const OVERTAKES_FROM = 1 / 3;
-/** Rotations in which the same member lacks the same message, before it counts as unable to receive. */
+/** Number of rotations in which a member lacks the same message before it is considered unable to receive. */
 const FAIL_RECV_CONST = 2500;
 
-/** A message of the installed ring. */
+/** Handles a multicast message of the installed ring. */
 export function onRingMcast(state: RingState, phase: Operational, message: TotemMcast): void {
   if (!storeMessage(state.store, message)) {
     state.counters.duplicates += 1;
@@ -55,7 +58,9 @@ export function onRingMcast(state: RingState, phase: Operational, message: Totem
   deliverInOrder(state, state.store);
 }
 
-/** Hands up, in order, what is there without a gap; a safe message only when all have it (T1.35). */
+/**
+ * Delivers messages in order up to the first gap. A safe message is delivered only after all members have it (T1.35).
+ */
 export function deliverInOrder(state: RingState, store: RingMessageStore): void {
   while (store.delivered < store.aru) {
     const message = store.messages.get(store.delivered + 1);
@@ -77,7 +82,7 @@ export function deliverMessage(state: RingState, message: TotemMcast): void {
   });
 }
 
-/** One token visit in the operational ring. */
+/** Handles one token visit in the operational phase. */
 export function onToken(state: RingState, phase: Operational, token: TotemToken): void {
   const { rotation } = phase;
   const { store, counters, config } = state;
@@ -98,7 +103,7 @@ export function onToken(state: RingState, phase: Operational, token: TotemToken)
   rotation.idleVisits =
     hasMoved || !isSendQueueEmpty(activeSendQueue(state)) ? 0 : rotation.idleVisits + 1;
   if (isLeftBehind(state, rotation, next)) return;
-  // Not where this member added something: the representative sees that, and sends the token on.
+  // The token is not held if this member added messages, because the representative sees them and forwards it.
   rotation.mayBeHeld = next.seq === token.seq;
   rotation.lastAru = next.aru;
   rotation.lastSeq = next.seq;
@@ -113,14 +118,14 @@ export function onToken(state: RingState, phase: Operational, token: TotemToken)
   forwardToken(state, phase);
 }
 
-/** Nobody waits for the token; see `IDLE_VISITS`. */
+/** Returns true if no member needs the token. See `IDLE_VISITS`. */
 function isIdle({ config, store }: RingState, rotation: TokenRotation): boolean {
   const isSettled = rotation.idleVisits >= (config.idleVisitsMax ?? IDLE_VISITS);
   if (isSettled) rotation.settledSeq = rotation.lastSeq;
   return isSettled || (rotation.idleVisits > 0 && store.lastSafe <= rotation.settledSeq);
 }
 
-/** What is sent from now: while members synchronise, nothing but what that needs. */
+/** Returns the queue to send from. While the members synchronize, only synchronization messages are sent. */
 export function activeSendQueue({ syncQueue, queue, isSyncing }: RingState): SendQueue {
   return isSyncing || !isSendQueueEmpty(syncQueue) ? syncQueue : queue;
 }
@@ -143,13 +148,13 @@ function visitWithQueue(state: RingState, rotation: TokenRotation, token: TotemT
   });
 }
 
-/** Sends the token on to the next member. */
+/** Forwards the token to the next member. */
 export function forwardToken(state: RingState, phase: Operational): void {
   const { sent } = phase.rotation;
   phase.isHolding = false;
   state.timers.hold = undefined;
   if (sent === undefined) return;
-  // On the first round some members are still forming the ring.
+  // During the first rotation, some members are still forming the ring.
   const isFirst = phase.rotation.lastVisitAt === undefined;
   setRingTimer(
     state,
@@ -163,8 +168,8 @@ export function forwardToken(state: RingState, phase: Operational): void {
 }
 
 /**
- * A member whose aru never moves cannot receive (T1.28). It takes leave by itself; where it does not,
- * the others leave it out after twice the time. True where the ring is over with that.
+ * Detects a member that cannot receive because its aru never advances (T1.28). That member leaves on its own. If it
+ * does not, the others exclude it after twice as many rotations. Returns true if this ends the ring.
  */
 function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemToken): boolean {
   const isStuck = token.aru === rotation.lastAru && token.aru < token.seq && token.aruOwner !== 0;
@@ -194,7 +199,10 @@ function isLeftBehind(state: RingState, rotation: TokenRotation, token: TotemTok
   return true;
 }
 
-/** A new payload waits: it goes out with the held token of an idle ring, or the token is called for (T1.38). */
+/**
+ * Handles a new payload on an idle ring. Sends it if this node holds the token, and otherwise requests the token
+ * (T1.38).
+ */
 export function wakeIdleRing(state: RingState): void {
   const { phase, members, store, config } = state;
   if (phase.kind !== 'operational') return;
@@ -226,14 +234,14 @@ export function onTotemHoldCancel(state: RingState, message: TotemHoldCancel): v
   forwardToken(state, phase);
 }
 
-/** The representative of a held ring visits itself anew, so that what waits goes out at once. */
+/** Lets the representative process its held token again, so that queued payloads are sent immediately. */
 function sendHolding(state: RingState, rotation: TokenRotation): void {
   const held = rotation.sent;
   if (held === undefined || isSendQueueEmpty(activeSendQueue(state))) return;
   const sentBefore = rotation.sentLastVisit;
   rotation.sentLastVisit = 0;
   const next = visitWithQueue(state, rotation, held);
-  // The held token was not seen by anybody: the hop counter stays, and all this is one visit.
+  // No other member has seen the held token, so the hop counter is unchanged and this counts as the same visit.
   rotation.sentLastVisit += sentBefore;
   rotation.sent = { ...next, tokenSeq: held.tokenSeq };
   rotation.idleVisits = 0;
@@ -241,7 +249,10 @@ function sendHolding(state: RingState, rotation: TokenRotation): void {
   deliverInOrder(state, state.store);
 }
 
-/** A few messages that nobody has to confirm cost a datagram each, and no rotation. */
+/**
+ * Returns true if the token can remain held. A few messages that need no acknowledgment then cost one datagram each
+ * and no rotation.
+ */
 function keepHolding(state: RingState, rotation: TokenRotation): boolean {
   const { timers, store, now } = state;
   const unconfirmed = rotation.lastSeq - rotation.lastAru;

@@ -1,4 +1,4 @@
-/** Sending: frames to the others, and messages to ourselves for after this input (T1.4). */
+/** Sends frames to other nodes and queues loopback messages for processing after the current input (T1.4). */
 import {
   instantAfter,
   type Milliseconds,
@@ -13,7 +13,7 @@ import { cutFromTotemSlab } from './slab.ts';
 import type { RingState, RingTimers } from './state.ts';
 import { FIRST_PROTOCOL_VERSION } from './versions.ts';
 
-/** Fills `into`, or bytes cut for it. */
+/** Encodes a frame into `into`, or into a newly allocated buffer. */
 function frame(state: RingState, message: RingMessage, into?: Uint8Array): Uint8Array {
   const { cluster, incarnation, config, counters } = state;
   state.frames += 1;
@@ -26,7 +26,7 @@ function frame(state: RingState, message: RingMessage, into?: Uint8Array): Uint8
   return bytes;
 }
 
-/** The version a message is written in. */
+/** Returns the protocol version in which to encode a message. */
 function versionOf({ phase, version }: RingState, message: RingMessage): number {
   switch (message.kind) {
     case 'join':
@@ -41,7 +41,7 @@ function versionOf({ phase, version }: RingState, message: RingMessage): number 
   }
 }
 
-/** To every configured node; ourselves included where `isForUs`. */
+/** Sends a message to all other configured nodes, and to this node if `isForUs` is set. */
 export function broadcastRingMessage(
   state: RingState,
   message: RingMessage,
@@ -52,7 +52,7 @@ export function broadcastRingMessage(
   if (isForUs) state.inbox.push(message);
 }
 
-/** To every configured node but us, in bytes that have its payload in place already. */
+/** Sends a message to all other configured nodes, using a buffer that already contains the payload. */
 export function broadcastPacked(state: RingState, message: RingMessage, into: Uint8Array): void {
   if (state.config.nodes.length > 1)
     state.out.push({ kind: 'send', to: 'all', bytes: frame(state, message, into) });
@@ -63,7 +63,7 @@ export function unicastRingMessage(state: RingState, to: NodeId, message: RingMe
   else state.out.push({ kind: 'send', to, bytes: frame(state, message) });
 }
 
-/** As `unicastRingMessage`, but the last `behind` frames of this step go out after it. */
+/** Like `unicastRingMessage`, but sends the message ahead of the last `behind` frames of this step. */
 export function unicastBefore(
   state: RingState,
   to: NodeId,
@@ -96,7 +96,7 @@ export function cancelRingTimers(state: RingState, ...names: readonly (keyof Rin
   for (const name of names) state.timers[name] = undefined;
 }
 
-/** The member after `self` in ascending order, round the ring. */
+/** Returns the member after `self` in ascending order, wrapping around. */
 export function nextRingMember(members: readonly NodeId[], self: NodeId): NodeId {
   const index = members.indexOf(self);
   return members[(index + 1) % members.length] ?? self;

@@ -1,9 +1,9 @@
 /**
- * Payloads to messages and back: small ones share a message, large ones are cut into pieces.
+ * Packs payloads into messages and unpacks them. Small payloads share a message, and large ones are fragmented.
  *
- * A message's payload is a row of chunks: flags (1 first, 2 last), length (u16), bytes. A payload cut
- * in two by a change of rings is sent again from its beginning, and everybody forgets the pieces of
- * unfinished ones when a ring is installed, so that all who deliver it deliver the same (T2.12).
+ * A message's payload is a sequence of chunks, each with flags (1 = first, 2 = last), a length (u16) and the data. A
+ * payload interrupted by a ring change is resent from the beginning, and all members discard incomplete payloads when
+ * a ring is installed. This ensures that all members that deliver the payload deliver the same bytes (T2.12).
  */
 import type { NodeId } from '@holdfast/base';
 import { FRAME_OVERHEAD_BYTES, DEFAULT_TOTEM_PAYLOAD_BYTES } from './codec.ts';
@@ -19,30 +19,33 @@ const CHUNK_HEADER = 3;
 const FIRST = 1;
 const LAST = 2;
 
-/** A piece that only fills up a message is at least so long; shorter ones cost more than they save. */
+/** Minimum size of a fragment that only fills up a message. Shorter ones cost more than they save. */
 const PIECE_MIN = 64;
-/** Room in a message that may be configured; below, a payload would be cut into too many pieces. */
+/** Limits of the configurable message size. A smaller size would split payloads into too many fragments. */
 export const MESSAGE_ROOM_MIN = 1100;
 export const MESSAGE_ROOM_MAX = 60_000;
-/** Where nothing is configured. */
+/** Default message size. */
 export const DEFAULT_MESSAGE_ROOM = DEFAULT_TOTEM_PAYLOAD_BYTES;
-/** Pieces of one payload: the least room, and a first piece that filled up another message. */
+/**
+ * Maximum number of fragments per payload, assuming the minimum message size and a first fragment that filled up
+ * another message.
+ */
 const PIECES_MAX = Math.ceil(RING_PAYLOAD_BYTES_MAX / (MESSAGE_ROOM_MIN - CHUNK_HEADER)) + 1;
 
-/** What one message carries; safe where anything in it is. */
+/** The content of one message. It is safe if any of its payloads is. */
 export type PackedMessage = {
   readonly payload: Uint8Array;
   readonly isSafe: boolean;
-  /** Bytes with room for a frame's head, then the payload; undefined: the payload stands alone. */
+  /** Buffer with space for the frame header followed by the payload, or undefined if the payload has its own buffer. */
   readonly frame?: Uint8Array;
 };
 
-/** About how many messages of `room` bytes what waits will fill; 0 only where nothing waits. */
+/** Estimates how many messages of `room` bytes the queued payloads will fill. Returns 0 only if the queue is empty. */
 export function messagesWaiting({ waiting, head, bytes }: SendQueue, room: number): number {
   return Math.ceil((bytes + (waiting.length - head) * CHUNK_HEADER) / room);
 }
 
-/** The next message, up to `room` bytes, as full as it gets; undefined where nothing waits. */
+/** Packs as much as possible into a message of up to `room` bytes. Returns undefined if the queue is empty. */
 export function packNextMessage(
   queue: SendQueue,
   room: number,
@@ -85,7 +88,7 @@ function piece(payload: Uint8Array, offset: number, length: number): Uint8Array 
   return length === payload.length ? payload : payload.subarray(offset, offset + length);
 }
 
-/** Bytes that what waits would fill, counted until they fill a message. */
+/** Returns the packed size of the queued payloads. Counting stops once they fill a message. */
 function bytesWaiting({ waiting, head, offset }: SendQueue, room: number): number {
   let bytes = -offset;
   for (let index = head; index < waiting.length && bytes < room; index += 1)
@@ -93,10 +96,10 @@ function bytesWaiting({ waiting, head, offset }: SendQueue, room: number): numbe
   return bytes;
 }
 
-/** Unfinished payloads, by sender: at most one of each member, none longer than a payload may be. */
+/** Incomplete payloads by sender. There is at most one per member, and none exceeds the maximum payload size. */
 export type TotemPayloadAssembly = Map<NodeId, { readonly pieces: Uint8Array[]; bytes: number }>;
 
-/** Takes one message's payload; calls `deliver` for every payload that is whole by now. */
+/** Unpacks one message and calls `deliver` for each payload that it completes. */
 export function unpackMessage(
   assembly: TotemPayloadAssembly,
   from: NodeId,
@@ -108,7 +111,7 @@ export function unpackMessage(
     const flags = packed[at] ?? 0;
     const length = ((packed[at + 1] ?? 0) << 8) | (packed[at + 2] ?? 0);
     const end = at + CHUNK_HEADER + length;
-    // Who sent this packs otherwise than we do; all members see the same bytes and stop here alike.
+    // The sender uses a different format. All members see the same bytes, so all stop at the same point.
     if (end > packed.length) return;
     const part = packed.subarray(at + CHUNK_HEADER, end);
     at = end;
@@ -120,7 +123,7 @@ export function unpackMessage(
   }
 }
 
-/** The payload that this piece completes, if it does. */
+/** Adds a fragment and returns the payload if it is now complete. */
 function addPiece(
   assembly: TotemPayloadAssembly,
   from: NodeId,

@@ -1,37 +1,38 @@
 /**
- * Which incarnation of a peer is the present one, and which of its datagrams were heard already. Datagrams
- * of an earlier one, and repeated ones, are ignored (T4.43, T9.49).
+ * Tracks the current incarnation of each peer and the datagrams already received from it. Datagrams from an earlier
+ * incarnation and duplicates are ignored (T4.43, T9.49).
  *
- * A later incarnation has a greater number, unless its node has lost its disk and its clock, wrong before,
- * is right now. So the greatest number counts only as long as it is heard.
+ * A later incarnation normally has a higher number. The exception is a node that lost its disk and whose clock was
+ * wrong before but is correct now. The highest number therefore takes precedence only while datagrams from that
+ * incarnation keep arriving.
  */
 import type { Instant, NodeId } from '@holdfast/base';
 
-/** How far a datagram may be behind the newest before it counts as heard. */
+/** Size of the replay window. A datagram that is further behind the newest is treated as already received. */
 const WINDOW = 4096;
 const WORD = 32;
 
 export type TotemPeerIncarnation = {
   incarnation: number;
-  /** The newest datagram heard. */
+  /** Number of the newest datagram received. */
   newest: number;
   heardAt: Instant;
-  /** One bit for each of the last `WINDOW` datagrams: heard. */
+  /** Bitmap of which of the last `WINDOW` datagrams were received. */
   readonly heard: Uint32Array;
 };
 
 type Heard = 'new' | 'stale' | 'replayed';
 
-/** The sender's incarnation, the datagram's number in it, and when it came. */
+/** The sender's incarnation, the datagram's number within it, and the arrival time. */
 type DatagramOrigin = {
   readonly incarnation: number;
   readonly count: number;
   readonly now: Instant;
-  /** An incarnation that was not heard since then may be over, even if its number is the greatest. */
+  /** An incarnation that has been silent since this time may have exited, even if its number is the highest. */
   readonly silentSince: Instant;
 };
 
-/** Whether the sender has restarted since it was last heard. */
+/** Returns true if the sender has restarted since its last datagram. */
 export function isNewIncarnation(
   life: TotemPeerIncarnation | undefined,
   place: DatagramOrigin,
@@ -40,7 +41,7 @@ export function isNewIncarnation(
   return place.incarnation < life.incarnation && life.heardAt < place.silentSince;
 }
 
-/** Marks a datagram as heard, and says whether it is worth reading. */
+/** Records a datagram as received and classifies it as new, stale or replayed. */
 export function checkRingDatagram(
   lives: Map<NodeId, TotemPeerIncarnation>,
   sender: NodeId,
@@ -61,7 +62,7 @@ export function checkRingDatagram(
   return mark(life, count) ? 'new' : 'replayed';
 }
 
-/** False where the bit was set already, or is beyond the window. */
+/** Sets the datagram's bit. Returns false if it was already set or is outside the window. */
 function mark(life: TotemPeerIncarnation, count: number): boolean {
   const { newest, heard } = life;
   if (count <= newest - WINDOW) return false;

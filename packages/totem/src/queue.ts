@@ -1,33 +1,36 @@
 /**
- * Payloads that wait for the token. Bounded in number and bytes: what does not fit is refused as a
- * whole, before any of it is taken.
+ * The queue of payloads waiting for the token. It is bounded in count and bytes. A payload that does not fit is
+ * rejected as a whole.
  */
 
-/** Larger payloads are refused. */
+/** Maximum payload size in bytes. */
 export const RING_PAYLOAD_BYTES_MAX = 1024 * 1024;
-/** Bytes waiting to be sent; more are refused. */
+/** Maximum number of queued bytes. */
 export const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
-/** Payloads waiting to be sent; more are refused. */
+/** Maximum number of queued payloads. */
 const QUEUE_PAYLOADS_MAX = 262_144;
 
-/** Sent payloads that are kept at the front before the rest moves up: moving for each is quadratic. */
+/**
+ * Number of sent payloads kept at the front before the array is compacted. Compacting after each one would take
+ * quadratic time.
+ */
 const SENT_KEPT_MAX = 1024;
 
 type Waiting = { readonly payload: Uint8Array; readonly isSafe: boolean };
 
 export type SendQueue = {
   readonly waiting: Waiting[];
-  /** Index of the first payload that still waits; those before it were sent. */
+  /** Index of the first unsent payload. */
   head: number;
-  /** How much of the first payload was multicast already. */
+  /** Number of bytes of the first payload that have already been multicast. */
   offset: number;
-  /** Of all payloads that wait, the first one counted whole. */
+  /** Total size of the queued payloads, counting the first one in full. */
   bytes: number;
 };
 
 export type SendRefusal = 'too-large' | 'queue-full' | 'left';
 
-/** What may still be taken now; a sender that asks first is never refused. */
+/** Remaining capacity of the queue. A sender that checks it first is never rejected. */
 export type SendQueueRoom = { readonly payloads: number; readonly bytes: number };
 
 export function newSendQueue(): SendQueue {
@@ -45,7 +48,7 @@ export function sendQueueRoom({ waiting, head, bytes }: SendQueue): SendQueueRoo
   };
 }
 
-/** Takes a payload, or says why not. */
+/** Enqueues a payload, or returns the reason for rejecting it. */
 export function enqueuePayload(queue: SendQueue, waiting: Waiting): SendRefusal | undefined {
   const { length } = waiting.payload;
   if (length > RING_PAYLOAD_BYTES_MAX) return 'too-large';
@@ -56,7 +59,7 @@ export function enqueuePayload(queue: SendQueue, waiting: Waiting): SendRefusal 
   return undefined;
 }
 
-/** The ring ended: what was cut in two begins anew on the next. */
+/** Called on a ring change. A partially sent payload is resent from the beginning on the new ring. */
 export function restartFirstTotemPayload(queue: SendQueue): void {
   queue.offset = 0;
 }
@@ -70,7 +73,7 @@ export function dropFirstTotemPayload(queue: SendQueue, first: Waiting): void {
   queue.head = 0;
 }
 
-/** One sentence for the refused caller: what, which limit, what to do. */
+/** Returns an error message that names the problem, the limit and the fix. */
 export function describeSendRefusal(why: SendRefusal, bytes: number): string {
   switch (why) {
     case 'too-large':

@@ -1,6 +1,6 @@
 /**
- * From an agreed ring to an installed one (T1.62–T1.65): members that come from the same old ring give
- * each other what they miss of it, then everybody delivers the same, and the new ring begins.
+ * The recovery phase, between agreeing on a ring and installing it (T1.62–T1.65). Members from the same old ring
+ * exchange the messages that they are missing, all deliver the same messages, and then the new ring starts.
  */
 import type { NodeId } from '@holdfast/base';
 import { decodeMcast, encodeMcast } from './codec.ts';
@@ -28,7 +28,7 @@ import { storeMessage, freeMessages } from './store.ts';
 import { FIRST_PROTOCOL_VERSION } from './versions.ts';
 import { isNextToken, processToken } from './token-visit.ts';
 
-/** The commit token has been round once: it now holds every member's recovery information. */
+/** Enters recovery after the commit token has circulated once and holds every member's recovery information. */
 export function enterRecovery(state: RingState, commit: TotemCommitToken): void {
   const { config, store } = state;
   const together = commit.members.filter((id, index) => {
@@ -59,7 +59,7 @@ export function enterRecovery(state: RingState, commit: TotemCommitToken): void 
   unicastRingMessage(state, nextRingMember(commit.members, config.self), state.commitSent);
 }
 
-/** Everything above what all of us have, where somebody lacks something. */
+/** Returns the messages to retransmit: all those above the lowest aru, or none if no member is missing any. */
 function toSendAgain(
   state: RingState,
   commit: TotemCommitToken,
@@ -76,14 +76,14 @@ function toSendAgain(
   return again;
 }
 
-/** The commit token is back at its maker: the first token of the new ring. */
+/** Sends the first token of the new ring when the commit token has returned to the representative. */
 export function startTokens(
   state: RingState,
   recovery: RingRecovery,
   commit: TotemCommitToken,
 ): void {
   if (recovery.hasStarted || recovery.members[0] !== state.config.self) return;
-  // A repetition of the first round would start the tokens before all members know the second.
+  // A retransmission from the first round must not start the token before all members have seen the second round.
   if (commit.tokenSeq < 2 * recovery.members.length) return;
   recovery.hasStarted = true;
   const token: TotemToken = {
@@ -102,7 +102,7 @@ export function startTokens(
   state.inbox.push(token);
 }
 
-/** One token visit while recovering. */
+/** Handles one token visit during recovery. */
 export function onRecoveryToken(state: RingState, recovery: RingRecovery, token: TotemToken): void {
   const { store, rotation } = recovery;
   if (!isNextToken(store, rotation, token)) return;
@@ -128,7 +128,7 @@ export function onRecoveryToken(state: RingState, recovery: RingRecovery, token:
   }
 }
 
-/** The next old message that no other member has sent again yet. */
+/** Returns the next old message that no other member has retransmitted yet. */
 function nextAgain(state: RingState, recovery: RingRecovery): PackedMessage | undefined {
   for (let seq = recovery.queue.shift(); seq !== undefined; seq = recovery.queue.shift()) {
     const message = recovery.inner.has(seq) ? undefined : state.store.messages.get(seq);
@@ -139,7 +139,10 @@ function nextAgain(state: RingState, recovery: RingRecovery): PackedMessage | un
   return undefined;
 }
 
-/** A message of the forming ring; one of our old ring that it carries is taken out at the end. */
+/**
+ * Handles a message of the forming ring. An encapsulated message of this node's old ring is set aside until
+ * installation.
+ */
 export function onRecoveryMcast(
   state: RingState,
   recovery: RingRecovery,
@@ -161,7 +164,10 @@ function nextFlag(recovery: RingRecovery, flag: boolean): boolean {
   return false;
 }
 
-/** T1.63: two quiet rotations, and everybody has everything, twice. */
+/**
+ * Tracks the condition for installing the ring: two rotations without retransmissions, then two in which all members
+ * have all messages (T1.63).
+ */
 function countQuiet(recovery: RingRecovery, token: TotemToken): void {
   recovery.quietVisits = token.isRecovering ? 0 : recovery.quietVisits + 1;
   if (recovery.quietVisits === 2) recovery.installSeq = token.seq;
@@ -169,7 +175,7 @@ function countQuiet(recovery: RingRecovery, token: TotemToken): void {
   recovery.installVisits = isReady ? recovery.installVisits + 1 : 0;
 }
 
-/** T1.64, in exactly this order. */
+/** Installs the new ring. The steps must run in exactly this order (T1.64). */
 function install(state: RingState, recovery: RingRecovery): void {
   const { store: old } = state;
   const { store, members, together, rotation } = recovery;
@@ -198,7 +204,7 @@ function install(state: RingState, recovery: RingRecovery): void {
   logProtocolVersion(state, before);
   state.out.push({ kind: 'regular', ringId: store.ringId, members, protocol: state.version });
   deliverInOrder(state, store);
-  // Everybody has what was carried over, or nobody would be here.
+  // All members have the recovered messages, or the ring would not have been installed.
   freeMessages(store, recovery.installSeq);
   if (members[0] === state.config.self) setRingTimer(state, 'merge', state.config.mergeMs);
 }
@@ -215,8 +221,8 @@ function becomeMembers(state: RingState, members: readonly NodeId[]): void {
 }
 
 /**
- * What a member that comes along may have handed up in the old regular membership, all of us hand up
- * in it: the same for everybody, for it is taken from what the commit token says of them (T1.64).
+ * Ensures that any message that a continuing member may have delivered in the old regular membership is delivered in
+ * it by all of them. The limit comes from the commit token and is therefore the same on every member (T1.64).
  */
 function settle(state: RingState, { members, info, together }: RingRecovery): void {
   const { store } = state;
@@ -227,8 +233,8 @@ function settle(state: RingState, { members, info, together }: RingRecovery): vo
 }
 
 /**
- * What is left of the old ring, now of the transitional membership: everything up to the first gap,
- * and behind it only messages of those who came along.
+ * Delivers the rest of the old ring in the transitional membership: all messages up to the first gap, and after it
+ * only those sent by continuing members.
  */
 function deliverBeyondGaps(state: RingState, together: readonly NodeId[]): void {
   const { store } = state;

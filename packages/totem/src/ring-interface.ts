@@ -1,44 +1,44 @@
 /**
- * The one port between a node and whatever orders its messages: the embedded ring, or another
- * ordering engine that keeps the same promises.
+ * The interface between a node and its message ordering layer, which is the embedded ring or another engine with the
+ * same guarantees.
  *
- * Promises (extended virtual synchrony; rules T1.35 ff. of docs/spec/totem-quorum.md): members of
- * one ring deliver the same messages in the same order; a `transitional` membership stands before
- * what can only be delivered with the fewer members that came along from the old ring; a `regular`
- * membership starts a new ring. A node sees its own multicasts, in order with the others'.
+ * The guarantees are those of extended virtual synchrony (rules T1.35 ff. of docs/spec/totem-quorum.md). Members of a
+ * ring deliver the same messages in the same order. A `transitional` membership precedes the messages that can be
+ * delivered only among the members that continue from the old ring. A `regular` membership starts a new ring. A node
+ * receives its own multicasts, ordered with those of the other nodes.
  */
 import type { NodeId } from '@holdfast/base';
 
-/** One instance of the total order. `seq` rises along every node's own history of rings. */
+/** Identifies a ring, which is one instance of the total order. `seq` increases with each ring that a node joins. */
 export type RingId = { readonly representative: NodeId; readonly seq: number };
 
-/** What the ring hands up, in exactly this order. */
+/** An event that the ring delivers. Events must be processed in order. */
 export type RingEvent =
   | {
       readonly kind: 'delivered';
       readonly from: NodeId;
       readonly payload: Uint8Array;
-      /** Place in the order of the ring it was multicast in; several small payloads share one. */
+      /** Sequence number in the ring in which the payload was multicast. Several small payloads may share one. */
       readonly seq?: number;
     }
   | RingMembership;
 
 /**
- * `members` ascending. A transitional membership carries the id of the ring that comes; it stands for
- * those who come to it from the same old ring (T1.66).
+ * A membership change, with `members` in ascending order. A transitional membership carries the ID of the next ring
+ * and lists the nodes that enter it from the same old ring (T1.66).
  */
 export type RingMembership = {
   readonly kind: 'transitional' | 'regular';
   readonly ringId: RingId;
   readonly members: readonly NodeId[];
-  /** Of a regular one: the version of the protocol that all members speak; absent: the first. */
+  /** For a regular membership, the protocol version that all members use. Defaults to the first version. */
   readonly protocol?: number;
 };
 
-/** What a node asks of the ring: order these bytes and deliver them to every member. */
+/** A request to deliver a payload to every member in the agreed order. */
 export type TotemMulticastRequest = {
   readonly kind: 'multicast';
   readonly payload: Uint8Array;
-  /** Hand it up only when every member has it (T1.35). */
+  /** Whether to deliver the payload only after every member has received it (T1.35). */
   readonly isSafe?: boolean;
 };

@@ -1,4 +1,4 @@
-/** The status of a ring: its members, its counters, and how much waits. */
+/** Reports the status of a ring: its members, counters and queue depths. */
 import type { NodeId } from '@holdfast/base';
 import type { RingCounters, RingQueueDepths } from './counters.ts';
 import { sendQueueRoom, type SendQueueRoom } from './queue.ts';
@@ -12,14 +12,16 @@ export type RingStatus = {
   readonly members: readonly NodeId[];
   readonly counters: Readonly<RingCounters>;
   readonly depths: RingQueueDepths;
-  /** Rings up to this sequence are over, for this node was frozen in them; 0: it never was. */
+  /**
+   * Rings up to this sequence number are invalid because this node was frozen. The value is 0 if it was never frozen.
+   */
   readonly voidUpTo: number;
-  /** Peers that run with another configuration. */
+  /** Peers whose configuration differs from this node's. */
   readonly differing: readonly NodeId[];
   readonly protocol: RingProtocolStatus;
 };
 
-/** What may be multicast now without being refused. */
+/** Returns how much can be multicast now without being rejected. */
 export function ringSendCapacity(state: RingState): SendQueueRoom {
   return sendQueueRoom(state.queue);
 }

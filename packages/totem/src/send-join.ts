@@ -1,17 +1,17 @@
-/** Tells the others whom this node knows, as often as it has to be said (T1.50, T1.53). */
+/** Sends and repeats join messages, which list the nodes known to this one (T1.50, T1.53). */
 import { milliseconds, type Milliseconds, type NodeId } from '@holdfast/base';
 import type { TotemJoin } from './message.ts';
 import { broadcastRingMessage, setRingTimer } from './outbox.ts';
 import type { RingState } from './state.ts';
 
-/** Up to so many nodes repeat their joins every `joinMs`. */
+/** With up to this many nodes, joins are repeated every `joinMs`. */
 const OFTEN_UP_TO = 4;
-/** However many there are, a join is said so often before the silent ones count as failed. */
+/** Minimum number of times that a join is sent before silent nodes are declared failed, regardless of cluster size. */
 const REPEATED_MIN = 10;
 
 /**
- * When a join is repeated. Everybody says it to everybody, so each repeats it more rarely the more there
- * are: what one node hears in a second does not grow with them.
+ * Returns the interval between joins. Every node sends joins to every other, so the interval grows with the node
+ * count to keep the rate at each receiver constant.
  */
 export function totemJoinWait({ config, processors }: RingState): Milliseconds {
   const wait = config.joinMs * Math.max(1, processors.size / OFTEN_UP_TO);
@@ -19,15 +19,16 @@ export function totemJoinWait({ config, processors }: RingState): Milliseconds {
 }
 
 /**
- * When a token of a forming ring is repeated. A node that has not received the last join yet drops it, and
- * will have the join a moment later; with many nodes the token timeout is long, and so is the time after
- * which a ring at work repeats one.
+ * Returns the token retransmit interval while a ring is forming.
+ *
+ * A node that has not yet received the last join drops the token, but is ready a moment later. The normal retransmit
+ * interval would be too long in a large cluster, because it grows with the token timeout.
  */
 export function totemFormingWait(state: RingState): Milliseconds {
   return milliseconds(Math.min(state.config.tokenRetransmitMs, totemJoinWait(state)));
 }
 
-/** Says whom we know, and again after a while. */
+/** Sends a join and schedules the next one. */
 export function repeatJoin(state: RingState): void {
   setRingTimer(state, 'join', totemJoinWait(state));
   state.joinSentAt = state.now;
@@ -48,7 +49,7 @@ function sendJoin(state: RingState): void {
   broadcastRingMessage(state, join, true);
 }
 
-/** A polite end: the others need not wait for the token to be missed (T1.53). */
+/** Announces that this node is leaving, so that the others need not wait for the token timeout (T1.53). */
 export function sendLeave(state: RingState): void {
   const { self } = state.config;
   const join: TotemJoin = {

@@ -1,10 +1,10 @@
 /**
- * Bytes for frames, cut from larger pieces: an array of its own for every frame costs more than filling
- * it. What was cut is used once and never again, so that nobody sees another's bytes.
+ * A slab allocator for frames. Allocating a separate array for each frame costs more than filling it. Memory is never
+ * reused, so no frame can expose the bytes of another.
  */
 
 const SLAB_BYTES = 65_536;
-/** Larger ones get an array of their own. */
+/** Larger requests get their own array. */
 const CUT_MAX = 8192;
 
 export type TotemSlab = { bytes: Uint8Array; at: number };
@@ -13,7 +13,7 @@ export function newTotemSlab(): TotemSlab {
   return { bytes: new Uint8Array(0), at: 0 };
 }
 
-/** Fresh zeros. */
+/** Allocates `size` zero-filled bytes. */
 export function cutFromTotemSlab(from: TotemSlab, size: number): Uint8Array {
   if (size > CUT_MAX) return new Uint8Array(size);
   if (from.at + size > from.bytes.length) {

@@ -1,4 +1,4 @@
-/** The ring's state: plain data, written only by `step` and the functions it calls. */
+/** The state of the ring. It is plain data that only `stepRing` and the functions it calls modify. */
 import { assert, type Instant, type NodeId, type Note } from '@holdfast/base';
 import type { TotemMcast, TotemCommitTokenMember, RingMessage, TotemToken } from './message.ts';
 import { type RingCounters, newRingCounters } from './counters.ts';
@@ -21,99 +21,111 @@ import type { TotemTimeouts } from './timeouts.ts';
 
 export type RingConfig = TotemTimeouts & {
   readonly self: NodeId;
-  /** Every configured node, this one included. */
+  /** All configured nodes, including this one. */
   readonly nodes: readonly NodeId[];
   readonly clusterName: string;
-  /** Messages in flight in one rotation, and those one member may add in a visit. */
+  /** Maximum number of messages per token rotation, and per member and token visit. */
   readonly windowSize?: number;
   readonly maxMessages?: number;
-  /** Rotations without progress before a member that cannot receive is left out. */
+  /** Number of rotations without progress before a member that cannot receive is excluded. */
   readonly failRecvConst?: number;
-  /** Idle visits after a safe message before the representative holds the token; at least three. */
+  /** Number of idle token visits after a safe message before the representative holds the token. The minimum is 3. */
   readonly idleVisitsMax?: number;
-  /** Bytes of payload in a message, 1100 to 60,000: what the network carries best in one datagram. */
+  /** Payload bytes per message, from 1100 to 60,000. Choose the size that the network carries best in one datagram. */
   readonly messageBytes?: number;
-  /** Of the configuration, 32 bits: peers whose joins tell another one are named. 0: unknown. */
+  /** 32-bit digest of the configuration, or 0 if unknown. Peers whose joins carry a different digest are reported. */
   readonly digest?: number;
-  /** Versions of the protocol to speak; those of this release where nothing is said. */
+  /** Protocol versions to use. Defaults to those of this release. */
   readonly protocol?: RingProtocolRange;
-  /** After a new ring, only `isSync` payloads are sent until `synced` says that all are in step (T1.80). */
+  /**
+   * If set, only `isSync` payloads are sent on a new ring until a `synced` input reports that all members are
+   * synchronized (T1.80).
+   */
   readonly hasBarrier?: boolean;
 };
 
 export type RingInput =
   | { readonly kind: 'start' }
-  /** What arrived; not to be written to afterwards, for messages are kept where they are. */
+  /**
+   * A received datagram. The caller must not modify the bytes afterward, because messages are stored without copying.
+   */
   | { readonly kind: 'datagram'; readonly bytes: Uint8Array }
   | {
       readonly kind: 'multicast';
       readonly payload: Uint8Array;
-      /** Hand it up only when every member has it, or would have it in a transitional membership. */
+      /**
+       * Whether to deliver the payload only after every member has received it, or else in a transitional membership.
+       */
       readonly isSafe?: boolean;
-      /** Goes before everything else while the ring synchronises; see `hasBarrier`. */
+      /** Whether the payload is sent ahead of all others while the ring synchronizes. See `hasBarrier`. */
       readonly isSync?: boolean;
     }
-  /** All members of this ring are in step: what waits may be sent. Ignored for any other ring. */
+  /** All members of this ring are synchronized, so queued payloads may be sent. Ignored for any other ring. */
   | { readonly kind: 'synced'; readonly ringId: RingId }
-  /** Other nodes, times or limits; the ring goes on. Own id and cluster name stay what they are. */
+  /**
+   * Changes the nodes, timeouts or limits without interrupting the ring. The node ID and cluster name cannot change.
+   */
   | { readonly kind: 'configure'; readonly config: RingConfig }
-  /** Say goodbye; nothing is sent afterwards. */
+  /** Leaves the ring. Nothing is sent afterward. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'tick' };
 
 export type RingEffect =
-  /** Must be on stable storage before anything later in the list is done. */
+  /** The value must be on stable storage before any later effect is performed. */
   | { readonly kind: 'persist-ring-seq'; readonly seq: number }
-  /** `all`: every configured node but this one. To be read, not written or transferred: the ring keeps them. */
+  /**
+   * `all` means every other configured node. The bytes must not be modified or transferred, because the ring retains
+   * them.
+   */
   | { readonly kind: 'send'; readonly to: NodeId | 'all'; readonly bytes: Uint8Array }
   | RingEvent
   | {
       readonly kind: 'refused';
       readonly payload: Uint8Array;
       readonly why: SendRefusal;
-      /** The same as a sentence. */
+      /** The reason as an error message. */
       readonly text: string;
     }
   | Note;
 
-/** Messages of one ring (T0.2: every ring has its own). */
+/** The messages of one ring. Each ring has its own store (T0.2). */
 export type RingMessageStore = {
   readonly ringId: RingId;
   readonly messages: Map<number, TotemMcast>;
-  /** Everything up to here was received. */
+  /** All messages up to this sequence number have been received. */
   aru: number;
-  /** Highest sequence number heard of. */
+  /** Highest known sequence number. */
   high: number;
-  /** Everything up to here was handed up (or, in recovery, taken apart). */
+  /** All messages up to this sequence number have been delivered or, in recovery, unpacked. */
   delivered: number;
-  /** Everything up to here was freed: all members have it. */
+  /** All messages up to this sequence number have been freed because all members have them. */
   freed: number;
-  /** Everything up to here is with every member (T1.20, T1.35). */
+  /** Every member has all messages up to this sequence number (T1.20, T1.35). */
   stable: number;
-  /** The newest message that is handed up only when every member has it; 0: none. */
+  /** Sequence number of the newest safe message, or 0 if there is none. */
   lastSafe: number;
 };
 
-/** What a member of a ring remembers of its token. */
+/** A member's state from previous token visits. */
 export type TokenRotation = {
   lastTokenSeq: number;
-  /** The token as it was sent on, for repetition. */
+  /** The token as it was forwarded, kept for retransmission. */
   sent: TotemToken | undefined;
   lastAru: number;
   lastSeq: number;
-  /** Multicast by this member at the last visit (trc in the paper), old messages sent again counted. */
+  /** Number of messages that this member multicast at the last visit, including retransmissions (trc in the paper). */
   sentLastVisit: number;
-  /** Messages that waited here at the last visit, before it sent any (pbl). */
+  /** Number of messages queued on this member at the start of the last visit (pbl in the paper). */
   waitingLastVisit: number;
-  /** When the token was last here; undefined: not yet on the ring at work. */
+  /** Time of the last token visit, or undefined before the first visit in the operational phase. */
   lastVisitAt: Instant | undefined;
-  /** Visits in a row in which nothing moved. */
+  /** Number of consecutive visits without activity. */
   idleVisits: number;
-  /** Every member knows that all have everything up to here. */
+  /** Every member knows that all members have all messages up to this sequence number. */
   settledSeq: number;
-  /** The representative may hold the token when it comes there: what waits here must call for it. */
+  /** Whether the representative may hold the token. If so, this member must request it in order to send. */
   mayBeHeld: boolean;
-  /** Visits in a row in which the aru stood still below the highest message. */
+  /** Number of consecutive visits in which the aru did not advance and was below the highest sequence number. */
   stuckVisits: number;
 };
 
@@ -122,19 +134,19 @@ export type RingRecovery = {
   readonly info: readonly TotemCommitTokenMember[];
   readonly store: RingMessageStore;
   readonly rotation: TokenRotation;
-  /** Members that come along from the same old ring. */
+  /** Members that continue from the same old ring as this node. */
   readonly together: readonly NodeId[];
-  /** Of the protocol. */
+  /** Protocol version of the new ring. */
   readonly version: number;
-  /** Sequence numbers of old messages still to be sent again, encapsulated; ascending. */
+  /** Sequence numbers of the old messages that remain to be encapsulated and retransmitted, in ascending order. */
   readonly queue: number[];
-  /** Messages of our old ring that others sent again, by their old sequence number. */
+  /** Messages of this node's old ring that other members retransmitted, by their old sequence number. */
   readonly inner: Map<number, TotemMcast>;
   isFlagMine: boolean;
   quietVisits: number;
   installSeq: number;
   installVisits: number;
-  /** The representative: the first token is on its way. */
+  /** On the representative, whether the first token has been sent. */
   hasStarted: boolean;
 };
 
@@ -159,13 +171,19 @@ export type RingTimers = {
   merge: Instant | undefined;
 };
 
-/** A node that was left out of our rings: how often in a row, and until when its joins are ignored. */
+/**
+ * A node that was excluded from the ring: the number of consecutive exclusions, and the time until which its joins
+ * are ignored.
+ */
 type Excluded = {
   readonly times: number;
   readonly until: Instant;
-  /** Ring sequence of its last join before it was left out; undefined: none was heard, so the next is answered. */
+  /**
+   * Ring sequence number of the node's last join before its exclusion. If undefined, no join was received and the
+   * next one is answered.
+   */
   readonly lastJoin: number | undefined;
-  /** A join of its own was answered, though its joins are ignored otherwise; once is enough. */
+  /** Whether the one join allowed during the backoff period has been answered. */
   hasAnswered: boolean;
 };
 
@@ -173,60 +191,63 @@ export type RingState = {
   config: RingConfig;
   readonly cluster: number;
   readonly incarnation: number;
-  /** Frames made in this incarnation. */
+  /** Number of frames created in this incarnation. */
   frames: number;
-  /** Versions of the protocol: those this node speaks, those the others do, and that of the ring. */
+  /** The protocol versions that this node supports, those that each peer supports, and the version of the ring. */
   readonly protocol: RingProtocolRange;
   readonly ranges: Map<NodeId, RingProtocolRange>;
   version: number;
   phase: RingPhase;
-  /** The ring last installed: its members and messages. A fresh process has none. */
+  /** Members and messages of the last installed ring. Both are empty in a new process. */
   members: readonly NodeId[];
   store: RingMessageStore;
   readonly assembly: TotemPayloadAssembly;
-  /** Highest ring sequence of our own history, on disk; and of anybody's. */
+  /** Highest ring sequence number of this node (persisted on disk), and the highest seen from any node. */
   ringSeq: number;
   maxRingSeq: number;
   processors: Set<NodeId>;
   failed: Set<NodeId>;
   consensus: Set<NodeId>;
   joinSentAt: Instant;
-  /** When the token last showed that all members are there. */
+  /** Time at which the token last confirmed that all members are present. */
   tokenSeenAt: Instant;
-  /** The view is void after a freeze: nothing more of the old ring is taken in. */
+  /** Whether a freeze has invalidated the view. If so, no more messages of the old ring are accepted. */
   isVoid: boolean;
-  /** What comes before this instant was sent while this node was frozen (T1.57), and says what is over. */
+  /** Datagrams read before this time were sent while this node was frozen and are outdated (T1.57). */
   deafUntil: Instant | undefined;
-  /** Sequence of the last ring this node was frozen in: messages of that ring, and of earlier ones, are void. */
+  /**
+   * Sequence number of the last ring in which this node was frozen. Messages of that ring and earlier ones are
+   * invalid.
+   */
   voidUpTo: number;
-  /** After a freeze, a ring of this node alone is not formed before others had the time to answer. */
+  /** After a freeze, the earliest time to form a single-node ring. This gives the other nodes time to respond. */
   aloneFrom: Instant | undefined;
-  /** Nodes that no ring forms with, so that they do not keep the ring from working. */
+  /** Nodes with which no ring could be formed. They are tracked so that they cannot keep disrupting the ring. */
   readonly excluded: Map<NodeId, Excluded>;
-  /** Who was heard since the last ring was installed, and the ring sequence of the last join. */
+  /** Nodes heard from since the last ring was installed, with the ring sequence number of their last join. */
   readonly heard: Map<NodeId, number>;
-  /** The ring before the installed one: late messages from it do not start a new membership round. */
+  /** The ring before the installed one. Late messages from it do not start a new membership round. */
   previousRing: RingId | undefined;
-  /** The commit token as we sent it on in recovery, until the first token comes. */
+  /** The commit token as forwarded during recovery, kept until the first regular token arrives. */
   commitSent: RingMessage | undefined;
-  /** After the goodbye nothing is taken any more. */
+  /** Set after this node has left the ring. No more payloads are accepted. */
   hasLeft: boolean;
-  /** The newest incarnation seen of every peer. */
+  /** The newest known incarnation of each peer. */
   readonly peerIncarnations: Map<NodeId, TotemPeerIncarnation>;
-  /** Peers that run with another configuration than we do, and were named. */
+  /** Peers whose configuration differs and that have already been reported. */
   readonly differing: Set<NodeId>;
   readonly queue: SendQueue;
-  /** What goes first after a change of rings, and whether that is going on (T1.80). */
+  /** The queue that is sent first after a ring change, and whether synchronization is in progress (T1.80). */
   readonly syncQueue: SendQueue;
   isSyncing: boolean;
   readonly timers: RingTimers;
   readonly counters: RingCounters;
-  /** Messages to ourselves, handled after what is being handled (T1.4). */
+  /** Loopback messages, which are processed after the current input (T1.4). */
   inbox: RingMessage[];
   out: RingEffect[];
   readonly slab: TotemSlab;
   now: Instant;
-  /** When we wanted to be called next, to see that we were not. */
+  /** The deadline of the next step, used to detect a freeze. */
   wantedAt: Instant | undefined;
 };
 
@@ -259,7 +280,10 @@ export function newTokenRotation(): TokenRotation {
   };
 }
 
-/** A process that knows `persistedSeq` from its disk. `incarnation` is greater after every start. */
+/**
+ * Creates the state of a new process. `persistedSeq` is the ring sequence number from disk. `incarnation` must
+ * increase with every start.
+ */
 export function ring(
   config: RingConfig,
   persistedSeq: number,
@@ -331,7 +355,7 @@ export function checkRingLimits({
   );
 }
 
-/** FNV-1a of the cluster's name. */
+/** Returns the FNV-1a hash of the cluster name. */
 function digestOf(text: string): number {
   let hash = 0x811c9dc5;
   for (const letter of text) {

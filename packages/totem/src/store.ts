@@ -1,15 +1,15 @@
-/** The messages of one ring: kept until all members have them. */
+/** Stores the messages of one ring until all members have them. */
 import type { TotemMcast } from './message.ts';
 import type { RingMessageStore } from './state.ts';
 
-/** How far a sequence number may be ahead of what was freed (T1.12); beyond, it is garbage. */
+/** Maximum distance of a sequence number from the last freed one (T1.12). Higher numbers are invalid. */
 export const STORE_WINDOW = 16_384;
 
 function isInWindow(store: RingMessageStore, seq: number): boolean {
   return seq > 0 && seq <= store.freed + STORE_WINDOW;
 }
 
-/** Keeps a message of the store's ring; false where it was there already or cannot be. */
+/** Stores a message of this ring. Returns false if it is a duplicate or outside the window. */
 export function storeMessage(store: RingMessageStore, message: TotemMcast): boolean {
   const { seq } = message;
   if (seq <= store.freed || !isInWindow(store, seq) || store.messages.has(seq)) return false;
@@ -20,7 +20,7 @@ export function storeMessage(store: RingMessageStore, message: TotemMcast): bool
   return true;
 }
 
-/** Frees what all members have had for a whole rotation (T1.20). */
+/** Frees the messages that all members have had for a full rotation (T1.20). */
 export function freeMessages(store: RingMessageStore, upTo: number): void {
   const limit = Math.min(upTo, store.delivered);
   while (store.freed < limit) {

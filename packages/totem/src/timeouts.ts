@@ -1,20 +1,20 @@
-/** The ring's timers, computed as corosync.conf(5) does (rules T3.1 ff.). */
+/** The ring's timeouts, computed as described in corosync.conf(5) (rules T3.1 ff.). */
 import { type Milliseconds, milliseconds } from '@holdfast/base';
 
 export type TotemTimeouts = {
-  /** Without a token for so long, the ring is lost. */
+  /** Time without a token after which it is declared lost. */
   readonly tokenMs: Milliseconds;
-  /** A forwarded token that nobody answers is sent again after so long. */
+  /** Time after which a forwarded token is retransmitted if there is no sign that it arrived. */
   readonly tokenRetransmitMs: Milliseconds;
-  /** How long the representative of an idle ring keeps the token; below the retransmit time. */
+  /** Time for which the representative of an idle ring holds the token. It is shorter than the retransmit timeout. */
   readonly holdMs: Milliseconds;
   /**
-   * How long to wait for every processor's join before the silent ones count as failed; at least
-   * 1.2 × the token timeout, or memberships flap.
+   * Time to wait for joins before silent processors are declared failed. It must be at least 1.2 × the token timeout,
+   * or the membership flaps.
    */
   readonly consensusMs: Milliseconds;
   readonly joinMs: Milliseconds;
-  /** How often a ring looks for others to merge with. */
+  /** Interval at which a ring searches for other rings to merge with. */
   readonly mergeMs: Milliseconds;
 };
 

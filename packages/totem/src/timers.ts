@@ -1,4 +1,4 @@
-/** What happens when a timer runs out (T1.13, T1.29, T1.54–T1.56). */
+/** Handles timer expiration (T1.13, T1.29, T1.54–T1.56). */
 import type { NodeId } from '@holdfast/base';
 import { detectTotemMerges, enterGather, onConsensusTimeout } from './gather.ts';
 import { totemFormingWait, repeatJoin } from './send-join.ts';
@@ -41,7 +41,7 @@ function onTimer(state: RingState, name: keyof RingTimers): void {
   }
 }
 
-/** The successor has not moved on: it may not have got the token (T1.29). */
+/** Retransmits the token, because the next member may not have received it (T1.29). */
 function repeatToken(state: RingState): void {
   const repetition = toRepeat(state);
   if (repetition === undefined) return;
@@ -81,7 +81,7 @@ function toRepeat(state: RingState): Repetition | undefined {
   }
 }
 
-/** A token timer that has run out counts before anything that arrives with it. */
+/** Handles an expired token timer before any input that arrives at the same time. */
 export function expireToken(state: RingState): void {
   const { token } = state.timers;
   if (token === undefined || token > state.now) return;

@@ -1,6 +1,6 @@
 /**
- * What every token visit does, whichever ring the token is of (T1.22–T1.33): send again what others
- * miss, send what is new, ask for what we miss, and say how far we have everything.
+ * The processing common to every token visit, in both operational and recovering rings (T1.22–T1.33): retransmit
+ * requested messages, send new ones, request missing ones, and update the aru.
  */
 import { RETRANSMIT_REQUESTS_MAX } from './codec.ts';
 import { type TotemMcast, sameRing, type TotemToken } from './message.ts';
@@ -9,25 +9,31 @@ import type { RingState, TokenRotation, RingMessageStore } from './state.ts';
 import type { PackedMessage } from './packing.ts';
 import { storeMessage, STORE_WINDOW } from './store.ts';
 
-/** Messages in flight in one rotation, all members together. The original's 50 is for slower hosts. */
+/**
+ * Maximum number of messages per rotation for all members together. Corosync's default of 50 was chosen for slower
+ * hosts.
+ */
 const WINDOW_SIZE = 128;
-/** Messages one member may send in a visit. */
+/** Maximum number of messages that one member may send per visit. */
 const MESSAGES_MAX = 48;
-/** How far the ring may run ahead of its slowest member, so that a recovery always fits a store. */
+/**
+ * Maximum number of messages by which the ring may run ahead of its slowest member, so that a recovery always fits in
+ * the store.
+ */
 const AHEAD_MAX = 1024;
 
 type Visit = {
   readonly store: RingMessageStore;
   readonly rotation: TokenRotation;
   readonly token: TotemToken;
-  /** Messages that wait here to be sent, about. */
+  /** Approximate number of messages queued on this member. */
   readonly waiting: number;
   readonly isEncapsulated: boolean;
-  /** The next payload to send; undefined where none waits. */
+  /** Returns the next payload to send, or undefined if there is none. */
   readonly next: () => PackedMessage | undefined;
 };
 
-/** Whether a token is of this ring and newer than the last one (T1.10, step 5). */
+/** Returns true if the token belongs to this ring and is newer than the previous one (T1.10, step 5). */
 export function isNextToken(
   store: RingMessageStore,
   rotation: TokenRotation,
@@ -40,7 +46,7 @@ export function isNextToken(
   );
 }
 
-/** Answers the token as it is to be sent on. */
+/** Processes a token visit and returns the token to forward. */
 export function processToken(state: RingState, now: Visit): TotemToken {
   const { store, rotation, token } = now;
   const allowed = allowance(state, now);
@@ -69,7 +75,10 @@ export function maxMessagesPerVisit({ config }: RingState): number {
   return config.maxMessages ?? MESSAGES_MAX;
 }
 
-/** Messages this visit may send: what the window has left, shared by who has how much waiting (T1.30). */
+/**
+ * Returns the number of messages that this visit may send: the remaining window, shared in proportion to each
+ * member's backlog (T1.30).
+ */
 function allowance(state: RingState, { store, rotation, token, waiting }: Visit): number {
   const window = state.config.windowSize ?? WINDOW_SIZE;
   const allowed = Math.max(0, Math.min(maxMessagesPerVisit(state), window - token.flow));
@@ -126,8 +135,8 @@ function sendNew(state: RingState, now: Visit, allowed: number): number {
 }
 
 /**
- * What was missing at the last visit as well is asked for: a message may be slower than the token,
- * but not by a rotation (T1.24 with a count of one).
+ * Requests the messages that were already missing at the previous visit. A message may arrive later than the token,
+ * but not by a full rotation (T1.24 with a count of one).
  */
 function askFor(state: RingState, now: Visit, open: readonly number[]): readonly number[] {
   const { store, rotation } = now;
@@ -143,7 +152,7 @@ function askFor(state: RingState, now: Visit, open: readonly number[]): readonly
   return [...requests].sort((a, b) => a - b);
 }
 
-/** The lowest "I have everything up to here" of the members, and who said so (T1.26). */
+/** Returns the lowest aru among the members and the node that reported it (T1.26). */
 function lowered(
   state: RingState,
   store: RingMessageStore,

@@ -1,11 +1,11 @@
-/** Which version of the protocol a ring speaks, and which nodes have none in common with us (see versions.ts). */
+/** Negotiates the protocol version of a ring and detects incompatible nodes (see `versions.ts`). */
 import type { NodeId } from '@holdfast/base';
 import type { TotemJoin } from './message.ts';
 import { emitTotemNote } from './outbox.ts';
 import type { RingState } from './state.ts';
 import { FIRST_PROTOCOL_VERSION, type RingProtocolRange } from './versions.ts';
 
-/** The newest version that all of them speak. */
+/** Returns the newest version that all members support. */
 export function commonProtocolVersion(state: RingState, members: readonly NodeId[]): number {
   const newest = members.map((id) => rangeOf(state, id).newest);
   return Math.max(state.protocol.oldest, Math.min(...newest));
@@ -16,7 +16,7 @@ function rangeOf({ config, protocol, ranges }: RingState, id: NodeId): RingProto
   return ranges.get(id) ?? { oldest: FIRST_PROTOCOL_VERSION, newest: FIRST_PROTOCOL_VERSION };
 }
 
-/** Remembers what the sender speaks. False, and told once, where that is nothing this node knows. */
+/** Records the sender's versions. If none is compatible, logs an error once and returns false. */
 export function sharesProtocolWith(
   state: RingState,
   { sender, protocol, isLeaving }: TotemJoin,
@@ -41,7 +41,10 @@ function describeApart(node: NodeId, ours: RingProtocolRange, theirs: RingProtoc
   return `cannot form a ring with node ${node}: it supports protocol versions ${theirs.oldest} to ${theirs.newest}, but this node supports ${ours.oldest} to ${ours.newest}; upgrade Holdfast on ${where}`;
 }
 
-/** A ring is installed: what it speaks is told where that is not the newest this node knows, or no longer. */
+/**
+ * Called when a ring is installed. Logs its protocol version if it is older than this node's newest or has just been
+ * upgraded to it.
+ */
 export function logProtocolVersion(state: RingState, before: number): void {
   const { version, protocol } = state;
   if (version < protocol.newest) {
@@ -57,12 +60,12 @@ function older(state: RingState): readonly NodeId[] {
 }
 
 export type RingProtocolStatus = {
-  /** What the present ring speaks, and the newest that this node knows. */
+  /** The version of the current ring, and the newest version that this node supports. */
   readonly version: number;
   readonly newest: number;
-  /** Members that know no version as new as that. */
+  /** Members that do not support the newest version. */
   readonly older: readonly NodeId[];
-  /** Nodes with which no ring forms, and whether it is this node that is too old. */
+  /** Incompatible nodes, and for each whether the local node is the one that is too old. */
   readonly apart: readonly { readonly id: NodeId; readonly isOursTooOld: boolean }[];
 };
 

@@ -1,29 +1,30 @@
 /**
- * Versions of what members say to each other, so that a cluster is upgraded node by node.
+ * Protocol versions, which allow a rolling upgrade of the cluster.
  *
- * Joins and merge messages are the same in every version, for nodes that know nothing of each other
- * begin with them. A join tells the versions that its sender speaks; 0 there is the first one, which
- * told none. The maker of the commit token writes it in the newest version that all members speak, and
- * that ring speaks it to its end. A member that is replaced by a newer one makes a new ring anyway.
+ * Join and merge messages have the same format in every version, because they are the first messages between nodes
+ * that know nothing about each other. A join carries the versions that its sender supports. The value 0 means the
+ * first version, which did not have this field. The node that creates the commit token uses the newest version that
+ * all members support, and the ring keeps that version for its lifetime. Upgrading a member forms a new ring anyway.
  */
 export type RingProtocolRange = { readonly oldest: number; readonly newest: number };
 
-/** The first version, and that of joins for ever. */
+/** The first protocol version. Joins always use it. */
 export const FIRST_PROTOCOL_VERSION = 2;
 
 /**
- * What this release speaks. A change that older members cannot read or ignore raises `newest`, and is made
- * only where the ring speaks that version. `oldest` rises when nobody upgrades from it any more.
+ * The versions that this release supports. A change that older members can neither read nor ignore must raise
+ * `newest` and may be used only if the ring has that version. Raise `oldest` once no cluster needs to upgrade from
+ * it.
  */
 export const RING_PROTOCOL_VERSIONS: RingProtocolRange = {
   oldest: FIRST_PROTOCOL_VERSION,
   newest: 9,
 };
 
-/** A version takes half a byte of a join. */
+/** Each version occupies four bits in a join. */
 const HALF = 16;
 
-/** As a join carries it. Never 1, which says in the same place that the sender leaves. */
+/** Encodes the range for a join. The result is never 1, which in the same field means that the sender is leaving. */
 export function encodeProtocolRange({ oldest, newest }: RingProtocolRange): number {
   return (newest - FIRST_PROTOCOL_VERSION) * HALF + (oldest - FIRST_PROTOCOL_VERSION);
 }
@@ -35,7 +36,7 @@ export function decodeProtocolRange(byte: number): RingProtocolRange {
   };
 }
 
-/** Whether a frame of that kind and version can be read. */
+/** Returns true if a frame of this kind and version can be decoded. */
 export function isFrameReadable(
   kind: string,
   version: number,

@@ -1,4 +1,4 @@
-/** What can be wrong with an address or a port that the configuration names. */
+/** Errors concerning a configured address or port. */
 export type UdpAddress = { readonly address: string; readonly port: number };
 
 export type UdpFault =
@@ -31,7 +31,7 @@ export function describeUdpFault(fault: UdpFault): string {
   }
 }
 
-/** The fault behind what the operating system says about a bind. */
+/** Converts a bind error from the operating system into a `UdpFault`. */
 export function udpBindFault(cause: Error, { address, port }: UdpAddress): UdpFault {
   switch ('code' in cause ? cause.code : undefined) {
     case 'EADDRNOTAVAIL':

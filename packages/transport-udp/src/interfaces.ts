@@ -1,16 +1,16 @@
-/** Which interface of this host has an address, and how much it sends in one piece. */
+/** Finds the local interface that has an address, and determines its MTU. */
 import { readFileSync } from 'node:fs';
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
 const MTU_USUAL = 1500;
-/** IP and UDP headers. */
+/** Combined size of the IP and UDP headers. */
 const HEADER_BYTES = { 4: 28, 6: 48 } as const;
 const UDP_PAYLOAD_MAX = 65_507;
 
 /**
- * The largest UDP payload that leaves `address` unfragmented; undefined where no running interface
- * has the address. Loopback interfaces have their whole network (127.0.0.0/8).
+ * Returns the largest UDP payload that can be sent from `address` without fragmentation, or undefined if no running
+ * interface has the address. A loopback interface matches its whole network (127.0.0.0/8).
  */
 export function maxUdpPayload(address: string): number | undefined {
   const family = isIP(address) === 6 ? 6 : 4;
@@ -24,7 +24,7 @@ export function maxUdpPayload(address: string): number | undefined {
   return undefined;
 }
 
-/** An address in the one way the system writes it, without its zone; names stay as they are. */
+/** Returns the canonical form of an address without its zone. Host names are returned unchanged. */
 export function normalizeUdpAddress(address: string): string {
   const [bare = address] = address.split('%');
   if (isIP(bare) !== 6) return bare;
@@ -39,7 +39,7 @@ function contains(cidr: string | null, address: string): boolean {
   return list.check(address);
 }
 
-/** From /proc first: it always shows this network namespace, where /sys may show another one. */
+/** Reads the MTU, trying /proc first. It always shows the current network namespace, whereas /sys may show another. */
 function mtuOf(name: string): number {
   // An alias (eth0:1) has the MTU of its interface.
   const [device = name] = name.split(':');
@@ -48,7 +48,7 @@ function mtuOf(name: string): number {
       const mtu = Number(readFileSync(path, 'utf8'));
       if (mtu > 0) return mtu;
     } catch {
-      // The next place knows, or the usual size it is.
+      // Try the next path, or fall back to the default MTU.
     }
   }
   return MTU_USUAL;

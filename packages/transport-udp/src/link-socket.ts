@@ -1,43 +1,46 @@
-/** One link: a socket bound to its address for as long as an interface has that address. */
+/** The socket of one link. It stays bound for as long as an interface has the link's address. */
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
 import { isIP } from 'node:net';
 import { fail, type NodeId, ok, type Result } from '@holdfast/base';
 import { udpBindFault, describeUdpFault, type UdpAddress, type UdpFault } from './fault.ts';
 import { maxUdpPayload, normalizeUdpAddress } from './interfaces.ts';
 
-/** Bytes the kernel may keep for us; it grants what `net.core.rmem_max` allows. Below, floods lose half. */
+/**
+ * Requested socket buffer size, which the kernel caps at `net.core.rmem_max`. With a smaller buffer, bursts lose half
+ * of their datagrams.
+ */
 const BUFFER_BYTES = 4 * 1024 * 1024;
 
 export type UdpLinkAddresses = {
   readonly link: number;
-  /** Where to listen; datagrams leave from there as well. */
+  /** Local address, used for both receiving and sending. */
   readonly bind: UdpAddress;
-  /** Where the others listen. */
+  /** Addresses of the peers. */
   readonly peers: ReadonlyMap<NodeId, UdpAddress>;
 };
 
 type LinkOptions = {
   readonly addresses: UdpLinkAddresses;
-  /** Drop what comes from an address that no peer has on this link. */
+  /** Whether to drop datagrams from addresses that belong to no peer on this link. */
   readonly blocksUnlisted: boolean;
   readonly onDatagram: (bytes: Buffer) => void;
   readonly onInterface: (payloadBytes: number | undefined) => void;
   readonly onTrouble: (what: string) => void;
 };
 
-/** Addresses are numbers already; the library's own lookup would cost every datagram a turn. */
+/** Addresses are already numeric. The default lookup would delay every datagram by one event loop iteration. */
 const lookup: SocketOptions['lookup'] = (address, _options, callback) => {
   callback(null, address, isIP(address));
 };
 
-/** Holds a socket, or waits for an interface, until `close`. */
+/** Keeps a socket open, or waits for its interface, until `close` is called. */
 export class UdpLinkSocket {
   readonly addresses: UdpLinkAddresses;
   readonly #options: LinkOptions;
   readonly #listed: ReadonlySet<string>;
   #socket: Socket | undefined;
   #payloadBytes: number | undefined;
-  /** Datagrams dropped because no peer has the address they came from. */
+  /** Number of datagrams dropped because their source address belongs to no peer. */
   strangers = 0;
   #isBinding = false;
   #isClosed = false;
@@ -54,7 +57,7 @@ export class UdpLinkSocket {
     return this.#socket !== undefined;
   }
 
-  /** Binds, if an interface has the address. */
+  /** Binds the socket if an interface has the address. */
   async open(): Promise<Result<undefined, UdpFault>> {
     const { bind } = this.addresses;
     const payloadBytes = maxUdpPayload(bind.address);
@@ -69,7 +72,10 @@ export class UdpLinkSocket {
     return ok(undefined);
   }
 
-  /** Looks at the interface: gone, it is a link down; back, the address is bound anew. Call it often. */
+  /**
+   * Checks the interface. Reports the link as down if it is gone, and rebinds when it returns. Call this
+   * periodically.
+   */
   check(): void {
     const { bind } = this.addresses;
     if (this.#isClosed || this.#isBinding) return;

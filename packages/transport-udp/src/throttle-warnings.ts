@@ -1,10 +1,10 @@
-/** Warnings, logged seldom: a link that is down would fill the log otherwise. */
+/** Rate-limits warnings, because a link that is down would otherwise flood the log. */
 import { performance } from 'node:perf_hooks';
 
-/** Shortest time between two warnings, in ms. */
+/** Minimum time between two warnings, in ms. */
 const TROUBLE_EVERY_MS = 1000;
 
-/** Tells the first trouble at once, and then at most one a second, with the number of those passed over. */
+/** Reports the first warning immediately, then at most one per second with a count of those suppressed. */
 export function throttleUdpWarnings(tell: (what: string) => void): (what: string) => void {
   let toldAt = -Infinity;
   let passedOver = 0;

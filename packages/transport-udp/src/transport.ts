@@ -1,22 +1,25 @@
-/** The datagram port: several links, each with one address here and one for every peer. */
+/** The datagram transport interface. It has several links, each with one local address and one address per peer. */
 import type { NodeId } from '@holdfast/base';
 
 export type TransportEvents = {
-  /** Bytes that arrived on a link. Who sent them is for the bytes to prove, not for the address. */
+  /**
+   * Called for each received datagram. The sender must be authenticated from the content, not from the source
+   * address.
+   */
   readonly onDatagram: (bytes: Buffer, link: number) => void;
   /**
-   * The local end of a link came, with the largest UDP payload that its interface sends in one piece;
-   * or went (undefined). Told at the start as well.
+   * Called at startup and whenever a link's local interface changes. `payloadBytes` is the largest unfragmented UDP
+   * payload, or undefined if the interface is down.
    */
   readonly onInterface: (link: number, payloadBytes: number | undefined) => void;
-  /** Something the operator may want to know: a send that failed, a port that somebody else has. */
+  /** Reports a problem to the operator, such as a failed send or a port that is in use. */
   readonly onTrouble: (what: string) => void;
 };
 
 export type Transport = {
   /**
-   * Sends on a link. Never throws and never blocks; loss is the ring's business. The bytes are the
-   * transport's until `onDone` is called, once.
+   * Sends a datagram on a link. Never throws or blocks, because the ring handles packet loss. The transport owns the
+   * bytes until it calls `onDone`, which it does exactly once.
    */
   readonly send: (to: NodeId, link: number, bytes: Uint8Array, onDone?: () => void) => void;
   readonly close: () => Promise<void>;

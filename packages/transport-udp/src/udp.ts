@@ -1,4 +1,7 @@
-/** The datagram port over node:dgram: one socket for each link, rebound when its interface returns. */
+/**
+ * Implements the datagram transport with `node:dgram`. Each link has one socket, which is rebound when its interface
+ * returns.
+ */
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Transport, TransportEvents } from './transport.ts';
@@ -6,28 +9,28 @@ import { describeUdpFault, type UdpFault } from './fault.ts';
 import { type UdpLinkAddresses, UdpLinkSocket } from './link-socket.ts';
 import { throttleUdpWarnings } from './throttle-warnings.ts';
 
-/** How often the interfaces are looked at, in ms. */
+/** Default interval between interface checks, in ms. */
 const CHECK_EVERY_MS = 1000;
 
 export type UdpOptions = {
   readonly links: readonly UdpLinkAddresses[];
-  /** Drop what comes from addresses that no peer has. */
+  /** Whether to drop datagrams from addresses that belong to no peer. */
   readonly blocksUnlisted?: boolean;
-  /** How often the interfaces are looked at, in ms (`downcheck`). */
+  /** Interval between interface checks, in ms (`downcheck`). */
   readonly checkEveryMs?: number;
   readonly events: TransportEvents;
 };
 
 export type UdpTransport = Transport & {
-  /** Takes over other links: those that are new or changed are opened, those that are gone closed. */
+  /** Applies a new set of links. New and changed links are opened, and removed links are closed. */
   readonly configure: (links: readonly UdpLinkAddresses[]) => Promise<Result<undefined, UdpFault>>;
-  /** Datagrams dropped because they came from an address that no peer has. */
+  /** Returns the number of datagrams dropped because their source address belongs to no peer. */
   readonly strangers: () => number;
 };
 
 /**
- * Opens every link. A link whose address no interface has is waited for, as long as another one opens; any
- * other fault is returned. The transport stays open until its `close`.
+ * Opens all links. A link whose address is not on any interface is retried later, provided that another link opens.
+ * Any other error is returned. The transport stays open until `close` is called.
  */
 export async function openUdp(options: UdpOptions): Promise<Result<UdpTransport, UdpFault>> {
   const checked = checkAddresses(options.links);
@@ -41,7 +44,10 @@ export async function openUdp(options: UdpOptions): Promise<Result<UdpTransport,
   return ok(transport);
 }
 
-/** A name would be looked up for every datagram, and a peer of the other family never be reached. */
+/**
+ * Rejects host names, which would be resolved for every datagram, and peers of a different address family, which are
+ * unreachable.
+ */
 function checkAddresses(links: readonly UdpLinkAddresses[]): Result<undefined, UdpFault> {
   for (const { bind, peers } of links) {
     const family = isIP(bind.address);
@@ -59,7 +65,7 @@ class Links implements UdpTransport {
   readonly #trouble: (what: string) => void;
   readonly #timer: NodeJS.Timeout;
   readonly #sockets = new Map<number, UdpLinkSocket>();
-  /** Of links that are closed. */
+  /** Dropped datagrams counted by links that have since been closed. */
   #strangersBefore = 0;
   #isClosed = false;
 
@@ -104,11 +110,11 @@ class Links implements UdpTransport {
     this.#isClosed = true;
     clearInterval(this.#timer);
     for (const socket of this.#sockets.values()) socket.close();
-    // Node closes datagram sockets in its next turn.
+    // Node.js closes datagram sockets in the next event loop iteration.
     return new Promise((resolve) => setImmediate(resolve));
   };
 
-  /** Some may wait for their interface, but not all of them. */
+  /** Links may wait for their interface as long as at least one link is open. */
   #verdict(faults: readonly UdpFault[]): Result<undefined, UdpFault> {
     const isAnyOpen = [...this.#sockets.values()].some(({ isOpen }) => isOpen);
     const [first] = faults;

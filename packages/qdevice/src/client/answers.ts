@@ -1,4 +1,4 @@
-/** What the server says, and what follows from it. */
+/** Handles messages from the server. */
 import { type Instant, instant } from '@holdfast/base';
 import { decodeQdeviceMessage } from '../wire/codec.ts';
 import type { QdeviceFrame } from '../wire/frames.ts';
@@ -23,7 +23,7 @@ import {
 } from './requests.ts';
 import { mayQdeviceVoteCount, type QdeviceClientState } from './state.ts';
 
-/** `keepsActivePartition` (T7.3). */
+/** The option number for `keepsActivePartition` (T7.3). */
 const KEEP_ACTIVE_OPTION = 23;
 
 export function onQdeviceMessage(
@@ -49,7 +49,7 @@ function unexpected({ kind }: QdeviceMessage): string {
   return `it sent an unexpected ${kind} message`;
 }
 
-/** Undefined, or why the connection is of no use. */
+/** Handles a message during the handshake. Returns the reason if the connection is unusable, otherwise undefined. */
 function onOpeningMessage(
   state: QdeviceClientState,
   message: QdeviceMessage,
@@ -73,7 +73,7 @@ function onOpeningMessage(
   return onInitReply(state, message, now, out);
 }
 
-/** T7.12. */
+/** Negotiates whether to use TLS (T7.12). */
 function agreeOnTls(
   { tls }: QdeviceClientConfig,
   server: QdeviceTlsSupport,
@@ -160,7 +160,7 @@ function onReadyMessage(
   }
 }
 
-/** A word about another ring than the last one reported says nothing (T7.23). */
+/** Records a vote from the server. A vote for any ring other than the last one reported does not count (T7.23). */
 function takeVote(
   state: QdeviceClientState,
   { ringId, vote }: { readonly ringId: QdeviceRingId; readonly vote: QdeviceVote },
@@ -188,7 +188,10 @@ function takeVote(
   }
 }
 
-/** A no is acknowledged when all members count it; until then the server gives its vote to nobody. */
+/**
+ * Handles a vote notification. A NACK is acknowledged only after all members have counted it. Until then, the server
+ * does not give its vote to another partition.
+ */
 function onVoteInfo(
   state: QdeviceClientState,
   message: QdeviceMessageOf<'vote-info'>,
@@ -201,7 +204,7 @@ function onVoteInfo(
   else sendQdeviceMessage(state, { kind: 'vote-info-reply', seq }, out);
 }
 
-/** Only `ffsplit` says by itself when it has changed its mind (T7.26, T7.43). */
+/** Polls for the vote. Only `ffsplit` notifies the client when its decision changes (T7.26, T7.43). */
 export function askForQdeviceVote(state: QdeviceClientState, out: QdeviceClientEffect[]): void {
   if (state.config.algorithm === 'ffsplit' || state.vote === 'ack') return;
   if (state.report !== undefined) return;

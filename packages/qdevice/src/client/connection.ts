@@ -1,4 +1,4 @@
-/** How a connection to the arbitrator begins and ends, and when the next one is tried. */
+/** Opens and closes the connection to the arbitrator, and schedules reconnection attempts. */
 import { type Instant, instantAfter, milliseconds, note } from '@holdfast/base';
 import type { QdeviceClientEffect } from './protocol.ts';
 import {
@@ -8,9 +8,9 @@ import {
   resetQdeviceConnection,
 } from './state.ts';
 
-/** The longest random pause between two attempts, in heartbeats (T7.14). */
+/** Maximum random delay between two attempts, in heartbeats (T7.14). */
 const PAUSE = 0.25;
-/** The same during the grace period, and the time that a TCP connection may then take. */
+/** The maximum delay during the grace period. `GRACE_CONNECT` is the TCP connect timeout during that period. */
 const GRACE_PAUSE = 1 / 32;
 const GRACE_CONNECT = 0.25;
 
@@ -22,7 +22,7 @@ export function openQdeviceConnection(
   resetQdeviceConnection(state);
   state.connection += 1;
   const { connectTimeoutMs, heartbeatMs } = state.config;
-  // The kernel repeats a lost SYN at growing intervals; a new attempt gets through sooner.
+  // The kernel retransmits a lost SYN with increasing backoff, so a new attempt gets through sooner.
   const isUrgent = qdeviceGraceEnd(state, now) !== undefined;
   const limitMs = Math.min(connectTimeoutMs, isUrgent ? heartbeatMs * GRACE_CONNECT : Infinity);
   const until = instantAfter(now, milliseconds(limitMs));
@@ -30,7 +30,10 @@ export function openQdeviceConnection(
   out.push({ kind: 'connect', connection: state.connection });
 }
 
-/** This side ends it. The server may give its vote to others at once, so that it must not count here any more. */
+/**
+ * Closes the connection from this side. The server may then give its vote to another partition immediately, so the
+ * vote must stop counting here first.
+ */
 export function loseQdeviceConnection(
   state: QdeviceClientState,
   why: string,
@@ -68,7 +71,7 @@ export function closeQdeviceConnection(
   pause(state, now);
 }
 
-/** It is closed already. */
+/** Handles a connection that is already closed. */
 export function dropQdeviceConnection(
   state: QdeviceClientState,
   why: string,
@@ -80,7 +83,10 @@ export function dropQdeviceConnection(
   pause(state, now);
 }
 
-/** Of random length: after its restart, the server is not asked by everybody at once. */
+/**
+ * Schedules the next attempt after a random delay, so that clients do not all reconnect at once after a server
+ * restart.
+ */
 function pause(state: QdeviceClientState, now: Instant): void {
   const share = qdeviceGraceEnd(state, now) === undefined ? PAUSE : GRACE_PAUSE;
   const pauseMs = state.dice.below(Math.ceil(state.config.heartbeatMs * share));

@@ -16,7 +16,7 @@
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QdeviceClientState, QdeviceGrace } from './state.ts';
 
-/** All in heartbeats after the last answered request was sent. */
+/** These durations are in heartbeats, measured from when the last answered request was sent. */
 const LONG_GRACE = 2.25;
 const SHORT_GRACE = 1;
 const LONG_VOTE = 1.875;
@@ -48,9 +48,9 @@ function keptVote({ ring, vote }: QdeviceClientState, until: Instant): QdeviceGr
 }
 
 /**
- * Returns true if the server holds this node's vote for two heartbeats or more, even across a restart.
- * It does so for the half that has won a split. That delays no ordinary failover, in which the lost
- * node's vote was granted to the whole cluster.
+ * Returns true if the server holds this node's vote for two heartbeats or more, even across a restart. The server
+ * does this for the half that won an even split. An ordinary failover is not delayed, because there the lost node's
+ * vote was granted to the whole cluster.
  */
 function isVoteHeldLonger({ doesServerHoldHalves, config, ring }: QdeviceClientState): boolean {
   if (!doesServerHoldHalves || config.algorithm !== 'ffsplit') return false;

@@ -1,7 +1,7 @@
 /**
- * The client of an arbitrator as a machine: one connection, tried again for as long as there is a
- * membership to report. What the server says counts for the ring that it was said for, while the server
- * certainly knows this node, and no longer (T7.48, T7.49).
+ * The arbitrator client as a state machine. It maintains one connection and reconnects as long as there is a
+ * membership to report. A vote counts only for the ring for which it was given, and only while the server is
+ * guaranteed to consider this node connected (T7.48, T7.49).
  */
 import { type Instant, instant, instantAfter, milliseconds } from '@holdfast/base';
 import { askForQdeviceVote, onQdeviceMessage } from './answers.ts';
@@ -46,7 +46,7 @@ export function stepQdeviceClient(
   const out: QdeviceClientEffect[] = [];
   take(state, input, now, out);
   renewQdeviceGrace(state);
-  // The vote is given up before the connection is.
+  // Give up the vote before closing the connection.
   const last = out.filter(({ kind }) => kind === 'disconnect');
   return [...out.filter(({ kind }) => kind !== 'disconnect'), ...tellVote(state, now), ...last];
 }
@@ -88,8 +88,8 @@ function take(
 }
 
 /**
- * Other nodes and heuristics are told on the connection that is, so that a node alone keeps its vote. For
- * everything else the arbitrator must be asked anew.
+ * Applies a new configuration. Changes to the node list and the heuristics are reported on the existing connection,
+ * so that a lone node keeps its vote. Any other change requires a new connection.
  */
 function onConfigure(
   state: QdeviceClientState,
@@ -98,7 +98,7 @@ function onConfigure(
   out: QdeviceClientEffect[],
 ): void {
   const { config: before, phase, report } = state;
-  // Nodes that are added now have no vote from an earlier life of the server, and the others are here.
+  // No stale vote from before a server restart can exist: nodes added now never had one, and all others are members.
   if (state.vote === 'ack' && isWholeCluster(state)) state.trustedFrom = instant(0);
   state.config = config;
   const differ = (part: (each: QdeviceClientConfig) => unknown): boolean =>
@@ -112,12 +112,15 @@ function onConfigure(
   if (differ(({ heuristics }) => heuristics)) onQdeviceHeuristicsChanged(state, out);
 }
 
-/** Returns true if no address is left by which the server would recognize this cluster. */
+/** Returns true if none of the addresses by which the server recognizes this cluster remain. */
 function hasOtherIdentity({ sentIdentity, config }: QdeviceClientState): boolean {
   return sentIdentity !== undefined && !isSameQdeviceCluster(sentIdentity, config.identity ?? '');
 }
 
-/** A vote for the ring before is void: whatever was to be counted of it, is (T7.20). */
+/**
+ * Handles a new membership. The vote for the previous ring is void, and any pending count of it is treated as
+ * complete (T7.20).
+ */
 function onMembership(
   state: QdeviceClientState,
   { ringSeq, members }: QdeviceClientInput & { kind: 'membership' },
@@ -186,7 +189,7 @@ function onBytes(
 ): void {
   const { connection } = state;
   for (const frame of readQdeviceFrames(state.reader, bytes)) {
-    // One message may have ended the connection: what comes after it means nothing.
+    // An earlier message may have closed the connection. If so, ignore the rest.
     if (state.connection !== connection || state.phase.kind === 'away') return;
     if (state.phase.kind === 'closing') return;
     onQdeviceMessage(state, frame, now, out);
@@ -224,21 +227,24 @@ function onOpeningTimeout(
     phase.step === 'connect' ? 'the connection attempt timed out' : 'it stopped responding';
   if (graceEnd === undefined) loseQdeviceConnection(state, why, now, out);
   else if (phase.step !== 'init') abandonQdeviceAttempt(state, why, now, out);
-  // The server may have accepted INIT, and would take a close as the return of the vote.
+  // The server may have accepted INIT, and would interpret a close as giving up the vote.
   else state.phase = { ...phase, until: graceEnd };
 }
 
-/** Twice in a heartbeat interval; the server is lost when one is not answered at the next (T7.49). */
+/**
+ * Sends an echo request twice per heartbeat interval. The server is considered lost if a request is still unanswered
+ * when the next one is due (T7.49).
+ */
 function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[]): void {
   const { echo, echoAt, config } = state;
   const soonMs = milliseconds(config.heartbeatMs / 8);
   if (echo !== undefined && now - echoAt > soonMs) {
-    // This process was paused: the answer may lie in the socket. The vote has ended in any case.
+    // This process was paused, so the response may be waiting in the socket. The vote has expired in any case.
     state.echoAt = instantAfter(now, soonMs);
     return;
   }
   if (echo !== undefined) {
-    // The server would take a close as the return of the vote.
+    // The server would interpret a close as giving up the vote.
     if (qdeviceGraceEnd(state, now) !== undefined) state.echoAt = instantAfter(now, soonMs);
     else loseQdeviceConnection(state, 'it stopped responding', now, out);
     return;
@@ -250,7 +256,7 @@ function beat(state: QdeviceClientState, now: Instant, out: QdeviceClientEffect[
   askForQdeviceVote(state, out);
 }
 
-/** What counts now, where that has changed or holds for longer. */
+/** Returns a `vote` effect if the effective vote or its expiration time has changed. */
 function tellVote(state: QdeviceClientState, now: Instant): QdeviceClientEffect[] {
   const { ring, told } = state;
   if (ring === undefined) return [];

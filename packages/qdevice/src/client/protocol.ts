@@ -1,9 +1,9 @@
-/** Everything that goes into the client of an arbitrator, and comes out of it. */
+/** The configuration, inputs and effects of the arbitrator client. */
 import type { Instant, Milliseconds, NodeId, Note } from '@holdfast/base';
 import type { QdeviceAlgorithm, QdeviceNodeInfo, QdeviceTieBreaker } from '../wire/values.ts';
 
 export type QdeviceClientConfig = {
-  /** Host and port. Another arbitrator knows nothing of the votes that this one gave. */
+  /** The arbitrator's host and port. A different arbitrator does not know about the votes that this one granted. */
   readonly server: string;
   readonly clusterName: string;
   /** Distinguishes this cluster from others of the same name; see `isSameQdeviceCluster`. */
@@ -13,70 +13,72 @@ export type QdeviceClientConfig = {
   readonly nodes: readonly NodeId[];
   readonly algorithm: Exclude<QdeviceAlgorithm, 'unknown'>;
   readonly tieBreaker: QdeviceTieBreaker;
-  /** Of two equal halves, the one that was quorate before goes on. */
+  /** Whether an even split is decided in favor of the half that was quorate before. */
   readonly keepsActivePartition: boolean;
-  /** `on`: where the server offers it. */
+  /** The TLS mode. `on` uses TLS if the server supports it. */
   readonly tls: 'off' | 'on' | 'required';
-  /** The server forgets a client that has been silent for one and a half of these. */
+  /** The heartbeat interval. The server drops a client that has been silent for 1.5 intervals. */
   readonly heartbeatMs: Milliseconds;
-  /** From the first packet to the answer to INIT. */
+  /** Timeout from the first packet to the INIT response. */
   readonly connectTimeoutMs: Milliseconds;
   readonly heuristics: QdeviceHeuristicsConfig | undefined;
 };
 
 export type QdeviceHeuristicsCommand = { readonly name: string; readonly words: readonly string[] };
 
-/** Commands that tell how well this node sees the world, and when they are run. */
+/** The heuristics: commands that test this node's connectivity, and when they run. */
 export type QdeviceHeuristicsConfig = {
   readonly commands: readonly QdeviceHeuristicsCommand[];
-  /** Undefined: at a new membership only. */
+  /** The interval between runs, or undefined to run them only on a membership change. */
   readonly intervalMs: Milliseconds | undefined;
   readonly timeoutMs: Milliseconds;
   readonly syncTimeoutMs: Milliseconds;
 };
 
 /**
- * What the arbitrator says to this node's partition. `waiting`: it has not decided, and takes its vote from
- * this node before it gives it to others; `none`: it is not there, or others may have its vote.
+ * The arbitrator's vote for this node's partition.
+ *
+ * `waiting` means that the arbitrator has not decided yet and will revoke its vote from this node before it gives it
+ * to another partition. `none` means that the arbitrator is unreachable or that another partition may have its vote.
  */
 export type QdeviceCast = 'yes' | 'no' | 'waiting' | 'none';
 
 export type QdeviceClientInput =
   /** The members have agreed on a new membership. */
   | { readonly kind: 'membership'; readonly ringSeq: number; readonly members: readonly NodeId[] }
-  /** Its votes are counted. */
+  /** The votes of the membership have been counted. */
   | {
       readonly kind: 'quorum';
       readonly isQuorate: boolean;
       readonly nodes: readonly QdeviceNodeInfo[];
     }
-  /** All members count what this node was told for this ring. */
+  /** All members have counted the vote that this node received for this ring. */
   | { readonly kind: 'counted'; readonly ringSeq: number; readonly cast: 'yes' | 'no' | 'none' }
-  /** Another arbitrator, or other nodes and times. */
+  /** The arbitrator, the node list or the timeouts have changed. */
   | { readonly kind: 'configure'; readonly config: QdeviceClientConfig }
   | { readonly kind: 'connected'; readonly connection: number }
   | { readonly kind: 'secured'; readonly connection: number }
   | { readonly kind: 'received'; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly kind: 'closed'; readonly connection: number; readonly why: string }
-  /** `failure`: which command has failed, and how; undefined: all have passed. */
+  /** A heuristics result. `failure` describes which command failed and how, or is undefined if all passed. */
   | { readonly kind: 'heuristics'; readonly run: number; readonly failure: string | undefined }
   | { readonly kind: 'tick' };
 
 export type QdeviceClientEffect =
-  /** Open a connection to the server; what comes from it carries the same number. */
+  /** Open a connection to the server. Inputs from this connection carry the same number. */
   | { readonly kind: 'connect'; readonly connection: number }
-  /** Begin TLS on it; answer with `secured`. */
+  /** Start TLS on the connection and respond with `secured`. */
   | { readonly kind: 'start-tls'; readonly connection: number }
   | { readonly kind: 'send'; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly kind: 'disconnect'; readonly connection: number }
-  /** Valid for this ring, and until then. */
+  /** The vote, which is valid for this ring until `until`. */
   | {
       readonly kind: 'vote';
       readonly ringSeq: number;
       readonly cast: QdeviceCast;
       readonly until: Instant;
     }
-  /** Answer with `heuristics` within this time. The run before it is of no use any more. */
+  /** Run the heuristics and respond with `heuristics` within `timeoutMs`. This supersedes any previous run. */
   | {
       readonly kind: 'run-heuristics';
       readonly run: number;

@@ -1,4 +1,4 @@
-/** Reports of the membership, and the commands whose result goes with them (T7.20, T7.27). */
+/** Reports the membership to the server, together with the heuristics result (T7.20, T7.27). */
 import { type Instant, instantAfter, note, type Note } from '@holdfast/base';
 import type { QdeviceClientEffect, QdeviceClientInput } from './protocol.ts';
 import {
@@ -9,7 +9,7 @@ import {
 } from './requests.ts';
 import type { QdeviceClientState } from './state.ts';
 
-/** At once, or when the heuristics have ended. */
+/** Sends a membership report, either immediately or after the heuristics have finished. */
 export function beginQdeviceReport(
   state: QdeviceClientState,
   { isFirst }: { readonly isFirst: boolean },
@@ -37,7 +37,9 @@ export function runQdeviceHeuristics(state: QdeviceClientState, out: QdeviceClie
   out.push({ kind: 'run-heuristics', run: state.heuristicsRun, commands, timeoutMs });
 }
 
-/** After a reload: the server hears their new result on the connection that is, and the vote stays. */
+/**
+ * Handles heuristics changed by a reload. The new result is reported on the existing connection, so the vote is kept.
+ */
 export function onQdeviceHeuristicsChanged(
   state: QdeviceClientState,
   out: QdeviceClientEffect[],
@@ -49,7 +51,7 @@ export function onQdeviceHeuristicsChanged(
   }
   if (state.phase.kind !== 'ready') return;
   runQdeviceHeuristics(state, out);
-  // Only a report of the membership can say that there is no result any more.
+  // Only a membership report can tell the server that there is no longer a heuristics result.
   if (isOff) report(state, out);
 }
 

@@ -1,4 +1,4 @@
-/** What the client sends, in the order that Corosync's own client keeps (T7.10). */
+/** Sends the client's requests, in the same order as Corosync's own client (T7.10). */
 import { type Instant, instantAfter, milliseconds, note } from '@holdfast/base';
 import { encodeQdeviceMessage, QDEVICE_MESSAGE_TYPES } from '../wire/codec.ts';
 import type { QdeviceMessage } from '../wire/messages.ts';
@@ -14,7 +14,7 @@ export function sendQdeviceMessage(
   out.push({ kind: 'send', connection, bytes: encodeQdeviceMessage(message) });
 }
 
-/** With the next number; they go on across connections (T7.11). */
+/** Sends a request with the next sequence number. The numbering continues across connections (T7.11). */
 export function sendQdeviceRequest(
   state: QdeviceClientState,
   make: (seq: number) => QdeviceMessage,
@@ -52,7 +52,7 @@ export function sendQdeviceInit(
   );
 }
 
-/** The server has taken this node in: heartbeats begin. */
+/** Starts the session and its heartbeats after the server has accepted this node. */
 export function beginQdeviceSession(
   state: QdeviceClientState,
   now: Instant,
@@ -102,7 +102,7 @@ export function sendQdeviceQuorumList(state: QdeviceClientState, out: QdeviceCli
   );
 }
 
-/** Only now may the server give its vote to others (T7.48 c). */
+/** Acknowledges a pending NACK. Only after this may the server give its vote to another partition (T7.48 c). */
 export function acknowledgeQdeviceRefusal(
   state: QdeviceClientState,
   out: QdeviceClientEffect[],

@@ -1,4 +1,4 @@
-/** What the client of an arbitrator remembers. */
+/** The state of the arbitrator client. */
 import {
   earliestInstant,
   type Instant,
@@ -14,10 +14,10 @@ import { makeQdeviceFrameReader, type QdeviceFrameReader } from '../wire/frames.
 import type { QdeviceHeuristics, QdeviceNodeInfo, QdeviceRingId } from '../wire/values.ts';
 import type { QdeviceCast, QdeviceClientConfig } from './protocol.ts';
 
-/** More than this, the server does not announce (T7.5). */
+/** Maximum message size. The server never announces a larger one (T7.5). */
 const MESSAGE_BYTES_MAX = 32_768;
 
-/** The server forgets a silent client after so many heartbeats, and may give its vote to others. */
+/** The server drops a silent client after this many heartbeats and may then give its vote to another partition. */
 const SERVER_PATIENCE = 1.5;
 
 type Phase =
@@ -28,16 +28,22 @@ type Phase =
       readonly until: Instant;
     }
   | { readonly kind: 'ready' }
-  /** The vote is given up first, then the connection: the server may give it to others at once. */
+  /**
+   * The vote is given up before the connection is closed, because the server may then give it to another partition
+   * immediately.
+   */
   | { readonly kind: 'closing'; readonly until: Instant };
 
 /** See grace.ts. */
 export type QdeviceGrace = {
-  /** Until then the node may wait for a decision with its watchdog fed. */
+  /** Until this time, the node may keep feeding its watchdog while it waits for a decision. */
   readonly until: Instant;
-  /** Until then the server has certainly not moved the vote; undefined if it makes no such promise. */
+  /**
+   * Until this time, the server is guaranteed not to have moved the vote. Undefined if the server gives no such
+   * guarantee.
+   */
   readonly heldUntil: Instant | undefined;
-  /** The vote for this ring still counts until then; undefined if the current ring has none. */
+  /** The ring whose vote still counts and its expiration time, or undefined if the current ring has no vote. */
   readonly vote: { readonly ringSeq: number; readonly until: Instant } | undefined;
 };
 
@@ -45,56 +51,62 @@ export type QdeviceClientState = {
   config: QdeviceClientConfig;
   readonly dice: Prng;
   phase: Phase;
-  /** Number of the connection that is open or tried. */
+  /** Number of the current connection or connection attempt. */
   connection: number;
   reader: QdeviceFrameReader;
-  /** Of the last request. */
+  /** Sequence number of the last request. */
   seq: number;
   initSentAt: Instant;
   echoSeq: number;
-  /** The heartbeat that is not answered yet. */
+  /** The outstanding echo request. */
   echo: { readonly seq: number; readonly sentAt: Instant } | undefined;
   echoAt: Instant;
-  /** The server has answered what was sent then: it knew this node later than that. */
+  /** The send time of the last answered request. The server considered this node connected after that time. */
   provenAt: Instant | undefined;
-  /** Before that, others may still believe a vote that an earlier life of the server gave them. */
+  /** Before this time, other nodes may still rely on a vote that the server granted before it restarted. */
   trustedFrom: Instant;
   ring: { readonly id: QdeviceRingId; readonly members: readonly NodeId[] } | undefined;
   quorum: { readonly isQuorate: boolean; readonly nodes: readonly QdeviceNodeInfo[] } | undefined;
-  /** The ring is to be reported, and waits for the heuristics; `isFirst`: on this connection. */
+  /**
+   * A membership report that is waiting for the heuristics. `isFirst` is true if it is the first one on this
+   * connection.
+   */
   report: { readonly isFirst: boolean } | undefined;
-  /** The server remembers across its restarts who may believe a vote. */
+  /** Whether the server persists across restarts which nodes may be relying on a vote. */
   doesServerRemember: boolean;
-  /** The server holds the vote of a half longer than other votes. */
+  /** Whether the server holds the vote for one half of an even split longer than other votes. */
   doesServerHoldHalves: boolean;
-  /** `stonith-enabled`: a partition that gains the vote fences this node before it starts anything. */
+  /**
+   * The value of `stonith-enabled`. If true, a partition that gains the vote fences this node before it starts any
+   * resource.
+   */
   hasFencing: boolean;
-  /** Outlives the connection on which the vote was granted. */
+  /** The grace period, which outlives the connection on which the vote was granted. */
   grace: QdeviceGrace | undefined;
   /** This connection was accepted while the server still held the vote from the previous one. */
   isVoteCarriedOver: boolean;
   /** The cluster identity that was sent on this connection. */
   sentIdentity: string | undefined;
-  /** What the server has said for the ring that is. */
+  /** The server's vote for the current ring. */
   vote: 'ack' | 'nack' | undefined;
-  /** The last yes or no on this connection was a yes, for whichever ring. */
+  /** Whether the last ACK or NACK on this connection was an ACK, for any ring. */
   wasGranted: boolean;
-  /** What all members count of it. */
+  /** The vote as counted by all members. */
   counted: 'yes' | 'no' | 'none';
-  /** The server waits to hear that its no is counted. */
+  /** Sequence number of a NACK that must be acknowledged once it has been counted. */
   refusalSeq: number | undefined;
   told:
     { readonly ringSeq: number; readonly cast: QdeviceCast; readonly until: Instant } | undefined;
   heuristicsRun: number;
   heuristics: QdeviceHeuristics | undefined;
-  /** Why they have failed. */
+  /** The reason why the heuristics failed. */
   heuristicsFailure: string | undefined;
   heuristicsAt: Instant | undefined;
-  /** The last trouble that was logged: the same is not told again. */
+  /** The most recently logged problem. The same problem is not logged twice in a row. */
   trouble: string | undefined;
 };
 
-/** `seed`: for random pauses between attempts. */
+/** Creates the client state. `seed` seeds the random delays between connection attempts. */
 export function newQdeviceClient(config: QdeviceClientConfig, seed: number): QdeviceClientState {
   return {
     config,
@@ -131,7 +143,7 @@ export function newQdeviceClient(config: QdeviceClientConfig, seed: number): Qde
   };
 }
 
-/** A new connection: nothing of the last one counts. */
+/** Discards all state of the previous connection. */
 export function resetQdeviceConnection(state: QdeviceClientState): void {
   state.reader = makeQdeviceFrameReader(MESSAGE_BYTES_MAX);
   state.echoSeq = 0;
@@ -149,8 +161,8 @@ export function qdeviceServerPatienceMs({ heartbeatMs }: QdeviceClientConfig): M
 }
 
 /**
- * Until when the server certainly takes this node for connected, with half a heartbeat to spare (T7.48,
- * T7.49): the one limit that also holds after this process was paused.
+ * Returns the time until which the server is guaranteed to consider this node connected, with a margin of half a
+ * heartbeat (T7.48, T7.49). This is the only limit that still holds after this process was paused.
  */
 export function qdeviceContactEnd({ config, provenAt }: QdeviceClientState): Instant | undefined {
   return provenAt === undefined ? undefined : instantAfter(provenAt, config.heartbeatMs);
@@ -158,7 +170,7 @@ export function qdeviceContactEnd({ config, provenAt }: QdeviceClientState): Ins
 
 const NO_WORD = { cast: 'none', until: instant(0) } as const;
 
-/** What counts of the server's words at `now`, and until when. */
+/** Returns the effective vote at `now` and its expiration time. */
 export function qdeviceWordAt(
   state: QdeviceClientState,
   now: Instant,
@@ -169,7 +181,7 @@ export function qdeviceWordAt(
   if (state.vote === 'nack') return { cast: 'no', until };
   const isBelieved = isWholeCluster(state) || state.trustedFrom <= now;
   if (state.vote === 'ack' && isBelieved) return { cast: 'yes', until };
-  // A node that waits keeps its watchdog fed, which it must not while others may have the vote.
+  // A waiting node keeps feeding its watchdog, which it must not do while another partition may have the vote.
   const isProtected = state.wasGranted || state.isVoteCarriedOver;
   return keptVote(state, now) ?? waitingUntil(isProtected ? until : qdeviceGraceEnd(state, now));
 }
@@ -187,12 +199,12 @@ function keptVote(
   return { cast: 'yes', until: kept.until };
 }
 
-/** True while members may count, or are about to count, a yes that this node has passed on. */
+/** Returns true while members may be counting, or are about to count, a positive vote that this node passed on. */
 export function mayQdeviceVoteCount({ ring, told, counted }: QdeviceClientState): boolean {
   return counted === 'yes' || (told?.cast === 'yes' && told.ringSeq === ring?.id.seq);
 }
 
-/** When what was told last ends; undefined: it was nothing. */
+/** Returns the expiration time of the most recently reported vote, or undefined if there was no vote. */
 export function qdeviceVoteEnd({ told }: QdeviceClientState): Instant | undefined {
   return told === undefined || told.cast === 'none' ? undefined : told.until;
 }
@@ -201,7 +213,10 @@ export function isWholeCluster({ config, ring }: QdeviceClientState): boolean {
   return config.nodes.every((id) => ring?.members.includes(id) === true);
 }
 
-/** When `stepQdeviceClient` wants a tick, if nothing happens before; undefined: never. */
+/**
+ * Returns the time at which `stepQdeviceClient` needs a tick if no other input arrives first, or undefined if no
+ * timer is pending.
+ */
 export function qdeviceClientDeadline(state: QdeviceClientState): Instant | undefined {
   const { phase, ring, vote, trustedFrom, told, heuristicsAt } = state;
   if (ring === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Which vote a node gets, and on which occasion its cluster's algorithm is asked. */
+/** Decides a node's vote, and determines which events invoke its cluster's algorithm. */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QdeviceVote } from '../wire/values.ts';
 import { decideFfsplit, grantFfsplit } from './ffsplit.ts';
@@ -12,17 +12,17 @@ import { rememberVote, sendVoteInfo } from './votes.ts';
 export type QnetdOccasion =
   'initial-config' | 'changed-config' | 'membership' | 'quorum' | 'heuristics' | 'ask';
 
-/** The vote for the answer to a node, and what must be said before it. */
+/** The vote for the response to a node, and the effects that must precede that response. */
 type QnetdDecision = {
   readonly vote: QdeviceVote;
   readonly effects: readonly QnetdEffect[];
-  /** Of the records, to be on disk before the answer. */
+  /** The version of the vote records that must be on disk before the response is sent. */
   readonly afterVersion?: number | undefined;
-  /** A no that leaves a newcomer a newcomer. */
+  /** Whether this NACK is not recorded, so that the node still counts as a newcomer. */
   readonly isForgotten?: boolean;
 };
 
-/** Everything else changes no vote. */
+/** The events that invoke each algorithm. No other event changes a vote. */
 const DECISIVE: Readonly<Record<'lms' | '2nodelms', readonly QnetdOccasion[]>> = {
   lms: ['membership', 'quorum', 'ask'],
   '2nodelms': ['membership'],
@@ -91,7 +91,7 @@ function decideLmsVote(
   return { vote, effects: [], isForgotten: isNew && vote === 'nack' };
 }
 
-/** A node is gone, has given its vote back, or an old vote has run out. */
+/** Reevaluates the votes after a node has disconnected or given up its vote, or after an old vote has expired. */
 export function decideAgain(
   state: QnetdState,
   cluster: QnetdCluster,
@@ -103,7 +103,7 @@ export function decideAgain(
   return decideFfsplit(state, cluster, now) ?? [];
 }
 
-/** An undecided vote, looked at again. */
+/** Retries the decision for a node whose vote is still undecided. */
 export function retryVote(
   state: QnetdState,
   cluster: QnetdCluster,

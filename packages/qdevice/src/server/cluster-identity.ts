@@ -1,7 +1,9 @@
 /**
- * Tells apart clusters that have the same name. The first one keeps the name, and nodes of the other are
- * refused. They are not served as a separate cluster: if the identities of one cluster's nodes differed
- * by mistake, both of its halves would get a vote. A refusal never adds a vote.
+ * Distinguishes clusters that have the same name. The first cluster keeps the name, and nodes of the other are
+ * refused.
+ *
+ * They are deliberately not served as a separate cluster: if the nodes of one cluster had different identities by
+ * mistake, both halves would get a vote. Refusing a node can never add a vote.
  */
 import type { QdeviceMessageOf } from '../wire/messages.ts';
 import { isSameQdeviceCluster } from '../wire/values.ts';
@@ -11,9 +13,10 @@ import type { QnetdCluster } from './state.ts';
 type Init = QdeviceMessageOf<'init'>;
 
 /**
- * Returns true if the node belongs to another cluster of the same name. Corosync and Holdfast 0.2 send no
- * identity. Such a node is refused only if it claims the ID of a node that did send one, until it is in
- * a ring with a connected node, as it is after a downgrade.
+ * Returns true if the node belongs to another cluster with the same name.
+ *
+ * Corosync and Holdfast 0.2 send no identity. Such a node is refused only if it claims the ID of a node that did send
+ * one. It is admitted once it shares a ring with a connected node, as happens after a downgrade.
  */
 export function isOfOtherCluster(cluster: QnetdCluster, init: Init): boolean {
   const { identity } = cluster;

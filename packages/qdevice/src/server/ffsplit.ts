@@ -1,6 +1,6 @@
 /**
- * Algorithm `ffsplit`, for an even number of nodes: of two halves, one gets the vote (T7.42). The vote
- * is taken away everywhere, and the answers are awaited, before anybody gets it.
+ * The `ffsplit` algorithm for an even number of nodes, which gives the vote to exactly one of two halves (T7.42). The
+ * vote is first revoked from all other nodes and is granted only after they have acknowledged.
  */
 import type { Instant } from '@holdfast/base';
 import { isVoteTakenElsewhere, recordGrant } from './old-votes.ts';
@@ -9,7 +9,7 @@ import { isTieBreakNode, sameIds, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 import { sendVoteInfo } from './votes.ts';
 
-/** Undefined while the lists of the nodes do not fit together yet. */
+/** Chooses the winning partition. Returns undefined while the nodes' lists are still inconsistent. */
 export function decideFfsplit(
   state: QnetdState,
   cluster: QnetdCluster,
@@ -27,7 +27,7 @@ export function decideFfsplit(
   return [...refusals, ...grantFfsplit(state, cluster, now)];
 }
 
-/** Gives the vote to the chosen nodes, as soon as nobody else can have it. */
+/** Grants the vote to the chosen nodes as soon as no other node can still hold it. */
 export function grantFfsplit(
   state: QnetdState,
   cluster: QnetdCluster,
@@ -49,7 +49,10 @@ export function grantFfsplit(
   return [...effects, ...winners.map((node) => sendVoteInfo(node, 'ack', afterVersion))];
 }
 
-/** Do all connected nodes know the same cluster, and those of one partition the same ring? */
+/**
+ * Returns true if all connected nodes report the same configuration, and all nodes of each partition report the same
+ * ring.
+ */
 function isStable({ nodes }: QnetdCluster): boolean {
   return nodes.every(({ configured = [], members = [], ringId }) => {
     const mates = nodes.filter(({ nodeId }) => members.includes(nodeId));

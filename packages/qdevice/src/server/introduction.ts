@@ -1,4 +1,4 @@
-/** How a connection becomes a node of a cluster: PREINIT, TLS, INIT (T7.10 to T7.13). */
+/** The handshake that admits a connection as a node of a cluster: PREINIT, TLS and INIT (T7.10 to T7.13). */
 import { note } from '@holdfast/base';
 import { QDEVICE_MESSAGE_TYPES } from '../wire/codec.ts';
 import type { QdeviceMessage, QdeviceMessageOf } from '../wire/messages.ts';
@@ -12,12 +12,13 @@ import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
 export const QNETD_MAX_MESSAGE_BYTES = 32768;
 
 /**
- * Among the supported options: this server keeps across a restart who may count a vote, and gives none
- * to others before that ends. Corosync passes over numbers that it does not know.
+ * A supported-option number that advertises persistent votes: this server remembers across a restart which nodes may
+ * be counting a vote, and grants none to other nodes until it expires. Corosync ignores option numbers that it does
+ * not know.
  */
 export const REMEMBERS_VOTES_OPTION = 61000;
 
-/** Among the supported options: see `oldVoteEnd`. */
+/** A supported-option number that advertises a longer hold time for the vote of a half. See `oldVoteEnd`. */
 export const HOLDS_HALVES_OPTION = 61002;
 
 const ALGORITHMS: readonly QdeviceAlgorithm[] = ['ffsplit', '2nodelms', 'lms'];
@@ -76,7 +77,7 @@ function onStartTls(state: QnetdState, connection: QnetdConnection): readonly Qn
   return [{ kind: 'start-tls', client }];
 }
 
-/** A certificate is made for one cluster: no other one can be spoken for with it. */
+/** Completes the TLS handshake. A certificate is issued for one cluster and cannot be used for any other. */
 export function onSecured(
   state: QnetdState,
   connection: QnetdConnection,
@@ -145,7 +146,7 @@ function refusalNote(
   return note('warning', 'arbiter-node-refused', text);
 }
 
-/** `error` alone, where the message could not be read as a whole. */
+/** Builds the INIT reply. If the request could not be decoded completely, the reply reports only `error`. */
 export function initReply(
   { client }: QnetdConnection,
   { seq, supportedMessages, supportedOptions }: Partial<QdeviceMessageOf<'init'>>,
@@ -182,7 +183,7 @@ function initError(
 
 function admissionError(cluster: QnetdCluster, init: QdeviceMessageOf<'init'>): number {
   const { algorithm, nodeId, tieBreaker, identity } = init;
-  // Corosync knows only the second code, and tries again after it.
+  // Corosync knows only `duplicateNodeId`, and retries after receiving it.
   if (isOfOtherCluster(cluster, init))
     return identity === undefined ? QDEVICE_ERROR.duplicateNodeId : QDEVICE_ERROR.clusterNameInUse;
   if (cluster.nodes.length === 0) return QDEVICE_ERROR.none;

@@ -1,4 +1,4 @@
-/** Algorithm `lms`, last man standing: any single partition that is left gets the vote (T7.43). */
+/** The `lms` (last man standing) algorithm, which gives the vote to any partition that is the only one left (T7.43). */
 import { isTieBreakNode, sameRing } from './rings.ts';
 import type { QnetdCluster, QnetdNode } from './state.ts';
 
@@ -14,13 +14,19 @@ export function decideLms(cluster: QnetdCluster, node: QnetdNode, isNew: boolean
   return winner(cluster, partitions) === own ? 'ack' : 'nack';
 }
 
-/** A node that never had an answer leaves the vote with those who have it. */
+/**
+ * Returns true if the node has never received a decision and another ring holds the vote. A newcomer does not take
+ * the vote from that ring.
+ */
 export function isNewcomer({ nodes }: QnetdCluster, node: QnetdNode): boolean {
   if (node.lastDecision !== undefined) return false;
   return nodes.some((other) => !sameRing(other.ringId, node.ringId) && other.lastVote === 'ack');
 }
 
-/** One still lists the other, in another ring: a membership is being made. */
+/**
+ * Returns true if one node still lists the other although they are in different rings, which means that a new
+ * membership is forming.
+ */
 function isTornFrom(node: QnetdNode, other: QnetdNode): boolean {
   const knowsOther =
     node.members?.includes(other.nodeId) === true || other.members?.includes(node.nodeId) === true;
@@ -53,7 +59,7 @@ function winner(
   );
 }
 
-/** How many nodes there are, and what their own commands found out. */
+/** Returns a partition's score, based on its number of nodes and their heuristics results. */
 export function heuristicsScore(partition: readonly QnetdNode[]): number {
   return partition
     .map(({ heuristics }) => (heuristics === 'pass' ? 2 : heuristics === 'fail' ? 0 : 1))

@@ -1,6 +1,6 @@
 /**
- * The arbitrator that Corosync calls qnetd: nodes of many clusters connect, tell their memberships,
- * and of the parts of a split cluster one gets the vote. Rules T7 of docs/spec/totem-quorum.md.
+ * The arbitrator state machine, equivalent to Corosync's qnetd. Nodes of many clusters connect and report their
+ * memberships. If a cluster splits, one partition gets the vote. See rules T7 in docs/spec/totem-quorum.md.
  */
 import {
   assert,
@@ -20,10 +20,13 @@ import type { QnetdClusterRecord, QnetdConfig, QnetdEffect, QnetdInput } from '.
 import { answerQnetdRequest } from './requests.ts';
 import type { QnetdCluster, QnetdConnection, QnetdState } from './state.ts';
 
-/** Until a connection must have introduced itself. */
+/** Time within which a connection must complete the handshake. */
 const INTRODUCTION_MS = milliseconds(10000);
 
-/** `records`: as `qnetdRecords` gave them to the last process; undefined where there are none. */
+/**
+ * Creates the server state. `records` is what `qnetdRecords` returned in the previous process, or undefined if there
+ * are no records.
+ */
 export function qnetd(
   config: QnetdConfig,
   records: readonly QnetdClusterRecord[] | undefined,
@@ -68,7 +71,7 @@ export function stepQnetd(
     state.storedVersion = Math.max(state.storedVersion, input.version);
     return [];
   }
-  // What comes after this side has closed a connection is of no account.
+  // Ignore input that arrives after this side has closed the connection.
   const connection = state.connections.get(input.client);
   if (connection === undefined) return [];
   if (input.kind === 'closed') return endConnection(state, connection, input.isClean, now);
@@ -83,9 +86,9 @@ export function stepQnetd(
   }
 }
 
-/** When `stepQnetd` wants a tick. */
+/** Returns the time at which `stepQnetd` needs its next tick. */
 export function qnetdDeadline(state: QnetdState): Instant | undefined {
-  // Asked for after every message, with hundreds of connections: no lists are made.
+  // This runs after every message, with hundreds of connections, so avoid allocating arrays.
   let soonest: Instant | undefined;
   for (const connection of state.connections.values()) {
     soonest = earliestInstant(soonest, silentAt(connection));
@@ -163,7 +166,7 @@ function endConnection(
   return [...decideAgain(state, cluster, 'gone', now), ...forgetCluster(state, cluster)];
 }
 
-/** A cluster without nodes and votes is forgotten, also on disk. */
+/** Removes a cluster that has no nodes and no outstanding votes, including its record on disk. */
 function forgetCluster(state: QnetdState, cluster: QnetdCluster): readonly QnetdEffect[] {
   if (cluster.nodes.length > 0 || cluster.oldVotes.size > 0) return [];
   state.clusters.delete(cluster.name);

@@ -1,22 +1,28 @@
 /**
- * Votes that outlive the connection they were given over. A node that lost its arbitrator without
- * noticing goes on counting its vote; so does one whose arbitrator was restarted and has forgotten it.
- * Until such a vote has run out, no other partition gets one.
+ * Tracks votes that outlive the connection on which they were granted.
  *
- * Only the vote for an incomplete partition matters: one for all nodes is void as soon as they split,
- * because each vote is for one ring. So what is on disk must name, before an incomplete partition gets
- * the vote, at least the nodes in it. In most cases it does already, and nobody waits for the disk.
+ * A node that has lost its arbitrator without noticing continues to count its vote. So does a node whose arbitrator
+ * restarted and forgot the vote. No other partition may get a vote until such a vote has expired.
+ *
+ * Only a vote for an incomplete partition matters. Each vote is for one ring, so a vote for all nodes becomes void as
+ * soon as they split. Before an incomplete partition gets the vote, the record on disk must therefore list at least
+ * its nodes. Usually it already does, and the grant does not have to wait for the disk.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { QnetdClusterRecord, QnetdEffect } from './protocol.ts';
 import type { QnetdCluster, QnetdNode, QnetdState } from './state.ts';
 
-/** Of a heartbeat, after the last message of a node: its connection is dead (T7.13). */
+/** Number of heartbeats after a node's last message at which its connection is considered dead (T7.13). */
 const DEAD_PEER_HEARTBEATS = 1.5;
-/** After the last answer to a node: corosync-qdevice has noticed that it gets none (T7.49). */
+/**
+ * Number of heartbeats after the last response at which corosync-qdevice has detected the loss of the server (T7.49).
+ */
 const FORGOTTEN_HEARTBEATS = 2;
 
-/** The client counts the vote of a half for 1.875 heartbeats, which must be less than this and the above. */
+/**
+ * Hold time for the vote of a half, in heartbeats. The client counts such a vote for 1.875 heartbeats, which must be
+ * less than both this value and `FORGOTTEN_HEARTBEATS`.
+ */
 const HALF_HEARTBEATS = 2.25;
 
 export function deadPeerAt(heardAt: Instant, node: QnetdNode): Instant {
@@ -29,14 +35,14 @@ export function oldVoteEnd(heardAt: Instant, node: QnetdNode): Instant {
   return instantAfter(heardAt, milliseconds(HALF_HEARTBEATS * node.heartbeatMs));
 }
 
-/** Until when a node may count a vote that a process before this one gave. */
+/** Returns the time until which a node may still count a vote granted by a previous server process. */
 export function forgottenVoteEnd(startedAt: Instant, heartbeatMs: number): Instant {
   return instantAfter(startedAt, milliseconds(FORGOTTEN_HEARTBEATS * heartbeatMs));
 }
 
 /**
- * Does a node outside `members` perhaps still count a vote? One that is back does too, until it has
- * acknowledged the next one: Holdfast's nodes keep a vote while they reconnect.
+ * Returns true if a node outside `members` may still be counting a vote. This includes a node that has reconnected
+ * but not yet acknowledged the next vote, because Holdfast nodes keep their vote while they reconnect.
  */
 export function isVoteTakenElsewhere(
   cluster: QnetdCluster,
@@ -46,7 +52,10 @@ export function isVoteTakenElsewhere(
   return [...cluster.oldVotes].some(([node, end]) => now < end && !members.includes(node));
 }
 
-/** The first list of configured nodes tells who may have a vote that nobody here knows of. */
+/**
+ * If the server has no records, uses the first list of configured nodes to determine which nodes may hold a vote from
+ * a previous server process.
+ */
 export function addUnknownVotes(state: QnetdState, cluster: QnetdCluster, node: QnetdNode): void {
   if (!cluster.hasUnknownPast || node.configured === undefined) return;
   cluster.hasUnknownPast = false;
@@ -57,7 +66,7 @@ export function addUnknownVotes(state: QnetdState, cluster: QnetdCluster, node: 
 }
 
 /**
- * Notes down that `members` get the vote. The answer names the version of the records that must be on
+ * Records that `members` get the vote. `afterVersion` in the result is the version of the records that must be on
  * disk first, if any.
  */
 export function recordGrant(
@@ -86,7 +95,7 @@ export function recordGrant(
   };
 }
 
-/** What must be found again after a restart. */
+/** Returns the state that must survive a restart. */
 export function qnetdRecords(state: QnetdState): {
   readonly version: number;
   readonly clusters: readonly QnetdClusterRecord[];

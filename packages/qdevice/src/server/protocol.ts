@@ -1,4 +1,4 @@
-/** Everything that goes into the arbitrator's machine and comes out of it. */
+/** The configuration, inputs and effects of the arbitrator state machine. */
 import type { Note } from '@holdfast/base';
 import type { QdeviceDecodeFault } from '../wire/codec.ts';
 import type { QdeviceMessage } from '../wire/messages.ts';
@@ -6,7 +6,7 @@ import type { QdeviceTlsSupport } from '../wire/values.ts';
 
 export type QnetdConfig = {
   readonly tls: QdeviceTlsSupport;
-  /** Over TLS, a node must prove with a certificate which cluster it belongs to. */
+  /** Whether a node that uses TLS must present a certificate for its cluster. */
   readonly isClientCertRequired: boolean;
 };
 
@@ -17,7 +17,7 @@ export type QnetdClusterIdentity = {
   readonly nodeIds: readonly number[];
 };
 
-/** What is kept on disk of a cluster: who may believe in a vote, should this process end now. */
+/** The on-disk record of a cluster, which lists the nodes that may still rely on a vote if this process exits now. */
 export type QnetdClusterRecord = {
   readonly name: string;
   /** The nodes of the partition that was given the vote. */
@@ -27,19 +27,21 @@ export type QnetdClusterRecord = {
 };
 
 export type QnetdInput =
-  /** `client` is any number that no other open connection has. */
+  /** A new connection. `client` is any number that is unique among the open connections. */
   | { readonly kind: 'connected'; readonly client: number }
   | { readonly kind: 'message'; readonly client: number; readonly message: QdeviceMessage }
   | { readonly kind: 'bad-message'; readonly client: number; readonly fault: QdeviceDecodeFault }
-  /** The TLS handshake is done; `commonName` is that of a certificate that was checked. */
+  /** The TLS handshake is complete. `commonName` is from the verified client certificate, if there is one. */
   | {
       readonly kind: 'secured';
       readonly client: number;
       readonly commonName: string | undefined;
     }
-  /** `isClean`: the node itself ended the connection, so it believes in no vote any more. */
+  /**
+   * A connection was closed. `isClean` means that the node closed it itself and therefore no longer counts any vote.
+   */
   | { readonly kind: 'closed'; readonly client: number; readonly isClean: boolean }
-  /** The records are on disk as they were at `version`. */
+  /** The records as of `version` are on disk. */
   | { readonly kind: 'stored'; readonly version: number }
   | { readonly kind: 'tick' };
 
@@ -48,13 +50,13 @@ export type QnetdEffect =
       readonly kind: 'send';
       readonly client: number;
       readonly message: QdeviceMessage;
-      /** Hold this, and what follows it on the same connection, until that version is on disk. */
+      /** Delay this message, and later ones on the same connection, until this version of the records is on disk. */
       readonly afterVersion?: number;
     }
-  /** The next byte of that connection belongs to a TLS handshake. */
+  /** The next byte on this connection starts a TLS handshake. */
   | { readonly kind: 'start-tls'; readonly client: number }
-  /** End the connection; no `closed` is expected for it. */
+  /** Close the connection. No `closed` input is expected for it. */
   | { readonly kind: 'close'; readonly client: number }
-  /** `qnetdRecords` has changed: write it, and answer with `stored`. */
+  /** `qnetdRecords` has changed. Write the records and respond with `stored`. */
   | { readonly kind: 'store'; readonly version: number }
   | Note;

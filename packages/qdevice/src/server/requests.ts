@@ -1,4 +1,4 @@
-/** What nodes ask for once they have introduced themselves. */
+/** Handles requests from nodes that have completed the handshake. */
 import type { Instant } from '@holdfast/base';
 import type { QdeviceMessage, QdeviceMessageOf } from '../wire/messages.ts';
 import { QDEVICE_ERROR } from '../wire/values.ts';
@@ -79,7 +79,7 @@ function onNodeList(asker: Asker, message: QdeviceMessageOf<'node-list'>): reado
     node.ringId = message.ringId ?? node.ringId;
     node.heuristics = message.heuristics;
   }
-  // `lms` compares a new ring with the members that were known before (Appendix C.0).
+  // `lms` compares a new ring with the previously known members (Appendix C.0).
   const isLate = asker.cluster.algorithm === 'lms';
   if (!isLate) storeList(asker, listType, ids);
   const { vote, effects, afterVersion } = decide(asker, listType);

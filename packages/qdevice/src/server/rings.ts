@@ -1,4 +1,4 @@
-/** Comparing what nodes say of their rings and lists. */
+/** Compares the ring IDs and node lists that nodes report. */
 import type { QdeviceRingId, QdeviceTieBreaker } from '../wire/values.ts';
 
 export function sameRing(a: QdeviceRingId, b: QdeviceRingId): boolean {
@@ -9,7 +9,7 @@ export function sameIds(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((id) => b.includes(id));
 }
 
-/** Does `id` decide an even split, among `ids`? */
+/** Returns true if `id` is the tie-breaker node among `ids`. */
 export function isTieBreakNode(
   tieBreaker: QdeviceTieBreaker,
   ids: readonly number[],

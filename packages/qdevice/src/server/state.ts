@@ -1,4 +1,4 @@
-/** What the arbitrator remembers: connections, and clusters with the nodes that have introduced themselves. */
+/** The state of the arbitrator: connections, and clusters with their admitted nodes. */
 import type { Instant } from '@holdfast/base';
 import type {
   QdeviceAlgorithm,
@@ -13,66 +13,66 @@ export type QnetdConnection = {
   readonly client: number;
   readonly connectedAt: Instant;
   heardAt: Instant;
-  /** As the first message says it. */
+  /** The cluster name from the PREINIT message. */
   clusterName: string | undefined;
   tls: 'off' | 'starting' | 'on';
-  /** Proven by a certificate. */
+  /** Whether the client presented a valid certificate. */
   isVerified: boolean;
   /** Set by INIT. */
   node: QnetdNode | undefined;
 };
 
-/** A node of a cluster, as long as it is connected. */
+/** A connected node of a cluster. */
 export type QnetdNode = {
   readonly client: number;
   readonly nodeId: number;
   heartbeatMs: number;
   keepsActivePartition: boolean;
   ringId: QdeviceRingId;
-  /** Ids of all configured nodes; undefined until they have been told. */
+  /** IDs of all configured nodes, or undefined until the node has reported them. */
   configured: readonly number[] | undefined;
   members: readonly number[] | undefined;
   heuristics: QdeviceHeuristics | undefined;
-  /** Number of the last VOTE_INFO. */
+  /** Sequence number of the last VOTE_INFO. */
   voteSeq: number;
-  /** Of a VOTE_INFO that takes the vote away, until it is answered. */
+  /** Sequence number of an unacknowledged VOTE_INFO that revokes the vote. */
   unansweredNack: number | undefined;
-  /** What it was told last, but for `no-change`. */
+  /** The last vote sent to the node, ignoring `no-change`. */
   lastVote: QdeviceVote | undefined;
-  /** The last yes or no among them. */
+  /** The last ACK or NACK sent to the node. */
   lastDecision: 'ack' | 'nack' | undefined;
-  /** The node has an identity, and was granted the vote for its current ring, which is a half. */
+  /** Whether the node has an identity and was granted the vote for its current ring, which is half of the cluster. */
   holdsVoteOfHalf: boolean;
-  /** When an undecided vote is looked at again; only some algorithms do. */
+  /** When to reevaluate an undecided vote. Only some algorithms use this. */
   retryAt: Instant | undefined;
 };
 
 export type QnetdCluster = {
   readonly name: string;
-  /** Undefined if no node has sent one. */
+  /** The cluster identity, or undefined if no node has sent one. */
   identity: QnetdClusterIdentity | undefined;
   algorithm: QdeviceAlgorithm;
   tieBreaker: QdeviceTieBreaker;
-  /** In the order in which they came. */
+  /** The connected nodes, in order of arrival. */
   nodes: readonly QnetdNode[];
-  /** The members that the vote is meant for while it has not been given. */
+  /** The members that were chosen for the vote but have not been granted it yet. */
   chosen: readonly number[] | undefined;
-  /** The partition that was given the vote last. */
+  /** The partition that was most recently granted the vote. */
   partition: readonly number[];
-  /** The longest of those that held the vote. */
+  /** The longest heartbeat interval among the nodes that held the vote. */
   heartbeatMs: number;
-  /** The version of the records since which these two have not grown. */
+  /** The version of the records at which `partition` or `heartbeatMs` last grew. */
   grownAtVersion: number;
-  /** Nodes that may believe in a vote from a connection that is gone, and how long. */
+  /** Nodes that may still count a vote from a lost connection, with the time at which that vote expires. */
   readonly oldVotes: Map<number, Instant>;
-  /** Nobody knows which votes a process before this one gave. */
+  /** Whether the votes granted by a previous server process are unknown. */
   hasUnknownPast: boolean;
 };
 
 export type QnetdState = {
   readonly config: QnetdConfig;
   readonly startedAt: Instant;
-  /** False where no records were found: another server may have given votes. */
+  /** False if no records were found, in which case another server may have granted votes. */
   readonly knowsPast: boolean;
   readonly connections: Map<number, QnetdConnection>;
   readonly clusters: Map<string, QnetdCluster>;

@@ -1,4 +1,4 @@
-/** Algorithm `2nodelms`: `lms` for exactly two nodes (T7.44). */
+/** The `2nodelms` algorithm, a variant of `lms` for exactly two nodes (T7.44). */
 import type { LmsVote } from './lms.ts';
 import { isTieBreakNode } from './rings.ts';
 import type { QnetdCluster, QnetdNode } from './state.ts';

@@ -1,4 +1,4 @@
-/** What people see of the arbitrator. */
+/** The arbitrator's state for status output. */
 import type {
   QdeviceAlgorithm,
   QdeviceHeuristics,
@@ -26,7 +26,7 @@ export type QnetdClusterView = {
   readonly tieBreaker: QdeviceTieBreaker;
   readonly keepsActivePartition: boolean;
   readonly nodes: readonly QnetdNodeView[];
-  /** Nodes that are gone, and may still count a vote that they had. */
+  /** Disconnected nodes that may still be counting an earlier vote. */
   readonly oldVotes: readonly number[];
 };
 

@@ -1,4 +1,4 @@
-/** Telling nodes whether they have the vote. */
+/** Notifies nodes of their vote. */
 import type { QnetdEffect } from './protocol.ts';
 import type { QdeviceVote } from '../wire/values.ts';
 import type { QnetdNode } from './state.ts';
@@ -8,7 +8,7 @@ export function rememberVote(node: QnetdNode, vote: QdeviceVote): void {
   if (vote === 'ack' || vote === 'nack') node.lastDecision = vote;
 }
 
-/** Unasked, with a number that the node's answer repeats. */
+/** Sends an unsolicited vote, with a sequence number that the node echoes in its reply. */
 export function sendVoteInfo(
   node: QnetdNode,
   vote: 'ack' | 'nack',

@@ -1,4 +1,4 @@
-/** Messages as bytes and back: type, length, options (T7.1). */
+/** Encodes and decodes messages, which consist of a type, a length and options (T7.1). */
 import { concatBytes, fail, ok, type Result } from '@holdfast/base';
 import {
   MESSAGE_LAYOUTS,
@@ -11,7 +11,7 @@ import { QDEVICE_ERROR } from './values.ts';
 
 export const QDEVICE_HEADER_BYTES = 6;
 
-/** Why a message was not understood, with its kind and number where they could be read. */
+/** The reason why a message could not be decoded, with its kind and sequence number if they were readable. */
 export type QdeviceDecodeFault = {
   readonly error: number;
   readonly kind?: QdeviceMessageKind;
@@ -24,7 +24,7 @@ const KINDS_BY_TYPE = new Map<number, QdeviceMessageKind>(
   KINDS.map((kind) => [MESSAGE_LAYOUTS[kind].type, kind]),
 );
 
-/** Numbers of all messages that this side knows, for `supportedMessages`. */
+/** The type numbers of all supported messages, for `supportedMessages`. */
 export const QDEVICE_MESSAGE_TYPES: readonly number[] = [...KINDS_BY_TYPE.keys()];
 
 export function encodeQdeviceMessage(message: QdeviceMessage): Uint8Array {
@@ -37,7 +37,7 @@ export function encodeQdeviceMessage(message: QdeviceMessage): Uint8Array {
   return concatBytes(header, body);
 }
 
-/** Reads the part behind the header. `type` is the number from the header. */
+/** Decodes the message body. `type` is the type number from the header. */
 export function decodeQdeviceMessage(
   type: number,
   body: Uint8Array,
@@ -54,6 +54,6 @@ export function decodeQdeviceMessage(
   }
   const present = options.filter((name) => found[name] !== undefined);
   const message = Object.fromEntries(present.map((name) => [name, found[name]]));
-  // The layout of the kind is also what its type is made from.
+  // The cast is safe because the message type is derived from the same layout.
   return ok({ kind, ...message } as unknown as QdeviceMessage);
 }

@@ -1,25 +1,25 @@
-/** Cuts a stream of bytes into messages, and holds no more than one of them. */
+/** Splits a byte stream into messages, buffering at most one message. */
 import { assert } from '@holdfast/base';
 import { QDEVICE_HEADER_BYTES } from './codec.ts';
 
 export type QdeviceFrame =
   | { readonly kind: 'message'; readonly type: number; readonly body: Uint8Array }
-  /** Longer than allowed; its bytes are passed over. */
+  /** A message that exceeds the size limit. Its bytes are skipped. */
   | { readonly kind: 'too-long'; readonly type: number; readonly length: number };
 
-/** What has arrived of the message that comes next. */
+/** The partially received next message. */
 export type QdeviceFrameReader = {
   readonly maxBytes: number;
   readonly header: Uint8Array;
   headerBytes: number;
-  /** Absent until the header is complete. */
+  /** Undefined until the header is complete. */
   body: Uint8Array | undefined;
   bodyBytes: number;
-  /** What is left of a message that was too long. */
+  /** Number of bytes of an oversized message that remain to be skipped. */
   skipBytes: number;
 };
 
-/** `maxBytes` counts what stands behind the header. */
+/** Creates a reader. `maxBytes` limits the message body, excluding the header. */
 export function makeQdeviceFrameReader(maxBytes: number): QdeviceFrameReader {
   return {
     maxBytes,
@@ -31,7 +31,7 @@ export function makeQdeviceFrameReader(maxBytes: number): QdeviceFrameReader {
   };
 }
 
-/** All messages that are complete with `chunk`. */
+/** Consumes `chunk` and returns all messages that it completes. */
 export function readQdeviceFrames(
   reader: QdeviceFrameReader,
   chunk: Uint8Array,
@@ -45,7 +45,10 @@ export function readQdeviceFrames(
   return frames;
 }
 
-/** The first message that is complete with `chunk`, and the bytes behind it: TLS may begin there. */
+/**
+ * Returns the first message that `chunk` completes and the remaining bytes, which may be the start of a TLS
+ * handshake.
+ */
 export function readQdeviceFrame(
   reader: QdeviceFrameReader,
   chunk: Uint8Array,

@@ -1,4 +1,4 @@
-/** Every message of the protocol, with the options that it carries in the order of Appendix B (T7.2). */
+/** All messages of the protocol, each with its options in the order of Appendix B (T7.2). */
 import type {
   QdeviceAlgorithm,
   QdeviceHeuristics,
@@ -10,13 +10,13 @@ import type {
   QdeviceVote,
 } from './values.ts';
 
-/** What a message can carry. */
+/** The options that a message can carry. */
 export type QdeviceOptions = {
   readonly seq: number;
   readonly clusterName: string;
   readonly tlsSupport: QdeviceTlsSupport;
   readonly isClientCertRequired: boolean;
-  /** Numbers of messages and options, which newer programs have more of. */
+  /** The supported message types and option numbers. Newer programs may list unknown ones. */
   readonly supportedMessages: readonly number[];
   readonly supportedOptions: readonly number[];
   /** One of `QDEVICE_ERROR`. */
@@ -35,7 +35,7 @@ export type QdeviceOptions = {
   readonly isQuorate: boolean;
   readonly tieBreaker: QdeviceTieBreaker;
   readonly heuristics: QdeviceHeuristics;
-  /** Of two equal halves, the one that was quorate before goes on. */
+  /** Whether an even split is decided in favor of the half that was quorate before. */
   readonly keepsActivePartition: boolean;
   /** Holdfast's extension, which other servers ignore; see `isSameQdeviceCluster`. */
   readonly identity: string;
@@ -43,9 +43,9 @@ export type QdeviceOptions = {
 
 type MessageLayout = {
   readonly type: number;
-  /** In the order in which they are written. */
+  /** The options, in the order in which they are written. */
   readonly options: readonly (keyof QdeviceOptions)[];
-  /** Those that may be absent. */
+  /** The options that may be omitted. */
   readonly optional: readonly (keyof QdeviceOptions)[];
 };
 
@@ -72,7 +72,7 @@ export const MESSAGE_LAYOUTS = {
     ],
     optional: ['supportedMessages', 'supportedOptions', 'identity'],
   },
-  /** Without an error, all options are there (T7.10). */
+  /** A successful reply contains all options (T7.10). */
   'init-reply': {
     type: 4,
     options: [
@@ -106,7 +106,7 @@ export const MESSAGE_LAYOUTS = {
   },
   'echo-request': { type: 8, options: ['seq'], optional: [] },
   'echo-reply': { type: 9, options: ['seq'], optional: [] },
-  /** `membership` has a ring id, `quorum` says whether it is quorate. */
+  /** A `membership` list carries a ring ID, and a `quorum` list carries the quorate flag. */
   'node-list': {
     type: 10,
     options: ['seq', 'listType', 'ringId', 'configVersion', 'isQuorate', 'nodes', 'heuristics'],
@@ -136,7 +136,7 @@ type Required<Kind extends QdeviceMessageKind> = Exclude<
   Optional<Kind>
 >;
 
-/** One message, by its kind: `{ kind: 'preinit', seq: 1, clusterName: 'ha' }`. */
+/** The message of a given kind, such as `{ kind: 'preinit', seq: 1, clusterName: 'ha' }`. */
 export type QdeviceMessageOf<Kind extends QdeviceMessageKind> = { readonly kind: Kind } & {
   readonly [Name in Required<Kind>]: QdeviceOptions[Name];
 } & { readonly [Name in Optional<Kind>]?: QdeviceOptions[Name] };

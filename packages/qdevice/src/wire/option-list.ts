@@ -1,4 +1,4 @@
-/** Options one after the other, each as type, length and value (T7.1). */
+/** Encodes and decodes a sequence of type-length-value options (T7.1). */
 import { assert, concatBytes } from '@holdfast/base';
 
 const HEADER_BYTES = 4;
@@ -11,7 +11,7 @@ export function writeOption(type: number, value: Uint8Array): Uint8Array {
   return concatBytes(header, value);
 }
 
-/** With `isWhole: false` the last option reaches beyond the end, and is left out. */
+/** Splits bytes into options. If the last option is truncated, it is omitted and `isWhole` is false. */
 export function splitOptions(bytes: Uint8Array): {
   readonly isWhole: boolean;
   readonly options: readonly RawOption[];

@@ -1,4 +1,4 @@
-/** Which option carries what (T7.3). */
+/** The type number and value encoding of each option (T7.3). */
 import { concatBytes } from '@holdfast/base';
 import type { QdeviceOptions } from './messages.ts';
 import { splitOptions, writeOption } from './option-list.ts';
@@ -62,14 +62,14 @@ const OPTIONS: {
   identity: { type: 61_001, codec: text },
 };
 
-/** The only one that comes several times: one for each node. */
+/** The only repeatable option. It occurs once per node. */
 const NODE_INFO = 17;
 
 const SINGLE_NAMES = Object.keys(OPTIONS) as (keyof SingleOptions)[];
 
 const NAMES_BY_TYPE = new Map(SINGLE_NAMES.map((name) => [OPTIONS[name].type, name]));
 
-/** Numbers of all options that this side knows, for `supportedOptions`. */
+/** The type numbers of all supported options, for `supportedOptions`. */
 export const QDEVICE_OPTION_TYPES: readonly number[] = [...NAMES_BY_TYPE.keys(), 15, 16, NODE_INFO]
   .filter((type) => type < FIRST_EXTENSION)
   .sort((a, b) => a - b);
@@ -86,8 +86,8 @@ export function writeQdeviceOption(name: OptionName, options: Partial<QdeviceOpt
 }
 
 /**
- * Options that nobody knows are left out. With `isWhole: false` something could not be read; what
- * stood before it is there, so that an answer can name the message.
+ * Decodes options and skips unknown ones. If one is malformed, `isWhole` is false and the options before it are still
+ * returned, so that the error response can identify the request.
  */
 export function readQdeviceOptions(bytes: Uint8Array): {
   readonly isWhole: boolean;

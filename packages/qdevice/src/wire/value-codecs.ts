@@ -1,4 +1,4 @@
-/** How the values of options are written and read (T7.3). All numbers are big-endian. */
+/** Encodes and decodes option values (T7.3). All numbers are big-endian. */
 import { assert, concatBytes } from '@holdfast/base';
 import { splitOptions, writeOption } from './option-list.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type QdeviceTieBreaker,
 } from './values.ts';
 
-/** How a value is written and read. A value that cannot be read is undefined. */
+/** A codec for one value type. `read` returns undefined for an invalid value. */
 export type ValueCodec<Value> = {
   readonly write: (value: Value) => Uint8Array;
   readonly read: (bytes: Uint8Array) => Value | undefined;
@@ -107,7 +107,10 @@ export const algorithms: ValueCodec<readonly QdeviceAlgorithm[]> = {
   read: (bytes) => numbers.read(bytes)?.map(algorithmOf),
 };
 
-/** A sequence that a number cannot hold exactly is refused: two rings would look like one. */
+/**
+ * The ring ID codec. It rejects a sequence number that is not a safe integer, because two different rings could then
+ * compare as equal.
+ */
 export const ringId: ValueCodec<QdeviceRingId> = {
   write: ({ nodeId, seq }) => concatBytes(u32.write(nodeId), u64.write(BigInt(seq))),
   read: (bytes) => {

@@ -1,6 +1,6 @@
-/** The values that messages carry, and their numbers on the wire (T7.3, T7.4). */
+/** The values that messages carry, and their wire codes (T7.3, T7.4). */
 
-/** `unknown` stands for one that a newer program knows. */
+/** A decision algorithm. `unknown` represents one that only a newer program supports. */
 export type QdeviceAlgorithm = 'test' | 'ffsplit' | '2nodelms' | 'lms' | 'unknown';
 
 export const QDEVICE_ALGORITHM_CODES: Readonly<Record<QdeviceAlgorithm, number>> = {
@@ -12,8 +12,8 @@ export const QDEVICE_ALGORITHM_CODES: Readonly<Record<QdeviceAlgorithm, number>>
 };
 
 /**
- * What the server says to a node's request for its vote.
- * `ask-later`: lists are missing, and will follow. `wait-for-reply`: the answer comes as `vote-info`.
+ * The server's response to a vote request. `ask-later` means that the server is still waiting for node lists.
+ * `wait-for-reply` means that the decision will arrive in a `vote-info` message.
  */
 export type QdeviceVote = 'ack' | 'nack' | 'ask-later' | 'wait-for-reply' | 'no-change';
 
@@ -50,18 +50,18 @@ export const NODE_STATE_CODES: Readonly<Record<QdeviceNodeState, number>> = {
   leaving: 3,
 };
 
-/** What a node's own commands found out; absent where there are none. */
+/** The result of a node's heuristics. Absent if the node has none. */
 export type QdeviceHeuristics = 'pass' | 'fail';
 
 export const HEURISTICS_CODES: Readonly<Record<QdeviceHeuristics, number>> = { pass: 1, fail: 2 };
 
-/** Which half of an even split goes on. */
+/** Selects which half of an even split gets the vote. */
 export type QdeviceTieBreaker =
   | { readonly mode: 'lowest' }
   | { readonly mode: 'highest' }
   | { readonly mode: 'node'; readonly nodeId: number };
 
-/** Which membership a list or a vote is about. */
+/** Identifies the membership that a node list or vote refers to. */
 export type QdeviceRingId = { readonly nodeId: number; readonly seq: number };
 
 export type QdeviceNodeInfo = {
@@ -79,7 +79,7 @@ export function isSameQdeviceCluster(one: string, other: string): boolean {
   return other.split(',').some((entry) => entries.has(entry));
 }
 
-/** Why the server refused something. Numbers, because newer servers have others too. */
+/** Server error codes. They are plain numbers because newer servers may send others. */
 export const QDEVICE_ERROR = {
   none: 0,
   unsupportedNeededMessage: 1,

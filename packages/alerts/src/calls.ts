@@ -1,18 +1,18 @@
-/** Which alert programs an event concerns, and how each is called (C7.1, C7.2). */
+/** Determines which alert programs to call for an event, and how to call each (C7.1, C7.2). */
 import type { EpochMs, Milliseconds } from '@holdfast/base';
 import { addMissingValues, type CibAlert, alertOption, mergeNvSets } from '@holdfast/cib';
 import { formatAlertEnvironment } from './environment.ts';
 import type { AlertEvent } from './event.ts';
 
-/** One program to be run once. */
+/** A single invocation of an alert program. */
 export type AlertCall = {
   readonly alert: string;
-  /** The id of the recipient, which is unique; empty: none is configured. */
+  /** The unique ID of the recipient, or an empty string if none is configured. */
   readonly recipient: string;
-  /** A name without a slash is one of the programs that come with Holdfast. */
+  /** The program's path. A name without a slash refers to a program that ships with Holdfast. */
   readonly path: string;
   readonly timeoutMs: Milliseconds;
-  /** Its own parameters. They may hold secrets. */
+  /** The alert's instance attributes, which may contain secrets. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly environment: Readonly<Record<string, string>>;
 };
@@ -41,7 +41,7 @@ function isSelected({ select }: CibAlert, event: AlertEvent): boolean {
 
 const NO_RECIPIENT = { id: '', value: '', meta: [], instance: [] };
 
-/** Recipients take over what is said of the alert, and may say otherwise. */
+/** Returns one call for each enabled recipient. Recipients inherit the alert's attributes and can override them. */
 export function callsOfAlert(
   alert: CibAlert,
   event: AlertEvent,
@@ -84,7 +84,7 @@ export function alertTimeoutMsMax({ meta, recipients }: CibAlert, now: EpochMs):
   return Math.max(...sets.map((each) => timeoutOf(mergeNvSets(each, { now }))));
 }
 
-/** 0 is no time for a program: the default counts. */
+/** Returns the configured timeout, or the default if it is 0. */
 function timeoutOf(meta: ReadonlyMap<string, string>): Milliseconds {
   const written = alertOption(meta, 'timeout');
   return written > 0 ? written : alertOption(new Map(), 'timeout');

@@ -1,19 +1,19 @@
-/** The variables that alert programs know from Pacemaker (C7.6). */
+/** Builds the environment variables that Pacemaker passes to alert programs (C7.6). */
 import { type EpochMs, OCF } from '@holdfast/base';
 import type { AlertEvent } from './event.ts';
 import { formatAlertTimestamp } from './timestamp.ts';
 
 export type AlertCallFacts = {
-  /** Empty: none is configured. */
+  /** The recipient's value, or an empty string if none is configured. */
   readonly recipient: string;
-  /** Counts the calls of this daemon, so that a program can tell which came first. */
+  /** A counter of this daemon's calls, which lets a program put them in order. */
   readonly sequence: number;
   readonly at: EpochMs;
   readonly timestampFormat: string;
   readonly version: string;
 };
 
-/** Programs of old Pacemakers know the same by this beginning. */
+/** Every variable is set with both prefixes. Programs written for old Pacemaker versions use `CRM_notify_`. */
 const PREFIXES = ['CRM_alert_', 'CRM_notify_'];
 
 export function formatAlertEnvironment(

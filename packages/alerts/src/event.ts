@@ -1,4 +1,4 @@
-/** What alerts tell of, as the cluster sees it happen. */
+/** The cluster events that trigger alerts. */
 import type { NodeName } from '@holdfast/base';
 
 export type AlertEvent =
@@ -10,7 +10,7 @@ export type AlertEvent =
     }
   | {
       readonly kind: 'fencing';
-      /** The one that was fenced, or was to be. */
+      /** The fencing target. */
       readonly node: NodeName;
       readonly isGood: boolean;
       readonly description: string;
@@ -23,10 +23,10 @@ export type AlertEvent =
       readonly intervalMs: number;
       readonly rc: number;
       readonly targetRc: number;
-      /** As histories have it (C0.2). */
+      /** The execution status, as recorded in the operation history (C0.2). */
       readonly status: number;
       readonly execMs: number;
-      /** The exit code or the status in a word or two. */
+      /** A short description of the exit code or status. */
       readonly description: string;
     }
   | {
@@ -34,6 +34,6 @@ export type AlertEvent =
       readonly node: NodeName;
       readonly nodeId: string;
       readonly name: string;
-      /** Null: it has none any more. */
+      /** The new value, or null if the attribute was deleted. */
       readonly value: string | null;
     };

@@ -1,17 +1,17 @@
 /**
- * Hands out calls of alert programs. Each recipient has a few at a time, and those that hang keep nobody
- * else waiting.
+ * State machine that dispatches calls to alert programs. Each recipient has its own limit on concurrent calls, so
+ * hung calls do not delay other recipients.
  */
 import { type EpochMs, formatDuration, type NodeName, note, type Note } from '@holdfast/base';
 import type { CibAlert } from '@holdfast/cib';
 import { type AlertCall, alertCallsFor, type AlertMoment, callsOfAlert } from './calls.ts';
 import type { AlertEvent } from './event.ts';
 
-/** How a program ended. */
+/** The result of an alert program. */
 export type AlertCallEnd =
   | { readonly kind: 'exited'; readonly code: number; readonly words: string }
   | { readonly kind: 'timed-out' }
-  /** `what`: a clause. */
+  /** `what` is a clause that follows the alert's name in the log message. */
   | { readonly kind: 'failed'; readonly what: string };
 
 export type AlertInput =
@@ -23,10 +23,10 @@ export type AlertInput =
     }
   | { readonly kind: 'ended'; readonly call: AlertCall; readonly end: AlertCallEnd };
 
-/** `call-alert` is answered by `ended`, once. */
+/** The driver must respond to each `call-alert` with exactly one `ended` input. */
 export type AlertEffect = { readonly kind: 'call-alert'; readonly call: AlertCall } | Note;
 
-/** Calls of one program for one recipient. */
+/** The calls of one alert program for one recipient. */
 type AlertQueue = { running: number; readonly waiting: AlertCall[]; dropped: number };
 
 export type AlertState = {

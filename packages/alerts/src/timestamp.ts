@@ -1,4 +1,4 @@
-/** The time of an event in the format an alert asks for: that of `date`, in the host's time zone (C7.1). */
+/** Formats an event's time with an alert's `date`-style format string, in the host's time zone (C7.1). */
 import type { EpochMs } from '@holdfast/base';
 
 type Part = (date: Date) => string;
@@ -19,7 +19,7 @@ function offset(date: Date): string {
   return `${minutes < 0 ? '-' : '+'}${String(hour).padStart(2, '0')}${String(rest).padStart(2, '0')}`;
 }
 
-/** Days since New Year, the same whatever a time zone did to the clocks since. */
+/** Returns the day of the year. It is computed in UTC so that daylight saving time has no effect. */
 function dayOfYear(date: Date): number {
   const day = Date.UTC(date.getFullYear(), date.getMonth(), date.getDate());
   return (day - Date.UTC(date.getFullYear(), 0, 0)) / 86_400_000;
@@ -61,7 +61,10 @@ const COMPOSED: Readonly<Record<string, string>> = {
   X: '%H:%M:%S',
 };
 
-/** `%06N`: parts of a second, of which the last digits are left out. What is unknown stays as it is written. */
+/**
+ * Formats a timestamp. `%06N` gives the fraction of a second, truncated to that number of digits. Unknown specifiers
+ * are left unchanged.
+ */
 export function formatAlertTimestamp(format: string, at: EpochMs): string {
   const date = new Date(at);
   const plain = format.replace(/%([cDFhrRTxX])/g, (_, letter: string) => COMPOSED[letter] ?? '');

@@ -1,10 +1,16 @@
-/** What is said of attributes in the agreed stream; every member applies it alike. JSON on the wire. */
+/**
+ * The attribute changes that are multicast in agreed order and applied identically by every member. They are encoded
+ * as JSON.
+ */
 import type { NodeName } from '@holdfast/base';
 
-/** How long a new value of that name waits for others before it counts. */
+/**
+ * The dampening delay of an attribute, which is how long a new value waits for further changes before it takes
+ * effect.
+ */
 export type DampeningChange = {
   readonly ms: number;
-  /** The delay of a name that is known already stays what it is. */
+  /** If true, the delay applies only to new attributes, and existing ones keep theirs. */
   readonly isForNewNames: boolean;
 };
 
@@ -14,17 +20,24 @@ export type AttributeChange =
       readonly names: readonly string[];
       readonly nodes: readonly NodeName[];
       /**
-       * `value++` and `value+=10` are counted from the value before; null: none any more; absent: it stays.
+       * The new value. `value++` and `value+=10` are relative to the previous value. Null deletes the attribute. If
+       * absent, the value is unchanged.
        */
       readonly value?: string | null;
       readonly delay?: DampeningChange;
-      /** Never in the CIB, so that no decision depends on it. */
+      /**
+       * Whether the attribute is private. It is then never written to the CIB, so that no scheduler decision depends
+       * on it.
+       */
       readonly isPrivate?: boolean;
-      /** It stands with the node's capacities. */
+      /** Whether this is a utilization attribute, stored with the node's capacities. */
       readonly isUtilization?: boolean;
     }
-  /** What waits for its delay counts from here on. */
+  /** Makes all values that are waiting for their dampening delay take effect now. */
   | { readonly kind: 'refresh' };
 
-/** A name whose delay has passed, as the DC knew it: void where it was changed again since. */
+/**
+ * An attribute whose dampening delay has expired, as seen by the DC. It is ignored if the attribute has changed again
+ * since.
+ */
 export type DueAttribute = { readonly name: string; readonly changes: number };

@@ -1,4 +1,4 @@
-/** Values that are counted from the one before (C5.3.6): `value++`, `value+=10`. */
+/** Expands values that are relative to the previous one, such as `value++` and `value+=10` (C5.3.6). */
 import { addScores, score } from '@holdfast/base';
 import { parseCibScore } from '@holdfast/cib';
 

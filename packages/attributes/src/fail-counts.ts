@@ -1,17 +1,22 @@
-/** How often each operation of a resource has failed on a node, as transient attributes (C4.8). */
+/**
+ * Maintains fail counts, the transient attributes that record how often each operation of a resource has failed on a
+ * node (C4.8).
+ */
 import { addScores, formatScore, INFINITY, type NodeName, score } from '@holdfast/base';
 import { parseCibScore } from '@holdfast/cib';
 import { attributeNames } from './request.ts';
 import { type AttributeTable, newestAttribute, setAttributeAtOnce } from './table.ts';
 
-/** `resource`: its id without the number of an instance. */
+/**
+ * Identifies a failed operation. In `FailedOperation`, `resource` is the resource ID without a clone instance number.
+ */
 export type FailedOperationKey = { readonly task: string; readonly intervalMs: number };
 
 export type FailedOperation = FailedOperationKey & { readonly resource: string };
 
 const NAME = /^(?:fail-count|last-failure)-(.+?)#(.+)$/;
 
-/** `isFatal`: once is too often. `at`: seconds of the wall clock. */
+/** Increments a fail count, or sets it to INFINITY if `isFatal` is true. `at` is the wall clock time in seconds. */
 export function incrementFailCountAttribute(
   table: AttributeTable,
   node: NodeName,
@@ -27,7 +32,10 @@ export function incrementFailCountAttribute(
   setAttributeAtOnce(table, node, `last-failure-${suffix}`, String(at));
 }
 
-/** Of that resource, or of that operation alone; null: of all. */
+/**
+ * Clears the fail counts of `resource`, or of all resources if it is null. If `operation` is given, only its fail
+ * counts are cleared.
+ */
 export function clearFailCountAttributes(
   table: AttributeTable,
   node: NodeName,

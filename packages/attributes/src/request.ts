@@ -1,4 +1,4 @@
-/** What a user asks for, made into a change that says every name and node. */
+/** Converts a user's request into a change that lists every affected attribute and node explicitly. */
 import { fail, type NodeName, ok, type Result } from '@holdfast/base';
 import {
   compilePosixRegex,
@@ -20,11 +20,11 @@ export type AttributeRequest =
       readonly name:
         | { readonly exact: string }
         | { readonly pattern: string }
-        /** The names that a pattern has matched, if the caller has evaluated it. */
+        /** The names that matched a pattern, if the caller has already evaluated it. */
         | { readonly matched: readonly string[] };
-      /** Absent: every node. */
+      /** The target node. If absent, the request applies to every node. */
       readonly node?: NodeName | undefined;
-      /** As in the change. */
+      /** The new value, as in `AttributeChange`. */
       readonly value?: string | null | undefined;
       readonly delay?: DampeningChange | undefined;
       readonly isPrivate?: boolean | undefined;
@@ -32,7 +32,7 @@ export type AttributeRequest =
     }
   | { readonly kind: 'refresh' };
 
-/** Names at once; every member holds them all, and brings them into each new view. */
+/** Maximum number of attribute names. Every member holds all of them and carries them into each new membership. */
 const NAMES_MAX = 10_000;
 
 export function attributeNames({ nodes, attributes }: AttributeTable): readonly string[] {
@@ -44,7 +44,7 @@ export function attributeNames({ nodes, attributes }: AttributeTable): readonly 
   return [...new Set([...attributes.keys(), ...valued])].sort();
 }
 
-/** Or one sentence on why it cannot be done. */
+/** Returns the change for a request, or an error message if the request is invalid. */
 export function attributeChangeFor(
   table: AttributeTable,
   request: AttributeRequest,
@@ -88,7 +88,7 @@ function namesFor(
   return fail(`cannot add an attribute: the limit of ${NAMES_MAX} attribute names is reached`);
 }
 
-/** The table as it will be after these; the one given stays as it is. */
+/** Returns the table with the changes applied, without modifying the original. */
 export function withAttributeChanges(
   table: AttributeTable,
   changes: readonly AttributeChange[],
@@ -99,7 +99,7 @@ export function withAttributeChanges(
   return after;
 }
 
-/** True: all is so already, and nobody need hear of it. */
+/** Returns true if the change would have no effect and therefore does not need to be multicast. */
 export function isAttributeChangeVoid(table: AttributeTable, change: AttributeChange): boolean {
   const after = withAttributeChanges(table, [change]);
   const isSameNode = [...after.nodes].every(([name, node]) => table.nodes.get(name) === node);
@@ -117,7 +117,7 @@ export type AttributeRecord = {
   readonly delayMs: number;
   readonly isPrivate: boolean;
   readonly isUtilization: boolean;
-  /** The newest value of each node that has one. */
+  /** The latest value on each node that has one. */
   readonly values: Readonly<Record<string, string>>;
 };
 

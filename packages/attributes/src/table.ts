@@ -1,28 +1,31 @@
 /**
- * The transient attributes of all nodes. Each value has one home, its node's state: what the scheduler
- * reads, and beside it newer values that do not count yet and private ones. They go with the node.
+ * The transient attributes of all nodes.
+ *
+ * Each value is stored in exactly one place, the state of its node. That state holds the values that the scheduler
+ * reads, as well as private values and newer values that are not yet in effect. All of them are removed with the
+ * node.
  */
 import type { NodeName } from '@holdfast/base';
 import type { CibNodeState } from '@holdfast/cib';
 import type { AttributeChange, DueAttribute } from './change.ts';
 import { expandAttributeValue } from './expand-value.ts';
 
-/** What holds for a name on every node. */
+/** The settings of an attribute, which apply on every node. */
 export type AttributeSettings = {
   readonly delayMs: number;
   readonly isPrivate: boolean;
   readonly isUtilization: boolean;
-  /** How often a value of that name has changed. */
+  /** The number of times that a value of this attribute has changed. */
   readonly changes: number;
 };
 
 export type AttributeTable = {
   readonly nodes: Map<NodeName, CibNodeState>;
-  /** Every name that was ever set; one that is not here has no delay. */
+  /** The settings of every attribute that was ever set. An attribute that is not listed has no dampening delay. */
   readonly attributes: Map<string, AttributeSettings>;
 };
 
-/** The values of one node. */
+/** The transient attribute values of one node. */
 export type TransientNodeAttributes = Pick<
   CibNodeState,
   'transientAttributes' | 'transientUtilization' | 'unpublishedAttributes'
@@ -53,8 +56,8 @@ export function attributeSettings({ attributes }: AttributeTable, name: string):
 }
 
 /**
- * What members know of each name, as one; of those that know it differently, the one that saw it change
- * more often is right.
+ * Merges the attribute settings of several members. If they disagree about an attribute, the entry with the higher
+ * change count wins.
  */
 export function mergeAttributeSettings(
   known: readonly Readonly<Record<string, AttributeSettings>>[],
@@ -67,13 +70,13 @@ export function mergeAttributeSettings(
   return merged;
 }
 
-/** The same order of any two, whoever is asked first. */
+/** Returns a sort key that totally orders settings, so that the merge does not depend on the order of the members. */
 function rankOf({ changes, delayMs, isPrivate, isUtilization }: AttributeSettings): string {
   const number = (value: number): string => String(value).padStart(16, '0');
   return `${number(changes)} ${number(delayMs)} ${Number(isPrivate)} ${Number(isUtilization)}`;
 }
 
-/** The newest value, whether it counts or not; null: none. */
+/** Returns the latest value, whether or not it is in effect yet, or null if there is none. */
 export function newestAttribute(node: TransientNodeAttributes, name: string): string | null {
   const { unpublishedAttributes: waiting = {} } = node;
   return Object.hasOwn(waiting, name) ? (waiting[name] ?? null) : countedAttribute(node, name);
@@ -85,12 +88,12 @@ function countedAttribute(node: TransientNodeAttributes, name: string): string |
   return Object.hasOwn(utilization, name) ? (utilization[name] ?? null) : null;
 }
 
-/** Case makes no difference (C5.1.4). */
+/** Compares two values case-insensitively (C5.1.4). */
 function isSame(one: string | null, other: string | null): boolean {
   return one === other || (one?.toLowerCase() === other?.toLowerCase() && one !== null);
 }
 
-/** Applies a change; names the attributes of which another value counts now: `standby of haone`. */
+/** Applies a change. Returns the attributes whose effective value changed, in the form `standby of haone`. */
 export function changeAttributes(
   table: AttributeTable,
   change: AttributeChange,
@@ -117,7 +120,10 @@ function setOne(
   return settings.delayMs === 0 || isDelayNew ? publish(table, name) : [];
 }
 
-/** What kind of attribute it is, its first value says. */
+/**
+ * Returns an attribute's settings after a change. Its first value determines whether it is private or a utilization
+ * attribute.
+ */
 function settingsAfter(
   table: AttributeTable,
   name: string,
@@ -134,7 +140,7 @@ function settingsAfter(
   };
 }
 
-/** False: it has that value already. */
+/** Sets a node's latest value. Returns false if nothing changed. */
 function setNewest(
   { nodes }: AttributeTable,
   node: NodeName,
@@ -151,7 +157,7 @@ function setNewest(
   return true;
 }
 
-/** The delay of these has passed: their newest values count, on all nodes together. */
+/** Puts the latest values of attributes whose dampening delay has expired into effect, on all nodes at once. */
 export function publishDampenedAttributes(
   table: AttributeTable,
   due: readonly DueAttribute[],
@@ -161,7 +167,7 @@ export function publishDampenedAttributes(
     .flatMap(({ name }) => publish(table, name));
 }
 
-/** Names with values that are to count once their delay has passed. */
+/** Returns the attributes that have values waiting for their dampening delay to expire. */
 export function waitingAttributes(table: AttributeTable): ReadonlyMap<string, AttributeSettings> {
   const waiting = [...table.nodes.values()].flatMap(({ unpublishedAttributes = {} }) =>
     Object.keys(unpublishedAttributes),
@@ -184,7 +190,7 @@ function publish(table: AttributeTable, name: string): readonly string[] {
   });
 }
 
-/** As older members set it: exactly this value, whatever is known of the name. */
+/** Sets exactly this value immediately, as older members do, without dampening or value expansion. */
 export function setAttributeAtOnce(
   table: AttributeTable,
   node: NodeName,
@@ -199,7 +205,7 @@ export function setAttributeAtOnce(
   return isSame(before, value) ? [] : [`${name} of ${node}`];
 }
 
-/** The node with that value counted, and nothing of that name waiting. */
+/** Returns the node with the value in effect and any pending value of that attribute removed. */
 function withCounted<Node extends TransientNodeAttributes>(
   node: Node,
   name: string,

@@ -1,14 +1,14 @@
-/** How many replicas a bundle has: its container element says it in attributes of its own (A1.8.1). */
+/** Reads a bundle's replica counts from the attributes of its container element (A1.8.1). */
 import { integerPrefix } from './literals.ts';
 import type { Bundle } from './model.ts';
 
-/** Of a bundle; each knows the addresses of all. */
+/** Maximum number of replicas per bundle. It is limited because each replica is given the addresses of all others. */
 export const BUNDLE_REPLICAS_MAX = 100;
 
 type BundleCounts = {
   readonly replicas: number;
   readonly perHost: number;
-  /** More than none: its replicas can be promoted. */
+  /** If greater than zero, the bundle's replicas can be promoted. */
   readonly promotedMax: number;
 };
 

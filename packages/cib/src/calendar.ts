@@ -1,11 +1,11 @@
 /**
- * Dates without a clock or a time zone of the machine: all members must read the same rule alike.
- * Days are counted from 1970-01-01, in the proleptic Gregorian calendar.
+ * Date arithmetic that does not depend on the machine's clock or time zone, because all members must evaluate a rule
+ * identically. Days are counted from 1970-01-01 in the proleptic Gregorian calendar.
  */
 
 const DAY_SECONDS = 86_400;
 
-/** What `date_spec` can ask for; weeks and weekdays after ISO 8601 (Monday is 1). */
+/** The fields that `date_spec` can test. Weeks and weekdays follow ISO 8601 (Monday is 1). */
 export type DateSpecFields = {
   readonly years: number;
   readonly months: number;
@@ -27,13 +27,13 @@ function daysInYear(year: number): number {
   return isLeapYear(year) ? 366 : 365;
 }
 
-/** Days of `month` (1 to 12). */
+/** Returns the number of days in `month` (1 to 12). */
 function daysInMonth(year: number, month: number): number {
   if (month === 2) return isLeapYear(year) ? 29 : 28;
   return [4, 6, 9, 11].includes(month) ? 30 : 31;
 }
 
-/** The day number of 1 January. */
+/** Returns the day number of January 1. */
 function startOfYear(year: number): number {
   const before = year - 1;
   const leaps = (n: number): number =>
@@ -41,7 +41,10 @@ function startOfYear(year: number): number {
   return (year - 1970) * 365 + leaps(before) - leaps(1969);
 }
 
-/** The day number of a date; `day` may lie beyond the month's end, and counts on from there. */
+/**
+ * Returns the day number of a date. If `day` exceeds the length of the month, it carries over into the following
+ * months.
+ */
 function dayNumber(year: number, month: number, day: number): number {
   let days = startOfYear(year) + day - 1;
   for (let each = 1; each < month; each += 1) days += daysInMonth(year, each);
@@ -52,7 +55,7 @@ function dayOfYear(year: number, ordinal: number): number {
   return startOfYear(year) + ordinal - 1;
 }
 
-/** The Monday that begins ISO week 1 of `year`: the week with 4 January in it. */
+/** Returns the day number of the Monday of ISO week 1, which is the week that contains January 4. */
 function startOfWeekYear(year: number): number {
   const fourth = dayNumber(year, 1, 4);
   return fourth - (weekdayOf(fourth) - 1);
@@ -62,12 +65,12 @@ function dayOfWeek(year: number, week: number, weekday: number): number {
   return startOfWeekYear(year) + (week - 1) * 7 + weekday - 1;
 }
 
-/** 1 for Monday to 7; 1970-01-01 was a Thursday. */
+/** Returns the weekday, from 1 (Monday) to 7. 1970-01-01 was a Thursday. */
 function weekdayOf(day: number): number {
   return ((((day + 3) % 7) + 7) % 7) + 1;
 }
 
-/** The fields of a moment, given in seconds since 1970 of the zone that is meant. */
+/** Returns the date fields of a time given in seconds since 1970 in the relevant time zone. */
 export function dateSpecFieldsOf(localSeconds: number): DateSpecFields {
   const day = Math.floor(localSeconds / DAY_SECONDS);
   const second = Math.floor(localSeconds) - day * DAY_SECONDS;
@@ -117,8 +120,8 @@ const DATES: readonly (readonly [RegExp, (parts: readonly number[]) => number | 
 ];
 
 /**
- * A date as rules write it (A1.11.3), in seconds since 1970; without a zone it is local, and
- * `offsetSeconds` (east of Greenwich) says what that is. Undefined where it is no date.
+ * Parses a date in a rule (A1.11.3) and returns seconds since 1970, or undefined if it is invalid. A date without a
+ * zone is local time, which is `offsetSeconds` east of Greenwich.
  */
 export function parseRuleDate(text: string, offsetSeconds: number): number | undefined {
   for (const [pattern, dayFrom] of DATES) {
@@ -148,8 +151,8 @@ export type RuleDuration = Partial<
 >;
 
 /**
- * `localSeconds` and a length of time later. Years keep the day of the year, months the day of the
- * month, cut to the month's length: as the reference adds them (A1.11.3).
+ * Adds a duration to `localSeconds` as the reference implementation does (A1.11.3). Adding years preserves the day of
+ * the year. Adding months preserves the day of the month, limited to the length of the month.
  */
 export function addRuleDuration(localSeconds: number, parts: RuleDuration): number {
   const start = dateSpecFieldsOf(localSeconds);

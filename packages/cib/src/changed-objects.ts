@@ -1,10 +1,10 @@
-/** What a change is about, in ids that people know. */
+/** Lists the objects that a change affects, by the IDs that users know. */
 import type { XmlElement } from './xml.ts';
 import { childElements, sameXml } from './xml-walk.ts';
 
 /**
- * Ids of what is not the same in both; of a resource that is new or gone, its own alone. An order, or a part
- * without an id, is a matter of what is around it.
+ * Returns the IDs of the objects that differ. An added or removed resource is reported by its own ID only. Reordered
+ * children and changes to elements without an ID are attributed to the enclosing object.
  */
 export function changedCibObjects(before: XmlElement, after: XmlElement): readonly string[] {
   if (before === after) return [];
@@ -23,7 +23,10 @@ export function changedCibObjects(before: XmlElement, after: XmlElement): readon
   return all.length > 0 || id === undefined || sameXml(before, after) ? all : [id];
 }
 
-/** Of a set of pairs it is the pairs that people know; of a section, what stands in it. */
+/**
+ * Returns the IDs that represent an element to users: the pairs of an attribute set, the objects in a section, or
+ * otherwise its own ID.
+ */
 function idsOf(element: XmlElement): readonly string[] {
   const pairs = childElements(element, 'nvpair');
   const { id } = element.attributes;

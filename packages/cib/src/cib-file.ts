@@ -1,6 +1,6 @@
 /**
- * The CIB as a file: plain XML that any CIB tool reads, behind one comment line with what the cluster
- * must know besides (its term) and a checksum of everything that follows.
+ * The CIB file format. It is plain XML that any CIB tool can read, preceded by one comment line with the term and a
+ * checksum of the rest of the file.
  */
 import { fail, ok, type Result, sha256 } from '@holdfast/base';
 import { compareCibVersions, readCibVersion } from './version.ts';
@@ -21,8 +21,9 @@ export type CibFileFault =
 export type CibFile = { readonly root: XmlElement; readonly term: number };
 
 /**
- * Beside the daemon's `cib.xml`. After a daemon that was killed, one of them may be newer, and counts instead.
- * Used in turn: one may be the only copy of what is in force while the next is written.
+ * The files for prepared changes, stored next to the daemon's `cib.xml`. After the daemon is killed, one of them may
+ * be newer than `cib.xml` and is then used instead. They are written alternately, because one may be the only copy of
+ * the committed CIB while the next is being written.
  */
 export const PREPARED_CIB_FILES = ['cib.prepared-1.xml', 'cib.prepared-2.xml'] as const;
 
@@ -33,12 +34,12 @@ export function encodeCibFile({ root, term }: CibFile): string {
   return `<!-- holdfast term="${term}" sha256="${sha256(body)}" -->\n${body}`;
 }
 
-/** The checksum in what `encodeCibFile` wrote; the term does not count. */
+/** Returns the checksum from the output of `encodeCibFile`. The checksum does not cover the term. */
 export function cibFileChecksum(text: string): string {
   return HEADER.exec(text)?.[2] ?? '';
 }
 
-/** Reads what `encodeCibFile` wrote, or a plain CIB of another origin (term 0, no checksum to keep). */
+/** Decodes the output of `encodeCibFile`, or a plain CIB from another source, which has term 0 and no checksum. */
 export function decodeCibFile(text: string): Result<CibFile, CibFileFault> {
   const header = HEADER.exec(text);
   const body = header === null ? text : text.slice(header[0].length);
@@ -53,7 +54,7 @@ export function decodeCibFile(text: string): Result<CibFile, CibFileFault> {
   return ok({ root: parsed.value, term: header === null ? 0 : Number(header[1]) });
 }
 
-/** Was `a` made after `b`, in the same term? */
+/** Returns whether `a` is newer than `b` within the same term. */
 export function isNewerCibFile(a: CibFile, b: CibFile): boolean {
   if (a.term !== b.term) return false;
   return compareCibVersions(readCibVersion(a.root), readCibVersion(b.root)) > 0;

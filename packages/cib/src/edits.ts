@@ -1,4 +1,4 @@
-/** Small edits of a configuration that the cluster itself makes. Each answers with a new tree. */
+/** Small configuration edits that the cluster makes itself. Each returns a new tree. */
 import type { NodeName } from '@holdfast/base';
 import { cibElementId } from './element-id.ts';
 import { unifyOptionName } from './option-names.ts';
@@ -13,7 +13,7 @@ import {
 } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-/** The CIB of a cluster that nobody has configured yet. */
+/** Returns the CIB of an unconfigured cluster. */
 export function emptyCib(): XmlElement {
   return newXmlElement(
     'cib',
@@ -46,7 +46,7 @@ function changeSection(
   );
 }
 
-/** `cib` with a `<node>` entry for this node; the same tree where it has one. */
+/** Returns `cib` with a `<node>` entry for this node, or the same tree if the entry already exists. */
 export function ensureCibNodeEntry(
   cib: XmlElement,
   node: { readonly id: string; readonly name: NodeName },
@@ -67,7 +67,10 @@ export function ensureCibNodeEntry(
   );
 }
 
-/** Sets a permanent node attribute, or removes it (null), in `nodes-<id>` as the reference does. */
+/**
+ * Sets a permanent node attribute, or removes it if the value is null. It uses the set `nodes-<id>`, as Pacemaker
+ * does.
+ */
 export function setNodeAttribute(
   cib: XmlElement,
   what: {
@@ -91,7 +94,7 @@ export function setNodeAttribute(
   });
 }
 
-/** Sets a cluster property in `cib-bootstrap-options`, or removes it (null). */
+/** Sets a cluster property in `cib-bootstrap-options`, or removes it if the value is null. */
 export function setCibClusterProperty(
   cib: XmlElement,
   name: string,
@@ -103,8 +106,9 @@ export function setCibClusterProperty(
 }
 
 /**
- * One `<nvpair>` in the set `wantedSetId` below `owner`: changed where it is, under any of its names, else appended. That set, which
- * this function makes, goes with its last pair.
+ * Sets or removes one `<nvpair>` under `owner`. An existing pair is updated in place, under any of the option's
+ * names. Otherwise the pair is appended to the set `wantedSetId`, which is created if necessary and removed with its
+ * last pair.
  */
 export function setNvPair(
   owner: XmlElement,
@@ -118,7 +122,7 @@ export function setNvPair(
   const holders = sets.filter((set) =>
     childElements(set, 'nvpair').some((each) => each.attributes['name'] === pair.name),
   );
-  // One with a rule says what counts at times.
+  // Prefer a set without a rule, because a set with a rule applies only conditionally.
   const holder = holders.find((set) => firstChild(set, 'rule') === undefined) ?? holders[0];
   const set = holder ?? sets.find((each) => each.attributes['id'] === setId);
   const { value } = pair;

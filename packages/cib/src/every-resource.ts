@@ -1,7 +1,7 @@
-/** A walk through the resources of a configuration. */
+/** Iterates over the resources of a configuration. */
 import type { Resource } from './model.ts';
 
-/** Every resource of the tree, collections before what is inside. */
+/** Yields every resource in the tree, each collection before its members. */
 export function* everyResource(resources: readonly Resource[]): Generator<Resource> {
   for (const resource of resources) {
     yield resource;

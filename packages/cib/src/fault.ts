@@ -1,20 +1,20 @@
-/** What is wrong with a CIB: where, which value, what was expected. */
+/** A problem in a CIB, with its location, the offending value and what was expected. */
 
 export type CibFault = {
-  /** `error`: the part is left out; `warning`: it is used, and probably not what was meant. */
+  /** With `error`, the affected part is ignored. With `warning`, it is used but is probably not what was intended. */
   readonly severity: 'error' | 'warning';
-  /** Id of the element, or its name where it has none. */
+  /** The ID of the element, or its name if it has no ID. */
   readonly element: string;
-  /** The attribute or option concerned; empty for the element itself. */
+  /** The affected attribute or option, or an empty string for the element itself. */
   readonly attribute: string;
   readonly value: string;
-  /** What is wrong and what was expected, in words. */
+  /** A description of the problem and of what was expected. */
   readonly what: string;
   /** A stable identifier, set for the diagnostics that programs need to recognize, such as `fence-race`. */
   readonly code?: string;
 };
 
-/** One sentence: place, value, way out. */
+/** Formats a problem as one message with the location, the value and the fix. */
 export function describeCibFault(fault: CibFault): string {
   const { element, attribute, value, what } = fault;
   if (attribute === '') return `${element}: ${what}`;

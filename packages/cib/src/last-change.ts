@@ -1,15 +1,15 @@
-/** Who has changed a configuration last, for a status. */
+/** Reads who last changed the configuration, for status output. */
 import type { Cib } from './read.ts';
 
 export type LastCibChange = {
-  /** As the CIB says it; empty: it does not. */
+  /** The time as recorded in the CIB, or an empty string if there is none. */
   readonly time: string;
   readonly user: string;
   readonly client: string;
   readonly origin: string;
 };
 
-/** Commands that were typed may be long; the history has them whole. */
+/** Maximum displayed length of the client, which can be a long command line. The history keeps the full text. */
 const CLIENT_LENGTH_MAX = 60;
 
 export function lastCibChange({ attributes }: Pick<Cib, 'attributes'>): LastCibChange {

@@ -1,11 +1,11 @@
 /**
- * Old spellings, read as what they mean today (A1.1.2, A1.1.3). The document keeps them; only the
- * typed reading is modern.
+ * Translates legacy syntax to its current meaning (A1.1.2, A1.1.3). The document keeps the legacy form; only the
+ * typed model is upgraded.
  */
 import { INFINITY, type Score, ZERO_SCORE } from '@holdfast/base';
 import type { NvPair, NvSet } from './model.ts';
 
-/** A set that nobody wrote, standing for something that used to be written elsewhere. */
+/** Creates a synthetic set that represents a setting written in a legacy location. */
 export function impliedCibNvSet(
   id: string,
   values: Readonly<Record<string, string>>,
@@ -19,7 +19,7 @@ export function impliedCibNvSet(
   return { id, score, rule: undefined, pairs };
 }
 
-/** `<master>` was a clone that can be promoted, whatever else it says. */
+/** Returns the set implied by `<master>`, which is always a promotable clone regardless of its other settings. */
 export function impliedPromotable(id: string): NvSet {
   return impliedCibNvSet(`${id}-promotable`, { promotable: 'true' }, INFINITY);
 }
@@ -53,7 +53,7 @@ export const LEGACY_PROPERTY_NAMES: ReadonlyMap<string, string> = new Map([
   ['shutdown_escalation', 'shutdown-escalation'],
 ]);
 
-/** Defaults of resources and operations were cluster properties once. */
+/** Legacy cluster properties that are now resource or operation defaults. */
 const MOVED: readonly (readonly [old: RegExp, to: 'resource' | 'op', name: string])[] = [
   [/^default[-_]action[-_]timeout$/, 'op', 'timeout'],
   [/^default[-_]resource[-_]stickiness$/, 'resource', 'resource-stickiness'],
@@ -63,7 +63,10 @@ const MOVED: readonly (readonly [old: RegExp, to: 'resource' | 'op', name: strin
 
 type ModernProperties = {
   readonly properties: readonly NvSet[];
-  /** In document order before the defaults that stand where they belong: those win. */
+  /**
+   * Defaults converted from legacy properties. They go before the regular defaults in document order, so that the
+   * regular ones win.
+   */
   readonly resourceDefaults: readonly NvSet[];
   readonly opDefaults: readonly NvSet[];
 };
@@ -87,7 +90,10 @@ export function upgradeCibProperties(sets: readonly NvSet[]): ModernProperties {
   return { properties, resourceDefaults: movedTo('resource'), opDefaults: movedTo('op') };
 }
 
-/** A failure stickiness of -INFINITY meant: leave after the first failure; no other can be said today. */
+/**
+ * Converts a failure stickiness to a migration threshold. Only -INFINITY, meaning "move after the first failure", has
+ * a current equivalent.
+ */
 function modernFailureStickiness(name: string, value: string): string | undefined {
   if (name !== 'migration-threshold') return value;
   return value === '-INFINITY' ? '1' : undefined;
@@ -104,7 +110,10 @@ function modernMetaPair(pair: NvPair): NvPair | undefined {
   return value === undefined ? undefined : { ...pair, name: 'migration-threshold', value };
 }
 
-/** Parameters of fence devices: `pcmk_off_cmd` is `pcmk_off_action`, `pcmk_arg_map` names the port. */
+/**
+ * Upgrades fence device parameters. For example, `pcmk_off_cmd` becomes `pcmk_off_action`, and `pcmk_arg_map` becomes
+ * `pcmk_host_argument`.
+ */
 export function upgradeCibFenceParameters(sets: readonly NvSet[]): readonly NvSet[] {
   return rename(sets, modernFencingPair);
 }
@@ -133,7 +142,7 @@ function isOption({ name }: NvPair): boolean {
   return OP_OPTIONS.has(name);
 }
 
-/** Options of an operation that stand among the agent's parameters. */
+/** Moves operation options that were written among the agent's parameters to the meta-attributes. */
 export function upgradeCibOperationOptions(
   instance: readonly NvSet[],
   meta: readonly NvSet[],

@@ -1,6 +1,6 @@
 /**
- * The words and numbers a CIB is written in, read as leniently as the reference reads them: what runs
- * today must mean the same tomorrow. `verify` is strict, and says so where leniency was needed.
+ * Parses CIB literals as leniently as Pacemaker does, so that a working configuration keeps its meaning. `verify` is
+ * strict and reports values that needed this leniency.
  */
 import { INFINITY, MINUS_INFINITY, score, type Score } from '@holdfast/base';
 
@@ -8,7 +8,7 @@ export { parseDurationLeniently } from '@holdfast/base';
 
 export type Role = 'Stopped' | 'Started' | 'Unpromoted' | 'Promoted';
 
-/** `true yes on y 1` and `false no off n 0`, in any case; undefined for anything else (A0.6). */
+/** Parses `true yes on y 1` and `false no off n 0`, case-insensitively. Returns undefined for anything else (A0.6). */
 export function parseBoolean(text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined;
   if (text === 'true') return true;
@@ -21,7 +21,10 @@ const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
   ...['false', 'no', 'off', 'n', '0'].map((word): [string, boolean] => [word, false]),
 ]);
 
-/** In any case, and by the old words Master and Slave (A0.3); undefined for anything else. */
+/**
+ * Parses a role case-insensitively, including the legacy names Master and Slave (A0.3). Returns undefined for
+ * anything else.
+ */
 export function parseRole(text: string | undefined): Role | undefined {
   switch ((text ?? '').toLowerCase()) {
     case 'stopped':
@@ -39,7 +42,7 @@ export function parseRole(text: string | undefined): Role | undefined {
   }
 }
 
-/** INFINITY, -INFINITY, or the whole number the text begins with (A0.4); undefined where it begins with none. */
+/** Parses INFINITY, -INFINITY or a leading integer (A0.4). Returns undefined if the text is none of these. */
 export function parseCibScore(text: string | undefined): Score | undefined {
   if (text === undefined) return undefined;
   if (text === 'INFINITY' || text === '+INFINITY') return INFINITY;
@@ -48,7 +51,7 @@ export function parseCibScore(text: string | undefined): Score | undefined {
   return prefix === undefined ? undefined : score(prefix);
 }
 
-/** The whole number `text` begins with, blanks before it allowed. */
+/** Returns the integer at the start of `text`, ignoring leading whitespace. */
 export function integerPrefix(text: string): number | undefined {
   const match = /^\s*([+-]?\d+)/.exec(text);
   if (match === null) return undefined;

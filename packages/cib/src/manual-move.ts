@@ -1,6 +1,6 @@
 /**
- * Constraints that `resource move` and `ban` leave behind. Who made them and when stands in a comment,
- * since the schema has no place for it: `<!-- by root at 2026-12-21T13:54:36Z, until done -->`
+ * The constraints that `resource move` and `ban` create. The schema has no place for their author and time, so these
+ * are stored in a comment: `<!-- by root at 2026-12-21T13:54:36Z, until done -->`
  */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { changeChild, withChildren } from './xml-walk.ts';
@@ -9,13 +9,13 @@ import type { XmlElement, XmlNode } from './xml.ts';
 export type ManualMove = {
   readonly by: string;
   readonly at: EpochMs;
-  /** The cluster removes the constraint when the resource runs where it should. */
+  /** Whether the cluster removes the constraint once the resource is running where it should. */
   readonly isUntilDone: boolean;
 };
 
 export function manualMoveComment({ by, at, isUntilDone }: ManualMove): XmlNode {
   const when = new Date(at).toISOString().replace(/\.\d+/, '');
-  // Two hyphens would end the comment.
+  // An XML comment must not contain two consecutive hyphens.
   const who = by.replace(/-{2,}/g, '-');
   return { kind: 'comment', text: ` by ${who} at ${when}${isUntilDone ? UNTIL_DONE : ''}` };
 }
@@ -23,7 +23,9 @@ export function manualMoveComment({ by, at, isUntilDone }: ManualMove): XmlNode 
 const UNTIL_DONE = ', until done';
 const FORM = /^ by (.+) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)(, until done)?\s*$/;
 
-/** Undefined: the constraint does not say, as those that other tools make. */
+/**
+ * Returns the move recorded in a constraint, or undefined if there is none, as in constraints created by other tools.
+ */
 export function readManualMove({ children }: XmlElement): ManualMove | undefined {
   for (const child of children) {
     const found = child.kind === 'comment' ? FORM.exec(child.text) : null;
@@ -34,7 +36,10 @@ export function readManualMove({ children }: XmlElement): ManualMove | undefined
   return undefined;
 }
 
-/** Did `move` (`prefer`) or `ban` make a constraint with this id for this resource? */
+/**
+ * Returns which command creates a constraint with this ID for this resource (`move` or `ban`), or undefined if
+ * neither does.
+ */
 export function manualMoveKind(id: string, resource: string): 'move' | 'ban' | undefined {
   if (id === `cli-prefer-${resource}`) return 'move';
   return id.startsWith(`cli-ban-${resource}-on-`) ? 'ban' : undefined;

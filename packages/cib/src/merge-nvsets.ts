@@ -1,16 +1,16 @@
-/** Several sets of name-value pairs, merged into the values that count. */
+/** Merges sets of name-value pairs into the effective values. */
 import type { NvSet } from './model.ts';
 import { ruleMatches, type RuleContext } from './rules.ts';
 
-/** Stands before every other set of cluster properties, whatever the scores (A0.13). */
+/** This set takes precedence over all other cluster property sets, regardless of scores (A0.13). */
 const FIRST_SET = 'cib-bootstrap-options';
 
 const NOTHING: ReadonlyMap<string, string> = new Map();
 
 /**
- * `sets` in document order. Those with the higher score count first, among equals the later in the
- * document; sets whose rule does not hold are left out; the first value of a name wins; the value
- * `#default` takes back what was said before it (A0.13).
+ * Merges `sets`, which must be in document order (A0.13). Sets with a higher score take precedence, and among equal
+ * scores the later one does. Sets whose rule does not match are skipped. The first value of a name wins, and the
+ * value `#default` clears any value found before it.
  */
 export function mergeNvSets(
   sets: readonly NvSet[],
@@ -28,7 +28,7 @@ export function mergeNvSets(
   return values;
 }
 
-/** What `values` does not have yet: the first value of a name wins. */
+/** Adds the entries that `values` does not have yet, so that the first value of a name wins. */
 export function addMissingValues(
   values: Map<string, string>,
   more: Iterable<readonly [name: string, value: string]>,
@@ -36,7 +36,7 @@ export function addMissingValues(
   for (const [name, value] of more) if (!values.has(name)) values.set(name, value);
 }
 
-/** Does it depend on when, where and for what `sets` are read? */
+/** Returns whether any set has a rule, which makes the result depend on the time, node or resource. */
 export function hasRule(sets: readonly NvSet[]): boolean {
   return sets.some(({ rule }) => rule !== undefined);
 }

@@ -1,11 +1,14 @@
-/** Sets merged into the text of each value; `typed-options.ts` says what that means. */
+/** Merges attribute sets into string values. `typed-options.ts` converts them to typed values. */
 import type { Configuration, NvSet, Primitive, Resource } from './model.ts';
 import type { RuleContext } from './rules.ts';
 import { addMissingValues, mergeNvSets } from './merge-nvsets.ts';
 
 const unpacked = new WeakMap<readonly NvSet[], ReadonlyMap<string, string>>();
 
-/** Merged once where no rule asks for anything; a configuration is never changed in place. */
+/**
+ * Returns the merged cluster properties. The result is cached unless rules must be evaluated, which is safe because a
+ * configuration is never modified in place.
+ */
 export function unpackProperties(
   { properties }: Configuration,
   context: RuleContext | undefined,
@@ -22,8 +25,9 @@ export function unpackProperties(
 }
 
 /**
- * The meta-attributes of a resource (A1.6.1): its own, then those of the collections around it
- * (`parents`, innermost first), then the cluster's defaults. Rules see the resource's own agent.
+ * Returns the meta-attributes of a resource (A1.6.1). Its own values take precedence, followed by those of the
+ * enclosing collections (`parents`, innermost first) and then the cluster defaults. Rules are evaluated against the
+ * resource's own agent.
  */
 export function metaAttributesOf(
   configuration: Pick<Configuration, 'resourceDefaults'>,
@@ -37,7 +41,10 @@ export function metaAttributesOf(
   return inLayers([...layers, configuration.resourceDefaults], asked);
 }
 
-/** The parameters of a primitive: its own, then those of the collections around it (A1.10). */
+/**
+ * Returns the parameters of a primitive. Its own values take precedence over those of the enclosing collections
+ * (A1.10).
+ */
 export function instanceAttributesOf(
   primitive: Primitive,
   context: RuleContext = {},

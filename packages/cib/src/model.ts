@@ -1,15 +1,15 @@
 /**
- * The typed reading of a CIB's configuration. The XML tree is the document (nothing in it is ever
- * lost); this is what the scheduler, the controller and the shell think in.
+ * The typed model of a CIB's configuration. The XML tree remains the authoritative document and never loses
+ * information. The scheduler, the controller and the shell work with this model.
  *
- * Names follow Pacemaker's schema; values are as written (strings), except where a type below says
- * that the reader has checked them. Templates, tags and id-refs are already resolved here.
+ * Names follow Pacemaker's schema. Values are strings as written, unless a type below shows that the reader has
+ * validated them. Templates, tags and id-refs are already resolved.
  */
 import type { AgentName, NodeName, Score } from '@holdfast/base';
 import type { ManualMove } from './manual-move.ts';
 import type { XmlElement } from './xml.ts';
 
-/** `admin_epoch.epoch.num_updates`: greater is newer, compared left to right. */
+/** The version `admin_epoch.epoch.num_updates`. Components are compared from left to right, and greater is newer. */
 export type CibVersion = {
   readonly adminEpoch: number;
   readonly epoch: number;
@@ -20,8 +20,8 @@ export type CibVersion = {
 export type NvPair = { readonly id: string; readonly name: string; readonly value: string };
 
 /**
- * A block of name-value pairs that may hold under a rule only. Lists of them are in document order;
- * `unpack` knows which wins: the higher score, among equals the later one.
+ * A set of name-value pairs, which may be conditional on a rule. Lists of sets are in document order. When they are
+ * merged, the higher score wins, and among equal scores the later set does.
  */
 export type NvSet = {
   readonly id: string;
@@ -30,12 +30,14 @@ export type NvSet = {
   readonly pairs: readonly NvPair[];
 };
 
-/** A `<rule>`, still as XML attributes: evaluated by rules.ts against a node, an op or a date. */
+/**
+ * A `<rule>` with its attribute values still unparsed. rules.ts evaluates it against a node, an operation or a date.
+ */
 export type Rule = {
   readonly id: string;
   readonly booleanOp: 'and' | 'or';
   readonly role: string | undefined;
-  /** Literal score, or the node attribute it is read from. */
+  /** The literal score. `scoreAttribute` instead names a node attribute that holds the score. */
   readonly score: string | undefined;
   readonly scoreAttribute: string | undefined;
   readonly expressions: readonly RuleExpression[];
@@ -59,17 +61,17 @@ export type RuleExpression =
       readonly provider: string | undefined;
       readonly type: string | undefined;
     }
-  /** What could not be read holds for nothing. */
+  /** An expression that could not be parsed. It never matches. */
   | { readonly kind: 'unreadable' };
 
 export type NodeKind = 'member' | 'remote' | 'ping';
 
 export type NodeEntry = {
-  /** The node's id as the CIB spells it (`1`; a UUID in old ones; the name for remote nodes). */
+  /** The node's ID in the CIB: a number such as `1`, a UUID in old CIBs, or the name for remote nodes. */
   readonly id: string;
   readonly name: NodeName;
   readonly kind: NodeKind;
-  /** What every resource thinks of it to begin with; rarely written. */
+  /** The initial score of every resource on this node. It is rarely set. */
   readonly score?: Score;
   readonly attributes: readonly NvSet[];
   readonly utilization: readonly NvSet[];
@@ -79,7 +81,7 @@ export type NodeEntry = {
 export type OpEntry = {
   readonly id: string;
   readonly name: string;
-  /** As written (`10s`); parsed where it is needed. */
+  /** The interval as written, such as `10s`. It is parsed on use. */
   readonly interval: string;
   readonly role: string | undefined;
   /** Every other attribute (`timeout`, `on-fail`, `start-delay`, `enabled`, `record-pending`, …). */
@@ -108,7 +110,7 @@ export type Group = ResourceBase & {
   readonly members: readonly Primitive[];
 };
 
-/** `<clone>` or the old `<master>`; `promotable` as the reader found it. */
+/** A `<clone>` or a legacy `<master>`. The reader determines `promotable`. */
 export type Clone = ResourceBase & {
   readonly kind: 'clone';
   readonly promotable: boolean;
@@ -117,7 +119,7 @@ export type Clone = ResourceBase & {
 
 export type Bundle = ResourceBase & {
   readonly kind: 'bundle';
-  /** `docker`, `podman`, `rkt`: the container element's name and attributes. */
+  /** The name of the container element: `docker`, `podman` or `rkt`. `container` holds its attributes. */
   readonly engine: string;
   readonly container: Readonly<Record<string, string>>;
   readonly network: XmlElement | undefined;
@@ -141,7 +143,7 @@ export type LocationConstraint = {
   readonly score: Score | undefined;
   readonly rules: readonly Rule[];
   readonly discovery: ResourceDiscovery;
-  /** Only where `move` or `ban` made it. */
+  /** Set only if `move` or `ban` created the constraint. */
   readonly manual?: ManualMove;
 };
 
@@ -149,7 +151,10 @@ export type ResourceSet = {
   readonly id: string;
   readonly resources: readonly string[];
   readonly sequential: boolean;
-  /** Somebody wrote it; between sets of an order only that counts. */
+  /**
+   * Whether `sequential` was set explicitly. Between the sets of an ordering constraint, only an explicit value
+   * applies.
+   */
   readonly isSequentialWritten?: boolean;
   readonly requireAll: boolean;
   readonly ordering: string | undefined;
@@ -179,7 +184,7 @@ export type ColocationConstraint = {
 export type OrderConstraint = {
   readonly kind: 'order';
   readonly id: string;
-  /** Mandatory, Optional or Serialize; from an old `score` where there is no `kind`. */
+  /** The `kind` attribute or, if it is absent, the kind derived from a legacy `score`. */
   readonly orderKind: 'Mandatory' | 'Optional' | 'Serialize';
   readonly symmetrical: boolean | undefined;
   readonly requireAll: boolean;
@@ -189,7 +194,7 @@ export type OrderConstraint = {
         readonly first: string;
         readonly firstAction: string;
         readonly then: string;
-        /** Undefined: not written. Its default depends on what the names stand for. */
+        /** Undefined if not set. The default depends on what `first` and `then` refer to. */
         readonly thenAction: string | undefined;
       }
     | { readonly kind: 'sets'; readonly sets: readonly ResourceSet[] };
@@ -219,14 +224,14 @@ export type FencingLevel = {
   readonly devices: readonly string[];
 };
 
-/** What an alert or one of its recipients is set up with; a recipient's values stand before the alert's. */
+/** The settings of an alert or of one of its recipients. A recipient's values override the alert's. */
 type AlertSettings = { readonly meta: readonly NvSet[]; readonly instance: readonly NvSet[] };
 
 export type CibAlertRecipient = AlertSettings & { readonly id: string; readonly value: string };
 
 export type CibAlertSelection = {
   readonly kinds: readonly ('node' | 'fencing' | 'resource' | 'attribute')[];
-  /** The names of node attributes that are told; empty: of all. */
+  /** The node attributes that trigger the alert. If empty, all do. */
   readonly attributes: readonly string[];
 };
 
@@ -246,7 +251,7 @@ export type Configuration = {
   readonly resources: readonly Resource[];
   readonly constraints: readonly Constraint[];
   readonly fencingLevels: readonly FencingLevel[];
-  /** Tag id → the ids it stands for. */
+  /** Maps each tag ID to the IDs that it refers to. */
   readonly tags: ReadonlyMap<string, readonly string[]>;
   readonly alerts: readonly CibAlert[];
 };

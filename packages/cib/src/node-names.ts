@@ -1,9 +1,9 @@
-/** Every name a node can have: those written down, and those that resources make. */
+/** Lists all node names in a configuration, both explicit ones and those that resources create. */
 import { cibBundleCounts } from './bundle-counts.ts';
 import { everyResource } from './every-resource.ts';
 import type { Configuration, Resource } from './model.ts';
 
-/** With remote nodes, guests and the replicas of bundles (A1.9). */
+/** Returns all node names, including remote nodes, guest nodes and bundle replicas (A1.9). */
 export function configuredNodeNames({ nodes, resources }: Configuration): readonly string[] {
   return [...nodes.map(({ name }) => name), ...[...everyResource(resources)].flatMap(namesMadeBy)];
 }

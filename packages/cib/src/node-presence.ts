@@ -1,4 +1,4 @@
-/** What the status section proves about a node that is not a member. */
+/** Determines from the status section what is known about a node that is not a member. */
 import { OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { CibNodeState, HistoryEntry, ResourceHistory } from './status-model.ts';
 
@@ -24,7 +24,10 @@ export function mayResourceBeActive({ agent, ops }: ResourceHistory): boolean {
   return last !== undefined && !provesStopped(last);
 }
 
-/** A probe also proves it by reporting that the service cannot run on this node. */
+/**
+ * Returns whether a history entry shows that the resource is stopped. This includes a probe that reports that the
+ * service cannot run on this node.
+ */
 function provesStopped({ task, intervalMs, rc }: HistoryEntry): boolean {
   if (task === 'stop') return rc === OCF.ok;
   if (task !== 'monitor') return false;

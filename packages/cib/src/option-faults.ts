@@ -1,4 +1,4 @@
-/** What is wrong with a written value, as a message for the user. */
+/** Validates option values and describes problems to the user. */
 import { formatDuration, parseDuration, parseScore } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import { parseDurationLeniently } from './literals.ts';
@@ -7,8 +7,8 @@ import { type CibOption, type OptionType, parseOptionValue } from './option.ts';
 export type OptionValueFault = Pick<CibFault, 'severity' | 'what'>;
 
 /**
- * `error`: the cluster cannot read it, or reads something else than it says; `warning`: it is nearly
- * what it says. Undefined where it is right.
+ * Returns the problem with a value, or undefined if it is valid. `error` means that the cluster cannot parse the
+ * value or would misread it. `warning` means that it would be read almost as written.
  */
 export function optionValueFault(
   option: Pick<CibOption, 'type' | 'oldWords'>,
@@ -34,7 +34,7 @@ export function optionValueFault(
   }
 }
 
-/** What the value should have been; undefined where it is right, or nearly. */
+/** Describes the expected value, or returns undefined if the value is valid or causes only a warning. */
 export function expectedOptionValue(option: CibOption, value: string): string | undefined {
   const fault = optionValueFault(option, value);
   return fault?.severity === 'error' ? fault.what.replace(/^expected /, '') : undefined;

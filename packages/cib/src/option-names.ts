@@ -1,4 +1,4 @@
-/** An option's old and new names are one setting. */
+/** Treats an option's old and new names as one setting. */
 import { LEGACY_PROPERTY_NAMES } from './legacy.ts';
 import type { CibOption } from './option.ts';
 import { CLUSTER_PROPERTIES, META_ATTRIBUTES } from './option-table.ts';
@@ -30,7 +30,7 @@ export function optionNames(setTag: string, name: string): readonly string[] {
   return SYNONYMS.get(setTag)?.get(name) ?? [name];
 }
 
-/** Returns the items that set the option `name`, under the one of its names that takes precedence. */
+/** Returns the items that set the option `name`, using whichever of its names takes precedence. */
 export function effectiveOptionItems<Item>(
   items: readonly Item[],
   { setTag, name }: { readonly setTag: string; readonly name: string },

@@ -1,7 +1,6 @@
 /**
- * Every option the configuration may hold, in one table: validation, defaults, completion, "did you
- * mean" and the documentation read it. Names as the reference spells them today; older and newer
- * spellings are aliases.
+ * The table of all configuration options. Validation, defaults, completion, "did you mean" suggestions and the
+ * documentation all use it. Options have their current Pacemaker names, and older and newer names are aliases.
  */
 import {
   withCibOptionAliases,
@@ -153,7 +152,7 @@ export const META_ATTRIBUTES = [
   ),
 ] as const satisfies readonly CibOption[];
 
-/** What the cluster itself reads of a node's attributes (A1.4). */
+/** The node attributes that the cluster itself interprets (A1.4). */
 export const NODE_ATTRIBUTES = [
   defineCibOption('standby', 'boolean', 'false', 'prevent the node from running resources'),
   defineCibOption('maintenance', 'boolean', 'false', "leave the node's resources alone"),

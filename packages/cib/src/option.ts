@@ -1,4 +1,4 @@
-/** One option of the configuration: its names, its type, and what counts where nothing is written. */
+/** The definition of a configuration option: its names, its type and its default. */
 import type { Milliseconds, Score } from '@holdfast/base';
 import {
   integerPrefix,
@@ -9,7 +9,10 @@ import {
   type Role,
 } from './literals.ts';
 
-/** `duration-or-auto`: a negative number leaves the choice to the cluster. A list: one of its words, in lower case. */
+/**
+ * The type of an option. With `duration-or-auto`, a negative number lets the cluster choose. A list gives the allowed
+ * values in lowercase.
+ */
 export type OptionType =
   | 'boolean'
   | 'duration'
@@ -27,14 +30,14 @@ export type CibOption<
 > = {
   readonly name: Name;
   readonly aliases: readonly string[];
-  /** Name and aliases; where several are written, the first of these counts. */
+  /** The name and aliases in order of precedence, which applies if several are set. */
   readonly spellings: readonly string[];
   readonly type: Type;
-  /** Old words for values, and what they are called today. */
+  /** Maps legacy values to their current equivalents. */
   readonly oldWords: ReadonlyMap<string, string>;
-  /** As it would be written; empty for none. */
+  /** The default as it would be written, or an empty string if there is none. */
   readonly fallback: Fallback;
-  /** What an unreadable value counts as, where that is not the fallback. */
+  /** The value to use if the configured one cannot be parsed, if this differs from the default. */
   readonly unreadable: string | undefined;
   readonly meaning: string;
 };
@@ -50,7 +53,10 @@ export function defineCibOption<
   return { name, type, fallback, meaning, ...plain };
 }
 
-/** Newer names (`fencing-…`) count before the usual one, older ones behind it. */
+/**
+ * Adds aliases to an option. Newer names (`fencing-…`) take precedence over the usual name, which takes precedence
+ * over older ones.
+ */
 export function withCibOptionAliases<Of extends CibOption>(aliases: readonly string[], of: Of): Of {
   const newer = aliases.filter((alias) => alias.startsWith('fencing-'));
   const older = aliases.filter((alias) => !alias.startsWith('fencing-'));
@@ -68,7 +74,7 @@ export function withUnreadableCibOptionValue<Of extends CibOption>(unreadable: s
   return { ...of, unreadable };
 }
 
-/** What a value of the type is read as. */
+/** The parsed value type for an option type. */
 export type CibOptionValueOf<Type extends OptionType> = Type extends 'boolean'
   ? boolean
   : Type extends 'duration'
@@ -87,7 +93,7 @@ export type CibOptionValueOf<Type extends OptionType> = Type extends 'boolean'
 
 export type CibOptionValue = CibOptionValueOf<OptionType>;
 
-/** The option called `name`, by its name or an alias; `-` and `_` are the same in old names. */
+/** Finds an option by name or alias. `_` is accepted in place of `-`, as in legacy names. */
 export function findOption(table: readonly CibOption[], name: string): CibOption | undefined {
   const dashed = name.replaceAll('_', '-');
   for (const each of table) {
@@ -96,7 +102,7 @@ export function findOption(table: readonly CibOption[], name: string): CibOption
   return undefined;
 }
 
-/** `text` as a value of the option, read as leniently as the cluster reads it; undefined where it is none. */
+/** Parses `text` as leniently as the cluster does. Returns undefined if it is not a valid value for the option. */
 export function parseOptionValue(
   { type, oldWords }: Pick<CibOption, 'type' | 'oldWords'>,
   text: string,

@@ -1,7 +1,7 @@
 /**
- * The difference between two trees, as data: exact, so that every member that applies it to the same
- * tree has the same tree. Children are told by position in the old tree; a patch is only ever applied
- * to the version it was made from.
+ * The exact difference between two trees, so that every member that applies it to the same tree gets the same result.
+ * Children are identified by their position in the old tree, so a patch is only ever applied to the version that it
+ * was computed from.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import { sameXml } from './xml-walk.ts';
@@ -12,12 +12,12 @@ export type CibPatch = ElementPatch;
 export type ElementPatch = {
   readonly set: Readonly<Record<string, string>>;
   readonly remove: readonly string[];
-  /** The new children in order; undefined: as they were. */
+  /** The new list of children, or undefined if the children are unchanged. */
   readonly children: readonly ChildPatch[] | undefined;
 };
 
 export type ChildPatch =
-  /** `count` old children from position `from`, untouched. */
+  /** Keeps `count` old children unchanged, starting at position `from`. */
   | { readonly kind: 'keep'; readonly from: number; readonly count: number }
   | { readonly kind: 'change'; readonly at: number; readonly patch: ElementPatch }
   | { readonly kind: 'insert'; readonly node: XmlNode };
@@ -32,7 +32,7 @@ export function describePatchFault(fault: PatchFault): string {
   return `the change refers to child ${fault.at} of <${fault.element}>, which does not exist; read the configuration again and repeat the change`;
 }
 
-/** What turns `before` into `after`; both have the same element name. */
+/** Returns the patch that turns `before` into `after`. Both must have the same element name. */
 export function diffCib(before: XmlElement, after: XmlElement): ElementPatch {
   const had = new Map(Object.entries(before.attributes));
   const set = Object.fromEntries(
@@ -65,7 +65,7 @@ function same(a: XmlNode, b: XmlNode | undefined): boolean {
   return b !== undefined && sameXml(a, b);
 }
 
-/** The same key: likely the same thing, changed or not. */
+/** Returns a key for matching children. Nodes with the same key are probably the same object, possibly modified. */
 function keyOf(node: XmlNode): string {
   if (node.kind !== 'element') return `${node.kind}:${node.text}`;
   return `${node.name}#${node.attributes['id'] ?? node.attributes['id-ref'] ?? ''}`;
@@ -99,7 +99,7 @@ function joinRuns(patches: readonly ChildPatch[]): readonly ChildPatch[] {
   return joined;
 }
 
-/** True where applying changes nothing. */
+/** Returns true if applying the patch changes nothing. */
 export function isEmptyPatch(patch: ElementPatch): boolean {
   return (
     patch.children === undefined && patch.remove.length === 0 && Object.keys(patch.set).length === 0

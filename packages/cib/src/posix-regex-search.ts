@@ -1,8 +1,8 @@
-/** Searching a compiled pattern: no step is tried twice at one place of the text. */
+/** Searches text with a compiled pattern. No step is tried twice at the same position in the text. */
 import type { PosixRegex } from './posix-regex.ts';
 import { spendSteps, withinBudget, type WorkBudget } from './work-budget.ts';
 
-/** Group boundaries as a linked list, the newest first. */
+/** Group boundaries as a linked list, newest first. */
 type Mark = { readonly slot: number; readonly at: number; readonly older: Mark | undefined };
 type Try = { readonly step: number; readonly at: number; readonly marks: Mark };
 type Search = { readonly seen: Uint8Array; readonly budget: WorkBudget };
@@ -13,8 +13,8 @@ export const PATTERN_STEPS_MAX = 10_000_000;
 const BYTES_PER_STEP = 16;
 
 /**
- * The whole match and its groups, the leftmost one; a group that took no part is empty. Undefined:
- * there is none.
+ * Returns the leftmost match followed by its groups, or undefined if there is no match. A group that did not
+ * participate is an empty string.
  */
 export function searchPattern(pattern: PosixRegex, text: string): readonly string[] | undefined {
   const last = firstMatch(pattern, text, { stepsLeft: Infinity });
@@ -48,7 +48,10 @@ function firstMatch(pattern: PosixRegex, text: string, budget: WorkBudget): Mark
   return undefined;
 }
 
-/** `seen` is of the whole search: what failed from an earlier place fails from this one too. */
+/**
+ * Tries to match at `from`. `seen` is shared across the whole search, because a state that failed from an earlier
+ * start position also fails from this one.
+ */
 function matchFrom(
   { program }: PosixRegex,
   text: string,

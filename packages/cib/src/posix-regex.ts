@@ -1,11 +1,11 @@
 /**
- * Extended regular expressions (POSIX) for `rsc-pattern` and `target-pattern`, searched in time that is bounded by the
- * length of the pattern times the length of the text: no pattern can make a decision late.
+ * POSIX extended regular expressions for `rsc-pattern` and `target-pattern`. Search time is bounded by the pattern
+ * length times the text length, so no pattern can stall the scheduler.
  */
 
 type Test = (code: number) => boolean;
 
-/** One step of a compiled pattern; places are indices into the program. */
+/** One instruction of a compiled pattern. Jump targets are indexes into the program. */
 type Step =
   | { readonly kind: 'character'; readonly test: Test }
   | { kind: 'fork'; first: number; second: number }
@@ -13,12 +13,12 @@ type Step =
   | { readonly kind: 'edge'; readonly edge: 'start' | 'end' }
   | { readonly kind: 'found' };
 
-/** A piece of program; places in it count from its own beginning. */
+/** A program fragment, whose jump targets are relative to its own start. */
 type Piece = readonly Step[];
 
 export type PosixRegex = { readonly program: Piece; readonly groups: number };
 
-/** Steps of a program; repetitions are written out. */
+/** Maximum number of instructions in a program, with repetitions expanded. */
 const STEPS_MAX = 2000;
 const DEPTH_MAX = 50;
 const LENGTH_MAX = 8192;
@@ -29,7 +29,7 @@ type Reader = { readonly text: string; at: number; groups: number; depth: number
 
 class Unreadable extends Error {}
 
-/** Undefined where the text is no expression, or one that is too long. */
+/** Compiles a pattern. Returns undefined if it is invalid or too long. */
 export function compilePosixRegex(text: string): PosixRegex | undefined {
   if (text.length > LENGTH_MAX) return undefined;
   const reader: Reader = { text, at: 0, groups: 0, depth: 0 };
@@ -48,7 +48,7 @@ function bounded(piece: Piece): Piece {
   return piece;
 }
 
-/** The pieces one after the other, their places moved to where they now stand. */
+/** Concatenates fragments and relocates their jump targets. */
 function inOrder(...pieces: readonly Piece[]): Piece {
   const whole: Step[] = [];
   for (const piece of pieces) {
@@ -220,7 +220,7 @@ const CLASSES: ReadonlyMap<string, Test> = new Map([
 
 const CLASS = /\[:(\w+):\]/y;
 
-/** What stands in brackets; a `]` right at the beginning is a character like others. */
+/** Parses a bracket expression. A `]` at the very start is a literal character. */
 function bracket(reader: Reader): Test {
   const { text } = reader;
   const isNegated = text[reader.at] === '^';

@@ -1,4 +1,4 @@
-/** Alerts: programs that are told of what happens in the cluster. */
+/** Reads alerts, the programs that are notified of cluster events. */
 import type { CibAlert, CibAlertRecipient, CibAlertSelection } from './model.ts';
 import { cibAttributeFault, type CibReadContext } from './read-context.ts';
 import { readNvSets } from './read-nvsets.ts';
@@ -37,7 +37,7 @@ function readSets(
   };
 }
 
-/** Attributes are told only where somebody asks for them (C7.2). */
+/** The default selection. Attribute events must be selected explicitly (C7.2). */
 const USUAL: CibAlertSelection = { kinds: ['node', 'fencing', 'resource'], attributes: [] };
 
 function readSelection(select: XmlElement | undefined): CibAlertSelection {

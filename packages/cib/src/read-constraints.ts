@@ -1,6 +1,6 @@
 /**
- * Constraints: location, colocation, order, ticket, and their sets. One that cannot be read is left
- * out, with a fault that says why; whether the resources exist is asked by `verify` and the scheduler.
+ * Reads location, colocation, ordering and ticket constraints and their resource sets. An invalid constraint is
+ * skipped and reported as an error. `verify` and the scheduler check whether the resources exist.
  */
 import { MINUS_INFINITY, type NodeName, nodeName, ZERO_SCORE } from '@holdfast/base';
 import { readManualMove } from './manual-move.ts';
@@ -68,7 +68,7 @@ function readConstraint(context: CibReadContext, element: XmlElement): readonly 
 
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 
-/** The sets inside; undefined where one of them cannot be read. */
+/** Returns the element's resource sets, or undefined if any of them is invalid. */
 function readSets(
   context: CibReadContext,
   element: XmlElement,
@@ -96,7 +96,7 @@ function readSets(
   return sets;
 }
 
-/** True where every one of `names` is there; else a fault names the first that is not. */
+/** Returns true if all of the named attributes are set. Otherwise records an error for the first missing one. */
 function has(context: CibReadContext, element: XmlElement, ...names: readonly string[]): boolean {
   for (const name of names) {
     if ((element.attributes[name] ?? '') !== '') continue;
@@ -126,7 +126,10 @@ function readDiscovery(context: CibReadContext, element: XmlElement): ResourceDi
   return found ?? 'always';
 }
 
-/** Several rules at the top, or a score beside a lifetime, were one constraint once (A1.1.3). */
+/**
+ * Reads a location constraint. Legacy syntax allowed several top-level rules, or a score together with a lifetime, so
+ * one element can yield several constraints (A1.1.3).
+ */
 function readLocation(context: CibReadContext, element: XmlElement): readonly LocationConstraint[] {
   const { attributes } = element;
   const sets = readSets(context, element);
@@ -170,7 +173,7 @@ function locationTarget(
   return pattern === undefined ? { kind: 'resource', id } : { kind: 'pattern', pattern };
 }
 
-/** A ping node of old times is a member that nothing may run on (A1.1.3). */
+/** Returns the constraint for a legacy ping node, which is a member that may not run any resource (A1.1.3). */
 export function cibPingNodeConstraint(id: string, node: NodeName): LocationConstraint {
   return {
     kind: 'location',
@@ -184,7 +187,7 @@ export function cibPingNodeConstraint(id: string, node: NodeName): LocationConst
   };
 }
 
-/** A missing score is 0, and a colocation of 0 says nothing (A4.2.11). */
+/** Reads a colocation constraint. The score defaults to 0, which has no effect (A4.2.11). */
 function readColocation(
   context: CibReadContext,
   element: XmlElement,
@@ -244,7 +247,7 @@ function readOrder(context: CibReadContext, element: XmlElement): readonly Order
   ];
 }
 
-/** Without a kind, an old score of 0 means Optional (B4.3.1). */
+/** Reads an ordering's kind. If `kind` is absent, a legacy score of 0 means Optional (B4.3.1). */
 function readOrderKind(context: CibReadContext, element: XmlElement): OrderConstraint['orderKind'] {
   const kind = element.attributes['kind'];
   if (kind === 'Mandatory' || kind === 'Optional' || kind === 'Serialize') return kind;

@@ -1,4 +1,4 @@
-/** What every reader needs: the document's ids, and where to say what is wrong. */
+/** The context shared by all readers: an index of the document's IDs, and the list of errors. */
 import { parseScore, type Score, ZERO_SCORE } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import { parseBoolean, parseRole, parseCibScore, type Role } from './literals.ts';
@@ -6,27 +6,33 @@ import { childElements, everyElement } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
 export type CibReadContext = {
-  /** Elements by name and id (see `keyOf`); undefined where two share both: no reference finds it. */
+  /**
+   * Elements keyed by name and ID (see `keyOf`). The value is undefined for a duplicate key, so that no reference
+   * resolves to it.
+   */
   readonly byKey: ReadonlyMap<string, XmlElement | undefined>;
   readonly faults: CibFault[];
-  /** How many references to other elements were followed so far. */
+  /** The number of references to other elements that have been followed so far. */
   references: number;
 };
 
-/** References that lead to references; deeper is a circle. */
+/** Maximum length of a chain of references. A longer chain is treated as a cycle. */
 const REFERENCE_DEPTH_MAX = 16;
 
-/** Elements whose `id` is a reference to another element, not a name of their own. */
+/** Elements whose `id` refers to another element instead of identifying the element itself. */
 const REFERRING: ReadonlySet<string> = new Set(['resource_ref', 'obj_ref', 'role', 'role_ref']);
 
-/** Elements whose `id` is a name from elsewhere: a remote node is called like its resource. */
+/** Elements whose `id` comes from another namespace. For example, a remote node has the same name as its resource. */
 const NAMED_ELSEWHERE: ReadonlySet<string> = new Set(['node', 'acl_target']);
 
 function keyOf(name: string, id: string): string {
   return `${name} ${id}`;
 }
 
-/** What no other element of the configuration may have: its id, or kind and name; undefined for a reference. */
+/**
+ * Returns the key that must be unique in the configuration: the ID, qualified with the element name for separate
+ * namespaces. Returns undefined for a reference.
+ */
 export function uniqueCibId({ name, attributes }: XmlElement): string | undefined {
   const { id } = attributes;
   if (id === undefined || REFERRING.has(name)) return undefined;
@@ -41,7 +47,10 @@ type NamedElement = {
 
 const namedByObject = new WeakMap<XmlElement, readonly NamedElement[]>();
 
-/** Every element that has an id of its own. After a small change most of a configuration is the same. */
+/**
+ * Returns every element that has its own ID. Results are cached per object, because a small change leaves most of the
+ * configuration intact.
+ */
 function namedElements(configuration: XmlElement): readonly NamedElement[] {
   const sections = childElements(configuration);
   return [
@@ -63,7 +72,10 @@ function nameOf(element: XmlElement): readonly NamedElement[] {
   return [{ own, key: keyOf(element.name, element.attributes['id'] ?? ''), element }];
 }
 
-/** Every id must be used once, whatever the element; a reference finds an element only alone (A1.2). */
+/**
+ * Creates a read context. IDs must be unique across all element types, and a reference resolves only if its target is
+ * unique (A1.2).
+ */
 export function newCibReadContext(configuration: XmlElement): CibReadContext {
   const ids = new Set<string>();
   const byKey = new Map<string, XmlElement | undefined>();
@@ -78,8 +90,8 @@ export function newCibReadContext(configuration: XmlElement): CibReadContext {
 }
 
 /**
- * Reads an element, or knows it: one that refers to no other and has no fault is read alike in every document
- * that has it.
+ * Wraps a reader with a cache. An element is cached only if it has no references and no errors, because it then reads
+ * the same in every document that contains it.
  */
 export function readOnce<Value extends object>(
   known: WeakMap<XmlElement, Value>,
@@ -97,7 +109,7 @@ export function readOnce<Value extends object>(
   };
 }
 
-/** The one element of this name and id; undefined for none, and for several. */
+/** Returns the element with this name and ID, or undefined unless there is exactly one. */
 export function findUniqueElement(
   context: CibReadContext,
   name: string,
@@ -122,7 +134,10 @@ export function cibAttributeFault(
   };
 }
 
-/** The element itself, or the one its `id-ref` leads to; undefined (and a fault) where it leads nowhere. */
+/**
+ * Returns the target of the element's `id-ref`, or the element itself if it has none. If the reference cannot be
+ * resolved, records an error and returns undefined.
+ */
 export function resolveIdRef(context: CibReadContext, element: XmlElement): XmlElement | undefined {
   let current = element;
   for (let depth = 0; depth < REFERENCE_DEPTH_MAX; depth += 1) {
@@ -140,7 +155,10 @@ export function resolveIdRef(context: CibReadContext, element: XmlElement): XmlE
   return undefined;
 }
 
-/** The score in `attribute`, `fallback` where there is none; undefined, and a fault, where it is no score. */
+/**
+ * Returns the score in `attribute`, or `fallback` if it is absent. An invalid score is recorded as an error, and
+ * yields undefined if it cannot be parsed at all.
+ */
 export function readScoreAttribute(
   context: CibReadContext,
   element: XmlElement,
@@ -158,7 +176,10 @@ export function readScoreAttribute(
   return read;
 }
 
-/** The role in `attribute`; undefined, and a fault, where it is none. No attribute: `any`. */
+/**
+ * Returns the role in `attribute`, or `any` if it is absent. For an invalid role, records an error and returns
+ * undefined.
+ */
 export function readRoleAttribute(
   context: CibReadContext,
   element: XmlElement,
@@ -174,7 +195,7 @@ export function readRoleAttribute(
   return role;
 }
 
-/** The word in `attribute`, which stays as it is written; a fault where it is none of `words`. */
+/** Returns the value of `attribute` as written, and records an error if it is not one of `words`. */
 export function readCibWordAttribute(
   context: CibReadContext,
   element: XmlElement,

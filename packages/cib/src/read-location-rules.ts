@@ -1,4 +1,4 @@
-/** The rules of a location constraint, with what older syntax said beside them made part of them (A1.1.3). */
+/** Reads the rules of a location constraint, converting legacy syntax such as `lifetime` into rules (A1.1.3). */
 import type { Rule, RuleExpression } from './model.ts';
 import type { CibReadContext } from './read-context.ts';
 import { readRule } from './read-nvsets.ts';
@@ -7,7 +7,7 @@ import type { XmlElement } from './xml.ts';
 
 type LocationRules =
   | { readonly kind: 'none' }
-  /** `replacesNode`: node and score of the constraint are said by the rules. */
+  /** `replacesNode` is true if the rules replace the constraint's own node and score. */
   | { readonly kind: 'rules'; readonly rules: readonly Rule[]; readonly replacesNode: boolean };
 
 export function readLocationRules(context: CibReadContext, element: XmlElement): LocationRules {
@@ -37,7 +37,7 @@ export function readLocationRules(context: CibReadContext, element: XmlElement):
   return { kind: 'rules', rules: [inner], replacesNode: true };
 }
 
-/** `rule`, but only in those times; its score and role are the whole rule's. */
+/** Restricts `rule` to the given times. The combined rule takes over its score and role. */
 function bound(rule: Rule, times: RuleExpression, id: string): Rule {
   const { role, score, scoreAttribute } = rule;
   return { ...ruleOf(id, [{ kind: 'rule', rule }, times]), role, score, scoreAttribute };

@@ -1,4 +1,4 @@
-/** Blocks of name-value pairs and the rules on them. */
+/** Reads sets of name-value pairs and their rules. */
 import { appendItem, ZERO_SCORE } from '@holdfast/base';
 import type { NvPair, NvSet, Rule, RuleExpression } from './model.ts';
 import {
@@ -10,10 +10,10 @@ import {
 import { childElements } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-/** Most of what may have sets has none. */
+/** A shared empty list, because most elements have no sets. */
 const NO_SETS: readonly NvSet[] = [];
 
-/** All sets of one tag below `parent`, references resolved, in document order. */
+/** Returns all sets with the given tag under `parent`, in document order and with references resolved. */
 export function readNvSets(
   context: CibReadContext,
   parent: XmlElement | undefined,
@@ -44,7 +44,7 @@ function readNvSet(context: CibReadContext, set: XmlElement): NvSet {
   };
 }
 
-/** A rule that cannot be read holds for nothing: better than holding for everything. */
+/** Replaces an invalid rule. Never matching is safer than always matching. */
 const NEVER: Rule = {
   id: '',
   booleanOp: 'and',
@@ -63,18 +63,18 @@ function readPairs(context: CibReadContext, set: XmlElement): readonly NvPair[] 
     const name = child.attributes['name'] ?? target.attributes['name'];
     const { id = '', value } = target.attributes;
     if (name === undefined) context.faults.push(cibAttributeFault(child, 'name', 'is missing'));
-    // A pair without a value is as good as none (A0.13).
+    // A pair without a value is ignored (A0.13).
     if (name !== undefined && value !== undefined) pairs = appendItem(pairs, { id, name, value });
   }
   return pairs;
 }
 
-/** Conditions of one rule, those of rules referred to included: they may refer to each other in circles. */
+/** Maximum number of conditions in a rule, including referenced rules. This bounds circular references. */
 const CONDITIONS_MAX = 1000;
 
 type Budget = { conditionsLeft: number };
 
-/** The rule, references resolved; undefined, and a fault, where it cannot be read. */
+/** Returns the rule with references resolved. If it cannot be read, records an error and returns undefined. */
 export function readRule(
   context: CibReadContext,
   element: XmlElement,

@@ -1,4 +1,4 @@
-/** Resources: primitives with their templates, groups, clones, bundles. */
+/** Reads resources: primitives with their templates, groups, clones and bundles. */
 import { appendItem } from '@holdfast/base';
 import type { Bundle, Clone, Group, NvSet, OpEntry, Primitive, Resource } from './model.ts';
 import {
@@ -72,10 +72,13 @@ function base(
   };
 }
 
-/** Classes that were given up with schema 4.0 (A1.1.3). */
+/** Agent classes that were removed in schema 4.0 (A1.1.3). */
 const GONE_CLASSES: readonly string[] = ['nagios', 'upstart'];
 
-/** A primitive over its template: the template's sets stand first, so that its own win (A1.5.2). */
+/**
+ * Reads a primitive and merges it with its template. The template's sets come first, so that the primitive's own take
+ * precedence (A1.5.2).
+ */
 function readPrimitive(context: CibReadContext, element: XmlElement): Primitive | undefined {
   const templateId = element.attributes['template'];
   const template =
@@ -118,7 +121,10 @@ function readLayers(
   return template === undefined ? own : [...readNvSets(context, template, tag), ...own];
 }
 
-/** `source` is the template where there is one: it alone says which agent. */
+/**
+ * Reads the agent from `source`. If the primitive has a template, `source` is the template, which alone determines
+ * the agent.
+ */
 function readAgent(
   context: CibReadContext,
   element: XmlElement,
@@ -145,7 +151,10 @@ function readAgent(
   return { class: standard, provider, type };
 }
 
-/** `requires` on a start or promote operation was the resource's once: it stands before its other sets. */
+/**
+ * Converts a legacy `requires` on a start or promote operation to a resource meta-attribute, placed before the
+ * resource's other sets.
+ */
 function impliedRequires(
   id: string,
   operations: readonly OpEntry[],
@@ -160,7 +169,9 @@ function impliedRequires(
   return sets;
 }
 
-/** A primitive's op replaces that of its template with the same name and role (A1.5.2). */
+/**
+ * Merges operations. A primitive's operation replaces the template's operation with the same name and role (A1.5.2).
+ */
 function mergeOperations(
   own: readonly OpEntry[],
   inherited: readonly OpEntry[],

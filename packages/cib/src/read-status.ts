@@ -1,4 +1,4 @@
-/** The status section: from XML to the typed model, and back as Pacemaker writes it. */
+/** Converts the status section between XML, in Pacemaker's format, and the typed model. */
 import { type AgentName, type NodeName, nodeName } from '@holdfast/base';
 import { cibElementId } from './element-id.ts';
 import { parseBoolean } from './literals.ts';
@@ -12,7 +12,10 @@ import type {
 import { childElements, newXmlElement, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-/** By the `<lrm_resources>` around them: what was read already, and is not in the tree. */
+/**
+ * Resource histories that were extracted during parsing and are not in the tree, keyed by their enclosing
+ * `<lrm_resources>`.
+ */
 export type ExtractedHistories = ReadonlyMap<XmlElement, readonly ResourceHistory[]>;
 
 export function readCibStatus(
@@ -30,7 +33,7 @@ export function readCibStatus(
   };
 }
 
-/** `true`, `false`, or the time since when (newer Pacemaker; 0 means no). */
+/** Parses a flag that is either a boolean or, in newer Pacemaker versions, a timestamp, with 0 meaning false. */
 function presence(text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined;
   const flag = parseBoolean(text);
@@ -69,7 +72,7 @@ function nameOf(text: string | undefined): NodeName | undefined {
   return text === undefined || text === '' ? undefined : nodeName(text);
 }
 
-/** A time in place of a flag; 0 and 1 are flags. */
+/** Returns the timestamp if the attribute holds one instead of a flag. 0 and 1 are flags. */
 function sinceOf<Key extends string>(
   key: Key,
   text: string | undefined,
@@ -78,7 +81,7 @@ function sinceOf<Key extends string>(
   return since > 1 ? ({ [key]: since } as Partial<Readonly<Record<Key, number>>>) : {};
 }
 
-/** Of several sets the last counts first, as everywhere (A0.13). */
+/** Reads transient attributes. If there are several sets, the last one takes precedence, as usual (A0.13). */
 function readTransient(state: XmlElement, tag: string): Readonly<Record<string, string>> {
   const found = new Map<string, string>();
   const section = firstChild(state, 'transient_attributes');
@@ -112,7 +115,10 @@ export function readResourceHistory(resource: XmlElement): ResourceHistory {
   };
 }
 
-/** Thousands of histories name the same few agents: by type, the one that was read last. */
+/**
+ * The most recently read agent for each type. Thousands of histories refer to the same few agents and can share these
+ * objects.
+ */
 const agents = new Map<string, AgentName>();
 const AGENTS_MAX = 1000;
 
@@ -138,7 +144,7 @@ function readEntry(op: XmlElement): HistoryEntry {
     id,
     task: attributes['operation'] ?? '',
     intervalMs: number(attributes['interval'], 0),
-    // Mostly the same text: one of them is enough.
+    // The key usually equals the ID, so share the string.
     operationKey: filed === undefined || filed === id ? id : filed,
     callId: number(attributes['call-id'], -1),
     rc: number(attributes['rc-code'], -1),
@@ -162,7 +168,7 @@ function readEntry(op: XmlElement): HistoryEntry {
   };
 }
 
-/** What stands behind the colon of that number, up to the next one. */
+/** Returns the colon-separated field at the zero-based index `colons`. */
 function partOf(text: string, colons: number): string | undefined {
   let from = 0;
   for (let count = 0; count < colons; count += 1) {
@@ -173,7 +179,7 @@ function partOf(text: string, colons: number): string | undefined {
   return text.slice(from, end < 0 ? text.length : end);
 }
 
-/** A whole number in decimal digits. */
+/** Parses a decimal integer, or returns `fallback` if the text is not one. */
 function number(text: string | undefined, fallback: number): number {
   if (text === undefined) return fallback;
   const first = text.startsWith('-') ? 1 : 0;
@@ -204,7 +210,7 @@ function readTicket(ticket: XmlElement): TicketState {
   };
 }
 
-/** The section as `cibadmin --query` would show it. */
+/** Returns the status section as `cibadmin --query` would show it. */
 export function statusToXml(status: CibStatus): XmlElement {
   const nodes = status.nodes.map(nodeStateToXml);
   if (status.tickets.length === 0) return newXmlElement('status', {}, nodes);
@@ -292,7 +298,7 @@ function historyToXml({
   );
 }
 
-/** What was not recorded is not written; a number below its smallest meaning says so. */
+/** Converts a history entry to XML. A number below its smallest valid value means "not recorded" and is omitted. */
 function entryToXml(entry: HistoryEntry): XmlElement {
   const given = (value: number, least: number): string | undefined =>
     value < least ? undefined : String(value);

@@ -1,4 +1,4 @@
-/** A whole CIB, read: the document, its version, the typed configuration and status. */
+/** Reads a complete CIB: the document, its version, and the typed configuration and status. */
 import { fail, type NodeName, nodeName, ok, type Result, ZERO_SCORE } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import type { Configuration, FencingLevel, NodeEntry, CibVersion } from './model.ts';
@@ -21,9 +21,9 @@ import { parseXml, type XmlFault } from './xml-parse.ts';
 import { childElements, firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-/** Everything a decision is made from. */
+/** The complete input of a scheduler decision. */
 export type Cib = {
-  /** Of the `<cib>` element. */
+  /** The attributes of the `<cib>` element. */
   readonly attributes: XmlElement['attributes'];
   readonly version: CibVersion;
   readonly configuration: Configuration;
@@ -47,7 +47,10 @@ export function describeCibReadFault(fault: CibReadFault): string {
 
 export type CibDocument = {
   readonly cib: Cib;
-  /** The document, perhaps without the histories in its status; nothing in `cib` keeps it in memory. */
+  /**
+   * The document, possibly without the histories in its status section. `cib` holds no reference that keeps it in
+   * memory.
+   */
   readonly root: XmlElement;
   readonly faults: readonly CibFault[];
 };
@@ -62,7 +65,7 @@ export function readCib(text: string): Result<CibDocument, CibReadFault> {
   return ok(readCibElement(root, histories));
 }
 
-/** The same from a `<cib>` that is parsed already. */
+/** Like `readCib`, but for a `<cib>` element that is already parsed. */
 export function readCibElement(root: XmlElement, histories?: ExtractedHistories): CibDocument {
   const { configuration, faults } = readConfiguration(root);
   const dc = root.attributes['dc-uuid'];
@@ -85,8 +88,8 @@ type ReadConfiguration = {
 const known = new WeakMap<XmlElement, ReadConfiguration>();
 
 /**
- * The configuration below `<cib>`; what cannot be read is left out and named. Whoever verifies, simulates and
- * stores the same one has it read once.
+ * Reads the configuration of a `<cib>`. Invalid parts are skipped and reported. The result is cached, so verifying,
+ * simulating and storing the same configuration reads it only once.
  */
 export function readConfiguration(cib: XmlElement): ReadConfiguration {
   const section = firstChild(cib, 'configuration');
@@ -157,7 +160,7 @@ function readNodes(context: CibReadContext, section: XmlElement | undefined): re
   return nodes;
 }
 
-/** Levels beyond it were never tried by the reference either. */
+/** The highest fencing level. Pacemaker never tries higher levels either. */
 const LEVEL_MAX = 9;
 
 function readLevels(

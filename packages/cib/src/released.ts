@@ -1,4 +1,4 @@
-/** Names of 0.1.0 that have another name now, kept so that code written against them still works. */
+/** Aliases for exports that were renamed after 0.1.0, so that code written against that version still works. */
 import { type Milliseconds, milliseconds, parseDurationLeniently } from '@holdfast/base';
 import { integerPrefix, parseBoolean } from './literals.ts';
 import type { CibFault } from './fault.ts';
@@ -60,7 +60,7 @@ export { newXmlElement as element } from './xml-walk.ts';
 export { expectedOptionValue as expectation } from './option-faults.ts';
 export { parseDurationLeniently as readDuration } from '@holdfast/base';
 
-/** A cluster property as written, or its default; `clusterOption` answers with its type. */
+/** Returns a cluster property as written, or its default. Use `clusterOption` for a typed value. */
 export function property(
   configuration: Configuration,
   name: string,
@@ -84,7 +84,7 @@ export function integerProperty(configuration: Configuration, name: string): num
   return integerPrefix(property(configuration, name) ?? '0') ?? 0;
 }
 
-/** What a running cluster knows besides. `crm verify` reckons with it, and this room no more. */
+/** Additional information from a running cluster. `crm verify` uses it, but this package no longer does. */
 export type Surroundings = { readonly ringAddresses: readonly string[] };
 
 export const verify: (cib: XmlElement, surroundings?: Surroundings) => readonly CibFault[] =

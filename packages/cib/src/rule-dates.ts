@@ -1,4 +1,4 @@
-/** Does a date expression hold now (A1.11.3)? */
+/** Evaluates date expressions (A1.11.3). */
 import {
   addRuleDuration,
   type DateSpecFields,
@@ -10,7 +10,7 @@ import { integerPrefix } from './literals.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-/** `now` and the zone that dates without one are meant in; both in seconds. */
+/** The current time, and the UTC offset for dates without a time zone. Both are in seconds. */
 export type RuleDateContext = { readonly nowSeconds: number; readonly offsetSeconds: number };
 
 export function ruleDateHolds(expression: XmlElement, context: RuleDateContext): boolean {
@@ -38,9 +38,8 @@ export function ruleDateHolds(expression: XmlElement, context: RuleDateContext):
 }
 
 /**
- * The earliest moment after now, in seconds, at which the expression may come to hold or cease to:
- * decisions made by it must be checked again then. Undefined where that never happens, and for `date_spec`,
- * which the regular recheck looks after.
+ * Returns the next time, in seconds, at which the expression's result may change, so that decisions based on it must
+ * be rechecked. Returns undefined if it never changes, and for `date_spec`, which the periodic recheck covers.
  */
 export function nextRuleDateChange(
   expression: XmlElement,
@@ -54,7 +53,7 @@ export function nextRuleDateChange(
   return ahead.length === 0 ? undefined : Math.min(...ahead);
 }
 
-/** `gt` begins behind its start, `lt` ends at its end, a range holds at both of its ends. */
+/** Returns the times at which the result changes. `gt` and `lt` exclude their bound, and a range includes both ends. */
 function edgesOf(
   operation: string,
   start: number | undefined,
@@ -82,7 +81,7 @@ function dateAt(
   return text === undefined ? undefined : parseRuleDate(text, offsetSeconds);
 }
 
-/** A bound that is given but is no date makes the range hold never: better than for ever. */
+/** Evaluates a range. A range with an invalid bound never matches, which is safer than matching forever. */
 function rangeHolds(expression: XmlElement, context: RuleDateContext, now: number): boolean {
   const start = dateAt(expression, 'start', context);
   const end = endOf(expression, start, context);
@@ -125,7 +124,7 @@ const FIELDS = [
   'weekdays',
 ] as const satisfies readonly (keyof DateSpecFields)[];
 
-/** Every given field must contain the moment. */
+/** Returns whether the time is within the range of every specified field. */
 function specHolds(spec: XmlElement, now: DateSpecFields): boolean {
   return FIELDS.every((field) => {
     const range = spec.attributes[field];
@@ -133,7 +132,7 @@ function specHolds(spec: XmlElement, now: DateSpecFields): boolean {
   });
 }
 
-/** `N`, `N-M`, `N-`, `-M`; anything else contains nothing. */
+/** Tests a range of the form `N`, `N-M`, `N-` or `-M`. Any other form matches nothing. */
 function inRange(range: string, value: number): boolean {
   const match = /^(\d{1,9})?(-)?(\d{1,9})?$/.exec(range);
   if (match === null) return false;

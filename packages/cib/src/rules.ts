@@ -1,23 +1,25 @@
-/** Does a rule hold? Attribute, date, operation and resource expressions (A1.11). */
+/** Evaluates rules with attribute, date, operation and resource expressions (A1.11). */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { parseDurationLeniently } from './literals.ts';
 import type { Rule, RuleExpression } from './model.ts';
 import { type RuleDateContext, ruleDateHolds, nextRuleDateChange } from './rule-dates.ts';
 
-/** What a rule is asked about; what is absent makes the expressions about it not hold. */
+/** The input for evaluating a rule. If a field is absent, expressions that need it do not match. */
 export type RuleContext = {
-  /** Of the node in question; absent: no attribute is defined. */
+  /** The attributes of the node being evaluated. If absent, no attribute is defined. */
   readonly nodeAttributes?: ReadonlyMap<string, string>;
   readonly op?: { readonly name: string; readonly intervalMs: number };
   readonly resource?: { readonly class: string; readonly provider: string; readonly type: string };
   /** Instance parameters and meta-attributes, for `value-source`. */
   readonly parameters?: ReadonlyMap<string, string>;
   readonly meta?: ReadonlyMap<string, string>;
-  /** What the pattern of the location constraint matched: `%0` is the whole, `%1` its first group. */
+  /** The submatches of the location constraint's pattern. `%0` is the whole match and `%1` is the first group. */
   readonly submatches?: readonly (string | undefined)[];
-  /** Wall-clock time; the same on every member that decides. */
+  /** The wall clock time, which must be the same on every member that evaluates the rule. */
   readonly now?: EpochMs;
-  /** East of Greenwich, in seconds: for dates without a zone, and `date_spec`. Absent: UTC. */
+  /**
+   * The offset east of Greenwich in seconds, used for dates without a time zone and for `date_spec`. Defaults to UTC.
+   */
   readonly utcOffsetSeconds?: number;
 };
 
@@ -27,7 +29,7 @@ export function ruleMatches(rule: Rule, context: RuleContext): boolean {
   return rule.booleanOp === 'and' ? rule.expressions.every(test) : rule.expressions.some(test);
 }
 
-/** The next moment at which a date in the rule changes what it says; undefined: none. */
+/** Returns the next time at which a date expression in the rule changes its result, or undefined if there is none. */
 export function nextRuleChange(rule: Rule, context: RuleContext): EpochMs | undefined {
   const dates = dateContext(context);
   if (dates === undefined) return undefined;
@@ -129,7 +131,10 @@ function orderHolds(
   }
 }
 
-/** `%0` to `%9`, where the constraint names its resources by a pattern; what did not match is empty. */
+/**
+ * Expands `%0` to `%9` if the constraint selects its resources by pattern. Unmatched groups expand to an empty
+ * string.
+ */
 export function expandSubmatches(text: string, { submatches }: RuleContext): string {
   if (submatches === undefined) return text;
   return text.replace(/%(\d)/g, (_, digit: string) => submatches[Number(digit)] ?? '');
@@ -153,7 +158,7 @@ function defaultType(
   return `${actual ?? ''}${wanted ?? ''}`.includes('.') ? 'number' : 'integer';
 }
 
-/** A missing side is less than any other; two missing ones are equal (A1.11.2). */
+/** Compares two values. A missing value is less than any other, and two missing values are equal (A1.11.2). */
 function compareValues(
   actual: string | undefined,
   wanted: string | undefined,
@@ -174,7 +179,7 @@ function compareValues(
   }
 }
 
-/** By the number each begins with; as text where one begins with none. */
+/** Compares two values by their leading numbers, or as text if either does not start with a number. */
 function compareNumbers(a: string, b: string, prefix: RegExp): number {
   const [left] = prefix.exec(a) ?? [];
   const [right] = prefix.exec(b) ?? [];

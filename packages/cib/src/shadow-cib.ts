@@ -1,18 +1,21 @@
-/** Which file stands for the cluster's CIB, where one does. */
+/** Determines which file, if any, is used in place of the live CIB. */
 
-/** Where Pacemaker keeps copies to try changes on. */
+/** The directory in which Pacemaker keeps shadow CIBs. */
 export const SHADOW_CIB_FOLDER = '/var/lib/pacemaker/cib';
 
 export function shadowCibPath(name: string, folder: string): string {
   return `${folder}/shadow.${name}`;
 }
 
-/** Beside a copy lies what it was copied from: a commit brings over what was changed in it, and nothing else. */
+/**
+ * Returns the path of the original from which a shadow CIB was copied. It is kept next to the copy, so that a commit
+ * applies only the changes made in the copy.
+ */
 export function shadowCibOriginPath(copy: string): string {
   return copy.replace(/[^/]*$/, '.$&.origin');
 }
 
-/** What `CIB_shadow` or `CIB_file` names; undefined: the cluster's own CIB is meant. */
+/** Returns the file that `CIB_shadow` or `CIB_file` selects, or undefined for the live CIB. */
 export function cibFileOfEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
   shadowFolder: string = SHADOW_CIB_FOLDER,
@@ -22,5 +25,5 @@ export function cibFileOfEnvironment(
   return path === '' ? undefined : path;
 }
 
-/** What says so in an environment. Programs that mean the cluster itself must not inherit it. */
+/** The environment variables that select a CIB file. Programs that must use the live cluster must not inherit them. */
 export const CIB_FILE_VARIABLES: readonly string[] = ['CIB_shadow', 'CIB_shadow_dir', 'CIB_file'];

@@ -1,29 +1,32 @@
 /**
- * The status section, typed: what nodes report, not what is configured. JSON-able, so that it can be sent
- * to a joining node. Field for field what `<node_state>` and `<lrm_rsc_op>` hold.
+ * The typed model of the status section, which holds what nodes report as opposed to what is configured. It can be
+ * serialized as JSON and sent to a joining node. Its fields correspond to those of `<node_state>` and `<lrm_rsc_op>`.
  */
 import type { AgentName, NodeName } from '@holdfast/base';
 
 /** One `<lrm_rsc_op>`: the last result of one operation of one resource on one node. */
 export type HistoryEntry = {
-  /** `<resource>_<task>_<interval ms>`; `…_last_failure_0` for a kept failure. */
+  /** `<resource>_<task>_<interval ms>`, or `…_last_failure_0` for a retained failure. */
   readonly id: string;
   readonly task: string;
   readonly intervalMs: number;
-  /** What the history entry is filed under: `web_monitor_10000`. */
+  /** The key of the operation, such as `web_monitor_10000`. */
   readonly operationKey: string;
-  /** -1: pending, or never given to an executor. */
+  /** The call ID, or -1 if the operation is pending or was never passed to an executor. */
   readonly callId: number;
-  /** The agent's exit code; -1 where none was recorded. */
+  /** The agent's exit code, or -1 if none was recorded. */
   readonly rc: number;
-  /** Numbers of C0.2: 0 Done, 1 Cancelled, 2 Timed out, 4 Error, …, -1 Pending, -2 none recorded. */
+  /**
+   * The execution status (C0.2), such as 0 (Done), 1 (Cancelled), 2 (Timed out), 4 (Error) or -1 (Pending). -2 means
+   * that none was recorded.
+   */
   readonly opStatus: number;
-  /** The exit code that would have been a success, from the transition key. */
+  /** The expected exit code, taken from the transition key. */
   readonly targetRc: number;
   /** `<action>:<transition>:<target rc>:<uuid>`. */
   readonly transitionKey: string;
   readonly exitReason: string;
-  /** Wall-clock seconds: when this rc was first seen; 0 where that was not recorded. */
+  /** The wall clock time in seconds at which this exit code was first seen, or 0 if it was not recorded. */
   readonly lastRcChange: number;
   readonly lastRun: number | undefined;
   readonly execMs: number;
@@ -36,7 +39,7 @@ export type HistoryEntry = {
   readonly onNode: NodeName | undefined;
   readonly migrateSource: string | undefined;
   readonly migrateTarget: string | undefined;
-  /** Version of the rules its digests were made by, where it is written. */
+  /** The feature set with which the entry's digests were computed, if recorded. */
   readonly featureSet: string | undefined;
 };
 
@@ -44,9 +47,9 @@ export type ResourceHistory = {
   readonly resource: string;
   readonly agent: AgentName;
   readonly container: string | undefined;
-  /** Wall-clock seconds since when it is kept for this node, which was shut down cleanly. */
+  /** The wall clock time in seconds since which the resource has been locked to this node after its clean shutdown. */
   readonly shutdownLock?: number;
-  /** In the order they are written in the status section. */
+  /** The entries, in the order in which they appear in the status section. */
   readonly ops: readonly HistoryEntry[];
 };
 
@@ -54,32 +57,35 @@ export type ResourceHistory = {
 export type CibNodeState = {
   readonly id: string;
   readonly name: NodeName;
-  /** The element gave no name: `name` is its id. */
+  /** Set if the element had no name, in which case `name` is its ID. */
   readonly isNameless?: boolean;
-  /** In the membership (`in_ccm`). Undefined: the section did not say. */
+  /** Whether the node is a member (`in_ccm`), or undefined if this is not recorded. */
   readonly inCluster: boolean | undefined;
-  /** Wall-clock seconds since when, where the section says so (newer Pacemaker). */
+  /** The wall clock time in seconds at which the node became a member, if recorded (newer Pacemaker versions). */
   readonly inClusterSince?: number;
-  /** Its daemon answers in the group (`crmd` online). */
+  /** Whether the node's daemon is online in the process group (`crmd`). */
   readonly daemonOnline: boolean | undefined;
-  /** `join`: `member`, `down`, `pending`, `banned`. */
+  /** The `join` attribute: `member`, `down`, `pending` or `banned`. */
   readonly join: string | undefined;
-  /** `expected`: `member` or `down`: did it leave by agreement? */
+  /** The `expected` attribute: `member`, or `down` if the node left cleanly. */
   readonly expected: string | undefined;
   readonly nodeFenced: string | undefined;
   readonly inMaintenance: boolean;
-  /** `transient_attributes`, flat: gone when the node leaves. */
+  /** The `transient_attributes` as a flat map. They are removed when the node leaves. */
   readonly transientAttributes: Readonly<Record<string, string>>;
-  /** Capacity the node itself reports; counts where nothing is configured. */
+  /** The capacity that the node reports itself. It applies if none is configured. */
   readonly transientUtilization?: Readonly<Record<string, string>>;
-  /** Newer values than those above, and private ones, for nobody who decides; null: unset. Not in the XML. */
+  /**
+   * Private values, and newer values that are not yet in effect. Null means unset. They are hidden from the scheduler
+   * and are not written to XML.
+   */
   readonly unpublishedAttributes?: Readonly<Record<string, string | null>>;
   readonly history: readonly ResourceHistory[];
-  /** True where the element says remote_node. */
+  /** Whether the element has `remote_node` set. */
   readonly remote: boolean;
 };
 
-/** Of a node that has said nothing yet. */
+/** Returns the state of a node that has not reported anything yet. */
 export function newCibNodeState(id: string, name: NodeName): CibNodeState {
   return {
     id,

@@ -1,4 +1,4 @@
-/** The options of the cluster as a whole; `table.ts` has the others. */
+/** The cluster-wide options. `option-table.ts` defines the others. */
 import {
   withCibOptionAliases,
   type CibOption,
@@ -7,7 +7,9 @@ import {
   withLegacyCibOptionValues,
 } from './option.ts';
 
-/** A delay that cannot be read must not count as none: in a cut both nodes would fence each other. */
+/**
+ * The value used for an invalid delay. It must not be zero, or both nodes would fence each other in a network split.
+ */
 const UNREADABLE_DELAY = '60s';
 
 /** Cluster properties (A1.3, C0.5). */

@@ -1,6 +1,6 @@
 /**
- * Options as typed values, derived from the one table: callers get a time, a number or a known word, never
- * the text as it was written.
+ * Typed access to options, derived from the option table. Callers get a duration, a number or a known keyword instead
+ * of the raw text.
  */
 import {
   type CibOption,
@@ -25,7 +25,7 @@ type Named<Table extends readonly CibOption[], Name> = Extract<
   { readonly name: Name }
 >;
 
-/** Where the table has no default, there may be no value. */
+/** The type of an option's value. It includes undefined if the table has no default. */
 type Read<Of> =
   Of extends CibOption<string, infer Type extends OptionType, infer Fallback>
     ? CibOptionValueOf<Type> | (Fallback extends '' ? undefined : never)
@@ -50,7 +50,7 @@ export type CibOperationOption<Name extends CibOperationOptionName> = Read<
   Named<typeof OP_ATTRIBUTES, Name>
 >;
 
-/** The values of one kind of set, merged: what `metaOf` and `unpack` answer. */
+/** The merged values of one kind of set, as returned by `metaAttributesOf` and `mergeNvSets`. */
 type Values = ReadonlyMap<string, string>;
 
 type Reader = {
@@ -83,7 +83,9 @@ const OPERATION = readersOf(OP_ATTRIBUTES);
 const NODE = readersOf(NODE_ATTRIBUTES);
 const ALERT = readersOf(ALERT_ATTRIBUTES);
 
-/** A cluster option, under whichever of its names it was written; `context.now` is for sets with dates. */
+/**
+ * Returns a cluster option, under whichever of its names it is set. `context.now` is needed for sets with date rules.
+ */
 export function clusterOption<Name extends CibClusterOptionName>(
   configuration: Configuration,
   name: Name,
@@ -92,7 +94,7 @@ export function clusterOption<Name extends CibClusterOptionName>(
   return read(CLUSTER, unpackProperties(configuration, context), name) as CibClusterOption<Name>;
 }
 
-/** As it is written, or the default where it cannot be read: for those who only pass it on to be shown. */
+/** Returns a cluster option as written, or its default if it is unset or invalid. Use this only for display. */
 export function clusterOptionText(
   configuration: Configuration,
   name: CibClusterOptionName,
@@ -106,7 +108,7 @@ export function clusterOptionText(
     : text;
 }
 
-/** A meta-attribute of a resource, from what `metaOf` answers. */
+/** Returns a resource meta-attribute from the result of `metaAttributesOf`. */
 export function metaOption<Name extends CibMetaOptionName>(
   meta: Values,
   name: Name,
@@ -114,7 +116,10 @@ export function metaOption<Name extends CibMetaOptionName>(
   return read(META, meta, name) as CibMetaOption<Name>;
 }
 
-/** As written; undefined where it is not: for options whose default depends on something else. */
+/**
+ * Returns a meta-attribute only if it is set explicitly. Use this for options whose default depends on something
+ * else.
+ */
 export function writtenMetaOption<Name extends CibMetaOptionName>(
   meta: Values,
   name: Name,
@@ -122,12 +127,12 @@ export function writtenMetaOption<Name extends CibMetaOptionName>(
   return readWritten(META, meta, name) as Written<Named<typeof META_ATTRIBUTES, Name>> | undefined;
 }
 
-/** An attribute of a node that the cluster itself reads. */
+/** Returns a node attribute that the cluster itself interprets. */
 export function nodeOption(attributes: Values, name: CibNodeOptionName): boolean {
   return read(NODE, attributes, name) === true;
 }
 
-/** A meta-attribute of an alert or a recipient, from their values merged. */
+/** Returns a meta-attribute of an alert or recipient from their merged values. */
 export function alertOption<Name extends AlertOptionName>(
   meta: Values,
   name: Name,
@@ -135,7 +140,7 @@ export function alertOption<Name extends AlertOptionName>(
   return read(ALERT, meta, name) as Read<Named<typeof ALERT_ATTRIBUTES, Name>>;
 }
 
-/** An option of an operation, from its attributes and the defaults merged. */
+/** Returns an operation option from its attributes merged with the defaults. */
 export function operationOption<Name extends CibOperationOptionName>(
   options: Values,
   name: Name,
@@ -143,7 +148,7 @@ export function operationOption<Name extends CibOperationOptionName>(
   return read(OPERATION, options, name) as CibOperationOption<Name>;
 }
 
-/** The same for one attribute that is at hand; undefined counts as not written. */
+/** Parses a single operation attribute. If `text` is undefined, returns the default. */
 export function operationOptionValue<Name extends CibOperationOptionName>(
   name: Name,
   text: string | undefined,
@@ -169,7 +174,7 @@ function read(
     : (parseOptionValue(reader.option, text) ?? reader.unreadable);
 }
 
-/** Under the first of its names that is written. */
+/** Returns the value under the first of the option's names that is set. */
 function textOf({ spellings }: CibOption, values: Values): string | undefined {
   for (const spelling of spellings) {
     const text = values.get(spelling);

@@ -1,4 +1,4 @@
-/** Access rules that do not say what they are meant to say. */
+/** Finds ACL rules that do not have their intended effect. */
 import type { CibFault } from './fault.ts';
 import { newXmlSelector, selectXmlWith, XPATH_TOO_EXPENSIVE } from './xpath/select.ts';
 import { childElements, firstChild } from './xml-walk.ts';
@@ -43,7 +43,7 @@ function checkPermission({ attributes }: XmlElement): readonly CibFault[] {
   return [];
 }
 
-/** Rules are evaluated for every request of their users, under the same limits as here. */
+/** Checks the XPath rules. They are evaluated for every request of their users, with the same limits as here. */
 function checkXPaths(cib: XmlElement, rules: readonly XmlElement[]): readonly CibFault[] {
   const withXPath = rules.filter(({ attributes }) => attributes['xpath'] !== undefined);
   if (withXPath.length === 0) return [];

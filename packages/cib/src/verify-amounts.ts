@@ -1,13 +1,15 @@
-/** How many instances and replicas are made at most: each is an object with a table of nodes. */
+/**
+ * Limits the number of clone instances and bundle replicas, because each one is an object with a table of all nodes.
+ */
 import { BUNDLE_REPLICAS_MAX } from './bundle-counts.ts';
 import type { CibFault } from './fault.ts';
 import { integerPrefix } from './literals.ts';
 import type { Configuration, Resource } from './model.ts';
 
-/** Of a clone; where there are more nodes, one for each node. */
+/** Maximum number of instances per clone. A cluster with more nodes than this may have one per node. */
 export const CLONE_INSTANCES_MAX = 250;
 
-/** More instances than that are not made, so it is reported. */
+/** Warns if a resource requests more instances than will be created. */
 export function verifyCibInstanceCounts(
   { nodes }: Configuration,
   resource: Resource,

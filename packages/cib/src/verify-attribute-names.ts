@@ -1,4 +1,4 @@
-/** Attributes of elements that are not read: a typing error, or something of another version. */
+/** Finds XML attributes that the cluster ignores, because they are misspelled or belong to another version. */
 import { nearestWord } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import { verifyObjectsOnce } from './verify-once.ts';
@@ -12,7 +12,7 @@ const CONTAINER =
 const DATE_PARTS =
   'seconds minutes hours monthdays weekdays yeardays months weeks years weekyears moon';
 
-/** What is read of each. Those of an `<op>` are options, and checked as such. */
+/** The known attributes of each element. Those of an `<op>` are options and are checked separately. */
 const KNOWN: Readonly<Record<string, readonly string[]>> = {
   cluster_property_set: ['score'],
   instance_attributes: ['score'],
@@ -51,7 +51,7 @@ const KNOWN: Readonly<Record<string, readonly string[]>> = {
   attribute: ['name'],
 };
 
-/** Old tools left some of these, which mean nothing. */
+/** Attributes that are allowed on any element. Some are meaningless leftovers from old tools. */
 const ANYWHERE = /^(id|id-ref|description|crm-debug-origin|xmlns|xml(ns)?:.*)$/;
 
 export function verifyCibAttributeNames(cib: XmlElement): readonly CibFault[] {

@@ -1,11 +1,11 @@
-/** Services that the cluster runs, and that the init system of a machine starts as well. */
+/** Finds cluster-managed services that a node's init system also starts. */
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
 import type { Configuration } from './model.ts';
 import { metaOption } from './typed-options.ts';
 import { metaAttributesOf } from './merged-attributes.ts';
 
-/** `units`: what systemd starts at boot on `node`. */
+/** Warns about managed resources that are among `units`, the units that systemd starts at boot on `node`. */
 export function verifyCibBootUnits(
   configuration: Configuration,
   node: string,

@@ -1,4 +1,4 @@
-/** Numbers of clones and bundles that do not fit each other. */
+/** Finds inconsistent settings of clones and bundles. */
 import type { CibFault } from './fault.ts';
 import type { Bundle, Clone, Configuration, Constraint, NvPair, Resource } from './model.ts';
 import { findOption } from './option.ts';
@@ -50,7 +50,10 @@ function checkNumbers(configuration: Configuration, clone: Clone): readonly CibF
   return faults;
 }
 
-/** The daemon in the container is asked over the network; without a way to it the bundle is left out. */
+/**
+ * Checks that a bundle with a primitive is reachable. The cluster contacts the daemon in the container over the
+ * network, and ignores the bundle if it cannot.
+ */
 function checkBundle({ id, network, child }: Bundle): readonly CibFault[] {
   const { 'ip-range-start': address, 'control-port': port } = network?.attributes ?? {};
   if (child === undefined || address !== undefined || port !== undefined) return [];
@@ -58,7 +61,10 @@ function checkBundle({ id, network, child }: Bundle): readonly CibFault[] {
   return [{ severity: 'error', element: id, attribute: 'network', value: '', what }];
 }
 
-/** Without it an instance waits for those on all nodes, and restarts with any of them. */
+/**
+ * Warns about ordered clones without `interleave`. Each instance then waits for the instances on all nodes, and
+ * restarts when any of them does.
+ */
 function checkInterleave(
   configuration: Configuration,
   clones: ReadonlyMap<string, Clone>,

@@ -1,4 +1,4 @@
-/** Constraints that are legal and can never have an effect, or forbid what they are about. */
+/** Finds constraints that are valid but can never have an effect, or that keep their resource from running at all. */
 import { INFINITY, MINUS_INFINITY } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
@@ -38,12 +38,12 @@ function checkSelf(constraint: Constraint): readonly CibFault[] {
   ];
 }
 
-/** What is not said is the same as for the first. */
+/** Returns `then-action`, which defaults to `first-action`. */
 function thenActionOf(pair: Extract<OrderConstraint['what'], { kind: 'pair' }>): string {
   return pair.thenAction ?? pair.firstAction;
 }
 
-/** Two that cannot both hold: the later one is named. */
+/** Finds pairs of contradictory constraints and reports the later one. */
 function checkOpposites(constraints: readonly Constraint[]): readonly CibFault[] {
   const seen = new Map<string, string>();
   return constraints.flatMap((constraint) => {
@@ -81,7 +81,7 @@ function keysOf({ kind, ...constraint }: Constraint): Keys | undefined {
   };
 }
 
-/** A role that a resource never has. */
+/** Finds constraints on a role that the resource can never have. */
 function checkRoles({ constraints, resources }: Configuration): readonly CibFault[] {
   const plain = new Set<string>();
   for (const top of resources) {
@@ -117,7 +117,7 @@ function checkRoles({ constraints, resources }: Configuration): readonly CibFaul
   });
 }
 
-/** `#uname eq` a node that does not exist, or two at once. */
+/** Finds rules that require `#uname eq` a nonexistent node, or two different nodes at once. */
 function checkRules(configuration: Configuration): readonly CibFault[] {
   const { constraints, nodes } = configuration;
   const known = new Set(configuredNodeNames(configuration).map((name) => name.toLowerCase()));
@@ -152,7 +152,7 @@ function namesIn({ expressions }: Rule): readonly string[] {
   );
 }
 
-/** Bans that leave no node: most often one that `move` or `ban` has left behind. */
+/** Finds resources that are banned from every node, usually because of a leftover `move` or `ban`. */
 function checkForbidden(configuration: Configuration): readonly CibFault[] {
   const { constraints, resources } = configuration;
   const names = configuredNodeNames(configuration).map((name) => name.toLowerCase());

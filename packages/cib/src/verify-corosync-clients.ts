@@ -3,7 +3,7 @@ import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
 import type { Configuration, Primitive } from './model.ts';
 
-/** By agent type or unit name, in lower case. */
+/** The affected services, keyed by lowercase agent type or unit name. */
 const SERVICES: ReadonlyMap<string, string> = new Map([
   ['controld', 'DLM'],
   ['dlm', 'DLM'],
@@ -16,7 +16,7 @@ const SERVICES: ReadonlyMap<string, string> = new Map([
   ['cmirrord', 'clustered LVM'],
 ]);
 
-/** By parameter and value, in lower case. */
+/** The affected services, keyed by lowercase `parameter=value`. */
 const PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['fstype=gfs2', 'GFS2'],
   ['fstype=ocfs2', 'OCFS2'],

@@ -1,4 +1,4 @@
-/** Settings that are allowed, and can cost data. */
+/** Finds settings that are valid but can cause data loss. */
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
 import type { Configuration, Primitive } from './model.ts';
@@ -25,7 +25,7 @@ function checkQuorumPolicy(configuration: Configuration): readonly CibFault[] {
   return [atProperty('no-quorum-policy', 'ignore', what)];
 }
 
-/** After a failed stop nobody knows whether it still runs. */
+/** Warns about `on-fail=ignore` on a stop, because the resource may still be running after a failed stop. */
 const checkStops = verifyPartOnce(({ operations }: Primitive): readonly CibFault[] =>
   operations
     .filter(

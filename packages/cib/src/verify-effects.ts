@@ -1,4 +1,4 @@
-/** Options that do nothing as long as another one is as it is, or do what nobody can want. */
+/** Finds options that another option makes ineffective, or whose effect is almost certainly unwanted. */
 import type { CibFault } from './fault.ts';
 import { everyResource } from './every-resource.ts';
 import type { Configuration, NvPair, NvSet } from './model.ts';
@@ -52,7 +52,7 @@ const OF_CLUSTER: Readonly<
       : 'a node that has not been seen yet is assumed to be off, so its resources can be started twice; remove this option',
 };
 
-/** No warning where the value is the default. */
+/** Returns the warning for a property, or undefined if it has none or is set to its default. */
 function withoutEffect(configuration: Configuration, { name, value }: NvPair): string | undefined {
   const option = CLUSTER_PROPERTIES.find((each) => each === findOption(CLUSTER_PROPERTIES, name));
   if (option === undefined || value === option.fallback) return undefined;
@@ -71,7 +71,7 @@ function checkUtilization(configuration: Configuration): readonly CibFault[] {
   return pair === undefined ? [] : warningOf(pair, what);
 }
 
-/** What an operation must say itself. */
+/** Attributes that must be set on each operation and cannot have a default. */
 const NO_DEFAULTS: ReadonlySet<string> = new Set(['name', 'interval', 'role']);
 
 function checkDefault(pair: NvPair): readonly CibFault[] {

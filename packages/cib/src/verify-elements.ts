@@ -1,4 +1,4 @@
-/** Elements that stand where nobody reads them: they would be accepted, and do nothing. */
+/** Finds misplaced elements, which would otherwise be accepted and silently ignored. */
 import type { CibFault } from './fault.ts';
 import { verifyObjectsOnce } from './verify-once.ts';
 import { childElements } from './xml-walk.ts';
@@ -8,7 +8,7 @@ const SETS = ['instance_attributes', 'meta_attributes'];
 const PAIRS = ['nvpair', 'rule', 'attributes'];
 const CONSTRAINT_PARTS = ['resource_set', 'lifetime'];
 
-/** What may stand in each; rules and access lists have readers of their own. */
+/** The allowed children of each element. Rules and ACLs are checked by their own readers. */
 const CHILDREN: Readonly<Record<string, readonly string[]>> = {
   configuration: [
     ...['crm_config', 'nodes', 'resources', 'constraints', 'rsc_defaults', 'op_defaults'],
@@ -21,7 +21,7 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
   instance_attributes: PAIRS,
   meta_attributes: PAIRS,
   utilization: PAIRS,
-  // Around the pairs in very old configurations.
+  // Very old configurations wrap the pairs in this element.
   attributes: ['nvpair'],
   nvpair: [],
   resources: ['primitive', 'template', 'group', 'clone', 'master', 'bundle'],
@@ -53,7 +53,10 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
   tag: ['obj_ref'],
 };
 
-/** `validate-with="none"` says that whoever wrote it answers for it. */
+/**
+ * Returns an error for each misplaced element. `validate-with="none"` disables this check and leaves the
+ * responsibility with the author.
+ */
 export function verifyCibElements(cib: XmlElement): readonly CibFault[] {
   if (cib.attributes['validate-with'] === 'none') return [];
   return childElements(cib, 'configuration').flatMap((each) => misplacedIn(each, undefined));
@@ -70,7 +73,7 @@ const misplacedIn = verifyObjectsOnce((parent, around): readonly CibFault[] => {
   );
 });
 
-/** Whoever reads these says it. */
+/** Sections whose readers already report unknown children. */
 const READ_STRICTLY: ReadonlySet<string> = new Set(['resources', 'constraints']);
 
 function misplaced(

@@ -1,4 +1,4 @@
-/** Options of resources that stand where the cluster does not look for them, or ask for what cannot be. */
+/** Finds resource options that are set where the cluster ignores them, or that request something impossible. */
 import { cibBundleCounts } from './bundle-counts.ts';
 import type { CibFault } from './fault.ts';
 import type { Configuration, NvPair, Resource } from './model.ts';
@@ -8,17 +8,17 @@ import { clusterOption, metaOption } from './typed-options.ts';
 import { mergeNvSets } from './merge-nvsets.ts';
 import { type CibOperationSurroundings, verifyCibOperations } from './verify-operations.ts';
 
-/** What only a clone has. */
+/** Meta-attributes that apply only to clones. */
 const OF_CLONES: ReadonlySet<string> = new Set([
   ...['clone-max', 'clone-min', 'clone-node-max', 'globally-unique', 'interleave', 'notify'],
   ...['promotable', 'promoted-max', 'promoted-node-max', 'master-max', 'master-node-max'],
 ]);
 
-/** `isPromotableCibResource`: it is, or is inside, what can be promoted. */
+/** The context of a resource. `isPromotable` is true if it is, or is inside, a promotable resource. */
 type Around = { readonly isInClone: boolean; readonly isPromotable: boolean };
 
 type Checked = { readonly key: string; readonly faults: readonly CibFault[] };
-/** A resource that stayed, among surroundings that stayed, has the same faults. */
+/** Cached results. A resource has the same problems as long as neither it nor its surroundings change. */
 const checked = new WeakMap<Resource, Checked>();
 
 export function verifyMisplacedCibOptions(configuration: Configuration): readonly CibFault[] {
@@ -78,7 +78,7 @@ function warning({ id, name, value }: NvPair, what: string): CibFault {
   return { severity: 'warning', element: id, attribute: name, value, what };
 }
 
-/** A meta-attribute among the parameters is given to the agent, which does not know it. */
+/** Finds meta-attributes among the parameters. They are passed to the agent, which does not know them. */
 function checkParameters({ instance }: Resource): readonly CibFault[] {
   return instance.flatMap(({ pairs }) =>
     pairs
@@ -100,7 +100,7 @@ function checkCloneOptions(resource: Resource, { isInClone }: Around): readonly 
   );
 }
 
-/** A1.6.3. */
+/** Warns about a `target-role` of Promoted or Unpromoted on a resource that cannot be promoted (A1.6.3). */
 function checkRole(resource: Resource, around: Around): readonly CibFault[] {
   const role = metaOption(mergeNvSets(resource.meta), 'target-role');
   const can = around.isPromotable || isPromotableCibResource(resource);

@@ -1,6 +1,6 @@
 /**
- * What the configuration may hold, and no daemon carries out: it is named, not refused, so that the cluster of
- * a Pacemaker can be taken over. Whoever carries something of it out deletes its entry here, and its row in
+ * Configuration features that are accepted but not implemented. They cause warnings instead of errors, so that an
+ * existing Pacemaker cluster can be taken over. When you implement one, delete its entry here and its row in
  * docs/roadmap.md.
  */
 import { everyResource } from './every-resource.ts';
@@ -12,10 +12,10 @@ import { CLUSTER_PROPERTIES, OP_ATTRIBUTES } from './option-table.ts';
 type Place = Pick<CibFault, 'element' | 'attribute' | 'value'>;
 
 type NotCarriedOut = {
-  /** What the row of docs/roadmap.md begins with; absent: it stays as it is. */
+  /** The start of the feature's row in docs/roadmap.md. Absent if there is no plan to implement it. */
   readonly missing?: string;
   readonly find: (configuration: Configuration) => readonly Place[];
-  /** What happens instead, and the way out. */
+  /** The warning text, which says what happens instead and how to fix it. */
   readonly what: string;
 };
 
@@ -114,7 +114,7 @@ export const NOT_CARRIED_OUT: readonly NotCarriedOut[] = [
   },
 ];
 
-/** Agents whose metadata says `automatic="1"` of `on`. */
+/** Agents whose metadata declares `automatic="1"` for the `on` action. */
 const NEEDS_UNFENCING = /^fence_(scsi|mpath|compute)$/;
 
 export function verifyCibIsCarriedOut(configuration: Configuration): readonly CibFault[] {
@@ -125,7 +125,7 @@ export function verifyCibIsCarriedOut(configuration: Configuration): readonly Ci
 
 const primitives = new WeakMap<readonly Resource[], readonly Primitive[]>();
 
-/** Collected once for all entries of the table. */
+/** Returns all primitives. The result is cached and shared by all entries of the table. */
 function primitivesOf(resources: readonly Resource[]): readonly Primitive[] {
   const known = primitives.get(resources);
   if (known !== undefined) return known;
@@ -160,7 +160,7 @@ function deviceParameters(resources: readonly Resource[], name: string): readonl
     .flatMap(({ instance }) => pairsCalled(instance, name));
 }
 
-/** Cluster properties with another value than the default, under whichever name. */
+/** Returns the given cluster properties that have a non-default value, under any of their names. */
 function changedProperties(
   { properties }: Configuration,
   ...names: readonly string[]

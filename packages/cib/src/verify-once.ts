@@ -1,13 +1,13 @@
 /**
- * Checks that remember. A configuration is never changed in place, so that after a small change nearly all of
- * its objects are those of before, and what is wrong inside them is the same.
+ * Memoizes checks. A configuration is never modified in place, so after a small change nearly all of its objects are
+ * the same as before and have the same problems.
  */
 import type { CibFault } from './fault.ts';
 import type { XmlElement } from './xml.ts';
 
 type Faults = readonly CibFault[];
 
-/** For a check that looks at nothing but the part. */
+/** Memoizes a check that depends only on the given part. */
 export function verifyPartOnce<Part extends object>(
   check: (part: Part) => Faults,
 ): (part: Part) => Faults {
@@ -25,7 +25,10 @@ const OBJECTS: ReadonlySet<string> = new Set([
   ...['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'],
 ]);
 
-/** For a check that walks down the tree, and names what has no id by the nearest one `around` it. */
+/**
+ * Memoizes a recursive check per object. The check reports elements without an ID under the nearest enclosing ID,
+ * `around`.
+ */
 export function verifyObjectsOnce(
   check: (element: XmlElement, around: string | undefined) => Faults,
 ): typeof check {

@@ -1,4 +1,4 @@
-/** Operations that are valid, but do not do what was probably meant. */
+/** Finds operations that are valid but probably do not do what was intended. */
 import { formatDuration, milliseconds, nearestWord } from '@holdfast/base';
 import type { CibFault } from './fault.ts';
 import { parseDurationLeniently } from './literals.ts';
@@ -6,12 +6,12 @@ import type { Configuration, OpEntry, Primitive } from './model.ts';
 import { metaOption, operationOptionValue } from './typed-options.ts';
 import { metaAttributesOf } from './merged-attributes.ts';
 
-/** What counts of the rest of the configuration. */
+/** The parts of the remaining configuration that these checks depend on. */
 export type CibOperationSurroundings = Pick<Configuration, 'resourceDefaults'> & {
   readonly isFencingEnabled: boolean;
 };
 
-/** `isPromotableCibResource`: it can have the role Promoted. */
+/** Checks a primitive's operations. `isPromotable` is true if the primitive can have the Promoted role. */
 export function verifyCibOperations(
   surroundings: CibOperationSurroundings,
   primitive: Primitive,
@@ -40,7 +40,10 @@ const KNOWN_TASKS = [
   ...['migrate', 'migrate_to', 'migrate_from', 'status', 'validate-all', 'meta-data'],
 ];
 
-/** Results are filed by name and interval: of two operations that share both, only the first is done. */
+/**
+ * Checks operation names and intervals. Results are keyed by both, so of two operations that share them only the
+ * first runs.
+ */
 function checkTwins(operations: readonly OpEntry[]): readonly CibFault[] {
   const seen = new Map<string, OpEntry>();
   return operations.flatMap((op) => {
@@ -67,7 +70,7 @@ function checkTwins(operations: readonly OpEntry[]): readonly CibFault[] {
   });
 }
 
-/** From here on a bare number that ends in 000 was most likely meant as milliseconds. */
+/** At or above this value, a unitless number that ends in 000 was probably meant as milliseconds. */
 const LIKELY_MS = 5000;
 
 function checkTimes(op: OpEntry): readonly CibFault[] {
@@ -93,7 +96,7 @@ function checkTimes(op: OpEntry): readonly CibFault[] {
   return [...faults, at(op, 'timeout', timeout, what)];
 }
 
-/** B1.6.1: what cannot follow from this operation is not done, and the usual thing is. */
+/** Finds `on-fail` values that are invalid for the operation. The cluster uses the default instead (B1.6.1). */
 function checkOnFail(
   { isFencingEnabled }: CibOperationSurroundings,
   op: OpEntry,
@@ -115,7 +118,10 @@ function checkOnFail(
   return fault('fencing is disabled (stonith-enabled), so the resource is stopped instead');
 }
 
-/** A monitor without a role looks at what is started or unpromoted, never at what is promoted. */
+/**
+ * Checks that the resource has recurring monitors. A monitor without a role covers started and unpromoted instances,
+ * but never promoted ones.
+ */
 function checkWatching({ id, operations }: Primitive, isPromotable: boolean): readonly CibFault[] {
   const monitors = operations.filter(({ name }) => name === 'monitor');
   const recurring = monitors.filter((op) => intervalOf(op) > 0);
@@ -134,7 +140,7 @@ function checkWatching({ id, operations }: Primitive, isPromotable: boolean): re
   return [at(watched, 'role', watched.role ?? '', what)];
 }
 
-/** Failures that are forgotten before the next look never add up. */
+/** Warns if failures expire before the next monitor, because they then never accumulate. */
 function checkForgetting(
   surroundings: CibOperationSurroundings,
   primitive: Primitive,

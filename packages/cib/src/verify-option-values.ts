@@ -1,4 +1,4 @@
-/** Can the cluster read what is written, and does it know the names? */
+/** Checks that option names are known and that their values are valid. */
 import { nearestWord } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
@@ -74,7 +74,10 @@ function checkValue(
   return fault === undefined ? [] : [{ element, attribute, value, ...fault }];
 }
 
-/** Options at the wrong place are known by their full name only; anything near is a typing error. */
+/**
+ * Returns a hint for an unknown option. An exact match in another table means that it is misplaced, and a near match
+ * in this table means that it is misspelled.
+ */
 function hint(table: Table, name: string): string {
   const other = [CLUSTER, META, OPERATION].find(
     (each) => each !== table && name.includes('-') && findOption(each.options, name) !== undefined,
@@ -87,7 +90,7 @@ function hint(table: Table, name: string): string {
   return near === undefined ? '' : `; did you mean ${near}?`;
 }
 
-/** Most attributes of nodes are the administrator's own: only what the cluster reads is checked. */
+/** Checks only the node attributes that the cluster interprets. Most others are defined by the administrator. */
 function checkNodeAttributes(sets: readonly NvSet[]): readonly CibFault[] {
   return sets.flatMap(({ pairs }) =>
     pairs.flatMap(({ id, name, value }) => {
@@ -127,7 +130,7 @@ function checkCounts({ id, container }: Bundle): readonly CibFault[] {
   });
 }
 
-/** What agents and old versions put among an operation's options. */
+/** Operation options that belong to agents or old versions and are not checked. */
 const FOREIGN_OPTIONS: ReadonlySet<string> = new Set(['OCF_CHECK_LEVEL', 'prereq', 'trace_ra']);
 
 function checkOperations({ operations }: Primitive): readonly CibFault[] {

@@ -1,4 +1,4 @@
-/** Where resources may run: what keeps them from every node, or from the one that is left. */
+/** Finds placement settings that keep a resource from running on any node, or on the last remaining one. */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
@@ -47,7 +47,7 @@ function checkLocation(constraint: LocationConstraint): readonly CibFault[] {
   return [warning(id, 'node', node, what)];
 }
 
-/** With symmetric-cluster=false only what a location allows runs. */
+/** Finds resources that cannot run with symmetric-cluster=false, because no location constraint allows them. */
 function checkOptIn(configuration: Configuration): readonly CibFault[] {
   const { constraints, resources, tags } = configuration;
   if (clusterOption(configuration, 'symmetric-cluster')) return [];
@@ -83,10 +83,10 @@ const negativeStickiness = verifyPartOnce((sets: readonly NvSet[]): readonly Cib
   return [warning(pair.id, pair.name, pair.value, what)];
 });
 
-/** Classes whose agent is the service itself: there is one on each node. */
+/** Classes whose agent is the service itself, of which each node has only one. */
 const SERVICES: ReadonlySet<string> = new Set(['systemd', 'lsb', 'service']);
 
-/** Two resources that are one thing fight over it. */
+/** Finds pairs of resources that manage the same service and would interfere with each other. */
 function checkTwins({ resources }: Configuration): readonly CibFault[] {
   const seen = new Map<string, string>();
   return [...everyResource(resources)].flatMap((each) => {

@@ -1,4 +1,4 @@
-/** Do the names that the configuration mentions exist? */
+/** Checks that the names referred to in the configuration exist. */
 import { nearestWord } from '@holdfast/base';
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
@@ -44,7 +44,7 @@ function checkConstraint(constraint: Constraint, known: ReadonlySet<string>): re
     }));
 }
 
-/** Resources are searched at the top only, and nodes among those that are written down. */
+/** Checks patterns against top-level resources and explicitly configured nodes only. */
 function checkPatterns({
   constraints,
   fencingLevels,
@@ -71,7 +71,7 @@ function checkPatterns({
     }),
   ];
   if (budget.stepsLeft >= 0) return faults;
-  // Always the same fault, so that a stored configuration above the limit can still be changed.
+  // Always report the same error, so that a stored configuration that exceeds the limit can still be changed.
   const what = `the patterns of all constraints and fencing levels together are too expensive (limit: ${PATTERN_STEPS_MAX} steps); simplify them, or use tags`;
   const place = { element: 'constraints', attribute: 'rsc-pattern', value: '' };
   return [...faults, { ...place, severity: 'error', what }];
@@ -121,7 +121,10 @@ function mentionsOfSet({ resources }: ResourceSet): readonly Mention[] {
   return resources.map((value) => ({ attribute: 'resource_ref', value }));
 }
 
-/** A node may be configured before it first joins, so this is only a warning. */
+/**
+ * Checks a location constraint's node. An unknown node is only a warning, because a node may be configured before it
+ * first joins.
+ */
 function checkNode(constraint: Constraint, nodes: ReadonlySet<string>): readonly CibFault[] {
   if (constraint.kind !== 'location' || constraint.node === undefined) return [];
   return unknownNode({ element: constraint.id, attribute: 'node', value: constraint.node }, nodes);

@@ -1,4 +1,7 @@
-/** Can the tree be written as XML and be read again? What comes as data may hold what no file can. */
+/**
+ * Checks that a tree can be written as XML and read back. A tree that was received as data may contain text that XML
+ * cannot represent.
+ */
 import type { CibFault } from './fault.ts';
 import { verifyObjectsOnce } from './verify-once.ts';
 import { INVALID_XML_CHARACTERS } from './xml-format.ts';

@@ -1,4 +1,4 @@
-/** Everything wrong with a configuration, not the first thing only. */
+/** Verifies a configuration and reports all of its problems, not just the first. */
 import { everyResource } from './every-resource.ts';
 import type { CibFault } from './fault.ts';
 import type { Configuration } from './model.ts';
@@ -23,7 +23,7 @@ import { verifyCibOptionValues } from './verify-option-values.ts';
 import { firstChild } from './xml-walk.ts';
 import type { XmlElement } from './xml.ts';
 
-/** Reads the configuration below `<cib>`, and says all that is wrong or probably not meant. */
+/** Reads the configuration of a `<cib>` and returns all errors and warnings. */
 export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
   const { configuration, faults } = readConfiguration(cib);
   const resources = [...everyResource(configuration.resources)];
@@ -53,8 +53,8 @@ export function verifyConfiguration(cib: XmlElement): readonly CibFault[] {
 const unreadable = new WeakMap<XmlElement, readonly CibFault[]>();
 
 /**
- * What is left out, or counts as something else than it says: for a status, which is asked for again and
- * again while the configuration stays the same.
+ * Returns the parts of the configuration that are ignored or misread. The result is cached, because the status is
+ * requested repeatedly while the configuration stays the same.
  */
 export function unreadableOptionValues(cib: XmlElement): readonly CibFault[] {
   const section = firstChild(cib, 'configuration') ?? cib;

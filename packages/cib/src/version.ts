@@ -1,4 +1,4 @@
-/** `admin_epoch.epoch.num_updates`: which of two CIBs is newer. */
+/** Parses and compares CIB versions, which have the form `admin_epoch.epoch.num_updates`. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { CibVersion } from './model.ts';
 import type { XmlElement } from './xml.ts';
@@ -19,14 +19,17 @@ export function formatCibVersion({ adminEpoch, epoch, numUpdates }: CibVersion):
   return `${adminEpoch}.${epoch}.${numUpdates}`;
 }
 
-/** Below zero: `a` is older. */
+/** Compares two versions. A negative result means that `a` is older. */
 export function compareCibVersions(a: CibVersion, b: CibVersion): number {
   if (a.adminEpoch !== b.adminEpoch) return a.adminEpoch - b.adminEpoch;
   if (a.epoch !== b.epoch) return a.epoch - b.epoch;
   return a.numUpdates - b.numUpdates;
 }
 
-/** Why a change that was made from version `base` is too old; undefined: it is not. The status makes nothing stale. */
+/**
+ * Returns an error message if a change based on version `base` is stale, or undefined if it is not. Status updates do
+ * not make a change stale.
+ */
 export function staleCibBase(current: CibVersion, base: string): string | undefined {
   const [adminEpoch, epoch] = base.split('.');
   return `${adminEpoch ?? ''}.${epoch ?? ''}` === `${current.adminEpoch}.${current.epoch}`
@@ -34,7 +37,7 @@ export function staleCibBase(current: CibVersion, base: string): string | undefi
     : `the configuration is now at version ${formatCibVersion(current)}, but the change is based on ${base}; read it again and repeat the change`;
 }
 
-/** The version a `<cib>` element carries; what is missing or no number counts as 0. */
+/** Returns the version of a `<cib>` element. Missing or invalid components count as 0. */
 export function readCibVersion(cib: XmlElement): CibVersion {
   const number = (name: string): number => {
     const value = Number(cib.attributes[name] ?? '0');

@@ -1,7 +1,7 @@
-/** A tree to text: one tag a line, two blanks a level, as tools that read CIBs line by line expect. */
+/** Serializes a tree with one tag per line and two spaces per level, as tools that read CIBs line by line expect. */
 import type { XmlElement, XmlNode } from './xml.ts';
 
-/** Control characters, halves of surrogate pairs, and the two that are no characters. */
+/** Matches control characters, unpaired surrogates, and the noncharacters U+FFFE and U+FFFF. */
 export const INVALID_XML_CHARACTERS =
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 
@@ -20,30 +20,36 @@ function escapeAttribute(text: string): string {
   return xmlTextOf(text).replace(/[&<>"'\n\r\t]/g, (found) => ESCAPES[found] ?? found);
 }
 
-/** A carriage return would be read as a line feed; everything else in text is kept as it is. */
+/**
+ * Escapes text content. Carriage returns are escaped because they would be read back as line feeds; other whitespace
+ * is kept.
+ */
 function escapeText(text: string): string {
   return xmlTextOf(text).replace(/[&<>\r]/g, (found) => ESCAPES[found] ?? found);
 }
 
-/** What XML cannot say at all (an agent's message may hold anything) becomes a replacement character. */
+/** Replaces characters that XML cannot represent with U+FFFD. An agent's message may contain any character. */
 export function xmlTextOf(text: string): string {
   return text.replace(INVALID_XML_CHARACTERS, '\ufffd');
 }
 
-/** The first character that no XML can hold; undefined: there is none. */
+/** Returns the first character that XML cannot represent, or undefined if there is none. */
 export function findNonXmlCharacter(text: string): string | undefined {
   const at = text.search(INVALID_XML_CHARACTERS);
   return at < 0 ? undefined : text.charAt(at);
 }
 
-/** `indent` is in levels, not blanks. Ends with a line feed. */
+/** Serializes an element, ending with a line feed. `indent` is in levels, not spaces. */
 export function formatXml(element: XmlElement, indent = 0): string {
   const lines: string[] = [];
   write(element, indent, lines);
   return `${lines.join('\n')}\n`;
 }
 
-/** The same of a whole `<cib>`. What stands in its configuration is written once, however often the rest changes. */
+/**
+ * Like `formatXml`, but for a whole `<cib>`. The text of each configuration object is cached, so it is formatted only
+ * once however often the rest changes.
+ */
 export function formatCib(cib: XmlElement): string {
   if (isInline(cib)) return formatXml(cib);
   const lines = [`<${cib.name}${formatAttributes(cib)}>`];
@@ -52,7 +58,7 @@ export function formatCib(cib: XmlElement): string {
   return `${lines.join('\n')}\n</${cib.name}>\n`;
 }
 
-/** How deep a resource or a constraint stands in a `<cib>`. */
+/** The nesting depth of a resource or constraint in a `<cib>`. */
 const OBJECT_DEPTH = 3;
 const objectTexts = new WeakMap<XmlElement, string>();
 
@@ -66,12 +72,12 @@ function objectText(object: XmlElement): string {
   return text;
 }
 
-/** The same on one line, without anything between the tags: what checksums are made of. */
+/** Serializes an element on one line without whitespace between tags. Digests are computed from this form. */
 export function formatXmlCompactly(element: XmlElement): string {
   return inline(element);
 }
 
-/** `isKept`: the texts of objects are. */
+/** Appends a node's lines to `lines`. If `isKept` is true, the text of each object is cached. */
 function write(node: XmlNode, depth: number, lines: string[], isKept = false): void {
   if (isKept && depth === OBJECT_DEPTH && node.kind === 'element') {
     lines.push(objectText(node));
@@ -87,7 +93,10 @@ function write(node: XmlNode, depth: number, lines: string[], isKept = false): v
   lines.push(`${pad}</${node.name}>`);
 }
 
-/** Where there is text, blanks and line ends are content: nothing may be added. */
+/**
+ * Returns whether an element is written on one line. If it contains text, whitespace is significant and none may be
+ * added.
+ */
 function isInline(element: XmlElement): boolean {
   return element.children.length === 0 || element.children.some(({ kind }) => kind === 'text');
 }

@@ -1,16 +1,16 @@
-/** XML text to a tree, strictly: well-formed, no doctype, bounded depth and size. */
+/** A strict XML parser. Documents must be well-formed, have no doctype, and stay within the depth and size limits. */
 import { errorMessage, explainOddCharacter, fail, ok, type Result } from '@holdfast/base';
 import { SaxesParser } from 'saxes';
 import type { XmlElement, XmlNode } from './xml.ts';
 import { type XmlExtract, parsePlainXml } from './xml-plain.ts';
 
-/** Characters; a CIB of 20,000 resources is about 20 MB. */
+/** Maximum document length in characters. A CIB with 20,000 resources is about 20 MB. */
 const LENGTH_MAX = 64 * 1024 * 1024;
 const DEPTH_MAX = 100;
 
 export type XmlFault = { readonly line: number; readonly column: number; readonly what: string };
 
-/** The largest document accepted; callers that read from outside may set lower limits. */
+/** The size limits for a document. Callers that read external input may set lower ones. */
 export type XmlLimits = { readonly lengthMax: number; readonly depthMax: number };
 
 type Open = {
@@ -22,9 +22,9 @@ type Open = {
 class Refused extends Error {}
 
 /**
- * Parses one document. The fault names the line, counted from 1, and the column, counted from 0, at
- * which the parser could not go on. `extract`: where nothing in the document stands against it, these
- * elements are read at once, and are not in the tree.
+ * Parses one document. An error gives the line (from 1) and column (from 0) at which parsing failed. If the fast
+ * parser can handle the document, the elements selected by `extract` are converted immediately and omitted from the
+ * tree.
  */
 export function parseXml(
   text: string,
@@ -40,7 +40,7 @@ export function parseXml(
   return plain === undefined ? parseXmlStrictly(text, limits) : ok(plain);
 }
 
-/** Every kind of document; slower. */
+/** Parses with the general parser, which handles every kind of document but is slower. */
 export function parseXmlStrictly(text: string, limits: XmlLimits): Result<XmlElement, XmlFault> {
   const parser = new SaxesParser({ xmlns: false, position: true });
   const open: Open[] = [];
@@ -98,7 +98,7 @@ export function parseXmlStrictly(text: string, limits: XmlLimits): Result<XmlEle
     : ok(root);
 }
 
-/** Text and CDATA side by side are one text. */
+/** Appends text, merging adjacent text and CDATA into one node. */
 function addText(parent: Open | undefined, text: string): void {
   if (parent === undefined) return;
   const last = parent.children.at(-1);
@@ -107,7 +107,7 @@ function addText(parent: Open | undefined, text: string): void {
   parent.children.push({ kind: 'text', text: `${before ?? ''}${text}` });
 }
 
-/** Blanks between tags only lay the document out. */
+/** Returns false for whitespace between tags, which is only formatting. */
 function isContent(node: XmlNode): boolean {
   return node.kind !== 'text' || node.text.trim() !== '';
 }

@@ -1,4 +1,4 @@
-/** The inside of a tag in plain XML: names, attributes and their values. */
+/** Parses the inside of a tag for the fast XML parser: names, attributes and values. */
 
 const ENTITIES: Readonly<Record<string, string>> = {
   '&lt;': '<',
@@ -8,7 +8,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '&apos;': "'",
 };
 
-/** The five entities that XML itself has; undefined where there is any other. */
+/** Decodes the five predefined XML entities. Returns undefined if the text contains any other. */
 export function decodeXmlEntities(text: string): string | undefined {
   if (!text.includes('&')) return text;
   const entities = text.match(/&[^;&]*;?/g) ?? [];
@@ -17,41 +17,41 @@ export function decodeXmlEntities(text: string): string | undefined {
 }
 
 /**
- * A document of ASCII alone: what has a place in the text has the same place in the bytes, and is looked
- * at there, at a fraction of the time.
+ * An ASCII-only document. Offsets are the same in the text and in the bytes, so the parser can scan the bytes, which
+ * is much faster.
  */
 export type XmlParserSource = {
   readonly text: string;
   readonly bytes: Uint8Array;
-  /** The same bytes, to be looked at several at a time. */
+  /** A view of the same bytes, for comparing several at a time. */
   readonly view: DataView;
 };
 
-/** The last element of a name: most of the next ones are written the same way. */
+/** The layout of the most recent tag with a given name. Most later tags with that name have the same layout. */
 type Pattern = {
   readonly names: readonly string[];
   attributes: Readonly<Record<string, string>>;
-  /** Where its attributes begin, behind the name, and where the tag's end is. */
+  /** The offset after the element name at which the attributes start. `end` is the offset of the tag's end. */
   from: number;
   end: number;
-  /** Where the value of each begins, and where the quote behind it is. */
+  /** The offset at which each value starts. `ends` holds the offset of each closing quote. */
   readonly starts: number[];
   readonly ends: number[];
 };
 
-/** By the name of an element. */
+/** Patterns keyed by element name. */
 export type XmlTagPatterns = Map<string, Pattern>;
 
 type Written = {
   readonly attributes: Readonly<Record<string, string>>;
-  /** Where the `>` or `/` is that ends the tag. */
+  /** The offset of the `>` or `/` that ends the tag. */
   readonly end: number;
 };
 
 const QUOTE = 0x22;
 const APOSTROPHE = 0x27;
 
-/** Undefined where it is not plain. */
+/** Reads a tag's attributes. Returns undefined if the tag needs the strict parser. */
 export function readXmlAttributes(
   source: XmlParserSource,
   patterns: XmlTagPatterns,
@@ -64,9 +64,9 @@ export function readXmlAttributes(
 }
 
 /**
- * A copy of the last one's attributes, with what is different here: from one difference to the next all is
- * skipped. Undefined where more than values is different: the pattern is of no use then, and `readEach`
- * makes another.
+ * Reads a tag by copying the previous tag's attributes and updating the values that differ, skipping from one
+ * difference to the next. Returns undefined if anything other than values differs. The pattern is then invalid, and
+ * `readEach` creates a new one.
  */
 function readAlike(source: XmlParserSource, pattern: Pattern, from: number): Written | undefined {
   const { bytes } = source;
@@ -101,7 +101,10 @@ function readAlike(source: XmlParserSource, pattern: Pattern, from: number): Wri
   return { attributes, end: at };
 }
 
-/** From that attribute on: those that end before `place` are the same here. The first that does not. */
+/**
+ * Shifts the offsets of the unchanged attributes that end before `place`, starting at index `from`. Returns the index
+ * of the next attribute.
+ */
 function moveUntil({ starts, ends }: Pattern, from: number, place: number, ahead: number): number {
   let index = from;
   for (let end = ends[index]; end !== undefined && end < place; end = ends[index]) {
@@ -112,7 +115,10 @@ function moveUntil({ starts, ends }: Pattern, from: number, place: number, ahead
   return index;
 }
 
-/** From `from` to `end`: the first place where it is not the same as `ahead` bytes further on; or `end`. */
+/**
+ * Returns the first offset between `from` and `end` whose byte differs from the one `ahead` bytes later, or `end` if
+ * none does.
+ */
 function firstDifference(
   { bytes, view }: XmlParserSource,
   from: number,
@@ -126,7 +132,7 @@ function firstDifference(
   return at;
 }
 
-/** One by one; the next element of that name is expected to be written the same way. */
+/** Reads the attributes one by one, and records their layout as the pattern for the next element with this name. */
 function readEach(
   source: XmlParserSource,
   patterns: XmlTagPatterns,
@@ -161,19 +167,22 @@ function readEach(
   }
 }
 
-/** `>` or `/`. */
+/** Returns whether the byte at `at` is `>` or `/`. */
 function isTagEnd(bytes: Uint8Array, at: number): boolean {
   return bytes[at] === 0x3e || bytes[at] === 0x2f;
 }
 
-/** The place of the quote that ends the value; the end of the document where there is none. */
+/** Returns the offset of the value's closing quote, or the end of the document if there is none. */
 function valueEnd(bytes: Uint8Array, from: number, quote: number): number {
   let at = from;
   while (at < bytes.length && bytes[at] !== quote) at += 1;
   return at;
 }
 
-/** Undefined where the strict parser must look: blanks other than the space are normalized by it. */
+/**
+ * Returns an attribute value, or undefined if it needs the strict parser, for example to normalize whitespace other
+ * than spaces.
+ */
 function plainValue(
   { text, bytes }: XmlParserSource,
   start: number,
@@ -196,7 +205,7 @@ export function skipXmlBlanks(bytes: Uint8Array, from: number): number {
   return at;
 }
 
-/** Letters, digits, `_`, `-` and `.`; no digit, `-` or `.` in front. */
+/** Skips a name made of letters, digits, `_`, `-` and `.`. A name cannot start with a digit, `-` or `.`. */
 export function skipXmlName(bytes: Uint8Array, from: number): number {
   let at = from;
   for (;;) {

@@ -1,7 +1,7 @@
 /**
- * The plain kind of XML, read at several times the speed of the strict parser: ASCII, tags, attributes,
- * text and comments. Whatever else there is, and whatever is wrong, is left to the strict parser,
- * which also says what is wrong: both read the same document as the same tree.
+ * A fast parser for plain XML, meaning ASCII with only tags, attributes, text and comments. It is several times
+ * faster than the strict parser. Anything else, including every error, is left to the strict parser, which also
+ * produces the error messages. Both parsers produce the same tree for the same document.
  */
 import { appendItem } from '@holdfast/base';
 import {
@@ -24,12 +24,12 @@ type Open = {
   children: readonly XmlNode[];
 };
 
-/** Most elements have no children: they share this. */
+/** A shared empty list, because most elements have no children. */
 const CHILDLESS: readonly XmlNode[] = [];
 
 /**
- * Elements that are read as they end, and left out of the tree: of a long list only what is wanted stays
- * in memory. `into`: by the element around them, in document order.
+ * Selects elements that are converted as soon as they end and are omitted from the tree, so that only the needed data
+ * of a long list stays in memory. `into` receives the results in document order, keyed by parent element.
  */
 export type XmlExtract<Item> = {
   readonly name: string;
@@ -44,15 +44,15 @@ type Reading = {
   readonly depthMax: number;
   readonly open: Open[];
   readonly patterns: XmlTagPatterns;
-  /** By the name of an element: the one that began after it last. */
+  /** Maps each element name to the name of the element that most recently followed it. */
   readonly next: Map<string, string>;
-  /** The element that began last. */
+  /** The name of the most recently started element. */
   element: string;
   at: number;
   root: XmlElement | undefined;
 };
 
-/** The tree; undefined where the document is not plain, or not well-formed, or too deep. */
+/** Returns the tree, or undefined if the document is not plain XML, not well-formed, or too deeply nested. */
 export function parsePlainXml(
   text: string,
   depthMax: number,
@@ -76,10 +76,10 @@ export function parsePlainXml(
   return reading.open.length === 0 ? reading.root : undefined;
 }
 
-/** Undefined where not all of it is ASCII. */
+/** Returns the parser source, or undefined if the text is not entirely ASCII. */
 function sourceOf(text: string): XmlParserSource | undefined {
   const { length } = text;
-  // A zero behind the last character: nobody reads beyond the end.
+  // A trailing zero byte keeps scans from reading past the end.
   const bytes = new Uint8Array(length + 1);
   const { read, written } = new TextEncoder().encodeInto(text, bytes);
   return read === length && written === length
@@ -87,7 +87,7 @@ function sourceOf(text: string): XmlParserSource | undefined {
     : undefined;
 }
 
-/** Text up to the next tag, and the tag; false where the strict parser must look. */
+/** Reads the text up to the next tag, and that tag. Returns false if the strict parser is needed. */
 function readPiece(reading: Reading): boolean {
   const { source, open, at } = reading;
   const { text, bytes } = source;
@@ -113,7 +113,7 @@ function readPiece(reading: Reading): boolean {
 
 function readText(parent: Open | undefined, text: string): boolean {
   const last = parent?.children.at(-1);
-  // Text on both sides of a comment is kept to the blank by the strict parser alone.
+  // Only the strict parser preserves the exact whitespace of text on both sides of a comment.
   if (parent === undefined || last?.kind === 'text' || text.includes(']]>')) return false;
   if (OTHER_CHARACTER.test(text)) return false;
   const content = decodeXmlEntities(text);
@@ -170,7 +170,9 @@ function readStart(reading: Reading): boolean {
   return true;
 }
 
-/** Elements too mostly come in the order they came in before. */
+/**
+ * Returns the element's name, reusing the predicted string if it matches. Elements usually repeat in the same order.
+ */
 function elementName(reading: Reading, end: number): string {
   const { source, next, at, element } = reading;
   const { text } = source;

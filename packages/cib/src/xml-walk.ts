@@ -1,4 +1,4 @@
-/** Queries on a tree, and new trees from old ones; nothing is changed in place. */
+/** Queries and transforms XML trees. Nothing is modified in place. */
 import { appendItem } from '@holdfast/base';
 import type { XmlElement, XmlNode } from './xml.ts';
 
@@ -12,7 +12,7 @@ export function newXmlElement(
 
 const NOTHING: readonly XmlElement[] = [];
 
-/** The elements directly below, optionally only those called `name`. */
+/** Returns the child elements, optionally only those called `name`. */
 export function childElements(parent: XmlElement, name?: string): readonly XmlElement[] {
   let found = NOTHING;
   for (const child of parent.children) {
@@ -40,7 +40,7 @@ export function withChildren(target: XmlElement, children: readonly XmlNode[]): 
   return { ...target, children };
 }
 
-/** `parent` with the child called `name` changed; one is made, at the end, where there is none. */
+/** Returns `parent` with `change` applied to the child called `name`. If there is no such child, one is appended. */
 export function changeChild(
   parent: XmlElement,
   name: string,
@@ -60,7 +60,7 @@ export function replaceChild(parent: XmlElement, old: XmlNode, next: XmlNode): X
   );
 }
 
-/** Every element of the tree, parents before children; iterative, so depth costs nothing. */
+/** Yields every element of the tree in document order. The traversal is iterative, so depth adds no cost. */
 export function* everyElement(root: XmlElement): Generator<XmlElement> {
   const stack: XmlElement[] = [root];
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
@@ -72,7 +72,7 @@ export function* everyElement(root: XmlElement): Generator<XmlElement> {
   }
 }
 
-/** Equal in everything that is kept: names, attributes (in any order), children in order. */
+/** Returns whether two nodes have the same name, attributes (in any order) and children (in order). */
 export function sameXml(a: XmlNode, b: XmlNode): boolean {
   if (a === b) return true;
   if (a.kind !== 'element' || b.kind !== 'element') {

@@ -1,4 +1,4 @@
-/** One whole calculation, stage by stage (B0.4). */
+/** Runs all stages of one scheduler calculation (B0.4). */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
@@ -25,7 +25,7 @@ export type ScheduleCalculationInput = {
   readonly cib: Cib;
   readonly now: EpochMs;
   readonly wantsScores?: boolean;
-  /** Scores are kept with what made them. */
+  /** Whether to record the causes of each score. */
   readonly isExplained?: boolean;
 };
 

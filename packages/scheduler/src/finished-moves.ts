@@ -1,4 +1,4 @@
-/** `resource move --until-done`: which constraints can go, because nothing would follow from that. */
+/** Finds the constraints of `resource move --until-done` that can be removed without causing any action. */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib, LocationConstraint } from '@holdfast/cib';
 import { type ClusterResource, everyResourcePart, readClusterStatus } from '@holdfast/status';
@@ -16,8 +16,8 @@ export function hasMovesUntilDone(cib: Cib): boolean {
 }
 
 /**
- * Ids of those whose resource runs where it should, and would stay there without them. Only for a cluster
- * with nothing to do.
+ * Returns the IDs of the constraints whose resource is placed as requested and would stay there without them. Call
+ * this only when the cluster is idle.
  */
 export function finishedManualMoves(cib: Cib, now: EpochMs): readonly string[] {
   const moves = movesUntilDone(cib);
@@ -36,7 +36,7 @@ function isWhereItShould(
   if (what.kind !== 'resource' || node === undefined || score === undefined) return false;
   const moved = parts.filter(({ id, xmlId }) => id === what.id || xmlId === what.id);
   const primitives = [...everyResourcePart(moved)].filter(({ variant }) => variant === 'primitive');
-  // In maintenance everything stays where it is; afterwards it would go back.
+  // An unmanaged resource stays in place only during maintenance and would move back afterward.
   if (primitives.some(({ isManaged }) => !isManaged)) return false;
   const places = primitives.flatMap(({ active }) => active.map(({ name }) => name));
   return score > 0 ? places.includes(node) : places.length > 0 && !places.includes(node);

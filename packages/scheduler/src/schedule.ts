@@ -1,4 +1,4 @@
-/** The decision: a CIB and a moment in, a transition graph and its reasons out. A pure function. */
+/** The scheduler's entry point: a pure function from a CIB and a time to a transition graph and its explanation. */
 import { type EpochMs, note, type Note } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { TransitionGraph } from '@holdfast/transition';
@@ -11,17 +11,17 @@ import { transitionGraphOf } from './output/transition.ts';
 export type ScheduleInput = {
   readonly cib: Cib;
   readonly now: EpochMs;
-  /** Keep the reasons, not only what they led to. */
+  /** Whether to record the reasons for the decision as well as its result. */
   readonly explain?: boolean;
 };
 
 export type Schedule = {
   readonly graph: TransitionGraph;
   readonly notes: readonly Note[];
-  /** A line for each resource that something is to be done with, and for each fence; also what is held up. */
+  /** One line for each affected resource and each fencing action, including blocked actions. */
   readonly summary: readonly string[];
   readonly ledger: ScheduleExplanation | undefined;
-  /** When the decision may be another one, though nothing happens until then. */
+  /** Time at which the decision may change even if no event occurs. */
   readonly recheckAt: EpochMs | undefined;
 };
 
@@ -46,7 +46,7 @@ function loopNote(loop: string): Note {
   return note('error', 'order-loop', text);
 }
 
-/** One line of the summary, as it stands in a log. */
+/** Formats one summary line for the log. */
 function describeSummaryLine(line: SummaryLine): string {
   if (line.kind === 'fence') return `fence ${line.node} (${line.op}): ${line.reason}`;
   const { verb, resource, details, reason } = line;

@@ -1,4 +1,4 @@
-/** A CIB as text in, everything the reference prints out: for scoring against it. */
+/** Takes a CIB as text and produces the same outputs as Pacemaker's simulation, for comparison with it. */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { type Cib, describeCibReadFault, parseRuleDate, readCib } from '@holdfast/cib';
 import { describeWhatIfSimulationFault } from './virtual/inject.ts';
@@ -7,10 +7,10 @@ import { simulateWhatIf } from './virtual/whatif.ts';
 export type SimulationOutputs = Readonly<Record<'dot' | 'scores' | 'summary' | 'graph', string>>;
 
 export type SimulateOptions = {
-  /** `2005-020T12:30`, `2014-05-07 00:28:00`: what the time is said to be. */
+  /** The simulated time, such as `2005-020T12:30` or `2014-05-07 00:28:00`. */
   readonly date?: string | null;
   readonly name?: string;
-  /** Which outputs are made; the others stay empty. All where it is not said. */
+  /** The outputs to generate. The others are left empty. Defaults to all. */
   readonly want?: readonly string[];
 };
 
@@ -35,8 +35,8 @@ export function simulate(text: string, { date, want }: SimulateOptions = {}): Si
 export type ScheduleTime = { readonly now: EpochMs; readonly timeLine: string | undefined };
 
 /**
- * The time that is given, else the one the CIB was decided at, else `otherwise`: no clock is read
- * here. Undefined where `date` is no date.
+ * Returns the time given by `date`, else the CIB's execution date, else `otherwise`. Never reads a clock. Returns
+ * undefined if `date` is not a valid date.
  */
 export function scheduleTimeOf(
   cib: Cib,
@@ -56,10 +56,10 @@ export function scheduleTimeOf(
   return { now, timeLine: `Using the original execution date of: ${shown}Z` };
 }
 
-/** 2026-01-01: later than anything recorded. */
+/** 2026-01-01, which is later than any recorded time. */
 const NO_DATE_MS = 1_767_225_600_000;
 
-// Names of 0.1.0, for programs that load this file.
+// Aliases from version 0.1.0, for programs that import this file.
 export {
   scheduleTimeOf as momentOf,
   type SimulationOutputs as Simulated,

@@ -1,4 +1,4 @@
-/** How the next role of a resource follows from what is known of it. */
+/** Determines the next role of a resource from the facts known about it. */
 import {
   type ResourceStatusRole,
   type ClusterResource,
@@ -8,35 +8,38 @@ import {
 import { resourceStatusTargetRole } from './read/meta-attributes.ts';
 import { staysStopped } from './read/on-fail.ts';
 
-/** What can become known of a resource, in that order. */
+/** The facts that affect the next role, in the order in which they become known. */
 export type RoleFact =
-  /** `target-role`, failures, a remote node that leaves (A1.6.3, A2.6, A2.7). */
+  /** The status has been read: `target-role`, failures, and remote node shutdown (A1.6.3, A2.6, A2.7). */
   | 'status-read'
-  /** Before it gets its node: no quorum, and `no-quorum-policy=freeze` (A3.4). */
+  /** The partition has no quorum and `no-quorum-policy=freeze`. Applied before assignment (A3.4). */
   | 'no-quorum-freeze'
   | 'unmanaged'
-  /** No node may run it, or the instance it depends on is missing there (A4.7.2, B4.9.4). */
+  /** The resource has no eligible node, or the instance that it depends on is missing there (A4.7.2, B4.9.4). */
   | 'no-node'
-  /** A group: each member has been asked for its node (A4.8.1). */
+  /** All members of a group have been assigned (A4.8.1). */
   | 'members-assigned'
-  /** An instance of a promotable clone, and its parts (A4.9.6). */
+  /** An instance of a promotable clone and its children were or were not chosen for promotion (A4.9.6). */
   | 'promoted'
   | 'not-promoted'
-  /** Its actions are about to be made (B1.8). */
+  /** The resource's actions are about to be created (B1.8). */
   | 'all-assigned'
-  /** A start or a promotion is asked for: no quorum, and `no-quorum-policy=demote` (A3.5). */
+  /** A start or promotion is requested while the partition has no quorum and `no-quorum-policy=demote` (A3.5). */
   | 'no-quorum-demote';
 
 /**
- * Called for one fact after the other, because each depends on the role so far: a resource that is to
- * stop gets no node, and only one with a node can be promoted.
+ * Updates the next role for one fact. Facts must be applied in order because each depends on the role so far: a
+ * resource that must stop gets no node, and only a resource with a node can be promoted.
  */
 export function decideNextRole(resource: ClusterResource, fact: RoleFact): void {
   const decided: { nextRole: ResourceStatusRole } = resource;
   decided.nextRole = nextRoleAfter(resource, fact);
 }
 
-/** Changes nothing. Reading the status needs it: a remote node leaves when its connection is to stop. */
+/**
+ * Returns the next role after a fact without storing it. This is needed while reading the status, because a remote
+ * node shuts down if its connection must stop.
+ */
 export function nextRoleAfter(resource: ClusterResource, fact: RoleFact): ResourceStatusRole {
   const { nextRole, role } = resource;
   switch (fact) {
@@ -62,12 +65,12 @@ export function nextRoleAfter(resource: ClusterResource, fact: RoleFact): Resour
   }
 }
 
-/** `Unknown`: neither `target-role` nor a failure asks for a role. */
+/** Returns the role required by `target-role` or a failure, or `Unknown` if there is none. */
 function roleAskedFor(resource: ClusterResource): ResourceStatusRole {
   const target = resourceStatusTargetRole(resource);
   let asked = target ?? 'Unknown';
   for (const { failures, onFail, isAfterSuccess } of resource.unresolvedFailures) {
-    // A success ends what earlier failures asked for.
+    // A success cancels the requirements of earlier failures.
     if (isAfterSuccess) asked = 'Unknown';
     for (const failure of failures) asked = roleAfterFailure(resource, asked, failure);
     if (staysStopped(resource, onFail)) asked = 'Stopped';

@@ -1,14 +1,14 @@
-/** A transition graph: what the scheduler decided to do, and in what order. Plain data (JSON-able). */
+/** The transition graph: the actions that the scheduler chose and their order. It is plain, JSON-serializable data. */
 import type { AgentName, Milliseconds, NodeName } from '@holdfast/base';
 
-/** Unique within one graph. */
+/** An action ID, which is unique within one graph. */
 export type ActionId = number;
 
 type ActionBase = {
   readonly id: ActionId;
-  /** Every one of these must have completed before this action may fire. */
+  /** Actions that must all complete before this one can fire. */
   readonly after: readonly ActionId[];
-  /** After a failure only what has a higher priority is still begun. */
+  /** After a failure, only actions with a higher priority than the failed one are still started. */
   readonly priority: number;
 };
 
@@ -22,15 +22,15 @@ export type ResourceGraphAction = ActionBase & {
   readonly intervalMs: Milliseconds;
   readonly timeoutMs: Milliseconds;
   readonly startDelayMs: Milliseconds;
-  /** What the agent is given; a member adds its own name. */
+  /** Parameters for the agent. A cluster member adds its own node name. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** The exit code that counts as success (7 for a probe that should find nothing). */
+  /** The exit code that counts as success, such as 7 for a probe that expects a stopped resource. */
   readonly targetRc: number;
-  /** Filed with the result (`op-digest`, B3.1): a later change of parameters is seen by it. */
+  /** Digest recorded with the result (`op-digest`, B3.1), used to detect later parameter changes. */
   readonly opDigest: string | undefined;
 };
 
-/** Stop a recurring operation on `node`. */
+/** Cancels a recurring operation on `node`. */
 export type CancelGraphAction = ActionBase & {
   readonly kind: 'cancel';
   readonly node: NodeName;
@@ -43,17 +43,20 @@ export type FenceGraphAction = ActionBase & {
   readonly kind: 'fence';
   readonly target: NodeName;
   readonly action: 'off' | 'on' | 'reboot';
-  /** Why, in words: `haone is unclean: it left without saying goodbye`. */
+  /** Human-readable reason, such as `haone is unclean`. */
   readonly reason: string;
 };
 
-/** A node's own shutdown may proceed: everything on it has stopped. */
+/** Allows a node to shut down once all of its resources have stopped. */
 export type ShutdownGraphAction = ActionBase & {
   readonly kind: 'shutdown';
   readonly node: NodeName;
 };
 
-/** A rendezvous: completes as soon as its inputs have (`web-group_start_0`, implied stops). */
+/**
+ * A pseudo-action, which completes as soon as its inputs have completed. Examples are `web-group_start_0` and implied
+ * stops.
+ */
 export type PseudoGraphAction = ActionBase & {
   readonly kind: 'pseudo';
   readonly resource: string;
@@ -61,12 +64,12 @@ export type PseudoGraphAction = ActionBase & {
   readonly node?: NodeName;
 };
 
-/** Take what is recorded of a resource on a node off the records. */
+/** Deletes the recorded state of a resource on a node. */
 export type CleanupGraphAction = ActionBase & {
   readonly kind: 'forget';
   readonly node: NodeName;
   readonly resource: string;
-  /** How often it failed, or all that was ever done with it. */
+  /** Whether to clear only the fail count or the entire operation history. */
   readonly what: 'failures' | 'history';
 };
 
@@ -79,10 +82,10 @@ export type GraphAction =
   | PseudoGraphAction;
 
 export type TransitionGraph = {
-  /** In the order in which they are begun where not all may: that of the resources, by priority. */
+  /** Actions in the order in which they start if a limit applies. This is the order of their resources by priority. */
   readonly actions: readonly GraphAction[];
-  /** How many operations may be in flight at once in the whole cluster; 0: no limit. */
+  /** Maximum number of operations in flight in the whole cluster, or 0 for no limit. */
   readonly batchLimit: number;
-  /** How many live migrations a node may take part in at once; 0: no limit. */
+  /** Maximum number of concurrent live migrations per node, or 0 for no limit. */
   readonly migrationLimit: number;
 };

@@ -1,9 +1,12 @@
-/** How many operations may be in flight at once: in the cluster, on a node, and as migrations (C2.5). */
+/**
+ * Limits the number of concurrent operations per cluster and per node, and the number of concurrent migrations
+ * (C2.5).
+ */
 import { type NodeName, nodeName } from '@holdfast/base';
 import type { GraphAction, ResourceGraphAction, TransitionGraph } from './graph.ts';
 
 export type TransitionOperationLimits = Pick<TransitionGraph, 'batchLimit' | 'migrationLimit'> & {
-  /** By node; one that is not named has no limit. */
+  /** Job limit by node. A node without an entry has no limit. */
   readonly jobs: ReadonlyMap<NodeName, number>;
 };
 
@@ -17,7 +20,7 @@ export function noTransitionOperations(): OperationsInFlight {
   return { total: 0, jobs: new Map(), migrations: new Map() };
 }
 
-/** Fences and what the controllers do among themselves wait for no limit: the rest waits for them. */
+/** Fencing and internal controller actions are exempt from the limits, because other actions wait for them. */
 function isLimited(action: GraphAction): action is ResourceGraphAction {
   return action.kind === 'resource';
 }
@@ -26,7 +29,7 @@ function isMigration({ task }: ResourceGraphAction): boolean {
   return task === 'migrate_to' || task === 'migrate_from';
 }
 
-/** A migration is work for both of its nodes. */
+/** A migration counts against both its source and its target. */
 function nodesOf(action: ResourceGraphAction): readonly NodeName[] {
   if (!isMigration(action)) return [action.node];
   const { CRM_meta_migrate_source: source, CRM_meta_migrate_target: target } = action.parameters;
@@ -58,7 +61,7 @@ function hasRoomOn(
   return most === undefined || (jobs.get(node) ?? 0) < most;
 }
 
-/** `change`: 1 when it begins, -1 when it has ended. */
+/** Updates the counts. `change` is 1 when the action starts and -1 when it ends. */
 export function countTransitionOperation(
   inFlight: OperationsInFlight,
   action: GraphAction,

@@ -1,8 +1,8 @@
 /**
- * Walks a graph: fires what may fire, waits for what is in flight, and after a failure or news goes on only
- * with what is still worth it.
+ * Executes a transition graph. It fires ready actions and waits for those in flight. After a failure or an abort, it
+ * continues only with the actions that are still useful.
  *
- * The controller walks it for real, a dry run pretends; both use this one.
+ * Both the controller and dry runs use this state machine.
  */
 import { assert, INFINITY, type NodeName } from '@holdfast/base';
 import type { ActionId, TransitionGraph, GraphAction } from './graph.ts';
@@ -17,14 +17,14 @@ import {
 export type TransitionEvent =
   | { readonly kind: 'start' }
   | { readonly kind: 'completed'; readonly id: ActionId; readonly ok: boolean }
-  /** What was fired is not begun yet: the walk goes on without it until it is `due`. */
+  /** A fired action has not started yet. The transition continues without it until it is `due`. */
   | { readonly kind: 'postponed'; readonly id: ActionId }
   | { readonly kind: 'due'; readonly id: ActionId }
-  /** Monitors are not deferred any longer: they begin in the graph's order. */
+  /** Monitors are no longer deferred and start in graph order. */
   | { readonly kind: 'monitors-due' }
   /**
-   * The graph is out of date: only what tells how something ended is still fired, and the walk finishes
-   * when what is in flight has come back.
+   * The graph is out of date. Only post-notifications are still fired, and the transition finishes when all actions
+   * in flight have completed.
    */
   | { readonly kind: 'abort'; readonly why: string };
 
@@ -40,43 +40,46 @@ export type TransitionEffect =
 
 type Standing = 'waiting' | 'in-flight' | 'done' | 'failed';
 
-/** Where an action stands. `place`: in the graph's order. */
+/** The execution state of an action. `place` is its index in the graph. */
 type Step = {
   readonly action: GraphAction;
   readonly place: number;
   readonly dependants: Step[];
   standing: Standing;
-  /** Inputs it still waits for. */
+  /** Number of inputs that have not completed. */
   missing: number;
-  /** Something before it has failed. */
+  /** Whether a preceding action has failed. */
   isBehindFailure: boolean;
 };
 
 export type TransitionState = {
   readonly steps: ReadonlyMap<ActionId, Step>;
   readonly limits: TransitionOperationLimits;
-  /** Those that wait for nothing any more, in the graph's order. */
+  /** Actions whose inputs have all completed, in graph order. */
   readonly ready: Step[];
-  /** Every action that was fired and has not ended; of these, the operations that the limits count. */
+  /** Number of fired actions that have not completed, and the operations among them that count toward the limits. */
   inFlight: number;
   readonly operations: OperationsInFlight;
   readonly postponed: Set<ActionId>;
-  /** On nodes with a limit, they begin only when nothing else can. */
+  /** If set, recurring monitors on nodes with a job limit start only when no other action can. */
   areMonitorsDeferred: boolean;
-  /** What has a lower priority is not fired any more; 0: nothing was aborted (C6.5.8). */
+  /** Actions with a lower priority are no longer fired. The value is 0 if nothing was aborted (C6.5.8). */
   abortPriority: number;
   isAborted: boolean;
   isFinished: boolean;
 };
 
-/** `jobs`: how many operations each node may run at once; one that is not named has no limit. */
+/**
+ * Creates the state for a graph. `jobs` is the limit of concurrent operations per node. A node without an entry has
+ * no limit.
+ */
 export function newTransition(
   graph: TransitionGraph,
   jobs: ReadonlyMap<NodeName, number> = new Map(),
 ): TransitionState {
   const steps = new Map<ActionId, Step>();
   for (const [place, action] of graph.actions.entries()) {
-    // An input that is not in the graph never completes, so what waits for it is not started.
+    // An input that is not in the graph never completes, so the action that waits for it never starts.
     const missing = new Set(action.after).size;
     const fresh = { standing: 'waiting', isBehindFailure: false } as const;
     steps.set(action.id, { ...fresh, action, place, missing, dependants: [] });
@@ -129,13 +132,13 @@ export function advanceTransition(
     effects.push({ kind: 'fire', action });
     return undefined;
   });
-  // What was put off is not waited for once there is something else to decide.
+  // Do not wait for postponed actions once a new decision is needed.
   const isWaiting = state.postponed.size > 0 && state.abortPriority === 0;
   if (state.inFlight === 0 && !isWaiting) effects.push(finish(state));
   return effects;
 }
 
-/** The same walk where every action ends at once, in the order in which they would be begun. */
+/** Executes the graph as if every action completed instantly. Returns the action IDs in start order. */
 export function walkTransitionGraphAtOnce(
   graph: TransitionGraph,
   isGood: (id: ActionId) => boolean,
@@ -192,8 +195,8 @@ function recordOutcome(state: TransitionState, step: Step, isGood: boolean): voi
 }
 
 /**
- * What matters more than the action that failed still goes on; the rest is decided anew (C6.5.7). A fence
- * that failed is tried again after a pause, and holds up only what waits for it.
+ * Aborts all actions except those with a higher priority than the failed one. The scheduler then runs again (C6.5.7).
+ * A failed fencing action is retried after a pause and blocks only the actions that wait for it.
  */
 function abortBelow(state: TransitionState, { kind, priority }: GraphAction): void {
   if (kind === 'fence') return;
@@ -201,8 +204,8 @@ function abortBelow(state: TransitionState, { kind, priority }: GraphAction): vo
 }
 
 /**
- * What tells how something ended: the `post` notifications of a clone, and the rendezvous around them. They
- * are due even where it ended badly, or where the graph is out of date: the next one would not repeat them.
+ * Returns true for a clone's `post` notifications and the pseudo-actions around them. They must run even after a
+ * failure or an abort, because the next transition would not repeat them.
  */
 function isFollowUp(action: GraphAction): boolean {
   if (action.priority < INFINITY) return false;
@@ -213,7 +216,7 @@ function makeReady({ ready }: TransitionState, step: Step): void {
   ready.splice(firstFrom(ready, step.place), 0, step);
 }
 
-/** Where in `ready` the first step stands that is not before `place`. */
+/** Returns the index of the first step in `ready` that is not before `place`. */
 function firstFrom(ready: readonly Step[], place: number): number {
   let low = 0;
   let high = ready.length;
@@ -226,8 +229,8 @@ function firstFrom(ready: readonly Step[], place: number): number {
 }
 
 /**
- * Goes through the graph in its order, again and again, until nothing more may fire (C6.5.3). `begin` tells
- * how an action ended that takes no time; undefined: its end comes later.
+ * Repeatedly scans the graph in order until no more actions can fire (C6.5.3). `begin` returns whether an action
+ * succeeded if it completes immediately, or undefined if it completes later.
  */
 function fireReady(
   state: TransitionState,
@@ -248,7 +251,10 @@ function fireReady(
   }
 }
 
-/** From there to the end, then from the beginning; where nothing else may fire, the first deferred monitor. */
+/**
+ * Returns the index of the next step to fire, searching from `from` and wrapping around. Falls back to the first
+ * deferred monitor.
+ */
 function nextToFire(state: TransitionState, from: number): number | undefined {
   const { ready } = state;
   let deferred: number | undefined;
@@ -263,8 +269,8 @@ function nextToFire(state: TransitionState, from: number): number | undefined {
 }
 
 /**
- * Each monitor would take the place of a start, and then come back again and again while others still wait to
- * be started.
+ * Recurring monitors are deferred because each would occupy a job slot, and do so repeatedly, while other resources
+ * are still waiting to start.
  */
 function isDeferred({ areMonitorsDeferred, limits }: TransitionState, { action }: Step): boolean {
   if (action.kind !== 'resource' || action.intervalMs === 0) return false;

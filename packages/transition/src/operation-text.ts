@@ -1,8 +1,11 @@
-/** What is done to a resource, in the words of the log: a decision and the end of its operations say the same. */
+/**
+ * Describes resource operations for the log, so that a decision and the results of its operations use the same
+ * wording.
+ */
 import type { NodeName } from '@holdfast/base';
 import type { ResourceGraphAction } from './graph.ts';
 
-/** `web monitor every 10000 ms on haone` */
+/** Returns text such as `web monitor every 10000 ms on haone`. */
 export function describeOperation(
   { resource, task, intervalMs }: Pick<ResourceGraphAction, 'resource' | 'task' | 'intervalMs'>,
   node: NodeName,

@@ -1,11 +1,11 @@
-/** A document that was edited by somebody who saw a part of it, with the rest as it was. */
+/** Merges the edit of a user who saw only part of the CIB, leaving the hidden parts unchanged. */
 import { withAttributes, withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
 import { isMaskedValueOf } from './secrets.ts';
 import { aclVisibleElement } from './visible.ts';
 
-/** `edited` was made from what these rules show of `cib`. */
+/** Returns the full CIB with the edit applied. `edited` is based on the view of `cib` that these permissions allow. */
 export function mergeAclEdit(
   cib: XmlElement,
   permissions: readonly AclPermission[],
@@ -29,7 +29,7 @@ function mergeAttributes(old: XmlElement, right: AclRight, edited: XmlElement): 
   return isMasked && value !== undefined ? withAttributes(edited, { value }) : edited;
 }
 
-/** What was hidden stays behind what it stood behind. */
+/** Merges the children. Each hidden child keeps its position after the visible sibling that preceded it. */
 function mergeChildren(
   old: XmlElement,
   { marks, inherited }: Rights,
@@ -62,7 +62,7 @@ function isHidden(child: XmlNode, marks: AclMarks | undefined, inherited: AclRig
     : inherited === 'deny';
 }
 
-/** For each child that was there before: which one it was. */
+/** Maps each child of `edited` that already existed to its index in `old`. */
 function partnersOf(old: XmlElement, edited: XmlElement): ReadonlyMap<XmlNode, number> {
   const places = new Map<string, number[]>();
   old.children.forEach((child, index) => {
@@ -77,7 +77,7 @@ function partnersOf(old: XmlElement, edited: XmlElement): ReadonlyMap<XmlNode, n
   return partners;
 }
 
-/** The same before and after: the same thing, changed or not. */
+/** Returns a key that identifies a node before and after an edit, whether or not its content changed. */
 export function aclIdentityOf(node: XmlNode): string {
   if (node.kind !== 'element') return `${node.kind} ${node.text}`;
   return `${node.name} ${node.attributes['id'] ?? node.attributes['id-ref'] ?? ''}`;

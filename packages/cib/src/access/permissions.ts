@@ -1,9 +1,9 @@
-/** Which access rules of a CIB hold for a user, and what they select in a document. */
+/** Determines which ACL rules of a CIB apply to a user and which elements they select. */
 import { childElements, firstChild } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 import { newXmlSelector, selectXmlWith, type XmlPlace, type XmlSelector } from '../xpath/select.ts';
 
-/** An account of the host, with the names of its groups. */
+/** A host user account and the names of its groups. */
 export type AclUser = { readonly name: string; readonly groups: readonly string[] };
 
 export type AclRight = 'read' | 'write' | 'deny';
@@ -11,7 +11,7 @@ export type AclRight = 'read' | 'write' | 'deny';
 /** An `acl_permission`. */
 export type AclPermission = { readonly right: AclRight; readonly rule: XmlElement };
 
-/** Users who have roles of their own. */
+/** Returns the users who have roles assigned directly. */
 export function aclUserNames(cib: XmlElement): readonly string[] {
   const acls = firstChild(firstChild(cib, 'configuration'), 'acls');
   return acls === undefined ? [] : childElements(acls, 'acl_target').map(nameOf);
@@ -21,7 +21,7 @@ function nameOf({ attributes }: XmlElement): string {
   return attributes['name'] ?? attributes['id'] ?? '';
 }
 
-/** The rules of the user's own roles and of his groups'. */
+/** Returns the permissions from the user's own roles and from the roles of the user's groups. */
 export function aclPermissionsFor(cib: XmlElement, user: AclUser): readonly AclPermission[] {
   const acls = firstChild(firstChild(cib, 'configuration'), 'acls');
   if (acls === undefined) return [];
@@ -47,10 +47,10 @@ function rightOf({ attributes: { kind } }: XmlElement): AclRight | undefined {
   return kind === 'read' || kind === 'write' || kind === 'deny' ? kind : undefined;
 }
 
-/** What is said about an element, and about those in it, by their position among its children. */
+/** The right that rules assign to an element, and the marks of its children, keyed by position. */
 export type AclMarks = { right: AclRight | undefined; readonly below: Map<number, AclMarks> };
 
-/** Of several rules for one element. */
+/** The precedence of rights if several rules select the same element. */
 const STRENGTH: Readonly<Record<AclRight, number>> = { deny: 3, write: 2, read: 1 };
 
 export function markAclRights(root: XmlElement, permissions: readonly AclPermission[]): AclMarks {
@@ -59,7 +59,7 @@ export function markAclRights(root: XmlElement, permissions: readonly AclPermiss
   const select = (): XmlSelector => (selector ??= newXmlSelector(root));
   for (const { right, rule } of permissions) {
     const places = selectedPlaces(root, rule, select);
-    // It is unknown what the rule protects, so no other rule may grant anything.
+    // If a deny rule cannot be evaluated, it is unknown what it protects, so deny everything.
     if (places === undefined && right === 'deny') return { right, below: new Map() };
     for (const place of places ?? []) {
       const mark = marksAt(marks, place);
@@ -79,7 +79,7 @@ function marksAt(marks: AclMarks, place: XmlPlace): AclMarks {
   return found;
 }
 
-/** Returns undefined if the rule is invalid or exceeds the limits for XPath. */
+/** Returns the places that a rule selects, or undefined if the rule is invalid or exceeds the XPath limits. */
 function selectedPlaces(
   root: XmlElement,
   { attributes }: XmlElement,
@@ -116,7 +116,7 @@ function placesWhere(
   return found;
 }
 
-/** What the rules allow with the whole CIB, or with all that is in a section directly below it. */
+/** Returns the right that the rules grant on the whole CIB, or on everything in a top-level section. */
 export function aclRightOn(
   cib: XmlElement,
   permissions: readonly AclPermission[],
@@ -130,7 +130,8 @@ export function aclRightOn(
   );
   const inside = marks.below.get(index);
   const right = inside?.right ?? whole;
-  // What may not be written in it may be read, or not even that: whoever asks to read looks at each element.
+  // Unwritable parts of the section may even be unreadable. Returning `read` is safe, because reads are checked per
+  // element.
   return right === 'write' && inside !== undefined && hasUnwritable(inside) ? 'read' : right;
 }
 

@@ -1,4 +1,7 @@
-/** Parameters that an agent's metadata declares as private, and the agents whose metadata matters. */
+/**
+ * Finds the parameters that an agent's metadata declares as private, and the agents whose metadata is needed for
+ * this.
+ */
 import { parseBoolean } from '../literals.ts';
 import { parseXml } from '../xml-parse.ts';
 import { childElements, everyElement, firstChild } from '../xml-walk.ts';

@@ -1,4 +1,4 @@
-/** Is a change of the CIB one that access rules allow? */
+/** Checks whether ACLs allow a CIB change. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
@@ -20,7 +20,10 @@ export function describeAclRefusal({ what, element }: AclRefusal): string {
   return `no ACL rule allows you to ${what} <${words.join(' ')}>`;
 }
 
-/** The whole document after `edited`, which was made from what the user sees; or what he may not do. */
+/**
+ * Applies `edited`, which is based on the user's filtered view. Returns the full updated CIB, or the change that the
+ * ACLs forbid.
+ */
 export function changeCibWithAcl(
   cib: XmlElement,
   permissions: readonly AclPermission[],
@@ -31,7 +34,7 @@ export function changeCibWithAcl(
   return refusal === undefined ? ok(changed) : fail(refusal);
 }
 
-/** The first thing in the change that the rules do not allow. */
+/** Returns the first part of the change that the rules forbid, or undefined if the whole change is allowed. */
 export function aclRefusalOf(
   before: XmlElement,
   after: XmlElement,
@@ -58,7 +61,10 @@ function placesIn({ element, marks, right }: Place): readonly Place[] {
   );
 }
 
-/** An element must be writable as it was, and as it is: a permitted one does not become another. */
+/**
+ * Checks an element that exists before and after the change. It must be writable in both states, so that a permitted
+ * element cannot be turned into a forbidden one.
+ */
 function refusalAt(before: Place, after: Place): AclRefusal | undefined {
   if (before.element === after.element) return undefined;
   const pairs = pairsOf(before, after);
@@ -81,7 +87,10 @@ function refusalOfPair({ old, next }: Pair): AclRefusal | undefined {
   return old && refusalOfWhole(old, 'remove');
 }
 
-/** What is there after the change, in its order, then what is gone. */
+/**
+ * Pairs the old and new children. The children that exist after the change come first, in order, followed by the
+ * removed ones.
+ */
 function pairsOf(before: Place, after: Place): readonly Pair[] {
   const known = new Map<string, Place[]>();
   for (const place of placesIn(before)) {
@@ -96,7 +105,7 @@ function pairsOf(before: Place, after: Place): readonly Pair[] {
   return [...pairs, ...gone];
 }
 
-/** What belongs to the element itself: its attributes, and the text in it. */
+/** Serializes the element's own attributes and text, excluding child elements. */
 function ownPart({ attributes, children }: XmlElement): string {
   const texts = children.filter(({ kind }) => kind !== 'element');
   return JSON.stringify([Object.entries(attributes).sort(), texts]);
@@ -110,7 +119,10 @@ function isInOrder(parent: XmlElement, pairs: readonly Pair[]): boolean {
   return found.every((position, index) => position >= (found[index - 1] ?? 0));
 }
 
-/** What is new or gone, with all that is in it. What has only an id, and encloses what is allowed, may be. */
+/**
+ * Checks the creation or removal of an element with all of its content. An element that has only an `id` and contains
+ * only permitted elements is allowed.
+ */
 function refusalOfWhole(place: Place, what: AclRefusal['what']): AclRefusal | undefined {
   const { element, marks, right } = place;
   if (right === 'write' && marks === undefined) return undefined;

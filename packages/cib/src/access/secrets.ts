@@ -1,4 +1,4 @@
-/** Secrets in a CIB. `privateNames` are the parameters that agents declare as private. */
+/** Finds and masks secrets in a CIB. `privateNames` lists the parameters that agents declare as private. */
 import {
   maskSecretsInText,
   maskSecretValue,
@@ -9,7 +9,7 @@ import {
 import { everyElement, withAttributes, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 
-/** They are made from all parameters: whoever has one can try passwords against it. */
+/** These digests are computed from all parameters, so they could be used to guess passwords offline. */
 const DIGESTS: readonly string[] = ['op-digest', 'op-restart-digest'];
 
 /** Masks the attributes of one element, and leaves its children unchanged. */
@@ -44,7 +44,10 @@ function withoutDigests(element: XmlElement): XmlElement {
   return { ...element, attributes: Object.fromEntries(shown) };
 }
 
-/** Returns the name by which the element's `value` is judged, or undefined if it cannot hold a secret. */
+/**
+ * Returns the name that determines whether the element's `value` is secret, or undefined if the element cannot hold a
+ * secret.
+ */
 function valueNameOf({ name, attributes }: XmlElement): string | undefined {
   if (name === 'nvpair') return attributes['name'];
   return name === 'recipient' ? name : undefined;
@@ -89,7 +92,7 @@ export function isMaskedValueOf(element: XmlElement, shown: string): boolean {
   const name = valueNameOf(element);
   const { value } = element.attributes;
   if (name === undefined || value === undefined || !shown.includes(SECRET_MASK)) return false;
-  // Which names were private when the value was shown is not known here: compare the unmasked parts.
+  // The names that were private when the value was shown are unknown here, so compare only the unmasked parts.
   let from = 0;
   return shown.split(SECRET_MASK).every((part, index, parts) => {
     const at = index === parts.length - 1 ? value.length - part.length : value.indexOf(part, from);

@@ -1,12 +1,12 @@
-/** A CIB as a user sees it whom access rules hold for. */
+/** Filters a CIB for a user who is subject to ACLs. */
 import { withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { type AclMarks, type AclPermission, type AclRight, markAclRights } from './permissions.ts';
 import { cibElementMasker, type ElementMasker, maskXmlTree } from './secrets.ts';
 
 /**
- * Without what he may not read. What encloses something that he may read is there with its id alone.
- * Undefined: he may read nothing.
+ * Returns the CIB filtered by the user's ACLs, or undefined if nothing is readable. Unreadable ancestors of readable
+ * elements keep only their `id`.
  */
 export function aclVisibleCib(
   cib: XmlElement,
@@ -21,7 +21,10 @@ export function aclVisibleCib(
   );
 }
 
-/** `inherited`: what holds where no rule is nearer. */
+/**
+ * Returns the visible part of an element, or undefined if there is none. `inherited` is the right that applies if no
+ * rule selects the element itself.
+ */
 export function aclVisibleElement(
   element: XmlElement,
   marks: AclMarks | undefined,

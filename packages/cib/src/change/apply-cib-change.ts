@@ -1,6 +1,8 @@
 /**
- * Makes a change on whatever is in force. Members of a ring that speaks the same version must all come to
- * the same document or the same refusal: what this file answers may change only with that version.
+ * Applies a change to the current committed CIB.
+ *
+ * All members of a ring with the same protocol version must produce the same document or the same rejection. The
+ * behavior of this file may therefore change only together with that version.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import { sameXml, withChildren } from '../xml-walk.ts';
@@ -13,7 +15,7 @@ import {
   isSameList,
 } from './cib-change.ts';
 
-/** The id of the smallest thing that somebody else has changed, too. */
+/** A conflict, identified by the ID of the innermost object that was also changed concurrently. */
 export type CibChangeConflict = { readonly id: string };
 
 export function describeCibChangeConflict({ id }: CibChangeConflict): string {
@@ -23,15 +25,18 @@ export function describeCibChangeConflict({ id }: CibChangeConflict): string {
 type CibChildAddition = CibChildChange & { readonly kind: 'add' };
 type Changed<Value> = Result<Value, CibChangeConflict>;
 
-/** Sets of values: two people who both make one have made one set. */
+/** Matches attribute sets. If two clients create the same set concurrently, the sets are merged. */
 const VALUES = /^(cluster_property_set|instance_attributes|meta_attributes|utilization)$/;
 
-/** `current` may have moved on since the change was made; the result is the same wherever it is made. */
+/**
+ * Applies a change to `current`, which may have changed since the change was computed. The result is the same on
+ * every node.
+ */
 export function applyCibChange(current: XmlElement, change: CibChange): Changed<XmlElement> {
   return changeElement(current, change, current.name);
 }
 
-/** `object`: the nearest id around it, for a conflict. */
+/** Applies a change to an element. `object` is the nearest enclosing ID, which is used to report a conflict. */
 function changeElement(
   current: XmlElement,
   change: CibChange,
@@ -46,7 +51,7 @@ function changeElement(
   return children.ok ? ok(withChildren(start, children.value)) : children;
 }
 
-/** Undefined: somebody else has given one of them another value. */
+/** Returns the updated attributes, or undefined if one of them was concurrently set to a different value. */
 function changeAttributes(
   current: XmlElement['attributes'],
   changes: NonNullable<CibChange['attributes']>,
@@ -83,7 +88,7 @@ function changeChildren(
   return ok(order.to.flatMap((key) => now.get(key) ?? []));
 }
 
-/** Each before its neighbour; where that is gone, at the end. */
+/** Inserts each added child before its recorded sibling, or at the end if that sibling no longer exists. */
 function withAdditions(
   now: ReadonlyMap<string, XmlNode>,
   added: readonly CibChildAddition[],
@@ -100,7 +105,7 @@ function withAdditions(
   return [...ordered, ...(places.get(null) ?? [])];
 }
 
-/** Undefined: it is gone. */
+/** Returns the changed child, or undefined if it is removed. */
 function applyChildChange(
   now: XmlNode | undefined,
   change: CibChildChange,
@@ -120,7 +125,10 @@ function applyChildChange(
   }
 }
 
-/** Somebody else has added something of that name. Of a section or a set, what is in both goes together. */
+/**
+ * Handles a child that was also added concurrently. Sections and attribute sets are merged; other elements conflict
+ * unless they are identical.
+ */
 function addToOthers(now: XmlNode, node: XmlNode, object: string): Changed<XmlNode> {
   if (now.kind !== 'element' || node.kind !== 'element' || sameXml(now, node)) return ok(now);
   const { id } = node.attributes;

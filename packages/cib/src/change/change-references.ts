@@ -1,7 +1,12 @@
 /**
- * Two changes may each be right, and not go together: one removes a resource, the other one orders it. What
- * was verified before a change was sent is looked at once more where others came first, for ids alone. It is
- * asked by every member in its place of the stream: as in `apply-cib-change.ts`, the answers stay as they are.
+ * Checks ID references after concurrent changes.
+ *
+ * Two changes can each be valid but incompatible, for example if one removes a resource and the other adds an
+ * ordering constraint for it. A change is verified before it is sent. If other changes were applied first, its IDs
+ * are checked again.
+ *
+ * Every member runs this check at the same point in the message order. As in `apply-cib-change.ts`, the results must
+ * therefore stay the same within a protocol version.
  */
 import { uniqueCibId } from '../read-context.ts';
 import { everyElement } from '../xml-walk.ts';
@@ -9,8 +14,8 @@ import type { XmlElement, XmlNode } from '../xml.ts';
 import type { CibChange } from './cib-change.ts';
 
 /**
- * Attributes that name an object, by element; `id-ref` does it everywhere. An `acl_permission` may name what is
- * not there yet, or not any more.
+ * The attributes that refer to an object, keyed by element name. `id-ref` is a reference on any element.
+ * `acl_permission` is omitted, because it may refer to an object that does not exist.
  */
 const REFERENCES: ReadonlyMap<string, readonly string[]> = new Map([
   ['fencing-level', ['devices']],
@@ -26,13 +31,16 @@ const REFERENCES: ReadonlyMap<string, readonly string[]> = new Map([
 const NONE: readonly string[] = [];
 
 type Touched = {
-  /** As `uniqueCibId` has them: a remote node may be called like its resource. */
+  /** IDs in the form that `uniqueCibId` returns, because a remote node may have the same name as its resource. */
   readonly removed: Set<string>;
   readonly added: Set<string>;
   readonly mentioned: Set<string>;
 };
 
-/** What is wrong with `after`, in which the change was made; undefined: nothing. */
+/**
+ * Checks `after`, the document with the change applied. Returns an error message, or undefined if its references are
+ * valid.
+ */
 export function cibChangeReferenceFault(after: XmlElement, change: CibChange): string | undefined {
   const touched: Touched = { removed: new Set(), added: new Set(), mentioned: new Set() };
   collectChange(touched, '', change);
@@ -75,7 +83,7 @@ function collectNode(touched: Touched, isAdded: boolean, node: XmlNode): void {
   }
 }
 
-/** Undefined also where `id` names another object. */
+/** Returns the element's own ID, or undefined if it has none or its `id` refers to another object. */
 function ownId(element: XmlElement): string | undefined {
   return uniqueCibId(element) === undefined ? undefined : element.attributes['id'];
 }

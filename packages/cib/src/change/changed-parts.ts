@@ -1,4 +1,4 @@
-/** A change as a client sends it: a document before and after, without most of what is the same in both. */
+/** A change as a client sends it: the document before and after, with most unchanged parts omitted. */
 import { sameXml, withChildren } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { cibChildrenByKey, hasCibOrder, isSameList } from './cib-change.ts';
@@ -6,8 +6,8 @@ import { cibChildrenByKey, hasCibOrder, isSameList } from './cib-change.ts';
 type BothVersions = { readonly before: XmlElement; readonly after: XmlElement };
 
 /**
- * `cibChangeBetween` finds the same in what this answers with as in both whole documents. Children that are
- * the same are left out, or, where they tell the place of others, stand there with their id alone.
+ * Reduces both versions to the parts that changed. `cibChangeBetween` gives the same result for them as for the full
+ * documents. Unchanged children are omitted, or reduced to their ID if they mark the position of other children.
  */
 export function changedCibParts({ before, after }: BothVersions): BothVersions {
   if (before.children === after.children)
@@ -36,10 +36,13 @@ export function changedCibParts({ before, after }: BothVersions): BothVersions {
 
 type Children = ReadonlyMap<string, XmlNode>;
 
-/** A key that others have, too: `rule  2`. */
+/** Matches a key that was numbered because siblings share it, such as `rule  2`. */
 const NUMBERED = /^[^#]\S* \S* \d+$/;
 
-/** All children count: their order has a meaning or was changed, or some can only be told by their number. */
+/**
+ * Returns whether all children must be kept, because their order is significant or has changed, or because some can
+ * be told apart only by their number.
+ */
 function isWhole(parent: XmlElement, from: Children, to: Children): boolean {
   const common = (own: Children, other: Children): readonly string[] =>
     [...own.keys()].filter((key) => other.has(key));

@@ -1,23 +1,23 @@
 /**
- * A change of a configuration that tells its places by names and ids, not by positions. It can be made on
- * a later version than the one it was made from, wherever nobody else has touched the same.
+ * A configuration change that addresses elements by name and ID instead of by position. It can be applied to a later
+ * version than the one it was computed from, as long as no other change has touched the same parts.
  */
 import { firstChild, newXmlElement, sameXml } from '../xml-walk.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 
-/** What becomes of one element. */
+/** The change to one element. */
 export type CibChange = {
-  /** The value before and after; null: it is not there. */
+  /** The old and new value of each changed attribute. Null means that the attribute is absent. */
   readonly attributes?: Readonly<Record<string, readonly [string | null, string | null]>>;
   readonly children?: readonly CibChildChange[];
-  /** Keys of all children, where their order has changed or has a meaning. */
+  /** The keys of all children, included if their order has changed or is significant. */
   readonly order?: { readonly from: readonly string[]; readonly to: readonly string[] };
 };
 
-/** `child`: its key, as in `cibChildrenByKey`. */
+/** A change to one child. `child` is the child's key, as in `cibChildrenByKey`. */
 export type CibChildChange =
   | { readonly kind: 'change'; readonly child: string; readonly change: CibChange }
-  /** It goes before the child `before`; null: at the end. */
+  /** Inserts the node before the child `before`, or at the end if that is null. */
   | {
       readonly kind: 'add';
       readonly child: string;
@@ -26,12 +26,12 @@ export type CibChildChange =
     }
   | { readonly kind: 'remove'; readonly child: string; readonly node: XmlNode };
 
-/** The part of a CIB that changes are made in; an empty one where there is none. */
+/** Returns the `<configuration>` element, to which changes apply, or an empty one if the CIB has none. */
 export function cibConfigurationElement(cib: XmlElement | undefined): XmlElement {
   return firstChild(cib, 'configuration') ?? newXmlElement('configuration');
 }
 
-/** What turns `before` into `after`; both have the same element name. */
+/** Returns the change that turns `before` into `after`. Both must have the same element name. */
 export function cibChangeBetween(before: XmlElement, after: XmlElement): CibChange {
   const attributes = attributesBetween(before.attributes, after.attributes);
   const start = attributes === undefined ? {} : { attributes };
@@ -56,14 +56,15 @@ export function isEmptyCibChange(change: CibChange): boolean {
   return Object.keys(change).length === 0;
 }
 
-/** Children by name and id; those that are alike besides have a number. */
+/** Returns the children keyed by name and ID. Duplicate keys get a numeric suffix. */
 export function cibChildrenByKey({ children }: XmlElement): Map<string, XmlNode> {
   const keyed = new Map<string, XmlNode>();
   const nextNumbers = new Map<string, number>();
   for (const child of children) {
     const start = keyOf(child);
     let key = start;
-    // Not from 2 each time: a document may have many thousands that are alike.
+    // Continue from the last suffix instead of 2, because a document may have thousands of children with the same
+    // key.
     for (let number = nextNumbers.get(start) ?? 2; keyed.has(key); number += 1) {
       key = `${start} ${number}`;
       nextNumbers.set(start, number + 1);
@@ -78,7 +79,7 @@ function keyOf(node: XmlNode): string {
   return `${node.name} ${node.attributes['id'] ?? node.attributes['id-ref'] ?? ''}`;
 }
 
-/** Members start, and sets of a constraint are walked through, in their order. */
+/** Returns whether the order of an element's children is significant, as it is for group members and resource sets. */
 export function hasCibOrder({ name }: XmlElement): boolean {
   return name === 'group' || name === 'resource_set';
 }
@@ -88,7 +89,7 @@ function attributesBetween(
   after: XmlElement['attributes'],
 ): CibChange['attributes'] {
   if (before === after) return undefined;
-  // An attribute may be called like something that every object has.
+  // Use maps, because an attribute name may collide with a property of `Object.prototype`.
   const [from, to] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
   const names = [...new Set([...from.keys(), ...to.keys()])];
   const changed = names.filter((name) => from.get(name) !== to.get(name));
@@ -111,7 +112,7 @@ function childrenBetween(
       continue;
     }
     before = child;
-    // Texts with the same key are the same.
+    // Text nodes with the same key are identical.
     if (old.kind !== 'element' || node.kind !== 'element' || sameXml(old, node)) continue;
     changes.push({ kind: 'change', child, change: cibChangeBetween(old, node) });
   }

@@ -1,4 +1,4 @@
-/** One operation on a CIB: the tree it leads to, its version as it was. */
+/** Applies one operation to a CIB and returns the resulting tree, without the usual version increment. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { changeChild, newXmlElement, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
@@ -54,7 +54,10 @@ function erased(cib: XmlElement): XmlElement {
 
 type Change = Extract<CibOperation, { readonly kind: 'create' | 'modify' | 'replace' }>;
 
-/** What to do within a section: the objects in `data`, where it is the section itself or a whole CIB. */
+/**
+ * Applies a change within a section. If `data` is the section itself or a whole CIB, the change applies to the
+ * objects in it.
+ */
 function changeSection(cib: XmlElement, name: string, change: Change): Changed {
   const steps = cibSectionSteps(name);
   if (steps === undefined) return fail({ kind: 'unknown-section', name });
@@ -132,7 +135,7 @@ function replaceWithin(section: XmlElement, data: XmlElement): Changed {
   return ok(changeCibElementAt(section, place, () => newElementFrom(data)));
 }
 
-/** Only the first match is changed, as by the reference. */
+/** Changes only the first match, as Pacemaker does. */
 function changeMatches(cib: XmlElement, expression: string, change: Change): Changed {
   const places = matchedPlaces(cib, expression);
   if (!places.ok) return places;
@@ -152,7 +155,7 @@ function changeMatch(element: XmlElement, change: Change): Changed {
   }
 }
 
-/** The deepest first, so that the places of the others stay true. */
+/** Deletes matches in reverse document order, so that the positions of the others stay valid. */
 function deleteMatches(cib: XmlElement, expression: string, isEvery: boolean): Changed {
   const places = matchedPlaces(cib, expression);
   if (!places.ok) return places.fault.kind === 'no-such-object' ? ok(cib) : places;
@@ -163,7 +166,7 @@ function deleteMatches(cib: XmlElement, expression: string, isEvery: boolean): C
 
 type Deletion = Extract<CibOperation, { readonly kind: 'delete' | 'delete-all' }>;
 
-/** What is not there needs no deleting. */
+/** Deletes objects from a section. Deleting an object that does not exist succeeds. */
 function deleteFromSection(cib: XmlElement, name: string, { kind, data }: Deletion): Changed {
   const steps = cibSectionSteps(name);
   if (steps === undefined) return fail({ kind: 'unknown-section', name });

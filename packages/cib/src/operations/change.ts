@@ -1,4 +1,4 @@
-/** Operations on a CIB, all or none of them, and one step of its version (C8.2). */
+/** Applies operations to a CIB atomically and increments its version once (C8.2). */
 import { fail, ok, type Result } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, readCibVersion } from '../version.ts';
 import { firstChild, sameXml } from '../xml-walk.ts';
@@ -6,7 +6,7 @@ import type { XmlElement } from '../xml.ts';
 import { applyCibOperation } from './apply.ts';
 import type { CibOperation, CibOperationFault } from './operation.ts';
 
-/** The same tree where nothing has changed. */
+/** Returns the changed CIB, or the same tree if nothing changed. */
 export function changeCib(
   cib: XmlElement,
   operations: readonly CibOperation[],
@@ -26,7 +26,7 @@ function nextVersion(
   operations: readonly CibOperation[],
 ): Result<XmlElement, CibOperationFault> {
   const [from, to] = [readCibVersion(before), readCibVersion(after)];
-  // Attributes may be set to anything; a whole new CIB must be at least as new in every part.
+  // A replacement of the whole CIB must not be older in any component. Other operations may set `num_updates` freely.
   const isReplaced = operations.some((each) => each.kind === 'replace' && each.data.name === 'cib');
   const least = isReplaced ? from : { ...from, numUpdates: 0 };
   if (compareCibVersions(to, least) < 0) {

@@ -1,4 +1,4 @@
-/** A difference in format 2, applied: whole, or not at all. */
+/** Applies a format 2 diff atomically. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, readCibVersion } from '../version.ts';
 import { childElements, firstChild, withChildren } from '../xml-walk.ts';
@@ -51,7 +51,10 @@ function checkForm(diff: XmlElement): CibOperationFault | undefined {
   };
 }
 
-/** The same version as here, and a later one after it. Without versions a difference always fits. */
+/**
+ * Checks that the diff's source is the current version and its target is newer. A diff without versions always
+ * passes.
+ */
 function checkVersions(cib: XmlElement, diff: XmlElement): CibOperationFault | undefined {
   const version = firstChild(diff, 'version');
   const source = firstChild(version, 'source');
@@ -73,7 +76,7 @@ function missing(path: string): Applied {
   return fail({ kind: 'patch-does-not-fit', path });
 }
 
-/** What is gone already needs no deleting. */
+/** Applies a deletion. Deleting something that no longer exists succeeds. */
 function applyDelete(cib: XmlElement, change: XmlElement): XmlElement {
   const path = pathOf(change);
   const owner = path.endsWith('/comment')
@@ -106,10 +109,10 @@ function applyModify(cib: XmlElement, change: XmlElement): Applied {
 
 const LAST_STEP = /\/[^/[]+(?:\[@id='[^']*'\])?$/;
 
-/** Children that are made or moved, by the place of their parent. */
+/** The children to create or move, keyed by the position of their parent. */
 type Placements = Map<string, { readonly parent: XmlPlace; readonly changes: XmlElement[] }>;
 
-/** Inner elements first, so that the places of the outer ones stay true. */
+/** Applies creations and moves, innermost first, so that the positions of outer elements stay valid. */
 function applyPlacements(cib: XmlElement, changes: readonly XmlElement[]): Applied {
   const placements: Placements = new Map();
   for (const change of changes) {
@@ -132,7 +135,7 @@ function applyPlacements(cib: XmlElement, changes: readonly XmlElement[]): Appli
   return ok(changed);
 }
 
-/** What moves is taken out first; then everything is put where it belongs, from the front. */
+/** Removes the moved children first, and then inserts all moved and new children in order of position. */
 function placeChildren(parent: XmlElement, changes: readonly XmlElement[]): XmlElement | undefined {
   let children = parent.children;
   const placed: { readonly position: number; readonly node: XmlNode }[] = [];

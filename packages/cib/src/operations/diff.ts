@@ -1,10 +1,10 @@
-/** The difference of two CIBs in format 2, as `crm_diff` writes it and `cibadmin --patch` reads it. */
+/** Computes the diff of two CIBs in format 2, which `crm_diff` writes and `cibadmin --patch` reads. */
 import { newXmlElement } from '../xml-walk.ts';
 import { readCibVersion } from '../version.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 import { cibPathStepOf } from './places.ts';
 
-/** Undefined where both are the same. Text between elements does not count. */
+/** Returns the diff, or undefined if the CIBs are identical. Text between elements is ignored. */
 export function writeCibDiff(
   before: XmlElement,
   after: XmlElement,
@@ -55,7 +55,7 @@ function change(
   return newXmlElement('change', { operation, path, ...position }, more.children);
 }
 
-/** In the order of the old tree. */
+/** Returns the deletions in the document order of the old tree. */
 function deletionsIn({ path, before, after }: Pair): readonly XmlElement[] {
   const successors = new Map(
     [...pairChildren(before, after)].map(([child, partner]) => [partner, child]),
@@ -91,7 +91,10 @@ function compare(changes: XmlElement[], { path, before, after }: Pair): void {
   });
 }
 
-/** What each child of `after` was in `before`: an element with its name and id, an equal comment. */
+/**
+ * Maps each child of `after` to its counterpart in `before`, which is an element with the same name and ID, or an
+ * identical comment.
+ */
 function pairChildren(before: XmlElement, after: XmlElement): ReadonlyMap<XmlNode, XmlNode> {
   const left = new Map<string, XmlNode>();
   for (const child of before.children) {
@@ -112,9 +115,11 @@ function keyOf(node: XmlNode): string {
 }
 
 /**
- * Children of `after` that have to be moved, the fewer the better, chosen as `crm_diff` chooses them: in
- * the old order, whoever has another number of others before it than it had. One that moves back counts no
- * more in the new order, one that moves to the front no more in the old one.
+ * Returns the children of `after` that must be moved, chosen as `crm_diff` does to keep their number small.
+ *
+ * Children are visited in the old order, and one is moved if its number of preceding siblings has changed. A child
+ * that moves toward the end is no longer counted in the new order, and one that moves toward the front is no longer
+ * counted in the old order.
  */
 function movedChildren(
   before: XmlElement,

@@ -4,7 +4,10 @@ import { formatXmlCompactly } from '../xml-format.ts';
 import { withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 
-/** Who changed it last, and when: no part of what two members must have in common. */
+/**
+ * Attributes that record who changed the CIB and when. They may differ between members and are excluded from the
+ * digest.
+ */
 const PROVENANCE: ReadonlySet<string> = new Set([
   'crm-debug-origin',
   'cib-last-written',
@@ -13,13 +16,13 @@ const PROVENANCE: ReadonlySet<string> = new Set([
   'update-user',
 ]);
 
-/** Of a CIB as one member sends it to another; what has no feature set is taken as a file. */
+/** Returns the digest of a CIB as members exchange it. A CIB without a feature set gets the file digest instead. */
 export function cibDigest(cib: XmlElement): string {
   if (cib.attributes['crm_feature_set'] === undefined) return cibFileDigest(cib);
   return md5(formatXmlCompactly(withoutProvenance(cib)));
 }
 
-/** Of a CIB as a file. */
+/** Returns the digest of a CIB as stored in a file. */
 export function cibFileDigest(cib: XmlElement): string {
   return md5(` ${formatXmlCompactly(cib)}\n`);
 }

@@ -1,4 +1,4 @@
-/** One element merged into another: attributes are set, children found or added, nothing removed. */
+/** Merges one element into another. Attributes are set and children are merged or added, but nothing is removed. */
 import { score } from '@holdfast/base';
 import { parseCibScore } from '../literals.ts';
 import { withChildren } from '../xml-walk.ts';
@@ -30,7 +30,7 @@ function isMeant(element: XmlElement, data: XmlElement): boolean {
   return isSameObject(element, data) && element.attributes['id-ref'] === data.attributes['id-ref'];
 }
 
-/** `data` as it is added where there was nothing; counting begins at 0. */
+/** Returns `data` as a new element. Increments such as `score++` start from 0. */
 export function newElementFrom(data: XmlElement): XmlElement {
   const attributes: Record<string, string> = {};
   for (const [name, value] of Object.entries(data.attributes)) {
@@ -42,7 +42,7 @@ export function newElementFrom(data: XmlElement): XmlElement {
   return { ...data, attributes, children };
 }
 
-/** `score="score++"` and `score="score+=5"` count. */
+/** Evaluates increments such as `score="score++"` and `score="score+=5"`. */
 function expandedValue(name: string, value: string, before: string | undefined): string {
   if (!value.startsWith(name)) return value;
   const rest = value.slice(name.length);

@@ -1,15 +1,15 @@
-/** What may be asked of a CIB, and why it may be refused. */
+/** The operations on a CIB and the reasons why they can be rejected. */
 import type { XPathProblem } from '../xpath/select.ts';
 import type { XmlElement } from '../xml.ts';
 import { SECTION_NAMES } from './sections.ts';
 
-/** Where an operation looks: `cib` is everything. */
+/** The part of the CIB that an operation applies to. The section `cib` means the whole document. */
 export type CibScope =
   | { readonly kind: 'section'; readonly name: string }
   | { readonly kind: 'xpath'; readonly expression: string };
 
 export type CibOperation =
-  /** Adds what does not exist yet. */
+  /** Adds objects that do not exist yet. */
   | { readonly kind: 'create'; readonly scope: CibScope; readonly data: XmlElement }
   /** Sets attributes and adds children; removes nothing. */
   | {
@@ -19,10 +19,10 @@ export type CibOperation =
       readonly mayCreate: boolean;
     }
   | { readonly kind: 'replace'; readonly scope: CibScope; readonly data: XmlElement }
-  /** What looks like `data`; by XPath the element that is found. */
+  /** Deletes the element that matches `data` or, with an XPath scope, the selected element. */
   | { readonly kind: 'delete'; readonly scope: CibScope; readonly data: XmlElement | undefined }
   | { readonly kind: 'delete-all'; readonly scope: CibScope; readonly data: XmlElement | undefined }
-  /** A difference in format 2, as `crm_diff` writes it. */
+  /** Applies a format 2 diff, as written by `crm_diff`. */
   | { readonly kind: 'patch'; readonly diff: XmlElement }
   | { readonly kind: 'erase' }
   | { readonly kind: 'bump' };
@@ -35,12 +35,12 @@ export type CibOperationFault =
   | { readonly kind: 'no-data'; readonly operation: string }
   | { readonly kind: 'not-the-whole-cib' }
   | { readonly kind: 'older-version'; readonly current: string; readonly given: string }
-  /** The difference begins at a version that is still to come. */
+  /** The diff's source version is newer than the CIB. */
   | { readonly kind: 'newer-version'; readonly current: string; readonly given: string }
   | { readonly kind: 'patch-does-not-fit'; readonly path: string }
   | { readonly kind: 'not-a-patch'; readonly what: string };
 
-/** One sentence: what, where, and the way out. */
+/** Formats an error as one message with the problem, its location and the fix. */
 export function describeCibOperationFault(fault: CibOperationFault): string {
   switch (fault.kind) {
     case 'not-an-xpath':

@@ -1,4 +1,4 @@
-/** Elements by their place in a tree, and trees with one place changed. */
+/** Finds and replaces elements by their position in a tree. */
 import { childElements, withChildren } from '../xml-walk.ts';
 import type { XmlPlace } from '../xpath/select.ts';
 import type { XmlElement } from '../xml.ts';
@@ -12,7 +12,10 @@ export function cibElementAt(root: XmlElement, place: XmlPlace): XmlElement | un
   return found;
 }
 
-/** `root` with the element there changed, or removed (undefined). The root itself stays. */
+/**
+ * Returns `root` with the element at `place` replaced by the result of `change`, or removed if that is undefined. The
+ * root itself is never removed.
+ */
 export function changeCibElementAt(
   root: XmlElement,
   place: XmlPlace,
@@ -33,7 +36,7 @@ export function changeCibElementAt(
   );
 }
 
-/** The first element, parents before children, of which `test` is true. */
+/** Returns the position of the first element in document order that satisfies `test`. */
 export function findPlace(
   root: XmlElement,
   test: (element: XmlElement) => boolean,
@@ -47,7 +50,7 @@ export function findPlace(
   return undefined;
 }
 
-/** `/cib/configuration/nodes/node[@id='1']` */
+/** Returns the path of an element, such as `/cib/configuration/nodes/node[@id='1']`. */
 export function writePath(root: XmlElement, place: XmlPlace): string {
   let path = cibPathStepOf(root);
   let element: XmlElement | undefined = root;
@@ -66,7 +69,7 @@ export function cibPathStepOf({ name, attributes }: XmlElement): string {
 
 const STEP = /\/([^/[]+)(?:\[@id='([^']*)'\])?/gy;
 
-/** The place that such a path names; a step without an id means the first child of that name. */
+/** Resolves a path from `writePath` to a position. A step without an ID selects the first child with that name. */
 export function readPath(root: XmlElement, path: string): XmlPlace | undefined {
   const place: number[] = [];
   let element: XmlElement | undefined;

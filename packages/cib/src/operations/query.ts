@@ -1,4 +1,4 @@
-/** Parts of a CIB, as `cibadmin --query` shows them. */
+/** Queries parts of a CIB, as `cibadmin --query` does. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { newXmlElement, withChildren } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
@@ -7,7 +7,10 @@ import type { CibOperationFault, CibScope } from './operation.ts';
 import { cibElementAt, writePath } from './places.ts';
 import { findCibSection, cibSectionSteps } from './sections.ts';
 
-/** One element as it is; several in an `<xpath-query>`. `isBare`: without what is in them. */
+/**
+ * Returns a single match as is, and multiple matches wrapped in `<xpath-query>`. If `isBare` is true, their children
+ * are omitted.
+ */
 export function queryCib(
   cib: XmlElement,
   scope: CibScope,
@@ -31,7 +34,7 @@ export function queryCib(
   );
 }
 
-/** `/cib/configuration/nodes/node[@id='1']` of each match. */
+/** Returns the path of each match, such as `/cib/configuration/nodes/node[@id='1']`. */
 export function queryCibPaths(
   cib: XmlElement,
   expression: string,
@@ -40,7 +43,10 @@ export function queryCibPaths(
   return places.ok ? ok(places.value.map((place) => writePath(cib, place))) : places;
 }
 
-/** Each element once; an attribute, a text, a comment stand for the element they are in. */
+/**
+ * Returns the positions of the matching elements, without duplicates. A matching attribute, text or comment selects
+ * the element that contains it.
+ */
 export function matchedPlaces(
   cib: XmlElement,
   expression: string,

@@ -1,4 +1,4 @@
-/** The parts of a CIB that a command may be limited to. */
+/** The CIB sections that a command can be restricted to. */
 import { firstChild } from '../xml-walk.ts';
 import type { XmlElement } from '../xml.ts';
 
@@ -26,12 +26,12 @@ const SECTIONS: ReadonlyMap<string, readonly string[]> = new Map<string, readonl
 
 export const SECTION_NAMES: readonly string[] = [...SECTIONS.keys()];
 
-/** The elements from below `<cib>` to the section; undefined: there is no such section. */
+/** Returns the element names that lead from `<cib>` to the section, or undefined if the section is unknown. */
 export function cibSectionSteps(name: string): readonly string[] | undefined {
   return SECTIONS.get(name);
 }
 
-/** Undefined where the section is unknown, or not in this CIB. */
+/** Returns the section, or undefined if it is unknown or absent from this CIB. */
 export function findCibSection(cib: XmlElement, name: string): XmlElement | undefined {
   const steps = cibSectionSteps(name);
   if (steps === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Which nodes lie on an axis, the nearest first. */
+/** Returns the nodes on an XPath axis, nearest first. */
 import { spendSteps } from '../work-budget.ts';
 import type { XmlDocument } from './document.ts';
 import type { XPathAxis, XPathNodeTest } from './expression.ts';
@@ -90,7 +90,7 @@ function siblingsOf(document: XmlDocument, at: number): readonly number[] {
   return node === undefined || node.kind === 'attribute' ? [] : childrenOf(document, node.parent);
 }
 
-/** `axis` decides what a bare name means: an attribute or an element. */
+/** Applies a node test. `axis` determines whether a name selects attributes or elements. */
 export function passesXPathNodeTest(
   document: XmlDocument,
   at: number,

@@ -1,17 +1,17 @@
-/** A tree as a list in document order, so that sets of nodes are sorted lists of numbers. */
+/** Flattens a tree into a list in document order, so that node sets can be sorted lists of indexes. */
 import { spendSteps, type WorkBudget } from '../work-budget.ts';
 import type { XmlElement, XmlNode } from '../xml.ts';
 
 export type DocumentNode = {
   readonly kind: 'root' | 'element' | 'attribute' | 'text' | 'comment';
   readonly name: string;
-  /** Of an attribute, a text, a comment. */
+  /** The value of an attribute, text or comment node. */
   readonly value: string;
-  /** -1: none. */
+  /** The index of the parent, or -1 if there is none. */
   readonly parent: number;
-  /** Which child of its parent it is. */
+  /** The node's position among its parent's children. */
   readonly place: number;
-  /** The first node after everything in it. */
+  /** The index of the first node after this node's subtree. */
   end: number;
 };
 
@@ -26,7 +26,7 @@ export function chargeXPathText({ budget }: XmlDocument, text: string): string {
   return text;
 }
 
-/** The node 0 is the root above `element`; attributes stand before children. */
+/** Flattens a tree. Node 0 is the document root above `element`, and attributes come before children. */
 export function documentNodesOf(element: XmlElement): readonly DocumentNode[] {
   const nodes: DocumentNode[] = [];
   const root = { kind: 'root', name: '', value: '', parent: -1, place: 0, end: 0 } as const;
@@ -58,7 +58,7 @@ function closeNode(nodes: DocumentNode[], at: number): void {
   if (node !== undefined) node.end = nodes.length;
 }
 
-/** The text in it; of an attribute its value. */
+/** Returns the string value of a node: the text in an element, or the value of an attribute. */
 export function xpathStringValue(document: XmlDocument, at: number): string {
   const node = document.nodes[at];
   if (node === undefined) return '';

@@ -1,4 +1,4 @@
-/** What an expression finds in a document. */
+/** Evaluates an XPath expression on a document. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { spendSteps } from '../work-budget.ts';
 import { xpathNodesOnAxis, passesXPathNodeTest } from './axes.ts';
@@ -15,7 +15,7 @@ import {
 
 class Refused extends Error {}
 
-/** The value of `expression`, read from the root of the document; a fault in words. */
+/** Evaluates `expression` at the root of the document. Returns its value or an error message. */
 export function evaluateXPath(
   document: XmlDocument,
   expression: XPathExpression,
@@ -79,7 +79,7 @@ function take(document: XmlDocument, from: readonly number[], step: XPathStep): 
   return inOrder(found);
 }
 
-/** A number in brackets is a position. */
+/** Filters nodes with a predicate. A numeric predicate selects a position. */
 function filter(
   document: XmlDocument,
   nodes: readonly number[],

@@ -1,4 +1,4 @@
-/** XPath 1.0 as a tree. Variables and namespaces are left out: CIBs have neither. */
+/** The syntax tree of XPath 1.0. Variables and namespaces are omitted, because CIBs use neither. */
 
 export type XPathAxis =
   | 'ancestor'
@@ -31,7 +31,7 @@ export const XPATH_AXES: ReadonlySet<string> = new Set<XPathAxis>([
 
 export type XPathNodeTest =
   | { readonly kind: 'name'; readonly name: string }
-  /** `*`: every element; on the attribute axis every attribute. */
+  /** `*`, which matches every element, or every attribute on the attribute axis. */
   | { readonly kind: 'any-name' }
   | { readonly kind: 'type'; readonly type: 'node' | 'text' | 'comment' };
 

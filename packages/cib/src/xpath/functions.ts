@@ -1,4 +1,4 @@
-/** The functions of XPath 1.0, but for `id`, `lang` and `namespace-uri`. */
+/** The XPath 1.0 functions, except `id`, `lang` and `namespace-uri`. */
 import { type XmlDocument, xpathStringValue } from './document.ts';
 import {
   isXPathNodeSet,
@@ -11,7 +11,7 @@ import {
 export type XPathCallContext = {
   readonly document: XmlDocument;
   readonly node: number;
-  /** From 1, among the nodes of the step. */
+  /** The 1-based position among the nodes of the current step. */
   readonly position: number;
   readonly size: number;
 };
@@ -24,7 +24,7 @@ type XPathFunction = {
 
 const here = ({ node }: XPathCallContext): XPathValue => [node];
 
-/** A function of texts; the node it is called for stands in for a missing first one. */
+/** Defines a function with string arguments. If it is called without arguments, it receives the context node. */
 function ofTexts(
   least: number,
   most: number,
@@ -110,7 +110,7 @@ function after(text: string, part: string): string {
   return at < 0 ? '' : text.slice(at + part.length);
 }
 
-/** Characters are counted from 1, and both numbers are rounded. */
+/** Implements `substring()`. Positions start at 1, and both numbers are rounded. */
 function substring(
   { document }: XPathCallContext,
   value: XPathValue = '',
@@ -124,7 +124,7 @@ function substring(
     .join('');
 }
 
-/** A character without a counterpart is left out. */
+/** Implements `translate()`. A character of `from` without a counterpart in `to` is removed. */
 function translate(text: string, from: string, to: string): string {
   const targets = Array.from(to);
   const replacements = new Map<string, string>();

@@ -1,4 +1,4 @@
-/** An XPath expression to a tree. */
+/** Parses an XPath expression into a syntax tree. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   XPATH_AXES,
@@ -12,7 +12,7 @@ import { readXPathTokens, type XPathToken, type XPathFault } from './tokens.ts';
 
 const DEPTH_MAX = 100;
 const LENGTH_MAX = 32_768;
-/** A chain of operators is evaluated recursively. */
+/** Maximum number of operators. It bounds the recursion depth, because operator chains are evaluated recursively. */
 const OPERATORS_MAX = 1000;
 
 type Reader = { readonly tokens: readonly XPathToken[]; next: number; depth: number };
@@ -25,7 +25,7 @@ class Refused extends Error {
   }
 }
 
-/** Loosest first; each list binds equally, from the left. */
+/** Binary operators by increasing precedence. Operators on the same level are left-associative. */
 const LEVELS: readonly (readonly XPathBinaryOperator[])[] = [
   ['or'],
   ['and'],
@@ -71,7 +71,7 @@ function refuse(reader: Reader, expected: string): never {
   throw new Refused(at, `expected ${expected}, found ${text}`);
 }
 
-/** Takes the next token if it is this symbol or operator. */
+/** Consumes the next token if it is this symbol or operator. */
 function take(reader: Reader, text: string): boolean {
   const token = peek(reader);
   if (token.text !== text || (token.kind !== 'symbol' && token.kind !== 'operator')) return false;
@@ -130,7 +130,7 @@ function readPath(reader: Reader): XPathExpression {
   return { kind: 'path', from, steps: [readStep(reader), ...readFurtherSteps(reader)] };
 }
 
-/** What `//` stands for. */
+/** The step that `//` abbreviates. */
 const ANYWHERE: XPathStep = {
   axis: 'descendant-or-self',
   test: { kind: 'type', type: 'node' },

@@ -1,4 +1,4 @@
-/** Elements and attributes of a tree by XPath. */
+/** Selects elements and attributes of a tree with XPath. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { withinBudget, type WorkBudget } from '../work-budget.ts';
 import type { XmlElement } from '../xml.ts';
@@ -7,14 +7,14 @@ import { evaluateXPath } from './evaluate.ts';
 import { parseXPath } from './parse.ts';
 import { isXPathNodeSet } from './values.ts';
 
-/** The way to a node: which child at each level. The root is the empty way. */
+/** The position of a node, as the child index at each level. The root has an empty position. */
 export type XmlPlace = readonly number[];
 
 export type XmlMatch = {
-  /** Of the element; an attribute, a text, a comment stand in one. */
+  /** The position of the element. For an attribute, text or comment, this is the containing element. */
   readonly place: XmlPlace;
   readonly kind: 'element' | 'attribute' | 'text' | 'comment';
-  /** Of the attribute or the element. */
+  /** The name of the attribute or element. */
   readonly name: string;
 };
 
@@ -44,7 +44,7 @@ function stepLimit(nodes: readonly DocumentNode[]): number {
   return STEPS_BASE + STEPS_PER_NODE * nodes.length;
 }
 
-/** In document order. An expression that answers with a number or a text is refused. */
+/** Returns the matches in document order. An expression that evaluates to a number or string is rejected. */
 export function selectXml(
   root: XmlElement,
   text: string,
@@ -76,7 +76,7 @@ export function selectXmlWith(
 function matchAt(document: XmlDocument, at: number): readonly XmlMatch[] {
   const node = document.nodes[at];
   if (node === undefined) return [];
-  // The root above the document means the document.
+  // The document root stands for the top-level element.
   if (node.kind === 'root') return [{ place: [], kind: 'element', name: '' }];
   const owner = node.kind === 'element' ? at : node.parent;
   return [{ place: placeOf(document, owner), kind: node.kind, name: node.name }];
@@ -85,7 +85,7 @@ function matchAt(document: XmlDocument, at: number): readonly XmlMatch[] {
 function placeOf(document: XmlDocument, at: number): XmlPlace {
   const place: number[] = [];
   let node = document.nodes[at];
-  // The root of the tree is the only child of the document's root, and no step.
+  // The top-level element is the only child of the document root and is not part of the position.
   while (node !== undefined && node.parent > 0) {
     place.unshift(node.place);
     node = document.nodes[node.parent];

@@ -1,10 +1,10 @@
-/** The words of an XPath expression. */
+/** The tokenizer for XPath expressions. */
 import { fail, ok, type Result } from '@holdfast/base';
 
 export type XPathToken = {
   readonly kind: 'number' | 'string' | 'name' | 'operator' | 'symbol' | 'end';
   readonly text: string;
-  /** Characters before it. */
+  /** The token's zero-based offset in the expression. */
   readonly at: number;
 };
 
@@ -17,7 +17,7 @@ const WORD_OPERATORS: ReadonlySet<string> = new Set(['and', 'or', 'div', 'mod'])
 const SYMBOL_OPERATORS: ReadonlySet<string> = new Set([
   ...['|', '+', '-', '=', '!=', '<', '<=', '>', '>='],
 ]);
-/** Behind one of these, `*` and `and` are names, not operators. */
+/** After one of these tokens, `*` and `and` are names instead of operators. */
 const OPENERS: ReadonlySet<string> = new Set(['@', '::', '(', '[', ',', '/', '//']);
 
 export function readXPathTokens(text: string): Result<readonly XPathToken[], XPathFault> {

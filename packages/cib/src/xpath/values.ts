@@ -1,7 +1,7 @@
-/** The four types of XPath, and how they become each other. */
+/** The four XPath value types and the conversions between them. */
 import { chargeXPathText, xpathStringValue, type XmlDocument } from './document.ts';
 
-/** A list: nodes in document order, each once. */
+/** An XPath value. A list is a node set, in document order and without duplicates. */
 export type XPathValue = number | string | boolean | readonly number[];
 
 export function isXPathNodeSet(value: XPathValue): value is readonly number[] {
@@ -28,7 +28,7 @@ export function xpathValueToBoolean(value: XPathValue): boolean {
 
 type Comparison = '=' | '!=' | '<' | '<=' | '>' | '>=';
 
-/** True where any node of a set compares so. */
+/** Compares two values. A comparison with a node set is true if it is true for any of its nodes. */
 export function compareXPathValues(
   document: XmlDocument,
   operator: Comparison,
@@ -50,7 +50,7 @@ export function compareXPathValues(
   return isInOrder(operator, numberOf(document, left), numberOf(document, right));
 }
 
-/** Beside a boolean a set counts as one. */
+/** Converts an operand to a number. A node set that is compared with a boolean is converted to a boolean first. */
 function numberOf(document: XmlDocument, value: XPathValue): number {
   return xpathValueToNumber(document, isXPathNodeSet(value) ? xpathValueToBoolean(value) : value);
 }

@@ -1,4 +1,4 @@
-/** Forgetting failures that no longer count (B1.7.1). */
+/** Schedules the clearing of failures that no longer count (B1.7.1). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { type ScheduledAction, addActionMeta, rareScheduledActionFields } from '../work/action.ts';
 import { scheduleAction } from '../work/request.ts';

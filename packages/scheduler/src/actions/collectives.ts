@@ -1,4 +1,4 @@
-/** The actions that stand for groups, clones and bundles as a whole (B1.9). */
+/** Creates the pseudo-actions that represent groups, clones and bundles as a whole (B1.9). */
 import { INFINITY } from '@holdfast/base';
 import { metaOption } from '@holdfast/cib';
 import { type ClusterResource, primitivesOf } from '@holdfast/status';
@@ -73,7 +73,10 @@ type CollectivePair = {
   readonly startsPair: NotifyActions | undefined;
 };
 
-/** start, running, stop, stopped of a clone or a bundle; then what tells its instances. */
+/**
+ * Creates the start, running, stop and stopped pseudo-actions of a clone or bundle, and the notifications for its
+ * instances.
+ */
 function createPseudo(
   work: SchedulerWork,
   collective: ClusterResource,
@@ -113,7 +116,7 @@ function createCloneActions(work: SchedulerWork, clone: ClusterResource): void {
   if (clone.isPromotable) createPromotableActions(work, clone, pairs);
 }
 
-/** B1.9.3. */
+/** Creates the promote and demote actions of a promotable clone (B1.9.3). */
 function createPromotableActions(
   work: SchedulerWork,
   clone: ClusterResource,
@@ -160,7 +163,7 @@ function pairOf(
   return createNotifyActions(work, clone, task, action, done);
 }
 
-/** B1.9.4. */
+/** Creates the actions of a bundle and its replicas (B1.9.4). */
 function createBundleActions(work: SchedulerWork, bundle: ClusterResource): void {
   for (const { ip, container, connection } of bundle.replicas) {
     if (ip !== undefined) createResourceActions(work, ip);

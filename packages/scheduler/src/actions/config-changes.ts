@@ -1,4 +1,4 @@
-/** What the configuration says now against what is running (B3.5 to B3.7). */
+/** Compares the current configuration with what is running and schedules the necessary actions (B3.5 to B3.7). */
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
 import {
   type ClusterNode,
@@ -38,7 +38,7 @@ export function scheduleForConfigChanges(work: SchedulerWork): void {
   }
 }
 
-/** By id and by the name of a history; the later in the tree first. */
+/** Indexes primitives by ID and by history name. Resources later in the tree come first. */
 function primitivesByName(
   resources: readonly ClusterResource[],
 ): ReadonlyMap<string, readonly ClusterResource[]> {
@@ -103,7 +103,7 @@ function hasOtherAgent(
   return differs;
 }
 
-/** B1.12.3. */
+/** Schedules the deletion of a resource's history on a node (B1.12.3). */
 function deleteHistory(work: SchedulerWork, resource: ClusterResource, node: ClusterNode): void {
   if (resource.isFailed || node.isUnclean || !node.isOnline) return;
   scheduleAction(work, { resource, task: 'delete', node, requiredBy: 'configuration' });
@@ -169,7 +169,7 @@ function cancelChanged(
   orderActions(work, scheduledOperationOf(resource, 'stop'), action, FIRST_BEFORE_THEN);
 }
 
-/** B3.6. */
+/** Returns true if an operation's definition has changed, and schedules the resulting actions (B3.6). */
 function hasChanged(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -231,7 +231,7 @@ function forceRestart(
   triggerUnfencing(work, resource, node, 'Device parameters changed');
 }
 
-/** B3.7. */
+/** Schedules a reload of the resource (B3.7). */
 function reload(work: SchedulerWork, resource: ClusterResource, node: ClusterNode): void {
   if (!resource.isManaged || resource.isFailed) return;
   if (resource.isStartPending) {

@@ -1,4 +1,4 @@
-/** What the status asks for, as actions, in the order it was found (B1.7). */
+/** Turns the findings from the status section into actions, in the order in which they were found (B1.7). */
 import type { HistoryEntry } from '@holdfast/cib';
 import {
   canFenceNode,
@@ -67,7 +67,10 @@ function actOnFinding(work: SchedulerWork, finding: StatusFinding): void {
   }
 }
 
-/** A connection that is tried again only after a while: after its node was fenced, should it be. */
+/**
+ * Schedules the clearing of a fail count. For a remote connection with a reconnect interval, the clearing is ordered
+ * after any fencing of its node.
+ */
 function clearFailCount(
   work: SchedulerWork,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** Live migration: two actions that take the place of stop and start, as long as they can (B1.10). */
+/** Live migration: two actions that replace stop and start as long as migration remains possible (B1.10). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { usesRemoteAgent } from '@holdfast/status';
 import { orderWithin } from '../constraints/deferred.ts';
@@ -7,7 +7,7 @@ import { FIRST_ELSE_THEN, FIRST_MIGRATES_THEN, FIRST_BEFORE_THEN } from '../work
 import { scheduleAction } from '../work/request.ts';
 import type { SchedulerWork } from '../work/work.ts';
 
-/** B1.10.1. */
+/** Returns true if the resource can live-migrate between these nodes (B1.10.1). */
 export function mayMigrate(
   resource: ClusterResource,
   from: ClusterNode | undefined,

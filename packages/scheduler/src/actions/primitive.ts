@@ -1,4 +1,4 @@
-/** The actions of one primitive, from its role now to its next one (B1.8). */
+/** Creates the actions that take a primitive from its current role to its next role (B1.8). */
 import {
   activeNodeCount,
   type ResourceStatusRole,
@@ -60,13 +60,13 @@ type Plan = {
   readonly current: ClusterNode | undefined;
   readonly dest: ClusterNode | undefined;
   readonly isMoving: boolean;
-  /** Why it is stopped, even if it is to run there again. */
+  /** The reason why the resource must be stopped, even if it will run on the same node again. */
   stopsFor: ActionCause | undefined;
   migrates: boolean;
   needsPromote: boolean;
 };
 
-/** B1.8.3: a migration under way goes on only where it leads where the resource is to be. */
+/** Continues a partial migration only if its target is the node that the resource is assigned to (B1.8.3). */
 function settlePartialMigration(resource: ClusterResource, plan: Plan): void {
   const { partialSource, partialTarget, active } = resource;
   if (partialSource === undefined && partialTarget === undefined) return;
@@ -82,7 +82,7 @@ function settlePartialMigration(resource: ClusterResource, plan: Plan): void {
   resource.partialTarget = undefined;
 }
 
-/** B1.8.4. */
+/** Applies the `multiple-active` policy (B1.8.4). */
 function settleMultiple(resource: ClusterResource, plan: Plan): void {
   if (resource.partialSource !== undefined) return;
   if (activeNodeCount(resource) <= 1) {
@@ -96,7 +96,7 @@ function settleMultiple(resource: ClusterResource, plan: Plan): void {
   }
 }
 
-/** B1.8.6. */
+/** Determines whether a resource that is not moving needs recovery (B1.8.6). */
 function settleInPlace(work: SchedulerWork, resource: ClusterResource, plan: Plan): void {
   const { current, dest } = plan;
   if (resource.isFailed) {
@@ -119,7 +119,7 @@ function settleInPlace(work: SchedulerWork, resource: ClusterResource, plan: Pla
   if (!start.isOptional) plan.stopsFor = start;
 }
 
-/** B1.8.7: down and up again, as actions that may be needed. */
+/** Creates the actions of a restart, which are optional unless something requires them (B1.8.7). */
 function restart(work: SchedulerWork, resource: ClusterResource, plan: Plan): void {
   const context: RoleStepContext = { isRestarting: true };
   let role = resource.role;
@@ -147,7 +147,7 @@ function nextOf(role: ResourceStatusRole, target: ResourceStatusRole): ResourceS
   return target === 'Promoted' ? 'Unpromoted' : target;
 }
 
-/** B1.8.8. */
+/** Creates the actions that bring the resource to its next role (B1.8.8). */
 function moveToNextRole(work: SchedulerWork, resource: ClusterResource): void {
   let { role } = resource;
   while (role !== resource.nextRole) {

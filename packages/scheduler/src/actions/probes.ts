@@ -1,4 +1,4 @@
-/** Looking what runs where, before anything is started (B2). */
+/** Schedules probes, which determine what is running where before anything is started (B2). */
 import { OCF } from '@holdfast/base';
 import {
   type ClusterNode,
@@ -37,7 +37,7 @@ export function createProbes(work: SchedulerWork): void {
   }
 }
 
-/** Fail counts of what is no longer configured go with it; expired ones may stay. */
+/** Clears the fail counts of resources that are no longer configured. Expired fail counts may remain. */
 export function scheduleRemovedCountClearing(work: SchedulerWork): void {
   const { cluster } = work;
   if (!cluster.options.stopsRemoved) return;
@@ -51,7 +51,7 @@ export function scheduleRemovedCountClearing(work: SchedulerWork): void {
   }
 }
 
-/** True: a probe was made. */
+/** Returns true if a probe was scheduled. */
 function probe(work: SchedulerWork, resource: ClusterResource, node: ClusterNode): boolean {
   switch (resource.variant) {
     case 'primitive':
@@ -98,7 +98,7 @@ function isDiscovered(resource: ClusterResource, node: ClusterNode): boolean {
   return (entry?.mode ?? node.discovery) !== 'never';
 }
 
-/** A guest that is about to go, or not there yet, is not asked (B2.2). */
+/** Returns true if the guest node is about to stop or has not started yet, in which case it is not probed (B2.2). */
 function waitsForLauncher(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -159,7 +159,7 @@ function makeProbe(
   return action;
 }
 
-/** B2.5. */
+/** Schedules the probes of a clone on a node (B2.5). */
 function probeClone(work: SchedulerWork, clone: ClusterResource, node: ClusterNode): boolean {
   if (clone.isExclusive && clone.allowed.get(node.id)?.mode !== 'exclusive') {
     clone.allowed.delete(node.id);
@@ -190,7 +190,10 @@ function isPlacedOn(resource: ClusterResource, node: ClusterNode): boolean {
   return resource.children[0]?.assigned?.node === node;
 }
 
-/** Where a host takes one replica only, a container that is found there is in the way of the others. */
+/**
+ * If a host may run only one replica, orders a container's probe before the start of the other replicas, because a
+ * container found there would conflict with them.
+ */
 function orderBeforeOthers(
   work: SchedulerWork,
   { instancesPerNode, replicas }: ClusterResource,
@@ -203,7 +206,7 @@ function orderBeforeOthers(
   }
 }
 
-/** B2.6. */
+/** Schedules the probes of a bundle on a node (B2.6). */
 function probeBundle(work: SchedulerWork, bundle: ClusterResource, node: ClusterNode): boolean {
   let isAny = false;
   for (const replica of bundle.replicas) {

@@ -1,4 +1,4 @@
-/** Recurring operations: which are to run, and which are to be cancelled (B1.11, B1.12). */
+/** Determines which recurring operations to start and which to cancel (B1.11, B1.12). */
 import { OCF } from '@holdfast/base';
 import { parseRole } from '@holdfast/cib';
 import {
@@ -43,7 +43,8 @@ export function createRecurring(work: SchedulerWork, resource: ClusterResource):
   if (resource.isBlocked || resource.isMaintenance) return;
   const dest = resource.assigned?.node;
   const isUp = resource.nextRole !== 'Stopped' || !resource.isManaged;
-  // Also where nothing recurs: a promoted resource that must stop is started again by it.
+  // Schedule the start even if there are no recurring operations. A promoted resource that must stop is restarted by
+  // this action.
   const start =
     dest !== undefined && !dest.isMaintenance && isUp
       ? scheduleAction(work, { resource, task: 'start', node: dest, requiredBy: undefined })
@@ -56,7 +57,7 @@ export function createRecurring(work: SchedulerWork, resource: ClusterResource):
   }
 }
 
-/** B1.11.2: several of the same name and interval are none. */
+/** Returns the valid recurring operations. Operations that share a name and interval are all ignored (B1.11.2). */
 function recurringOf({ primitive }: ClusterResource): readonly Recurring[] {
   const operations = primitive?.operations ?? [];
   const found: Recurring[] = [];
@@ -79,7 +80,7 @@ function roleOf({ role }: OpEntry): ResourceStatusRole | 'any' | undefined {
 
 type Place = { readonly start: ScheduledAction; readonly dest: ClusterNode };
 
-/** B1.11.3. */
+/** Schedules a recurring operation on the node where the resource will be active (B1.11.3). */
 function createForActive(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -160,7 +161,7 @@ function cancelBefore(
     orderActions(work, action, scheduledOperationOf(resource, next), FIRST_BLOCKS_THEN);
 }
 
-/** B1.12.1. */
+/** Schedules the cancellation of a recurring operation (B1.12.1). */
 export function scheduleCancel(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -186,7 +187,10 @@ export function scheduleCancel(
   return action;
 }
 
-/** B1.11.4: a look that it is really not running where it should not be. */
+/**
+ * Schedules the monitors for the Stopped role, which verify that the resource is not running where it should not be
+ * (B1.11.4).
+ */
 function createForStopped(
   work: SchedulerWork,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** Single steps between roles (B1.8.8 to B1.8.13). */
+/** Creates the actions for single steps between roles (B1.8.8 to B1.8.13). */
 import type { ResourceStatusRole, ClusterNode, ClusterResource } from '@holdfast/status';
 import { resourceStatusRoleRank } from '@holdfast/status';
 import type { ActionCause } from '../work/action.ts';
@@ -13,7 +13,7 @@ export type RoleStepContext = { readonly isRestarting: boolean };
 
 type Task = 'stop' | 'start' | 'promote' | 'demote';
 
-/** From one role towards another: the role that is reached first, and what leads there. */
+/** Returns the next role on the way from `role` to `target`, and the action that leads to it. */
 function towards(
   role: ResourceStatusRole,
   target: ResourceStatusRole,
@@ -33,7 +33,7 @@ function towards(
   }
 }
 
-/** The role after the step; undefined: there is none. */
+/** Creates the actions for one step and returns the resulting role, or undefined if there is no such step. */
 export function createRoleStep(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -61,7 +61,10 @@ export function createRoleStep(
   return reached;
 }
 
-/** It is where it should be; only the others are stopped. */
+/**
+ * Returns true if this is the expected node of a multiply active resource with `stop_unexpected`. Only its other
+ * instances are stopped.
+ */
 function isExpected(
   resource: ClusterResource,
   node: ClusterNode,
@@ -116,7 +119,7 @@ function start(
   if (node === undefined) return;
   const action = scheduleAction(work, { resource, task: 'start', node, requiredBy: undefined });
   relateUnfencing(work, resource, node, action, FIRST_MAKES_THEN);
-  // What is left alone is not started again, so nobody restarts for it.
+  // An unmanaged resource is not started again, so it must not cause other resources to restart.
   const isRequired = action.isRunnable && resource.isManaged;
   if (isRequired && requiredBy !== undefined) requireAction(action, requiredBy);
   if (isExpected(resource, node, context)) action.isPseudo = true;

@@ -1,4 +1,4 @@
-/** Unfencing: opening a node's way to its storage before anything starts there (B5.7). */
+/** Unfencing, which restores a node's access to its storage before any resource starts there (B5.7). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { hasAvailableNodeStatus } from '@holdfast/status';
 import type { ActionCause, ScheduledAction } from '../work/action.ts';
@@ -8,7 +8,10 @@ import { scheduleFencing } from '../work/fence-action.ts';
 
 type Wanted = { readonly requiredBy: ActionCause | undefined; readonly reason?: string };
 
-/** The `on` for a node; required where a device was changed since the node was last opened (B5.7.1). */
+/**
+ * Schedules the `on` action for a node. It is required if a device has changed since the node was last unfenced
+ * (B5.7.1).
+ */
 export function scheduleUnfencing(
   work: SchedulerWork,
   node: ClusterNode,
@@ -21,7 +24,7 @@ export function scheduleUnfencing(
   });
 }
 
-/** B5.7.2. */
+/** Requires unfencing of the node, or otherwise of all eligible nodes of the fence device (B5.7.2). */
 export function triggerUnfencing(
   work: SchedulerWork,
   resource: ClusterResource | undefined,
@@ -41,7 +44,7 @@ export function triggerUnfencing(
   }
 }
 
-/** B5.7.3. */
+/** Orders an action after the unfencing of its node if the resource requires that (B5.7.3). */
 export function relateUnfencing(
   work: SchedulerWork,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** What one colocation does to a resource that is being placed, or chosen for a role (A4.6.9 to A4.6.13). */
+/** Applies one colocation to a resource that is being assigned a node or a role (A4.6.9 to A4.6.13). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
   addAllowedScore,
@@ -27,7 +27,7 @@ import {
 
 const INFINITE = 1_000_000;
 
-/** What it adds to the promotion priority of `dependent`. */
+/** Applies a colocation and returns the amount added to the promotion priority of `dependent`. */
 export function applyColocation(
   work: SchedulerWork,
   dependent: ClusterResource,
@@ -93,7 +93,10 @@ function applyWithGroup(
 
 type Effect = 'nothing' | 'role' | 'location';
 
-/** A4.6.9; `isPreview`: whatever was placed already (A4.11.4). */
+/**
+ * Returns whether a colocation affects the dependent's location, its role, or nothing (A4.6.9). With `isPreview`, it
+ * does not matter which resources are already assigned (A4.11.4).
+ */
 export function colocationEffectOf(
   dependent: ClusterResource,
   primary: ClusterResource,
@@ -129,7 +132,7 @@ function applyPair(dependent: ClusterResource, primary: ClusterResource, via: Co
   }
 }
 
-/** A4.6.10. */
+/** Applies a colocation to the dependent's node scores (A4.6.10). */
 function applyToTable(dependent: ClusterResource, primary: ClusterResource, via: Colocation): void {
   const { score, attribute } = via;
   const at = primary.assigned?.node;
@@ -153,7 +156,7 @@ function applyToTable(dependent: ClusterResource, primary: ClusterResource, via:
   dependent.allowed = copy;
 }
 
-/** A4.6.11: it adds to, or takes from, the wish to be promoted. */
+/** Applies a colocation by raising or lowering the dependent's promotion priority (A4.6.11). */
 function applyToPriority(
   dependent: ClusterResource,
   primary: ClusterResource,
@@ -178,7 +181,7 @@ function applyToPriority(
   return delta;
 }
 
-/** A4.6.12. */
+/** Applies a colocation whose primary is a clone (A4.6.12). */
 function applyWithClone(
   work: SchedulerWork,
   dependent: ClusterResource,
@@ -212,7 +215,10 @@ function applyWithClone(
   return 0;
 }
 
-/** Instances go together one by one where the dependent asks for it, and both have as many to a node. */
+/**
+ * Returns true if instances are colocated pairwise. The dependent must be interleaved, and both resources must have
+ * the same number of instances per node.
+ */
 function isInterleaved({ dependent }: Colocation, primary: ClusterResource): boolean {
   const isCollective = dependent.variant === 'clone' || dependent.variant === 'bundle';
   return (
@@ -222,7 +228,7 @@ function isInterleaved({ dependent }: Colocation, primary: ClusterResource): boo
   );
 }
 
-/** A4.6.13: to be with what has, or gets, that role. */
+/** Colocates the dependent with the instances that have or will have the primary role (A4.6.13). */
 function applyByPromotion(
   dependent: ClusterResource,
   clone: ClusterResource,
@@ -257,7 +263,7 @@ function applyByPromotion(
   }
 }
 
-/** The highest of its parts. */
+/** Returns the resource's next role. For a collective, this is the highest next role of its children. */
 export function nextRoleOf(resource: ClusterResource): ResourceStatusRole {
   if (resource.children.length === 0) return resource.nextRole;
   let highest: ResourceStatusRole = 'Unknown';
@@ -268,7 +274,7 @@ export function nextRoleOf(resource: ClusterResource): ResourceStatusRole {
   return highest;
 }
 
-/** How much the instance itself wants to be there. */
+/** Adds the instance's own score for its assigned node. */
 function addInstanceScore(entry: AllowedNode, instance: ClusterResource, via: Colocation): void {
   const own = assignedNodeEntryOf(instance);
   const told = {
@@ -281,7 +287,7 @@ function addInstanceScore(entry: AllowedNode, instance: ClusterResource, via: Co
   addAllowedScore(entry, own?.score ?? 0, entry.terms === undefined ? via : told);
 }
 
-/** A4.9.5. */
+/** Applies a colocation between the dependent's promoted role and a role of the clone (A4.9.5). */
 function applyRoleWithRole(
   work: SchedulerWork,
   dependent: ClusterResource,

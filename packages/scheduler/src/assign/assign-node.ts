@@ -1,4 +1,4 @@
-/** Giving a resource its node, and taking it back (A4.7.2, B1.13). */
+/** Assigns a resource to a node and unassigns it (A4.7.2, B1.13). */
 import {
   type ClusterResource,
   copyStatusAllowedNode,
@@ -12,13 +12,13 @@ import { blockAction, requireAction } from '../work/action-standing.ts';
 import type { SchedulerWork } from '../work/work.ts';
 
 type AssignOptions = {
-  /** A resource that finds no node is to stop. */
+  /** Whether a resource that gets no node must be stopped. */
   readonly isFinal: boolean;
-  /** Whatever its score. */
+  /** Whether to assign the node regardless of its score. */
   readonly isForced?: boolean;
 };
 
-/** True: it has a node now. */
+/** Assigns a resource to a node. Returns true if it now has a node. */
 export function assignNode(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -57,7 +57,10 @@ function isRefused({ node, score }: AllowedNode): boolean {
   return score < 0 || (!hasAvailableNodeStatus(node) && node.kind !== 'guest');
 }
 
-/** Only what the resource uses of is counted, within 32 bits (A4.11.1). */
+/**
+ * Adjusts a node's remaining capacity. Only the attributes that the resource uses are changed, and values are clamped
+ * to 32 bits (A4.11.1).
+ */
 function useCapacity(
   { utilization }: ClusterResource,
   capacity: Map<string, number>,
@@ -70,7 +73,7 @@ function useCapacity(
   }
 }
 
-/** Takes the node back. */
+/** Removes the resource's node assignment. */
 export function unassign(resource: ClusterResource): void {
   for (const child of resource.children) unassign(child);
   const { assigned } = resource;
@@ -81,7 +84,7 @@ export function unassign(resource: ClusterResource): void {
   useCapacity(resource, assigned.node.capacity, 1);
 }
 
-/** B1.13: without a node it is to stop, and what would keep it running cannot be done. */
+/** Makes a resource without a node stop, and blocks the actions that would keep it running (B1.13). */
 export function stopWithoutNode(resource: ClusterResource, cause: ActionCause = 'no-node'): void {
   decideNextRole(resource, 'no-node');
   for (const action of actionsOf(resource)) {

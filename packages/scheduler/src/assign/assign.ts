@@ -1,6 +1,7 @@
 /**
- * Assigning every resource its node, in order (A4.5, A4.7, A4.8, A4.10). One resource asks for another that
- * must have its node first, so all that assigns stands here, and what it needs for that beside it.
+ * Assigns every resource to a node, in order (A4.5, A4.7, A4.8, A4.10). Assigning one resource can require assigning
+ * another first, so all mutually recursive assignment functions are in this module. Their helpers are in the
+ * neighboring modules.
  */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
@@ -53,7 +54,10 @@ export function assignAll(work: SchedulerWork): void {
   }
 }
 
-/** Its node; undefined where it has none, or is being assigned further out. */
+/**
+ * Assigns a resource and returns its node. Returns undefined if it has none or is already being assigned further up
+ * the call stack.
+ */
 function assign(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -94,7 +98,10 @@ function assignPrimitive(
   return resource.assigned?.node;
 }
 
-/** Mandatory ones first, then the others; what it is to be with before what is to be with it. */
+/**
+ * Applies the resource's colocations, mandatory ones first. Within each class, its primaries are handled before its
+ * dependents.
+ */
 function askColocated(work: SchedulerWork, resource: ClusterResource): void {
   const primaries = colocationsAsDependent(work, resource);
   const dependents = colocationsAsPrimary(work, resource);
@@ -109,7 +116,7 @@ function askColocated(work: SchedulerWork, resource: ClusterResource): void {
   }
 }
 
-/** A4.7.1. */
+/** Assigns the primary if necessary, then applies the colocation (A4.7.1). */
 function applyPrimary(work: SchedulerWork, resource: ClusterResource, via: Colocation): void {
   const isRestorable = via.dependentRole === 'Promoted' || (via.score < 0 && via.score > -INFINITE);
   const backup = isRestorable ? copyStatusAllowedNodes(resource.allowed) : undefined;
@@ -119,7 +126,7 @@ function applyPrimary(work: SchedulerWork, resource: ClusterResource, via: Coloc
     resource.allowed = backup;
 }
 
-/** Where a connection goes, its node comes (A4.7, step 12). */
+/** Updates a remote node's state from the assignment of its connection resource (A4.7, step 12). */
 function settleRemote({ assigned, nextRole }: ClusterResource, node: ClusterNode): void {
   if (assigned === undefined || nextRole === 'Stopped') {
     node.isLeaving = true;
@@ -129,7 +136,7 @@ function settleRemote({ assigned, nextRole }: ClusterResource, node: ClusterNode
   if (!node.isSeen) node.isUnclean = false;
 }
 
-/** A4.8.1. */
+/** Assigns the members of a group (A4.8.1). */
 function assignGroup(
   work: SchedulerWork,
   group: ClusterResource,
@@ -175,7 +182,7 @@ function assignClone(work: SchedulerWork, clone: ClusterResource): void {
   clone.isAssigned = true;
 }
 
-/** `instances` in the order in which they are asked. */
+/** Assigns the instances of a collective. `instances` must be in assignment order. */
 function distributeInstances(
   work: SchedulerWork,
   collective: ClusterResource,
@@ -192,7 +199,10 @@ function distributeInstances(
   for (const instance of instances) assignLate(work, distribution, instance);
 }
 
-/** Tries again and again, each time leaving a place free where it would rather go. */
+/**
+ * Tries to keep an instance on its current node. Each attempt in which the instance prefers another node reserves a
+ * place on that node before retrying.
+ */
 function assignEarly(
   work: SchedulerWork,
   state: InstanceAssignment,
@@ -217,7 +227,7 @@ function assignEarly(
     }
     restoreAssignableNodesOfParts(backup);
     if (at === undefined) {
-      // Members that found no node are not asked again.
+      // Members that got no node are not reassigned.
       instance.isAssigned = false;
       break;
     }
@@ -228,14 +238,17 @@ function assignEarly(
   return isThere;
 }
 
-/** Also members that found no node in an attempt: they are not asked again. */
+/**
+ * Stops all members that have no node, including those that got none in an earlier attempt, because they are not
+ * reassigned.
+ */
 function stopPartsWithoutNode(instance: ClusterResource): void {
   for (const part of everyResourcePart([instance])) {
     if (part.children.length === 0 && part.assigned === undefined) stopWithoutNode(part);
   }
 }
 
-/** A4.8.5. */
+/** Assigns an instance that was not kept on its current node (A4.8.5). */
 function assignLate(
   work: SchedulerWork,
   state: InstanceAssignment,
@@ -255,7 +268,7 @@ function assignLate(
   state.assigned += 1;
 }
 
-/** A4.10. */
+/** Assigns the containers and other resources of a bundle (A4.10). */
 function assignBundle(
   work: SchedulerWork,
   bundle: ClusterResource,

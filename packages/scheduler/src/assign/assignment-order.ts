@@ -1,4 +1,4 @@
-/** The order in which resources are assigned where capacity is scarce (A4.11.5). */
+/** The order in which resources are assigned when node capacity is limited (A4.11.5). */
 import {
   type AllowedNodes,
   type ClusterNode,
@@ -35,7 +35,10 @@ export function inAssignmentOrder(work: SchedulerWork): ClusterResource[] {
   return stableMergeSort(cluster.resources, (a, b) => compare(a, b, { nodes, tableOf }));
 }
 
-/** A group begins with its last member: what that likes counts, and through it what the others like. */
+/**
+ * Returns the initial node scores. A group starts from its last member, whose colocations bring in the scores of the
+ * other members.
+ */
 function ownTable({ variant, children, allowed }: ClusterResource): AllowedNodes {
   return variant === 'group' ? (children.at(-1)?.allowed ?? allowed) : allowed;
 }

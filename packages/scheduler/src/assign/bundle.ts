@@ -1,4 +1,4 @@
-/** What is particular to bundles when nodes are chosen (A4.10). */
+/** Node assignment rules that are specific to bundles (A4.10). */
 import { INFINITY, MINUS_INFINITY } from '@holdfast/base';
 import {
   type BundleReplica,
@@ -24,7 +24,7 @@ export function containersInOrder(
   );
 }
 
-/** What is inside runs on the bundle's own guests only. */
+/** Restricts the bundled resource to the bundle's own guest nodes. */
 export function allowOnlyGuests(inner: ClusterResource, bundle: ClusterResource): void {
   const own = new Set(bundle.replicas.map(({ node }) => node?.id));
   for (const entry of inner.allowed.values()) {
@@ -32,7 +32,7 @@ export function allowOnlyGuests(inner: ClusterResource, bundle: ClusterResource)
   }
 }
 
-/** A container on a remote node: the connection to what it carries goes where that node's connection is. */
+/** If a container runs on a remote node, colocates the container's connection with that remote node's connection. */
 export function colocateWithHost(
   work: SchedulerWork,
   connection: ClusterResource,

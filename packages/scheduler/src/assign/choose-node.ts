@@ -1,4 +1,4 @@
-/** Choosing the node of one primitive, once its scores are known (A4.7). */
+/** Chooses the node for one primitive after its scores are known (A4.7). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
   addScoreEverywhere,
@@ -30,7 +30,7 @@ export function chooseNode(
   choose(work, resource, preferred, isFinal);
 }
 
-/** A3.4: without quorum nothing goes up that is not up. */
+/** Applies `no-quorum-policy=freeze`: without quorum, no resource is started or promoted (A3.4). */
 function freeze({ cluster }: SchedulerWork, resource: ClusterResource): void {
   const { isQuorate, quorumPolicy } = cluster.options;
   if (isQuorate || quorumPolicy !== 'freeze') return;
@@ -48,7 +48,7 @@ function choose(
   if (!resource.isManaged) {
     decideNextRole(resource, 'unmanaged');
     const node = currentNode(resource);
-    // The node itself, not the resource's entry for it: what follows sees the node's own score.
+    // Use the node itself rather than the resource's entry for it, so that later steps see the node's own score.
     const entry = node === undefined ? undefined : newAllowedNode(node);
     assignNode(work, resource, entry, { isFinal: true, isForced: true });
     return;

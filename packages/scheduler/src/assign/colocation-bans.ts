@@ -1,4 +1,4 @@
-/** What a mandatory colocation forbids. */
+/** Applies the bans that result from a mandatory colocation. */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { type ClusterNode, type ClusterResource, setAllowedScore } from '@holdfast/status';
 import type { Colocation, SchedulerWork } from '../work/work.ts';

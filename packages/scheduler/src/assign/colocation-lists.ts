@@ -1,4 +1,7 @@
-/** Which colocations count when a resource is placed: its own, and those of what it is part of (A4.6.1 to A4.6.4). */
+/**
+ * Collects the colocations that apply when a resource is assigned: its own and those of its ancestors (A4.6.1 to
+ * A4.6.4).
+ */
 import { type ClusterResource, insertSorted } from '@holdfast/status';
 import { compareDependents, comparePrimaries } from '../constraints/colocations.ts';
 import type { Colocation, SchedulerWork } from '../work/work.ts';
@@ -6,17 +9,17 @@ import type { Colocation, SchedulerWork } from '../work/work.ts';
 const INFINITE = 1_000_000;
 
 type Side = {
-  /** Where the work keeps them. */
+  /** The field of `SchedulerWork` that holds the colocations. */
   readonly lists: 'primariesOf' | 'dependentsOf';
   readonly compare: (a: Colocation, b: Colocation) => number;
-  /** The member of a group that speaks for it: the first, or the last. */
+  /** Index of the member that represents a group: the first or the last. */
   readonly speaker: 0 | -1;
 };
 
 const PRIMARIES: Side = { lists: 'primariesOf', compare: comparePrimaries, speaker: 0 };
 const DEPENDENTS: Side = { lists: 'dependentsOf', compare: compareDependents, speaker: -1 };
 
-/** What the resource is to be with, in the order in which it is asked. */
+/** Returns the colocations in which the resource is the dependent, in the order in which they are applied. */
 export function colocationsAsDependent(
   work: SchedulerWork,
   asker: ClusterResource,
@@ -24,7 +27,7 @@ export function colocationsAsDependent(
   return contributionsFor(work, asker, PRIMARIES);
 }
 
-/** What is to be with the resource. */
+/** Returns the colocations in which the resource is the primary. */
 export function colocationsAsPrimary(
   work: SchedulerWork,
   asker: ClusterResource,
@@ -77,7 +80,10 @@ function contribute(
   }
 }
 
-/** A list joins a list that is not empty by its first member, as often as it is long: so does the reference (A4.6.3). */
+/**
+ * Merges `from` into `list`. If `list` is not empty, the first element of `from` is inserted once for each element of
+ * `from`, which matches Pacemaker's behavior (A4.6.3).
+ */
 function addList(list: Colocation[], from: readonly Colocation[], side: Side): void {
   const [first] = from;
   if (first === undefined) return;
@@ -135,7 +141,7 @@ function speaksForBundle(
   return false;
 }
 
-/** Does the dependent's liking move the primary (A4.6.4)? */
+/** Returns true if the dependent's preferences influence the placement of the primary (A4.6.4). */
 export function hasInfluence(
   { dependent, primary, hasInfluence: isInfluential }: Colocation,
   of: ClusterResource = primary,

@@ -1,4 +1,4 @@
-/** To be with a bundle is to be with one of its containers (A4.6.12). */
+/** Applies a colocation with a bundle as a colocation with one of its containers (A4.6.12). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import type { Colocation, SchedulerWork } from '../work/work.ts';
 import { forbidElsewhere, forbidAllNodes } from './colocation-bans.ts';
@@ -7,7 +7,7 @@ import { sortAllowedNodes } from './nodes.ts';
 
 const INFINITE = 1_000_000;
 
-/** `apply`: what the colocation does where it is with one container. */
+/** Applies a colocation with a bundle. `apply` applies it to a single container. */
 export function applyColocationWithBundle(
   work: SchedulerWork,
   dependent: ClusterResource,

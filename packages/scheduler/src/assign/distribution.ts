@@ -1,4 +1,4 @@
-/** Which nodes the instances of a clone, or the containers of a bundle, may have (A4.8.2 to A4.8.5). */
+/** Determines the nodes available to the instances of a clone or the containers of a bundle (A4.8.2 to A4.8.5). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
   type AllowedNodes,
@@ -16,7 +16,7 @@ export type InstanceAssignment = {
   readonly collective: ClusterResource;
   readonly max: number;
   readonly perNode: number;
-  /** How many a node has before others are filled up. */
+  /** Number of instances per node in an even distribution. Beyond this, other nodes are filled first. */
   readonly optimal: number;
   assigned: number;
 };
@@ -32,7 +32,7 @@ export function newInstanceAssignment(collective: ClusterResource): InstanceAssi
   return { collective, max, perNode, optimal, assigned: 0 };
 }
 
-/** Where the instance is, if it may be left there (A4.8.4). */
+/** Returns the instance's current node if it may stay there, otherwise undefined (A4.8.4). */
 export function stayingPlace(
   { collective, optimal }: InstanceAssignment,
   instance: ClusterResource,
@@ -44,7 +44,7 @@ export function stayingPlace(
   return entry !== undefined && entry.count >= optimal ? undefined : node;
 }
 
-/** Of every part of an instance, the nodes it may have. */
+/** The allowed nodes of an instance and each of its descendants. */
 export type AssignableNodesOfParts = ReadonlyMap<ClusterResource, AllowedNodes>;
 
 export function copyAssignableNodesOfParts(instance: ClusterResource): AssignableNodesOfParts {
@@ -75,7 +75,7 @@ export function forbidUnusable(distribution: InstanceAssignment, instance: Clust
   }
 }
 
-/** What keeps an instance from a node; undefined: nothing. */
+/** Returns the reason why an instance cannot run on a node, or undefined if it can. */
 function barrierTo(
   { collective, perNode }: InstanceAssignment,
   instance: ClusterResource,

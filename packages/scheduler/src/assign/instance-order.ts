@@ -16,8 +16,8 @@ import { withColocationScores } from './merge.ts';
 const INFINITE = 1_000_000;
 
 /**
- * What one sort knows: nothing is assigned before it ends, so what colocations make of an instance is
- * worked out once.
+ * The context of one sort. Nothing is assigned during a sort, so each instance's colocation score is computed only
+ * once.
  */
 export type InstanceOrder = {
   readonly work: SchedulerWork;
@@ -29,7 +29,7 @@ export function instanceOrder(work: SchedulerWork, collective: ClusterResource):
   return { work, collective, scores: new Map() };
 }
 
-/** The instances of a clone in the order of their numbers. */
+/** Sorts the instances of a clone by instance number. */
 export function sortInstancesByNumber(clone: ClusterResource): void {
   clone.children = stableMergeSort(clone.children, compareNumbers);
 }
@@ -38,7 +38,10 @@ function compareNumbers(a: ClusterResource, b: ClusterResource): number {
   return (a.number ?? 0) - (b.number ?? 0);
 }
 
-/** Below 0: `a` first. Not transitive: it needs the merge sort. */
+/**
+ * Returns a negative number if `a` comes first. The comparison is not transitive, so it must be used with the merge
+ * sort.
+ */
 export function compareInstances(
   a: ClusterResource,
   b: ClusterResource,
@@ -94,7 +97,7 @@ function scoreOf({ work, scores }: InstanceOrder, active: Active): number {
   return score;
 }
 
-/** How much what is colocated likes the node where it is. */
+/** Returns the score that colocated resources give to the instance's current node. */
 function colocationScore(work: SchedulerWork, { resource, node }: Active): number {
   let table: AllowedNodes = new Map([[node.id, newAllowedNode(node)]]);
   for (const via of colocationsAsDependent(work, resource)) {

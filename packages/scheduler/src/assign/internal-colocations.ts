@@ -1,4 +1,4 @@
-/** What follows from groups, containers and connections without anybody writing it (A4.6.5 to A4.6.8). */
+/** The implicit colocations that result from groups, containers and remote connections (A4.6.5 to A4.6.8). */
 import { INFINITY, MINUS_INFINITY } from '@holdfast/base';
 import {
   type ClusterResource,
@@ -9,7 +9,7 @@ import {
 import { addColocation } from '../constraints/colocations.ts';
 import type { Colocation, SchedulerWork } from '../work/work.ts';
 
-/** Together, always, and nobody wrote it. */
+/** Returns an implicit colocation, which is mandatory by default. */
 export function impliedColocation(
   dependent: ClusterResource,
   primary: ClusterResource,
@@ -30,7 +30,7 @@ export function impliedColocation(
   };
 }
 
-/** A4.6.5. */
+/** Colocates a group member with the previous member (A4.6.5). */
 export function colocateMember(
   work: SchedulerWork,
   member: ClusterResource,
@@ -39,7 +39,7 @@ export function colocateMember(
   addColocation(work, impliedColocation(member, previous, { hasInfluence: member.isCritical }));
 }
 
-/** A4.6.8. */
+/** Colocates a bundle's IP address with its container (A4.6.8). */
 export function colocateAddress(
   work: SchedulerWork,
   ip: ClusterResource,
@@ -48,13 +48,16 @@ export function colocateAddress(
   addColocation(work, impliedColocation(ip, container));
 }
 
-/** A4.6.6; true where only the place is constrained, and no order follows. */
+/**
+ * Colocates a resource with its launcher (A4.6.6). Returns true if only its location is constrained and no ordering
+ * is needed.
+ */
 export function colocateLaunched(
   work: SchedulerWork,
   resource: ClusterResource,
   launcher: ClusterResource,
 ): boolean {
-  // A guest that was taken out of the configuration is still on record as launched.
+  // A guest that was removed from the configuration is still recorded as launched.
   const isGuest = resource.isInternal || resource.isRemovedLaunched;
   if (hasRemoteNode(resource) && isGuest) {
     if (!resource.isNestingAllowed) forbidRemote(launcher);
@@ -73,7 +76,10 @@ export function colocateLaunched(
   return false;
 }
 
-/** Nothing that makes or fences a node may live on one that was made (A4.6.7). */
+/**
+ * Bans a resource from all remote and guest nodes. A resource that provides or fences a node must not run on such a
+ * node (A4.6.7).
+ */
 export function forbidRemote(resource: ClusterResource): void {
   for (const entry of resource.allowed.values()) {
     if (entry.node.connection === undefined) continue;

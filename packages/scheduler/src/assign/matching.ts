@@ -1,4 +1,4 @@
-/** The instance of a collective that belongs to another resource's place (A4.6.14, B4.9.3). */
+/** Finds the instance of a collective that matches another resource's location (A4.6.14, B4.9.3). */
 import {
   type ResourceStatusRole,
   type ClusterNode,
@@ -11,15 +11,15 @@ import { sortAllowedNodes } from './nodes.ts';
 import { roleOwner, sameColocationAttribute, colocationAttributeOn } from './values.ts';
 
 type Match = {
-  /** Undefined: in any role. */
+  /** The required role, or undefined for any role. */
   readonly role?: ResourceStatusRole | undefined;
-  /** Where it is now, instead of where it will be. */
+  /** Whether to use the current location instead of the assigned one. */
   readonly isCurrent?: boolean;
-  /** Nodes with the same value of it are as good as the same node. */
+  /** A node attribute. Nodes with the same value of this attribute count as the same node. */
   readonly attribute?: string;
 };
 
-/** The parts that are matched: instances, or containers. */
+/** Returns the resources to match: a clone's instances or a bundle's containers. */
 export function instancesOrContainers({
   variant,
   children,
@@ -77,12 +77,16 @@ export function hasBlockedPart(resource: ClusterResource): boolean {
   return resource.isBlocked || resource.children.some(hasBlockedPart);
 }
 
-/** The single node of a resource with all its parts; undefined where there is none, or several. */
+/**
+ * Returns the one node on which a resource and all its descendants are located, or undefined if there is none or more
+ * than one.
+ */
 export function singleNodeOf(
   resource: ClusterResource,
   isCurrent: boolean,
 ): ClusterNode | undefined {
-  // Asked for every pair of instances: most have one place and no parts, and need no list.
+  // Fast path, because this is called for every pair of instances. Most have one node and no children, and need no
+  // list.
   if (resource.children.length === 0) {
     if (!isCurrent) return resource.assigned?.node;
     if (resource.active.length < 2) return resource.active[0];
@@ -101,7 +105,7 @@ function nodesOf(resource: ClusterResource, isCurrent: boolean): readonly Cluste
   return [...nodes];
 }
 
-/** Where a bundle's container for `node` is: on a bundle's own node, the host. */
+/** Returns the host of the container if `node` is a bundle node, otherwise `node` itself. */
 export function assignedContainerHostOf(node: ClusterNode): ClusterNode {
   if (!node.isInBundle) return node;
   const container = node.connection?.launcher;

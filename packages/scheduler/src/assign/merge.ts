@@ -16,24 +16,27 @@ import { colocationsAsPrimary, hasInfluence, colocationsAsDependent } from './co
 import { hasAssignableNode, colocationAttributeKey, colocationAttributeOn } from './values.ts';
 
 const INFINITE = 1_000_000;
-/** Far below any score: not to be counted on while likings are gathered. */
+/** A sentinel far below any score that marks a node as unusable while scores are being merged. */
 const UNUSABLE = -100 * INFINITE;
 
 type Merge = {
-  /** Whose node scores are added. */
+  /** The resource whose node scores are added. */
   readonly source: ClusterResource;
-  /** By way of which constraint; undefined: the node itself counts. */
+  /** The colocation through which the scores are added. If undefined, the node scores are used directly. */
   readonly via: Colocation | undefined;
   readonly factor: number;
-  /** Whose table. */
+  /** The resource that owns the table. */
   readonly target: ClusterResource;
   readonly isNonNegative?: boolean;
   readonly isActive?: boolean;
-  /** Follow what the source is to be with, instead of what is to be with it. */
+  /** Whether to follow the source's primaries instead of its dependents. */
   readonly followsPrimaries?: boolean;
 };
 
-/** `table` with the likings merged in; as it was where that would leave nothing, or leads in a circle. */
+/**
+ * Returns a copy of `table` with the colocation scores merged in. A merge is skipped if it would leave no usable node
+ * or would follow a cycle.
+ */
 export function withColocationScores(
   work: SchedulerWork,
   table: AllowedNodes,
@@ -44,14 +47,14 @@ export function withColocationScores(
   return copy;
 }
 
-/** While scores are gathered they are plain numbers; what became of each is recorded once. */
+/** A node score during merging. It is a plain number, and each change is recorded once. */
 type GatheredScore = Pick<AllowedNode, 'node' | 'terms'> & { score: number };
 type GatheredScores = ReadonlyMap<string, GatheredScore>;
 
-/** One resource whose likings have been merged in, and those behind it that are still to come. */
+/** A stack frame: a resource whose scores have been merged, and its colocations that remain to be followed. */
 type Step = {
   readonly merge: Merge;
-  /** The source, or the member of it that speaks for a group. */
+  /** The source or, for a group, the member that represents it. */
   readonly speaker: ClusterResource;
   readonly further: readonly Colocation[];
   next: number;
@@ -61,15 +64,15 @@ type Walk = {
   readonly work: SchedulerWork;
   readonly table: GatheredScores;
   readonly steps: Step[];
-  /** The scores before the newest step. */
+  /** The scores before the most recent step. */
   readonly before: number[];
 };
 
 const NONE: readonly Colocation[] = [];
 
 /**
- * Follows whole chains of colocations, so the table is copied once, at the beginning. Chains may have
- * thousands of links: no recursion.
+ * Follows entire colocation chains in place, so the table is copied only once, at the start. The walk is iterative
+ * because a chain can have thousands of links.
  */
 function mergeInto(work: SchedulerWork, table: GatheredScores, merge: Merge): void {
   const walk: Walk = { work, table, steps: [], before: [] };
@@ -102,7 +105,7 @@ function begin(walk: Walk, merge: Merge): void {
   if (work.cluster.isExplained && isActive && via !== undefined) recordLikings(walk, via, speaker);
   source.isMerging = true;
   speaker.isMerging = true;
-  // What is liked by so little changes no score, and neither does anything behind it.
+  // With a factor of zero, neither this resource nor any further along the chain can change a score.
   const isFollowed = isUsable && factor !== 0;
   const list = followsPrimaries ? colocationsAsDependent : colocationsAsPrimary;
   steps.push({ merge, speaker, further: isFollowed ? list(work, speaker) : NONE, next: 0 });
@@ -122,7 +125,7 @@ function recordLikings(
       after: finalScoreOf(entry.score),
     };
     const own = speaker.allowed.get(entry.node.id);
-    // A ban upon a ban changes no score, and is still one more thing in the way.
+    // A second ban does not change the score, but is recorded as an additional obstacle.
     const isBan = via.score >= INFINITE && own !== undefined && own.score <= -INFINITE;
     if (change.after !== change.before || isBan) {
       through ??= steps.flatMap((step) => step.merge.via ?? []);
@@ -138,7 +141,7 @@ function recordLikings(
   }
 }
 
-/** What is unusable ends as 1. */
+/** Converts `UNUSABLE` to its final score of 1. */
 function finalScoreOf(score: number): number {
   return score === UNUSABLE ? 1 : score;
 }
@@ -148,7 +151,10 @@ function speakerOf({ source, via, followsPrimaries = false }: Merge): ClusterRes
   return followsPrimaries && via === undefined ? source.children.at(-1) : source.children[0];
 }
 
-/** Every field by its name: there are thousands, and a copy with more added is several times as slow. */
+/**
+ * Returns the merge for the next link in the chain. Fields are listed explicitly, because this runs thousands of
+ * times and object spread is several times slower.
+ */
 function behind(
   { factor, target, isNonNegative = false, followsPrimaries = false }: Merge,
   via: Colocation,
@@ -227,7 +233,10 @@ function addLiking(
 
 const plainNames = new WeakMap<Cluster, boolean>();
 
-/** Does every node have a name of its own, which no host stands in for? Then a name is as good as the node. */
+/**
+ * Returns true if all nodes have unique names and IDs, and none takes its attributes from a host. Comparing names is
+ * then equivalent to comparing nodes.
+ */
 function hasPlainNames(cluster: Cluster): boolean {
   let isPlain = plainNames.get(cluster);
   if (isPlain === undefined) {
@@ -242,7 +251,10 @@ function hasPlainNames(cluster: Cluster): boolean {
   return isPlain;
 }
 
-/** The dependent's dislike of a node does not draw there what it must not meet, but for one case (trap 13). */
+/**
+ * In a negative colocation, the dependent's negative score for a node normally does not attract the primary to that
+ * node. Returns true for the one exception (trap 13).
+ */
 function mayRepel({ primary, dependent, ...via }: Colocation, score: number): boolean {
   if (primary.stickiness >= -score || !hasInfluence({ primary, dependent, ...via })) return false;
   let count = 0;
@@ -250,7 +262,7 @@ function mayRepel({ primary, dependent, ...via }: Colocation, score: number): bo
   return count === 1;
 }
 
-/** Half away from zero; what is not nothing stays at least one. */
+/** Scales a score, rounding half away from zero. A nonzero product never rounds to zero. */
 function scaled(factor: number, score: number): number {
   const product = Math.fround(factor * score);
   const rounded = Math.trunc(product + (product < 0 ? -0.5 : 0.5));
@@ -273,7 +285,10 @@ function bestByValue(
   return best;
 }
 
-/** A later member of a group knows where the group is wanted only when it is asked for itself (A4.6.15). */
+/**
+ * Returns the source's node scores. A later member of a group gets the group's location scores only if it is the
+ * dependent of an explicit colocation (A4.6.15).
+ */
 function likingsOf(work: SchedulerWork, source: ClusterResource, via: Colocation): AllowedNodes {
   const group = source.parent;
   const isLater =
@@ -302,7 +317,7 @@ function applyInFull(
   }
 }
 
-/** A4.6.16. */
+/** Adds a dependent's node scores to those of its primary (A4.6.16). */
 export function addDependentScores(
   work: SchedulerWork,
   via: Colocation,

@@ -1,4 +1,4 @@
-/** The order in which nodes are preferred, and the choice among them (A4.12). */
+/** Sorts nodes by preference and chooses among them (A4.12). */
 import {
   type AllowedNodes,
   type Cluster,
@@ -17,7 +17,7 @@ const INFINITE = 1_000_000;
 
 type Choice = { readonly cluster: Cluster; readonly current: ClusterNode | undefined };
 
-/** Below 0: `a` first. */
+/** Returns a negative number if `a` comes first. */
 function compareEntries(a: AllowedNode, b: AllowedNode, { cluster, current }: Choice): number {
   const { options } = cluster;
   const [left, right] = [usableScore(a), usableScore(b)];
@@ -39,7 +39,7 @@ function usableScore({ node, score }: AllowedNode): number {
   return hasAvailableNodeStatus(node) ? score : -INFINITE;
 }
 
-/** Below 0: `a` has more left of more things (A4.11.2). */
+/** Returns a negative number if `a` has more remaining capacity in more attributes (A4.11.2). */
 export function compareCapacity(a: ClusterNode, b: ClusterNode): number {
   let result = 0;
   for (const name of new Set([...a.capacity.keys(), ...b.capacity.keys()])) {
@@ -60,7 +60,7 @@ export function sortAllowedNodes(
   return stableMergeSort(entries, compareEntries, { cluster, current });
 }
 
-/** A4.12.2; undefined where there is no entry at all. */
+/** Chooses the best allowed node, or returns undefined if the resource has no allowed nodes (A4.12.2). */
 export function chooseAllowedNode(
   cluster: Cluster,
   resource: ClusterResource,

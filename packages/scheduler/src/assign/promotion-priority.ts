@@ -1,6 +1,6 @@
 /**
- * How much an instance would like to be promoted, changed with the cause alone. What it is made of is kept,
- * like the terms of a score, where somebody asks.
+ * Changes an instance's promotion priority. Every change requires a cause. If an explanation is requested, the
+ * individual terms are recorded, as they are for node scores.
  */
 import {
   addRawScores,
@@ -12,7 +12,7 @@ import {
 
 const BEGINNING: ScoreTerm = { cause: 'role-choice', amount: 0, score: 0, earlier: undefined };
 
-/** What stood before no longer counts. */
+/** Sets the priority and discards all earlier terms. */
 export function setPromotionPriority(
   instance: ClusterResource,
   node: ClusterNode,

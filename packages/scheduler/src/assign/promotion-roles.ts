@@ -1,4 +1,4 @@
-/** Sets the roles, once the promotion scores are known (A4.9.6). */
+/** Assigns roles after the promotion scores are known (A4.9.6). */
 import {
   type ClusterNode,
   type ClusterResource,

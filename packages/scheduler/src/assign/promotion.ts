@@ -1,4 +1,4 @@
-/** Which instances of a promotable clone are promoted (A4.9). */
+/** Chooses which instances of a promotable clone are promoted (A4.9). */
 import { INFINITY, MINUS_INFINITY } from '@holdfast/base';
 import { parseCibScore } from '@holdfast/cib';
 import {
@@ -25,7 +25,10 @@ import { highestPromotionRoleOf } from './roles.ts';
 
 const INFINITE = 1_000_000;
 
-/** A4.9.1: what would like to be promoted there would like to be there. */
+/**
+ * Adds positive promotion scores to the node scores, so that an instance prefers the nodes where it can be promoted
+ * (A4.9.1).
+ */
 export function addPromotionScores(work: SchedulerWork, clone: ClusterResource): void {
   if (work.promotionAdded.has(clone)) return;
   work.promotionAdded.add(clone);
@@ -42,7 +45,7 @@ export function addPromotionScores(work: SchedulerWork, clone: ClusterResource):
 
 type PromotionScore = { readonly score: number; readonly isDefault: boolean };
 
-/** A cloned group: the sum of its members. */
+/** Returns a resource's promotion score on a node. For a cloned group, this is the sum over its members. */
 export function promotionScoreOf(resource: ClusterResource, node: ClusterNode): PromotionScore {
   if (resource.children.length === 0) return primitiveScore(resource, node);
   let score = 0;
@@ -69,7 +72,7 @@ function primitiveScore(resource: ClusterResource, node: ClusterNode): Promotion
   return text === undefined ? NO_SCORE : { score: parseCibScore(text) ?? 0, isDefault: false };
 }
 
-/** Is what the node says of the resource about this instance (A4.9.1)? */
+/** Returns true if the node's promotion score attribute applies to this instance (A4.9.1). */
 function applies(resource: ClusterResource, node: ClusterNode): boolean {
   const isKnown = isSpokenFor(resource, node);
   if (!isKnown) return false;
@@ -88,7 +91,7 @@ function isSpokenFor(resource: ClusterResource, node: ClusterNode): boolean {
   return resource.known.has(node) || resource.active.includes(node);
 }
 
-/** The same member in every instance of its clone. */
+/** Returns the corresponding primitive in every instance of the resource's clone. */
 function siblingsOf(resource: ClusterResource): readonly ClusterResource[] {
   let clone = resource.parent;
   while (clone !== undefined && clone.variant !== 'clone') clone = clone.parent;
@@ -114,7 +117,7 @@ export function choosePromoted(work: SchedulerWork, clone: ClusterResource): voi
   setPromotedRoles(work, clone);
 }
 
-/** A4.9.2. */
+/** Sets an instance's initial promotion priority (A4.9.2). */
 function setInitialPriority(
   work: SchedulerWork,
   clone: ClusterResource,
@@ -141,7 +144,7 @@ function setInitialPriority(
   instance.promotionPriority = next === 'Promoted' ? INFINITY : instance.priority;
 }
 
-/** Of a cloned group, each member says how much. */
+/** Sets the priority from the promotion score. In a cloned group, each member contributes its own score. */
 function readPromotionScore(instance: ClusterResource, node: ClusterNode): void {
   const { score, isDefault } = promotionScoreOf(instance, node);
   if (isDefault) {
@@ -156,13 +159,15 @@ function readPromotionScore(instance: ClusterResource, node: ClusterNode): void 
   instance.priority = score;
 }
 
-/** What runs in a promotable clone, and is not promoted. */
+/**
+ * Changes the role Started to Unpromoted, which is the role of a running, unpromoted instance in a promotable clone.
+ */
 function becomeUnpromoted(resource: ClusterResource): void {
   if (resource.role === 'Started') resource.role = 'Unpromoted';
   for (const child of resource.children) becomeUnpromoted(child);
 }
 
-/** A4.9.3: promotion scores of the instances, and scores of resources colocated with the promoted one. */
+/** Combines the instances' promotion scores with the scores of resources colocated with the promoted role (A4.9.3). */
 function combine(work: SchedulerWork, clone: ClusterResource): void {
   if (work.promotionCombined.has(clone)) return;
   work.promotionCombined.add(clone);

@@ -1,7 +1,7 @@
-/** The role of something with parts. */
+/** Determines the role of a collective resource. */
 import { type ClusterResource, resourceStatusRoleRank } from '@holdfast/status';
 
-/** The highest of its parts. */
+/** Returns the resource's current role. For a collective, this is the highest role of its children. */
 export function highestPromotionRoleOf(resource: ClusterResource): ClusterResource['role'] {
   if (resource.children.length === 0) return resource.role;
   let highest: ClusterResource['role'] = 'Unknown';

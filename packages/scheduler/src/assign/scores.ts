@@ -1,4 +1,4 @@
-/** Score lines, as they are printed at the moment of each decision (A4.13). */
+/** Prints the score lines at the time of each assignment decision (A4.13). */
 import { type ClusterResource, stableMergeSort } from '@holdfast/status';
 import type { SchedulerWork } from '../work/work.ts';
 
@@ -9,7 +9,10 @@ export function formatAssignmentScore(score: number): string {
   return score <= -LIMIT ? '-INFINITY' : String(score);
 }
 
-/** The resource's table and those of all its parts, all under the label of what is being assigned. */
+/**
+ * Prints the node scores of a resource and all its descendants, labeled with the variant of the resource being
+ * assigned.
+ */
 export function printAssignmentScores(
   { scores, cluster }: SchedulerWork,
   resource: ClusterResource,

@@ -1,13 +1,14 @@
 /**
- * The order in which the reference walks a table of nodes (A7). It decides where nodes have as much
- * left of different things: no comparison of three such nodes gives an order of its own.
+ * Reproduces the order in which Pacemaker iterates over a hash table of nodes (A7). This order breaks ties when nodes
+ * have equal remaining capacity in different attributes, because the comparison does not define an order for three
+ * such nodes.
  */
 import type { AllowedNodes, Cluster, AllowedNode } from '@holdfast/status';
 
 const PRIMES = [1, 2, 3, 7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381];
 const SHIFT_MIN = 3;
 
-/** Of a table with every node in it: most are. */
+/** Caches the order for a table that contains every node, which most tables do. */
 const ofAllNodes = new WeakMap<Cluster, readonly string[]>();
 
 export function inHashTableOrder(cluster: Cluster, table: AllowedNodes): readonly AllowedNode[] {
@@ -38,7 +39,7 @@ function tableOf(ids: readonly string[]): Slots {
   return slots;
 }
 
-/** The first slot for the id that is not taken: steps of 1, 2, 3, … from where it belongs. */
+/** Returns the first free slot for the ID, probing in steps of 1, 2, 3, … from its home slot. */
 function freeSlot(id: string, shift: number, taken: readonly unknown[]): number {
   const size = 2 ** shift;
   let slot = ((Math.imul(11, hashOf(id)) >>> 0) % (PRIMES[shift] ?? size)) % size;
@@ -56,7 +57,7 @@ function hashOf(id: string): number {
   return hash < 2 ? 2 : hash;
 }
 
-/** In place: an entry that stands where another belongs is moved next. */
+/** Rehashes as if in place: an entry that occupies another entry's new slot is moved next. */
 function resized(old: Slots, shift: number): Slots {
   const waiting = [...old];
   const moved: Slots = new Array<undefined>(2 ** shift).fill(undefined);

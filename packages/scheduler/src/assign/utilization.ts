@@ -1,4 +1,4 @@
-/** Capacity of nodes against what resources use (A4.11.1 to A4.11.4). */
+/** Checks resource utilization against node capacity (A4.11.1 to A4.11.4). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
   type AllowedNode,
@@ -17,7 +17,10 @@ import { isAssignableNode } from './values.ts';
 
 type Amounts = Map<string, number>;
 
-/** Forbids what has not room enough; the node to prefer where none has room for all that goes together. */
+/**
+ * Bans the resource from nodes with insufficient capacity. If no node can hold the resource together with its
+ * colocated resources, only its own utilization is checked, and the node to prefer is returned.
+ */
 export function limitByCapacity(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -56,7 +59,7 @@ function fits(need: ReadonlyMap<string, number>, { capacity }: ClusterNode): boo
   return true;
 }
 
-/** A4.11.4: what must be where the resource is. */
+/** Returns the resource and all resources that must run on the same node (A4.11.4). */
 function colocatedWith(work: SchedulerWork, resource: ClusterResource): readonly ClusterResource[] {
   const found: ClusterResource[] = [];
   collect(work, resource, resource, found);

@@ -1,4 +1,4 @@
-/** The node attribute a colocation goes by (A4.6.10), and who plays the role it asks about. */
+/** Looks up the node attribute that a colocation compares (A4.6.10) and the resource whose role it tests. */
 import {
   bundleOf,
   type ClusterNode,
@@ -8,7 +8,10 @@ import {
 } from '@holdfast/status';
 import { placementAttributeNode } from '../constraints/locations.ts';
 
-/** On a bundle's own node, for what is inside the bundle, always the host's. */
+/**
+ * Returns the value of a colocation's node attribute. For a bundled resource on the bundle's own node, the value
+ * always comes from the host.
+ */
 export function colocationAttributeOn(
   node: ClusterNode,
   attribute: string,
@@ -33,7 +36,7 @@ function isPartOfInner(bundle: ClusterResource, resource: ClusterResource): bool
   return false;
 }
 
-/** Values are compared without regard to case; two missing ones are equal. */
+/** Returns the comparison key of a value. Case is ignored, and two missing values are equal. */
 export function colocationAttributeKey(value: string | undefined): string | undefined {
   return value?.toLowerCase();
 }
@@ -42,7 +45,7 @@ export function sameColocationAttribute(a: string | undefined, b: string | undef
   return colocationAttributeKey(a) === colocationAttributeKey(b);
 }
 
-/** Of a bundle's container, the service inside. */
+/** Returns the bundled resource if `resource` is a bundle's container, otherwise `resource` itself. */
 export function roleOwner(resource: ClusterResource): ClusterResource {
   if (resource.parent?.variant !== 'bundle') return resource;
   const replica = resource.parent.replicas.find(({ container }) => container === resource);
@@ -58,7 +61,7 @@ export function hasAssignableNode(entries: Iterable<Pick<AllowedNode, 'node' | '
   return false;
 }
 
-/** Of a group, that of its first member. */
+/** Returns the entry of the assigned node. For a group, this is the entry of its first member. */
 export function assignedNodeEntryOf(resource: ClusterResource): AllowedNode | undefined {
   const [first] = resource.children;
   return first === undefined ? resource.assigned : assignedNodeEntryOf(first);

@@ -1,4 +1,4 @@
-/** All constraints in document order, and what the nodes themselves say (A0.1, steps 4 and 5). */
+/** Unpacks all constraints in document order and applies node-specific criteria (A0.1, steps 4 and 5). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import {
   addNodeScore,
@@ -42,7 +42,7 @@ export function unpackConstraints(work: SchedulerWork): void {
   work.constraint = undefined;
 }
 
-/** A4.1. */
+/** Applies shutdown locks, locations, stickiness, migration thresholds and exclusive discovery (A4.1). */
 export function applyNodeCriteria(work: SchedulerWork): void {
   const { cluster } = work;
   if (cluster.options.isShutdownLock) applyShutdownLocks(work);
@@ -61,7 +61,7 @@ function mayFail({ variant, threshold, isFailureIgnored }: ClusterResource): boo
   return variant === 'primitive' && threshold !== 0 && !isFailureIgnored;
 }
 
-/** A4.1.3. */
+/** Adds the resource's stickiness to its score on the node where it is active (A4.1.3). */
 function applyStickiness(work: SchedulerWork, resource: ClusterResource): void {
   const [node] = resource.active;
   const { stickiness } = resource;
@@ -71,7 +71,7 @@ function applyStickiness(work: SchedulerWork, resource: ClusterResource): void {
   addNodeScore(resource, node, stickiness, 'stickiness');
 }
 
-/** A4.1.5: too many failures there. */
+/** Bans the resource from the node if it has reached its `migration-threshold` there (A4.1.5). */
 function applyThreshold(work: SchedulerWork, resource: ClusterResource, node: ClusterNode): void {
   if (node.attributes.size === 0) return;
   if (work.cluster.clearing.has(resourceStatusNodeKey(resource, node))) return;
@@ -81,7 +81,10 @@ function applyThreshold(work: SchedulerWork, resource: ClusterResource, node: Cl
   addNodeScore(banned, node, MINUS_INFINITY, { kind: 'failures', resource });
 }
 
-/** A4.1.6; what is inside a bundle is asked for itself. */
+/**
+ * Bans a resource with exclusive discovery from nodes that are not marked exclusive (A4.1.6). A bundle's setting does
+ * not apply to the resources inside it.
+ */
 function applyExclusive(resource: ClusterResource, node: ClusterNode): void {
   if (!resource.isExclusive && !topAncestorOf(resource).isExclusive) return;
   for (const child of resource.children) applyExclusive(child, node);
@@ -90,7 +93,7 @@ function applyExclusive(resource: ClusterResource, node: ClusterNode): void {
     setAllowedScore(entry, MINUS_INFINITY, 'exclusive-discovery');
 }
 
-/** A4.1.1, B10.5. */
+/** Applies shutdown locks to top-level primitives and group members (A4.1.1, B10.5). */
 function applyShutdownLocks(work: SchedulerWork): void {
   for (const resource of work.cluster.resources) {
     if (resource.variant === 'primitive') lock(work, resource);

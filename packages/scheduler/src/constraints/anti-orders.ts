@@ -1,4 +1,4 @@
-/** What must not run together is stopped before it is started elsewhere (B4.4.1). */
+/** Orders anti-colocated resources so that one stops before the other starts (B4.4.1). */
 import type { ResourceStatusRole, ClusterResource } from '@holdfast/status';
 import { REQUIRED_SAME_NODE } from '../work/relation.ts';
 import type { Colocation, SchedulerWork } from '../work/work.ts';

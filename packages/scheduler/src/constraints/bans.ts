@@ -1,18 +1,18 @@
-/** Where location constraints forbid a resource, as the status lists it. */
+/** Lists the bans that result from location constraints, for the status output. */
 import type { Cluster, ClusterNode, ClusterResource } from '@holdfast/status';
 import { placementPreferences } from './locations.ts';
 
 export type PlacementBan = {
-  /** Of the constraint, or of its rule. */
+  /** ID of the constraint, or of its rule. */
   readonly id: string;
   readonly resource: ClusterResource;
   readonly node: ClusterNode;
   readonly score: number;
-  /** It may run there, and not be promoted. */
+  /** Whether only promotion is banned, so that the resource may still run on the node. */
   readonly isPromotedOnly: boolean;
 };
 
-/** The last constraint first, as the original lists them. */
+/** Returns the bans in reverse constraint order, as Pacemaker lists them. */
 export function placementBans(cluster: Cluster): readonly PlacementBan[] {
   return cluster.cib.configuration.constraints
     .filter((constraint) => constraint.kind === 'location')

@@ -1,4 +1,4 @@
-/** Colocation constraints, simple ones and sets (A4.2.11 to A4.2.14). */
+/** Unpacks colocation constraints, with or without resource sets (A4.2.11 to A4.2.14). */
 import {
   type ColocationConstraint,
   parseBoolean,
@@ -58,7 +58,7 @@ function expand(
   return { ...unorderedSet(name, [name]), sequential: true };
 }
 
-/** Started is the same as no role (A4.2.11). */
+/** Parses a colocation role. Started is equivalent to no role (A4.2.11). */
 export function effectiveColocationRole(text: string | undefined): ResourceStatusRole | undefined {
   const role = parseRole(text);
   return role === 'Started' ? undefined : role;
@@ -129,7 +129,7 @@ function within(
 
 type SetOf = { readonly set: ResourceSet; readonly own: readonly ClusterResource[] };
 
-/** The earlier set depends on the later one. */
+/** Colocates two adjacent sets. The earlier set depends on the later one. */
 function between(
   work: SchedulerWork,
   constraint: ColocationConstraint,
@@ -189,7 +189,10 @@ export function compareDependents(a: Colocation, b: Colocation): number {
   return compareResources(a.dependent, b.dependent);
 }
 
-/** Higher priority, greater kind, promotable, then the id (A4.2.14). */
+/**
+ * Sorts by priority (highest first), then variant rank (highest first), then promotable clones first, then ID
+ * (A4.2.14).
+ */
 function compareResources(a: ClusterResource, b: ClusterResource): number {
   if (a.priority !== b.priority) return b.priority - a.priority;
   if (a.variant !== b.variant) return variantRank(b) - variantRank(a);

@@ -1,4 +1,7 @@
-/** Orderings between what may come to exist (B4.2.2), and what they mean for live migrations (B1.10.4). */
+/**
+ * Records orderings between actions that may not exist yet (B4.2.2), and the orderings that they imply for live
+ * migrations (B1.10.4).
+ */
 import type { ClusterResource } from '@holdfast/status';
 import { scheduledOperationOf } from '../work/action-index.ts';
 import { FIRST_BEFORE_THEN, UNLESS_MIGRATING } from '../work/relation.ts';
@@ -20,7 +23,7 @@ export function orderTasks(
   );
 }
 
-/** Between two tasks of one resource. */
+/** Orders two tasks of the same resource. */
 export function orderWithin(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -92,7 +95,7 @@ function orderMigrations(work: SchedulerWork, first: OrderingSide, then: Orderin
 
 type MigrationOrder = { readonly after: string; readonly task: string; readonly isPlain: boolean };
 
-/** B1.10.4: what a live migration of `b` must wait for, where `b` may migrate. */
+/** Returns the orderings for a live migration of `b`, or none if `b` cannot migrate (B1.10.4). */
 function migrationsOf(
   pair: string,
   a: ClusterResource,

@@ -1,4 +1,4 @@
-/** Node health, which is a matter of location (A4.3). */
+/** Applies node health scores as location preferences (A4.3). */
 import { metaOption } from '@holdfast/cib';
 import { nodeHealthStatusOf } from '@holdfast/status';
 import type { SchedulerWork } from '../work/work.ts';

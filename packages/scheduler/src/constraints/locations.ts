@@ -1,4 +1,4 @@
-/** Location constraints: read (A4.2.4 to A4.2.9) and applied (A4.2.10). */
+/** Unpacks (A4.2.4 to A4.2.9) and applies (A4.2.10) location constraints. */
 import {
   compilePosixRegex,
   expandSubmatches,
@@ -38,7 +38,7 @@ export function unpackLocation(work: SchedulerWork, constraint: LocationConstrai
   }
 }
 
-/** What a constraint says of each resource it is about. */
+/** Returns the constraint's placement preference for each resource that it applies to. */
 export function placementPreferences(
   cluster: Cluster,
   constraint: LocationConstraint,
@@ -82,7 +82,7 @@ function targetsCalled(
   return resources.flatMap((resource) => (resource === undefined ? [] : [{ resource, ...more }]));
 }
 
-/** Top-level resources whose id the pattern finds; `!` in front turns it round (A4.2.7). */
+/** Returns the top-level resources whose ID matches the pattern. A leading `!` inverts the match (A4.2.7). */
 function targetsMatching(cluster: Cluster, text: string): readonly Target[] {
   const isInverted = text.startsWith('!');
   const pattern = compilePosixRegex(isInverted ? text.slice(1) : text);
@@ -116,7 +116,7 @@ function locationFor(
   return scores === undefined ? undefined : { ...common, role: filterOf(rule.role), scores };
 }
 
-/** Started and Unpromoted mean any role (A4.2.5). */
+/** Parses the role filter of a location constraint. Started and Unpromoted match any role (A4.2.5). */
 function filterOf(text: string | undefined): ResourceStatusRole | undefined {
   const role = parseRole(text);
   return role === 'Promoted' || role === 'Stopped' ? role : undefined;
@@ -157,7 +157,7 @@ function attributeScore(
   return parseCibScore(at?.attributes.get(attribute));
 }
 
-/** Where an attribute is looked up: a guest's may be its host's (A1.4.6). */
+/** Returns the node on which to look up an attribute. For a guest node, this can be its host (A1.4.6). */
 export function placementAttributeNode(
   { meta }: ClusterResource,
   node: ClusterNode,
@@ -182,14 +182,14 @@ export function addLocation(
   if (location.discovery === 'exclusive') resource.isExclusive = true;
 }
 
-/** All of them, the newest first (A4.1.2). */
+/** Applies all location preferences, newest first (A4.1.2). */
 export function applyLocations(work: SchedulerWork): void {
   for (const { resource, location } of [...work.locations].reverse()) {
     applyLocation(work, resource, location);
   }
 }
 
-/** A4.2.10, with what it means for each kind of collective. */
+/** Applies a location preference to a resource and, depending on its variant, to its children (A4.2.10). */
 function applyLocation(
   work: SchedulerWork,
   resource: ClusterResource,

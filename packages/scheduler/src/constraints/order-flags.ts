@@ -1,4 +1,4 @@
-/** What an order constraint means for two actions (B4.3.1 to B4.3.3). */
+/** Translates an order constraint into the ordering flags between two actions (B4.3.1 to B4.3.3). */
 import type { OrderConstraint } from '@holdfast/cib';
 import type { ClusterResource } from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
@@ -34,7 +34,7 @@ export function inverseTaskOf(task: string): string | undefined {
   return INVERSE[task];
 }
 
-/** B4.3.2. */
+/** Returns the symmetry of an order constraint. `Serialize` is always asymmetric (B4.3.2). */
 export function orderSymmetryOf(
   kind: OrderingKind,
   symmetrical: boolean | undefined,
@@ -43,7 +43,7 @@ export function orderSymmetryOf(
   return symmetrical === false ? 'asymmetric' : 'symmetric';
 }
 
-/** B4.3.3. */
+/** Returns the ordering flags for a constraint's kind, first action and symmetry (B4.3.3). */
 export function orderFlagsOf(
   kind: OrderingKind,
   firstTask: string,

@@ -1,4 +1,4 @@
-/** Order constraints of sets (B4.3.6 to B4.3.8). */
+/** Unpacks order constraints with resource sets (B4.3.6 to B4.3.8). */
 import type { OrderConstraint, ResourceSet } from '@holdfast/cib';
 import type { ClusterResource } from '@holdfast/status';
 import { rareScheduledActionFields } from '../work/action.ts';
@@ -94,7 +94,7 @@ function within(
 
 type Between = { readonly first: SetOf; readonly then: SetOf; readonly symmetry: OrderingSymmetry };
 
-/** `sequential` counts here only where it is written. */
+/** Between sets, `sequential` applies only if it is set explicitly. */
 function isSequential({ set }: SetOf): boolean {
   return set.sequential && set.isSequentialWritten === true;
 }
@@ -104,7 +104,7 @@ function between(
   kind: OrderingKind,
   { first, then, symmetry }: Between,
 ): void {
-  // Unlike between two resources, what is done then says whether it is held up.
+  // Unlike in an ordering of two resources, the `then` action determines whether the ordering is blocking.
   const flags = orderFlagsOf(kind, then.task, symmetry);
   const isDown = first.task === 'stop' || first.task === 'demote';
   if (!first.set.requireAll && !isDown) {

@@ -1,4 +1,4 @@
-/** Order constraints, simple ones (B4.3). */
+/** Unpacks simple order constraints (B4.3). */
 import type { OrderConstraint } from '@holdfast/cib';
 import type { ClusterResource } from '@holdfast/status';
 import { rareScheduledActionFields } from '../work/action.ts';
@@ -24,7 +24,7 @@ export function unpackOrder(work: SchedulerWork, constraint: OrderConstraint): v
     readSimple(work, constraint, first.resource, then.resource);
     return;
   }
-  // As sets of their own they do not take over the first one's action (B4.3.6).
+  // Once both sides are expanded to sets, `then` no longer inherits the action of `first` (B4.3.6).
   const expand = (name: string, named: typeof first, action: string | undefined) => ({
     ...unorderedSet(name, named.kind === 'several' ? named.names : [name]),
     sequential: named.kind === 'resource',
@@ -57,7 +57,7 @@ function readSimple(
   orderTasks(work, then, undoThen, first, undoFirst, inverse);
 }
 
-/** How many instances must run before what follows may (B4.3.5). */
+/** Returns the number of instances of `first` that must be runnable before the `then` action can run (B4.3.5). */
 function minOf({ requireAll }: OrderConstraint, first: ClusterResource): number {
   if (first.variant !== 'clone') return 0;
   if (first.meta.has('clone-min')) return first.instancesMin;

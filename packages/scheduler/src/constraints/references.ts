@@ -1,8 +1,11 @@
-/** What a constraint's names mean (A4.2.1, A4.2.2). */
+/** Resolves the resource, template and tag names in constraints (A4.2.1, A4.2.2). */
 import type { ResourceSet } from '@holdfast/cib';
 import { type ClusterResource, type Cluster, topAncestorOf } from '@holdfast/status';
 
-/** The resource called `name`; by a name its history alone knows, the whole clone. */
+/**
+ * Returns the resource with the given name. A name that occurs only in the operation history resolves to the whole
+ * clone.
+ */
 export function findScheduledResource(cluster: Cluster, name: string): ClusterResource | undefined {
   const exact = cluster.byId.get(name);
   if (exact !== undefined) return exact;
@@ -10,7 +13,7 @@ export function findScheduledResource(cluster: Cluster, name: string): ClusterRe
   return byHistory === undefined ? undefined : topAncestorOf(byHistory);
 }
 
-/** What a template or a tag stands for; undefined: it is neither. */
+/** Returns the resource IDs that a template or tag expands to, or undefined if `name` is neither. */
 function membersOf(cluster: Cluster, name: string): readonly string[] | undefined {
   return cluster.templates.get(name) ?? cluster.cib.configuration.tags.get(name);
 }
@@ -26,7 +29,7 @@ export function resolveResourceReference(cluster: Cluster, name: string): Named 
   return names === undefined || names.length === 0 ? undefined : { kind: 'several', names };
 }
 
-/** The set's members with templates and tags replaced by theirs; undefined where one is unknown. */
+/** Returns the members of a set with templates and tags expanded, or undefined if any member is unknown. */
 export function resourcesOfSet(
   cluster: Cluster,
   { resources }: Pick<ResourceSet, 'resources'>,
@@ -47,7 +50,7 @@ export function resourcesOfSet(
   return found;
 }
 
-/** A set nobody wrote, in place of a template or a tag. */
+/** Creates an implicit set that replaces a template or tag. */
 export function unorderedSet(id: string, resources: readonly string[]): ResourceSet {
   return {
     id,

@@ -1,4 +1,4 @@
-/** Tickets: what runs only while a site holds them (A4.2.15, B4.4.3). */
+/** Unpacks ticket constraints, which let resources run only while the site holds a ticket (A4.2.15, B4.4.3). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { parseRole, type TicketConstraint } from '@holdfast/cib';
 import {
@@ -48,7 +48,7 @@ function depend(
   for (const primitive of primitivesOf(resource)) lose(work, primitive, dependency, policy);
 }
 
-/** Granted, and not on standby. */
+/** Returns true if the ticket is granted and not on standby. */
 export function isTicketGrantedForPlacement({ cluster }: SchedulerWork, ticket: string): boolean {
   const state = cluster.tickets.get(ticket);
   return state?.granted === true && !state.standby;

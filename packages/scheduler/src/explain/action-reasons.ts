@@ -1,4 +1,4 @@
-/** Why an action is needed, what it waits for, and what keeps it from running: as it was recorded. */
+/** Reports the recorded reasons why an action is needed, which actions it waits for, and why it is blocked. */
 import type { Cluster, ClusterResource } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
 import { scheduledPredecessorsOf } from '../output/graph.ts';
@@ -13,14 +13,14 @@ import { partPlaceOf } from './place.ts';
 import type { ScheduleTrials } from './trials.ts';
 
 export type ActionReason = {
-  /** `web_start_0 hatwo`. */
+  /** Label of the action, such as `web_start_0 hatwo`. */
   readonly action: string;
   readonly isDone: boolean;
   readonly why: string;
-  /** What `why` names of the input. */
+  /** CIB changes that would remove the cause named in `why`. */
   readonly removals?: readonly CauseRemoval[];
   readonly waitsFor: readonly string[];
-  /** Empty for what can be done. */
+  /** Empty if the action can run. */
   readonly blockedBy: readonly string[];
 };
 
@@ -43,7 +43,10 @@ function isNeeded({ isGraphed, isOptional, resource }: ScheduledAction): boolean
   return isGraphed || (!isOptional && resource?.isManaged !== false);
 }
 
-/** Only the first need for an action is recorded: where there are more, it says so. */
+/**
+ * Only the first cause of an action is recorded. Reruns the scheduler without that cause and extends the reason if
+ * the action is still needed.
+ */
 export function triedActionReason({ without }: ScheduleTrials, reason: ActionReason): ActionReason {
   const { action, why, removals = [] } = reason;
   const after = removals.length === 0 ? undefined : without(removals);
@@ -72,8 +75,10 @@ function whyNeeded(cluster: Cluster, action: ScheduledAction, resource: ClusterR
 }
 
 /**
- * Stop and start of one restart need each other: what began it is behind both, and falls on the one that is
- * returned with it. Undefined: they began it themselves.
+ * Returns the root cause of an action and the action that the cause directly affects.
+ *
+ * The stop and start of a restart require each other, so the search continues past actions of the same resource. The
+ * cause is undefined if these actions only require each other.
  */
 function needCauseOf(
   action: ScheduledAction,
@@ -115,7 +120,7 @@ const NEEDED: Readonly<Record<string, string>> = {
   notification: 'its instances must be notified',
 };
 
-/** What it is for, by what is done. */
+/** Derives a reason from the type of the action. */
 function whyRole({ task, intervalMs, node }: ScheduledAction, resource: ClusterResource): string {
   const { isFailed } = resource;
   switch (task) {
@@ -169,7 +174,7 @@ const BLOCKED: Readonly<Record<string, string>> = {
   'next-role': 'its start',
 };
 
-/** Undefined: nothing was found in its way. */
+/** Describes the recorded cause that blocks the action, or returns undefined if there is none. */
 function whyBlocked({ rare, node }: ScheduledAction): string | undefined {
   const cause = rare?.blockCause;
   if (cause === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** The answer in a few lines: how it is, what decided that, and the command that changes it. */
+/** Formats the short explanation: the current state, the reasons for it, and the command that changes it. */
 import type { NodeName } from '@holdfast/base';
 import { causeRemovalKey } from './cause-removal.ts';
 import { causesText, removalsOf } from './cause.ts';
@@ -15,7 +15,7 @@ import type { NodeStanding } from './standing.ts';
 import { wayOutLines } from './ways-out.ts';
 
 const INFINITE = 1_000_000;
-/** Lines about nodes; with state, role and command there are six. */
+/** Maximum number of lines about nodes. With the state, role and command lines, the total is six. */
 const NODE_LINES_MAX = 3;
 const FAILURE_LINES_MAX = 4;
 
@@ -56,7 +56,7 @@ function failureLines({ id, failures, wayOut }: ResourceScheduleExplanation): re
   return [...shown, ...more, clear, ...wayOutLines(wayOut)];
 }
 
-/** Undefined: it runs, and the cluster cares for it. */
+/** Returns the lines that describe a problem, or undefined if the resource is running and managed. */
 function troubleLines(resource: ResourceScheduleExplanation): readonly string[] | undefined {
   const { parts, standings, variant } = resource;
   const left = leftLines(resource);
@@ -66,7 +66,7 @@ function troubleLines(resource: ResourceScheduleExplanation): readonly string[] 
   if (first === undefined || (isRunning && variant !== 'group')) return undefined;
   const line = `  ${isRunning ? first.id : 'it'} cannot run: ${causesText(first.stoppedBy)}`;
   if (standings.some(({ isAssigned }) => isAssigned)) return [line];
-  // That line is about the node with the least against it; the others may have reasons of their own.
+  // That line covers the node with the fewest obstacles. Other nodes may be excluded for different reasons.
   const told = new Set(removalsOf(first.stoppedBy).map(causeRemovalKey));
   const others = rejectedStandings(standings, parts).filter(({ barriers }) => {
     const own = new Set(removalsOf(barriers).map(causeRemovalKey));
@@ -75,7 +75,7 @@ function troubleLines(resource: ResourceScheduleExplanation): readonly string[] 
   return [line, ...placeLines(resource, others)];
 }
 
-/** Why it is left as it is: nobody cares for it, or it cannot be stopped. */
+/** Returns the lines that explain why the resource is left as it is: it is unmanaged or cannot be stopped. */
 export function leftLines({ parts, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
   if (unmanagedBy.length > 0) {
     const left = parts.filter(({ isManaged }) => !isManaged).map(({ id }) => id);
@@ -122,7 +122,7 @@ function listOf(names: readonly string[]): string {
     : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
 }
 
-/** One line for all nodes with the same reason. */
+/** Returns one line per reason, listing all nodes that the reason applies to. */
 function placeLines(
   resource: ResourceScheduleExplanation,
   others: readonly NodeStanding[],
@@ -160,7 +160,10 @@ export function whyNotThere(
   return `same score as ${best.node}, ${why}`;
 }
 
-/** Why the others are not promoted: the one that was first, then the best. */
+/**
+ * Explains why the other instances are not promoted. A previously promoted instance comes first, then the rest by
+ * descending score.
+ */
 export function roleLines({ roles, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
   if (unmanagedBy.length > 0) return [];
   const promoted = roles.filter(({ isPromoted }) => isPromoted).sort((a, b) => a.score - b.score);

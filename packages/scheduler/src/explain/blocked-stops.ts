@@ -1,4 +1,4 @@
-/** The stops that are required but will not run in this transition, each with its cause. */
+/** Finds the stops that are required but will not run in this transition, and their causes. */
 import type { NodeName } from '@holdfast/base';
 import { primitivesOf } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
@@ -20,8 +20,8 @@ export type BlockedScheduledStop = {
 };
 
 /**
- * A stop is blocked if it is unrunnable, and also if it is runnable but waits for an action that never
- * runs, such as the stop of an unmanaged group member, or for itself through a loop of orders.
+ * Returns the blocked stops. A stop is blocked if it is unrunnable, if it waits for an action that never runs (such
+ * as the stop of an unmanaged group member), or if it waits for itself through an ordering loop.
  */
 export function blockedScheduledStops(
   calculation: ScheduleCalculation,

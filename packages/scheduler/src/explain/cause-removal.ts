@@ -1,17 +1,23 @@
-/** Changes of a CIB that an explanation tries: without a cause, or after the command that it offers. */
+/** Hypothetical CIB changes that an explanation tests: removing a cause, or applying a suggested command. */
 
 export type CauseRemoval =
   | { readonly kind: 'constraint'; readonly id: string }
-  /** A meta-attribute, or the `replicas` of a bundle; `owner` is a resource, or `rsc_defaults`. No value: nobody sets it there. */
+  /**
+   * Sets a meta-attribute or the `replicas` of a bundle. `owner` is a resource ID or `rsc_defaults`. An undefined
+   * value unsets the option.
+   */
   | ({ readonly kind: 'option'; readonly owner: string } & OptionValue)
   | ({ readonly kind: 'property' } & OptionValue)
   | { readonly kind: 'quorum' }
   | { readonly kind: 'utilization'; readonly resource: string }
   | { readonly kind: 'node-score'; readonly node: string }
   | NodeCauseRemoval
-  /** As `crm resource start` sets it: on the clone of a cloned resource, and for all that is inside. */
+  /**
+   * Sets an option as `crm resource start` does: on the clone if the resource is cloned, overriding the values of all
+   * children.
+   */
   | ({ readonly kind: 'whole-option'; readonly owner: string } & OptionValue)
-  /** A location constraint, in place of the one with that id. */
+  /** Adds a location constraint, replacing any with the same ID. */
   | {
       readonly kind: 'location';
       readonly id: string;
@@ -19,27 +25,30 @@ export type CauseRemoval =
       readonly node: string;
       readonly score: number;
     }
-  /** Forbids every other node: is this one possible at all? */
+  /** Bans all other nodes, to test whether the resource can run on this one at all. */
   | { readonly kind: 'only-node'; readonly resource: string; readonly node: string };
 
 export type OptionValue = { readonly name: string; readonly value: string | undefined };
 
-/** Without `node`: on every node. */
+/** A change to one node, or to every node if `node` is undefined. */
 export type NodeCauseRemoval = { readonly node: string | undefined } & (
   | {
-      /** The node is there, with its daemon, and does not leave. */
+      /** Makes the node a member whose daemon is online and not shutting down. */
       readonly kind: 'presence';
     }
-  /** Permanent and transient; `#health` stands for all that begin so. */
+  /** Removes a permanent or transient attribute. `#health` matches all names with that prefix. */
   | { readonly kind: 'node-attribute'; readonly name: string }
   | { readonly kind: 'new-attribute'; readonly name: string; readonly value: string }
-  /** It is 0: without one, the instance would stand below those that have 0. */
+  /** Sets the promotion score to 0. Without a score, the instance would rank below those with a score of 0. */
   | { readonly kind: 'promotion-score'; readonly of: string }
-  /** The fail counts of the resource `of`. */
+  /** Clears the fail counts of the resource `of`. */
   | { readonly kind: 'failures'; readonly of: string }
-  /** As `crm resource cleanup`: also its history, where it has failed. Without `of`: of all resources. */
+  /**
+   * Clears fail counts and, on nodes where the resource failed, its history, as `crm resource cleanup` does. Applies
+   * to all resources if `of` is undefined.
+   */
   | { readonly kind: 'cleanup'; readonly of: string | undefined }
-  /** The history forgets it, as if it had never been tried. */
+  /** Removes the operation from the history, as if it had never run. */
   | { readonly kind: 'operation'; readonly key: string }
 );
 
@@ -65,9 +74,9 @@ const OTHERWISE: Readonly<Record<string, string>> = {
   'no-quorum-policy': 'ignore',
 };
 
-/** The value with which an option is no longer in the way; undefined: its default. */
+/** Returns the option value that removes the obstacle. An undefined value means the default. */
 export function optionWithout(name: string, value?: string): OptionValue {
-  // Fencing is in the way where it is off and a node is lost, and where it is on without a device.
+  // Fencing is an obstacle both if it is disabled while a node is lost and if it is enabled without a device.
   if (name === 'stonith-enabled') return { name, value: String(value !== 'true') };
   return { name, value: Object.hasOwn(OTHERWISE, name) ? OTHERWISE[name] : undefined };
 }

@@ -1,6 +1,6 @@
 import type { CauseRemoval } from './cause-removal.ts';
 
-/** What of the input a decision rests on, and how it is changed. */
+/** The part of the scheduler input that caused a decision, and how to change it. */
 export type DecisionCause = {
   readonly kind:
     | 'constraint'
@@ -9,13 +9,13 @@ export type DecisionCause = {
     | 'node'
     | 'failure'
     | 'attribute'
-    /** Another resource, or another instance. */
+    /** Another resource or instance. */
     | 'resource'
-    /** Nobody can change it. */
+    /** A built-in rule that the user cannot change. */
     | 'rule';
-  /** The id of the element, or the name of what it is. */
+  /** ID of the CIB element, or the name of the cause. */
   readonly id: string;
-  /** As it stands in a sentence: `constraint web-never-on-hathree`. */
+  /** Phrase for use in a message, such as `constraint web-never-on-hathree`. */
   readonly text: string;
   /** The text for a cause found only in a trial, if `text` states where another resource is. */
   readonly supposedText?: string;
@@ -23,27 +23,30 @@ export type DecisionCause = {
   readonly returnedText?: string;
   /** The ID of the unmanaged resource that blocks the action. */
   readonly unmanaged?: string;
-  /** The command that takes it away, where there is one. */
+  /** Command that removes the cause, if there is one. */
   readonly remedy: string | undefined;
-  /** What is otherwise without it; none: there is nothing to try. */
+  /** CIB changes that remove the cause. Absent if there is nothing to test. */
   readonly removals?: readonly CauseRemoval[];
-  /** What the command changes, where that is not the same. */
+  /** CIB changes that the command makes, if they differ from `removals`. */
   readonly remedyChanges?: readonly CauseRemoval[];
-  /** The colocations by which it counts for another resource. */
+  /** IDs of the colocations through which the cause affects another resource. */
   readonly through?: readonly string[];
-  /** The resource that runs nowhere, or holds it up: why, is to be asked there. */
+  /** ID of the stopped or blocking resource whose own explanation gives the underlying reason. */
   readonly behind?: string;
-  /** It is only where something else was placed: another node tells more of why it runs nowhere. */
+  /**
+   * Whether the cause is merely the placement of another resource. If so, another node better explains why the
+   * resource is stopped.
+   */
   readonly isOfPlacement?: boolean;
-  /** It leads to what is told after it. */
+  /** Whether the cause is a link to the causes listed after it. */
   readonly isLink?: boolean;
-  /** A link leads to it: it is about another resource. */
+  /** Whether the cause was reached through a link and thus concerns another resource. */
   readonly isRoot?: boolean;
 };
 
 export type CauseRemedy = Pick<DecisionCause, 'remedy' | 'remedyChanges'>;
 
-/** Each once; what another one tells as its own reason is told there. */
+/** Removes duplicates and causes that another cause already gives as its reason. */
 export function distinctCauses(causes: readonly DecisionCause[]): readonly DecisionCause[] {
   const isPartOf = (text: string, other: DecisionCause): boolean =>
     other.text.endsWith(`: ${text}`) || other.text.endsWith(`; ${text}`);
@@ -54,7 +57,7 @@ export function distinctCauses(causes: readonly DecisionCause[]): readonly Decis
   );
 }
 
-/** `link`, and what it leads to; where that is nothing, it is the cause itself. */
+/** Returns `link` followed by its root causes. If there are none, `link` itself is the cause. */
 export function linkedCauses(
   link: DecisionCause,
   roots: readonly DecisionCause[],
@@ -63,7 +66,7 @@ export function linkedCauses(
   return [{ ...link, isLink: true }, ...roots.map((root) => ({ ...root, isRoot: true }))];
 }
 
-/** For a line that is not about that node: `there` is given its name. */
+/** Names the node in the cause's text, for use in a line that is not about that node. */
 export function causeOnNode(cause: DecisionCause, node: string): DecisionCause {
   return rewordCause(cause, (text) =>
     text

@@ -1,4 +1,4 @@
-/** A CIB as it would be without certain causes: for deciding again, to see what they amount to. */
+/** Builds a copy of the CIB without certain causes, so that the scheduler can be rerun to measure their effect. */
 import { nodeName, score, ZERO_SCORE } from '@holdfast/base';
 import type { Cib, Configuration, LocationConstraint, NvSet, Resource, Rule } from '@holdfast/cib';
 import type { CauseRemoval, OptionValue } from './cause-removal.ts';
@@ -72,7 +72,7 @@ function withOption(resource: Resource, option: OwnedOption): Resource {
   );
 }
 
-/** Setting one of them removes the other. */
+/** Mutually exclusive options: setting one removes the other. */
 const RIVALS: Readonly<Record<string, string>> = {
   maintenance: 'is-managed',
   'is-managed': 'maintenance',
@@ -93,7 +93,7 @@ function withoutUtilization(resource: Resource, id: string): Resource {
   return eachPart(resource, (part) => (part.id === id ? { ...part, utilization: [] } : part));
 }
 
-/** Whatever said something of it before. */
+/** Sets or unsets an option, replacing all previous definitions. */
 function withValue(sets: readonly NvSet[], { name, value }: OptionValue): readonly NvSet[] {
   const others = withoutNames(sets, [name, name.replace(/^stonith-/, 'fencing-')]);
   if (value === undefined) return others;
@@ -145,7 +145,7 @@ function newLocation(id: string, resource: string): LocationConstraint {
   };
 }
 
-/** A rule, because remote nodes need not be configured as nodes. */
+/** Bans all other nodes. Uses a rule because remote nodes need not be listed in the configuration. */
 function banElsewhere(node: string): Rule {
   const other = { attribute: '#uname', operation: 'ne', value: node };
   return {

@@ -1,4 +1,4 @@
-/** A colocation as a cause: with what, and where that is. */
+/** Describes a colocation as a cause: its primary resource and where that resource runs. */
 import {
   type Cluster,
   type ClusterNode,
@@ -11,7 +11,7 @@ import type { DecisionCause } from './cause.ts';
 import { placesOfResource, promotedPlacesOf } from './place.ts';
 import { moveRemedy } from './remedies.ts';
 
-/** The id of the constraint: between the members of one set, a colocation goes by that of the set. */
+/** Returns the ID of the constraint. A colocation between members of one set carries the ID of the set instead. */
 export function colocationIdOf({ cib }: Cluster, { id }: ScoreColocation): string {
   const constraint = cib.configuration.constraints.find(
     (each) =>
@@ -22,7 +22,7 @@ export function colocationIdOf({ cib }: Cluster, { id }: ScoreColocation): strin
   return constraint?.id ?? id;
 }
 
-/** Where the resource, or any instance of it, will be; in that role, where one is given. */
+/** Returns the nodes assigned to the resource or its instances, restricted to `role` if one is given. */
 function placesInRole(
   resource: ClusterResource,
   role: ResourceStatusRole | undefined,
@@ -84,7 +84,10 @@ export function colocationCause(
 
 const ROLE_ON = { Promoted: 'promoted on', Unpromoted: 'assigned the Unpromoted role on' } as const;
 
-/** It goes by the node that the other was given, even where that cannot start there, or cannot be stopped elsewhere. */
+/**
+ * Describes where the primary is placed. A colocation uses the primary's assigned node, even if the primary cannot
+ * start there or cannot be stopped elsewhere.
+ */
 function whereTexts(
   { primary, primaryRole }: ScoreColocation,
   places: readonly string[],

@@ -1,4 +1,4 @@
-/** Why a node is fenced. */
+/** Explains why a node is fenced. */
 import type { NodeName } from '@holdfast/base';
 import type { ScheduleCalculation } from '../calculate.ts';
 import { causesText } from './cause.ts';
@@ -15,7 +15,7 @@ export type ScheduledFenceReason = {
 
 const NEVER_JOINED = 'it has not joined since the cluster started';
 
-/** Each with what was found first. */
+/** Returns the scheduled fencing actions, each with the first reason that was found. */
 export function scheduledFenceReasons({
   work,
   cluster,
@@ -28,7 +28,7 @@ export function scheduledFenceReasons({
   });
 }
 
-/** With all that has it fenced; undefined: it is not. */
+/** Returns the node's fencing action with all of its reasons, or undefined if the node will not be fenced. */
 export function triedFenceReason(
   trials: ScheduleTrials,
   name: string,
@@ -45,7 +45,7 @@ export function triedFenceReason(
   return { ...fence, why: causesText(sufficientCauses(trials, isSpared)) || fence.why };
 }
 
-/** `on` gives a node its way to the storage: that is no fence to explain. */
+/** Finds the node's fencing action. Ignores `on` (unfencing), which only grants access to storage. */
 function fenceIn(calculation: ScheduleCalculation, name: string): ScheduledFenceReason | undefined {
   return scheduledFenceReasons(calculation).find(({ node, op }) => node === name && op !== 'on');
 }

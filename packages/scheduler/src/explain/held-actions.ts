@@ -1,4 +1,4 @@
-/** Why something cannot be done: from what held it up, as that was recorded, back to where it began. */
+/** Explains why an action is blocked by tracing its recorded blockers back to the root cause. */
 import {
   type Cluster,
   type ClusterNode,
@@ -20,7 +20,7 @@ import { commonBarriers } from './standing.ts';
 
 type Search = {
   readonly cluster: Cluster;
-  /** What is asked about: `it`. */
+  /** The resource being explained, which messages call "it". */
   readonly subject: ClusterResource | undefined;
   readonly seen: Set<ScheduledAction>;
 };
@@ -32,7 +32,7 @@ export function heldActionCauses(
   const { resource } = held;
   const subject = resource === undefined ? undefined : topAncestorOf(resource);
   const causes = distinctCauses(causesOf({ cluster, subject, seen: new Set() }, held));
-  // Between the instances of clones the same constraint holds again and again.
+  // The same constraint recurs for each pair of clone instances, so report it only once.
   return causes.filter(
     ({ isLink, id }, index) =>
       isLink !== true ||
@@ -72,7 +72,7 @@ const VERBS: Readonly<Record<string, string>> = {
   demote: 'is demoted',
 };
 
-/** The constraints that put one behind the other. */
+/** Returns the constraints that order `then` after `first`. */
 function orderCauses(
   { subject }: Search,
   first: ScheduledAction,
@@ -93,7 +93,7 @@ function orderCauses(
   }));
 }
 
-/** Nothing holds it up but itself. */
+/** Returns the causes for an action that is not blocked by another action. */
 function ownCauses(search: Search, action: ScheduledAction): readonly DecisionCause[] {
   const { cluster } = search;
   const { resource, rare } = action;
@@ -147,7 +147,7 @@ const OWN: Readonly<Record<string, (asked: Asked) => Found>> = {
   'next-role': (asked) => startsOf(asked.resource).flatMap((start) => causesOf(asked, start)),
 };
 
-/** Of each part the newest, where it cannot be done. */
+/** Returns the newest start action of each primitive, if that action is unrunnable. */
 function startsOf(resource: ClusterResource): readonly ScheduledAction[] {
   return primitivesOf(resource).flatMap((part) => {
     const start = newestActionOf(part, 'start');
@@ -155,7 +155,9 @@ function startsOf(resource: ClusterResource): readonly ScheduledAction[] {
   });
 }
 
-/** What holds up the start of a primitive; empty where no node may have it. */
+/**
+ * Returns the causes that block the start of a primitive. The result is empty if the primitive has no eligible node.
+ */
 export function heldPartCauses(cluster: Cluster, part: ClusterResource): readonly DecisionCause[] {
   const { held } = partPlaceOf(part);
   const start = held ?? newestActionOf(part, 'start');
@@ -163,7 +165,7 @@ export function heldPartCauses(cluster: Cluster, part: ClusterResource): readonl
   return start !== undefined && isHeld ? heldActionCauses(cluster, start) : [];
 }
 
-/** Why it runs nowhere. */
+/** Returns the reasons why a primitive does not run on any node. */
 export function stoppedPartCauses(
   cluster: Cluster,
   part: ClusterResource,

@@ -1,4 +1,7 @@
-/** The reasons of a decision, as data: where each part goes, every score with its terms, every action. */
+/**
+ * The reasons for a decision as structured data: the placement of each part, the terms of each score, and all
+ * actions.
+ */
 import { type ClusterResource, everyResourcePart } from '@holdfast/status';
 import type { ScheduleCalculation } from '../calculate.ts';
 import { actionReasons } from './action-reasons.ts';
@@ -31,16 +34,19 @@ import { wayOutOf, wayToNode } from './ways-out.ts';
 import { withEverythingTried } from './whole.ts';
 
 export type ScheduleExplanation = {
-  /** Of a member of a group, and of an instance: the whole, which has one place. Undefined: nothing is called so. */
+  /**
+   * Explains a resource, or returns undefined if the name is unknown. A group member or instance resolves to its
+   * top-level resource, which is placed as a unit.
+   */
   readonly explain: (name: string) => ResourceScheduleExplanation | undefined;
-  /** The same, with every part, term and action tried; that takes longer. */
+  /** Like `explain`, but runs trials for every part, score term and action, which takes longer. */
   readonly explainAll: (name: string) => ResourceScheduleExplanation | undefined;
   readonly explainNode: (name: string) => NodeScheduleExplanation | undefined;
   readonly blockedStops: () => readonly BlockedScheduledStop[];
   readonly fences: readonly ScheduledFenceReason[];
 };
 
-/** Of a calculation that kept its scores explained. Each resource is looked at when it is asked about. */
+/** Explains a calculation that was run with `isExplained`. Each resource is analyzed on demand. */
 export function explainSchedule(calculation: ScheduleCalculation): ScheduleExplanation {
   const { cluster } = calculation;
   const trials = newScheduleTrials(calculation);
@@ -69,7 +75,7 @@ export function explainSchedule(calculation: ScheduleCalculation): ScheduleExpla
   };
 }
 
-/** What the short answer tells is tried first: a large cluster allows few trials. */
+/** Runs the trials for the short explanation first, because a large cluster allows only a few trials. */
 function explainResource(
   trials: ScheduleTrials,
   resource: ClusterResource,
@@ -124,7 +130,9 @@ function triedStanding(
 }
 
 type Trouble = Pick<ResourceScheduleExplanation, 'unmanagedBy' | 'parts' | 'wayOut'> & {
-  /** It is left alone, cannot be stopped, or cannot run: where it would rather be is no question. */
+  /**
+   * Whether the resource is unmanaged, cannot be stopped, or cannot run. If so, its node preferences are irrelevant.
+   */
   readonly isInTrouble: boolean;
 };
 

@@ -1,4 +1,4 @@
-/** Why a node takes nothing, is fenced, or is idle. */
+/** Explains why a node is unavailable, fenced or idle. */
 import type { NodeName } from '@holdfast/base';
 import { type ClusterNode, primitivesOf } from '@holdfast/status';
 import { causesText, type DecisionCause } from './cause.ts';
@@ -12,13 +12,13 @@ import { type ScheduleWayOut, wayOutLines, wayOutOf } from './ways-out.ts';
 
 export type NodeScheduleExplanation = {
   readonly id: NodeName;
-  /** What runs there now. */
+  /** Resources that are running on the node now. */
   readonly runs: readonly string[];
-  /** What will run there. */
+  /** Resources that will run on the node. */
   readonly next: readonly string[];
-  /** Why it takes nothing; undefined: it does. */
+  /** Reason why the node cannot run resources, or undefined if it can. */
   readonly unavailable: DecisionCause | undefined;
-  /** The same, with all that would still keep it from that. */
+  /** Like `unavailable`, but with all further causes that would still keep the node unavailable. */
   readonly barriers: readonly DecisionCause[];
   readonly fence: ScheduledFenceReason | undefined;
   readonly wayOut: ScheduleWayOut | undefined;

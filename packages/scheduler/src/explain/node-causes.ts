@@ -1,4 +1,4 @@
-/** Why a node takes nothing. */
+/** Explains why a node cannot run resources. */
 import {
   canFenceNode,
   type Cluster,
@@ -17,16 +17,16 @@ import { type DecisionCause, removalsOf, rewordCause, ruleCause } from './cause.
 import { failureCause, propertyCause, stopCause } from './option-causes.ts';
 import { allowRemedy, cleanupRemedy, wholeOf } from './remedies.ts';
 
-/** Undefined: it would take something. */
+/** Returns the reason why the node cannot run resources, or undefined if it can. */
 export function nodeStateCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   if (hasAvailableNodeStatus(node)) return undefined;
   const failure = node.isStandbyOnFail ? standbyCause(cluster, node) : undefined;
   return failure ?? connectionCause(cluster, node) ?? ownStateCause(cluster, node);
 }
 
-/** The `score` of its element in the configuration counts for every resource. */
+/** Describes the `score` of the node's configuration element, which applies to every resource. */
 export function nodeScoreCause({ cib }: Cluster, { name }: ClusterNode): DecisionCause {
-  // A remote node that comes with this transition begins as one that is offline.
+  // A remote node that connects during this transition is initially treated as offline.
   if (!cib.configuration.nodes.some((each) => each.name === name && each.score !== undefined)) {
     return ruleCause(`${name} is not connected yet`, name);
   }
@@ -58,7 +58,10 @@ function stateTexts(node: ClusterNode, why: string): Pick<DecisionCause, 'text' 
   return { text, returnedText: `${node.name} would be fenced: ${why}` };
 }
 
-/** What the status found first; of a resource that failed, the operation. */
+/**
+ * Returns the first fencing reason found in the status. For a resource failure, the reason names the failed
+ * operation.
+ */
 export function fenceCauseOf(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, fenceCause } = node;
   if (fenceCause === undefined) return undefined;
@@ -94,7 +97,7 @@ function fenceRemovals(cluster: Cluster, node: ClusterNode): readonly CauseRemov
   return removals;
 }
 
-/** A failed operation with `on-fail=standby` took the whole node out. */
+/** Returns the cause if a failed operation with `on-fail=standby` put the node on standby. */
 function standbyCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const failures = cluster.failures.filter((each) => {
     const { task, intervalMs } = each.entry;
@@ -108,14 +111,14 @@ function standbyCause(cluster: Cluster, node: ClusterNode): DecisionCause | unde
   return failureCause(failures, cleanupRemedy(first.resource, node.name), ', and on-fail=standby');
 }
 
-/** A remote or guest node is there as long as its connection, and what carries that, is. */
+/** A remote or guest node is available only while its connection resource and that resource's launcher are running. */
 function connectionCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const { name, kind, connection } = node;
   if (kind === 'member' || node.isStandby || node.isMaintenance) return undefined;
   if (connection === undefined) return ruleCause(`${name} has no connection resource`, name);
   for (const each of [connection.launcher, connection]) {
     const stop = each === undefined ? undefined : stopCause(cluster, each);
-    // A node that shuts down stops its connection, and not the other way round.
+    // The connection stops because the node is shutting down, so it is an effect, not a cause.
     if (stop?.kind === 'rule') return undefined;
     if (stop !== undefined) return { ...stop, ...stateTexts(node, stop.text) };
     const failures = cluster.failures.filter(({ resource }) => resource === each);
@@ -149,7 +152,10 @@ function stateOf(
   return ['is in maintenance', `crm node ready ${name}`, 'maintenance'];
 }
 
-/** Why nothing is done on a node: its state, with why it is not fenced. Either may change. */
+/**
+ * Explains why no action can run on a node: its state and the reason it is not fenced. Changing either one removes
+ * the cause.
+ */
 export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   const [state, unfenced] = [nodeStateCause(cluster, node), unfencedCause(cluster, node)];
   if (state === undefined || unfenced === undefined) return state;
@@ -157,7 +163,7 @@ export function unreachableCause(cluster: Cluster, node: ClusterNode): DecisionC
   return { ...rewordCause(state, (text) => `${text}; ${unfenced.text}`), removals };
 }
 
-/** Why a lost node is not fenced; undefined: it is, or need not be. */
+/** Returns the reason why a lost node is not fenced, or undefined if it can be fenced or does not need to be. */
 function unfencedCause(cluster: Cluster, node: ClusterNode): DecisionCause | undefined {
   if (!node.isUnclean || canFenceNode(cluster, node)) return undefined;
   const { options } = cluster;
@@ -175,7 +181,10 @@ export function noQuorumCause({ options }: Cluster): DecisionCause {
   return { kind: 'property', id: 'no-quorum-policy', text, remedy: undefined, removals };
 }
 
-/** It may not start; undefined: this partition has quorum, or does without. */
+/**
+ * Returns the cause if lack of quorum prevents a start, or undefined if the partition is quorate or quorum is not
+ * required.
+ */
 export function quorumCause(
   cluster: Cluster,
   resource: ClusterResource,
@@ -184,12 +193,12 @@ export function quorumCause(
   const [first = resource] = primitivesOf(resource);
   if (isQuorate || first.requires === 'nothing') return undefined;
   if (quorumPolicy === 'ignore' || quorumPolicy === 'fence') return undefined;
-  // What runs already may move, unless it is stopped.
+  // An active resource may still move, unless the policy is to stop it.
   if (quorumPolicy !== 'stop' && first.active.length > 0) return undefined;
   return noQuorumCause(cluster);
 }
 
-/** Why a resource has no score at all for a node, or may not be there by the constraints of other nodes. */
+/** Explains why a resource has no score for a node, or why constraints that name other nodes exclude this one. */
 export function missingEntryCauses(
   cluster: Cluster,
   node: ClusterNode,
@@ -218,7 +227,10 @@ function undiscoveredCause({ name, attributes }: ClusterNode): DecisionCause {
   return { kind: 'attribute', id: name, text, remedy: undefined, removals };
 }
 
-/** With `resource-discovery=exclusive`: where such a constraint is about a resource, no other node counts. */
+/**
+ * Returns the resource's constraints with `resource-discovery=exclusive`, which exclude all nodes that they do not
+ * name.
+ */
 function exclusiveConstraints(
   cluster: Cluster,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** A CIB without a cause that is recorded for a node: its state, an attribute, a failure. */
+/** Builds a copy of the CIB without a node-specific cause: the node's state, an attribute or a failure. */
 import { nodeName, OCF_OPERATION_STATUS } from '@holdfast/base';
 import { type Cib, type CibNodeState, type HistoryEntry, newCibNodeState } from '@holdfast/cib';
 import type { NodeCauseRemoval } from './cause-removal.ts';
@@ -89,7 +89,7 @@ function isUnexpected({ opStatus, rc, targetRc }: HistoryEntry): boolean {
   return opStatus > cancelled || (opStatus === done && rc !== targetRc);
 }
 
-/** Does the node's attribute go with the cause? */
+/** Returns true if the removal affects this node attribute. */
 function isMeant(removal: NodeCauseRemoval, attribute: string): boolean {
   switch (removal.kind) {
     case 'presence':

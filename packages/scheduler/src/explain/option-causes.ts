@@ -1,4 +1,4 @@
-/** Where an option comes from: the resource itself, what it is part of, or the defaults of all. */
+/** Finds where an option is set: on the resource, on one of its ancestors, or in the resource defaults. */
 import { mergeNvSets, metaOption, type NvSet } from '@holdfast/cib';
 import {
   type Cluster,
@@ -12,10 +12,10 @@ import { optionWithout } from './cause-removal.ts';
 import { type CauseRemedy, type DecisionCause, ruleCause } from './cause.ts';
 import { cleanupRemedy, optionRemedy, wholeOf } from './remedies.ts';
 
-/** `owner` is undefined for the defaults. */
+/** `owner` is undefined if the value comes from the resource defaults. */
 type Origin = { readonly owner: ClusterResource | undefined; readonly value: string };
 
-/** The innermost that says something (A1.6.1); undefined: nobody does. */
+/** Returns the innermost definition of a meta-attribute (A1.6.1), or undefined if it is not set. */
 function metaOriginOf(
   cluster: Cluster,
   resource: ClusterResource,
@@ -35,14 +35,17 @@ function metaOriginOf(
   return value === undefined ? undefined : { owner: undefined, value };
 }
 
-/** `target-role=Stopped of db`; `usual` where nobody says anything. `value`: what a command is to set it to. */
+/**
+ * Describes a meta-attribute as a cause, such as `target-role=Stopped for db`. `usual` is shown if the attribute is
+ * not set. `value` is the value that the suggested command sets.
+ */
 export function metaCause(
   cluster: Cluster,
   resource: ClusterResource,
   { name, usual, value }: { name: string; usual: string; value?: string },
 ): DecisionCause {
   const origin = metaOriginOf(cluster, resource, name);
-  // What a bundle implies is not configured itself.
+  // The implicit resources of a bundle have no configuration of their own.
   const changed =
     origin?.owner ?? (resource.isInternal || origin !== undefined ? wholeOf(resource) : resource);
   const owner = origin !== undefined && origin.owner === undefined ? 'rsc_defaults' : changed.xmlId;
@@ -66,7 +69,7 @@ export function propertyCause(
   return { kind: 'property', id: name, text: `${name}=${value}`, remedy, removals };
 }
 
-/** Why it is to be stopped wherever it is; undefined: it is not, but no node may run it. */
+/** Returns the reason why the resource must be stopped everywhere, or undefined if it merely has no eligible node. */
 export function stopCause(cluster: Cluster, resource: ClusterResource): DecisionCause | undefined {
   if (resourceStatusTargetRole(resource) === 'Stopped') {
     return metaCause(cluster, resource, {
@@ -87,7 +90,7 @@ export function stopCause(cluster: Cluster, resource: ClusterResource): Decision
   return ruleCause(`${remoteNode.name} is being shut down`, resource.id);
 }
 
-/** Why nothing is done with it; undefined: the cluster cares for it. */
+/** Returns the reason why the resource is unmanaged, or undefined if it is managed. */
 export function unmanagedCause(
   cluster: Cluster,
   resource: ClusterResource,
@@ -121,7 +124,7 @@ export function unmanagedCause(
   return { ...fencing, text: `${fencing.text}, but no fence device is available` };
 }
 
-/** What nothing may follow until somebody has looked. */
+/** Returns the cause that blocks the resource until an administrator intervenes. */
 function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCause | undefined {
   const { blockCause } = resource;
   const remedy = cleanupRemedy(resource);
@@ -151,7 +154,10 @@ function blockCauseOf(cluster: Cluster, resource: ClusterResource): DecisionCaus
   );
 }
 
-/** Of an entry that bans or blocks without being listed as a failure, as a probe that could not ask. */
+/**
+ * Builds the failure for a history entry that bans or blocks a resource but is not listed as a failure, such as a
+ * probe that could not be executed.
+ */
 export function recordedFailure(
   { nodes }: Cluster,
   resource: ClusterResource,
@@ -162,7 +168,7 @@ export function recordedFailure(
     .map((node) => ({ resource, node, entry }));
 }
 
-/** Operations that failed, with what follows from it. */
+/** Describes failed operations as a cause. `after` appends their consequence. */
 export function failureCause(
   failures: readonly FailedOperation[],
   remedy: CauseRemedy,

@@ -1,4 +1,4 @@
-/** Where a resource is, where it will be, and what holds up its start or its stop. */
+/** Determines where a resource runs, where it will run, and which start or stop is blocked. */
 import type { NodeName } from '@holdfast/base';
 import {
   type ClusterNode,
@@ -13,16 +13,16 @@ import { newestActionOf } from '../work/find.ts';
 export type PartPlace = {
   readonly id: string;
   readonly active: readonly NodeName[];
-  /** Those of them that are lost: what became of it there, nobody knows. */
+  /** The nodes in `active` that are lost. The state of the resource on them is unknown. */
   readonly lost: readonly NodeName[];
-  /** Where it will run, or stays although it should not; undefined: nowhere. */
+  /** Node where the resource will run or remains against the plan, or undefined if there is none. */
   readonly next: NodeName | undefined;
-  /** The same, and wherever else it is not stopped. */
+  /** `next`, plus any other nodes where the resource will not be stopped. */
   readonly places: readonly NodeName[];
   readonly isPromoted: boolean;
-  /** It has a node, and cannot start there. */
+  /** The blocked start, if the resource is assigned to a node but cannot start there. */
   readonly held: ScheduledAction | undefined;
-  /** It is to stop, and cannot. */
+  /** The blocked stop, if the resource must stop but cannot. */
   readonly stuck: ScheduledAction | undefined;
 };
 
@@ -50,14 +50,14 @@ export function partPlaceOf(part: ClusterResource): PartPlace {
   };
 }
 
-/** Without the instances that only the history knows of, and that run nowhere. */
+/** Returns the resource's primitives, except inactive instances that exist only in the operation history. */
 export function explainedPartsOf(resource: ClusterResource): readonly ClusterResource[] {
   return primitivesOf(resource).filter(
     ({ isRemoved, active }) => resource.isRemoved || !isRemoved || active.length > 0,
   );
 }
 
-/** Where it, or any part of it, will run; a node once for each. */
+/** Returns the nodes where the resource will run. A node is listed once for each primitive on it. */
 export function placesOfResource(resource: ClusterResource): readonly NodeName[] {
   return primitivesOf(resource).flatMap((part) => partPlaceOf(part).places);
 }
@@ -67,14 +67,14 @@ export function promotedPlacesOf(resource: ClusterResource): readonly NodeName[]
   return parts.flatMap(({ isPromoted, places }) => (isPromoted ? places : []));
 }
 
-/** Without a node: anywhere. */
+/** Returns true if the transition includes the task on `node`, or on any node if `node` is omitted. */
 function isDone(part: ClusterResource, task: string, node?: ClusterNode): boolean {
   return actionsOf(part).some(
     (action) => action.task === task && action.isGraphed && (node ?? action.node) === action.node,
   );
 }
 
-/** The start that is needed there and cannot be done. */
+/** Returns the start on `node` if it is required but unrunnable. */
 function heldStart(part: ClusterResource, node: ClusterNode): ScheduledAction | undefined {
   const start = newestActionOf(part, 'start', node);
   if (start === undefined || start.isRunnable) return undefined;
@@ -84,7 +84,7 @@ function heldStart(part: ClusterResource, node: ClusterNode): ScheduledAction | 
   return part.active.includes(node) && !isStopped ? undefined : start;
 }
 
-/** Nobody stops it there: its node is lost, or has not joined yet. */
+/** Returns a stop that will not run because its node is lost or has not joined yet. */
 function stuckStop(part: ClusterResource): ScheduledAction | undefined {
   const stops = actionsOf(part).filter(
     ({ task, node }) => task === 'stop' && node !== undefined && part.active.includes(node),

@@ -1,4 +1,4 @@
-/** What an answer is made of: questions that can also be put to a decision that was only tried. */
+/** The queries from which explanations are built. Each can be evaluated against the real decision or a trial. */
 import {
   type Cluster,
   type ClusterNode,
@@ -22,7 +22,7 @@ import { hasInstances, nodeStandingOn } from './standing.ts';
 import type { ScheduleFinding, ScheduleQuestion } from './sufficient-causes.ts';
 
 const OPEN = { isOpen: true, causes: [] } as const;
-/** What a trial has taken away runs nowhere. */
+/** Result for a resource or node that does not exist in the trial. */
 const GONE = { isOpen: false, causes: [] } as const;
 
 export function resourceCalled(cluster: Cluster, id: string): ClusterResource | undefined {
@@ -37,7 +37,7 @@ function closed(cluster: Cluster, causes: readonly DecisionCause[]): ScheduleFin
   return { isOpen: false, causes: withRootCauses(cluster, causes) };
 }
 
-/** Does the cluster care for it? */
+/** Tests whether the resource is managed. */
 export function isManagedQuestion(id: string): ScheduleQuestion {
   return ({ cluster }) => {
     const resource = resourceCalled(cluster, id);
@@ -47,7 +47,7 @@ export function isManagedQuestion(id: string): ScheduleQuestion {
   };
 }
 
-/** Is every stop done that it needs? */
+/** Tests whether all required stops of the resource will run. */
 export function isStoppableQuestion(id: string): ScheduleQuestion {
   return ({ cluster }) => {
     const resource = resourceCalled(cluster, id);
@@ -58,7 +58,7 @@ export function isStoppableQuestion(id: string): ScheduleQuestion {
   };
 }
 
-/** Does it, or any part of it, run? */
+/** Tests whether any part of the resource will run. */
 export function isRunningQuestion(id: string): ScheduleQuestion {
   return ({ cluster }) => {
     const resource = resourceCalled(cluster, id);
@@ -68,7 +68,10 @@ export function isRunningQuestion(id: string): ScheduleQuestion {
   };
 }
 
-/** Does that part run? Of a clone: does one more instance? Their numbers change from decision to decision. */
+/**
+ * Tests whether the given part will run. For a clone, tests whether one more instance will run, because instance
+ * numbers change between decisions.
+ */
 export function isPartRunningQuestion(before: Cluster, part: ClusterResource): ScheduleQuestion {
   const twins = (cluster: Cluster): readonly ClusterResource[] =>
     everyResourcePart(cluster.resources).filter(({ xmlId }) => xmlId === part.xmlId);
@@ -86,7 +89,7 @@ type PlaceQuestion = (
   further: Parameters<ScheduleQuestion>[1],
 ) => ScheduleFinding;
 
-/** Open where it is there; otherwise `question` tells. */
+/** Builds a query that succeeds if the resource will run on the node, and otherwise delegates to `question`. */
 function aboutPlace(id: string, name: string, question: PlaceQuestion): ScheduleQuestion {
   return ({ cluster }, further) => {
     const [resource, node] = [resourceCalled(cluster, id), nodeCalled(cluster, name)];
@@ -96,7 +99,7 @@ function aboutPlace(id: string, name: string, question: PlaceQuestion): Schedule
   };
 }
 
-/** Will it be on that node? */
+/** Tests whether the resource will run on the node. */
 export function isThereQuestion(id: string, name: string): ScheduleQuestion {
   return aboutPlace(id, name, ({ cluster, resource, node }) => {
     const { barriers } = nodeStandingOn(cluster, resource, node);
@@ -104,17 +107,17 @@ export function isThereQuestion(id: string, name: string): ScheduleQuestion {
   });
 }
 
-/** May it be on that node, as far as nothing but preferences speaks against it? */
+/** Tests whether the resource is allowed to run on the node, ignoring mere preferences. */
 export function mayRunThereQuestion(id: string, name: string): ScheduleQuestion {
   return aboutPlace(id, name, ({ cluster, resource, node }, further) => {
     const { barriers } = nodeStandingOn(cluster, resource, node);
     if (barriers.length > 0) return closed(cluster, barriers);
     if (hasInstances(resource)) return closed(cluster, heldCauses(cluster, resource));
-    // What would keep it from a node that it likes less was never asked for.
+    // The scheduler never checked for obstacles on a less preferred node, so force the resource there.
     const forced = further([{ kind: 'only-node', resource: resource.xmlId, node: node.name }]);
     if (forced === undefined) return OPEN;
     const { isOpen, causes } = isThereQuestion(id, name)(forced, further);
-    // The ban of the other nodes has no id, and is not the operator's.
+    // Omit the trial's own ban of the other nodes, which has no ID and was not configured by the user.
     return {
       isOpen,
       causes: causes.filter((each) => each.kind !== 'constraint' || each.id !== ''),
@@ -122,7 +125,7 @@ export function mayRunThereQuestion(id: string, name: string): ScheduleQuestion 
   });
 }
 
-/** Is its score on that node as high as on `better`? */
+/** Tests whether the resource's score on the node is at least as high as on `better`. */
 export function isAsGoodQuestion(id: string, name: string, better: string): ScheduleQuestion {
   return aboutPlace(id, name, ({ cluster, resource, node }) => {
     const own = nodeStandingOn(cluster, resource, node);
@@ -138,13 +141,13 @@ export function isAsGoodQuestion(id: string, name: string, better: string): Sche
       if (!isPerNode) return { cause: told, gap: more - less };
       return { cause: told, gap: index < other.terms.length ? more : -less };
     });
-    // The weakest first: what is not needed is left out in that order.
+    // Sort the weakest causes first, because unnecessary causes are dropped in this order.
     const sorted = gaps.filter(({ gap }) => gap > 0).sort((a, b) => a.gap - b.gap);
     return { isOpen: false, causes: sorted.map(({ cause }) => cause) };
   });
 }
 
-/** May the instance on that node be promoted, as far as nothing but a higher score speaks against it? */
+/** Tests whether the instance on the node is eligible for promotion, ignoring higher scores on other nodes. */
 export function mayBePromotedQuestion(id: string, name: string): ScheduleQuestion {
   return ({ cluster }) => {
     const clone = resourceCalled(cluster, id);
@@ -165,7 +168,7 @@ function unpromotedCauses(
   if (clone.promotedMax === 0) {
     return [metaCause(cluster, clone, { name: 'promoted-max', usual: '0', value: '1' })];
   }
-  // Its own promotion is held up, or that of the one that was chosen instead.
+  // Look for a blocked promotion of this instance, or of the instance that was chosen instead.
   const parts = primitivesOf(clone);
   const own = parts.filter(({ assigned }) => assigned?.node.name === standing.node);
   const held = [...own, ...parts]
@@ -182,7 +185,7 @@ function unpromotedCauses(
   return cluster.options.isQuorate ? [] : [noQuorumCause(cluster)];
 }
 
-/** Does the node take resources? */
+/** Tests whether the node can run resources. */
 export function isAvailableQuestion(name: string): ScheduleQuestion {
   return ({ cluster }) => {
     const node = nodeCalled(cluster, name);
@@ -194,7 +197,10 @@ export function isAvailableQuestion(name: string): ScheduleQuestion {
 
 const OF_NUMBER: ReadonlySet<string> = new Set(['clone-max', 'clone-node-max']);
 
-/** Of the first part that says why; of one that is too many only where there is no other. */
+/**
+ * Returns the causes of the first part that has any. A part that exceeds an instance limit is used only as a last
+ * resort.
+ */
 function stoppedCauses(
   cluster: Cluster,
   parts: readonly ClusterResource[],
@@ -216,7 +222,7 @@ function heldCauses(cluster: Cluster, resource: ClusterResource): readonly Decis
   return [];
 }
 
-/** Where a cause is that something else runs nowhere: also why that is so. */
+/** Extends each cause that refers to another stopped resource with the reasons why that resource is stopped. */
 function withRootCauses(
   cluster: Cluster,
   causes: readonly DecisionCause[],
@@ -232,7 +238,7 @@ function withRootCauses(
   });
 }
 
-/** Why it does not run, or no instance of it is promoted. */
+/** Returns the reasons why the resource does not run or has no promoted instance. */
 function missingCauses(cluster: Cluster, resource: ClusterResource): readonly DecisionCause[] {
   if (placesOfResource(resource).length === 0) {
     return stoppedCauses(cluster, primitivesOf(resource));

@@ -1,12 +1,12 @@
-/** The commands that an answer offers, each with what it changes: they are tried before they are offered. */
+/** The commands that an explanation can suggest, each with its CIB changes so that it can be tested first. */
 import { type ClusterResource, primitivesOf, topAncestorOf } from '@holdfast/status';
 import type { CauseRemedy } from './cause.ts';
 
 const INFINITE = 1_000_000;
 
-/** Without a node: everywhere. */
+/** Suggests a cleanup on `node`, or on all nodes if `node` is omitted. */
 export function cleanupRemedy(resource: ClusterResource, node?: string): CauseRemedy {
-  // The shell knows only what is configured.
+  // The shell accepts only configured resources.
   if (resource.isRemoved || resource.isInternal) {
     const all = { kind: 'cleanup', node: undefined, of: undefined } as const;
     return { remedy: 'crm resource cleanup', remedyChanges: [all] };
@@ -40,7 +40,7 @@ export function banRemedy({ xmlId: resource }: ClusterResource, node: string): C
   };
 }
 
-/** In an opt-in cluster. */
+/** Suggests a location constraint that allows the resource on the node in an opt-in cluster. */
 export function allowRemedy(resource: string, node: string): CauseRemedy {
   const id = `${resource}-on-${node}`;
   return {
@@ -55,10 +55,10 @@ const VERBS: Readonly<Record<string, (owner: string) => string>> = {
   maintenance: (owner) => `maintenance ${owner} off`,
 };
 
-/** Sets a meta-attribute of a resource. */
+/** Suggests a command that sets a meta-attribute of a resource. */
 export function optionRemedy(resource: ClusterResource, name: string, value: string): CauseRemedy {
   const { xmlId: owner, primitive, parent } = resource;
-  // The short commands set it on the clone, where a template of the primitive would still prevail.
+  // The shorthand commands set the attribute on the clone, where the primitive's template would override it.
   const isFromTemplate = primitive?.template !== undefined && parent?.variant === 'clone';
   const verb = isFromTemplate ? undefined : VERBS[name];
   return {
@@ -67,7 +67,7 @@ export function optionRemedy(resource: ClusterResource, name: string, value: str
   };
 }
 
-/** What an operator names: of a part of a bundle, the bundle. */
+/** Returns the top-level resource that an administrator would name. For a part of a bundle, this is the bundle. */
 export function wholeOf(resource: ClusterResource): ClusterResource {
   const top = topAncestorOf(resource);
   return top.parent ?? top;

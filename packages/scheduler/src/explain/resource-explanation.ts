@@ -1,4 +1,4 @@
-/** What is known of the decision about one resource. */
+/** The explanation of the decision for one resource. */
 import type { ClusterResource } from '@holdfast/status';
 import type { ActionReason } from './action-reasons.ts';
 import type { DecisionCause } from './cause.ts';
@@ -8,30 +8,33 @@ import type { RoleStanding } from './roles.ts';
 import type { NodeStanding } from './standing.ts';
 import type { ScheduleWayOut } from './ways-out.ts';
 
-/** One primitive, or one instance of it. */
+/** A primitive or one of its instances. */
 export type ExplainedPart = Omit<PartPlace, 'held' | 'stuck'> & {
   readonly isManaged: boolean;
-  /** Why it runs nowhere, or cannot start where it is to be. */
+  /** Reasons why the part does not run, or cannot start on its assigned node. */
   readonly stoppedBy: readonly DecisionCause[];
-  /** Why it stays where it should not be. */
+  /** Reasons why the part stays on a node that it should leave. */
   readonly keptBy: readonly DecisionCause[];
 };
 
 export type ResourceScheduleExplanation = {
   readonly id: string;
   readonly variant: ClusterResource['variant'];
-  /** Why nothing is done with it; empty: the cluster cares for it. */
+  /** Reasons why the resource is unmanaged. Empty if it is managed. */
   readonly unmanagedBy: readonly DecisionCause[];
   readonly parts: readonly ExplainedPart[];
   readonly standings: readonly NodeStanding[];
-  /** Of a promotable clone, for each instance that has a node. */
+  /** For a promotable clone, one entry per instance that has a node. */
   readonly roles: readonly RoleStanding[];
   readonly actions: readonly ActionReason[];
   readonly failures: readonly ExplainedFailure[];
   readonly wayOut: ScheduleWayOut | undefined;
 };
 
-/** The nodes it is not on for a reason: the one it has left first, then those it would like best. */
+/**
+ * Returns the nodes that were rejected for the resource: first any node that it is leaving, then the rest by
+ * descending preference.
+ */
 export function rejectedStandings(
   standings: readonly NodeStanding[],
   parts: readonly ExplainedPart[],

@@ -1,4 +1,4 @@
-/** Which instances of a promotable clone are promoted, and what their promotion scores are made of. */
+/** Explains which instances of a promotable clone are promoted and how their promotion scores add up. */
 import { MINUS_INFINITY, type NodeName } from '@holdfast/base';
 import type { Cluster, ClusterNode, ClusterResource } from '@holdfast/status';
 import { singleNodeOf } from '../assign/matching.ts';
@@ -11,16 +11,16 @@ export type RoleStanding = {
   readonly node: NodeName;
   readonly wasPromoted: boolean;
   readonly isPromoted: boolean;
-  /** The instance with the highest is promoted first; below 0: never. */
+  /** The instance with the highest score is promoted first. A negative score prevents promotion. */
   readonly score: number;
   readonly terms: readonly ExplainedTerm[];
-  /** Why it is not promoted, where that is more than a higher score elsewhere. */
+  /** Reasons why the instance is not promoted, other than a higher score on another node. */
   readonly barriers: readonly DecisionCause[];
 };
 
 export function roleStandingsOf(cluster: Cluster, clone: ClusterResource): readonly RoleStanding[] {
   if (!clone.isPromotable) return [];
-  // Of several instances on a node, the best speaks.
+  // If a node has several instances, the one with the highest score represents it.
   const promoted = new Set(promotedPlacesOf(clone));
   const seen = new Set<ClusterNode>();
   return clone.children
@@ -37,12 +37,12 @@ export function roleStandingsOf(cluster: Cluster, clone: ClusterResource): reado
     });
 }
 
-/** It could be promoted, and one that is promoted has a score at least as high. */
+/** Returns true if the instance is eligible for promotion but a promoted instance has an equal or higher score. */
 export function isOutscored({ score }: RoleStanding, roles: readonly RoleStanding[]): boolean {
   return score >= 0 && roles.some((each) => each.isPromoted && each.score >= score);
 }
 
-/** What forbids it; where nothing does, what speaks against it. */
+/** Returns the causes that forbid promotion or, if there are none, those that lower the promotion score. */
 export function causesAgainstPromotion({ terms }: RoleStanding): readonly DecisionCause[] {
   const against = terms.filter(({ amount }) => amount < 0);
   const bans = against.filter(({ amount }) => amount <= MINUS_INFINITY);

@@ -1,4 +1,4 @@
-/** The causes of a score, in words, with what they name of the input. */
+/** Describes the causes of a score and identifies the scheduler input that each refers to. */
 import { manualMoveKind } from '@holdfast/cib';
 import {
   type Cluster,
@@ -32,7 +32,7 @@ export type PlacementQuestion = {
   readonly node: ClusterNode;
 };
 
-/** Without those that consist of other causes: `score-terms.ts` takes them apart. */
+/** A score cause that is not composite. `score-terms.ts` breaks down the composite ones. */
 export type SingleScoreCause = Exclude<
   ScoreCause,
   'collective' | 'exclusive-discovery' | { readonly kind: 'preference' | 'promotion' }
@@ -119,7 +119,7 @@ function explainWord(
   }
 }
 
-/** Of a clone or bundle that has as many instances as it may have: in all, or on a node. */
+/** Returns the cause for a clone or bundle that has reached its instance limit, in total or on one node. */
 export function instanceLimitCause(
   cluster: Cluster,
   clone: ClusterResource,
@@ -138,7 +138,7 @@ export function instanceLimitCause(
 }
 
 function capacityCause(users: readonly ClusterResource[]): DecisionCause {
-  // A container has the utilization of what is inside it.
+  // A container inherits the utilization of its bundled resource.
   const configured = users.map(({ parent, xmlId }) => {
     const bundle = parent?.configured;
     return bundle?.kind === 'bundle' ? (bundle.child?.id ?? xmlId) : xmlId;
@@ -171,7 +171,7 @@ function promotionScoreCause(
   };
 }
 
-/** Its agent sets one, where it is fit to be promoted. */
+/** Describes a missing promotion score. The agent sets a score when the instance is ready to be promoted. */
 function missingPromotionScoreCause({ resource, node }: PlacementQuestion): DecisionCause {
   const { xmlId } = firstPrimitiveOf(resource);
   const name = `master-${xmlId}`;
@@ -183,7 +183,7 @@ function missingPromotionScoreCause({ resource, node }: PlacementQuestion): Deci
   return { kind: 'attribute', id: name, text, remedy: undefined, removals };
 }
 
-/** Why it may run, and not be promoted. */
+/** Returns the reason why the instance may run but not be promoted. */
 function unpromotedCause({ cluster, resource }: PlacementQuestion): DecisionCause {
   const parts = primitivesOf(resource);
   const limited = parts.find((part) => resourceStatusTargetRole(part) !== undefined);
@@ -217,7 +217,7 @@ function constraintCause({ cluster }: PlacementQuestion, id: string): DecisionCa
   };
 }
 
-/** What `move` and `ban` have left is cleared, all of it. */
+/** Suggests a command that removes a constraint. Constraints left by `move` and `ban` are all cleared together. */
 function removeRemedy({ cib }: Cluster, id: string): CauseRemedy {
   const manual = cib.configuration.constraints.flatMap((each) => {
     if (each.kind !== 'location' || each.what.kind !== 'resource') return [];

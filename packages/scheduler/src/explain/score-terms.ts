@@ -1,4 +1,4 @@
-/** A score taken apart: which causes it has, with how much each adds. */
+/** Breaks a score down into its causes and the amount that each contributes. */
 import {
   addRawScores,
   type Cluster,
@@ -14,17 +14,17 @@ import { stopCause } from './option-causes.ts';
 import { explainScoreCause, type PlacementQuestion } from './score-causes.ts';
 
 const INFINITE = 1_000_000;
-/** What prefers by way of something that prefers by way of something …: told as one sum. */
+/** Maximum depth of indirect preferences. Deeper ones are reported as a single sum. */
 const DEPTH_MAX = 4;
 
 export type ExplainedTerm = {
   readonly amount: number;
   readonly cause: DecisionCause;
-  /** The score with and without the cause, where the difference is not the amount. */
+  /** The score with and without the cause. Present only if the difference is not `amount`. */
   readonly tried?: { readonly with: number; readonly without: number };
 };
 
-/** They add up to the score; `last` is its newest term. */
+/** Returns terms that add up to the score. `last` is the newest term of the score. */
 export function explainedTerms(
   asked: PlacementQuestion,
   last: ScoreTerm | undefined,
@@ -40,7 +40,7 @@ export function explainedTerms(
   return [...byText.values()].filter(({ amount }) => amount !== 0);
 }
 
-/** The oldest first; what stood before the score was set anew no longer counts. */
+/** Returns the effective terms, oldest first. Terms from before the score was last overwritten are dropped. */
 function standingTerms(last: ScoreTerm | undefined): readonly ScoreTerm[] {
   const found: ScoreTerm[] = [];
   for (let term = last; term !== undefined; term = term.earlier) {
@@ -60,7 +60,7 @@ function explainTerm(
 ): readonly ExplainedTerm[] {
   if (cause === 'collective') return collectiveTerms(asked, depth);
   if (cause === 'exclusive-discovery') return missingTerms(asked);
-  // It is stopped because it has no node, and not the other way round.
+  // The resource is stopped because it has no node, so the stop is an effect, not a cause.
   if (cause === 'stopped' && stopCause(asked.cluster, asked.resource) === undefined) return [];
   if (typeof cause !== 'string' && cause.kind === 'preference') {
     return preferenceTerms(asked, cause, amount, depth);
@@ -72,14 +72,14 @@ function explainTerm(
   return [{ amount, cause: explainScoreCause(asked, cause) }];
 }
 
-/** In an opt-in cluster: somebody wants it there, or does not mind. */
+/** Returns true if a location constraint with a non-negative score allows the node, as an opt-in cluster requires. */
 export function isAllowedByConstraint(last: ScoreTerm | undefined): boolean {
   return standingTerms(last).some(
     ({ cause, amount }) => typeof cause !== 'string' && cause.kind === 'location' && amount >= 0,
   );
 }
 
-/** What keeps the clone or bundle away, of which the resource is an instance. */
+/** Returns the terms that ban the instance's clone or bundle from the node. */
 function collectiveTerms(
   { cluster, resource, node }: PlacementQuestion,
   depth: number,
@@ -97,7 +97,10 @@ function missingTerms({ cluster, resource, node }: PlacementQuestion): readonly 
   return causes.map((cause) => ({ amount: -INFINITE, cause }));
 }
 
-/** What the other resource's own score was made of, where that is all that counts here; else the sum. */
+/**
+ * Returns the terms of the other resource's score if they fully account for `amount`, otherwise a single term with
+ * the sum.
+ */
 function preferenceTerms(
   { cluster, node }: PlacementQuestion,
   { via, through, speaker, terms }: Extract<ScoreCause, { readonly kind: 'preference' }>,
@@ -114,7 +117,7 @@ function preferenceTerms(
       amount: term.amount,
       cause: broughtBy(term.cause, ids),
     }));
-  // Nobody wants to be on a node that takes nothing.
+  // Every resource is banned from an unavailable node, so report the node's state first.
   if (state !== undefined && amount <= -INFINITE) return [{ amount, cause: state }, ...own];
   if (own.length > 0 && sumOf(own) === amount) return own;
   const whole = wholePreference(colocationIdOf(cluster, via), speaker, via.isExplicit);
@@ -126,7 +129,10 @@ function writtenIds(cluster: Cluster, colocations: readonly ScoreColocation[]): 
   return [...new Set(written.map((each) => colocationIdOf(cluster, each)))];
 }
 
-/** Each colocation is told once, even if it leads there and back. */
+/**
+ * Appends the colocations through which a cause applies. Each is named once, even if it is followed in both
+ * directions.
+ */
 function broughtBy(cause: DecisionCause, ids: readonly string[]): DecisionCause {
   const more = ids.filter((id) => id !== cause.id && cause.through?.includes(id) !== true);
   const by = more.map((id) => `, via colocation ${id}`).join('');

@@ -1,6 +1,8 @@
 /**
- * A term of a score says: without this cause, the score is lower by so much. That is not so where other
- * resources go elsewhere without it and take their preferences along, so every term is tried.
+ * Verifies each term of a score with a trial.
+ *
+ * A term implies that removing its cause lowers the score by its amount. This does not hold if other resources then
+ * move and take their preferences with them.
  */
 import type { Cluster } from '@holdfast/status';
 import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
@@ -12,17 +14,17 @@ const INFINITE = 1_000_000;
 
 export type ScoreSum = {
   readonly terms: readonly ExplainedTerm[];
-  /** What is told to keep the resource from that node, or that role. */
+  /** The reported causes that exclude the resource from this node or role. */
   readonly barriers: readonly DecisionCause[];
-  /** The same score in another decision; 0 where there is none. */
+  /** Returns the corresponding score in another decision, or 0 if there is none. */
   readonly scoreIn: (cluster: Cluster) => number;
 };
 
-/** The terms, each with what was found where that is not what its amount says. */
+/** Returns the terms, adding the trial result to each term whose actual effect differs from its amount. */
 export function triedTerms({ without }: ScheduleTrials, sum: ScoreSum): readonly ExplainedTerm[] {
   const { terms, barriers, scoreIn } = sum;
   const infinite = terms.filter(isInfinite).map(({ cause }) => cause);
-  // What is infinite hides the rest, and so does what would be infinite without it.
+  // An infinite term masks the others, as does any barrier that would replace it, so remove them first.
   const hiding = infinite.length === 0 ? [] : removalsOf([...infinite, ...barriers]);
   return terms.map((term) => {
     const own = removalsOf([term.cause]);
@@ -47,7 +49,10 @@ function sharesRemoval(a: readonly CauseRemoval[], b: readonly CauseRemoval[]): 
   return b.some((each) => keys.has(causeRemovalKey(each)));
 }
 
-/** The same element may stand in several terms, also as the colocation that brings one. */
+/**
+ * Sums the finite terms that involve `own`. One element can occur in several terms, including as the colocation that
+ * contributes a term.
+ */
 function amountOf(terms: readonly ExplainedTerm[], own: readonly CauseRemoval[]): number {
   const namedBy = ({ removals = [], through = [] }: DecisionCause): readonly CauseRemoval[] => [
     ...removals,

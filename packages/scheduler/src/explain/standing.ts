@@ -1,4 +1,7 @@
-/** How a resource stands on each node: the score with what it is made of, and what keeps it away. */
+/**
+ * Describes a resource's standing on each node: its score, the terms of that score, and the causes that exclude the
+ * node.
+ */
 import type { NodeName } from '@holdfast/base';
 import {
   type AllowedNode,
@@ -18,19 +21,19 @@ const INFINITE = 1_000_000;
 
 export type NodeStanding = {
   readonly node: NodeName;
-  /** It, or an instance of it, is to be there. */
+  /** Whether the resource or one of its instances is assigned to the node. */
   readonly isAssigned: boolean;
-  /** Undefined: the node is not in question at all. */
+  /** Undefined if the node is not a candidate at all. */
   readonly score: number | undefined;
-  /** They add up to the score. */
+  /** Terms that add up to the score. */
   readonly terms: readonly ExplainedTerm[];
-  /** Each of them alone keeps the resource away. */
+  /** Causes that are each sufficient to exclude the node. */
   readonly barriers: readonly DecisionCause[];
-  /** Nothing bans it there; more speaks against the node than for it. */
+  /** Whether the node is excluded by a negative total score rather than by a ban. */
   readonly isBelowZero: boolean;
-  /** What makes another node better, where nothing keeps it from this one. */
+  /** Causes that favor another node, if this node is not excluded. */
   readonly weakerBy: readonly DecisionCause[];
-  /** The score without barriers. */
+  /** The score without the barriers. */
   readonly wish: number;
 };
 
@@ -43,13 +46,13 @@ export function nodeStandingsOf(
     .map((node) => nodeStandingOn(cluster, resource, node));
 }
 
-/** Whose scores decide: the members of a group follow the first. */
+/** Returns the resource whose scores determine the placement. For a group, this is its first member. */
 function decidingPart(resource: ClusterResource): ClusterResource {
   const [first] = resource.children;
   return resource.variant === 'group' && first !== undefined ? first : resource;
 }
 
-/** The entry that decided the place. */
+/** Returns the allowed-node entry that determined the placement. */
 export function nodeEntryOf(subject: ClusterResource, node: ClusterNode): AllowedNode | undefined {
   const { placedBy, allowed } = decidingPart(subject);
   return (placedBy ?? allowed).get(node.id);
@@ -91,7 +94,7 @@ export function nodeStandingOn(
   };
 }
 
-/** What speaks against a node where that is more than what speaks for it. */
+/** Returns the causes of the negative terms if the total score is negative. */
 function causesAgainst(terms: readonly ExplainedTerm[]): readonly DecisionCause[] {
   if (sumOf(terms) >= 0) return [];
   return terms.filter(({ amount }) => amount < 0).map(({ cause }) => cause);
@@ -109,7 +112,10 @@ export function hasInstances({ variant }: ClusterResource): boolean {
   return variant === 'clone' || variant === 'bundle';
 }
 
-/** The clone may be there, and no instance is: what keeps one that is nowhere away, or there is none left. */
+/**
+ * Explains why a node that allows the clone has no instance: either an unassigned instance is banned from it, or no
+ * instance is left.
+ */
 function instanceBarriers(
   cluster: Cluster,
   collective: ClusterResource,
@@ -129,14 +135,17 @@ function instanceBarriers(
     : [...bans, explainScoreCause({ cluster, resource, node }, refusal)];
 }
 
-/** All that keeps it from the node with the least against it: one that nobody can change is the last choice. */
+/**
+ * Returns the barriers of the node that has the fewest. A node with a barrier that the user cannot change is chosen
+ * last.
+ */
 export function commonBarriers(
   cluster: Cluster,
   resource: ClusterResource,
 ): readonly DecisionCause[] {
   const weightOf = (causes: readonly DecisionCause[]): number => {
     if (causes.some(({ kind }) => kind === 'rule')) return 2;
-    // Where another instance is, or what it must be with, is no reason why it is nowhere.
+    // The placement of another instance or of a colocation's primary does not explain why the resource is stopped.
     return Number(causes.some(({ id, isOfPlacement }) => id === 'clone-node-max' || isOfPlacement));
   };
   const [easiest = []] = nodeStandingsOf(cluster, resource)

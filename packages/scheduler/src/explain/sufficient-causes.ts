@@ -1,6 +1,8 @@
 /**
- * A decision records what was in the way; what would have been next was never asked for. An answer names
- * all of it, and nothing that is a consequence: without what it names, the outcome is another one, and
+ * Finds a minimal set of causes that is sufficient to explain a decision.
+ *
+ * A decision records only the obstacles that the scheduler ran into, not those that it would have met next. An
+ * explanation must name all obstacles and no mere consequences: removing the named causes changes the outcome, and
  * each of them is needed for that.
  */
 import type { ScheduleCalculation } from '../calculate.ts';
@@ -8,10 +10,10 @@ import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
 import { type DecisionCause, distinctCauses, removalsOf, ruleCause } from './cause.ts';
 import type { ScheduleTrials } from './trials.ts';
 
-/** One more thing in the way, and one more: beyond that nobody reads it. */
+/** Maximum number of rounds that look for further obstacles. A longer list would be unreadable. */
 const ROUNDS_MAX = 8;
 
-/** Ends a line whose causes are true, and are not all. */
+/** Ends a list of causes that is correct but incomplete. */
 const MORE = ruleCause('there are further obstacles');
 
 export type ScheduleFinding = {
@@ -20,15 +22,15 @@ export type ScheduleFinding = {
 };
 
 /**
- * How something stands in a decision: is it as it was asked for, and what keeps it from that?
- * `further` decides the same cluster with more changes.
+ * Tests whether a goal is met in a decision and, if not, which causes prevent it. `further` reruns the scheduler on
+ * the same cluster with additional changes.
  */
 export type ScheduleQuestion = (
   calculation: ScheduleCalculation,
   further: ScheduleTrials['without'],
 ) => ScheduleFinding;
 
-/** Undefined: enough has been tried. */
+/** Evaluates a query with the removals applied. Returns undefined if the trial limit is reached. */
 export function askWithout(
   { without }: ScheduleTrials,
   question: ScheduleQuestion,
@@ -40,11 +42,11 @@ export function askWithout(
 
 type Search = {
   readonly ask: (causes: readonly DecisionCause[]) => ScheduleFinding | undefined;
-  /** Which of the causes that are found are told. */
+  /** Selects which of the causes found are reported. */
   readonly view: (causes: readonly DecisionCause[]) => readonly DecisionCause[];
 };
 
-/** All that keeps it from that together; empty: nothing does, or nothing is known. */
+/** Returns all causes that together prevent the goal. The result is empty if there are none or none are known. */
 export function sufficientCauses(
   trials: ScheduleTrials,
   question: ScheduleQuestion,
@@ -53,7 +55,7 @@ export function sufficientCauses(
   const first = ask([])?.causes ?? [];
   if (first.length === 0) return [];
   const fixed = first.find(({ kind, isRoot }) => kind === 'rule' && isRoot !== true);
-  // One that nobody can change makes the others idle.
+  // A cause that the user cannot change makes the others irrelevant.
   if (fixed !== undefined) return [fixed];
   const deep = gather({ ask, view: (causes) => causes }, first);
   if (deep.isEnough) return deep.causes;
@@ -63,7 +65,7 @@ export function sufficientCauses(
   return isEnded ? direct.causes : [...direct.causes, MORE];
 }
 
-/** Where what stands behind a link does not explain it all, the link is the cause. */
+/** Treats the links themselves as the causes. Used if their root causes do not fully explain the outcome. */
 function directCauses(causes: readonly DecisionCause[]): readonly DecisionCause[] {
   return causes
     .filter(({ isRoot }) => isRoot !== true)
@@ -81,7 +83,7 @@ function gather(search: Search, first: readonly DecisionCause[]): Gathered {
   let causes = newCauses([], view(first));
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     const then = ask(withoutLinks(causes));
-    // In a cluster that is too large to try more, the record stands.
+    // If the cluster is too large for more trials, accept the causes found so far.
     if (then === undefined) return { causes: withReferences(causes), isEnough: true };
     if (then.isOpen) {
       const needed = necessaryCauses(search, causes);
@@ -95,7 +97,7 @@ function gather(search: Search, first: readonly DecisionCause[]): Gathered {
   return { causes: withReferences(causes), isEnough: false };
 }
 
-/** Those of `found` that name something else than what is known, and than each other. */
+/** Returns the causes in `found` that refer to something not already covered by `known` or by each other. */
 function newCauses(
   known: readonly DecisionCause[],
   found: readonly DecisionCause[],
@@ -111,12 +113,15 @@ function newCauses(
   return withoutLooseLinks(more);
 }
 
-/** Where another resource is in a decision that was only tried is no fact. */
+/** Rewords a cause as hypothetical, because the placement of another resource in a trial is not a fact. */
 function supposed(cause: DecisionCause): DecisionCause {
   return { ...cause, text: cause.supposedText ?? cause.text };
 }
 
-/** A node that is absent is a member only in a trial. Why it is fenced there does not replace its absence. */
+/**
+ * An absent node is a member only in a trial. The reason why it would be fenced there is reported in addition to its
+ * absence.
+ */
 function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): DecisionCause {
   const isPresence = (removal: CauseRemoval): boolean =>
     removal.kind === 'presence' && removal.node === cause.id;
@@ -126,7 +131,7 @@ function afterReturn(cause: DecisionCause, known: readonly DecisionCause[]): Dec
   return { ...rest, text, removals: (cause.removals ?? []).filter((each) => !isPresence(each)) };
 }
 
-/** Leaves out what goes away with the others; what leads to another cause is told with it. */
+/** Drops causes that disappear once the others are removed. A link is kept together with its root causes. */
 function necessaryCauses(
   { ask }: Search,
   causes: readonly DecisionCause[],
@@ -142,7 +147,7 @@ function necessaryCauses(
   return withoutLooseLinks(kept);
 }
 
-/** A link is told with what it leads to. */
+/** Drops links that are not followed by a root cause. */
 function withoutLooseLinks(causes: readonly DecisionCause[]): readonly DecisionCause[] {
   const kept: DecisionCause[] = [];
   for (const cause of causes.toReversed()) {
@@ -151,7 +156,7 @@ function withoutLooseLinks(causes: readonly DecisionCause[]): readonly DecisionC
   return kept;
 }
 
-/** A link has no command of its own; where the line ends at another resource, it says where to ask. */
+/** Removes the suggested command from links, and adds a `crm explain` hint to causes that end at another resource. */
 function withReferences(causes: readonly DecisionCause[]): readonly DecisionCause[] {
   return causes.map((cause) => {
     if (cause.isLink === true) return { ...cause, remedy: undefined };

@@ -1,4 +1,4 @@
-/** Everything that is known of the decision about one resource. */
+/** Formats the full explanation of the decision for one resource. */
 import {
   describeResourceState,
   formatScheduleScore,
@@ -14,7 +14,7 @@ import type { ExplainedTerm } from './score-terms.ts';
 const TRIED =
   '  "tried": the score with and without a cause that also has indirect effects; other infinite causes are ignored';
 
-/** Undefined where nothing is called so. */
+/** Returns the full explanation, or undefined if no resource has this name. */
 export function explainText(ledger: ScheduleExplanation, name: string): string | undefined {
   const found = ledger.explainAll(name);
   if (found === undefined) return undefined;
@@ -77,7 +77,7 @@ function placeLines(resource: ResourceScheduleExplanation): readonly string[] {
   ];
 }
 
-/** Of what is left alone, and of what is no longer configured, no score decides anything. */
+/** Returns the score breakdown. It is omitted for unmanaged and removed resources, whose scores have no effect. */
 function termLines({ standings, unmanagedBy }: ResourceScheduleExplanation): readonly string[] {
   const isIdle = standings.every(({ barriers }) => barriers.some(({ id }) => id === 'removed'));
   if (unmanagedBy.length > 0 || isIdle) return [];

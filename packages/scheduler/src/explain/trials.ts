@@ -1,20 +1,20 @@
-/** Deciding again without certain causes, within a limit. */
+/** Runs a limited number of trials. A trial reruns the scheduler without certain causes. */
 import { clusterStatusTimeMs } from '@holdfast/status';
 import { calculateSchedule, type ScheduleCalculation } from '../calculate.ts';
 import { type CauseRemoval, causeRemovalKey } from './cause-removal.ts';
 import { cibWithout } from './cib-without.ts';
 
-/** So many actions may be scheduled again, and kept: a large cluster is decided a few times only. */
+/** Total number of actions that trials may schedule and cache. A large cluster therefore gets only a few trials. */
 const ACTIONS_MAX = 60_000;
 const TRIALS_MIN = 4;
-/** Whoever asks for everything waits longer. */
+/** Factor by which the limit is raised for a full explanation, which may take longer. */
 const WHOLE_FACTOR = 8;
 
 export type ScheduleTrials = {
   readonly calculation: ScheduleCalculation;
-  /** Undefined: enough has been tried. */
+  /** Returns the calculation with the removals applied, or undefined if the trial limit is reached. */
   readonly without: (removals: readonly CauseRemoval[]) => ScheduleCalculation | undefined;
-  /** Raises the limit, for an answer with every score and action. */
+  /** Raises the limit for a full explanation of every score and action. */
   readonly extend: () => void;
 };
 

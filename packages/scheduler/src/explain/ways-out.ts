@@ -1,4 +1,7 @@
-/** The commands that end an answer. They are offered where the cluster, decided again after them, does as promised. */
+/**
+ * The suggested commands at the end of an explanation. A trial checks that they have the intended effect before they
+ * are offered.
+ */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
 import { type CauseRemedy, type DecisionCause, removalsOf } from './cause.ts';
@@ -12,11 +15,11 @@ import type { ScheduleTrials } from './trials.ts';
 
 export type ScheduleWayOut = {
   readonly commands: readonly string[];
-  /** False: something else is needed as well. */
+  /** False if the commands alone are not sufficient. */
   readonly isEnough: boolean;
   /** One of the commands clears failures. */
   readonly hasCleanup: boolean;
-  /** The node they bring it to, where that is what they are for. */
+  /** The node that the commands move the resource to, if that is their purpose. */
   readonly to: NodeName | undefined;
 };
 
@@ -61,12 +64,12 @@ function lacksCommand({ remedy, isLink }: DecisionCause): boolean {
   return remedy === undefined && isLink !== true;
 }
 
-/** Where no more can be tried, they are taken to work. */
+/** Returns true if the steps achieve the goal. They are assumed to work if the trial limit is reached. */
 function reaches(trials: ScheduleTrials, goal: ScheduleQuestion, steps: readonly Step[]): boolean {
   const changes = steps.flatMap(({ remedy, remedyChanges, removals }) =>
     remedy === undefined ? [] : (remedyChanges ?? removals ?? []),
   );
-  // The shell knows a remote node only where it is configured as a node.
+  // The shell accepts a remote node only if it is configured as a node.
   const { nodes } = trials.calculation.cluster.cib.configuration;
   const isRefused = changes.some(
     (each) =>
@@ -87,7 +90,7 @@ export function wayOutOf(
   return { commands, isEnough, hasCleanup: hasCleanup(causes), to: undefined };
 }
 
-/** The fewest commands that bring it to the node. */
+/** Returns the fewest commands that move the resource to the node. */
 export function wayToNode(
   trials: ScheduleTrials,
   resource: ClusterResource,
@@ -98,7 +101,7 @@ export function wayToNode(
   const move = moveRemedy(resource, node);
   const bans = placesOfResource(resource).map((each) => banRemedy(resource, each));
   const moves = hasInstances(resource) ? [[move]] : [[move], [...bans.slice(0, 1), move]];
-  // A move outweighs what merely speaks against the node.
+  // A move overrides a finite negative score.
   const candidates = [
     ...(isBelowZero ? moves : []),
     ...(barriers.some(lacksCommand) ? [] : [[], ...moves].map((last) => [...cleared, ...last])),
@@ -114,7 +117,10 @@ export function wayToNode(
   );
 }
 
-/** Where the command moves what it must be with: what keeps that one from the node. */
+/**
+ * If the suggested command moves a colocation's primary, returns the causes that exclude the primary from the target
+ * node.
+ */
 function leaderBarriers(trials: ScheduleTrials, cause: DecisionCause): readonly DecisionCause[] {
   const move = cause.remedyChanges?.find(({ kind }) => kind === 'location');
   if (move?.kind !== 'location' || move.score <= 0 || cause.remedy === undefined) return [];

@@ -1,4 +1,4 @@
-/** The trials that only the whole answer needs: of every stopped part, every term of a score, every action. */
+/** Runs the trials that only the full explanation needs: one for every stopped part, score term and action. */
 import type { Cluster, ClusterResource } from '@holdfast/status';
 import { triedActionReason } from './action-reasons.ts';
 import { rejectedStandings, type ResourceScheduleExplanation } from './resource-explanation.ts';

@@ -1,4 +1,4 @@
-/** The notifications of a clone's instances, made when its actions are settled (B6.2 to B6.4). */
+/** Creates the notifications for a clone's instances once the clone's actions are final (B6.2 to B6.4). */
 import { INFINITY } from '@holdfast/base';
 import {
   type ClusterNode,
@@ -129,14 +129,14 @@ function createNotice(
   if (type === 'post') letMonitorsWait(primitive, done);
 }
 
-/** B6.4. */
+/** Orders the instance's recurring operations after the post-notifications (B6.4). */
 function letMonitorsWait(primitive: ClusterResource, done: ScheduledAction): void {
   for (const action of actionsOf(primitive)) {
     if (action.intervalMs > 0 && action.task !== 'cancel') relate(done, action, FIRST_BEFORE_THEN);
   }
 }
 
-/** The stop that a fence implies is notified too (B6.6). */
+/** Schedules notifications for a stop that is implied by fencing (B6.6). */
 export function scheduleFenceNotifications(
   work: SchedulerWork,
   primitive: ClusterResource,

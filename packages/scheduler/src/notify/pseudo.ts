@@ -1,4 +1,4 @@
-/** What surrounds an action of a clone whose instances get notifications (B6.1). */
+/** The pre- and post-notification pseudo-actions around an action of a clone with notifications enabled (B6.1). */
 import { INFINITY } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
 import { type ScheduledAction, notifyKey, addActionMeta } from '../work/action.ts';
@@ -26,7 +26,7 @@ function doneForm(task: string): string {
   return DONE[task] ?? task;
 }
 
-/** Only the first creation counts (B6.5). */
+/** Creates the notification pseudo-actions for a task, or returns them unchanged if they already exist (B6.5). */
 export function createNotifyActions(
   work: SchedulerWork,
   clone: ClusterResource,

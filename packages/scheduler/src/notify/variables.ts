@@ -1,4 +1,4 @@
-/** The variables of notifications: what runs where, and what is about to happen (B6.2). */
+/** Builds the notification variables, which list where instances run and which actions are pending (B6.2). */
 import { metaOption } from '@holdfast/cib';
 import {
   type ClusterNode,
@@ -72,7 +72,10 @@ function collectRoles(resource: ClusterResource, notice: NotifiedInstances): voi
   }
 }
 
-/** By resource, then by node; the same resource twice in a row counts once. Nothing is one space. */
+/**
+ * Formats the resource and node lists, sorted by resource and then by node, with each resource listed once. An empty
+ * list is a single space.
+ */
 function listed(all: readonly NotifiedInstance[]): {
   readonly resources: string;
   readonly nodes: string;

@@ -1,4 +1,4 @@
-/** What must run with something that cannot run cannot run either (B4.4.2). */
+/** Blocks resources that have a mandatory colocation with a resource that cannot run (B4.4.2). */
 import { topAncestorOf, type ClusterResource } from '@holdfast/status';
 import { colocationsAsPrimary } from '../assign/colocation-lists.ts';
 import type { ScheduledAction } from '../work/action.ts';
@@ -9,14 +9,14 @@ const INFINITE = 1_000_000;
 
 export type ColocatedActionBlock = {
   readonly via: Colocation;
-  /** What the dependent cannot do. */
+  /** The blocked task of the dependent. */
   readonly task: 'start' | 'promote';
   readonly because: ClusterResource;
 };
 
 const NOTHING: readonly ColocatedActionBlock[] = [];
 
-/** Whom `action` holds up if it cannot run. */
+/** Returns the colocated dependents that `action` blocks if it is unrunnable. */
 export function blockedByColocation(
   work: SchedulerWork,
   { task, isRunnable, resource: own }: ScheduledAction,

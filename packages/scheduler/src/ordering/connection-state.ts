@@ -1,4 +1,4 @@
-/** How the connection to a remote node stands (B4.13.2). */
+/** Determines the state of the connection to a remote node (B4.13.2). */
 import {
   activeNodeCount,
   type ClusterNode,

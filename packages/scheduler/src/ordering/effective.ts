@@ -1,4 +1,4 @@
-/** What a collective's action amounts to, seen through its parts (B1.9.5, B4.7.4). */
+/** Derives the effective flags of a collective resource's action from the actions of its children (B1.9.5, B4.7.4). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { instancesOrContainers } from '../assign/matching.ts';
 import type { ScheduledAction } from '../work/action.ts';
@@ -26,7 +26,7 @@ export function scheduledBaseTask(task: string): string {
   return BASE[task] ?? task;
 }
 
-/** Does it end something (`running`, `stopped`, …)? */
+/** Returns true if the task marks a completion, such as `running` or `stopped`. */
 export function isDoneTask(task: string): boolean {
   return BASE[task] !== undefined;
 }
@@ -55,7 +55,7 @@ export function collectiveFlagsOf(
     : instancesEffect(work, resource, action, node);
 }
 
-/** Until a member says otherwise. */
+/** Returns the initial flags, before the actions of the children are considered. */
 function unhindered({ isMigratable }: ScheduledAction): ScheduledActionFlags {
   return { isRunnable: true, isOptional: true, isMigratable, isPseudo: true };
 }
@@ -113,7 +113,7 @@ function instancesEffect(
   return result;
 }
 
-/** What the instances do when the collective does `action`. */
+/** Returns the task that the instances perform for an action of the collective resource. */
 export function taskOfInstances(
   collective: ClusterResource,
   { task, key }: ScheduledAction,
@@ -134,7 +134,10 @@ const OF_CONTAINERS: ReadonlySet<string> = new Set([
   'monitor',
 ]);
 
-/** A bundle starts and stops by its containers, everything else by what is inside. */
+/**
+ * Returns the instances that perform a task. A bundle uses its containers for start, stop and monitor, and its
+ * bundled resources for other tasks.
+ */
 function instancesFor(collective: ClusterResource, task: string): readonly ClusterResource[] {
   if (collective.variant !== 'bundle') return collective.children;
   if (OF_CONTAINERS.has(task) || collective.innerClone === undefined)

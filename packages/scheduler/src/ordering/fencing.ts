@@ -1,4 +1,4 @@
-/** Which nodes are fenced or shut down, and what waits for it (B4.11, B4.12, B5.4, B5.5). */
+/** Schedules node fencing and shutdown, and orders other actions around them (B4.11, B4.12, B5.4, B5.5). */
 import {
   canFenceNode,
   type ClusterNode,
@@ -79,7 +79,7 @@ function addFence(work: SchedulerWork, fence: ScheduledAction, { others }: Fence
   others.push(fence);
 }
 
-/** The one that decides goes last. */
+/** Orders the fencing or shutdown of the DC last. */
 function orderFences(
   { cluster }: SchedulerWork,
   { others, shutdowns, ofDc, isDcShutdown }: Fences,
@@ -90,7 +90,7 @@ function orderFences(
   for (const fence of first) relate(fence, ofDc, FIRST_BEFORE_THEN);
 }
 
-/** A guest is off when what carries it is (B5.4). */
+/** Fences a guest node, which counts as off once its launcher has stopped (B5.4). */
 function fenceGuest(work: SchedulerWork, node: ClusterNode): void {
   const { connection } = node;
   const launcher = connection?.launcher;
@@ -116,7 +116,7 @@ function fenceGuest(work: SchedulerWork, node: ClusterNode): void {
   orderAround(work, fence, node);
 }
 
-/** B4.12. */
+/** Orders the starts, stops and demotions of managed resources relative to a fencing action (B4.12). */
 function orderAround(work: SchedulerWork, fence: ScheduledAction, node: ClusterNode): void {
   for (const resource of work.cluster.resources) {
     for (const primitive of primitivesOf(resource)) {
@@ -144,7 +144,7 @@ function isKnownOn(primitive: ClusterResource, node: ClusterNode): boolean {
   return parent?.variant === 'clone' && !primitive.isUnique && parent.known.has(node);
 }
 
-/** What a fenced node ran is stopped by that. */
+/** Turns stops and demotions on a fenced node into pseudo-actions, because fencing implies them. */
 function implyStops(
   work: SchedulerWork,
   primitive: ClusterResource,
@@ -199,7 +199,7 @@ function implyDemote(
     relate(fence, demote, GUEST_ORDER | FIRST_BEFORE_THEN);
 }
 
-/** B4.11. */
+/** Schedules the shutdown of a node after the resource stops on it (B4.11). */
 function shutDown(work: SchedulerWork, node: ClusterNode): ScheduledAction {
   const key = `do_shutdown-${node.name}`;
   const known = findActionByKey(work, undefined, key, node);

@@ -1,4 +1,4 @@
-/** A relation between two clones or bundles, seen between their instances (B4.9). */
+/** Maps a relation between two clones or bundles to their instances (B4.9). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { matchingInstance } from '../assign/matching.ts';
 import { stopWithoutNode, unassign } from '../assign/assign-node.ts';
@@ -10,7 +10,7 @@ import type { SchedulerWork } from '../work/work.ts';
 import { scheduledBaseTask, scheduledActionFlagsOf, taskOfInstances } from './effective.ts';
 import type { RelationChanges, ActionPair } from './relation-effects.ts';
 
-/** B4.9.1. */
+/** Returns true if the ordering between the two actions is interleaved (B4.9.1). */
 export function isInterleaved({ first, then }: ActionPair): boolean {
   if (!isCollective(first.resource) || !isCollective(then.resource)) return false;
   if (first.resource === then.resource) return false;
@@ -22,7 +22,10 @@ function isCollective(resource: ClusterResource | undefined): resource is Cluste
   return resource?.variant === 'clone' || resource?.variant === 'bundle';
 }
 
-/** The same relation between `instance` and its partner; an instance that needs one and has none is stopped (B4.9.4). */
+/**
+ * Applies the relation to `instance` and its matching instance. An instance that requires a match but has none is
+ * stopped (B4.9.4).
+ */
 export function pairOfInstances(
   work: SchedulerWork,
   pair: ActionPair,
@@ -53,7 +56,7 @@ export function pairOfInstances(
   return { first: one, then: other, firstEffect, thenEffect: other };
 }
 
-/** True: it had a node. */
+/** Unassigns and stops an instance. Returns true if it had been assigned to a node. */
 function giveUp(instance: ClusterResource, because: ScheduledAction): boolean {
   const had = hasNode(instance);
   for (const part of [instance, ...instance.children]) {
@@ -77,7 +80,10 @@ function innerOf(
   return collective.replicas.find(({ container }) => container === instance)?.inner;
 }
 
-/** Of a container, what is inside it, unless it is about stopping (B4.9.4). */
+/**
+ * Returns the `first` action of the matching instance. For a container, uses the bundled resource unless the action
+ * is a stop (B4.9.4).
+ */
 function firstActionOf(
   pair: ActionPair,
   partner: ClusterResource,
@@ -89,7 +95,10 @@ function firstActionOf(
   return newestActionOf(isStop ? partner : (inner ?? partner), task);
 }
 
-/** Of a container, what is inside it only where it is about promotion. */
+/**
+ * Returns the `then` action of the instance. For a container, uses the bundled resource only for promotion and
+ * demotion.
+ */
 function thenActionOf(
   pair: ActionPair,
   instance: ClusterResource,

@@ -1,4 +1,4 @@
-/** Orderings inside clones and bundles (B4.5.3 to B4.5.5). */
+/** Creates the implicit orderings within clones and bundles (B4.5.3 to B4.5.5). */
 import type { ClusterResource, BundleReplica } from '@holdfast/status';
 import { sortInstancesByNumber } from '../assign/instance-order.ts';
 import { colocateAddress } from '../assign/internal-colocations.ts';
@@ -14,7 +14,7 @@ import {
 import type { SchedulerWork } from '../work/work.ts';
 import type { OrderInside } from './internal-groups.ts';
 
-/** `orderInside`: the same for a part. */
+/** Creates a clone's implicit orderings. `orderInside` does the same for each instance. */
 export function orderCloneActions(
   work: SchedulerWork,
   clone: ClusterResource,
@@ -62,7 +62,7 @@ function orderPromotable(work: SchedulerWork, clone: ClusterResource): void {
   }
 }
 
-/** B4.5.5. */
+/** Orders the demote, stop, start and promote phases of a promotable resource (B4.5.5). */
 function orderRestart(work: SchedulerWork, resource: ClusterResource): void {
   for (const [first, then] of [
     ['stopped', 'start'],

@@ -1,4 +1,4 @@
-/** Orderings inside a group (B4.5.2). */
+/** Creates the implicit orderings within a group (B4.5.2). */
 import { type ClusterResource, topAncestorOf } from '@holdfast/status';
 import { colocateMember } from '../assign/internal-colocations.ts';
 import { orderTasks, orderWithin } from '../constraints/deferred.ts';
@@ -22,7 +22,7 @@ type GroupState = {
   lastActive: ClusterResource | undefined;
 };
 
-/** `orderInside`: the same for a part. */
+/** Creates a group's implicit orderings. `orderInside` does the same for each member. */
 export function orderGroupActions(
   work: SchedulerWork,
   group: ClusterResource,
@@ -87,7 +87,7 @@ function orderAfter(
   orderTasks(work, member, 'demote', previous, 'demote', FIRST_BEFORE_THEN);
 }
 
-/** Members that run stop in order even where one between them does not run. */
+/** Ensures that active members stop in order even if a member between them is inactive. */
 function noteActive(work: SchedulerWork, state: GroupState, member: ClusterResource): void {
   if (member.active.length === 0) return;
   const { group, previous, lastActive } = state;

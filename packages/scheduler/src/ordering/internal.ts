@@ -1,4 +1,4 @@
-/** The orderings that follow from what a resource is (B4.5). */
+/** Creates the implicit orderings for each resource variant (B4.5). */
 import {
   type ClusterNode,
   type ClusterResource,
@@ -60,7 +60,7 @@ function orderPrimitive(work: SchedulerWork, resource: ClusterResource): void {
     orderWithin(work, resource, 'demote', 'stop', PROMOTED_THEN_MAKES_FIRST);
     orderWithin(work, resource, 'start', 'promote', FIRST_BLOCKS_THEN);
   }
-  // What is to be forgotten is known by now.
+  // All history deletions have been scheduled by this point.
   if (newestActionOf(resource, 'lrm_delete') !== undefined) {
     orderWithin(work, resource, 'lrm_delete', 'monitor', SAME_NODE | THEN_CANCELS_FIRST);
   }
@@ -85,7 +85,7 @@ function allowedNodes(
   return cluster.nodes.filter(({ id }) => allowed.has(id));
 }
 
-/** B4.5.1 d. */
+/** Orders unfencing after the resource's stop and before its start on each allowed node (B4.5.1 d). */
 function orderUnfencing(work: SchedulerWork, resource: ClusterResource): void {
   if (resource.requires !== 'unfencing' || isFenceDevice(resource)) return;
   if (!work.cluster.usesUnfencing) return;
@@ -101,7 +101,7 @@ function orderUnfencing(work: SchedulerWork, resource: ClusterResource): void {
   }
 }
 
-/** B4.5.1 e: what makes room goes before what needs it. */
+/** Orders stops that free capacity before the starts and migrations that need it (B4.5.1 e). */
 function orderLoad(work: SchedulerWork, resource: ClusterResource): void {
   if (work.cluster.options.placement === 'default' || resource.utilization.size === 0) return;
   for (const node of resource.active) {
@@ -121,7 +121,7 @@ function loadStopped(work: SchedulerWork, node: ClusterNode): ScheduledAction {
   return action;
 }
 
-/** B4.5.1 f. */
+/** Orders a resource relative to its launcher (B4.5.1 f). */
 function orderLaunched(work: SchedulerWork, resource: ClusterResource): void {
   const { launcher } = resource;
   if (launcher === undefined) return;

@@ -1,4 +1,4 @@
-/** Probes before more than their own start (B2.7). */
+/** Orders probes before actions other than their own resource's start (B2.7). */
 import { type ClusterResource, primitivesOf, topAncestorOf, variantRank } from '@holdfast/status';
 import { matchingInstance } from '../assign/matching.ts';
 import { type ScheduledAction, isScheduledAction } from '../work/action.ts';
@@ -36,7 +36,7 @@ function orderOwn(
   const probes = probesOf(primitive);
   if (probes.length === 0) return;
   const top = topAncestorOf(primitive);
-  /** The same for all its probes. */
+  /** Caches the results of `undoneBefore`, which are the same for all probes of the primitive. */
   const undone = new Map<ScheduledAction, readonly ScheduledAction[]>();
   for (const probe of probes) {
     for (let each = probe.after; each !== undefined; each = each.olderAfter) {
@@ -66,12 +66,12 @@ function orderInstanceStarts(
 }
 
 /**
- * What `undoneBefore` can find something behind. Most often there is little or nothing of it, and no
- * probe has to look through everything that follows its start.
+ * Returns the actions from which `undoneBefore` can reach a result. This set is usually small or empty, which saves
+ * each probe from traversing everything ordered after its start.
  */
 function leadingToUndone({ actions }: SchedulerWork): ReadonlySet<ScheduledAction> {
   const leading = new Set(actions.filter((action) => undoneBy(action).length > 0));
-  // A walk over a set sees what is added meanwhile.
+  // The iteration also visits the actions that it adds.
   for (const action of leading) {
     for (let each = action.before; each !== undefined; each = each.olderBefore) {
       const isPart =
@@ -83,8 +83,8 @@ function leadingToUndone({ actions }: SchedulerWork): ReadonlySet<ScheduledActio
 }
 
 /**
- * What will be started again because of `from` must not stop before the primitive was looked at
- * (B2.7.1 b): those stops and demotes.
+ * Returns the stops and demotions of the resources that `from` causes to restart. These actions must wait until the
+ * primitive has been probed (B2.7.1 b).
  */
 function undoneBefore(
   work: SchedulerWork,
@@ -116,7 +116,10 @@ function undoneBy({ resource, task }: ScheduledAction): readonly ScheduledAction
   return actionsOf(resource).filter((each) => each.task === undo && !each.isPseudo);
 }
 
-/** Which parts of a collective act on account of the primitive; where it is interleaved, one instance. */
+/**
+ * Returns a predicate for the children of a collective resource that are affected by the primitive. In an interleaved
+ * clone, only the matching instance is affected.
+ */
 function partsThatFollow(
   work: SchedulerWork,
   collective: ClusterResource | undefined,
@@ -131,7 +134,7 @@ function partsThatFollow(
   return (part) => part === partner && isPart(part);
 }
 
-/** B2.7.2: what waits for a stop waits for the look whether there is something to stop. */
+/** An action that waits for a stop must also wait for the probe that determines whether the stop is needed (B2.7.2). */
 function orderByStop(
   _work: SchedulerWork,
   first: OrderingSide,

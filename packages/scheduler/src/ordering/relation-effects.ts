@@ -1,4 +1,4 @@
-/** What each kind of relation does to its two actions (B4.8). */
+/** Applies the effect of each kind of relation to its two actions (B4.8). */
 import type { ClusterResource } from '@holdfast/status';
 import { resourceStatusRoleRank } from '@holdfast/status';
 import { rareScheduledActionFields, type ScheduledAction } from '../work/action.ts';
@@ -27,7 +27,7 @@ export type ActionPair = {
   readonly thenEffect: ScheduledActionFlags;
 };
 
-/** B4.8.5: only between different resources, and only where nothing was said yet. */
+/** Sets the reason of an action, unless it already has one or both actions belong to the same resource (B4.8.5). */
 export function setActionReason(
   changed: ScheduledAction,
   other: ScheduledAction,
@@ -134,7 +134,7 @@ function elseReal({ first, then }: ActionPair, changes: RelationChanges): void {
   changes.then = true;
 }
 
-/** B4.8.6: the stop of what will be started again, or cannot be. */
+/** Requires the stop of a resource that will be restarted or cannot be started (B4.8.6). */
 function restarts({ first, then }: ActionPair, changes: RelationChanges): void {
   const isRestart = !then.isOptional;
   const isStop =
@@ -162,7 +162,10 @@ function restarts({ first, then }: ActionPair, changes: RelationChanges): void {
   }
 }
 
-/** B4.8.1. */
+/**
+ * Applies an asymmetric ordering: an unrunnable `first` blocks `then`, unless `then` is optional and already
+ * satisfied (B4.8.1).
+ */
 function asymmetric({ first, then }: ActionPair, changes: RelationChanges): void {
   const { resource } = then;
   if (resource === undefined || first.isRunnable) return;
@@ -192,7 +195,7 @@ function isDoneAlready(
   );
 }
 
-/** Where one of them belongs to no resource (B4.8, †). */
+/** Applies a flag if one of the two actions has no resource (B4.8, †). */
 export function applyFlagWithoutResource(
   pair: ActionPair,
   flag: number,
@@ -231,7 +234,7 @@ export function applyFlagWithoutResource(
   }
 }
 
-/** What is only needed because something else is (B4.8, 11). */
+/** Includes an action in the graph if that is necessary only because the other action is required (B4.8, 11). */
 export function includeOrderedActionPair(
   { first, then, firstEffect, thenEffect }: ActionPair,
   flags: number,
@@ -242,7 +245,9 @@ export function includeOrderedActionPair(
   if ((flags & THEN_SHOWS_FIRST) !== 0 && !thenEffect.isOptional) first.isShown = true;
 }
 
-/** B4.8, 12: what cannot be stopped until somebody looks holds up what would follow. */
+/**
+ * Blocks an action that follows the stop of a resource that is blocked until an administrator intervenes (B4.8, 12).
+ */
 export function applyBlockedStop(
   { first, then }: ActionPair,
   flags: number,

@@ -1,4 +1,4 @@
-/** Between which two actions a relation holds once clones, groups and nodes are looked at (B4.7, 2). */
+/** Determines which two actions a relation applies to, taking clones, groups and nodes into account (B4.7, 2). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
 import { scheduledOperationKeyOf } from '../work/action-index.ts';
@@ -10,7 +10,7 @@ import type { SchedulerWork } from '../work/work.ts';
 import { scheduledBaseTask, scheduledActionFlagsOf, isDoneTask } from './effective.ts';
 import type { ActionPair, RelationChanges } from './relation-effects.ts';
 
-/** Undefined: the relation does not hold, or another one took its place. */
+/** Returns the pair of actions, or undefined if the relation does not apply or was replaced by another. */
 export function pairOfRelation(
   work: SchedulerWork,
   relation: ActionRelation,
@@ -48,7 +48,7 @@ export function pairOfRelation(
   };
 }
 
-/** Where the action happens: of a group's start, the one node of all its members. */
+/** Returns the node of an action. For a group's start, this is the node shared by all members, if there is one. */
 export function actionNodeOf(action: ScheduledAction): ClusterNode | undefined {
   const { node, resource, task } = action;
   if (node !== undefined || resource?.variant !== 'group' || task !== 'start') return node;
@@ -57,7 +57,10 @@ export function actionNodeOf(action: ScheduledAction): ClusterNode | undefined {
   return only;
 }
 
-/** What follows a collective follows the end of what the collective does (B4.7, 2 c). */
+/**
+ * Replaces a collective resource's action with its completion action, so that `then` waits for the whole operation
+ * (B4.7, 2 c).
+ */
 function remapped(first: ScheduledAction, then: ScheduledAction): ScheduledAction | undefined {
   const { resource, key, intervalMs } = first;
   const target = then.resource;
@@ -88,7 +91,10 @@ function isDescendant(resource: ClusterResource, of: ClusterResource): boolean {
   return false;
 }
 
-/** Only clones, and what is inside a bundle, wait until everybody was told. */
+/**
+ * Returns true for clones, bundles and bundled resources. Only their actions complete after all notifications are
+ * confirmed.
+ */
 function tells(resource: ClusterResource): boolean {
   if (resource.variant === 'clone' || resource.variant === 'bundle') return true;
   for (let each = resource.parent; each !== undefined; each = each.parent) {

@@ -1,4 +1,4 @@
-/** What happens on a remote or guest node needs its connection (B4.13). */
+/** Orders actions on remote and guest nodes relative to the node's connection resource (B4.13). */
 import {
   type ClusterNode,
   type ClusterResource,
@@ -37,7 +37,7 @@ export function orderRemote(work: SchedulerWork): void {
   }
 }
 
-/** The new node must be reachable before anything leaves the old one for it. */
+/** Starts the connection to the target node before the resource is stopped on its current node. */
 function orderMove(
   work: SchedulerWork,
   resource: ClusterResource,
@@ -95,7 +95,7 @@ function ordersFor(
   };
 }
 
-/** B4.13.3. */
+/** Orders an action on a remote node according to the state of the connection (B4.13.3). */
 function orderOnRemote(
   work: SchedulerWork,
   action: ScheduledAction,
@@ -133,7 +133,7 @@ function orderOnRemote(
   }
 }
 
-/** B4.13.4. */
+/** Orders an action on a guest node relative to its launcher and connection (B4.13.4). */
 function orderOnGuest(
   work: SchedulerWork,
   action: ScheduledAction,

@@ -1,4 +1,4 @@
-/** From orderings between what might exist to relations between what does (B4.6). */
+/** Resolves orderings between potential actions into relations between scheduled actions (B4.6). */
 import type { ResourceOperation } from '@holdfast/status';
 import { type ScheduledAction, isScheduledAction } from '../work/action.ts';
 import { oldestActionOf } from '../work/action-index.ts';
@@ -52,7 +52,7 @@ function relateTo(
 ): void {
   const isOwnAbort = first.rare?.isAbortStop === true && first.resource === then.resource;
   const kept = isOwnAbort ? flags & ~FIRST_MAKES_THEN : flags;
-  // What is only a sequence neither needs nor holds up anything.
+  // An optional or serializing order neither requires nor blocks an action.
   const isBinding = kept !== FIRST_BEFORE_THEN && kept !== SERIAL_ORDER;
   const by = isBinding ? constraint : undefined;
   if (isScheduledAction(then)) {
@@ -66,7 +66,7 @@ function relateTo(
   }
 }
 
-/** Where nothing is to be done first, what would be done is made up, so that its absence is seen. */
+/** Creates an optional placeholder if the `first` action was not scheduled, so that its absence can affect `then`. */
 function madeUp(
   work: SchedulerWork,
   first: ResourceOperation,
@@ -79,7 +79,10 @@ function madeUp(
   return scheduleAction(work, { resource, task, node: undefined, requiredBy: undefined });
 }
 
-/** B4.10. */
+/**
+ * Disables invalid relations: those that order a launcher after an action on its own guest, and those that put a
+ * migration in a loop (B4.10).
+ */
 function dropInvalid(then: ScheduledAction): void {
   for (let each = then.before; each !== undefined; each = each.olderBefore) {
     const { first, flags } = each;
@@ -96,7 +99,7 @@ function runsInside({ node }: ScheduledAction, { resource }: ScheduledAction): b
   return launcher !== undefined && launcher === resource;
 }
 
-/** Is `then` among what comes before `first`? */
+/** Returns true if `then` is ordered before `first`, directly or indirectly. */
 function leadsBack(first: ScheduledAction, then: ScheduledAction): boolean {
   const seen = new Set<ScheduledAction>();
   const waiting = [first];

@@ -1,4 +1,4 @@
-/** Updating an action by what comes before it, and everything behind it by that (B4.7 to B4.9). */
+/** Updates the flags of an action from its predecessors and propagates changes to its successors (B4.7 to B4.9). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import { instancesOrContainers } from '../assign/matching.ts';
 import type { ScheduledAction } from '../work/action.ts';
@@ -34,7 +34,7 @@ import {
 } from './relation-effects.ts';
 import { actionNodeOf, pairOfRelation } from './relation-ends.ts';
 
-/** How deep changes may follow each other before the rest is put off: no input may overflow the stack. */
+/** Maximum recursion depth. Deeper updates are deferred so that no input can overflow the stack. */
 const DEPTH_MAX = 400;
 
 type Queue = { depth: number; readonly later: Set<ScheduledAction> };
@@ -98,7 +98,7 @@ function updateAction(work: SchedulerWork, then: ScheduledAction): void {
   settleScheduledActionsAfter(work, then);
 }
 
-/** Also what must run with `action` cannot run, if that cannot. */
+/** If `action` is unrunnable, blocks the resources that must be colocated with its resource. */
 export function blockColocated(work: SchedulerWork, action: ScheduledAction): void {
   for (const { via, task, because } of blockedByColocation(work, action)) {
     blockDependent(work, via.dependent, { via, task, because });
@@ -128,7 +128,7 @@ function applyRelation(work: SchedulerWork, relation: ActionRelation): RelationC
   return changes;
 }
 
-/** In this order, after FIRST_MAKES_THEN (B4.8). */
+/** The order in which flags are applied after `FIRST_MAKES_THEN` (B4.8). */
 const IN_ORDER: readonly number[] = [
   RESTART_ORDER,
   THEN_MAKES_FIRST,
@@ -177,7 +177,7 @@ function applyNestedProbe(
   else applyFlag(work, pair, FIRST_BLOCKS_THEN, node, changes);
 }
 
-/** One flag, on whatever kind of resource it falls (B4.8). */
+/** Applies one flag according to the variant of the affected resource (B4.8). */
 function applyFlag(
   work: SchedulerWork,
   pair: ActionPair,
@@ -263,7 +263,10 @@ function applyToInstances(
   }
 }
 
-/** B4.9.4. What waits for an instance follows when that is looked at itself: first comes what waits for the clone. */
+/**
+ * Applies a flag to each pair of interleaved instances (B4.9.4). The successors of an instance are updated later,
+ * when that instance is processed, so that the successors of the clone come first.
+ */
 function applyInterleaved(
   work: SchedulerWork,
   pair: ActionPair,

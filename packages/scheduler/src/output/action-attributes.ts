@@ -1,4 +1,4 @@
-/** The attributes of an action, for the agent and for the daemon that carries it out (B7.5). */
+/** Builds the attributes of an action for the agent and for the daemon that executes it (B7.5). */
 import { addMissingValues } from '@holdfast/cib';
 import {
   addressByHost,
@@ -14,10 +14,13 @@ import type { ScheduledAction } from '../work/action.ts';
 import type { SchedulerWork } from '../work/work.ts';
 import { operationMetaAttributes } from './operation-meta.ts';
 
-/** Version of the rules that actions are made by. */
+/** Version of the rules by which actions are generated. */
 const FEATURE_SET = '3.19.0';
 
-/** Parameters by their own names; what the cluster adds begins with `CRM_meta_`. */
+/**
+ * Returns the attributes of an action. Parameters keep their names, and attributes added by the cluster have the
+ * prefix `CRM_meta_`.
+ */
 export function actionAttributesOf(
   work: SchedulerWork,
   action: ScheduledAction,
@@ -33,7 +36,7 @@ export function addNodeAttributes(values: Map<string, string>, { name, id }: Clu
   values.set('CRM_meta_on_node_uuid', id);
 }
 
-/** The same but for the name of the node. */
+/** Like `actionAttributesOf`, but without the attributes that identify the node. */
 export function attributesAnywhere(
   work: SchedulerWork,
   action: ScheduledAction,
@@ -53,12 +56,12 @@ export function attributesAnywhere(
   return values;
 }
 
-/** An event that happens nowhere; the fence of a guest happens somewhere. */
+/** Returns true for a pseudo-action that has no node. Fencing a guest is a pseudo-action but does have a node. */
 export function isPlainPseudo({ isPseudo, task }: ScheduledAction): boolean {
   return isPseudo && task !== 'stonith';
 }
 
-/** The same few names for every operation. */
+/** Cache of prefixed names. All operations use the same few names. */
 const META_NAMES = new Map<string, string>();
 const META_NAMES_MAX = 1000;
 
@@ -105,7 +108,7 @@ function ofResource(resource: ClusterResource): readonly Pair[] {
   return pairs;
 }
 
-/** The attributes of a clone that its instances get. */
+/** Returns the attributes that a clone passes to its instances. */
 function ofClone(clone: ClusterResource): readonly Pair[] {
   const pairs: Pair[] = [
     ['CRM_meta_globally_unique', String(clone.isUnique)],
@@ -130,13 +133,13 @@ function ofSurroundings(resource: ClusterResource): readonly Pair[] {
   ];
 }
 
-/** Under which address the service in a bundle is reached from outside. */
+/** Returns the external address of a bundled resource. */
 function externalAddress(resource: ClusterResource): string | undefined {
   if (resource.number === undefined) return undefined;
   return bundleOf(resource)?.replicas.find(({ inner }) => inner === resource)?.address;
 }
 
-/** Of the outermost that has one. */
+/** Returns the launcher of the outermost ancestor that has one, counting the resource itself. */
 function launcherOf(resource: ClusterResource): ClusterResource | undefined {
   let found: ClusterResource | undefined;
   for (let each: ClusterResource | undefined = resource; each !== undefined; each = each.parent) {
@@ -148,7 +151,7 @@ function launcherOf(resource: ClusterResource): ClusterResource | undefined {
 const GOING_UP: ReadonlySet<string> = new Set(['start', 'monitor', 'promote']);
 const GOING_DOWN: ReadonlySet<string> = new Set(['stop', 'demote']);
 
-/** On a guest: which machine is below it. */
+/** For an action on a guest node, returns the attributes that identify the physical host. */
 function ofHost(action: ScheduledAction): readonly Pair[] {
   const { node, resource, task, meta } = action;
   if (node?.kind !== 'guest' || resource === undefined) return [];

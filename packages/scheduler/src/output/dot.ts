@@ -1,4 +1,4 @@
-/** The transition as a picture, in the language of Graphviz (B8.2). */
+/** Renders the transition graph in Graphviz DOT format (B8.2). */
 import { assert } from '@holdfast/base';
 import type { ScheduledAction } from '../work/action.ts';
 import { TARGET_NODE } from '../work/relation.ts';

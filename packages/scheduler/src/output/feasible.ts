@@ -1,14 +1,16 @@
 /**
- * What can really be done. An action may wait for one that is not part of the transition: such a one is
- * never done, and neither is what waits for it. The live walk and the simulation both go by this.
+ * Determines which actions can actually be executed.
+ *
+ * An action may wait for one that is not part of the transition. That action never runs, so neither does any action
+ * that waits for it. Both live execution and simulation use this result.
  */
 import type { ActionId } from '@holdfast/transition';
 import type { ScheduledAction } from '../work/action.ts';
 import { actionInputsOf, type ActionSequence } from './graph.ts';
 
 /**
- * `implied`: what the rendezvous of unmanaged collectives wait for. Nothing has to be run for them, so an
- * action that waits for one (a managed member of an unmanaged group) waits for these in its place.
+ * The inputs of the pseudo-actions of unmanaged collective resources. These pseudo-actions are not executed, so an
+ * action that waits for one (such as that of a managed member of an unmanaged group) waits for its inputs instead.
  */
 type Implied = ReadonlyMap<ActionId, readonly ActionId[]>;
 
@@ -49,7 +51,7 @@ function replaced(
   return [...found].sort((a, b) => a - b);
 }
 
-/** Leaves out what waits for something that is not there, and then what waits for that. */
+/** Repeatedly removes actions that wait for an action that is not in the sequence. */
 function withoutStuck(sequence: ActionSequence, isIn: Uint8Array): ActionSequence {
   let { actions } = sequence;
   for (;;) {

@@ -1,4 +1,4 @@
-/** The transition as the XML that cluster daemons exchange (B7.1, B7.5). */
+/** Renders the transition graph in the XML format that cluster daemons exchange (B7.1, B7.5). */
 import { newXmlElement, formatXml, type XmlElement } from '@holdfast/cib';
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
@@ -96,7 +96,7 @@ function headXml(action: ScheduledAction, children: readonly XmlElement[]): XmlE
   return newXmlElement(elementName(action), attributes, children);
 }
 
-/** What is shut down cleanly is kept for its node. */
+/** Returns true if the action sets or keeps a shutdown lock, which ties the resource to a cleanly shut down node. */
 function isLocking({ resource, node, task }: ScheduledAction): boolean {
   if (resource?.lockedTo === undefined || resource.lockedTo !== node) return false;
   return task === 'stop' || !node.isLeaving;
@@ -118,7 +118,10 @@ function primitiveXml(resource: ClusterResource): XmlElement {
   return newXmlElement('primitive', attributes, []);
 }
 
-/** A name that XML does not allow goes into an element of its own. */
+/**
+ * Builds the `attributes` element. A name that starts with a digit is not a valid XML attribute name and gets its own
+ * `param` element.
+ */
 function attributesXml(values: ReadonlyMap<string, string>): XmlElement {
   const names = [...values.keys()].sort();
   const isNumbered = (name: string): boolean => /^\d/.test(name);
@@ -133,7 +136,7 @@ function attributesXml(values: ReadonlyMap<string, string>): XmlElement {
   );
 }
 
-/** Nodes that are gone when the action is done. */
+/** Returns the IDs of the nodes that are down after the action completes. */
 function downedBy(work: SchedulerWork, action: ScheduledAction): readonly string[] {
   const { task, node, isPseudo, resource } = action;
   switch (task) {
@@ -154,7 +157,7 @@ function turnsOff({ meta }: ScheduledAction): boolean {
   return op === 'off' || op === 'reboot';
 }
 
-/** The connection was taken over elsewhere before. */
+/** Returns true if the stop follows a live migration of the connection to another node. */
 function isMoving(action: ScheduledAction): boolean {
   return relationsBefore(action).some(
     ({ first }) => first.resource === action.resource && first.task === 'migrate_from',

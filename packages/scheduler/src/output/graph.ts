@@ -1,4 +1,4 @@
-/** Which actions are really done, in which order, after what (B7.2 to B7.4). */
+/** Builds the transition graph: the actions to execute, their order and their inputs (B7.2 to B7.4). */
 import { appendItem } from '@holdfast/base';
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import type { ActionId } from '@holdfast/transition';
@@ -27,19 +27,22 @@ import {
   waitForMigrations,
 } from './migration-order.ts';
 
-/** What is done, and what each waits for. */
+/** The actions to execute and their inputs. */
 export type ActionSequence = {
   readonly actions: readonly ScheduledAction[];
-  /** By the id of an action: the ids of those that must be done before it. */
+  /** IDs of the actions that must complete first, indexed by action ID. */
   readonly inputs: readonly (readonly ActionId[] | undefined)[];
 };
 
 export type GraphBuild = ActionSequence & {
-  /** By the id of an action: what stands before it, merged, in order of ids. For pictures: kept with scores only. */
+  /**
+   * Merged incoming relations in ID order, indexed by action ID. Used for DOT output and kept only if scores are
+   * kept.
+   */
   readonly before: Before | undefined;
-  /** What the rendezvous of unmanaged collectives wait for; they are not in the graph themselves. */
+  /** Inputs of the pseudo-actions of unmanaged collective resources. These pseudo-actions are not in the graph. */
   readonly implied: ReadonlyMap<ActionId, readonly ActionId[]>;
-  /** Nodes whose remote daemon must be told about maintenance. */
+  /** Nodes whose remote daemon must be notified of a maintenance mode change. */
   readonly maintenance: readonly ClusterNode[];
 };
 
@@ -55,7 +58,7 @@ type Draft = {
 };
 
 export function buildGraph(work: SchedulerWork): GraphBuild {
-  // With their length from the start: filled from behind, they would become tables, several times as slow.
+  // Preallocate the arrays. If filled from the end, they would turn into hash tables, which are several times slower.
   const length = work.actions.length + 1;
   const inputs = new Array<undefined>(length);
   const before = work.scores === undefined ? undefined : new Array<undefined>(length);
@@ -110,7 +113,7 @@ function add(draft: Draft, action: ScheduledAction): void {
   if (action.isGraphed) return;
   const isDone = isInGraph(action);
   const isImplied = !isDone && isUnmanagedRendezvous(action);
-  // What is not done has a place in pictures only.
+  // Actions that are not executed are needed only for DOT output.
   if (!isDone && !isImplied && draft.before === undefined) return;
   const before = mergedBefore(draft, action);
   if (isImplied) draft.implied.set(action.id, inputsFrom(draft, before, action));
@@ -120,7 +123,7 @@ function add(draft: Draft, action: ScheduledAction): void {
   draft.actions.push(action);
 }
 
-/** Most actions wait for nothing: they share it. */
+/** Shared by all actions without inputs, which are the majority. */
 const NO_INPUTS: readonly ActionId[] = [];
 
 export function actionInputsOf(
@@ -130,7 +133,7 @@ export function actionInputsOf(
   return inputs[id] ?? NO_INPUTS;
 }
 
-/** The same as actions. */
+/** Like `actionInputsOf`, but returns actions instead of IDs. */
 export function scheduledPredecessorsOf(
   work: SchedulerWork,
   sequence: ActionSequence,
@@ -156,7 +159,7 @@ function inputsFrom(
 
 const NO_RELATIONS: readonly ActionRelation[] = [];
 
-/** By id, the same predecessor once, with all its flags. */
+/** Returns the incoming relations sorted by ID, with one relation per predecessor that combines all of its flags. */
 function mergedBefore({ before }: Draft, action: ScheduledAction): readonly ActionRelation[] {
   const known = before?.[action.id];
   if (known !== undefined) return known;
@@ -180,7 +183,7 @@ function compareFirst(a: ActionRelation, b: ActionRelation): number {
   return a.first.id - b.first.id;
 }
 
-/** B7.3. */
+/** Returns true if the action belongs in the transition graph (B7.3). */
 function isInGraph(action: ScheduledAction): boolean {
   const { resource, node } = action;
   if (!action.isRunnable) return false;
@@ -193,7 +196,10 @@ function isInGraph(action: ScheduledAction): boolean {
   return node.isOnline && !node.isUnclean;
 }
 
-/** It would be done if its collective were managed; the members may be. */
+/**
+ * Returns true for a pseudo-action that would be in the graph if its collective resource were managed. The members
+ * may still be managed.
+ */
 function isUnmanagedRendezvous(action: ScheduledAction): boolean {
   const { resource } = action;
   if (resource === undefined || resource.isManaged || resource.variant === 'primitive')
@@ -205,7 +211,10 @@ function isMonitor({ task, intervalMs }: ScheduledAction): boolean {
   return task === 'monitor' || intervalMs > 0;
 }
 
-/** B7.4; may find that the relation does not hold at all. */
+/**
+ * Returns true if the relation makes `first` an input of `then` (B7.4). Clears the flags of a relation that turns out
+ * not to apply.
+ */
 function isInput(relation: ActionRelation, then: ScheduledAction): boolean {
   const { first, flags } = relation;
   if (flags === 0) return false;
@@ -223,14 +232,17 @@ function isInput(relation: ActionRelation, then: ScheduledAction): boolean {
   return !first.isOptional || first.isShown || first.isGraphed || isInGraph(first);
 }
 
-/** A stop that failed for good holds up no clone but its own. */
+/**
+ * Returns true for the stop of a failed, unmanaged resource if `then` belongs to a clone. Such a stop does not block
+ * other clones.
+ */
 function isStuckStop({ resource, key }: ScheduledAction, then: ScheduledAction): boolean {
   if (resource === undefined || resource === then.resource) return false;
   const isStuck = resource.isFailed && !resource.isManaged && key.endsWith('_stop_0');
   return isStuck && then.resource?.variant === 'clone';
 }
 
-/** With flags like these, what cannot be done first is still waited for. */
+/** Returns true if these flags make `then` wait even for an unrunnable `first`. */
 function holdsUnrunnable(flags: number): boolean {
   if ((flags & ~(FIRST_BEFORE_THEN | THEN_SHOWS_FIRST | FIRST_SHOWS_THEN)) === 0) return false;
   return (flags & (MIN_RUNNABLE | FIRST_MIGRATES_THEN)) === 0;

@@ -1,11 +1,11 @@
-/** Actions that wait for each other in a circle can never be done; they are named, and left out. */
+/** Detects ordering loops. The actions in a loop can never run, so they are reported and removed. */
 import type { ScheduledAction } from '../work/action.ts';
 import { actionInputsOf, type ActionSequence } from './graph.ts';
 import { actionLabelOf } from './names.ts';
 
 type Untangled = {
   readonly sequence: ActionSequence;
-  /** `a_start_0 n1 → b_start_0 n1 → a_start_0 n1`; undefined: there is no circle. */
+  /** The loop, such as `a_start_0 n1 → b_start_0 n1 → a_start_0 n1`, or undefined if there is none. */
   readonly loop: string | undefined;
 };
 
@@ -19,7 +19,7 @@ export function withoutLoops(sequence: ActionSequence): Untangled {
 }
 
 type Walked = {
-  /** By id: 1 for each that can be done once those it waits for are. */
+  /** Indexed by action ID: 1 if the action can run once its inputs have completed. */
   readonly isDone: Uint8Array;
   readonly count: number;
 };
@@ -44,16 +44,22 @@ function walked(sequence: ActionSequence): Walked {
 }
 
 type Dependants = {
-  /** By id: how many it waits for. */
+  /** Number of inputs, indexed by action ID. */
   readonly missing: Uint32Array;
-  /** By id: the newest of those that wait for it, as a place in the next two; 0: nobody. */
+  /**
+   * Head of each action's list of dependents, indexed by action ID. The value is an index into `older` and `waiting`,
+   * or 0 for an empty list.
+   */
   readonly newest: Uint32Array;
   readonly older: Uint32Array;
-  /** The id of the one that waits. */
+  /** ID of the dependent action. */
   readonly waiting: Uint32Array;
 };
 
-/** Lists in plain arrays of numbers: with tens of thousands of actions, one for each is several times as slow. */
+/**
+ * Builds linked lists of dependents in typed arrays. With tens of thousands of actions, one array per action is
+ * several times slower.
+ */
 function dependantsOf(sequence: ActionSequence): Dependants {
   const { actions, inputs } = sequence;
   const isIn = new Uint8Array(inputs.length);
@@ -78,7 +84,7 @@ function dependantsOf(sequence: ActionSequence): Dependants {
   return { missing, newest, older, waiting };
 }
 
-/** Back from one of them until one is met again. */
+/** Describes a loop by following inputs from one blocked action until an action repeats. */
 function describe(sequence: ActionSequence, left: readonly ScheduledAction[]): string {
   const stuck = new Map(left.map((each) => [each.id, each]));
   const path: ScheduledAction[] = [];

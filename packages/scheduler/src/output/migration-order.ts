@@ -1,13 +1,15 @@
 /**
- * A live migration needs the services under the machine to its very end. The reference lets them stop
- * beside it where the order between the two is an optional one; here they wait.
+ * Delays stops and demotions until a live migration has finished.
+ *
+ * A migrating virtual machine needs its underlying services until the very end. If the ordering between them is
+ * optional, Pacemaker lets the services stop during the migration. Holdfast makes them wait.
  */
 import { appendItem } from '@holdfast/base';
 import type { ActionId } from '@holdfast/transition';
 import type { ScheduledAction } from '../work/action.ts';
 import { FIRST_BEFORE_THEN, type ActionRelation } from '../work/relation.ts';
 
-/** The stop that ends a migration, and what is stopped or demoted after it. */
+/** The stop that ends a migration, and a stop or demotion ordered after it. */
 export type MigrationStopOrdering = {
   readonly first: ScheduledAction;
   readonly then: ScheduledAction;
@@ -15,7 +17,7 @@ export type MigrationStopOrdering = {
 
 type Inputs = (readonly ActionId[] | undefined)[];
 
-/** Is it an optional order behind the stop that ends a migration? */
+/** Returns true for an optional ordering after the stop that ends a migration. */
 export function isBehindMigration({ first, flags }: ActionRelation): boolean {
   return flags === FIRST_BEFORE_THEN && first.isMigratable && first.key.endsWith('_stop_0');
 }
@@ -25,8 +27,8 @@ export function isStopOrDemote({ task }: ScheduledAction): boolean {
 }
 
 /**
- * Makes each departure wait, unless the migration itself waits for it: what moves to the same place as
- * the machine has to be there first.
+ * Makes each stop or demotion wait for the migration, unless the migration itself waits for that action. A resource
+ * that moves to the same node as the virtual machine must arrive first.
  */
 export function waitForMigrations(
   inputs: Inputs,
@@ -43,7 +45,10 @@ export function waitForMigrations(
   }
 }
 
-/** `free` holds those that are known not to wait for `goal`. */
+/**
+ * Returns true if `from` waits for `goal`, directly or indirectly. `free` caches the actions known not to wait for
+ * `goal`.
+ */
 function waitsFor(inputs: Inputs, from: ActionId, goal: ActionId, free: Set<ActionId>): boolean {
   const seen = new Set([from]);
   const open = [from];

@@ -1,7 +1,7 @@
-/** How an action is called in the outputs (B8.2). */
+/** Formats action names for output (B8.2). */
 import type { ScheduledAction } from '../work/action.ts';
 
-/** As the executor will know it: by the name of the resource's history, where there is one. */
+/** Returns the operation key that the executor uses, based on the resource's history name if it has one. */
 function operationKey(action: ScheduledAction): string {
   const { resource, task, intervalMs, meta, key } = action;
   const name = resource?.historyName;
@@ -27,7 +27,10 @@ export function actionLabelOf(action: ScheduledAction): string {
   return node === undefined ? key : `${task} ${node.name}`;
 }
 
-/** As the controller files it: notifications go by what they are about, not by when they are done. */
+/**
+ * Returns the key under which the controller records the action. A notification is keyed by the operation it
+ * announces, not by that operation's completion.
+ */
 export function filedActionKey(action: ScheduledAction): string {
   const { resource, task, intervalMs, meta, key } = action;
   const name = resource?.historyName;

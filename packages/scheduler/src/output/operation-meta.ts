@@ -1,4 +1,4 @@
-/** What is said about an operation beside the agent's parameters: its meta table (B1.3). */
+/** Builds the meta-attributes of an operation, which are passed in addition to the agent's parameters (B1.3). */
 import { parseRuleDate, parseDurationLeniently, mergeNvSets } from '@holdfast/cib';
 import {
   type ClusterResource,
@@ -15,7 +15,10 @@ import type { SchedulerWork } from '../work/work.ts';
 
 const INT_MAX = 2 ** 31 - 1;
 
-/** The configuration's part first, then what the decision added; durations in decimal ms. */
+/**
+ * Returns the configured meta-attributes, followed by those that the scheduler added. Durations are decimal
+ * milliseconds.
+ */
 export function operationMetaAttributes(
   work: SchedulerWork,
   action: ScheduledAction,
@@ -38,7 +41,7 @@ export function operationMetaAttributes(
   return meta;
 }
 
-/** How long the agent may take: a probe without a word of its own may take what the monitor may (B1.3.1, B1.3.3). */
+/** Returns the timeout of the action. A probe without its own timeout uses the monitor's (B1.3.1, B1.3.3). */
 export function actionTimeoutMs({ cluster }: SchedulerWork, action: ScheduledAction): number {
   const { resource, intervalMs, node } = action;
   const task = action.rare?.cancelled ?? action.task;
@@ -61,7 +64,7 @@ function bounded(text: string): number {
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** The timeout of the most frequent monitor, where the probe itself says nothing. */
+/** Returns the timeout of the most frequent monitor, or undefined if the probe has its own timeout. */
 function monitorTimeout({ primitive }: ClusterResource): string | undefined {
   const operations = primitive?.operations ?? [];
   const own = findConfiguredOperation(operations, 'monitor', 0);
@@ -75,7 +78,10 @@ function monitorTimeout({ primitive }: ClusterResource): string | undefined {
   return monitors[0]?.options['timeout'];
 }
 
-/** A delay that is said, or what is missing to the next multiple of the interval since `interval-origin` (B1.3.4). */
+/**
+ * Returns the configured `start-delay`, or else the time until the next multiple of the interval after
+ * `interval-origin` (B1.3.4).
+ */
 function startDelayMs(
   meta: ReadonlyMap<string, string>,
   intervalMs: number,

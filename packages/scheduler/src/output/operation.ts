@@ -1,4 +1,4 @@
-/** What goes with an operation on a resource: times, parameters, and what counts as success. */
+/** Computes the details of a resource operation: timing, parameters and expected exit code. */
 import { milliseconds } from '@holdfast/base';
 import {
   type ClusterNode,
@@ -19,13 +19,13 @@ type OperationDetails = Pick<
   'timeoutMs' | 'startDelayMs' | 'parameters' | 'targetRc' | 'opDigest'
 >;
 
-/** The last result, for reuse. Plain data: a closure over it would outlive the calculation. */
+/** Caches the last result. This is plain data because a closure over it would outlive the calculation. */
 export type OperationDetailsCache = {
   readonly work: SchedulerWork;
   last: { readonly action: ScheduledAction; readonly told: OperationDetails } | undefined;
 };
 
-/** Parameters and times of an action. Successive probes of one resource share them. */
+/** Returns the parameters and timing of an action. Consecutive probes of one resource share the result. */
 export function operationDetailsFor(
   teller: OperationDetailsCache,
   action: ScheduledAction,
@@ -79,8 +79,8 @@ function partIn(
 const CHECK_LEVEL = 'OCF_CHECK_LEVEL';
 
 /**
- * What the agent is given: its parameters, and what the cluster tells about the operation (B7.5). A
- * member adds its own name; of a guest, whose operations others carry out, it is said here.
+ * Returns the agent's parameters and the cluster's metadata about the operation (B7.5). A cluster member adds its own
+ * node name. The name of a guest or remote node is added here, because another node executes its operations.
  */
 function parametersOf(
   work: SchedulerWork,

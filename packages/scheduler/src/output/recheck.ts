@@ -1,9 +1,12 @@
-/** When the decision must be looked at again, though nothing happens until then. */
+/** Determines when the scheduler must run again even if no event occurs. */
 import { type EpochMs, epochMs } from '@holdfast/base';
 import { type Cib, everyResource, nextRuleChange, type NvSet, type Rule } from '@holdfast/cib';
 import { type Cluster, clusterStatusTimeMs } from '@holdfast/status';
 
-/** When a failure is forgotten, or a rule that speaks of dates begins or ends to hold. */
+/**
+ * Returns the next time that a failure expires or a date-based rule changes its result, or undefined if there is
+ * none.
+ */
 export function recheckAt(cluster: Cluster): EpochMs | undefined {
   const now = clusterStatusTimeMs(cluster);
   const seconds = cluster.recheckAt;

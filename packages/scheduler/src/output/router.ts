@@ -1,11 +1,14 @@
-/** Which member of the cluster passes an action on to a remote or guest node (B7.5). */
+/** Determines which cluster member routes an action to a remote or guest node (B7.5). */
 import { type ClusterNode, type ClusterResource, currentNode } from '@holdfast/status';
 import type { ScheduledAction } from '../work/action.ts';
 
-/** What is done before the connection moves away. */
+/** Tasks that run before the connection moves to another node. */
 const BEFORE_MOVE: ReadonlySet<string> = new Set(['cancel', 'stop', 'demote', 'migrate_to']);
 
-/** Where the connection to the action's node will be when the action is due; undefined: no remote node. */
+/**
+ * Returns the node that hosts the connection when the action runs, or undefined if the action is not on a remote or
+ * guest node.
+ */
 export function routerNodeOf(action: ScheduledAction): ClusterNode | undefined {
   const connection = action.resource === undefined ? undefined : connectionOf(action.node);
   if (connection === undefined) return undefined;
@@ -20,7 +23,7 @@ function connectionOf(node: ClusterNode | undefined): ClusterResource | undefine
   return node?.kind === 'member' ? undefined : node?.connection;
 }
 
-/** A notification goes the way of what it tells of. */
+/** A notification is routed like the operation that it announces. */
 function subjectOf({ task, meta }: ScheduledAction): string {
   return task === 'notify' ? (meta.get('notify_operation') ?? '') : task;
 }

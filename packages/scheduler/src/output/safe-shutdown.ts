@@ -1,6 +1,6 @@
 /**
- * Where we ask for more than the reference does before something is done that cannot be taken back. What is
- * decided stays the same; only its order is stricter, or a shutdown has to wait.
+ * Adds safety conditions beyond Pacemaker's before a node shutdown, which cannot be undone. The scheduled actions
+ * stay the same, but their ordering is stricter or the shutdown is postponed.
  */
 import type { HistoryEntry } from '@holdfast/cib';
 import type { ClusterNode } from '@holdfast/status';
@@ -9,8 +9,10 @@ import type { SchedulerWork } from '../work/work.ts';
 import { actionInputsOf, type ActionSequence } from './graph.ts';
 
 /**
- * A node may leave only when everybody has looked what runs there: its goodbye counts as a proof that
- * nothing does. A probe that finds something fails, and the shutdown waits.
+ * Makes a node's shutdown wait for all probes on that node.
+ *
+ * A clean shutdown counts as proof that no resource runs on the node, so every resource must be probed first. A probe
+ * that finds an active resource fails, which postpones the shutdown.
  */
 export function withSafeShutdown(work: SchedulerWork, sequence: ActionSequence): ActionSequence {
   const goodbyes = [...work.ownerless.values()].flat().filter(isGoodbye);
@@ -36,8 +38,8 @@ function isProbe({ task, intervalMs }: ScheduledAction): boolean {
 }
 
 /**
- * Something was begun there, and nobody knows yet how it ended. What a daemon did before it died is not
- * waited for: it is stopped like all that runs, or left alone where it is not managed.
+ * Returns true if an operation is pending on the node. Operations interrupted by a daemon crash do not count: their
+ * resource is stopped like any other active resource, or left alone if it is unmanaged.
  */
 function isBusy({ cluster }: SchedulerWork, node: ClusterNode): boolean {
   const state = cluster.cib.status.nodes.find(

@@ -1,4 +1,4 @@
-/** The transition summary as lines (B8.5). */
+/** Formats the transition summary as lines of text (B8.5). */
 import type { SummaryLine } from './summary.ts';
 
 export function summaryTextLines(lines: readonly SummaryLine[]): readonly string[] {

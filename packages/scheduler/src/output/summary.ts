@@ -1,4 +1,4 @@
-/** What will be done, a line for each resource that is moved (B8.5). */
+/** Summarizes the transition with one line for each affected resource (B8.5). */
 import {
   type ResourceStatusRole,
   type ClusterNode,
@@ -18,7 +18,7 @@ export type SummaryLine =
       readonly verb: string;
       readonly resource: ClusterResource;
       readonly details: string;
-      /** `due to …`, with what stands behind it; empty: nothing is said. */
+      /** `due to …` followed by the cause, or empty if there is no reason to report. */
       readonly reason: string;
     };
 
@@ -89,7 +89,7 @@ function addPrimitive(work: SchedulerWork, resource: ClusterResource, lines: Sum
   lines.push(...(role === resource.nextRole ? sameRole(work, found) : otherRole(work, found)));
 }
 
-/** What nobody has spoken of yet has no action. */
+/** Finds the action for a task. A task that was never referenced has no action. */
 function actionOf(
   work: SchedulerWork,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** The decision as a transition graph: what the controller walks. */
+/** Converts the decision into the transition graph that the controller executes. */
 import { milliseconds, type NodeName } from '@holdfast/base';
 import type { ClusterResource } from '@holdfast/status';
 import type { ActionId, TransitionGraph, GraphAction } from '@holdfast/transition';
@@ -12,7 +12,7 @@ import { withSafeShutdown } from './safe-shutdown.ts';
 
 type Decided = {
   readonly graph: TransitionGraph;
-  /** A circle of actions that wait for each other: it was left out. */
+  /** Description of an ordering loop whose actions were removed from the graph. */
   readonly loop: string | undefined;
 };
 
@@ -74,7 +74,7 @@ function pseudo(base: Base, { resource, task, node }: ScheduledAction): GraphAct
   return node === undefined ? what : { ...what, node: node.name };
 }
 
-/** As the executor knows it: instances that are all alike go by the one name. */
+/** Returns the name that the executor uses for the resource. Anonymous clone instances share one name. */
 function executorName({ id, xmlId, historyName, isUnique }: ClusterResource): string {
   return historyName ?? (isUnique ? id : xmlId);
 }
@@ -116,7 +116,7 @@ function operation(
   const { task, intervalMs, node } = action;
   if (node === undefined || resource.agent === undefined) return pseudo(base, action);
   const told = operationDetailsFor(teller, action, resource, node);
-  // Every field by its name: there are thousands, and a copy with more added is several times as slow.
+  // List each field explicitly. There are thousands of actions, and object spread is several times slower.
   return {
     id: base.id,
     after: base.after,

@@ -1,4 +1,4 @@
-/** Walking a transition on a cluster that exists in memory only: every action succeeds (B8.6). */
+/** Executes a transition on an in-memory cluster, where actions succeed by default (B8.6). */
 import { assert } from '@holdfast/base';
 import type { Cluster } from '@holdfast/status';
 import { walkTransitionGraphAtOnce } from '@holdfast/transition';
@@ -7,12 +7,12 @@ import type { ScheduleCalculation } from '../calculate.ts';
 import { filedActionKey } from '../output/names.ts';
 import { transitionGraphOf } from '../output/transition.ts';
 
-/** One action, carried out; `rc` where it is not what was hoped for. */
+/** An executed action. `rc` is its exit code if it failed. */
 export type ExecutedAction = { readonly action: ScheduledAction; readonly rc: number | undefined };
 
 /**
- * The actions in the order in which they would be done. After one that fails (`failureOf` says with what)
- * the transition goes on as the cluster's own would; what waits for ever is left out.
+ * Returns the actions in execution order. `failureOf` returns the exit code of an action that should fail. After a
+ * failure, the transition continues as it would in a real cluster. Actions that would wait forever are omitted.
  */
 export function executionOrder(
   { work, graph }: ScheduleCalculation,
@@ -29,7 +29,7 @@ export function executionOrder(
   return order;
 }
 
-/** One line for each, as it is done. */
+/** Formats the output line for an executed action. */
 export function executionLine(cluster: Cluster, action: ScheduledAction): string {
   const { resource, node, task, meta } = action;
   const place = node === undefined ? '' : ` on ${node.name}`;
@@ -47,7 +47,7 @@ export function executionLine(cluster: Cluster, action: ScheduledAction): string
   return `Resource action: ${shownName(cluster, action).padEnd(15)} ${task}${interval}${place}`;
 }
 
-/** The name as it is written, where anything goes by it; else the instance's own. */
+/** Returns the configured resource ID if it identifies a resource, otherwise the instance's own name. */
 function shownName({ byId, byHistoryName }: Cluster, { resource }: ScheduledAction): string {
   if (resource === undefined) return '';
   const { id, xmlId, historyName, isUnique, isRemoved } = resource;

@@ -1,4 +1,4 @@
-/** What if: changes to the status of a cluster in memory, before it is decided for (B8.3). */
+/** Injects what-if changes into the status of an in-memory cluster before the scheduler runs (B8.3). */
 import { type EpochMs, fail, type NodeName, nodeName, OCF, ok, type Result } from '@holdfast/base';
 import type { Cib, CibNodeState, TicketState } from '@holdfast/cib';
 import { findResource, readClusterStatus } from '@holdfast/status';
@@ -11,9 +11,9 @@ import {
   whatIfNodeStateOf,
 } from './record.ts';
 
-/** One result of one operation on one node: `web_monitor_10000@haone=7`. */
+/** The result of one operation on one node, such as `web_monitor_10000@haone=7`. */
 export type WhatIfOperationResult = {
-  /** As it was written. */
+  /** The text as the user entered it. */
   readonly text: string;
   readonly resource: string;
   readonly task: string;
@@ -69,11 +69,11 @@ export function parseWhatIfOperationResult(
 
 type Injected = {
   readonly cib: Cib;
-  /** What was done, one line each. */
+  /** One line for each applied change. */
   readonly lines: readonly string[];
 };
 
-/** One after the other, in the order of the reference: quorum, nodes, tickets, operations. */
+/** Applies the injections in the same order as Pacemaker: quorum, nodes, tickets, operations. */
 export function applyWhatIfInjections(
   cib: Cib,
   injections: readonly WhatIfInjection[],
@@ -129,7 +129,7 @@ const NODE_LINES = {
 
 const STANDING = {
   up: { inCluster: true, daemonOnline: true, join: 'member', expected: 'member' },
-  // As after a clean leave: it runs nothing, and nobody has to fence it.
+  // As after a clean shutdown, the node runs no resources and does not need fencing.
   down: {
     ...{ inCluster: false, daemonOnline: false, join: 'down', expected: 'down' },
     ...{ transientAttributes: {}, history: [] },
@@ -156,7 +156,7 @@ function injectNode(
   return ok({ cib: withNodes(grown, states), lines: [NODE_LINES[to](name)] });
 }
 
-/** One that nobody had configured. */
+/** Adds a node that is not in the configuration. */
 function withNewNode(cib: Cib, { id, name }: CibNodeState): Cib {
   const entry = { id, name, kind: 'member', attributes: [], utilization: [] } as const;
   const { configuration } = cib;
@@ -166,7 +166,7 @@ function withNewNode(cib: Cib, { id, name }: CibNodeState): Cib {
   };
 }
 
-/** Where it says since when a node is in the cluster, that would count more than that it is. */
+/** Removes the membership timestamp, which would take precedence over the `inCluster` flag. */
 function withoutSince(state: CibNodeState): CibNodeState {
   const { inClusterSince, ...others } = state;
   return inClusterSince === undefined ? state : others;
@@ -245,7 +245,7 @@ function injectOp(
   });
 }
 
-/** Says of every action with what it fails, if one of `specs` speaks of it. */
+/** Returns a function that gives an action's exit code if one of `specs` matches it. */
 export function whatIfOperationFailures(
   specs: readonly WhatIfOperationResult[],
 ): (action: ScheduledAction) => number | undefined {

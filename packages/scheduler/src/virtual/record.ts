@@ -1,4 +1,4 @@
-/** Simulated results, filed in the status of a cluster in memory as a daemon would file them (B8.6). */
+/** Records simulated results in the status of an in-memory cluster, as a daemon would (B8.6). */
 import type { AgentName, NodeName } from '@holdfast/base';
 import {
   type HistoryEntry,
@@ -7,25 +7,25 @@ import {
   type ResourceHistory,
 } from '@holdfast/cib';
 
-/** By id. */
+/** Node states by node ID. */
 export type WhatIfNodeStates = Map<string, CibNodeState>;
 
 type SimulatedResult = {
-  /** Names its history may stand under, the one for a new history first. */
+  /** Names under which the history may be recorded. The first is used for a new history. */
   readonly names: readonly string[];
   readonly agent: AgentName;
   readonly task: string;
   readonly intervalMs: number;
   readonly rc: number;
   readonly targetRc: number;
-  /** Wall clock, in seconds. */
+  /** Wall-clock time in seconds. */
   readonly at: number;
   readonly digest: string | undefined;
-  /** Of a notification and a migration: what it is about. */
+  /** Meta-attributes that describe a notification or migration. */
   readonly meta: ReadonlyMap<string, string>;
 };
 
-/** The state of a node, or that of a member that has just come. */
+/** Returns the state of the node, or the state of a newly joined node if it has none. */
 export function whatIfNodeStateOf(
   states: WhatIfNodeStates,
   node: { readonly id: string; readonly name: NodeName; readonly isRemote: boolean },
@@ -42,10 +42,13 @@ export function newWhatIfNodeState(id: string, name: NodeName, remote: boolean):
   return { ...unseen, inCluster: true, daemonOnline: true, join: 'member', expected: 'member' };
 }
 
-/** Who ordered what was only simulated: the same in recorded CIBs, where it is compared. */
+/**
+ * Placeholder for the DC's UUID in simulated results. It must match the value in the recorded CIBs used for
+ * comparison.
+ */
 const NOBODY = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx';
 
-/** A failure is kept beside the last result. */
+/** Records a result in the history. A failure is kept in addition to the last result. */
 export function recordSimulatedResult(
   states: WhatIfNodeStates,
   state: CibNodeState,
@@ -55,9 +58,9 @@ export function recordSimulatedResult(
   const all = state.history.filter(({ resource }) => names.includes(resource));
   const [found] = all;
   const name = found?.resource ?? names[0] ?? '';
-  // Where two histories have that name, neither is read for the last call (A1.2).
+  // If two histories have this name, neither is used to find the last call ID (A1.2).
   const calls = all.length === 1 ? (found?.ops ?? []).map(({ callId }) => callId) : [];
-  // As its neighbours say it: operations of one node are compared by their calls.
+  // Use the same node name as the other entries, because operations on the same node are compared by call ID.
   const onNode = found === undefined ? state.name : found.ops.at(-1)?.onNode;
   const entry = entryOf(result, name, Math.max(0, ...calls) + 1, onNode);
   const hasFailed = result.rc !== result.targetRc;
@@ -76,7 +79,10 @@ export function recordSimulatedResult(
   });
 }
 
-/** Each over the one with its id, of which stays what is not said anew; else at the end. */
+/**
+ * Merges each entry into the existing entry with the same ID, keeping the fields that it does not set. New entries
+ * are appended.
+ */
 function filed(
   ops: readonly HistoryEntry[],
   entries: readonly HistoryEntry[],
@@ -135,7 +141,7 @@ function entryId(name: string, result: SimulatedResult): string {
   return isKept ? `${name}_${task}_${intervalMs}` : `${name}_last_0`;
 }
 
-/** One failure more, as the attribute daemon counts. */
+/** Increments the fail count as the attribute daemon would. */
 export function countSimulatedFailure(
   states: WhatIfNodeStates,
   state: CibNodeState,

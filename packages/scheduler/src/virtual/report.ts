@@ -1,4 +1,4 @@
-/** The whole simulation as text: what is, what will be done, and what would be then (B8.3). */
+/** Formats the simulation report: the current status, the transition, and the resulting status (B8.3). */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
@@ -17,13 +17,13 @@ type ReportInput = {
   readonly cib: Cib;
   readonly now: EpochMs;
   readonly calculation: ScheduleCalculation;
-  /** As it stands on the first line; undefined: nothing is said about the time. */
+  /** First line of the report, which states the time. Omitted if undefined. */
   readonly timeLine?: string | undefined;
-  /** What was changed before, one line each. */
+  /** The injected changes, one line each. */
   readonly modifications?: readonly string[];
-  /** Which actions fail, and with what; undefined: all go well. */
+  /** Returns the exit code of an action that should fail. If undefined, all actions succeed. */
   readonly failureOf?: ((action: ScheduledAction) => number | undefined) | undefined;
-  /** The cluster before it was changed. */
+  /** The CIB before the injected changes. */
   readonly before?: Cib;
 };
 

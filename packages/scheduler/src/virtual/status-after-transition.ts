@@ -1,4 +1,4 @@
-/** What the actions leave behind in the status of a cluster in memory (B8.6). */
+/** Applies the results of executed actions to the status of an in-memory cluster (B8.6). */
 import { OCF } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
@@ -18,9 +18,9 @@ import {
 } from './record.ts';
 
 type StatusAfterTransition = {
-  /** As it would be when all was done. */
+  /** The CIB after the transition has completed. */
   readonly cib: Cib;
-  /** What was counted for each action that failed, one line each. */
+  /** Lines that describe the fail count updates for each failed action. */
   readonly counted: ReadonlyMap<ExecutedAction, readonly string[]>;
 };
 
@@ -47,7 +47,7 @@ function apply(
   return record(states, calculation, done, node);
 }
 
-/** Nothing of these is kept. */
+/** Tasks that leave no history entry. */
 const NOTHING_LEFT: ReadonlySet<string> = new Set([
   'delete',
   'lrm_delete',
@@ -99,12 +99,12 @@ function record(
   return countSimulatedFailure(states, whatIfNodeStateOf(states, identity), failed);
 }
 
-/** "Not running" is no failure that is counted, unless something kept an eye on it. */
+/** "Not running" counts as a failure only if a recurring operation reports it. */
 export function isUncountedWhatIfResult(intervalMs: number, rc: number): boolean {
   return intervalMs === 0 && rc === OCF.notRunning;
 }
 
-/** The names its history may stand under, the one for a new history first. */
+/** Returns the names under which the resource's history may be recorded. The first is used for a new history. */
 export function whatIfHistoryNamesOf(resource: ClusterResource): readonly string[] {
   const { id, xmlId, historyName, isUnique } = resource;
   if (isUnique) return [id, ...(historyName === undefined ? [] : [historyName])];

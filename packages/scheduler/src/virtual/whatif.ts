@@ -1,4 +1,4 @@
-/** A CIB and what is to be pretended in, everything that can be shown of the decision out. */
+/** Runs a what-if simulation: takes a CIB and hypothetical changes, and returns all outputs of the decision. */
 import { type EpochMs, ok, type Result } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import { calculateSchedule, type ScheduleCalculation } from '../calculate.ts';
@@ -19,18 +19,18 @@ import { scheduleSimulationReport } from './report.ts';
 export type WhatIf = {
   readonly cib: Cib;
   readonly now: EpochMs;
-  /** What is said about the time, on a line of its own. */
+  /** Report line that states the time. */
   readonly timeLine?: string | undefined;
   readonly injections?: readonly WhatIfInjection[];
-  /** Operations that fail when they are done. */
+  /** Operations that fail when they are executed. */
   readonly failing?: readonly WhatIfOperationResult[];
   readonly explain?: boolean;
 };
 
 export type WhatIfResult = {
-  /** With what was injected: what was decided for. */
+  /** The scheduler input, including the injected changes. */
   readonly input: Cib;
-  /** As it would be when all is done; made when asked for. */
+  /** Computes the CIB after the transition has completed. */
   readonly output: () => Cib;
   readonly summary: () => string;
   readonly dot: () => string;

@@ -1,12 +1,12 @@
 /**
- * Which actions there are for a resource, and for each of its operations: linked lists in the order of
- * creation. A walk sees what is added meanwhile; the lists returned here do not change any more.
+ * Indexes actions by resource and by operation, using linked lists in creation order. A traversal of a linked list
+ * sees actions added along the way, whereas the arrays returned here are snapshots.
  */
 import type { ClusterResource, ResourceOperation } from '@holdfast/status';
 import { rareScheduledActionFields, type ScheduledAction } from './action.ts';
 import type { SchedulerWork } from './work.ts';
 
-/** Files an action that was just made. */
+/** Adds a new action to the indexes. */
 export function rememberAction(work: SchedulerWork, action: ScheduledAction): void {
   work.actions.push(action);
   if (work.cluster.isExplained) rareScheduledActionFields(action);
@@ -34,14 +34,14 @@ function indexAction(action: ScheduledAction, resource: ClusterResource): void {
   operation.newestAction = action;
 }
 
-/** The first of its actions: the others follow by `nextOfResource`, or by `nextOfOperation`. */
+/** Returns the first action. The others follow through `nextOfResource` or `nextOfOperation`. */
 export function oldestActionOf({
   oldestAction,
 }: Pick<ClusterResource | ResourceOperation, 'oldestAction'>): ScheduledAction | undefined {
   return oldestAction as ScheduledAction | undefined;
 }
 
-/** Every action of a resource, oldest first. */
+/** Returns all actions of a resource, oldest first. */
 export function actionsOf(resource: ClusterResource): ScheduledAction[] {
   const found: ScheduledAction[] = [];
   for (let each = oldestActionOf(resource); each !== undefined; each = each.nextOfResource) {
@@ -50,7 +50,7 @@ export function actionsOf(resource: ClusterResource): ScheduledAction[] {
   return found;
 }
 
-/** One action for each node it may be done on, oldest first. */
+/** Returns the actions of an operation, one per node, oldest first. */
 export function actionsFor(operation: ResourceOperation): ScheduledAction[] {
   const found: ScheduledAction[] = [];
   for (let each = oldestActionOf(operation); each !== undefined; each = each.nextOfOperation) {
@@ -59,7 +59,7 @@ export function actionsFor(operation: ResourceOperation): ScheduledAction[] {
   return found;
 }
 
-/** The resource's operation of that task; undefined: nobody has spoken of it yet. */
+/** Returns the resource's operation for a task, or undefined if it has not been referenced yet. */
 export function findScheduledOperation(
   resource: ClusterResource,
   task: string,
@@ -69,7 +69,7 @@ export function findScheduledOperation(
   return each;
 }
 
-/** Made once for each resource and task: it is asked for again and again. */
+/** Returns the operation for a resource and task. It is created once and cached because it is requested often. */
 export function scheduledOperationOf(resource: ClusterResource, task: string): ResourceOperation {
   const known = findScheduledOperation(resource, task);
   if (known !== undefined) return known;
@@ -85,7 +85,7 @@ export function scheduledOperationOf(resource: ClusterResource, task: string): R
   return operation;
 }
 
-/** `web_monitor_10000` (B1.1.1). */
+/** Returns an operation key such as `web_monitor_10000` (B1.1.1). */
 export function scheduledOperationKeyOf(
   resource: ClusterResource,
   task: string,
@@ -96,7 +96,7 @@ export function scheduledOperationKeyOf(
     : joined(resource.id, task, intervalMs);
 }
 
-/** Joined, it is one string from the start; a template would keep its parts too. */
+/** `join` produces a flat string, whereas a template literal would also keep its parts in memory. */
 function joined(id: string, task: string, intervalMs: number): string {
   return [id, task, String(intervalMs)].join('_');
 }

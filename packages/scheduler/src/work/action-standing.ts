@@ -1,6 +1,8 @@
 /**
- * Whether an action is required, and whether it can be done. Nobody changes either without the cause: a
- * word, or an object that is there anyway, so that telling it costs nothing. It is kept where somebody asks.
+ * Changes whether an action is required and whether it is runnable.
+ *
+ * Every change must give its cause. A cause is a string constant or an existing object, so passing it costs nothing.
+ * It is recorded only if an explanation was requested.
  */
 import type { ActionCause, ScheduledAction } from './action.ts';
 
@@ -12,7 +14,7 @@ export function requireAction(action: ScheduledAction, cause: ActionCause): void
   changed.isOptional = false;
 }
 
-/** It is done only if something else needs it. */
+/** Makes the action optional, so that it runs only if another action requires it. */
 export function spareAction(action: ScheduledAction, cause: ActionCause): void {
   if (!action.isOptional && action.rare !== undefined) action.rare.needCause = cause;
   const changed: Changed = action;
@@ -25,7 +27,7 @@ export function blockAction(action: ScheduledAction, cause: ActionCause): void {
   changed.isRunnable = false;
 }
 
-/** What held it up before no longer counts. */
+/** Makes the action runnable and clears the cause that blocked it. */
 export function unblockAction(action: ScheduledAction): void {
   if (action.rare !== undefined) action.rare.blockCause = undefined;
   const changed: Changed = action;

@@ -1,4 +1,4 @@
-/** One thing that may be done, and what is known of whether it will (B1). */
+/** A candidate action and the flags that determine whether it will run (B1). */
 import { OCF } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type {
@@ -8,73 +8,76 @@ import type {
   ScoreColocation,
 } from '@holdfast/status';
 
-/** How one action stands to another that follows it; flags as in relation.ts. */
+/** An ordering relation between two actions. The flags are defined in `relation.ts`. */
 export type ActionRelation = {
   readonly first: ScheduledAction;
   readonly then: ScheduledAction;
-  /** As it was made. */
+  /** The flags at creation. */
   readonly made: number;
-  /** What is left of it. */
+  /** The flags that still apply. */
   flags: number;
-  /** The one that was made before it, of those that lead to `then`, and of those that lead away from `first`. */
+  /**
+   * The next older incoming relation of `then` (`olderBefore`) and the next older outgoing relation of `first`
+   * (`olderAfter`).
+   */
   readonly olderBefore: ActionRelation | undefined;
   readonly olderAfter: ActionRelation | undefined;
 };
 
 export type ScheduledAction = {
-  /** In the order of creation, from 1. */
+  /** Assigned in creation order, starting at 1. */
   readonly id: number;
   readonly key: string;
   task: string;
   readonly intervalMs: number;
   node: ClusterNode | undefined;
   readonly resource: ClusterResource | undefined;
-  /** Only what was added to what the configuration says of the operation: `addActionMeta`. */
+  /** Only the attributes added by `addActionMeta`, not those configured for the operation. */
   meta: ReadonlyMap<string, string>;
   needs: 'nothing' | 'quorum' | 'fencing';
   reason: string | undefined;
   priority: number;
-  /** No agent is run. */
+  /** A pseudo-action does not run an agent. */
   isPseudo: boolean;
-  /** Only the functions of `action-standing.ts` change these two: they ask why. */
+  /** Change these two flags only through the functions in `action-standing.ts`, which require a cause. */
   readonly isRunnable: boolean;
   readonly isOptional: boolean;
-  /** In the graph even if optional. */
+  /** Whether the action is included in the graph even if it is optional. */
   isShown: boolean;
-  /** May be part of a live migration. */
+  /** Whether the action can be part of a live migration. */
   isMigratable: boolean;
   isGraphed: boolean;
-  /** The newest that leads here, and the newest that leads away; added to by `relate`. */
+  /** The newest incoming and outgoing relations. `relate` adds to both lists. */
   before: ActionRelation | undefined;
   after: ActionRelation | undefined;
-  /** The next that was made for the same resource, and the next with the same key as well. */
+  /** The next action of the same resource, and the next one that also has the same key. */
   nextOfResource: ScheduledAction | undefined;
   nextOfOperation: ScheduledAction | undefined;
   rare: Rare | undefined;
 };
 
-/** Why an action is required, optional or impossible. */
+/** The reason why an action is required, optional or unrunnable. */
 export type ActionCause =
-  /** The other action needs it, or holds it up. */
+  /** The other action requires or blocks this one. */
   | ScheduledAction
-  /** What it must be with cannot run. */
+  /** The primary of the colocation cannot run. */
   | ScoreColocation
-  /** A failure, or what was found when it was tried. */
+  /** A failure or another recorded operation result. */
   | { readonly kind: 'operation'; readonly entry: HistoryEntry }
   | ActionCauseWord;
 
 type ActionCauseWord =
-  /** It is to have another role, or to be elsewhere. */
+  /** The resource must change its role or node. */
   | 'next-role'
   | 'moving'
   | 'failed'
   | 'multiple-active'
-  /** A live migration left it there, or came to nothing. */
+  /** A live migration failed or left the resource active on the node. */
   | 'migration'
-  /** Another agent, other parameters or other operations are configured. */
+  /** The configured agent, parameters or operations have changed. */
   | 'configuration'
   | 'removed'
-  /** Nobody knows whether it runs there. */
+  /** The state of the resource on the node is unknown. */
   | 'unknown-state'
   | 'monitored'
   | 'fail-count'
@@ -84,39 +87,42 @@ type ActionCauseWord =
   | 'node-state'
   | 'unfencing'
   | 'utilization'
-  /** Members or instances need it. */
+  /** Members or instances require the action. */
   | 'parts'
   | 'notification'
   | 'unmanaged'
   | 'no-node'
   | 'no-quorum'
-  /** Of several things before it too few can be done. */
+  /** Too few of the action's predecessors are runnable. */
   | 'too-few';
 
-/** What hardly any action has, so that tens of thousands need not carry it. */
+/** Rarely used fields, kept separate to save memory across tens of thousands of actions. */
 type Rare = {
-  /** Why it is required, or no longer; every action has it where somebody asks. */
+  /** Why the action became required or optional. Recorded for every action if an explanation was requested. */
   needCause: ActionCause | undefined;
-  /** Why it cannot be done. */
+  /** Why the action is unrunnable. */
   blockCause: ActionCause | undefined;
-  /** Which constraints put it behind which action; only where somebody asks. */
+  /**
+   * IDs of the constraints that order this action after each predecessor. Recorded only if an explanation was
+   * requested.
+   */
   orderedBy: Map<ScheduledAction, readonly string[]> | undefined;
-  /** Of a cancel: what is cancelled. */
+  /** For a cancel action, the task being canceled. */
   cancelled: string | undefined;
-  /** Why it is needed, where the summary does not tell. */
+  /** Why the action is needed, if the summary does not show it. */
   purpose: string | undefined;
-  /** Cleans up after a migration that left something behind. */
+  /** Whether this stop cleans up after an incomplete migration. */
   isAbortStop: boolean;
-  /** A recurring operation that must be sent anew. */
+  /** Whether this recurring operation must be sent again. */
   isResent: boolean;
-  /** How many runnable predecessors are enough; 0: no such count. */
+  /** Minimum number of runnable predecessors, or 0 if there is no such requirement. */
   runnableMin: number;
   runnableCount: number;
-  /** Which later action it is related to, by which flags in all; only where `after` is long. */
+  /** The combined flags of the relations to each successor. Built only if the `after` list is long. */
   related: Map<ScheduledAction, number> | undefined;
 };
 
-/** To be written to. */
+/** Returns the rarely used fields for writing, creating them if necessary. */
 export function rareScheduledActionFields(action: ScheduledAction): Rare {
   action.rare ??= {
     needCause: undefined,
@@ -133,7 +139,7 @@ export function rareScheduledActionFields(action: ScheduledAction): Rare {
   return action.rare;
 }
 
-/** Thousands of actions have nothing to add, or only what a probe should find: these are shared. */
+/** Shared maps for the thousands of actions that have no meta-attributes or only a probe's expected exit code. */
 const NO_META: ReadonlyMap<string, string> = new Map();
 const ONLY_RC: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map(
   [OCF.notRunning, OCF.promoted].map(String).map((rc) => [rc, new Map([['op_target_rc', rc]])]),
@@ -150,12 +156,12 @@ export function addActionMeta(action: ScheduledAction, name: string, value: stri
   action.meta = shared ?? new Map(meta).set(name, value);
 }
 
-/** Nothing needs it yet. Every field by its name: a copy of `of` with more added is several times as slow. */
+/** Creates an optional action. Each field is listed explicitly because spreading `of` is several times slower. */
 export function newAction(
   of: Pick<ScheduledAction, 'id' | 'key' | 'task' | 'intervalMs' | 'node' | 'resource' | 'needs'>,
 ): ScheduledAction {
   return {
-    // What is asked for again and again stands together, as it does in memory.
+    // Frequently accessed fields come first so that they are adjacent in memory.
     id: of.id,
     task: of.task,
     key: of.key,
@@ -181,14 +187,14 @@ export function newAction(
   };
 }
 
-/** Does it exist, or may it come to exist? */
+/** Distinguishes an existing action from an operation that may not have an action yet. */
 export function isScheduledAction(
   one: ScheduledAction | ResourceOperation,
 ): one is ScheduledAction {
   return 'id' in one;
 }
 
-/** Done by the DC, whatever became of the node. */
+/** Returns true if the DC executes the action regardless of the node's state. */
 export function isScheduledOnDc({ task }: ScheduledAction): boolean {
   return task === 'lrm_delete';
 }

@@ -1,4 +1,4 @@
-/** The action that fences a node (B5.6). */
+/** Schedules the action that fences a node (B5.6). */
 import {
   canFenceNode,
   type Cluster,
@@ -13,15 +13,15 @@ import type { SchedulerWork } from './work.ts';
 import { noteDigests } from './unfencing-digests.ts';
 
 type FenceWanted = {
-  /** The cluster's usual one where it is not said. */
+  /** Defaults to the cluster's fencing action. */
   readonly op?: string;
-  /** Undefined: it is done only if something else needs it. */
+  /** If undefined, the action runs only if another action requires it. */
   readonly requiredBy: ActionCause | undefined;
   readonly reason?: string;
   readonly hasPriorityDelay?: boolean;
 };
 
-/** The node is to be fenced because of `reason`, should that be possible. */
+/** Marks the node unclean for `reason` and schedules its fencing if possible. */
 export function scheduleFencingIfPossible(
   work: SchedulerWork,
   node: ClusterNode,
@@ -78,7 +78,10 @@ function delay(
   addActionMeta(action, 'priority-fencing-delay', String(isDue ? Math.round(ms / 1000) : 0));
 }
 
-/** Without a majority, a lost node with the highest priority is fenced later, so that it can fence first. */
+/**
+ * Without a majority, fencing of the lost node with the highest priority is delayed so that this node can fence
+ * first.
+ */
 function deservesDelay({ nodes }: Cluster, target: ClusterNode): boolean {
   if (target.kind !== 'member' || target.isOnline) return false;
   const members = nodes.filter(({ kind }) => kind === 'member');

@@ -1,10 +1,10 @@
-/** Finding actions that exist (B1.2.1, B4.2.3). */
+/** Looks up existing actions (B1.2.1, B4.2.3). */
 import type { ClusterNode, ClusterResource } from '@holdfast/status';
 import type { ScheduledAction } from './action.ts';
 import { actionsOf, oldestActionOf } from './action-index.ts';
 import type { SchedulerWork } from './work.ts';
 
-/** The newest of the resource's actions of that task; on `node` where one is given. */
+/** Returns the resource's newest action for a task, restricted to `node` if one is given. */
 export function newestActionOf(
   resource: ClusterResource,
   task: string,
@@ -17,20 +17,20 @@ export function newestActionOf(
   return newest;
 }
 
-/** Keys are compared without regard to case. */
+/** Keys are compared case-insensitively. */
 function hasKey(action: ScheduledAction, key: string): boolean {
   if (action.key === key) return true;
   return action.key.length === key.length && action.key.toLowerCase() === key.toLowerCase();
 }
 
-/** All with that key, oldest first. */
+/** Returns the resource's actions with this key, oldest first. */
 export function actionsByKey(resource: ClusterResource, key: string): readonly ScheduledAction[] {
   return actionsOf(resource).filter((action) => hasKey(action, key));
 }
 
 /**
- * The oldest with that key, on that node; one without a node is given it for good (B1.2.1). Without a
- * resource: among those that belong to none.
+ * Returns the oldest action with this key on `node`. A matching action without a node is permanently assigned to
+ * `node` (B1.2.1). If `resource` is undefined, searches the actions that have no resource.
  */
 export function findActionByKey(
   work: SchedulerWork,
@@ -54,7 +54,7 @@ function isFor(action: ScheduledAction, key: string, node: ClusterNode | undefin
   return action.node === node;
 }
 
-/** Those with that key on that node; ones without a node are given it. */
+/** Returns the actions with this key on `node`. Matching actions without a node are assigned to it. */
 export function actionsByKeyOn(
   resource: ClusterResource,
   key: string,

@@ -1,4 +1,4 @@
-/** Which constraints put one action behind another: kept only where somebody asks why. */
+/** Records which constraints order one action after another. Used only if an explanation was requested. */
 import { rareScheduledActionFields, type ScheduledAction } from './action.ts';
 import { actionsOf } from './action-index.ts';
 
@@ -15,14 +15,20 @@ export function noteOrderConstraint(
   if (!known.includes(constraint)) rare.orderedBy.set(first, [...known, constraint]);
 }
 
-/** Where an order between two collectives comes to hold between their parts. */
+/**
+ * Copies the constraints of an ordering between two collective resources to the derived ordering between their
+ * children.
+ */
 export function inheritOrderConstraints(from: Pair, to: Pair): void {
   for (const constraint of from.then.rare?.orderedBy?.get(from.first) ?? []) {
     noteOrderConstraint(to.first, to.then, constraint);
   }
 }
 
-/** Also those that are about what `then` is part of. */
+/**
+ * Returns the IDs of the constraints that order `then` after `first`, falling back to those on the ancestors of its
+ * resource.
+ */
 export function orderConstraintsBetween({ first, then }: Pair): readonly string[] {
   const own = then.rare?.orderedBy?.get(first);
   if (own !== undefined) return own;

@@ -1,53 +1,53 @@
-/** How one action stands to another that follows it (B4.1): a set of effects, as bits. */
+/** Ordering relations between two actions, `first` and `then` (B4.1). The effects of a relation are bit flags. */
 import { type ScheduledAction, rareScheduledActionFields, type ActionRelation } from './action.ts';
 
 export type { ActionRelation } from './action.ts';
 
-/** Plain sequencing. */
+/** Orders the actions and has no other effect. */
 export const FIRST_BEFORE_THEN = 1 << 0;
-/** The first required makes the second required. */
+/** If `first` is required, `then` is required. */
 export const FIRST_MAKES_THEN = 1 << 1;
-/** The second required makes the first required; a second that cannot migrate keeps the first from it. */
+/** If `then` is required, `first` is required. If `then` cannot migrate, neither can `first`. */
 export const THEN_MAKES_FIRST = 1 << 2;
-/** The same, but only where the second's resource is promoted. */
+/** Like `THEN_MAKES_FIRST`, but only if the resource of `then` is promoted. */
 export const PROMOTED_THEN_MAKES_FIRST = 1 << 3;
-/** The first not runnable makes the second not runnable. */
+/** If `first` is unrunnable, `then` is unrunnable. */
 export const FIRST_BLOCKS_THEN = 1 << 4;
-/** The first is part of the second's live migration. */
+/** `first` is part of the live migration of `then`. */
 export const FIRST_MIGRATES_THEN = 1 << 5;
-/** The first not runnable makes the second a real action again. */
+/** If `first` is unrunnable, `then` changes from a pseudo-action back to a real action. */
 export const FIRST_ELSE_THEN = 1 << 6;
-/** FIRST_MAKES_THEN for collectives, on the first's node alone. */
+/** Like `FIRST_MAKES_THEN` for collective resources, but only on the node of `first`. */
 export const FIRST_MAKES_THEN_HERE = 1 << 7;
-/** Nothing where the first is not runnable though its resource is active; else BLOCKS. */
+/** Like `FIRST_BLOCKS_THEN`, but ignored if `first` is unrunnable while its resource is active. */
 export const NESTED_PROBE = 1 << 8;
-/** Stop and start of one restart. */
+/** The actions are the stop and start of one restart. */
 export const RESTART_ORDER = 1 << 9;
 export const SERIAL_ORDER = 1 << 10;
-/** Only where both are on one node. */
+/** Applies only if both actions are on the same node. */
 export const SAME_NODE = 1 << 11;
-/** The second required puts the first into the graph. */
+/** If `then` is required, `first` is included in the graph. */
 export const THEN_SHOWS_FIRST = 1 << 12;
-/** The first required and runnable puts the second into the graph. */
+/** If `first` is required and runnable, `then` is included in the graph. */
 export const FIRST_SHOWS_THEN = 1 << 13;
-/** Somebody wrote an order that holds in one direction only. */
+/** A user-configured ordering that applies in one direction only. */
 export const ASYMMETRIC_ORDER = 1 << 14;
-/** Only towards the node that the second's resource goes to. */
+/** Applies only on the node to which the resource of `then` is assigned. */
 export const TARGET_NODE = 1 << 15;
-/** One of several, of which enough must be runnable. */
+/** `first` is one of several predecessors, of which a minimum number must be runnable. */
 export const MIN_RUNNABLE = 1 << 16;
-/** Only where the first is required and both are on one node. */
+/** Applies only if `first` is required and both actions are on the same node. */
 export const REQUIRED_SAME_NODE = 1 << 17;
-/** Made by the cluster for its guests. */
+/** An implicit ordering that the cluster creates for guest nodes. */
 export const GUEST_ORDER = 1 << 18;
-/** The second required makes the first optional. */
+/** If `then` is required, `first` becomes optional. */
 export const THEN_CANCELS_FIRST = 1 << 19;
-/** Only where the first does not migrate. */
+/** Applies only if `first` is not part of a migration. */
 export const UNLESS_MIGRATING = 1 << 20;
 
 /**
- * `first` before `then`. Nothing where the two are already related by any of these flags (B4.2.1).
- * True: something was added.
+ * Orders `first` before `then`, unless they are already related by any of these flags (B4.2.1). Returns true if a
+ * relation was added.
  */
 export function relate(
   first: ScheduledAction | undefined,
@@ -71,24 +71,24 @@ export function relate(
   return true;
 }
 
-/** Those that lead to it, oldest first. */
+/** Returns the incoming relations of an action, oldest first. */
 export function relationsBefore(action: ScheduledAction): ActionRelation[] {
   const found: ActionRelation[] = [];
   for (let each = action.before; each !== undefined; each = each.olderBefore) found.push(each);
   return found.reverse();
 }
 
-/** Those that lead away from it, oldest first. */
+/** Returns the outgoing relations of an action, oldest first. */
 export function relationsAfter(action: ScheduledAction): readonly ActionRelation[] {
   const found: ActionRelation[] = [];
   for (let each = action.after; each !== undefined; each = each.olderAfter) found.push(each);
   return found.reverse();
 }
 
-/** From here on a table is faster than looking through the list. */
+/** List length from which a map lookup is faster than a linear search. */
 const LONG = 16;
 
-/** Also those that it lost since. */
+/** Returns all flags ever set between the two actions, including those cleared since. */
 function knownFlags(first: ScheduledAction, then: ScheduledAction): number {
   const table = first.rare?.related;
   if (table !== undefined) return table.get(then) ?? 0;

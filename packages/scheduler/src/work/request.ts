@@ -1,4 +1,4 @@
-/** Asking for an action: it is found or made, and its standing is judged anew (B1.2). */
+/** Finds or creates a requested action and reevaluates whether it is required and runnable (B1.2). */
 import {
   canFenceNode,
   type ClusterNode,
@@ -20,9 +20,9 @@ type ActionRequest = {
   readonly task: string;
   readonly intervalMs?: number;
   readonly node: ClusterNode | undefined;
-  /** Undefined: nothing yet; it is done only if something else needs it. */
+  /** If undefined, the action runs only if another action requires it. */
   readonly requiredBy: ActionCause | undefined;
-  /** Where it is not the usual one. */
+  /** Overrides the default operation key. */
   readonly key?: string;
 };
 
@@ -36,7 +36,7 @@ export function scheduleAction(work: SchedulerWork, asked: ActionRequest): Sched
   );
 }
 
-/** The same for an action that cannot be there yet: nobody looks for it. */
+/** Like `scheduleAction`, but skips the lookup because the action cannot exist yet. */
 export function scheduleNewAction(work: SchedulerWork, asked: ActionRequest): ScheduledAction {
   const action = create(
     work,
@@ -72,20 +72,20 @@ function create(work: SchedulerWork, asked: ActionRequest, key: string): Schedul
   return action;
 }
 
-/** B1.5.2. */
+/** Returns the prerequisite of a task: fencing, quorum or nothing (B1.5.2). */
 function needsOf(resource: ClusterResource, task: string): ScheduledAction['needs'] {
   if (task !== 'start' && task !== 'promote') return 'nothing';
   if (needsFencing(resource)) return 'fencing';
   return resource.requires === 'quorum' ? 'quorum' : 'nothing';
 }
 
-/** Of what is not managed nothing is required, but what recurs (B1.2.3). */
+/** The actions of an unmanaged resource are optional, except for recurring operations (B1.2.3). */
 function isLeftAlone({ resource, node, isPseudo, intervalMs }: ScheduledAction): boolean {
   if (resource === undefined || node === undefined) return false;
   return !isPseudo && !resource.isManaged && intervalMs === 0;
 }
 
-/** B1.2.5: the first that holds. */
+/** Decides whether the action is runnable. The first matching condition applies (B1.2.5). */
 function judgeRunnable(work: SchedulerWork, action: ScheduledAction): void {
   const { node, resource } = action;
   if (resource === undefined) return;
@@ -160,13 +160,13 @@ function policyFor(
   }
 }
 
-/** A group: every member. */
+/** A group is fully active only if all of its members are. */
 function isFullyActive(resource: ClusterResource): boolean {
   if (resource.variant === 'group') return resource.children.every(isFullyActive);
   return resource.active.length > 0;
 }
 
-/** An action that stands for a moment, not for work (B1.2.6). */
+/** Finds or creates a pseudo-action, which marks a point in the transition and executes nothing (B1.2.6). */
 export function pseudoAction(
   work: SchedulerWork,
   name: string,
@@ -188,7 +188,7 @@ export function pseudoAction(
   return action;
 }
 
-/** A collective's own action (B1.2.7). */
+/** Schedules a pseudo-action of a collective resource (B1.2.7). */
 export function collectiveAction(
   work: SchedulerWork,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** By what parameters the devices that open a node's way to its storage did it last (B5.7.1). */
+/** Tracks digests of the device parameters with which a node was last unfenced (B5.7.1). */
 import { metaOption } from '@holdfast/cib';
 import {
   type ClusterNode,
@@ -14,7 +14,10 @@ import { type ScheduledAction, addActionMeta } from './action.ts';
 import { requireAction } from './action-standing.ts';
 import type { SchedulerWork } from './work.ts';
 
-/** Every fence carries them; an `on` becomes required where a device was changed since the last one. */
+/**
+ * Adds the digests to a fencing action. An `on` action becomes required if a device has changed since the last
+ * unfencing.
+ */
 export function noteDigests(work: SchedulerWork, node: ClusterNode, action: ScheduledAction): void {
   const devices = unfencingDevices(work);
   const all = new Map<ClusterResource, string>();
@@ -61,7 +64,7 @@ function secureDigestOf(
   return oldSecureDigest(instanceParameters(cluster, device, node), device, SECRET);
 }
 
-/** The last found first. */
+/** Returns the unfencing devices in reverse order. */
 function unfencingDevices({ cluster }: SchedulerWork): readonly ClusterResource[] {
   const found: ClusterResource[] = [];
   for (const resource of everyResourcePart(cluster.resources)) {

@@ -1,4 +1,4 @@
-/** Everything one calculation builds up: constraints, actions, orderings, scores. */
+/** The working state of one calculation: constraints, actions, orderings and scores. */
 import type {
   ResourceStatusRole,
   Cluster,
@@ -13,7 +13,7 @@ import type { ScheduledAction } from './action.ts';
 export type PlacementPreference = {
   readonly kind: 'location' | 'health';
   readonly id: string;
-  /** Holds for that next role only. */
+  /** If set, the preference applies only if this is the resource's next role. */
   readonly role: ResourceStatusRole | undefined;
   readonly scores: ReadonlyMap<ClusterNode, number>;
   readonly discovery: ResourceDiscovery;
@@ -23,7 +23,7 @@ export type Colocation = ScoreColocation & {
   readonly dependentRole: ResourceStatusRole | undefined;
   readonly score: number;
   readonly attribute: string;
-  /** Do the dependent's node scores influence where the primary goes? */
+  /** Whether the dependent's node scores influence the placement of the primary. */
   readonly hasInfluence: boolean;
 };
 
@@ -35,43 +35,46 @@ export type ScheduledTicketDependency = {
   readonly role: ResourceStatusRole | undefined;
 };
 
-/** One side of an ordering: an action that exists, or one to be found by its key (B4.2.2). */
+/** One side of an ordering: an existing action, or an operation whose actions are looked up later by key (B4.2.2). */
 export type OrderingSide = ScheduledAction | ResourceOperation;
 
-/** A table by columns: there are tens of thousands, and an object for each would be copied around. */
+/**
+ * Stored as parallel arrays. There are tens of thousands of orderings, and an object for each would cause much
+ * copying.
+ */
 type Orderings = {
   readonly first: OrderingSide[];
   readonly then: OrderingSide[];
   readonly flags: number[];
-  /** Which constraint asked for it; only where somebody asks why. */
+  /** The constraint that created each ordering. Recorded only if an explanation was requested. */
   readonly constraints: (string | undefined)[] | undefined;
 };
 
 export type SchedulerWork = {
   readonly cluster: Cluster;
-  /** In order of creation. */
+  /** All actions in creation order. */
   readonly actions: ScheduledAction[];
-  /** Those that belong to no resource, by key. */
+  /** Actions without a resource, by key. */
   readonly ownerless: Map<string, ScheduledAction[]>;
   readonly orderings: Orderings;
-  /** The constraint that is being read: what is ordered meanwhile is ordered by it. */
+  /** ID of the constraint being unpacked. New orderings are attributed to it. */
   constraint: string | undefined;
-  /** Constraints by the very resource they name, the newest first. */
+  /** Location preferences by the resource that they name directly, newest first. */
   readonly locationsOf: Map<ClusterResource, PlacementPreference[]>;
-  /** In order of creation. */
+  /** All location preferences in creation order. */
   readonly locations: {
     readonly resource: ClusterResource;
     readonly location: PlacementPreference;
   }[];
-  /** Sorted (A4.2.14). */
+  /** Colocations by dependent resource, sorted as specified in A4.2.14. */
   readonly primariesOf: Map<ClusterResource, Colocation[]>;
   readonly dependentsOf: Map<ClusterResource, Colocation[]>;
   readonly ticketsOf: Map<ClusterResource, ScheduledTicketDependency[]>;
-  /** Score lines as they are printed; undefined: nobody asks. */
+  /** Formatted score lines, or undefined if scores were not requested. */
   readonly scores: string[] | undefined;
-  /** Roles of these promotable clones are being chosen, or were. */
+  /** Promotable clones whose role selection has started or finished. */
   readonly choosingRoles: Set<ClusterResource>;
-  /** Promotion scores were added to the tables of these. */
+  /** Resources whose node scores already include promotion scores. */
   readonly promotionAdded: Set<ClusterResource>;
   readonly promotionCombined: Set<ClusterResource>;
   readonly checkLater: (() => void)[];

@@ -1,11 +1,11 @@
-/** Primitives counted by agent and node, for lists that would be too long. */
+/** Summarizes primitives as counts by agent and node, for brief output. */
 import type { ClusterResource } from '../model/resource.ts';
 import { compareNodeNames } from '../read/names.ts';
 import { resourceStatusAgent } from './primitive-line.ts';
 
 /**
- * `2/3\t(ocf:heartbeat:Dummy):\tActive node1`: two of three run there. Without totals, what runs nowhere is
- * left out.
+ * Returns lines such as `2/3\t(ocf:heartbeat:Dummy):\tActive node1`, which means that two of three primitives run on
+ * node1. Without totals, inactive primitives are omitted.
  */
 export function describePrimitiveCounts(
   primitives: readonly ClusterResource[],

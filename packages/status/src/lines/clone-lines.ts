@@ -1,4 +1,7 @@
-/** Clones: instances that run as they should are listed together, the others get lines of their own (B8.4). */
+/**
+ * Formats the status of clones. Healthy instances are listed together, and each other instance gets its own line
+ * (B8.4).
+ */
 import { compareNodeNames } from '../read/names.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
@@ -16,7 +19,7 @@ import {
   resourceStatusFlags,
 } from './primitive-line.ts';
 
-/** `linesOf`: an instance on its own. */
+/** Returns the status lines of a clone. `linesOf` formats an instance that is shown separately. */
 export function describeCloneStatus(
   clone: ClusterResource,
   options: StatusDescriptionOptions,
@@ -59,7 +62,7 @@ function cloneTitle(clone: ClusterResource, isDemoted: boolean): string {
   const flags = [
     ...(clone.isPromotable ? ['promotable'] : []),
     ...(clone.isUnique ? ['unique'] : []),
-    // None of it is promoted: said as where nothing of it runs.
+    // A clone that may not be promoted is shown as disabled, like a stopped one.
     ...(isDemoted ? ['disabled'] : []),
     ...resourceStatusFlags(clone),
   ];
@@ -96,7 +99,7 @@ function isShownAlone(
   return second !== undefined || (node !== undefined && !node.isOnline && node.isUnclean);
 }
 
-/** Where it could run, and does not. */
+/** Lists the nodes on which the clone is allowed but not running. */
 function stoppedLists(clone: ClusterResource, active: ReadonlySet<ClusterNode>): readonly string[] {
   const lists = new Map<string, ClusterNode[]>();
   const nodes =
@@ -118,7 +121,7 @@ function whyStopped(clone: ClusterResource, node: ClusterNode): string | undefin
   if (isToStop(clone) || parts.every(isToStop)) return 'disabled';
   for (const part of parts) {
     const entry = part.masked.get(node);
-    // Said only where the operation goes by the name without an instance.
+    // Show the reason only if the operation key uses the resource ID without an instance number.
     if (entry?.operationKey.startsWith(`${part.xmlId}_`) === true)
       return maskedFailureStatusText(entry);
   }

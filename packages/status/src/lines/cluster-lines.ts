@@ -1,11 +1,11 @@
-/** The whole status as text. */
+/** Formats the complete cluster status as text. */
 import type { Cluster } from '../model/cluster.ts';
 import { everyResourcePart, resourceStatusTargetRole } from '../read/meta-attributes.ts';
 import { describeNodeStatus } from './node-lines.ts';
 import type { StatusDescriptionOptions } from './primitive-line.ts';
 import { describeResourceStatus } from './resource-lines.ts';
 
-/** `Node List:` and `Full List of Resources:`, a star before each item. */
+/** Returns the `Node List:` and `Full List of Resources:` sections, with an asterisk before each item. */
 export function describeClusterStatus(
   cluster: Cluster,
   options: StatusDescriptionOptions,
@@ -22,13 +22,13 @@ export function describeClusterStatus(
   ];
 }
 
-/** A star before the line, behind its blanks. */
+/** Inserts an asterisk after the line's indentation. */
 export function statusBulletLine(line: string): string {
   const blanks = /^ */.exec(line)?.[0] ?? '';
   return `${blanks}* ${line.slice(blanks.length)}`;
 }
 
-/** Instances of primitives: how many there are, are not to run, and wait for somebody to look. */
+/** Counts the primitive instances: total, disabled and blocked. */
 export function countInstances(cluster: Cluster): {
   readonly all: number;
   readonly disabled: number;
@@ -47,7 +47,7 @@ export function countInstances(cluster: Cluster): {
   return { all, disabled, blocked };
 }
 
-/** `3 of 7 resource instances DISABLED and 1 BLOCKED …`; undefined where there are none. */
+/** Returns `3 of 7 resource instances DISABLED and 1 BLOCKED …`, or undefined if none are disabled or blocked. */
 export function describeDisabledInstanceStatus(cluster: Cluster): string | undefined {
   const { all, disabled, blocked } = countInstances(cluster);
   if (disabled === 0 && blocked === 0) return undefined;

@@ -1,9 +1,9 @@
-/** Operations that failed, one sentence each, as the reference's status says them. */
+/** Formats failed operations, one line each, as Pacemaker's status output does. */
 import { ocfExitCodeText } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { Cluster, FailedOperation } from '../model/cluster.ts';
 
-/** Ends without an exit code worth telling, by the number in the history. */
+/** Descriptions of the execution statuses that have no meaningful exit code, by their number in the history. */
 const STATUSES: Readonly<Record<number, string>> = {
   2: 'Timed Out',
   3: 'NOT SUPPORTED',
@@ -17,12 +17,12 @@ const STATUSES: Readonly<Record<number, string>> = {
   11: 'CIB secrets unavailable',
 };
 
-/** What an agent's exit code means, in a word or two. */
+/** Returns a short description of an agent's exit code. */
 export function historyExitCodeText(rc: number): string {
   return ocfExitCodeText(rc) ?? 'unknown';
 }
 
-/** How an operation ended, whatever its exit code. */
+/** Returns the execution status of an operation, which is independent of its exit code. */
 export function operationStatusText({ opStatus }: HistoryEntry): string {
   return STATUSES[opStatus] ?? 'complete';
 }
@@ -34,7 +34,7 @@ export function failedOperationText(entry: HistoryEntry): string {
   return exitReason === '' ? what : `${what} (${exitReason})`;
 }
 
-/** One line for each operation and node, however often its failure is on record. */
+/** Returns one line per failed operation and node, even if the failure is recorded more than once. */
 export function describeFailedOperationStatus(
   { failures }: Cluster,
   isDetailed = false,
@@ -82,13 +82,13 @@ function outcomeText({ rc, opStatus, exitReason }: HistoryEntry): string {
   return `could not be executed (${status}${exitReason === '' ? '' : `: ${exitReason}`})`;
 }
 
-/** `Mon Nov 23 21:27:10 2026`, in the time zone of whoever asks. */
+/** Formats a time such as `Mon Nov 23 21:27:10 2026` in the local time zone. */
 export function statusTimeText(date: Date): string {
   const [day, month, number, year, time] = date.toString().split(' ');
   return `${day ?? ''} ${month ?? ''} ${(number ?? '').replace(/^0/, ' ')} ${time ?? ''} ${year ?? ''}`;
 }
 
-/** `250ms`, `1.500s`, `60s`, `1h2m3s`: the parts that are not zero. */
+/** Formats a duration such as `250ms`, `1.500s`, `60s` or `1h2m3s`, omitting units that are zero. */
 function spanText(ms: number): string {
   if (ms <= 1000) return `${ms}ms`;
   if (ms === 60_000) return '60s';

@@ -1,4 +1,4 @@
-/** What ran where and how often it failed: the parts of a status that only some ask for. */
+/** Formats the optional status sections: operation history, fail counts and tickets. */
 import { OCF } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory, TicketState } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -9,12 +9,12 @@ import { isProbeEntry } from '../read/history-reading.ts';
 import { statusTimeText, historyExitCodeText } from './failure-lines.ts';
 import { primitiveName } from './primitive-line.ts';
 
-/** What one resource did on one node, as far as it still says something. */
+/** The relevant operation history of one resource on one node. */
 export type ShownHistory = {
   readonly id: string;
-  /** Undefined: it is not configured any more. */
+  /** Undefined if the resource is no longer configured. */
   readonly resource: ClusterResource | undefined;
-  /** In the order they were called. */
+  /** Operations in call order. */
   readonly operations: readonly HistoryEntry[];
   readonly failures: { readonly count: number; readonly last: number };
 };
@@ -24,7 +24,7 @@ export type NodeHistories = {
   readonly histories: readonly ShownHistory[];
 };
 
-/** Of the nodes that are online. */
+/** Returns the resource histories of all online nodes. */
 export function shownStatusHistories(cluster: Cluster): readonly NodeHistories[] {
   return cluster.cib.status.nodes.flatMap(({ id, history }) => {
     const node = cluster.nodeById.get(id);
@@ -47,8 +47,8 @@ function shownHistory(
 const NO_FAILURES: ShownHistory['failures'] = { count: 0, last: 0 };
 
 /**
- * Below `Operations:`: each node, each resource, each operation that still says something of it; `isBrief`
- * leaves out how it went.
+ * Returns the `Operations:` section, which lists the relevant operations by node and resource. `isBrief` omits their
+ * results and timing.
  */
 export function describeOperationHistory(cluster: Cluster, isBrief = false): readonly string[] {
   const lineOf = isBrief ? briefOperationLine : operationLine;
@@ -59,12 +59,12 @@ export function describeOperationHistory(cluster: Cluster, isBrief = false): rea
   });
 }
 
-/** Below `Migration Summary:`: where something has failed, and when that sends it elsewhere. */
+/** Returns the `Migration Summary:` section, which lists fail counts and migration thresholds by node. */
 export function describeFailCountStatus(cluster: Cluster): readonly string[] {
   return byNode(cluster, (history) => (history.failures.count > 0 ? [countLine(history)] : []));
 }
 
-/** Those that were ever granted or revoked, and those that constraints wait for. */
+/** Returns all tickets that have a recorded state or are referenced by a constraint. */
 export function everyTicket({ tickets, cib }: Cluster): readonly TicketState[] {
   const named = cib.configuration.constraints
     .filter((constraint) => constraint.kind === 'ticket')
@@ -80,7 +80,7 @@ const NEVER_GRANTED: Omit<TicketState, 'id'> = {
   attributes: {},
 };
 
-/** Below `Tickets:`. */
+/** Returns the `Tickets:` section. */
 export function describeTicketStatus(cluster: Cluster): readonly string[] {
   return everyTicket(cluster).map(({ id, granted, standby }) => {
     return `* ${id}: ${granted ? 'granted' : 'revoked'}${standby ? ' [standby]' : ''}`;
@@ -98,8 +98,8 @@ function byNode(
 }
 
 /**
- * In the order they were called; a probe that found nothing says nothing, and a failure that is
- * kept beside the last result is the same call.
+ * Returns the entries to show, in call order. Omits notifications, probes that found the resource stopped, and
+ * failure entries that duplicate the last result.
  */
 function relevant(entries: readonly HistoryEntry[]): readonly HistoryEntry[] {
   const calls = new Map(
@@ -121,7 +121,7 @@ function countLine({ id, resource, failures: { count, last } }: ShownHistory): s
   ].join(' ');
 }
 
-/** `monitor`, and `probe` where it was one. */
+/** Returns the task name, or `probe` for a one-time monitor. */
 export function historyOperationName(entry: HistoryEntry): string {
   return isProbeEntry(entry) ? 'probe' : entry.task;
 }

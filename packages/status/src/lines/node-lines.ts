@@ -1,4 +1,4 @@
-/** The nodes as text: those that need a word each, then lists of the others (B8.4). */
+/** Formats the node status: one line for each node in a special state, then lists of the other nodes (B8.4). */
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
@@ -14,10 +14,10 @@ const KINDS: Readonly<Record<ClusterNode['kind'], string>> = {
   guest: 'Guest',
 };
 
-/** Present: nodes are told apart by their ids too, and with what their daemons can do. */
+/** If given, each node is shown with its ID and the feature set of its daemon. */
 export type NodeDetails = { readonly featureSetOf: (node: ClusterNode) => string | undefined };
 
-/** Every node in a line of its own, and below it what it runs. */
+/** Returns one line per node, followed by the resources that it runs. */
 export function describeStatusByNode(
   cluster: Cluster,
   options: StatusDescriptionOptions,
@@ -52,13 +52,13 @@ function nodeLine(cluster: Cluster, node: ClusterNode, details: NodeDetails | un
   return `${KINDS[node.kind]}Node ${name}: ${state}${features === undefined ? '' : `, feature set ${features}`}`;
 }
 
-/** `node1 (1)`; a guest with its host: `guest@node1`. */
+/** Returns a name such as `node1 (1)`. A guest node is shown with its host, as in `guest@node1`. */
 export function nodeStatusName({ name, id, kind, connection }: ClusterNode): string {
   if (kind === 'guest') return `${name}@${connection?.launcher?.active[0]?.name ?? ''}`;
   return id === name ? name : `${name} (${id})`;
 }
 
-/** What runs on it and was configured: not the connections to bundles. */
+/** Returns the configured resources that run on the node, excluding implicit connections such as those of bundles. */
 export function shownStatusResourcesOn({ running }: ClusterNode): readonly ClusterResource[] {
   return running.filter(({ isInternal, variant }) => !isInternal || variant !== 'primitive');
 }
@@ -107,7 +107,7 @@ function standbyWord({ isOnline, running }: ClusterNode): string {
   return running.length === 0 ? 'standby' : 'standby (with active resources)';
 }
 
-/** Only where health is looked at, and something is not well. */
+/** Returns a health suffix if a health strategy is enabled and the node is not green. */
 function healthWord(cluster: Cluster, node: ClusterNode): string | undefined {
   if (cluster.options.healthStrategy === 'none') return undefined;
   const { worst } = nodeHealthStatusOf(cluster, node);

@@ -1,4 +1,4 @@
-/** One primitive as one line (B8.4). */
+/** Formats the status line of a primitive (B8.4). */
 import type { HistoryEntry } from '@holdfast/cib';
 import type { ClusterNode } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
@@ -6,13 +6,13 @@ import { currentNode } from '../read/active.ts';
 import { resourceStatusTargetRole, topAncestorOf } from '../read/meta-attributes.ts';
 
 export type StatusDescriptionOptions = {
-  /** What is under way is said too. */
+  /** Whether to show pending operations. */
   readonly showsPending: boolean;
-  /** What runs nowhere is left out. */
+  /** Whether to omit inactive resources. */
   readonly isActiveOnly?: boolean;
-  /** Every instance and every part has a line of its own. */
+  /** Whether to show each instance and part on its own line. */
   readonly isDetailed?: boolean;
-  /** Primitives are counted by agent and node. */
+  /** Whether to summarize primitives as counts by agent and node. */
   readonly isBrief?: boolean;
 };
 
@@ -29,7 +29,7 @@ export function primitiveName({ id, xmlId, isUnique }: ClusterResource): string 
   return isUnique ? id : xmlId;
 }
 
-/** `name` and `node` where they are not the resource's own (a bundle's). */
+/** Returns the status line of a primitive. `shown` overrides the name and node, as needed for bundles. */
 export function describePrimitiveStatus(
   resource: ClusterResource,
   options: StatusDescriptionOptions,
@@ -60,7 +60,7 @@ function nodeOf(resource: ClusterResource, several: boolean): ClusterNode | unde
   return currentNode(resource) ?? resource.pendingNode ?? resource.lockedTo;
 }
 
-/** `ocf:heartbeat:IPaddr2`; empty for a collective. */
+/** Returns the agent name, such as `ocf:heartbeat:IPaddr2`, or an empty string for a collective resource. */
 export function resourceStatusAgent({ agent }: ClusterResource): string {
   if (agent === undefined) return '';
   return [agent.class, agent.provider, agent.type].filter((part) => part !== '').join(':');
@@ -73,12 +73,12 @@ function shownRole(resource: ClusterResource, { showsPending }: StatusDescriptio
   );
 }
 
-/** What is under way and will change its role. */
+/** Describes a pending operation that will change the resource's role, or returns undefined if there is none. */
 export function pendingOperationStatusText({ pending }: ClusterResource): string | undefined {
   return pending === undefined ? undefined : PENDING_WORDS[pending.task];
 }
 
-/** The role it has now. */
+/** Returns the current role for display. */
 export function resourceStatusRoleText(resource: ClusterResource): string {
   const { role } = resource;
   if (role === 'Unknown') return 'Stopped';
@@ -118,19 +118,22 @@ function flagsOf(
   ];
 }
 
-/** Why the cluster does not take care of it: the first reason only. */
+/** Returns the first flag that explains why the resource is unmanaged. */
 function careFlag({ isBlocked, isManaged, isMaintenance }: ClusterResource): readonly string[] {
   if (isBlocked) return ['blocked'];
   if (isManaged) return [];
   return [isMaintenance ? 'maintenance' : 'unmanaged'];
 }
 
-/** What a node that is away and proven off ran is active no more. */
+/**
+ * Returns true if the resource counts as active. A managed resource on a node that is offline and confirmed off does
+ * not.
+ */
 export function isSeenActive({ active, isManaged }: ClusterResource): boolean {
   return active.some(({ isOnline, isUnclean }) => isOnline || isUnclean || !isManaged);
 }
 
-/** Is any part of it active anywhere? */
+/** Returns true if any part of the resource is active on any node. */
 export function isResourceActive(resource: ClusterResource): boolean {
   return resource.variant === 'primitive'
     ? isSeenActive(resource)
@@ -142,7 +145,7 @@ export function bracketedFlags(flags: readonly string[]): string {
   return flags.length === 0 ? '' : ` (${flags.join(', ')})`;
 }
 
-/** Of a collective. */
+/** Returns the status flags of a collective resource. */
 export function resourceStatusFlags(resource: ClusterResource): readonly string[] {
   const { isManaged, isMaintenance } = resource;
   return [

@@ -1,4 +1,4 @@
-/** Every resource, running or not; two blanks for each level inside (B8.4). */
+/** Formats the status of all resources, indented by two spaces per nesting level (B8.4). */
 import type { Cluster } from '../model/cluster.ts';
 import type { BundleReplica, ClusterResource } from '../model/resource.ts';
 import { currentNode } from '../read/active.ts';
@@ -101,7 +101,7 @@ function bundleLines(
   ];
 }
 
-/** Address, service, container, connection. */
+/** Lists a replica's IP address, bundled resource, container and connection. */
 function replicaLines(
   { number, ip, inner, container, connection }: BundleReplica,
   options: StatusDescriptionOptions,

@@ -1,4 +1,4 @@
-/** Everything one calculation knows: options, nodes, resources, and what the status asks for. */
+/** The cluster model for one calculation: options, nodes, resources, and findings from the status section. */
 import type { Cib, HistoryEntry, TicketState } from '@holdfast/cib';
 import type { ClusterNode } from './node.ts';
 import type { ClusterResource } from './resource.ts';
@@ -7,7 +7,7 @@ export type NoQuorumPolicy = 'stop' | 'freeze' | 'ignore' | 'demote' | 'fence';
 type PlacementStrategy = 'default' | 'utilization' | 'minimal' | 'balanced';
 type HealthStrategy = 'none' | 'migrate-on-red' | 'only-green' | 'progressive' | 'custom';
 
-/** Cluster properties as the calculation uses them (A1.3); times in ms. */
+/** Cluster properties as the calculation uses them (A1.3). Times are in milliseconds. */
 export type ClusterStatusOptions = {
   readonly isQuorate: boolean;
   readonly quorumPolicy: NoQuorumPolicy;
@@ -41,10 +41,10 @@ export type ClusterStatusOptions = {
   readonly clusterName: string | undefined;
 };
 
-/** What the status asks for, as plain data; the scheduler makes actions of it (B1.7). */
+/** A requirement derived from the status section. The scheduler turns these findings into actions (B1.7). */
 export type StatusFinding =
   | {
-      /** Should that be possible. */
+      /** The node must be fenced if possible. */
       readonly kind: 'fence';
       readonly node: ClusterNode;
       readonly reason: string;
@@ -54,19 +54,22 @@ export type StatusFinding =
       readonly kind: 'stop' | 'demote' | 'forget-history';
       readonly resource: ClusterResource;
       readonly node: ClusterNode;
-      /** When this was found; what is read later may take the resource out of the cluster's hands. */
+      /** Whether the resource was managed at the time of the finding. A later history entry may make it unmanaged. */
       readonly wasManaged: boolean;
-      /** The operation that asks for it; undefined: none, or one of something it carries. */
+      /**
+       * The failed operation that caused the finding. Undefined if there is none or it belongs to a launched
+       * resource.
+       */
       readonly failure: HistoryEntry | undefined;
     }
   | {
-      /** It is not active there after all: stops found so far may be left out. */
+      /** The resource turned out to be inactive on the node, so the stops found so far are optional. */
       readonly kind: 'spare-stops';
       readonly resource: ClusterResource;
       readonly node: ClusterNode;
     }
   | {
-      /** An operation that is repeated there. */
+      /** A recurring operation is active on the node. */
       readonly kind: 'recurring';
       readonly resource: ClusterResource;
       readonly node: ClusterNode;
@@ -78,73 +81,79 @@ export type StatusFinding =
       readonly resource: ClusterResource;
       readonly node: ClusterNode;
       readonly wasManaged: boolean;
-      /** What is read later may show that the guest must restart. */
+      /**
+       * Whether the node was reachable at the time of the finding. A later history entry may show that the guest must
+       * restart.
+       */
       readonly wasReachable: boolean;
       readonly reason: string;
     }
   | {
-      /** Whether parameters changed since this failure is known when every resource has its node. */
+      /** Once all resources are assigned, check whether the parameters have changed since this failure. */
       readonly kind: 'compare-parameters';
       readonly resource: ClusterResource;
       readonly node: ClusterNode;
       readonly entry: HistoryEntry;
     };
 
-/** An operation that did not end as it should and was not made good since. */
+/** A failed operation that has not been resolved since. */
 export type FailedOperation = {
   readonly resource: ClusterResource;
   readonly node: ClusterNode;
   readonly entry: HistoryEntry;
 };
 
-/** What is said for all at once; undefined where a rule has a say, and each must be asked for itself. */
+/**
+ * Defaults that are evaluated once for all resources. A field is undefined if it depends on a rule and must be
+ * evaluated case by case.
+ */
 export type RuleFreeDefaults = {
-  /** Of resources. */
+  /** Resource defaults. */
   readonly meta: ReadonlyMap<string, string> | undefined;
-  /** Of operations. */
+  /** Operation defaults. */
   readonly options: ReadonlyMap<string, string> | undefined;
 };
 
 export type Cluster = {
   readonly cib: Cib;
-  /** Wall clock, in seconds. */
+  /** Wall-clock time in seconds. */
   readonly now: number;
   readonly options: ClusterStatusOptions;
   readonly defaults: RuleFreeDefaults;
-  /** Somebody wants to know why: scores are kept with what made them. */
+  /** Whether an explanation was requested. If so, the causes of each score are recorded. */
   readonly isExplained: boolean;
-  /** Natural order of the names (A1.4.2). */
+  /** Nodes in natural order of their names (A1.4.2). */
   readonly nodes: ClusterNode[];
   readonly nodeById: Map<string, ClusterNode>;
-  /** By lower-case name. */
+  /** Nodes by lowercase name. */
   readonly nodeByName: Map<string, ClusterNode>;
-  /** Top-level ones in the order they are thought about (A1.5.6). */
+  /** Top-level resources in processing order (A1.5.6). */
   resources: ClusterResource[];
   readonly byId: Map<string, ClusterResource>;
-  /** First one found under that name. */
+  /** The first resource found under each history name. */
   readonly byHistoryName: Map<string, ClusterResource>;
-  /** Template id → what is derived from it. */
+  /** Maps each template ID to the IDs of the resources derived from it. */
   readonly templates: Map<string, string[]>;
   readonly tickets: ReadonlyMap<string, TicketState>;
   readonly usesUnfencing: boolean;
-  /** Fence devices that unfence, the last found first. */
+  /** Whether any fence device is configured. */
   hasFenceDevice: boolean;
   dc: ClusterNode | undefined;
-  /** In the order they are found. */
+  /** Findings in order of discovery. */
   readonly findings: StatusFinding[];
-  /** In the order the histories are read. */
+  /** Failed operations in the order in which the histories are read. */
   readonly failures: FailedOperation[];
-  /** Fail counts that will be cleared: their threshold bans nothing. */
+  /** Fail counts that will be cleared. Their migration threshold does not cause a ban. */
   readonly clearing: Set<string>;
-  /** Recurring operations whose failure expired: they are sent anew (B1.7.7). */
+  /** Recurring operations whose failure has expired. They are sent again (B1.7.7). */
   readonly expired: Set<HistoryEntry>;
-  /** Containers that must stop, once all histories are read (A2.1). */
+  /** Containers that must be stopped after all histories have been read (A2.1). */
   readonly stopLater: ClusterResource[];
-  /** When something that depends on time alone changes, in seconds. */
+  /** Time in seconds of the next change that depends only on the clock. */
   recheckAt: number | undefined;
 };
 
-/** A key for one resource on one node. */
+/** Returns a key that identifies a resource on a node. */
 export function resourceStatusNodeKey(resource: ClusterResource, node: ClusterNode): string {
   return `${resource.id} ${node.id}`;
 }

@@ -1,4 +1,4 @@
-/** A node and a resource as the scheduler uses them: each refers to the other. */
+/** The scheduler's node and resource types, which refer to each other. */
 import type { AgentName, NodeName } from '@holdfast/base';
 import type {
   ResourceDiscovery,
@@ -10,52 +10,55 @@ import type {
 } from '@holdfast/cib';
 import type { FailedOperationOnFail } from './on-fail.ts';
 
-/** Filled while the status is read, changed by what is decided. */
+/** A node. It is populated from the status section and updated as the scheduler makes decisions. */
 export type ClusterNode = {
   readonly id: string;
   readonly name: NodeName;
-  /** `remote`: by a connection alone; `guest`: the connection belongs to a resource (A1.4.5). */
+  /**
+   * A `remote` node is defined by a connection resource alone. The connection of a `guest` node belongs to a launcher
+   * resource (A1.4.5).
+   */
   kind: 'member' | 'remote' | 'guest';
   isInBundle: boolean;
-  /** Permanent ones, the transient over them, and those that begin with `#` (A1.4.3). */
+  /** Permanent attributes overridden by transient ones, plus the built-in attributes that start with `#` (A1.4.3). */
   readonly attributes: Map<string, string>;
-  /** Capacity left; reduced as resources are assigned (A4.11.1). */
+  /** Remaining capacity, which is reduced as resources are assigned (A4.11.1). */
   readonly capacity: Map<string, number>;
-  /** What a new entry in a table of allowed nodes begins with. */
+  /** Initial score of the node in an allowed-node table. */
   score: number;
   discovery: ResourceDiscovery;
   state: CibNodeState | undefined;
   isOnline: boolean;
-  /** Must be fenced before what it ran is recovered. */
+  /** Whether the node must be fenced before its resources are recovered. */
   isUnclean: boolean;
-  /** In the ring, not yet in the cluster. */
+  /** Whether the node is in the ring but has not yet joined the cluster. */
   isPending: boolean;
   isStandby: boolean;
-  /** A failure sent it to standby, no operator. */
+  /** Whether a failure, rather than an administrator, put the node on standby. */
   isStandbyOnFail: boolean;
   isMaintenance: boolean;
   isLeaving: boolean;
   isExpectedUp: boolean;
   isSeen: boolean;
-  /** A remote or guest node whose connection or container must be made anew. */
+  /** Whether the connection or container of a remote or guest node must be restarted. */
   needsReset: boolean;
   isFenced: boolean;
   hadMaintenance: boolean;
   isDc: boolean;
-  /** False where an old node attribute forbids probes. */
+  /** False if a legacy node attribute disables probes. */
   isProbed: boolean;
   isHistoryRead: boolean;
-  /** Sum of the priorities of what runs there; for the delay of a fence (A2.9.1). */
+  /** Sum of the priorities of the resources on the node, used for the priority fencing delay (A2.9.1). */
   priority: number;
-  /** Primitives active on it. */
+  /** Primitives that are active on the node. */
   readonly running: ClusterResource[];
-  /** How many primitives were assigned to it so far. */
+  /** Number of primitives assigned to the node so far. */
   assignedCount: number;
-  /** The connection that makes it a remote or guest node. */
+  /** The connection resource of a remote or guest node. */
   connection: ClusterResource | undefined;
-  /** Scores on it are kept with what made them. */
+  /** Whether the causes of scores on this node are recorded. */
   isExplained: boolean;
-  /** Why it must be fenced, as it was first found. */
+  /** The first reason found for fencing the node. */
   fenceCause: NodeFenceCause | undefined;
 };
 
@@ -65,97 +68,102 @@ export type NodeFenceCause = {
   readonly code?: 'membership' | 'no-quorum' | 'requested' | 'resource-failed';
   /** The ID of the resource, if the code is `resource-failed`. */
   readonly resource?: string;
-  /** The constraint that asked for it, if one did. */
+  /** ID of the constraint that required the fencing, if any. */
   readonly constraint: string | undefined;
 };
 
-/** `Unknown`: nobody has looked, or nothing is asked for (A0.3). */
+/** `Unknown` means that the resource has not been probed or, for a next role, that none has been chosen (A0.3). */
 export type ResourceStatusRole = 'Unknown' | 'Stopped' | 'Started' | 'Unpromoted' | 'Promoted';
 
-/** One node a resource may be placed on (A4.0.1). */
+/** A node on which a resource may be placed (A4.0.1). */
 export type AllowedNode = {
   readonly node: ClusterNode;
-  /** Only `addAllowedScore` and `setAllowedScore` change it: they ask what for. */
+  /** Change this only through `addAllowedScore` and `setAllowedScore`, which require a cause. */
   readonly score: number;
-  /** Instances of the collective placed there so far. */
+  /** Number of instances of the collective resource assigned to the node so far. */
   count: number;
   mode: ResourceDiscovery;
-  /** What made the score, the last change first; undefined: nobody asks. */
+  /** The changes that produced the score, newest first. Undefined unless an explanation was requested. */
   readonly terms: ScoreTerm | undefined;
 };
 
-/** One change of a score. Never changed itself, so copies of a table share theirs. */
+/** One change to a score. Terms are immutable, so copies of a table can share them. */
 export type ScoreTerm = {
   readonly cause: ScoreCause;
   readonly amount: number;
-  /** What the score was after it. */
+  /** The score after the change. */
   readonly score: number;
   readonly earlier: ScoreTerm | undefined;
 };
 
 /**
- * What changes a score: a word, or an object that is there anyway, so that telling it costs nothing.
- * More is looked up when somebody asks.
+ * The cause of a score change. It is a string constant or an existing object, so passing it costs nothing. Details
+ * are looked up only if an explanation is requested.
  */
 export type ScoreCause =
-  /** What the node begins with. */
+  /** The node's initial score. */
   | 'node'
-  /** It is offline, leaving, on standby, in maintenance or to be fenced. */
+  /** The node is offline, shutting down, on standby, in maintenance or about to be fenced. */
   | 'node-state'
   | 'unmanaged'
   | 'multiple-active'
-  /** It is no longer configured. */
+  /** The resource is no longer configured. */
   | 'removed'
   | 'stickiness'
   | 'shutdown-lock'
   /** A constraint with `resource-discovery=exclusive` names other nodes. */
   | 'exclusive-discovery'
-  /** It is to be stopped, wherever it is. */
+  /** The resource must be stopped on all nodes. */
   | 'stopped'
   | 'promotion-score'
-  /** Nobody says that it would like to be promoted. */
+  /** The instance has no promotion score. */
   | 'no-promotion-score'
-  /** `target-role`, or a failed promotion, keeps it from being promoted. */
+  /** `target-role` or a failed promotion prevents promotion. */
   | 'unpromoted'
-  /** The beginning of an instance's wish to be promoted; it adds nothing. */
+  /** The initial term of an instance's promotion priority. It adds nothing to the score. */
   | 'role-choice'
   | 'clone-max'
-  /** As many instances as may be are there already. */
+  /** The node already has the maximum number of instances. */
   | 'clone-node-max'
-  /** The clone or bundle it is an instance of may not be there. */
+  /** The instance's clone or bundle is banned from the node. */
   | 'collective'
-  /** Nothing that makes or fences a node runs on one that was made. */
+  /** Connection resources and fence devices cannot run on remote or guest nodes. */
   | 'remote-node'
-  /** What is inside a bundle or a guest runs there. */
+  /** A resource inside a bundle or guest must run there. */
   | 'guest'
   | { readonly kind: 'location' | 'health' | 'ticket'; readonly id: string }
-  /** What one member says of being promoted there. */
+  /** The promotion score of one member on the node. */
   | { readonly kind: 'promotion-attribute'; readonly resource: ClusterResource }
-  /** An instance would like to be promoted there; `terms`: how much, as that was made then. */
+  /** An instance's preference for promotion on the node. `terms` holds its promotion score at that time. */
   | {
       readonly kind: 'promotion';
       readonly instance: ClusterResource;
       readonly terms: ScoreTerm | undefined;
     }
   | ScoreColocation
-  /** What the dependent thinks of the node counts for the primary too; `terms`: as its score was made then. */
+  /**
+   * The dependent's score on the node also applies to the primary. `terms` holds the dependent's score at that time.
+   */
   | {
       readonly kind: 'preference';
       readonly via: ScoreColocation;
-      /** The colocations that lead to it, the nearest first. */
+      /** The colocations that lead to the dependent, nearest first. */
       readonly through: readonly ScoreColocation[];
-      /** The dependent, or the member of it whose scores count. */
+      /** The dependent, or the member of it whose scores apply. */
       readonly speaker: ClusterResource;
       readonly terms: ScoreTerm | undefined;
     }
-  /** An operation that failed, or could not be tried. */
+  /** An operation that failed or could not be executed. */
   | { readonly kind: 'operation'; readonly entry: HistoryEntry }
-  /** `users`: those that must be together, and need more than is left; known only where somebody asks. */
+  /**
+   * `users` lists the colocated resources that together exceed the remaining capacity. It is filled only if an
+   * explanation was requested.
+   */
   | { readonly kind: 'capacity'; readonly users: readonly ClusterResource[] }
-  /** So many that `migration-threshold` is reached. */
+  /** The fail count has reached `migration-threshold`. */
   | { readonly kind: 'failures'; readonly resource: ClusterResource };
 
-/** Why nothing may be done with a resource until somebody has looked. */
+/** The reason why a resource is blocked until an administrator intervenes. */
 export type ResourceBlockCause =
   | 'multiple-active'
   | { readonly kind: 'ticket'; readonly id: string }
@@ -167,11 +175,11 @@ export type ScoreColocation = {
   readonly dependent: ClusterResource;
   readonly primary: ClusterResource;
   readonly primaryRole: ResourceStatusRole | undefined;
-  /** Somebody wrote it. */
+  /** Whether the colocation is configured rather than implicit. */
   readonly isExplicit: boolean;
 };
 
-/** Keyed by the node's id. */
+/** Allowed nodes by node ID. */
 export type AllowedNodes = Map<string, AllowedNode>;
 
 export type ResourceVariant = 'primitive' | 'group' | 'clone' | 'bundle';
@@ -186,7 +194,7 @@ export type BundleReplica = {
   readonly ip: ClusterResource | undefined;
   readonly address: string | undefined;
   readonly connection: ClusterResource | undefined;
-  /** The service inside. */
+  /** The bundled resource. */
   inner: ClusterResource | undefined;
   readonly node: ClusterNode | undefined;
 };
@@ -195,76 +203,76 @@ export type TaskFailure = { readonly task: string; readonly onFail: FailedOperat
 
 /** Failures of a resource on one node without a later success. */
 export type UnresolvedFailures = {
-  /** Oldest first. */
+  /** The failures, oldest first. */
   readonly failures: readonly TaskFailure[];
-  /** The hardest of theirs; `ignore` on a node that is to be fenced anyway. */
+  /** The most severe `on-fail` policy of the failures, or `ignore` if the node will be fenced anyway. */
   readonly onFail: FailedOperationOnFail;
-  /** An operation succeeded there before them. */
+  /** Whether an operation succeeded on the node before these failures. */
   readonly isAfterSuccess: boolean;
 };
 
-/** What may be done with a resource: `web_start_0`. */
+/** An operation that can be scheduled for a resource, such as `web_start_0`. */
 export type ResourceOperation = {
   readonly resource: ClusterResource;
   readonly task: string;
   readonly key: string;
-  /** The one that was made before it, of the same resource. */
+  /** The previously created operation of the same resource. */
   readonly older: ResourceOperation | undefined;
-  /** One action for each node it may be done on: the scheduler links and knows them. */
+  /** Linked list of the operation's actions, one per node. The scheduler maintains the list and defines its type. */
   oldestAction: object | undefined;
   newestAction: object | undefined;
 };
 
 export type ClusterResource = {
   readonly id: string;
-  /** As the configuration spells it, without an instance number. */
+  /** The ID in the configuration, without an instance number. */
   readonly xmlId: string;
   readonly variant: ResourceVariant;
   readonly configured: Resource | undefined;
-  /** Of a primitive only. */
+  /** Set only for a primitive. */
   readonly primitive: Primitive | undefined;
   readonly agent: AgentName | undefined;
   readonly parent: ClusterResource | undefined;
   children: readonly ClusterResource[];
-  /** Merged by A1.6.1. */
+  /** Meta-attributes, merged as specified in A1.6.1. */
   readonly meta: ReadonlyMap<string, string>;
-  /** Which instance of a clone. */
+  /** Instance number within a clone. */
   readonly number: number | undefined;
-  /** The id its history was found under. */
+  /** The ID under which the resource's history was found. */
   historyName: string | undefined;
 
   isUnique: boolean;
   isManaged: boolean;
   isMaintenance: boolean;
   isBlocked: boolean;
-  /** What blocked it first. */
+  /** The first cause that blocked the resource. */
   blockCause: ResourceBlockCause | undefined;
   isFailed: boolean;
-  /** Failed, and to be stopped for it. */
+  /** Whether the resource must be stopped because it failed. */
   mustStop: boolean;
-  /** Known from histories only. */
+  /** Whether the resource exists only in the operation history. */
   isRemoved: boolean;
   isRemovedLaunched: boolean;
-  /** A live migration is allowed. */
+  /** Whether live migration is allowed. */
   isMigratable: boolean;
   isStartPending: boolean;
   isReloading: boolean;
-  /** A failure was overlooked as configured: no threshold holds. */
+  /** Whether a failure was ignored as configured. If so, the migration threshold does not apply. */
   isFailureIgnored: boolean;
   isExclusive: boolean;
-  /** Implied by another resource, written by nobody. */
+  /** Whether the resource is implied by another resource rather than configured. */
   readonly isInternal: boolean;
-  /** The connection of a bundle: may be placed apart from its container (A1.8.4). */
+  /** Set for a bundle's connection, which may be placed apart from its container (A1.8.4). */
   isNestingAllowed: boolean;
   readonly isCritical: boolean;
   isNotified: boolean;
-  /** Stop it only where it should not be (multiple-active=stop_unexpected). */
+  /** Whether to stop only the instances on unexpected nodes (`multiple-active=stop_unexpected`). */
   stopsUnexpected: boolean;
 
   readonly requires: ResourceStatusRequirement;
   readonly multipleActive: MultipleActivePolicy;
   role: ResourceStatusRole;
-  /** The role it is to have; only `decideNextRole` changes it. */
+  /** The role after the transition. Change it only through `decideNextRole`. */
   readonly nextRole: ResourceStatusRole;
   priority: number;
   readonly stickiness: number;
@@ -273,29 +281,32 @@ export type ClusterResource = {
   reconnectMs: number;
 
   allowed: AllowedNodes;
-  /** Of a clone: `allowed` as its instances were placed; roles and probes change it. Undefined: nobody asks. */
+  /**
+   * For a clone, a snapshot of `allowed` from when its instances were placed, because role selection and probes
+   * modify `allowed` later. Undefined unless an explanation was requested.
+   */
   placedBy: AllowedNodes | undefined;
   active: readonly ClusterNode[];
-  /** Nodes on which its state is known. */
+  /** Nodes on which the resource's state is known. */
   known: Set<ClusterNode>;
   dangling: readonly ClusterNode[];
-  /** By node, in the order in which the histories are read. */
+  /** One entry per node, in the order in which the histories are read. */
   unresolvedFailures: readonly UnresolvedFailures[];
   partialSource: ClusterNode | undefined;
   partialTarget: ClusterNode | undefined;
-  /** An operation under way, and where. */
+  /** A pending operation and its node. */
   pending: HistoryEntry | undefined;
   pendingNode: ClusterNode | undefined;
-  /** Probes that could not ask. */
+  /** Masked probe failures by node, such as those caused by a missing agent. */
   masked: ReadonlyMap<ClusterNode, HistoryEntry>;
-  /** It was shut down cleanly with its node and is kept for it. */
+  /** The node to which the resource is locked after a clean node shutdown. */
   lockedTo: ClusterNode | undefined;
   lockedSince: number;
 
-  /** The resource that carries it. */
+  /** The resource that hosts this one, such as a virtual machine or container. */
   launcher: ClusterResource | undefined;
   launched: readonly ClusterResource[];
-  /** Of a connection: the node it makes. */
+  /** For a connection resource, its remote or guest node. */
   remoteNode: ClusterNode | undefined;
   utilization: ReadonlyMap<string, number>;
 
@@ -309,28 +320,31 @@ export type ClusterResource = {
   readonly promotedMax: number;
   readonly promotedPerNode: number;
   replicas: readonly BundleReplica[];
-  /** Of a bundle: the clone of what is inside. */
+  /** For a bundle, the clone of the bundled resource. */
   innerClone: ClusterResource | undefined;
 
-  /** The entry as it was when it was assigned; undefined: nowhere. */
+  /** The allowed-node entry at the time of assignment, or undefined if the resource has no node. */
   assigned: AllowedNode | undefined;
   isAssigned: boolean;
-  /** What left it without a node, whatever its scores: no instance it could be with. */
+  /**
+   * The colocation that left the resource without a node regardless of its scores, because there was no matching
+   * instance.
+   */
   refusal: ScoreColocation | undefined;
   isAssigning: boolean;
-  /** Its colocation scores are being merged into a table: coming here again would be a loop. */
+  /** Set while the resource's colocation scores are being merged into a table, to detect loops. */
   isMerging: boolean;
   promotionPriority: number;
-  /** What that was made of, the last change first; undefined: nobody asks. */
+  /** The changes that produced `promotionPriority`, newest first. Undefined unless an explanation was requested. */
   promotionTerms: ScoreTerm | undefined;
 
-  /** The actions of every task: the scheduler links and knows them. */
+  /** Linked list of all actions of the resource. The scheduler maintains the list and defines its type. */
   oldestAction: object | undefined;
   newestAction: object | undefined;
-  /** Made once: its operations, with the names they have should they come to exist. */
+  /** Linked list of the resource's operations. Each is created once and holds the key that its actions will have. */
   newestOperation: ResourceOperation | undefined;
-  /** Read once: its parameters, where no rule has a say in them. */
+  /** Cached instance parameters, if they do not depend on a rule. */
   steadyParameters: ReadonlyMap<string, string> | undefined;
-  /** Read once: the options of its operations, by what is configured or by task and interval. */
+  /** Cached operation options, keyed by the configured operation or by task and interval. */
   operationOptions: Map<OpEntry | string | undefined, ReadonlyMap<string, string>>;
 };

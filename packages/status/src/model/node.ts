@@ -1,10 +1,10 @@
-/** Nodes: made empty, and judged (A4.0.4). */
+/** Creates nodes and checks their availability (A4.0.4). */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterNode } from './node-and-resource.ts';
 
 export type { ClusterNode, NodeFenceCause } from './node-and-resource.ts';
 
-/** Would anything be placed on it at all (A4.0.4)? */
+/** Returns true if the node can run resources (A4.0.4). */
 export function hasAvailableNodeStatus(node: ClusterNode): boolean {
   return (
     node.isOnline && !node.isLeaving && !node.isUnclean && !node.isStandby && !node.isMaintenance

@@ -1,6 +1,6 @@
-/** What may follow from a failure (A2.7.11). */
+/** The `on-fail` policies that a failure can trigger (A2.7.11). */
 
-/** From the mildest to the hardest; of several failures the hardest counts. */
+/** Ordered from least to most severe. If there are several failures, the most severe policy applies. */
 const ON_FAIL = [
   'ignore',
   'demote',

@@ -1,4 +1,4 @@
-/** Resources: made empty, and compared by what they are. */
+/** Creates resources and ranks their roles and variants. */
 import type { ResourceStatusRole, ClusterResource, ResourceVariant } from './node-and-resource.ts';
 
 export type {
@@ -68,23 +68,23 @@ export type ResourceTraits = Pick<
   | 'promotedPerNode'
 >;
 
-/** Most lists stay empty: they are one. */
+/** Shared empty list, because most lists stay empty. */
 const NOBODY: readonly never[] = [];
 
-/** Of thousands of resources few have anything in these tables. */
+/** Shared empty map, because few resources have entries in these maps. */
 const NOTHING: ReadonlyMap<never, never> = new Map<never, never>();
-/** Shared until there is something to keep: then the resource gets its own. */
+/** Shared until the first entry is added, at which point the resource gets its own collection. */
 const NOWHERE = new Set<never>();
 const NO_OPTIONS: ClusterResource['operationOptions'] = new Map();
 
 /**
- * Unassigned, stopped, managed (A1.5.5). Every field by its name: a copy of the traits with more added
- * is several times as slow.
+ * Creates an unassigned, stopped, managed resource (A1.5.5). Each field is listed explicitly because spreading
+ * `traits` is several times slower.
  */
 // eslint-disable-next-line max-lines-per-function -- one literal, see above
 export function newClusterResource(traits: ResourceTraits): ClusterResource {
   return {
-    // What is asked for again and again stands together, as it does in memory.
+    // Frequently accessed fields come first so that they are adjacent in memory.
     variant: traits.variant,
     parent: traits.parent,
     children: NOBODY,

@@ -1,4 +1,4 @@
-/** Recording where a resource is active, and what follows from it (A2.9). */
+/** Records the nodes on which a resource is active and applies the consequences (A2.9). */
 import { INFINITY, MINUS_INFINITY, appendItem } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -36,7 +36,10 @@ export function recordActiveNode(
   if (resource.parent !== undefined) recordActiveNode(cluster, resource.parent, node, false);
 }
 
-/** On how many nodes it is active; nodes that are lost count only where it must be fenced. */
+/**
+ * Returns the number of nodes on which the resource is active. Lost nodes count only if the resource requires
+ * fencing.
+ */
 export function activeNodeCount(resource: ClusterResource): number {
   if (needsFencing(resource)) return resource.active.length;
   return resource.active.filter(({ isOnline, isUnclean }) => isOnline && !isUnclean).length;
@@ -55,14 +58,14 @@ function settleMultiple(cluster: Cluster, resource: ClusterResource): void {
   for (const sibling of parent.children) blockResource(sibling, 'multiple-active');
 }
 
-/** Nothing is done with it any more until somebody has looked. */
+/** Blocks all actions on the resource until an administrator intervenes. */
 export function blockResource(resource: ClusterResource, cause: ResourceBlockCause): void {
   resource.blockCause ??= cause;
   resource.isManaged = false;
   resource.isBlocked = true;
 }
 
-/** A2.9.1. */
+/** Adds the resource's priority to its node and, for a guest node, to the host (A2.9.1). */
 function addNodePriority({ priority, role }: ClusterResource, node: ClusterNode): void {
   if (priority === 0) return;
   const amount = priority + (role === 'Promoted' ? 1 : 0);
@@ -70,7 +73,7 @@ function addNodePriority({ priority, role }: ClusterResource, node: ClusterNode)
   for (const host of node.connection?.launcher?.active ?? []) host.priority += amount;
 }
 
-/** Where it is now, as far as one node can be named (A2.9.2). */
+/** Returns the resource's current node, choosing one if it is active on several (A2.9.2). */
 export function currentNode(resource: ClusterResource): ClusterNode | undefined {
   if (resource.variant === 'bundle') return currentOfBundle(resource);
   const { active, partialSource } = resource;
@@ -95,7 +98,7 @@ function currentOfBundle(bundle: ClusterResource): ClusterNode | undefined {
   return preferred(bundle, [...new Set(containers.flatMap(({ active }) => active))]);
 }
 
-/** A resource whose stop failed for good: nowhere, until somebody looks. */
+/** Bans a resource from `node` because of a failed operation, or from all nodes if `node` is undefined. */
 export function applyHistoryBan(
   cluster: Cluster,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** The tables of allowed nodes (A4.0). */
+/** Manages the allowed-node tables (A4.0). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -12,14 +12,14 @@ import type {
 
 const LIMIT = 1_000_000;
 
-/** A0.5: -INFINITY wins over everything, INFINITY over the rest. */
+/** Adds two scores. -INFINITY overrides any other score, and INFINITY overrides any finite score (A0.5). */
 export function addRawScores(a: number, b: number): number {
   if (a <= -LIMIT || b <= -LIMIT) return -LIMIT;
   if (a >= LIMIT || b >= LIMIT) return LIMIT;
   return Math.min(LIMIT, Math.max(-LIMIT, a + b));
 }
 
-/** `cause`: what the score comes from where it is not the node's own. */
+/** Creates an allowed-node entry. Pass `cause` if the score is not the node's own. */
 export function newAllowedNode(
   node: ClusterNode,
   score: number = node.score,
@@ -33,12 +33,12 @@ export function addAllowedScore(entry: AllowedNode, amount: number, cause: Score
   if (amount !== 0) changeScore(entry, addRawScores(entry.score, amount), amount, cause);
 }
 
-/** Whatever it was. */
+/** Sets the score regardless of its previous value. */
 export function setAllowedScore(entry: AllowedNode, score: number, cause: ScoreCause): void {
   changeScore(entry, score, score, cause);
 }
 
-/** For a score that is gathered as a plain number: it was `before`, and will be `after`. */
+/** Records a change from `before` to `after` for a score that is accumulated as a plain number. */
 export function recordScoreChange(
   entry: Pick<AllowedNode, 'terms'>,
   { before, after }: { readonly before: number; readonly after: number },
@@ -67,7 +67,7 @@ export function copyStatusAllowedNodes(table: AllowedNodes): AllowedNodes {
   return copy;
 }
 
-/** A4.0.3: on every part first, then on the resource itself. */
+/** Adds a score on a node, first to all children and then to the resource itself (A4.0.3). */
 export function addNodeScore(
   resource: ClusterResource,
   node: ClusterNode,
@@ -92,7 +92,7 @@ export function addScoreEverywhere(
   for (const node of nodes) addNodeScore(resource, node, score, cause);
 }
 
-/** A fresh table: nowhere. */
+/** Replaces the resource's table with one that bans all nodes. */
 export function forbidEverywhere(
   { nodes }: Cluster,
   resource: ClusterResource,
@@ -103,7 +103,7 @@ export function forbidEverywhere(
   );
 }
 
-/** What a resource that was just read may begin with (A4.0.2). */
+/** Initializes the allowed nodes of a newly read resource (A4.0.2). */
 export function initStatusAllowedNodes(cluster: Cluster, resource: ClusterResource): void {
   const { isSymmetric } = cluster.options;
   if (!isSymmetric && !isImpliedConnection(resource)) return;

@@ -1,4 +1,4 @@
-/** The numbers, addresses and container options a bundle's elements stand for (A1.8.1, B10.2). */
+/** Derives the counts, addresses and container options from a bundle's configuration (A1.8.1, B10.2). */
 import { type Bundle, cibBundleCounts, childElements } from '@holdfast/cib';
 
 export type BundleParts = {
@@ -32,7 +32,7 @@ export function bundlePartsOf(bundle: Bundle): BundleParts {
   };
 }
 
-/** The daemon inside, its key and its log, where they are installed everywhere. */
+/** Standard paths of the remote daemon in the container, its authentication key and its logs. */
 const REMOTED = '/usr/sbin/pacemaker-remoted';
 const AUTHKEY = '/etc/pacemaker/authkey';
 const LOGS = '/var/log/pacemaker/bundles';
@@ -127,7 +127,7 @@ function hostEntries({ id }: Bundle, parts: BundleParts): string {
     .join('');
 }
 
-/** The address `step` after `start`; the last part goes from 254 to 1 of the next. */
+/** Returns the address `step` positions after `start`. The last octet wraps from 254 to 1 and increments the third. */
 function addressAt(start: string, step: number): string {
   const parts = start.split('.').map(Number);
   const [a = 0, b = 0] = parts;

@@ -1,4 +1,4 @@
-/** Bundles: what a container per replica, its address and its connection imply (A1.8, B10.2). */
+/** Expands a bundle into the container, IP address and connection resources of each replica (A1.8, B10.2). */
 import { MINUS_INFINITY, appendItem } from '@holdfast/base';
 import { type Bundle, type Clone, type NvSet, type OpEntry, type Primitive } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -9,7 +9,7 @@ import { addImpliedNode } from './node-entries.ts';
 import { type ResourceStatusContext, registerResource, traitsOf } from './resource-base.ts';
 import { everyResourcePart, resourceStatusMetaOf } from './meta-attributes.ts';
 
-/** Reads one part: a clone, or a primitive. */
+/** Reads one part of a bundle, which is a clone or a primitive. */
 type ReadPart = (
   cluster: Cluster,
   resource: Clone | Primitive,
@@ -187,7 +187,7 @@ function addPart(
   return part;
 }
 
-/** A primitive nobody wrote. */
+/** Creates the definition of an implicit primitive. */
 export function impliedPrimitive(id: string, type: string): Primitive {
   return {
     kind: 'primitive',

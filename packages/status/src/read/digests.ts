@@ -1,4 +1,4 @@
-/** Digests of parameters, and what their difference from the recorded ones means (B3). */
+/** Computes parameter digests and compares them with the recorded ones (B3). */
 import { md5 } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -22,7 +22,7 @@ function escapeValue(text: string): string {
 
 const digestOf = new Map<string, string>();
 
-/** B3.1.3, B3.1.4: MD5 of the parameters, written as one element, names in byte order. */
+/** Returns the MD5 of the parameters, serialized as one XML element with names in byte order (B3.1.3, B3.1.4). */
 export function digestOfParameters(values: ReadonlyMap<string, string>): string {
   const names = [...values.keys()].sort();
   const pairs = names.map((name) => ` ${name}="${escapeValue(values.get(name) ?? '')}"`);
@@ -43,7 +43,7 @@ type Digests = {
   readonly hasOwn: boolean;
 };
 
-/** The digests `entry` would have been filed with today. */
+/** Returns the digests that `entry` would have with the current configuration. */
 export function operationDigestsFor(
   cluster: Cluster,
   resource: ClusterResource,
@@ -63,7 +63,7 @@ export function operationDigestsFor(
   };
 }
 
-/** `op-force-restart` and `op-restart-digest` for a resource that runs with these parameters (B3.2). */
+/** Returns `op-force-restart` and `op-restart-digest` for a resource that runs with these parameters (B3.2). */
 export function historyRestartDigestFor(
   given: Readonly<Record<string, string>>,
   names: readonly string[],
@@ -77,14 +77,14 @@ function words(text: string): readonly string[] {
   return text.split(' ').filter((word) => word !== '');
 }
 
-/** Over the parameters that cannot be changed without a restart (B3.2). */
+/** Returns the digest of the parameters that cannot be changed without a restart (B3.2). */
 function restartDigest(values: ReadonlyMap<string, string>, forced: string | undefined): string {
   if (forced === undefined) return digestOfParameters(values);
   const kept = new Set(words(forced));
   return digestOfParameters(new Map([...values].filter(([name]) => kept.has(name))));
 }
 
-/** Over the parameters that may be shown to everybody (B3.3). */
+/** Returns the digest of the parameters that are not sensitive (B3.3). */
 function secureDigest(
   cluster: Cluster,
   resource: ClusterResource,
@@ -99,7 +99,7 @@ function secureDigest(
   return oldSecureDigest(instanceParameters(cluster, resource, node), resource, dropped);
 }
 
-/** As it was made before feature set 3.16.0. */
+/** Returns the secure digest as computed before feature set 3.16.0. */
 export function oldSecureDigest(
   parameters: ReadonlyMap<string, string>,
   { agent }: ClusterResource,
@@ -122,8 +122,9 @@ export function hasNewSecureDigest(version: string): boolean {
 export type HistoryDigestComparison = 'match' | 'restart' | 'unknown' | 'mismatch';
 
 /**
- * B3.4.2; an expired recurring failure counts as changed, so that it is sent anew (B1.7.7). `first` is
- * the first entry of that operation: it decides whether restart digests are compared at all (B3.4.1).
+ * Compares the recorded digests with the current ones (B3.4.2). An expired failure of a recurring operation counts as
+ * a change, so that the operation is sent again (B1.7.7). `first` is the operation's first entry and determines
+ * whether restart digests are compared at all (B3.4.1).
  */
 export function compareHistoryDigests(
   cluster: Cluster,
@@ -141,7 +142,9 @@ export function compareHistoryDigests(
   return entry.intervalMs === 0 && digests.hasOwn ? 'restart' : 'mismatch';
 }
 
-/** The secure digest is what was recorded: nothing that may be shown has changed (B3.6). */
+/**
+ * Returns true if the secure digest matches the recorded one, so that no non-sensitive parameter has changed (B3.6).
+ */
 export function hasSameSecureDigest(
   cluster: Cluster,
   resource: ClusterResource,

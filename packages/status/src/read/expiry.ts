@@ -1,4 +1,4 @@
-/** Failures so long ago that they are forgotten, and failures of parameters that changed since (A2.7.3). */
+/** Clears failures that have expired or whose parameters have changed since (A2.7.3). */
 import { OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck, resourceStatusNodeKey } from '../model/cluster.ts';
@@ -10,7 +10,7 @@ import { hasUnreachableNodeStatus } from './fencing.ts';
 import { isReachedByHost } from './parameters.ts';
 import { isProbeEntry, type HistoryReading } from './history-reading.ts';
 
-/** Does it count no more? Asks for the fail count to be cleared where that is due. */
+/** Returns true if the failure has expired. Also requests that the fail count be cleared if necessary. */
 export function hasFailureExpired(reading: HistoryReading, entry: HistoryEntry): boolean {
   if (entry.opStatus === OCF_OPERATION_STATUS['not-installed']) return false;
   let isExpired = isPastTimeout(reading, entry);
@@ -27,7 +27,7 @@ export function hasFailureExpired(reading: HistoryReading, entry: HistoryEntry):
   if (!isExpired && isLastFailure(entry)) {
     const { cluster, resource, node } = reading;
     if (isReachedByHost(cluster, resource)) {
-      // Its address is a parameter, and known when its container has a node.
+      // The connection's address is a parameter that is known only after its container has been assigned.
       cluster.findings.push({ kind: 'compare-parameters', resource, node, entry });
     } else if (hasFailedParametersChanged(cluster, resource, node, entry)) {
       reason = 'resource parameters have changed';
@@ -66,7 +66,7 @@ function isPastTimeout({ cluster, resource }: HistoryReading, entry: HistoryEntr
   return !(waits && isUnfenced);
 }
 
-/** Were the parameters others when it failed? */
+/** Returns true if the parameters have changed since the operation failed. */
 export function hasFailedParametersChanged(
   cluster: Cluster,
   resource: ClusterResource,

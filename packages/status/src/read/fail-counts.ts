@@ -1,4 +1,4 @@
-/** How often something failed on a node, and whether that still counts (A2.10). */
+/** Reads the fail count of a resource on a node and determines whether it has expired (A2.10). */
 import { integerPrefix, operationOptionValue, parseCibScore } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -14,7 +14,7 @@ type Tally = { readonly size: number; readonly counts: Counted; readonly lasts: 
 
 const tallies = new WeakMap<ClusterNode, Tally>();
 
-/** The node's attributes by resource, looked through once. */
+/** Returns the node's failure attributes grouped by resource. The result is cached. */
 function tallyOf(node: ClusterNode): Tally {
   const known = tallies.get(node);
   if (known?.size === node.attributes.size) return known;
@@ -35,7 +35,7 @@ function tallyOf(node: ClusterNode): Tally {
 
 const NO_FAILURES: FailCount = { count: 0, last: 0 };
 
-/** Whatever the time: all that is recorded. Times in seconds. */
+/** Returns the recorded fail count, ignoring expiration, and the time of the last failure in seconds. */
 export function rawFailCount(resource: ClusterResource, node: ClusterNode): FailCount {
   const tally = tallyOf(node);
   if (tally.counts.size + tally.lasts.size === 0) return NO_FAILURES;
@@ -54,7 +54,7 @@ export function rawFailCount(resource: ClusterResource, node: ClusterNode): Fail
   return { count, last };
 }
 
-/** What counts now; failures long enough ago do not (A2.10.2). */
+/** Returns the fail count, or 0 if the failures have expired (A2.10.2). */
 export function effectiveFailCount(
   cluster: Cluster,
   resource: ClusterResource,
@@ -73,7 +73,7 @@ export function effectiveFailCount(
   return count;
 }
 
-/** With what it carries: those fail with it (A2.10.3). */
+/** Returns the fail count including the failures of the resources that this one launches (A2.10.3). */
 export function failCountWithLaunched(
   cluster: Cluster,
   resource: ClusterResource,
@@ -87,7 +87,7 @@ export function failCountWithLaunched(
   return count;
 }
 
-/** A failure that is to block until somebody looks never expires (A2.10.1). */
+/** Returns true if an operation with `on-fail=block` has failed. Such a failure never expires (A2.10.1). */
 function hasBlockingFailure(resource: ClusterResource, node: ClusterNode): boolean {
   const blocking = (resource.primitive?.operations ?? []).filter(
     ({ options }) => operationOptionValue('on-fail', options['on-fail']) === 'block',

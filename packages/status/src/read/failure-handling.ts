@@ -1,4 +1,4 @@
-/** What the hardest failure on a node asks for (A2.6.5 d, B1.7.3). */
+/** Applies the most severe `on-fail` policy among a resource's failures on a node (A2.6.5 d, B1.7.3). */
 import { assert, MINUS_INFINITY } from '@holdfast/base';
 import { formatResourceFenceReason } from '../model/fence-reason.ts';
 import type { ClusterResource } from '../model/resource.ts';

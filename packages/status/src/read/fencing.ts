@@ -1,10 +1,13 @@
-/** Marking nodes for fencing, and whether they can be fenced at all (A2.3, B5.1, B5.2). */
+/** Marks nodes for fencing and checks whether they can be fenced (A2.3, B5.1, B5.2). */
 import type { HistoryEntry } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode, NodeFenceCause } from '../model/node.ts';
 import type { ClusterResource } from '../model/resource.ts';
 
-/** Marks a node that is to be fenced; a guest by way of what carries it. True: a fence of its own is due. */
+/**
+ * Marks a node for fencing. A guest node is fenced by recovering its launcher. Returns true if the node needs its own
+ * fencing action.
+ */
 export function markNodeStatusUnclean(node: ClusterNode, cause: NodeFenceCause): boolean {
   node.fenceCause ??= cause;
   const { connection } = node;
@@ -27,7 +30,7 @@ export function markNodeStatusUnclean(node: ClusterNode, cause: NodeFenceCause):
   return true;
 }
 
-/** While the status is read: `node` is to be fenced because of `reason`. */
+/** Records, while the status is being read, that `node` must be fenced because of `reason`. */
 export function addFencingStatusFinding(
   { findings }: Cluster,
   node: ClusterNode,
@@ -40,7 +43,10 @@ export function addFencingStatusFinding(
   }
 }
 
-/** While the status is read: where nobody can stop the resource, the node is to be fenced. */
+/**
+ * Records, while the status is being read, that a resource must be stopped. If the node is unreachable, it is marked
+ * for fencing.
+ */
 export function addStopStatusFinding(
   cluster: Cluster,
   resource: ClusterResource,
@@ -80,7 +86,7 @@ export function canFenceNode(cluster: Cluster, node: ClusterNode): boolean {
   return [...entries].every((entry) => entry.node.isOnline);
 }
 
-/** Is there anything to fence with (A1.3.3)? */
+/** Returns true if a fence device or watchdog is available (A1.3.3). */
 export function isFencingAvailable({ hasFenceDevice, options }: Cluster): boolean {
   return hasFenceDevice || options.hasWatchdog;
 }

@@ -1,4 +1,4 @@
-/** Connections that nobody wrote down, and which resource carries which (A1.9). */
+/** Creates the implicit connections of guest nodes and links resources to their launchers (A1.9). */
 import { appendItem } from '@holdfast/base';
 import { type Primitive } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -7,7 +7,7 @@ import { impliedPrimitive, impliedMonitor, impliedOperation, nvSetOf } from './b
 import { guestNameOf, literalMeta } from './node-entries.ts';
 import { everyResourcePart } from './meta-attributes.ts';
 
-/** A guest's connection follows from the primitive that carries it (A1.9.1). */
+/** Derives the connection resource of each guest node from the primitive that launches it (A1.9.1). */
 export function impliedGuestConnections({ cib }: Cluster): readonly Primitive[] {
   const { resources } = cib.configuration;
   const taken = new Set(resources.map(({ id }) => id));
@@ -54,7 +54,7 @@ function connectionTo(name: string, launcher: Primitive): Primitive {
   };
 }
 
-/** Who is carried by whom (A1.9.2), and which node each connection makes (A1.9.4). */
+/** Links each resource to its launcher (A1.9.2) and each connection to its node (A1.9.4). */
 export function linkLaunchers(cluster: Cluster): void {
   for (const resource of everyResourcePart(cluster.resources)) {
     const carrier = resource.variant === 'primitive' ? resource.meta.get('container') : undefined;
@@ -87,12 +87,12 @@ export function linkRemoteNodeStatus(cluster: Cluster, resource: ClusterResource
   node.attributes.set('#kind', 'container');
 }
 
-/** Has it a node of its own behind it (a connection is one itself)? */
+/** Returns true if the resource is the connection of a remote or guest node. */
 export function hasRemoteNode({ remoteNode }: ClusterResource): boolean {
   return remoteNode !== undefined;
 }
 
-/** The node a launcher's connection makes; undefined where it launches none. */
+/** Returns the guest node connection that this resource launches, or undefined if there is none. */
 export function guestConnectionOf({ launched }: ClusterResource): ClusterResource | undefined {
   return launched.find(hasRemoteNode);
 }

@@ -1,10 +1,10 @@
-/** The health of a node (A4.3). */
+/** Computes the health of a node (A4.3). */
 import { parseCibScore } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
 import { addRawScores } from './allowed-nodes.ts';
 
-/** All attributes that begin with `#health` together; `worst`: 1 green, 0 yellow, -1 red. */
+/** Returns the sum of all attributes that start with `#health`. `worst` is 1 for green, 0 for yellow and -1 for red. */
 export function nodeHealthStatusOf(
   { options }: Cluster,
   node: ClusterNode,

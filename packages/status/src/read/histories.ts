@@ -1,4 +1,4 @@
-/** All histories of one node: roles, failures, and what they ask for (A2.6). */
+/** Reads all resource histories of a node to determine roles, failures and the required recovery (A2.6). */
 import { appendItem } from '@holdfast/base';
 import type { HistoryEntry, CibNodeState, ResourceHistory } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck } from '../model/cluster.ts';
@@ -65,7 +65,7 @@ function readHistory(
   return resource;
 }
 
-/** A2.6.3. */
+/** Reads a shutdown lock, or requests that the history be deleted if the lock has expired (A2.6.3). */
 function readLock(
   cluster: Cluster,
   resource: ClusterResource,
@@ -90,7 +90,7 @@ function readLock(
   resource.lockedSince = shutdownLock;
 }
 
-/** Recurring operations that still run there (B1.7.2). */
+/** Records the recurring operations that are still active on the node (B1.7.2). */
 function noteRecurring(
   { cluster, resource, node }: HistoryReading,
   entries: readonly HistoryEntry[],
@@ -109,7 +109,7 @@ function isRecurring({ intervalMs }: HistoryEntry): boolean {
   return intervalMs > 0;
 }
 
-/** A2.6.5, a to g; A2.6.6. */
+/** Applies the resulting role and failures after a history has been read (A2.6.5, a to g; A2.6.6). */
 function finish(reading: HistoryReading, before: ResourceStatusRole): void {
   const { cluster, resource, node } = reading;
   const isActive = resourceStatusRoleRank(resource.role) > resourceStatusRoleRank('Stopped');
@@ -138,7 +138,7 @@ function finish(reading: HistoryReading, before: ResourceStatusRole): void {
     resource.role = before;
 }
 
-/** A success on this node also resolves earlier failures on others. */
+/** A success on this node also resolves earlier failures on other nodes. */
 function recordUnresolvedFailures({
   resource,
   unresolved,

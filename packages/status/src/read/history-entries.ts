@@ -1,4 +1,4 @@
-/** One recorded operation: what it says of the role, and whether it failed (A2.7). */
+/** Interprets one recorded operation: the role that it implies and whether it failed (A2.7). */
 import { MINUS_INFINITY, OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { isHarderOnFail } from '../model/on-fail.ts';
@@ -32,7 +32,10 @@ const TASKS: ReadonlySet<string> = new Set([
 
 const COULD_NOT_ASK: ReadonlySet<number> = new Set([OCF.notInstalled, OCF.badArgument]);
 
-/** A probe that could not even ask (A2.7.2). */
+/**
+ * Returns true for a probe that could not check the resource because of a missing installation or invalid parameter
+ * (A2.7.2).
+ */
 function isMasked(entry: HistoryEntry): boolean {
   return (
     isProbeEntry(entry) &&
@@ -66,7 +69,7 @@ function isReadable({ id, task, opStatus, rc }: HistoryEntry): boolean {
   return id !== '' && TASKS.has(task) && isStatus && rc >= 0 && rc <= 255;
 }
 
-/** A2.7.6: true where there is nothing more to say of it. */
+/** Handles an expired entry. Returns true if it needs no further processing (A2.7.6). */
 function skipExpired(
   { cluster, resource, node }: HistoryReading,
   entry: HistoryEntry,
@@ -84,7 +87,7 @@ function skipExpired(
   return true;
 }
 
-/** A2.7.8. */
+/** Applies an entry according to its execution status (A2.7.8). */
 function applyStatus(
   reading: HistoryReading,
   entry: HistoryEntry,

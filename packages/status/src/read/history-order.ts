@@ -1,11 +1,11 @@
-/** Which of two recorded operations is the older one (A2.6.4), and which recurring ones still run (B1.7.2). */
+/** Orders recorded operations by age (A2.6.4) and determines which recurring ones are still active (B1.7.2). */
 import { OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { stableMergeSort } from './merge-sort.ts';
 
 /**
- * Below 0: `a` is older. Calls are counted by each node for itself; where an old history does not say
- * of its results where they were, the caller passes `isSameNode`.
+ * Returns a negative number if `a` is older than `b`. Call IDs are comparable only within one node. The caller passes
+ * `isSameNode` for old histories that do not record the node.
  */
 export function compareEntryAge(
   a: HistoryEntry,
@@ -26,7 +26,10 @@ export function compareEntryAge(
   return compareTransitions(a, b);
 }
 
-/** Exactly one of them is under way: it is the newer one, unless its transition is an older one. */
+/**
+ * Compares two entries of which exactly one is pending. The pending entry is newer unless it belongs to an older
+ * transition.
+ */
 function compareTransitions(a: HistoryEntry, b: HistoryEntry): number {
   const [left, right] = [transitionOf(a), transitionOf(b)];
   if (left === undefined || right === undefined) return 0;
@@ -45,13 +48,13 @@ function transitionOf({ transitionKey }: HistoryEntry): Transition | undefined {
   return { number: Number(transition), by };
 }
 
-/** Oldest first. */
+/** Sorts history entries, oldest first. */
 export function sortHistoryEntries(ops: readonly HistoryEntry[]): readonly HistoryEntry[] {
   if (ops.length < 2) return ops;
   return stableMergeSort([...ops].reverse(), compareEntryAge);
 }
 
-/** Where, among operations in order, the last start and the last stop stand; -1: nowhere. */
+/** Returns the indexes of the last start and the last stop in sorted entries, or -1 if there is none. */
 export function lastStartAndStop(entries: readonly HistoryEntry[]): {
   readonly start: number;
   readonly stop: number;

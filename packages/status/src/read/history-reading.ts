@@ -1,4 +1,4 @@
-/** One history being read: what is passed from operation to operation (A2.6.5). */
+/** The state carried from one operation to the next while a history is read (A2.6.5). */
 import type { HistoryEntry, CibNodeState, ResourceHistory } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -19,7 +19,7 @@ export type HistoryReading = {
   hasSuccess: boolean;
 };
 
-/** Earlier failures no longer count, on other nodes either. */
+/** Discards earlier failures, including those on other nodes. */
 export function forgetFailures(reading: HistoryReading): void {
   reading.onFail = 'ignore';
   reading.unresolved = [];
@@ -30,12 +30,12 @@ export function isProbeEntry({ task, intervalMs }: HistoryEntry): boolean {
   return task === 'monitor' && intervalMs === 0;
 }
 
-/** The role of an instance that runs and is not promoted. */
+/** Returns the role of an instance that is running but not promoted. */
 export function activeRole(resource: ClusterResource): ResourceStatusRole {
   return topAncestorOf(resource).isPromotable ? 'Unpromoted' : 'Started';
 }
 
-/** Bans fall on all instances where they have no names of their own. */
+/** Returns the resource that a ban applies to. For an anonymous clone instance, this is the whole clone. */
 export function resourceBannedByHistory(resource: ClusterResource): ClusterResource {
   return resource.isUnique ? resource : topAncestorOf(resource);
 }

@@ -1,4 +1,7 @@
-/** Which resource a history belongs to: instances of clones, and what is no longer configured (A2.6.2, A2.8). */
+/**
+ * Maps a history to its resource, including clone instances and resources that are no longer configured (A2.6.2,
+ * A2.8).
+ */
 import { MINUS_INFINITY } from '@holdfast/base';
 import type { ResourceHistory } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -35,7 +38,7 @@ export function forgetHistoryNameInStatus(cluster: Cluster, resource: ClusterRes
   resource.historyName = undefined;
 }
 
-/** By id, or by the name a history was found under; depth first (A4.2.1). */
+/** Finds a resource by ID or by history name. The first match in depth-first order wins (A4.2.1). */
 export function findResource(cluster: Cluster, name: string): ClusterResource | undefined {
   return cluster.byId.get(name) ?? cluster.byHistoryName.get(name);
 }
@@ -64,7 +67,7 @@ function configuredFor(
 
 type Choice = { candidate?: ClusterResource; free?: ClusterResource; isTwin: boolean };
 
-/** A2.8.2: the one that is there, else the first that is nowhere. */
+/** Chooses the instance that is already on the node, or else the first inactive instance (A2.8.2). */
 function chooseInstance(
   cluster: Cluster,
   clone: ClusterResource,
@@ -83,7 +86,7 @@ function chooseInstance(
   return memberOf(added, base);
 }
 
-/** True: no other instance need be looked at. */
+/** Returns true if the search can stop at this instance. */
 function considerInstance(
   choice: Choice,
   instance: ClusterResource,
@@ -110,7 +113,7 @@ function considerInstance(
   return false;
 }
 
-/** Where an instance is, with all its parts; also where something is under way. */
+/** Returns the nodes on which any part of the instance is active or has a pending operation. */
 function placesOf(instance: ClusterResource): readonly ClusterNode[] {
   const places = new Set<ClusterNode>();
   for (const part of everyResourcePart([instance])) {
@@ -128,7 +131,9 @@ function memberOf(instance: ClusterResource, base: string): ClusterResource | un
   return undefined;
 }
 
-/** On a lost node, what needs no fencing does not take an instance away from those that live. */
+/**
+ * A resource on a lost node that does not require fencing must not use up an instance needed by the surviving nodes.
+ */
 function isSurplus(
   cluster: Cluster,
   clone: ClusterResource,
@@ -140,7 +145,7 @@ function isSurplus(
   return clone.instancesMax !== cluster.nodes.length;
 }
 
-/** What is no longer configured, as its history tells (A2.8.1). */
+/** Creates a resource that is no longer configured from its history (A2.8.1). */
 function removedResource(
   cluster: Cluster,
   { resource: id, agent, container }: ResourceHistory,

@@ -1,7 +1,7 @@
-/** Intervals of operations. */
+/** Parses operation intervals and looks up configured operations. */
 import { type OpEntry, operationOptionValue, parseDurationLeniently } from '@holdfast/cib';
 
-/** In ms; unreadable or missing is 0. */
+/** Returns the interval in milliseconds, or 0 if it is missing or invalid. */
 export function parseIntervalMs(text: string): number {
   return parseDurationLeniently(text) ?? 0;
 }
@@ -10,7 +10,7 @@ export function isOperationDisabled({ options }: OpEntry): boolean {
   return !operationOptionValue('enabled', options['enabled']);
 }
 
-/** The configured operation of that name and interval (B1.4). */
+/** Returns the configured operation with this name and interval (B1.4). */
 export function findConfiguredOperation(
   operations: readonly OpEntry[],
   name: string,

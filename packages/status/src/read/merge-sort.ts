@@ -1,10 +1,13 @@
-/** A stable merge sort whose every comparison is defined: some orders here are not transitive (A0.11). */
+/**
+ * A stable merge sort with a fixed sequence of comparisons, which matters because some orderings here are not
+ * transitive (A0.11).
+ */
 
 type Compare<Item, Context> = (a: Item, b: Item, context: Context) => number;
 
 /**
- * Halves, each sorted, merged taking from the first while it is not greater. Every comparison is given
- * `context`: a function made for one sort would be compiled for it again and again.
+ * Sorts both halves and merges them, preferring the first half on ties. `context` is passed to every comparison
+ * because a closure created for each sort would be recompiled repeatedly.
  */
 export function stableMergeSort<Item>(
   items: readonly Item[],
@@ -31,7 +34,10 @@ type Order<Item, Context> = {
   readonly context: Context;
 };
 
-/** Sorts `items` from `from` to before `to`; `spare` has room for as much, and holds the same there before. */
+/**
+ * Sorts `items` from `from` (inclusive) to `to` (exclusive). `spare` must initially hold the same elements in that
+ * range.
+ */
 function sortRange<Item, Context>(
   order: Order<Item, Context>,
   items: Item[],
@@ -52,7 +58,7 @@ function sortRange<Item, Context>(
   }
 }
 
-/** Before the first that is not less: before its equals (A0.11). */
+/** Inserts an item before the first element that is not less than it, and thus before equal elements (A0.11). */
 export function insertSorted<Item>(
   list: Item[],
   item: Item,

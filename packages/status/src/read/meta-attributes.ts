@@ -1,4 +1,4 @@
-/** What the meta-attributes of a resource mean (A1.6). */
+/** Interprets the meta-attributes of a resource (A1.6). */
 import { INFINITY } from '@holdfast/base';
 import { addMissingValues, metaOption, type Resource, mergeNvSets } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -11,7 +11,10 @@ import { isRemoteAgent, clusterStatusTimeMs } from './node-entries.ts';
 
 export type ResourceStatusMeta = ReadonlyMap<string, string>;
 
-/** A1.6.1: its own, its ancestors', the defaults, then whatever its parent was given. */
+/**
+ * Merges meta-attributes in order of precedence: the resource's own, its ancestors', the defaults, and its parent's
+ * effective values (A1.6.1).
+ */
 export function resourceStatusMetaOf(
   cluster: Cluster,
   resource: Resource,
@@ -36,7 +39,7 @@ export function resourceStatusMetaOf(
   return values;
 }
 
-/** Of clones (A0.7): never below 0. */
+/** Returns a clone's instance limit, which is never negative (A0.7). */
 export function cloneStatusLimitOf(meta: ResourceStatusMeta, name: CountName): number {
   return Math.min(2 ** 31 - 1, Math.max(0, metaOption(meta, name)));
 }
@@ -48,7 +51,7 @@ export function migrationThresholdOf(meta: ResourceStatusMeta): number {
   return value < 0 ? INFINITY : value;
 }
 
-/** A1.6.4. */
+/** Returns the effective value of the `requires` meta-attribute (A1.6.4). */
 export function resourceStatusRequirementOf(
   cluster: Cluster,
   resource: Resource,
@@ -70,7 +73,7 @@ export function needsFencing({ requires }: Pick<ClusterResource, 'requires'>): b
   return requires === 'fencing' || requires === 'unfencing';
 }
 
-/** A1.6.5. */
+/** Sets whether the resource is managed or in maintenance (A1.6.5). */
 export function setManaged({ options }: Cluster, resource: ClusterResource): void {
   resource.isManaged = metaOption(resource.meta, 'is-managed');
   if (metaOption(resource.meta, 'maintenance') || options.isMaintenance) {
@@ -79,7 +82,7 @@ export function setManaged({ options }: Cluster, resource: ClusterResource): voi
   }
 }
 
-/** The outermost ancestor; a bundle does not count (part B: top). */
+/** Returns the outermost ancestor, not counting a bundle ("top" in part B). */
 export function topAncestorOf(resource: ClusterResource): ClusterResource {
   let top = resource;
   while (top.parent !== undefined && top.parent.variant !== 'bundle') top = top.parent;
@@ -91,7 +94,7 @@ export function bundleOf(resource: ClusterResource): ClusterResource | undefined
   return parent ?? (resource.variant === 'bundle' ? resource : undefined);
 }
 
-/** A1.6.3: what `target-role` asks for; undefined: nothing in particular. */
+/** Returns the role that `target-role` requires, or undefined if it imposes no restriction (A1.6.3). */
 export function resourceStatusTargetRole(
   resource: ClusterResource,
 ): ResourceStatusRole | undefined {
@@ -100,13 +103,16 @@ export function resourceStatusTargetRole(
   return role === 'Unpromoted' && topAncestorOf(resource).isPromotable ? role : undefined;
 }
 
-/** Every primitive at or below it, in order. */
+/** Returns all primitives at or below the resource, in order. */
 export function primitivesOf(resource: ClusterResource): readonly ClusterResource[] {
   if (resource.variant === 'primitive' && resource.children.length === 0) return [resource];
   return everyResourcePart([resource]).filter(({ variant }) => variant === 'primitive');
 }
 
-/** Parents before their children; as it is now, whatever changes while they are looked at. */
+/**
+ * Returns the resources and all their descendants, parents first. The result is a snapshot that later changes do not
+ * affect.
+ */
 export function everyResourcePart(
   resources: readonly ClusterResource[],
 ): readonly ClusterResource[] {

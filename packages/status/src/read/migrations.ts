@@ -1,4 +1,7 @@
-/** Live migrations, seen from either end (A2.7.12 to A2.7.14). Every look at the other end is by literal names. */
+/**
+ * Interprets live migrations from the histories of the source and target nodes (A2.7.12 to A2.7.14). The other node
+ * and its history are always looked up by exact name.
+ */
 import { appendItem, OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -13,14 +16,14 @@ const MOVING: ReadonlySet<string> = new Set(['start', 'stop', 'migrate_to', 'mig
 
 type Ends = { readonly source: string; readonly target: string };
 
-/** The other end's histories of the same resource; names as they are written. */
+/** Returns the histories of a resource on a node, matching both names exactly. */
 function historiesOn(cluster: Cluster, name: string, resource: string): readonly ResourceHistory[] {
   return cluster.cib.status.nodes
     .filter((state) => state.name === name)
     .flatMap(({ history }) => history.filter((each) => each.resource === resource));
 }
 
-/** The only operation for which `test` holds; none where there are several (A2.7.14). */
+/** Returns the only entry that satisfies `test`, or undefined if there are none or several (A2.7.14). */
 function onlyEntry(
   histories: readonly ResourceHistory[],
   test: (entry: HistoryEntry) => boolean,
@@ -29,7 +32,7 @@ function onlyEntry(
   return found.length === 1 ? found[0] : undefined;
 }
 
-/** An operation to compare with, and whether it was on the node whose histories are looked at. */
+/** An entry to compare with, and whether it is from the node whose histories are being searched. */
 type Than = { readonly entry: HistoryEntry; readonly isHere: boolean };
 
 function hasNewerMove(histories: readonly ResourceHistory[], { entry, isHere }: Than): boolean {
@@ -53,12 +56,12 @@ function hasNewerState(histories: readonly ResourceHistory[], than: Than): boole
   return hasNewerMove(histories, than) || isStoppedMonitor(histories, than);
 }
 
-/** The other half of the migration where it is known, else the half at hand. */
+/** Returns the entry for the other half of the migration if it is known, otherwise the current entry. */
 function latest(there: HistoryEntry | undefined, entry: HistoryEntry): Than {
   return there === undefined ? { entry, isHere: false } : { entry: there, isHere: true };
 }
 
-/** Was it started there, and is that the last that is known of it? */
+/** Returns true if the latest start, stop or migration in these histories is a successful start. */
 function isStartedOn(histories: readonly ResourceHistory[]): boolean {
   const [only, second] = histories;
   if (only === undefined || second !== undefined) return false;
@@ -66,7 +69,7 @@ function isStartedOn(histories: readonly ResourceHistory[]): boolean {
   return last?.task === 'start' && last.rc === OCF.ok && last.opStatus === DONE;
 }
 
-/** No result at all is known there. */
+/** Returns true if these histories contain no completed operation. */
 function isUnknownOn(histories: readonly ResourceHistory[]): boolean {
   return !histories.some(({ ops }) => ops.some(({ rc }) => rc !== OCF.pending));
 }
@@ -82,7 +85,7 @@ function mustRestart(resource: ClusterResource): void {
   resource.isMigratable = false;
 }
 
-/** A2.7.12. */
+/** Applies a successful `migrate_to` (A2.7.12). */
 export function succeededMigrateTo(reading: HistoryReading, entry: HistoryEntry): void {
   const { cluster, resource, node, history } = reading;
   const ends = endsOf(entry);
@@ -95,7 +98,8 @@ export function succeededMigrateTo(reading: HistoryReading, entry: HistoryEntry)
   const here = historiesOn(cluster, ends.source, history.resource);
   const isSourceNewer = hasNewerMove(here, { entry, isHere: true });
   if (from !== undefined && isSourceNewer) return;
-  // What was stopped here afterwards, and runs there by a start of its own, is past this migration.
+  // The migration is obsolete if the resource has since been stopped on the source and started normally on the
+  // target.
   const isTargetNewer =
     hasNewerState(there, latest(from, entry)) || (isSourceNewer && isStartedOn(there));
   if (isSourceNewer && isTargetNewer) return;
@@ -141,7 +145,7 @@ function applyUnfinished(
   if (!isSourceNewer) mustRestart(resource);
 }
 
-/** A2.7.13. */
+/** Applies a failed `migrate_to` (A2.7.13). */
 export function failedMigrateTo(reading: HistoryReading, entry: HistoryEntry): void {
   const { cluster, resource, node, history } = reading;
   const ends = endsOf(entry);
@@ -163,7 +167,7 @@ function isSuccessfulFrom({ source }: Ends): (entry: HistoryEntry) => boolean {
     task === 'migrate_from' && migrateSource === source && rc === OCF.ok && opStatus === DONE;
 }
 
-/** A2.7.14. */
+/** Applies a failed `migrate_from` (A2.7.14). */
 export function failedMigrateFrom(reading: HistoryReading, entry: HistoryEntry): void {
   const { cluster, resource, node, history } = reading;
   const ends = endsOf(entry);

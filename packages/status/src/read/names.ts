@@ -1,6 +1,6 @@
-/** Names of nodes in natural order: `node2` before `node10`. */
+/** Sorts node names in natural order, so that `node2` comes before `node10`. */
 
-/** Natural order: digits by their number, the rest without regard to case (A0.10). */
+/** Compares digit sequences numerically and other characters case-insensitively (A0.10). */
 export function compareNodeNames(a: string, b: string): number {
   const [left, right] = [a.toLowerCase(), b.toLowerCase()];
   let [at, other] = [0, 0];
@@ -17,12 +17,12 @@ export function compareNodeNames(a: string, b: string): number {
   return left.length - at - (right.length - other);
 }
 
-/** Digits; those that are too long to be told apart as numbers are told apart as text. */
+/** Compares two digit sequences. Those too long to distinguish as numbers are compared as text. */
 function compareNumbers(a: string, b: string): number {
   return Number(a) - Number(b) || a.length - b.length || Number(a > b) - Number(a < b);
 }
 
-/** Where the digits end that begin at `from`; `from` where there are none. */
+/** Returns the end index of the digits that start at `from`, or `from` if there are none. */
 function digitsEnd(text: string, from: number): number {
   let at = from;
   while (at < text.length && text.charCodeAt(at) >= 0x30 && text.charCodeAt(at) <= 0x39) at += 1;

@@ -1,4 +1,4 @@
-/** The nodes of the configuration, and those that exist because a resource connects to them (A1.4, A1.9). */
+/** Creates the configured nodes and the nodes implied by connection resources (A1.4, A1.9). */
 import { type EpochMs, epochMs, nodeName } from '@holdfast/base';
 import { integerPrefix, type NodeEntry, type Primitive, mergeNvSets } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -33,7 +33,7 @@ function nodeOf(cluster: Cluster, entry: NodeEntry): ClusterNode {
   return node;
 }
 
-/** An amount of a utilization attribute; what is no number is 0 (A4.11.1). */
+/** Parses a utilization value. A non-numeric value is 0 (A4.11.1). */
 export function utilizationAmount(text: string): number {
   return integerPrefix(text) ?? 0;
 }
@@ -51,7 +51,7 @@ function completeSite({ options }: Cluster, { attributes }: ClusterNode): void {
   if (site !== undefined && !attributes.has('#site-name')) attributes.set('#site-name', site);
 }
 
-/** The list stays in natural order; among equal names the newer comes first. */
+/** Adds a node in natural name order. Among equal names, the newer node comes first. */
 function addNode(cluster: Cluster, node: ClusterNode): void {
   node.isExplained = cluster.isExplained;
   const { nodes, nodeById, nodeByName } = cluster;
@@ -63,8 +63,8 @@ function addNode(cluster: Cluster, node: ClusterNode): void {
 }
 
 /**
- * A node that nobody wrote down: a resource connects to it. A remote node has the attributes that
- * rules and colocations ask for; a guest has its kind alone until the status knows it (A1.4.3).
+ * Adds a node that is not configured but is implied by a connection resource. A remote node gets the attributes that
+ * rules and colocations need. A guest node has only `#kind` until it appears in the status (A1.4.3).
  */
 export function addImpliedNode(
   cluster: Cluster,
@@ -84,7 +84,10 @@ export function addImpliedNode(
   return node;
 }
 
-/** The status knows the node: from now on it has a name to rules and colocations. */
+/**
+ * Adds the built-in attributes to a node that appears in the status, so that rules and colocations can match it by
+ * name.
+ */
 export function describeKnownNode(cluster: Cluster, node: ClusterNode): void {
   const { attributes } = node;
   if (attributes.has('#uname')) return;
@@ -94,7 +97,9 @@ export function describeKnownNode(cluster: Cluster, node: ClusterNode): void {
   attributes.set('#kind', kind);
 }
 
-/** Top-level connections and guests of primitives make nodes before any resource is read (A1.9.1). */
+/**
+ * Creates the nodes for top-level connections and for the guests of primitives, before any resource is read (A1.9.1).
+ */
 export function addImpliedNodes(cluster: Cluster): void {
   for (const resource of cluster.cib.configuration.resources) {
     if (resource.kind === 'primitive' && isRemoteAgent(resource) && resource.id !== '')
@@ -116,7 +121,7 @@ export function isRemoteAgent({ agent }: Pick<Primitive, 'agent'>): boolean {
   return agent.class === 'ocf' && agent.provider === 'pacemaker' && agent.type === 'remote';
 }
 
-/** The literal value, whatever rules say. */
+/** Returns the literal `remote-node` value, ignoring rules. */
 export function guestNameOf({ meta }: Primitive): string | undefined {
   const name = literalMeta(meta, 'remote-node');
   return name === '' ? undefined : name;
@@ -130,7 +135,7 @@ export function literalMeta(meta: Primitive['meta'], wanted: string): string | u
   return undefined;
 }
 
-/** Wall clock in ms, as rules want it. */
+/** Returns the wall-clock time in milliseconds, for rule evaluation. */
 export function clusterStatusTimeMs({ now }: Pick<Cluster, 'now'>): EpochMs {
   return epochMs(now * 1000);
 }

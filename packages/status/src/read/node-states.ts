@@ -1,4 +1,4 @@
-/** What the status says of each node of the cluster itself (A2.2). */
+/** Reads the state of each cluster node from the status section (A2.2). */
 import { MINUS_INFINITY } from '@holdfast/base';
 import { integerPrefix, nodeOption, type CibNodeState, parseBoolean } from '@holdfast/cib';
 import { type Cluster, noteStatusRecheck } from '../model/cluster.ts';
@@ -6,7 +6,7 @@ import type { ClusterNode } from '../model/node.ts';
 import { addFencingStatusFinding } from './fencing.ts';
 import { utilizationAmount, describeKnownNode } from './node-entries.ts';
 
-/** The node a state belongs to, by id, else by name; undefined for one that was removed. */
+/** Returns the node for a state entry, matched by ID or else by name, or undefined if the node was removed. */
 export function nodeOfState(cluster: Cluster, { id, name }: CibNodeState): ClusterNode | undefined {
   return cluster.nodeById.get(id) ?? cluster.nodeByName.get(name.toLowerCase());
 }
@@ -43,7 +43,7 @@ function readState(cluster: Cluster, node: ClusterNode, state: CibNodeState): vo
   }
 }
 
-/** Transient attributes count before permanent ones (A1.4.3). */
+/** Merges the transient attributes, which take precedence over permanent ones (A1.4.3). */
 export function mergeNodeStatusAttributes(node: ClusterNode, state: CibNodeState): void {
   for (const [name, value] of Object.entries(state.transientAttributes)) {
     node.attributes.set(name, value);
@@ -53,7 +53,9 @@ export function mergeNodeStatusAttributes(node: ClusterNode, state: CibNodeState
   }
 }
 
-/** Was its shutdown asked for? (A remote node also leaves with its connection, unasked.) */
+/**
+ * Returns true if a shutdown was requested. A remote node can also leave without a request when its connection stops.
+ */
 export function isShutdownRequested({ attributes }: ClusterNode): boolean {
   const shutdown = attributes.get('shutdown');
   return shutdown !== undefined && shutdown !== '0';
@@ -61,7 +63,7 @@ export function isShutdownRequested({ attributes }: ClusterNode): boolean {
 
 type Presence = { readonly isMember: boolean | undefined; readonly isPeer: boolean };
 
-/** A2.2.4. */
+/** Determines whether a node is online when fencing is disabled (A2.2.4). */
 function withoutFencing(
   cluster: Cluster,
   node: ClusterNode,
@@ -77,7 +79,7 @@ function withoutFencing(
     addFencingStatusFinding(cluster, node, membershipCause('peer is unexpectedly down'));
 }
 
-/** A2.2.5: the first that holds. */
+/** Determines whether a node is online when fencing is enabled. The first matching condition applies (A2.2.5). */
 function withFencing(
   cluster: Cluster,
   node: ClusterNode,
@@ -154,7 +156,7 @@ function setPending(node: ClusterNode): void {
   node.isPending = true;
 }
 
-/** In the ring for too long, and not yet in the cluster. */
+/** Returns true if the node has been in the ring for longer than `node-pending-timeout` without joining the cluster. */
 function isOverdue(
   cluster: Cluster,
   { inClusterSince = 0 }: CibNodeState,

@@ -1,4 +1,4 @@
-/** What a failure of an operation asks for (A2.7.11, B1.6). */
+/** Determines the effective `on-fail` policy of an operation (A2.7.11, B1.6). */
 import { operationOption, operationOptionValue } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { FailedOperationOnFail } from '../model/on-fail.ts';
@@ -22,7 +22,10 @@ export function onFailOf(
   return said === 'fence' && !cluster.options.isFencing ? 'stop' : said;
 }
 
-/** It is to stop, and to start nowhere, until an operator or the reconnect interval says otherwise. */
+/**
+ * Returns true if the resource must stay stopped on all nodes until an administrator intervenes or the reconnect
+ * interval expires.
+ */
 export function staysStopped(
   { reconnectMs }: ClusterResource,
   onFail: FailedOperationOnFail,
@@ -42,7 +45,7 @@ function usualOnFail(
   return 'restart';
 }
 
-/** Of a remote node, not of a guest. */
+/** Returns true for the connection of a remote node, but not that of a guest node. */
 export function isRemoteConnection({ remoteNode, launcher, meta }: ClusterResource): boolean {
   return remoteNode !== undefined && launcher === undefined && !meta.has('container');
 }
@@ -58,7 +61,10 @@ function saidOnFail(
   return word === 'migrate' ? 'ban' : word;
 }
 
-/** `on-fail` of an operation as it is written, if it may stand there (B1.6.1). */
+/**
+ * Returns the configured `on-fail` text of an operation, or undefined if it is unset or not allowed for that
+ * operation (B1.6.1).
+ */
 export function statusOnFailText(
   cluster: Cluster,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** The cluster's options as one calculation uses them (A1.3). */
+/** Reads the cluster options for one calculation (A1.3). */
 import { type EpochMs, MINUS_INFINITY } from '@holdfast/base';
 import {
   type Cib,
@@ -108,7 +108,7 @@ function healthOf(
   }
 }
 
-/** A1.3.1: fencing oneself needs fencing, and that the cluster once had quorum. */
+/** The `fence` policy requires that fencing is enabled and that the cluster has had quorum (A1.3.1). */
 function quorumPolicyOf(
   cib: Cib,
   policy: CibClusterOption<'no-quorum-policy'>,
@@ -119,7 +119,7 @@ function quorumPolicyOf(
   return isFencing && (cib.quorate || hasPanicked) ? 'fence' : 'stop';
 }
 
-/** Asked for anywhere below the resources, or by default, whatever the rules say (A1.3.2). */
+/** Returns true if any resource or the resource defaults provide or require unfencing, ignoring rules (A1.3.2). */
 export function usesUnfencing({ configuration }: Cib): boolean {
   const asks = (sets: readonly NvSet[]): boolean =>
     sets.some(({ pairs }) =>

@@ -1,4 +1,4 @@
-/** What a success and a failure do to the role that is being read (A2.7.9, A2.7.10). */
+/** Applies a successful or failed operation to the role being determined (A2.7.9, A2.7.10). */
 import { MINUS_INFINITY, OCF } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { isHarderOnFail, type FailedOperationOnFail } from '../model/on-fail.ts';
@@ -71,7 +71,7 @@ function atLeastActive(resource: ClusterResource): void {
     resource.role = activeRole(resource);
 }
 
-/** Earlier failures are past, unless an operator must see to them. */
+/** Clears earlier failures unless they require an administrator's intervention. */
 function forgive(reading: HistoryReading): void {
   switch (reading.onFail) {
     case 'stop':

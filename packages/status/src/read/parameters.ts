@@ -1,4 +1,4 @@
-/** Parameters of a resource for a node, and of one of its operations (A1.10, A2.11, B3.1). */
+/** Computes the parameters of a resource on a node and of its operations (A1.10, A2.11, B3.1). */
 import {
   addMissingValues,
   hasRule,
@@ -15,7 +15,10 @@ import { clusterStatusTimeMs } from './node-entries.ts';
 
 type Values = ReadonlyMap<string, string>;
 
-/** A1.10: its own, then its ancestors'. Without a node, no attribute is defined. */
+/**
+ * Returns the resource's parameters, which take precedence over its ancestors' (A1.10). Without a node, rules see no
+ * node attributes.
+ */
 export function instanceParameters(
   cluster: Cluster,
   resource: ClusterResource,
@@ -36,7 +39,10 @@ export function instanceParameters(
   return values;
 }
 
-/** Is the agent given the same for one operation wherever it runs? Then no rule and no host has a say. */
+/**
+ * Returns true if the operation's parameters are the same on every node, because they depend on neither a rule nor a
+ * host.
+ */
 export function hasSameParametersEverywhere(
   resource: ClusterResource,
   { task, intervalMs }: { readonly task: string; readonly intervalMs: number },
@@ -53,11 +59,14 @@ export function nodeRuleContext(cluster: Cluster, node: ClusterNode | undefined)
 
 type OperationParameters = {
   readonly values: Map<string, string>;
-  /** The operation has parameters of its own. */
+  /** Whether the operation has its own parameters. */
   readonly hasOwn: boolean;
 };
 
-/** What an agent is given for one operation, without what begins with `CRM_meta_` (B3.1.1, B3.1.2). */
+/**
+ * Returns the parameters passed to the agent for one operation, excluding the `CRM_meta_` attributes other than a
+ * recurring operation's timeout (B3.1.1, B3.1.2).
+ */
 export function operationParameters(
   cluster: Cluster,
   resource: ClusterResource,
@@ -73,7 +82,8 @@ export function operationParameters(
   const own =
     op === undefined ? new Map<string, string>() : ownOperationParameters(cluster, op, node);
   addMissingValues(values, own);
-  // Tracing what runs once restarts nothing; what recurs is sent anew, and with it the wish.
+  // Tracing a one-time operation must not cause a restart. A recurring operation is sent again with the trace
+  // parameters.
   const isOnlyWish = (name: string): boolean => intervalMs === 0 && TRACE.test(name);
   for (const name of [...values.keys()])
     if (isHidden(name) || isOnlyWish(name)) values.delete(name);
@@ -94,7 +104,7 @@ export function ownOperationParameters(
     : mergeNvSets(instance);
 }
 
-/** How an agent is asked to write down what it does. */
+/** The parameters that enable agent tracing. */
 const TRACE = /^trace_(ra|dir|file)$/;
 
 const HIDDEN: ReadonlySet<string> = new Set([
@@ -110,7 +120,7 @@ export function isHidden(name: string): boolean {
   return HIDDEN.has(name) || name.startsWith('CRM_meta_');
 }
 
-/** A bundle's connection without an address of its own is reached at its container's host. */
+/** Returns the address of a bundle connection that has none of its own, which is the name of its container's host. */
 export function addressByHost(cluster: Cluster, resource: ClusterResource): string | undefined {
   if (!isReachedByHost(cluster, resource)) return undefined;
   const container = resource.launcher;
@@ -124,7 +134,7 @@ export function isReachedByHost(cluster: Cluster, resource: ClusterResource): bo
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** The operation's timeout in ms (B1.3.3). */
+/** Returns the operation's timeout in milliseconds (B1.3.3). */
 export function operationTimeoutMs(
   cluster: Cluster,
   resource: ClusterResource,
@@ -135,7 +145,10 @@ export function operationTimeoutMs(
   return ms <= 0 ? DEFAULT_TIMEOUT_MS : Math.min(ms, 2 ** 31 - 1);
 }
 
-/** Options of an operation: attributes of the `<op>`, its meta-attributes, the defaults (B1.3.1). */
+/**
+ * Returns an operation's options in order of precedence: the `<op>` attributes, its meta-attributes, and the defaults
+ * (B1.3.1).
+ */
 export function operationOptionsOf(
   cluster: Cluster,
   resource: ClusterResource,
@@ -145,7 +158,7 @@ export function operationOptionsOf(
   const op = findConfiguredOperation(resource.primitive?.operations ?? [], task, intervalMs);
   const { options } = cluster.defaults;
   if (op === undefined && options !== undefined) return options;
-  // Rules of the defaults may ask for the task.
+  // Rules in the defaults may depend on the task.
   const key = options === undefined ? `${task} ${intervalMs}` : op;
   const known = resource.operationOptions.get(key);
   if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-/** From a CIB to nodes and resources as they stand: A0.1 up to the constraints. */
+/** Builds the current state of nodes and resources from a CIB. This covers the steps of A0.1 before the constraints. */
 import type { EpochMs } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
@@ -61,7 +61,7 @@ function byPriority(a: ClusterResource, b: ClusterResource): number {
   return b.priority - a.priority;
 }
 
-/** A2.1. */
+/** Reads the node states and resource histories from the status section (A2.1). */
 function readStatus(cluster: Cluster): void {
   readNodeStates(cluster);
   const { nodes } = cluster.cib.status;
@@ -76,7 +76,7 @@ function readStatus(cluster: Cluster): void {
   }
 }
 
-/** True: at least one more node was read. */
+/** Reads the histories of all eligible nodes. Returns true if at least one new node was read. */
 function readPass(
   cluster: Cluster,
   isEligible: (cluster: Cluster, node: ClusterNode) => boolean,

@@ -1,4 +1,4 @@
-/** From exit code and status as recorded to what they mean here (A2.7.4). */
+/** Maps the recorded exit code and execution status to their effective values (A2.7.4). */
 import { OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry } from '@holdfast/cib';
 import { forgetFailures, isProbeEntry, type HistoryReading } from './history-reading.ts';
@@ -8,13 +8,13 @@ const DONE = OCF_OPERATION_STATUS.done;
 const ERROR = OCF_OPERATION_STATUS.error;
 const HARD_ERROR = OCF_OPERATION_STATUS['hard-error'];
 
-/** 190 and 191 are 0 and 8 with a complaint. */
+/** Exit codes 190 and 191 are the degraded forms of 0 and 8. */
 const DEGRADED: ReadonlyMap<number, number> = new Map([
   [OCF.degraded, OCF.ok],
   [OCF.promotedDegraded, OCF.promoted],
 ]);
 
-/** It did what it should, and complains. */
+/** Returns true if the operation succeeded but reported a degraded state. */
 export function isDegraded({ rc }: HistoryEntry): boolean {
   return DEGRADED.has(rc);
 }
@@ -22,7 +22,7 @@ export function isDegraded({ rc }: HistoryEntry): boolean {
 type Remapped = {
   readonly status: number;
   readonly rc: number;
-  /** No retry on this node will help. */
+  /** Whether this is a hard error, which a retry on the same node cannot fix. */
   readonly isHard: boolean;
 };
 
@@ -56,7 +56,7 @@ type Found = {
   readonly isExpected: boolean;
 };
 
-/** Exit codes that tell in which role it was found. */
+/** Handles the exit codes that indicate the resource's role. */
 function byCode(reading: HistoryReading, entry: HistoryEntry, found: Found): Remapped {
   const { rc, status, isExpired, isExpected } = found;
   const { resource } = reading;
@@ -81,7 +81,7 @@ function byCode(reading: HistoryReading, entry: HistoryEntry, found: Found): Rem
   }
 }
 
-/** Exit codes that tell whether another try can help. */
+/** Classifies an error exit code as soft, hard or fatal. */
 function byError({ intervalMs }: HistoryEntry, plain: Remapped): Remapped {
   switch (plain.rc) {
     case OCF.notConfigured:

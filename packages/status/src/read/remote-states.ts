@@ -1,4 +1,7 @@
-/** Remote and guest nodes: online when their connection is, whatever the status says (A2.5). */
+/**
+ * Reads the state of remote and guest nodes. They are online if their connection is active, regardless of their
+ * status entry (A2.5).
+ */
 import { nodeOption } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterNode } from '../model/node.ts';
@@ -28,7 +31,7 @@ function readDiscovery({ options }: Cluster, node: ClusterNode): void {
   if (node.kind === 'guest' || options.isFencing) node.isProbed = false;
 }
 
-/** A2.5.1. */
+/** Determines whether a remote or guest node is online from its connection and launcher (A2.5.1). */
 export function determineRemoteOnline(node: ClusterNode): void {
   const { connection } = node;
   if (connection === undefined) {

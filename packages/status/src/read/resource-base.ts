@@ -1,4 +1,4 @@
-/** What every kind of resource has in common when it is read (A1.5, A1.6). */
+/** Reads the properties shared by all resource variants (A1.5, A1.6). */
 import { metaOption, parseBoolean, type Resource } from '@holdfast/cib';
 import type { Cluster } from '../model/cluster.ts';
 import type { ClusterResource, ResourceTraits } from '../model/resource.ts';
@@ -16,7 +16,7 @@ export type ResourceStatusContext = {
   readonly isInternal?: boolean;
 };
 
-/** What every kind has in common; `more` is what is special. */
+/** Returns the traits shared by all resource variants. */
 export function traitsOf(
   cluster: Cluster,
   resource: Resource,
@@ -52,7 +52,7 @@ export function traitsOf(
   };
 }
 
-/** Adds it to the look-ups, and gives it what its meta-attributes say. */
+/** Adds the resource to the lookup table and applies its meta-attributes. */
 export function registerResource(cluster: Cluster, resource: ClusterResource): ClusterResource {
   const { meta } = resource;
   if (!cluster.byId.has(resource.id)) cluster.byId.set(resource.id, resource);

@@ -1,4 +1,4 @@
-/** Configured resources as objects: primitives, groups, clones and their instances (A1.5 to A1.7). */
+/** Builds resource objects from the configuration: primitives, groups, clones and their instances (A1.5 to A1.7). */
 import { appendItem } from '@holdfast/base';
 import type { Clone, Group, Primitive, Resource } from '@holdfast/cib';
 import {
@@ -20,7 +20,7 @@ import { type ResourceStatusContext, registerResource, traitsOf } from './resour
 import { utilizationAmount, isRemoteAgent, clusterStatusTimeMs } from './node-entries.ts';
 import { cloneStatusLimitOf, resourceStatusMetaOf } from './meta-attributes.ts';
 
-/** Undefined for what cannot be used; that was reported when the configuration was read. */
+/** Returns undefined for an unusable resource. The error was already reported when the configuration was read. */
 export function readResourceStatus(
   cluster: Cluster,
   resource: Resource,
@@ -64,7 +64,10 @@ function readPrimitive(
   return resource;
 }
 
-/** A1.9.3: a remote node is tried again after that long; failures are forgotten as soon. */
+/**
+ * Applies `reconnect_interval`, the delay before a remote node is retried. It also becomes the failure timeout
+ * (A1.9.3).
+ */
 function setReconnect(cluster: Cluster, resource: ClusterResource, isConnection: boolean): void {
   if (!isConnection || resource.meta.has('container') || resource.primitive === undefined) return;
   const parameters = mergeNvSets(resource.primitive.instance, {
@@ -126,7 +129,7 @@ function readClone(
   return resource;
 }
 
-/** The next instance (A1.7.4); also used for one too many that a history tells of (A2.8.2). */
+/** Adds the next instance of a clone (A1.7.4). Also used for a surplus instance found in a history (A2.8.2). */
 export function addCloneInstance(
   cluster: Cluster,
   clone: ClusterResource,
@@ -144,7 +147,7 @@ export function markResourceStatusRemoved(resource: ClusterResource): void {
   for (const child of resource.children) markResourceStatusRemoved(child);
 }
 
-/** Only agents of these classes know that there are several of them (A1.7.2). */
+/** Only agents of these classes support globally unique instances (A1.7.2). */
 function canBeUnique({ child }: Clone): boolean {
   const primitives = child.kind === 'group' ? child.members : [child];
   return primitives.every(({ agent }) => agent.class === 'ocf' || agent.class === 'stonith');

@@ -1,6 +1,6 @@
 /**
- * A drill: the device is asked for its list or for the target's status, as it would be in earnest,
- * and nothing is switched. What it proves is the path: agent, network, login, plug.
+ * Fencing drills. A drill queries the device or the target's power status as real fencing would, but switches
+ * nothing. It tests the fencing path: agent, network, login and plug.
  */
 import { instantAfter, milliseconds, type NodeName, redactSecrets } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob } from './job.ts';
@@ -20,7 +20,7 @@ import {
   fenceDeviceTimeoutMs,
 } from '@holdfast/fencing';
 
-/** Drills that may wait at once. */
+/** Maximum number of pending drills. */
 const DRILLS_MAX = 256;
 
 export function beginFencerDrill(
@@ -47,7 +47,7 @@ function find(turn: FencerStepContext, { device }: FencerDrill): FenceDevice | u
   return turn.state.config.devices.find(({ id }) => id === device);
 }
 
-/** Starts what waits, where its device is free. */
+/** Starts the queued drills whose devices are free. */
 export function runFencerDrills(turn: FencerStepContext): void {
   for (const drill of [...turn.state.drills]) {
     const device = find(turn, drill);
@@ -71,7 +71,7 @@ export function runFencerDrills(turn: FencerStepContext): void {
   }
 }
 
-/** True: the call was a drill's. */
+/** Handles the end of a device run. Returns true if the run belonged to a drill. */
 export function onFencerDrillResult(turn: FencerStepContext, ended: DeviceRunEnd): boolean {
   const drill = turn.state.drills.find(({ run }) => run?.call === ended.call);
   if (drill === undefined) return false;
@@ -111,7 +111,7 @@ export function expireFencerDrills(turn: FencerStepContext): void {
   }
 }
 
-/** A fence needs the device: a drill can be repeated, a lost race cannot. */
+/** Aborts the drills that occupy a device needed for fencing. A drill can be repeated, but a lost fence race cannot. */
 export function clearFencerDrills(turn: FencerStepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (job.phase.kind !== 'ready' || device === undefined || !isFenceDeviceBusy(turn.state, device))

@@ -3,7 +3,7 @@ import { type FenceDevice, randomFenceDelay } from '@holdfast/fencing';
 import type { FenceJob } from './job.ts';
 import type { FencerStepContext } from './state.ts';
 
-/** The device's own delay, and once the request's. */
+/** Returns the device's delay plus the request's delay, which is applied only once per job. */
 export function fenceJobDelayMs(
   turn: FencerStepContext,
   job: FenceJob,

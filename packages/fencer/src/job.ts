@@ -1,23 +1,26 @@
 /**
- * One target being fenced.
+ * A job fences one target.
  *
- *   for each level:  for each device: (knows it?) ─> (delay) ─> off ─> status says off ─┐
- *                                       └─ failed, tried often enough: next level, or failed
- *                    all devices off: fenced ─> (reboot) on for each device, a failure is only noted
+ * The levels are tried in order. For each device of a level, the job checks that the device can fence the target,
+ * waits for the delay, sends "off", and confirms that the status is off. If a device fails and its retries are
+ * exhausted, the job moves to the next level, or fails if there is none.
+ *
+ * When all devices of a level are off, the target is fenced. For a reboot, each device is then switched on again; a
+ * failure to do so is only logged.
  */
 import type { CallId, Instant, NodeName } from '@holdfast/base';
 import type { FenceAction, FenceDevice, FenceOrder, DeviceLevel } from '@holdfast/fencing';
 
-/** `list` and `check` only ask whether the device knows the target. */
+/** `list` and `check` only query whether the device can fence the target. */
 export type FenceStep = 'list' | 'check' | 'off' | 'status' | 'on';
 
 export type FenceJobPhase =
-  /** Wants to run a step; the device may be busy. */
+  /** Ready to run a step as soon as the device is free. */
   | { readonly kind: 'ready'; readonly step: FenceStep }
   | { readonly kind: 'delaying'; readonly until: Instant }
-  /** The device took the command, and its status is still on: it is asked again. */
+  /** The device accepted the command but still reports "on". Its status is polled again at `until`. */
   | { readonly kind: 'proving'; readonly until: Instant }
-  /** The target's own watchdog has until then. */
+  /** Waiting for the target's own watchdog to reset it. */
   | { readonly kind: 'watchdog'; readonly until: Instant }
   | {
       readonly kind: 'running';
@@ -25,49 +28,55 @@ export type FenceJobPhase =
       readonly call: CallId;
       readonly killAt: Instant;
     }
-  /** Nobody asks for it any more. */
+  /** The job is no longer needed. */
   | { readonly kind: 'over' };
 
-/** A request that no job answers yet. */
+/** A request that has not been assigned to a job yet. */
 export type QueuedFenceRequest = { readonly id: string; readonly order: FenceOrder };
 
 export type FenceJob = {
   readonly target: NodeName;
   readonly action: FenceAction;
   readonly order: FenceOrder;
-  /** Requests this job answers; empty once they are answered. */
+  /** The requests that this job serves. Empty once they have been answered. */
   ids: string[];
-  /** Those of them that came after the job had begun, and when. */
+  /** The arrival times of the requests that joined after the job started. */
   readonly askedAt: Map<string, Instant>;
-  /** When the first question or command that counts for the proof began; undefined: none has yet. */
+  /**
+   * Start time of the first query or command that counts toward the confirmation, or undefined if there has been
+   * none.
+   */
   provingSince: Instant | undefined;
-  /** The same for questions alone: what was asked of us since is not answered by them. */
+  /**
+   * Like `provingSince`, but for status queries only. These queries do not confirm requests that arrived after this
+   * time.
+   */
   askingSince: Instant | undefined;
-  /** All devices have said "off", and are asked once more for requests that came meanwhile. */
+  /** Whether all devices have reported "off" and are being queried again for requests that arrived in the meantime. */
   isReproving: boolean;
-  /** Requests for something else, or that came after the answer: they get a job of their own. */
+  /** Requests that differ from this job's, or that arrived after its result. They get their own job. */
   later: QueuedFenceRequest[];
   readonly startedAt: Instant;
   levels: readonly DeviceLevel[];
   level: number;
   device: number;
   tries: number;
-  /** All tries of the device's off end by then; undefined: none has begun. */
+  /** The shared deadline for all "off" attempts on the current device, or undefined before the first attempt. */
   triesEnd: Instant | undefined;
-  /** How often the status was asked again after one off. */
+  /** Number of repeated status queries since the last "off". */
   polls: number;
-  /** Devices that may have acted: what is withdrawn now cannot be called back from them. */
+  /** Devices that may already have acted. Withdrawing the request cannot undo that. */
   touched: FenceDevice[];
-  /** Why nobody wants it any more, though a device is at it. */
+  /** The reason if the request was withdrawn while a device was already acting on it. */
   recalled: string | undefined;
-  /** The delay of the request itself was waited out: it counts once. */
+  /** Whether the request's own delay has been applied. It applies only once. */
   hasWaited: boolean;
-  /** A device that was asked turned out to know the target. */
+  /** Whether any device was found to be able to fence the target. */
   isKnown: boolean;
-  /** Why the last try failed, in words; empty for none. */
+  /** The error message of the last failed attempt, or an empty string. */
   lastFailure: string;
   phase: FenceJobPhase;
-  /** What was last told of the progress. */
+  /** The progress that was last reported. */
   told: string;
 };
 
@@ -106,12 +115,12 @@ export function currentFenceDevice(job: FenceJob): FenceDevice | undefined {
   return job.levels[job.level]?.[job.device];
 }
 
-/** Requests that one job may answer together. */
+/** Returns true if one job can serve both requests. */
 export function isSameFenceRequest(a: FenceOrder, b: FenceOrder): boolean {
   return a.target === b.target && a.action === b.action && a.device === b.device;
 }
 
-/** Something the job does may still switch the target off; after the proof, nothing does. */
+/** Returns true if the job may still power off the target, which is no longer the case after the confirmation. */
 export function fencingInFlight(job: FenceJob): boolean {
   return job.action !== 'on' && job.ids.length > 0;
 }

@@ -1,6 +1,7 @@
 /**
- * The fencer: requests in, device runs out, and a proof at the end. Nothing but a device that was
- * asked and answered "off" (or a human who vouches, or a watchdog's time) is a proof.
+ * The fencer: turns fencing requests into device runs, and ends each with a confirmation or a failure. A target
+ * counts as confirmed off only if a device reports "off" when queried, an administrator confirms it, or its watchdog
+ * timeout has elapsed.
  */
 
 import {
@@ -32,7 +33,7 @@ import {
 import { reportFencingProgress } from './view.ts';
 import type { FenceOrder, FencingConfig } from '@holdfast/fencing';
 
-/** Requests one job answers. */
+/** Maximum number of requests per job. */
 const IDS_MAX = 256;
 
 export function fencer(config: FencingConfig, seed: number): FencerState {
@@ -132,12 +133,12 @@ function request(turn: FencerStepContext, id: string, order: FenceOrder): void {
   }
 }
 
-/** The proof was given; what is left is a courtesy. */
+/** Returns true if the target is confirmed off and only the best-effort power-on remains. */
 function isOnlySwitchingOn(job: FenceJob): boolean {
   return job.action === 'reboot' && job.ids.length === 0;
 }
 
-/** An "on" that hangs must not delay the next fencing: after a split, the slower side loses. */
+/** Abandons the power-on. A hung "on" must not delay the next fencing, because after a split the slower side loses. */
 function leaveOff(turn: FencerStepContext, job: FenceJob): void {
   if (job.phase.kind === 'running')
     turn.effects.push({ kind: 'kill-device', call: job.phase.call });
@@ -145,13 +146,13 @@ function leaveOff(turn: FencerStepContext, job: FenceJob): void {
   continueFenceJob(turn, job);
 }
 
-/** Ignores the result of a call that was given up. */
+/** Handles the end of a device run. Results of abandoned calls are ignored. */
 function onResult(turn: FencerStepContext, ended: DeviceRunEnd): void {
   if (onFencerDrillResult(turn, ended)) return;
   for (const job of turn.state.jobs.values()) {
     if (job.phase.kind === 'running' && job.phase.call === ended.call) {
       const { step: run } = job.phase;
-      // A list is read, never told: a star in it could hide the target.
+      // A list is only parsed and never logged, so it is not redacted: masking could hide the target's name.
       const isRead = run === 'list' && ended.code === 0;
       const secrets = isRead ? {} : (currentFenceDevice(job)?.parameters ?? {});
       const output = redactSecrets(ended.output, secrets);
@@ -161,7 +162,7 @@ function onResult(turn: FencerStepContext, ended: DeviceRunEnd): void {
   }
 }
 
-/** A human's word is proof enough for every request to get the target off. */
+/** Handles an administrator's confirmation, which satisfies every request to power off or reboot the target. */
 function confirm(turn: FencerStepContext, target: NodeName): void {
   const job = turn.state.jobs.get(target);
   if (job === undefined) return;
@@ -177,8 +178,8 @@ function confirm(turn: FencerStepContext, target: NodeName): void {
 }
 
 /**
- * Nobody wants the target fenced any more. What has not reached a device ends here; a device that was
- * sent the command cannot be called back: its answer is awaited, and no other device is asked.
+ * Withdraws the requests to fence a target. Requests that have not reached a device end immediately. A command that
+ * was already sent to a device cannot be recalled, so its result is awaited, but no further device is used.
  */
 function withdraw(turn: FencerStepContext, target: NodeName, why: string): void {
   const job = turn.state.jobs.get(target);
@@ -198,7 +199,7 @@ function withdraw(turn: FencerStepContext, target: NodeName, why: string): void 
   continueFenceJob(turn, job);
 }
 
-/** Between two steps: the device that was touched last tells whether the target is off. */
+/** Between two steps, queries the most recently used device to find out whether the target is off. */
 function askOnce(job: FenceJob): void {
   const last = job.touched.at(-1);
   const index = (job.levels[job.level] ?? []).findIndex((device) => device === last);
@@ -212,7 +213,7 @@ function endLater(turn: FencerStepContext, job: FenceJob, why: string): void {
   if (ids.length > 0) turn.effects.push({ kind: 'fence-withdrawn', ids, target: job.target, why });
 }
 
-/** Takes the unanswered requests for `action` out of the target's job; a run for them is killed. */
+/** Removes the unanswered requests for `action` from the target's job, and kills any device run for them. */
 function takeRequests(
   turn: FencerStepContext,
   job: FenceJob,
@@ -230,7 +231,7 @@ function takeRequests(
   return ids;
 }
 
-/** Where the job was taken all its requests, what else was asked of the target comes next. */
+/** If the job has no requests left, removes it and starts the target's queued requests. */
 function continueFenceJob(turn: FencerStepContext, job: FenceJob): void {
   if (job.phase.kind !== 'over') return;
   turn.state.jobs.delete(job.target);

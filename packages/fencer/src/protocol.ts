@@ -1,19 +1,22 @@
-/** Everything that goes into the fencer and comes out of it. */
+/** The fencer's inputs and effects. */
 import type { CallId, NodeName, Note } from '@holdfast/base';
 import type { FenceAgentRun, FenceOrder, FencingConfig, FencerResult } from '@holdfast/fencing';
 
 export type FencerInput =
   | { readonly kind: 'configure'; readonly config: FencingConfig }
-  /** Ask for `target` to be fenced. Equal requests under way are merged; both ids are answered. */
+  /** Requests fencing of `target`. Identical requests in progress are merged, and each ID gets a result. */
   | ({ readonly kind: 'request'; readonly id: string } & FenceOrder)
-  /** Ask each device that can fence `target` whether it would find its plug; nothing is switched. */
+  /** Checks whether the device can find the plug of `target`, without switching anything. */
   | {
       readonly kind: 'drill';
       readonly id: string;
       readonly target: NodeName;
       readonly device: string;
     }
-  /** A device run ended. `code` as fence agents exit: 0 ok (status: on), 2 (status: off), else failed. */
+  /**
+   * A device run has ended. `code` is the fence agent's exit code: 0 for success (status: on), 2 for status off, and
+   * anything else for failure.
+   */
   | {
       readonly kind: 'device-result';
       readonly call: CallId;
@@ -21,11 +24,11 @@ export type FencerInput =
       readonly output: string;
       readonly timedOut: boolean;
     }
-  /** A human vouches that the target is off; pending requests for it end as confirmed by hand. */
+  /** An administrator confirms that the target is off. Its pending requests complete as manually confirmed. */
   | { readonly kind: 'confirm'; readonly target: NodeName; readonly by: string }
   /**
-   * The target was fenced by another node, or has come back: stop fencing it. What was sent to a device
-   * already cannot be called back; its end is awaited.
+   * Stops fencing the target, because another node has fenced it or it has come back. A command that was already sent
+   * to a device cannot be recalled, so its result is awaited.
    */
   | { readonly kind: 'withdraw'; readonly target: NodeName; readonly why: string }
   | { readonly kind: 'tick' };

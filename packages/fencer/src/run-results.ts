@@ -1,4 +1,4 @@
-/** What the end of a device's run, and the times of requests, say about a fence. */
+/** Interprets the results of device runs and the timing of fencing requests. */
 import type { FenceOrder, ProvenBy } from '@holdfast/fencing';
 import type { FenceJob, FenceStep } from './job.ts';
 import type { DeviceRunEnd } from './runs.ts';
@@ -9,13 +9,16 @@ export function noDeviceText({ target, device }: FenceOrder): string {
     : `there is no fence device ${device}`;
 }
 
-/** The exit and the last line of what a device said. */
+/** Describes a run by its exit code and the last line of its output. */
 export function deviceRunText({ failure, code, output }: DeviceRunEnd): string {
   const words = output.trim().split('\n').at(-1) ?? '';
   return failure ?? `exit code ${code}${words === '' ? '' : ` (${words})`}`;
 }
 
-/** What a fence agent's exit means: 0 done (status: on), 2 off (status), anything else failed. */
+/**
+ * Returns the failure message, or undefined if the step succeeded. A fence agent exits with 0 for success (status:
+ * on), 2 for status off, and anything else for failure.
+ */
 export function deviceRunFailure(
   ended: DeviceRunEnd & { readonly step: FenceStep },
 ): string | undefined {
@@ -27,15 +30,15 @@ export function deviceRunFailure(
 }
 
 /**
- * Requests that came after a device was asked: the target may have lived again between its "off" and
- * the order, so that what it said is no proof for them.
+ * Returns the requests that arrived after the status queries began. The target may have come back between the "off"
+ * response and such a request, so that response does not confirm it.
  */
 export function lateRequests(
   { ids, askedAt, askingSince, startedAt }: FenceJob,
   by: ProvenBy,
 ): string[] {
   const since = by === 'watchdog' ? startedAt : askingSince;
-  // Without a question it was a command's success, which counts from its end on.
+  // Without a status query, the confirmation is the command's success, which is valid as of its completion.
   if (since === undefined) return [];
   return ids.filter((id) => (askedAt.get(id) ?? startedAt) > since);
 }

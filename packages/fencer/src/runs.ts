@@ -1,4 +1,4 @@
-/** Runs of fence agents: started when the device is free, ended by an answer or by their time. */
+/** Fence agent runs. A run starts when its device is free, and ends with a result or a timeout. */
 import { instantAfter, type CallId, callId, type Instant, milliseconds } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob, type FenceJobPhase, type FenceStep } from './job.ts';
 import type { FencerState, FencerStepContext } from './state.ts';
@@ -17,11 +17,11 @@ export type DeviceRunEnd = {
   readonly call: CallId;
   readonly code: number;
   readonly output: string;
-  /** Why it says nothing at all. */
+  /** Set if the run produced no result, with the reason. */
   readonly failure: string | undefined;
 };
 
-/** The action that the agent gets: `pcmk_<action>_action`, else the step itself. */
+/** The agent action for each step. `pcmk_<action>_action` overrides it. */
 const ACTIONS: Readonly<Record<FenceStep, string>> = {
   list: 'list',
   check: 'status',
@@ -30,7 +30,7 @@ const ACTIONS: Readonly<Record<FenceStep, string>> = {
   on: 'on',
 };
 
-/** Begins what a job is ready for, if the device is free and its turn has come. */
+/** Starts the job's next step if the device is free and it is the job's turn. */
 export function runNextFenceStep(turn: FencerStepContext, job: FenceJob): void {
   const { phase } = job;
   const device = currentFenceDevice(job);
@@ -49,12 +49,12 @@ export function runNextFenceStep(turn: FencerStepContext, job: FenceJob): void {
   job.phase = { kind: 'running', step: phase.step, call, killAt };
 }
 
-/** The action that the agent gets for a step: SBD gets "reboot" where others get "off". */
+/** Returns the agent action for a step. SBD gets "reboot" instead of "off". */
 function actionOf(job: FenceJob, device: FenceDevice, step: FenceStep): string {
   return step === 'off' ? fenceDeviceOffCommand(device, job.action).action : ACTIONS[step];
 }
 
-/** Tries, and since when the answers count for the proof. */
+/** Counts the attempt, and records the time from which responses count toward the confirmation. */
 function remember(
   { now }: FencerStepContext,
   job: FenceJob,
@@ -71,7 +71,7 @@ function remember(
   if (fenceDeviceOffCommand(device, job.action).worth === 'exit-code') job.provingSince ??= now;
 }
 
-/** It is about to be switched off: what was asked of it before proves nothing any more. */
+/** Records that the device is about to switch off the target, which invalidates earlier status queries. */
 function aimed(job: FenceJob, device: FenceDevice): void {
   if (supportsFenceStatus(device) && !job.touched.includes(device)) job.touched.push(device);
   if (job.device === 0) {
@@ -81,7 +81,7 @@ function aimed(job: FenceJob, device: FenceDevice): void {
   job.isReproving = false;
 }
 
-/** All tries of one off share one time; everything else has its own. */
+/** Returns the deadline of a step. All attempts of one "off" share a timeout; every other step has its own. */
 function endOf(
   turn: FencerStepContext,
   job: FenceJob,
@@ -130,7 +130,7 @@ export function startDeviceRun(
   return call;
 }
 
-/** `pcmk_action_limit`: as many runs at once as the device takes, drills included. */
+/** Returns true if the device has reached its `pcmk_action_limit` of concurrent runs, including drills. */
 export function isFenceDeviceBusy(state: FencerState, device: FenceDevice): boolean {
   const limit = fenceDeviceActionLimit(device);
   if (limit === undefined) return false;
@@ -143,7 +143,7 @@ export function isFenceDeviceBusy(state: FencerState, device: FenceDevice): bool
   return running >= limit;
 }
 
-/** Without `concurrent-fencing` only the oldest job goes on. */
+/** Without `concurrent-fencing`, only the oldest job may proceed. */
 function waitsForOthers(state: FencerState, job: FenceJob): boolean {
   if (state.config.isConcurrent !== false) return false;
   const [oldest] = state.jobs.values();

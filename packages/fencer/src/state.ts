@@ -1,16 +1,16 @@
-/** The fencer's state, and one step of it. */
+/** The fencer's state, and the context of one step. */
 import type { CallId, Instant, NodeName, Prng } from '@holdfast/base';
 import type { FenceJob } from './job.ts';
 import type { FencerEffect } from './protocol.ts';
 import type { FencingConfig } from '@holdfast/fencing';
 
-/** One device being asked whether it would find a target; nothing is switched. */
+/** A check of whether one device can find a target, without switching anything. */
 export type FencerDrill = {
   readonly id: string;
   readonly target: NodeName;
   readonly device: string;
   readonly startedAt: Instant;
-  /** Undefined: it waits for the device. */
+  /** Undefined while the drill is waiting for the device. */
   run: { readonly call: CallId; readonly killAt: Instant } | undefined;
 };
 
@@ -19,15 +19,15 @@ export type FencerState = {
   readonly dice: Prng;
   readonly jobs: Map<NodeName, FenceJob>;
   /**
-   * Devices that were proven off for a target and not switched on again since: of two supplies, the
-   * one that a failed level has cut. They come back with the next reboot that succeeds.
+   * Devices that were confirmed off for a target and have not been switched on since, such as one of two power
+   * supplies that a failed level has cut. They are switched on again after the next successful reboot.
    */
   readonly switchedOff: Map<NodeName, Set<string>>;
   drills: FencerDrill[];
   lastCall: number;
 };
 
-/** One step: the state, the moment, and what comes of it. */
+/** The context of one step: the state, the current time and the resulting effects. */
 export type FencerStepContext = {
   readonly state: FencerState;
   readonly now: Instant;

@@ -1,4 +1,4 @@
-/** One target's way from the request to the proof, step by step; see job.ts for the map. */
+/** The steps that take one target from the request to the confirmation. See job.ts for an overview. */
 import { instantAfter, instant, milliseconds, note } from '@holdfast/base';
 import {
   currentFenceDevice,
@@ -33,10 +33,10 @@ import {
   fenceDeviceTries,
 } from '@holdfast/fencing';
 
-/** Targets at once; a cluster has fewer nodes. */
+/** Maximum number of concurrent targets, which exceeds the number of nodes in any cluster. */
 const JOBS_MAX = 64;
 
-/** How long a status that is still "on" may take to become "off" before the next try. */
+/** Pauses between status queries while the device still reports "on", before the next "off" attempt. */
 const PROVE_PAUSES_MS = [1000, 2000] as const;
 
 export function beginFencing(turn: FencerStepContext, order: FenceOrder, ids: string[]): void {
@@ -60,7 +60,7 @@ export function beginFencing(turn: FencerStepContext, order: FenceOrder, ids: st
   approach(turn, job);
 }
 
-/** Turns to the current device: asks whether it knows the target, where that is not known. */
+/** Moves on to the current device, first checking whether it can fence the target if that is not known. */
 function approach(turn: FencerStepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
@@ -74,7 +74,7 @@ function approach(turn: FencerStepContext, job: FenceJob): void {
   else aim(turn, job, device);
 }
 
-/** The device is the one: waits out its delay, then switches. */
+/** Uses a device that can fence the target: waits for its delay, then sends the command. */
 function aim(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void {
   job.isKnown = true;
   if (job.recalled !== undefined) {
@@ -139,7 +139,7 @@ export function afterFenceStep(
   }
 }
 
-/** The agent says that it has done its part. */
+/** Continues after the agent has reported that the "off" command succeeded. */
 function afterShot(turn: FencerStepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (device === undefined) return;
@@ -148,7 +148,10 @@ function afterShot(turn: FencerStepContext, job: FenceJob): void {
   else proveNextDeviceOff(turn, job, 'device');
 }
 
-/** A device that has no list may still be asked by status; one that does not know it is passed by. */
+/**
+ * Handles a `list` or `check` result. A device without a list may fall back to a status query, and one that cannot
+ * fence the target is skipped.
+ */
 function afterAsking(
   turn: FencerStepContext,
   job: FenceJob,
@@ -169,7 +172,7 @@ function afterAsking(
   else giveUpDevice(turn, job, `it does not recognize ${job.target}: ${deviceRunText(ended)}`);
 }
 
-/** Relays take their time: the status is asked again before the next off. */
+/** Polls the status again before the next "off" attempt, because relays can be slow. */
 function askAgain(turn: FencerStepContext, job: FenceJob, failure: string): void {
   const pause = PROVE_PAUSES_MS[job.polls];
   if (pause === undefined) {
@@ -196,7 +199,10 @@ function tryAgain(turn: FencerStepContext, job: FenceJob, failure: string): void
   giveUpDevice(turn, job, failure);
 }
 
-/** The next level's turn, or the end. An empty failure: the device has nothing to do with it. */
+/**
+ * Moves to the next level, or fails the job if there is none. An empty `failure` means that the device does not apply
+ * to the target.
+ */
 function giveUpDevice(turn: FencerStepContext, job: FenceJob, failure: string): void {
   const device = currentFenceDevice(job);
   if (failure !== '') job.lastFailure = `${device?.id ?? ''}: ${failure}`;
@@ -222,7 +228,10 @@ function giveUpDevice(turn: FencerStepContext, job: FenceJob, failure: string): 
   finishJob(turn, job);
 }
 
-/** One device is proven off: the next of the level, or all are and the target is fenced. */
+/**
+ * Continues after one device is confirmed off. Moves to the level's next device; after the last one, the target is
+ * fenced.
+ */
 export function proveNextDeviceOff(turn: FencerStepContext, job: FenceJob, by: ProvenBy): void {
   if (by === 'device') rememberSwitchedOff(turn, job);
   job.device += 1;
@@ -246,7 +255,7 @@ export function proveNextDeviceOff(turn: FencerStepContext, job: FenceJob, by: P
   else switchOnNextDevice(turn, job, finishJob);
 }
 
-/** All devices of the level are asked once more; nothing is switched while they all say "off". */
+/** Queries all devices of the level again for late requests. Nothing is switched as long as they all report "off". */
 function proveAgain(turn: FencerStepContext, job: FenceJob, late: string[]): void {
   job.ids = late;
   job.device = 0;
@@ -260,14 +269,14 @@ function proveAgain(turn: FencerStepContext, job: FenceJob, late: string[]): voi
   if (first !== undefined) proveOnce(turn, job, first);
 }
 
-/** What cannot be asked has nothing to add. */
+/** Queries the device's status again, or skips the device if it cannot be queried. */
 function proveOnce(turn: FencerStepContext, job: FenceJob, device: FenceDevice): void {
   if (fenceDeviceOffCommand(device, job.action).worth === 'status')
     job.phase = { kind: 'ready', step: 'status' };
   else proveNextDeviceOff(turn, job, 'device');
 }
 
-/** Its watchdog has the whole time once more, from the last of these requests on. */
+/** Waits for the full watchdog timeout again, starting from the last of the late requests. */
 function waitAgain(turn: FencerStepContext, job: FenceJob, late: string[]): void {
   const asked = late.map((id) => job.askedAt.get(id) ?? turn.now);
   const last = instant(Math.max(...asked));
@@ -280,7 +289,7 @@ function waitAgain(turn: FencerStepContext, job: FenceJob, late: string[]): void
   };
 }
 
-/** A recalled order ends: what it has switched off is switched on again. */
+/** Ends a withdrawn job. For a reboot, the devices that it has switched off are switched on again. */
 function withdrawn(turn: FencerStepContext, job: FenceJob): void {
   const { ids, target, recalled = '' } = job;
   turn.effects.push({ kind: 'fence-withdrawn', ids, target, why: recalled });
@@ -291,7 +300,7 @@ function withdrawn(turn: FencerStepContext, job: FenceJob): void {
   else finishJob(turn, job);
 }
 
-/** After the proof, an "on" that fails is only logged, and the next device follows. */
+/** Continues with the next device after an "on". Once the target is confirmed off, a failed "on" is only logged. */
 function afterOn(turn: FencerStepContext, job: FenceJob, failure: string | undefined): void {
   if (failure !== undefined) {
     const device = currentFenceDevice(job)?.id ?? '';
@@ -312,13 +321,15 @@ function completeFencing(turn: FencerStepContext, job: FenceJob, by: ProvenBy): 
   job.device = -1;
 }
 
-/** The job is over; requests that came after its answer get one of their own. */
+/** Removes the finished job, and starts a new one for the requests that arrived after its result. */
 function finishJob(turn: FencerStepContext, job: FenceJob): void {
   turn.state.jobs.delete(job.target);
   startQueuedFenceRequests(turn, job.later);
 }
 
-/** Equal requests become one job; those that differ wait for it, in the order they came. */
+/**
+ * Starts the queued requests. Identical ones are merged into one job, and the others wait for it in order of arrival.
+ */
 export function startQueuedFenceRequests(
   turn: FencerStepContext,
   later: readonly QueuedFenceRequest[],

@@ -1,10 +1,10 @@
-/** After the proof: the devices of the level switch the target on again, one after the other. */
+/** Powers the target back on after the confirmation, using the level's devices one after the other. */
 import { milliseconds } from '@holdfast/base';
 import { currentFenceDevice, type FenceJob } from './job.ts';
 import type { FencerStepContext } from './state.ts';
 import { type FenceDevice, fenceDeviceLeavesTargetOff } from '@holdfast/fencing';
 
-/** Turns to the level's next device that may switch on; without one the job is done. */
+/** Moves to the level's next device that should be switched on, or finishes the job if there is none. */
 export function switchOnNextDevice(
   turn: FencerStepContext,
   job: FenceJob,
@@ -30,8 +30,8 @@ export function switchOnNextDevice(
 }
 
 /**
- * A device whose reboot is off stays off; one whose "on" is unfencing waits for the target to do it
- * itself; one that was never reached has nothing to switch on.
+ * Returns true if a reboot must not switch this device on: its reboot action is "off", its "on" is unfencing that the
+ * target performs itself, or it has not left the target off.
  */
 function isNotFor(job: FenceJob, device: FenceDevice | undefined): boolean {
   if (device === undefined || job.action !== 'reboot') return false;
@@ -43,7 +43,7 @@ function isNotFor(job: FenceJob, device: FenceDevice | undefined): boolean {
   );
 }
 
-/** The current device has just said "off". */
+/** Records that the current device has just reported "off". */
 export function rememberSwitchedOff({ state }: FencerStepContext, job: FenceJob): void {
   const device = currentFenceDevice(job);
   if (
@@ -56,14 +56,14 @@ export function rememberSwitchedOff({ state }: FencerStepContext, job: FenceJob)
   state.switchedOff.set(job.target, cut.add(device.id));
 }
 
-/** The current device has just switched on. */
+/** Records that the current device has just been switched on. */
 export function forgetSwitchedOff({ state }: FencerStepContext, job: FenceJob): void {
   const cut = state.switchedOff.get(job.target);
   cut?.delete(currentFenceDevice(job)?.id ?? '');
   if (cut?.size === 0) state.switchedOff.delete(job.target);
 }
 
-/** To the devices that will be switched on, those that earlier levels or fences have left off. */
+/** Adds the devices that earlier levels or fencing operations left off to those that will be switched on. */
 export function addFencerSwitchedOffDevices({ state }: FencerStepContext, job: FenceJob): void {
   const level = job.levels[job.level] ?? [];
   const cut = state.switchedOff.get(job.target) ?? new Set();

@@ -1,4 +1,4 @@
-/** What the fencer is doing, for status output. */
+/** The fencer's current activity, for status output. */
 import type { Instant, NodeName } from '@holdfast/base';
 import { currentFenceDevice, fencingInFlight, type FenceJob } from './job.ts';
 import type { FencerState, FencerStepContext } from './state.ts';
@@ -65,7 +65,7 @@ function progressOf(job: FenceJob): FencerProgress {
   }
 }
 
-/** Reports what has changed since the last report; `before`: the jobs as this step began. */
+/** Reports the progress that has changed since the last report. `before` holds the jobs at the start of this step. */
 export function reportFencingProgress(
   { state, effects }: FencerStepContext,
   before: ReadonlyMap<NodeName, FenceJob>,

@@ -2,11 +2,11 @@
 import { type Configuration, everyResource } from '@holdfast/cib';
 
 export type ArbitratorPlacement = {
-  /** As written in corosync.conf. */
+  /** The arbitrator's host, as written in corosync.conf. */
   readonly host: string;
   /** The addresses that `host` resolves to, as far as they are known. */
   readonly addresses: readonly string[];
-  /** Each node with every address that is known to be its own. */
+  /** Each node with all its known addresses. */
   readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
 };
 
@@ -29,7 +29,7 @@ export function arbitratorPlacementWarnings(
     return [
       `the arbitrator ${host} runs on node ${node.name}: if that node fails, the arbitrator's vote is lost too and the other nodes lose quorum; ${FIX}`,
     ];
-  // Nodes on loopback addresses share one machine for a test.
+  // Nodes on loopback addresses are a test cluster on one machine.
   const isTest = nodes.every((each) => isLoopback(each.addresses[0] ?? ''));
   return !isTest && [...own].some(isLoopback)
     ? [
@@ -42,7 +42,7 @@ function isLoopback(address: string): boolean {
   return /^(127\.|::1$|::ffff:127\.|localhost$)/.test(address);
 }
 
-/** Finds a floating address, a service or a virtual machine that is the arbitrator. */
+/** Returns the ID of the floating address or virtual machine resource that provides the arbitrator, if any. */
 function resourceOfArbitrator(
   { resources }: Configuration,
   host: string,

@@ -1,4 +1,4 @@
-/** The fencer's configuration, read from the cluster's: `stonith` resources and the topology. */
+/** Reads the fencer's configuration from the cluster's `stonith` resources and fencing topology. */
 import type { NodeName } from '@holdfast/base';
 import {
   clusterOption,
@@ -26,14 +26,14 @@ export function readFencingConfig(configuration: Configuration): FencingConfig {
   };
 }
 
-/** `isDisabled`: its target-role is Stopped, so that it is not to be used. */
+/** A configured fence device. `isDisabled` is set if its target-role is Stopped, in which case it is not used. */
 export type ConfiguredFenceDevice = {
   readonly resource: Primitive;
   readonly device: FenceDevice;
   readonly isDisabled: boolean;
 };
 
-/** Every `stonith` resource, wherever it stands. */
+/** Returns every `stonith` resource, including those in groups, clones and bundles. */
 export function everyFenceDevice(configuration: Configuration): readonly ConfiguredFenceDevice[] {
   return primitivesIn(configuration.resources, [])
     .filter(({ resource }) => resource.agent.class === 'stonith')
@@ -51,7 +51,7 @@ export function everyFenceDevice(configuration: Configuration): readonly Configu
 
 type Placed = { readonly resource: Primitive; readonly parents: readonly Resource[] };
 
-/** Primitives with the collections around them, innermost first. */
+/** Returns the primitives with their enclosing resources, innermost first. */
 function primitivesIn(resources: readonly Resource[], parents: readonly Resource[]): Placed[] {
   return resources.flatMap((resource): Placed[] => {
     const around = [resource, ...parents];
@@ -73,7 +73,7 @@ function readLevel(configuration: Configuration, level: FencingLevel): readonly 
   return targetsOf(configuration, level).map((target) => ({ target, index, devices }));
 }
 
-/** The nodes that a level is for. */
+/** Returns the nodes that a level applies to. */
 function targetsOf({ nodes }: Configuration, { target }: FencingLevel): readonly NodeName[] {
   switch (target.kind) {
     case 'name':
@@ -87,7 +87,7 @@ function targetsOf({ nodes }: Configuration, { target }: FencingLevel): readonly
   }
 }
 
-/** Anywhere in the name and with case, as the reference searches: `^` and `$` pin it down. */
+/** Matches case-sensitively anywhere in the name, as Pacemaker does. Use `^` and `$` to anchor the pattern. */
 function matchesPattern(pattern: string, name: string): boolean {
   const compiled = compilePosixRegex(pattern);
   return compiled !== undefined && searchPattern(compiled, name) !== undefined;

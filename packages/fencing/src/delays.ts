@@ -1,6 +1,6 @@
 /**
- * How long a device waits before it switches a target off. In a cut both sides fence each other, and the
- * side protected by the longer delay survives: so a delay that cannot be read must never become none.
+ * Calculates how long a device waits before it powers off a target. In a split, both sides fence each other and the
+ * side protected by the longer delay survives. An invalid delay must therefore never be treated as zero.
  */
 import {
   type Milliseconds,
@@ -13,10 +13,10 @@ import { parseDurationLeniently } from '@holdfast/cib';
 import { type HostEntry, splitHostEntries } from './host-entries.ts';
 import type { FenceDevice } from './fencer-types.ts';
 
-/** Stands for a delay that was wanted and cannot be read. */
+/** The delay used if the configured one is invalid. */
 export const UNREADABLE_DELAY_MS = milliseconds(60_000);
 
-/** The shortest and the longest wait; `isCapped`: the base was longer than `pcmk_delay_max` allows. */
+/** The shortest and longest delay. `isCapped` is set if the base delay exceeded `pcmk_delay_max`. */
 export type DelayBounds = {
   readonly leastMs: Milliseconds;
   readonly mostMs: Milliseconds;
@@ -25,8 +25,8 @@ export type DelayBounds = {
 };
 
 /**
- * `pcmk_delay_base` (one value, or a map by target), raised by chance up to `pcmk_delay_max`, and never
- * more than that.
+ * Returns the delay range: `pcmk_delay_base` (one value, or a map by target) plus a random amount, up to a total of
+ * `pcmk_delay_max`.
  */
 export function delayBounds({ parameters }: FenceDevice, target: NodeName): DelayBounds {
   const base = readBaseDelay(parameters['pcmk_delay_base'] ?? '0', target);
@@ -45,7 +45,7 @@ type Delay = Pick<DelayBounds, 'isCapped' | 'isUnreadable'> & {
   readonly waitMs: Milliseconds;
 };
 
-/** One draw within the bounds. */
+/** Returns a random delay within the bounds. */
 export function randomFenceDelay(device: FenceDevice, target: NodeName, dice: Prng): Delay {
   const { leastMs, mostMs, isCapped, isUnreadable } = delayBounds(device, target);
   const waitMs =
@@ -54,8 +54,8 @@ export function randomFenceDelay(device: FenceDevice, target: NodeName, dice: Pr
 }
 
 /**
- * `15s`, or `haone:5s;hatwo:2s`, where an entry without a name counts for all others. Undefined: what is
- * meant for the target cannot be told.
+ * Parses `15s` or `haone:5s;hatwo:2s`; an entry without a name applies to all other nodes. Returns undefined if the
+ * target's delay cannot be determined.
  */
 function readBaseDelay(text: string, target: NodeName): Milliseconds | undefined {
   const entries = delayEntries(text);
@@ -66,7 +66,7 @@ function readBaseDelay(text: string, target: NodeName): Milliseconds | undefined
   return common === undefined ? milliseconds(0) : readDelayEntry(common);
 }
 
-/** One value may have a blank in it (`2 min`); entries of a map have a name. */
+/** Splits a delay into entries. A single value may contain a space (`2 min`); map entries have a name. */
 export function delayEntries(text: string): readonly HostEntry[] {
   return /[:=;]/.test(text)
     ? splitHostEntries(text)

@@ -1,18 +1,21 @@
-/** What a fence device's parameters say of one action: how long, how often, and what the agent gets. */
+/** Reads a fence device's settings for one action: its timeout, its retries, and the parameters for the agent. */
 import { type Milliseconds, milliseconds, type NodeName } from '@holdfast/base';
 import { integerPrefix, parseDurationLeniently } from '@holdfast/cib';
 import { fencePlugOf } from './hosts.ts';
 import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 
-/** A reboot is an off here, and with SBD an off a reboot: who set the time of one meant both. */
+/**
+ * Actions that share their timeout setting, because Holdfast performs a reboot as "off", and with SBD an "off" as a
+ * reboot.
+ */
 const SAME_SHOT: Readonly<Record<string, readonly string[]>> = {
   off: ['reboot'],
   reboot: ['off'],
 };
 
 /**
- * `pcmk_<action>_timeout`, else `stonith-timeout`: for all tries of one action together. A time that
- * cannot be read, or is none, counts as not written.
+ * Returns the timeout for all attempts of an action together: `pcmk_<action>_timeout`, or else `stonith-timeout`. An
+ * invalid or zero value is treated as unset.
  */
 export function fenceDeviceTimeoutMs(
   { parameters }: FenceDevice,
@@ -24,41 +27,42 @@ export function fenceDeviceTimeoutMs(
   return written.find((own) => own !== undefined && own > 0) ?? timeoutMs;
 }
 
-/** Tries in all, however many are configured: a request must come to an end. */
+/** Upper limit on attempts regardless of the configuration, so that every request terminates. */
 const TRIES_MAX = 10;
 
-/** How often an action is tried in all: `pcmk_<action>_retries`, 2 unless set. */
+/** Returns the total number of attempts for an action: `pcmk_<action>_retries`, by default 2. */
 export function fenceDeviceTries(device: FenceDevice, action: string): number {
   const tries = integerPrefix(device.parameters[`pcmk_${action}_retries`] ?? '2') ?? 1;
   return Math.min(Math.max(tries, 1), TRIES_MAX);
 }
 
-/** Our agents' words for a password or a user that the device does not take. */
+/** The message with which Holdfast's agents report that the device rejected the user or password. */
 const DENIED = /\blogin denied\b/i;
 
 /**
- * May the same again end otherwise? Not where the login was denied: devices count that, and lock
- * everybody out after a few.
+ * Returns true if a retry could succeed. A denied login is not retried, because devices lock out all users after a
+ * few failures.
  */
 export function isRetryableFencingFailure(failure: string): boolean {
   return !DENIED.test(failure);
 }
 
-/** Runs one device may have at once; undefined: no limit. */
+/** Returns the maximum number of concurrent runs on the device, or undefined if there is no limit. */
 export function fenceDeviceActionLimit(device: FenceDevice): number | undefined {
   const limit = integerPrefix(device.parameters['pcmk_action_limit'] ?? '1') ?? 1;
   return limit < 0 ? undefined : Math.max(1, limit);
 }
 
-/** What the agent gets, and which plug that names. */
+/** The parameters for the agent, and the plug that they select. */
 type AgentInput = {
   readonly plug: string;
   readonly parameters: Readonly<Record<string, string>>;
 };
 
 /**
- * Everything that is not for the fencer itself, and the plug of the target: under the name that
- * `pcmk_host_argument` gives it, unless the device names its plug by itself (other than `dynamic`).
+ * Returns the agent's parameters: all that are not meant for the fencer itself, plus the target's plug under the name
+ * given by `pcmk_host_argument`. If the device already sets that parameter to a value other than `dynamic`, it is
+ * kept.
  */
 export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName): AgentInput {
   const own: Record<string, string> = Object.fromEntries(
@@ -73,7 +77,10 @@ export function fenceDeviceParametersFor(device: FenceDevice, target: NodeName):
   return { plug, parameters: argument === 'none' ? own : { ...own, [argument]: plug } };
 }
 
-/** `delay`: the agent itself waits so long before it switches off; whole seconds, as agents read it. */
+/**
+ * Returns the `delay` parameter, for which the agent itself waits before powering off. Agents read it as whole
+ * seconds.
+ */
 export function fenceAgentDelayMs({ parameters }: FenceDevice): Milliseconds {
   return parseDurationLeniently(parameters['delay']) ?? milliseconds(0);
 }

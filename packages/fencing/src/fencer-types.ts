@@ -1,18 +1,18 @@
-/** Requests to a fencer, its device runs and its results: types shared by all that use them. */
+/** Shared types for the fencer's requests, device runs and results. */
 import type { Instant, Milliseconds, NodeName } from '@holdfast/base';
 
 export type FenceAction = 'off' | 'on' | 'reboot';
 
-/** A `stonith` resource as configured: its agent and everything in its instance attributes. */
+/** A configured `stonith` resource: its agent and its instance attributes. */
 export type FenceDevice = {
   readonly id: string;
-  /** `fence-pdu`, `fence_apc_snmp`: what stands behind `stonith:`. */
+  /** The agent name after `stonith:`, such as `fence-pdu` or `fence_apc_snmp`. */
   readonly agent: string;
-  /** Agent parameters and `pcmk_*`; the fencer takes its own and hands on the rest. */
+  /** Agent parameters and `pcmk_*` options. The fencer consumes its own options and passes on the rest. */
   readonly parameters: Readonly<Record<string, string>>;
   /**
-   * Its "on" is needed before a node may run anything (`provides=unfencing`), and is done by that
-   * node itself: fabric and reservation devices.
+   * Whether a node must run this device's "on" action itself before it may run any resource (`provides=unfencing`).
+   * Used for fabric and reservation devices.
    */
   readonly isUnfencing?: boolean;
 };
@@ -27,66 +27,66 @@ export type FenceLevel = {
 export type FencingConfig = {
   readonly devices: readonly FenceDevice[];
   readonly levels: readonly FenceLevel[];
-  /** `stonith-timeout`: for one device action where the device sets none of its own. */
+  /** `stonith-timeout`: the timeout of a device action, unless the device sets its own. */
   readonly timeoutMs: Milliseconds;
-  /** `concurrent-fencing`: false means one target after the other. True unless set. */
+  /** `concurrent-fencing`: if false, targets are fenced one at a time. Defaults to true. */
   readonly isConcurrent?: boolean;
 };
 
-/** What one request asks for, besides its id. */
+/** The content of a fencing request, without its ID. */
 export type FenceOrder = {
   readonly target: NodeName;
   readonly action: FenceAction;
-  /** Waited out before the first device, on top of its own delay (`priority-fencing-delay`). */
+  /** Delay before the first device, in addition to the device's own (`priority-fencing-delay`). */
   readonly delayMs?: Milliseconds | undefined;
-  /** Only by this device: a drill. */
+  /** Restricts fencing to this device, for a drill. */
   readonly device?: string | undefined;
   /**
-   * The target's own watchdog resets it within this time once it has lost its quorum; undefined: it
-   * is not known to have an armed one, and silence proves nothing.
+   * The time within which the target's own watchdog resets it after it loses quorum. Undefined if the target is not
+   * known to have an armed watchdog, in which case its silence does not confirm that it is off.
    */
   readonly watchdogMs?: Milliseconds | undefined;
   /** The target is not known to watch a shared disk, so SBD devices are tried after all others. */
   readonly isSbdLast?: boolean | undefined;
 };
 
-/** One run of a fence agent: `action` is what goes to stdin, after pcmk_<action>_action. */
+/** One run of a fence agent. `action` is the value sent on stdin, after applying pcmk_<action>_action. */
 export type FenceAgentRun = {
   readonly device: string;
   readonly agent: string;
   readonly action: string;
   readonly target: NodeName;
-  /** The plug or port, from the host map; the target's name where there is none. */
+  /** The plug or port from the host map, or the target's name if the map has none. */
   readonly plug: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly timeoutMs: Milliseconds;
   readonly isDrill?: true;
   /** The shared disks that the target has announced; absent if it has made no announcement. */
   readonly sbdWatched?: readonly SbdDiskId[];
-  /** An SBD agent must not fence the target, for this reason. */
+  /** If set, the reason why an SBD agent must not fence the target. */
   readonly sbdRefusal?: string;
 };
 
-/** `uuid` is null if the disk could not be read, or its header has none. */
+/** Identifies a shared disk. `uuid` is null if the disk could not be read or its header has no UUID. */
 export type SbdDiskId = { readonly path: string; readonly uuid: string | null };
 
-/** Who proved that the target is off. */
+/** The source of the confirmation that the target is off. */
 export type ProvenBy = 'device' | 'human' | 'watchdog';
 
-/** What is being done about one target, for those who look. */
+/** The progress of fencing one target, for status output. */
 export type FencerProgress = {
   readonly phase: 'queued' | 'asking' | 'delaying' | 'running' | 'proving' | 'switching-on';
   readonly device: string;
-  /** One clause: `pdu: off, try 1`. */
+  /** A short description, such as `pdu: off, attempt 1`. */
   readonly words: string;
   readonly until: Instant | undefined;
-  /** This may still switch the target off; false once it is proven off. */
+  /** Whether the operation may still power off the target. False once the target is confirmed off. */
   readonly fencingInFlight: boolean;
 };
 
-/** Results and progress, sent to whoever requested the fence. */
+/** Results and progress reports, sent to the requester. */
 export type FencerResult =
-  /** The target is proven off (and, for reboot, told to come back on: an "on" that fails is only noted). */
+  /** The target is confirmed off. For a reboot it is also powered on again, but a failed "on" is only logged. */
   | {
       readonly kind: 'fenced';
       readonly ids: readonly string[];
@@ -95,33 +95,33 @@ export type FencerResult =
       readonly devices: readonly string[];
       readonly tookMs: Milliseconds;
       readonly by: ProvenBy;
-      /** When the devices were first asked for this proof; undefined: it is not their word. */
+      /** The time of the first device query for this confirmation, or undefined if it did not come from a device. */
       readonly provingSince: Instant | undefined;
     }
-  /** This attempt is over without proof; whether to ask again is the asker's business. */
+  /** The attempt ended without a confirmation. The requester decides whether to retry. */
   | {
       readonly kind: 'fence-failed';
       readonly ids: readonly string[];
       readonly target: NodeName;
       readonly action: FenceAction;
       readonly reason: string;
-      /** No device can fence it at all: asking again helps only when something has changed. */
+      /** Whether no device can fence the target at all, so that a retry is pointless until something changes. */
       readonly isHopeless: boolean;
     }
-  /** Nobody wants it any more, and nothing of it is on its way to a device. */
+  /** The request was withdrawn, and none of its commands is still in flight to a device. */
   | {
       readonly kind: 'fence-withdrawn';
       readonly ids: readonly string[];
       readonly target: NodeName;
       readonly why: string;
     }
-  /** What is done about the target has changed; undefined: nothing is. */
+  /** The progress for the target has changed. Undefined means that nothing is in progress. */
   | {
       readonly kind: 'fence-progress';
       readonly target: NodeName;
       readonly progress: FencerProgress | undefined;
     }
-  /** The end of a drill. `words`: what the device said, or why it is no proof. */
+  /** A drill has ended. `words` is the device's response, or the reason why the drill failed. */
   | {
       readonly kind: 'drilled';
       readonly id: string;

@@ -1,14 +1,14 @@
-/** Lists such as `haone:1;hatwo:2,3`, in which a value belongs to the name of a node. */
+/** Parses lists that map node names to values, such as `haone:1;hatwo:2,3`. */
 
 export type HostEntry = {
-  /** Undefined: the entry is a value for all nodes. */
+  /** The node name, or undefined if the value applies to all nodes. */
   readonly name: string | undefined;
   readonly value: string;
-  /** The value has another `:` or `=` in it that no backslash protects. */
+  /** Whether the value contains another unescaped `:` or `=`. */
   readonly isNested: boolean;
 };
 
-/** Entries parted by `;` or blanks; a backslash takes the next character as it is. */
+/** Splits the text into entries at `;` or whitespace. A backslash escapes the next character. */
 export function splitHostEntries(text: string): readonly HostEntry[] {
   return hideEscaped(text)
     .split(/[;\s]+/)
@@ -21,7 +21,7 @@ export function splitHostEntries(text: string): readonly HostEntry[] {
     });
 }
 
-/** A plane of characters that no text uses: an escaped letter is moved there while the rest is split. */
+/** Start of a private-use Unicode plane. Escaped characters are mapped into it while the text is split. */
 const HIDDEN = 0xf0000;
 
 function hideEscaped(text: string): string {

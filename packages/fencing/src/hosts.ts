@@ -1,6 +1,6 @@
 /**
- * Which nodes a device can fence: by its list or map, by its own answers, or any node. Names of nodes are
- * compared without case, and everything is read as the reference reads it.
+ * Determines which nodes a device can fence: those in its host list or map, those that it reports itself, or any
+ * node. Node names are compared case-insensitively, and all settings are parsed as Pacemaker parses them.
  */
 import { type NodeName, sameNodeName } from '@holdfast/base';
 import type { FenceDevice } from './fencer-types.ts';
@@ -8,15 +8,14 @@ import { type HostEntry, splitHostEntries } from './host-entries.ts';
 import { supportsFenceStatus } from './proof.ts';
 
 /**
- * `yes` and `no` are known from the configuration; `list` and `status` say what the device must be
- * asked first.
+ * `yes` and `no` follow from the configuration; `list` and `status` name the query that the device must answer first.
  */
 export type TargetKnowledge = 'yes' | 'no' | 'list' | 'status';
 
 export const HOST_CHECKS = ['dynamic-list', 'static-list', 'status', 'none'] as const;
 type HostCheck = (typeof HOST_CHECKS)[number];
 
-/** What `pcmk_host_check` says, or what stands for it; undefined: a word that nobody knows. */
+/** Returns the value of `pcmk_host_check` or its default, or undefined if the value is invalid. */
 function hostCheckOf(device: FenceDevice): HostCheck | undefined {
   const { parameters } = device;
   const written = parameters['pcmk_host_check'];
@@ -52,12 +51,12 @@ function isListed({ parameters }: FenceDevice, target: NodeName): boolean {
   return names.some((name) => sameNodeName(name, target));
 }
 
-/** Must a device without a usable list be asked for the target's status instead? */
+/** Returns true if a device without a usable list should be queried for the target's status instead. */
 export function fenceDeviceFallsBackToStatus({ parameters }: FenceDevice): boolean {
   return parameters['pcmk_host_check'] === undefined;
 }
 
-/** Does what `list` printed name the target? `3,hatwo,on` and `hatwo` both do. */
+/** Returns true if the output of `list` names the target, as both `3,hatwo,on` and `hatwo` do. */
 export function isTargetListed(output: string, device: FenceDevice, target: NodeName): boolean {
   const wanted = [target, fencePlugOf(device, target)];
   return output
@@ -65,15 +64,15 @@ export function isTargetListed(output: string, device: FenceDevice, target: Node
     .some((word) => word !== '' && wanted.some((each) => sameNodeName(each, word)));
 }
 
-/** The plug of a target: from the map, else its name. */
+/** Returns the target's plug from the host map, or else its name. */
 export function fencePlugOf({ parameters }: FenceDevice, target: NodeName): string {
   const map = [...parseHostMap(parameters['pcmk_host_map'] ?? '')];
   return map.findLast(([name]) => sameNodeName(name, target))?.[1] ?? target;
 }
 
 /**
- * `haone:1;hatwo:2,3`: pairs parted by `;`, blank or tab; a backslash keeps the next character. What
- * cannot be read as a pair is left out.
+ * Parses a map such as `haone:1;hatwo:2,3`. Pairs are separated by `;`, space or tab, and a backslash escapes the
+ * next character. Entries that are not valid pairs are skipped.
  */
 export function parseHostMap(text: string): ReadonlyMap<string, string> {
   return new Map(
@@ -86,15 +85,15 @@ export function parseHostMap(text: string): ReadonlyMap<string, string> {
 }
 
 /**
- * `haone:1,hatwo:2`: somebody parted the pairs with commas, which part the plugs of one node. Plugs may
- * have a colon themselves (`haone:2:5,2:6`), but then the first has one, too.
+ * Detects pairs that were mistakenly separated by commas, as in `haone:1,hatwo:2`; commas separate the plugs of one
+ * node. Plugs may contain colons themselves (`haone:2:5,2:6`), but then the first plug has one too.
  */
 export function hasCommaJoinedHosts({ name, value, isNested }: HostEntry): boolean {
   const [first = 0, ...others] = value.split(',').map((plug) => plug.split(/[:=]/).length);
   return name !== undefined && isNested && others.some((parts) => parts > first);
 }
 
-/** Names parted by blank, comma or semicolon; of `haone:1` only the name counts. */
+/** Parses names separated by spaces, commas or semicolons. In `haone:1`, only the name is used. */
 export function parseHostList(text: string): readonly string[] {
   return text
     .split(/[\s,;]+/)

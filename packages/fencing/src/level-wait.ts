@@ -1,4 +1,4 @@
-/** How long a fence waits before it switches a node off, and which of two nodes is fenced later than the other. */
+/** Calculates the delay before a node is powered off, and which of two nodes is fenced later. */
 import type { NodeName } from '@holdfast/base';
 import type { Configuration } from '@holdfast/cib';
 import { readFencingConfig } from './configuration.ts';
@@ -9,10 +9,10 @@ import { deviceKnowsTarget } from './hosts.ts';
 import { isManualFenceDevice } from './proof.ts';
 import { fenceLevelsFor, fencePlanFor } from './topology.ts';
 
-/** At least and at most, in ms. */
+/** Minimum and maximum delay in milliseconds. */
 export type FenceWait = { readonly leastMs: number; readonly mostMs: number };
 
-/** From an order to the command at the last device of the level. */
+/** Returns the delay from the request until the command to the level's last device. */
 export function waitOfFenceLevel(level: readonly FenceDevice[], target: NodeName): FenceWait {
   return level.reduce<FenceWait>(
     ({ leastMs, mostMs }, device) => {
@@ -24,14 +24,14 @@ export function waitOfFenceLevel(level: readonly FenceDevice[], target: NodeName
   );
 }
 
-/** Those that switch something off by themselves: a person takes his time. */
+/** Returns the configuration without manual fence devices, whose timing depends on a person. */
 export function withoutManualFencing(config: FencingConfig): FencingConfig {
   return { ...config, devices: config.devices.filter((device) => !isManualFenceDevice(device)) };
 }
 
 /**
- * How much longer a fence of `node` waits than one of `other`, at least, in ms: when the two lose sight of each
- * other, this is the time in which `node` can switch `other` off. 0 and less: both may go down.
+ * Returns the minimum amount in milliseconds by which the fencing delay of `node` exceeds that of `other`. If the two
+ * lose contact, this is the time in which `node` can power off `other`. At 0 or less, both may go down.
  */
 export function fenceHeadStartMs(
   configuration: Configuration,
@@ -42,7 +42,10 @@ export function fenceHeadStartMs(
   return firstWait(fencer, node).leastMs - firstWait(fencer, other).mostMs;
 }
 
-/** Devices that must be asked which nodes they know may be passed over, up to the first that is certain. */
+/**
+ * Returns the delay range of all levels up to the first that can certainly fence the target. Earlier levels must be
+ * queried first, and may be skipped.
+ */
 function firstWait(fencer: FencingConfig, target: NodeName): FenceWait {
   const levels = fencePlanFor(fencer, { target, action: 'off' });
   const isCertain = (level: readonly FenceDevice[]): boolean =>

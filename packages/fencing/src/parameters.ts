@@ -1,13 +1,13 @@
-/** Every parameter that the cluster reads of a fence device, whatever its agent: one table for all. */
+/** The table of all fence device parameters that the cluster itself reads, regardless of the agent. */
 import type { OptionType } from '@holdfast/cib';
 import { HOST_CHECKS } from './hosts.ts';
 import { TRUST_EXIT_CODE } from './proof.ts';
 
 export type FencingParameter = {
   readonly name: string;
-  /** `delay`: a time, or one for each node; `plugs`: a plug for each node; `names`: nodes. */
+  /** `delay` is a duration or one per node, `plugs` is a plug per node, and `names` is a list of nodes. */
   readonly type: OptionType | 'delay' | 'plugs' | 'names';
-  /** As it would be written; empty for none. */
+  /** The default, as it would be written in the configuration, or an empty string. */
   readonly fallback: string;
   readonly meaning: string;
 };
@@ -23,7 +23,7 @@ function parameter(
 
 const ACTIONS = ['reboot', 'off', 'on', 'list', 'monitor', 'status', 'metadata'] as const;
 
-/** `pcmk_*`, and what older configurations put beside them. */
+/** The `pcmk_*` parameters, and legacy parameters found in older configurations. */
 export const FENCING_PARAMETERS: readonly FencingParameter[] = [
   parameter('pcmk_host_list', 'names', '', 'nodes that the device can fence, such as haone hatwo'),
   parameter('pcmk_host_map', 'plugs', '', 'plugs of each node, such as haone:1;hatwo:2,3'),

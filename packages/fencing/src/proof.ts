@@ -1,37 +1,43 @@
-/** What proves that a node is off: which devices can be asked, and whose success is proof enough. */
+/**
+ * Determines how a node is confirmed off: which devices can be queried, and for which a successful command is
+ * sufficient.
+ */
 import { parseBoolean } from '@holdfast/cib';
 import type { FenceAction, FenceDevice } from './fencer-types.ts';
 
 /**
- * What the success of a fence agent is worth.
+ * The meaning of a fence agent's success.
  *
- * - `status`: nothing, until the device itself has said "off".
- * - `exit-code`: it is the proof.
- * - `condition`: it switches nothing; the other devices of its level may go on, and they prove.
- * - `watchdog`: there is no device; the target's own watchdog has its time.
+ * - `status`: confirms nothing until the device itself reports "off".
+ * - `exit-code`: confirms that the target is off.
+ * - `condition`: switches nothing, and only allows the other devices of its level to proceed and confirm.
+ * - `watchdog`: there is no device; the cluster waits for the target's own watchdog.
  */
 export type ProofKind = 'status' | 'exit-code' | 'condition' | 'watchdog';
 
 type KnownAgent = {
-  /** The agent's name with underscores, and without what our own executables are called by. */
+  /** Matches the agent name, with underscores for hyphens and without the prefix of Holdfast's own executables. */
   readonly name: RegExp;
   readonly worth: ProofKind;
-  /** Where a reboot is worth something else: it is one command then, and nothing is switched on after it. */
+  /**
+   * Set if a reboot has a different meaning. The reboot is then a single command, and nothing is switched on
+   * afterward.
+   */
   readonly reboot?: ProofKind;
 };
 
-/** Agents that differ from a power switch with a status. */
+/** Agents that do not behave like a power switch with a status query. */
 const KNOWN_AGENTS: readonly KnownAgent[] = [
   { name: /^fence_heuristics_/, worth: 'condition' },
-  // The target's crashed kernel has sent a message: what ran there has ended.
+  // The target's crash kernel has sent a message, so everything that ran there has stopped.
   { name: /^fence_kdump$/, worth: 'exit-code' },
-  // The message "reset" is over when the disk's message wait is: the node has read it, or its watchdog
-  // has fired. It comes back by itself, and clears the message, so that a later status would say "on".
+  // A "reset" message has taken effect once msgwait has elapsed: the node has read it, or its watchdog has fired. The
+  // node reboots by itself and clears the message, so a later status query would report "on".
   { name: /^(fence_|external\/)sbd$/, worth: 'status', reboot: 'exit-code' },
   { name: /^fence_watchdog$/, worth: 'watchdog' },
 ];
 
-/** Declares that an agent without a status tells the truth by its exit code. */
+/** The parameter that declares the exit code of an agent without a status query to be reliable. */
 export const TRUST_EXIT_CODE = 'pcmk_trust_exit_code';
 
 function knownAgent(agent: string): KnownAgent | undefined {
@@ -45,7 +51,7 @@ export function proofKindOf({ agent, parameters }: FenceDevice): ProofKind {
   return worth === 'status' && isTrusted ? 'exit-code' : worth;
 }
 
-/** The action sent to a device to switch the target off, and what its success proves. */
+/** The action that powers off the target, and the meaning of its success. */
 export type FenceOffCommand = { readonly action: 'off' | 'reboot'; readonly worth: ProofKind };
 
 export function fenceDeviceOffCommand(device: FenceDevice, wanted: FenceAction): FenceOffCommand {
@@ -56,12 +62,15 @@ export function fenceDeviceOffCommand(device: FenceDevice, wanted: FenceAction):
     : { action: 'reboot', worth: reboot };
 }
 
-/** Can the agent tell whether the target is on? Those that are not known here can, or say so by metadata. */
+/**
+ * Returns true if the agent can report the target's power state. Agents not listed here are assumed to, unless their
+ * metadata says otherwise.
+ */
 export function supportsFenceStatus({ agent }: Pick<FenceDevice, 'agent'>): boolean {
   return (knownAgent(agent)?.worth ?? 'status') === 'status';
 }
 
-/** Is the target off afterwards until the same device switches it on again? */
+/** Returns true if the target stays off until the same device switches it on again. */
 export function fenceDeviceLeavesTargetOff(device: FenceDevice, wanted: FenceAction): boolean {
   return supportsFenceStatus(device) && fenceDeviceOffCommand(device, wanted).action === 'off';
 }
@@ -70,20 +79,20 @@ export function isWatchdogFenceDevice({ agent }: Pick<FenceDevice, 'agent'>): bo
   return knownAgent(agent)?.worth === 'watchdog';
 }
 
-/** It stands for a person, and switches nothing by itself. */
+/** Returns true for the manual fence agent, which waits for a person and switches nothing itself. */
 export function isManualFenceDevice({ agent }: Pick<FenceDevice, 'agent'>): boolean {
   return /^fence[-_](holdfast_)?manual$/.test(agent);
 }
 
-/** A message on a shared disk, which takes as long as the disk's message wait. */
+/** Returns true for an SBD agent, which writes a message to a shared disk and waits for the disk's msgwait. */
 export function isSbdFenceDevice({ agent }: Pick<FenceDevice, 'agent'>): boolean {
   return knownAgent(agent)?.reboot !== undefined;
 }
 
-/** Does the level prove anything once all its devices have succeeded? */
+/** Returns true if the success of all the level's devices confirms that the target is off. */
 export function levelProvesOff(level: readonly FenceDevice[]): boolean {
   return level.some((device) => proofKindOf(device) !== 'condition');
 }
 
-/** What an agent's exit means where it was asked for a status. */
+/** The exit codes of an agent's status action. */
 export const FENCE_DEVICE_STATUS_EXIT = { on: 0, off: 2 } as const;

@@ -1,6 +1,6 @@
 /**
- * What each possible cut of the ring leads to: which node fences which, when, and which survives, by the
- * delays in force. So operators know it before a cable fails.
+ * Predicts the outcome of each possible network split from the configured delays: which node fences which, when, and
+ * which survives. Operators can thus know the outcome before a cable fails.
  */
 import { formatDuration, milliseconds, type NodeName } from '@holdfast/base';
 import { fenceDeviceTimeoutMs } from './device.ts';
@@ -12,10 +12,10 @@ export type ForecastFence = {
   readonly by: NodeName;
   readonly target: NodeName;
   readonly devices: readonly string[];
-  /** From the cut to the command at the last device of the first level, in ms. */
+  /** Time in milliseconds from the split until the command to the last device of the first level. */
   readonly leastMs: number;
   readonly mostMs: number;
-  /** How long that device may take. */
+  /** The timeout of the level's devices. */
   readonly timeoutMs: number;
 };
 
@@ -29,22 +29,22 @@ export type RaceCut = {
 
 export type RaceForecast = { readonly cuts: readonly RaceCut[]; readonly notes: readonly string[] };
 
-/** With more nodes than this, only cuts of one node from the others are listed. */
+/** With more nodes than this, only splits that isolate a single node are listed. */
 const NODES_MAX = 6;
-/** Two sides notice a cut, and decide, at times that differ by about so much. */
+/** Approximate difference between the times at which the two sides detect a split and act on it. */
 const SKEW_MS = 3000;
 
-/** What the forecast needs to know of the cluster. */
+/** The cluster properties that the forecast needs. */
 export type RaceCluster = {
   readonly nodes: readonly NodeName[];
   readonly fencer: FencingConfig;
-  /** From a cut to a new membership: token, consensus and a little. */
+  /** Time from a split to the new membership: the token and consensus timeouts plus a small margin. */
   readonly detectMs: number;
-  /** Right after the cut, when all were together before. */
+  /** Returns true if the side has quorum immediately after a split of the full cluster. */
   readonly isQuorate: (side: readonly NodeName[]) => boolean;
-  /** The member of one side that would carry out an order. */
+  /** Returns the member of the side that would execute the request. */
   readonly executorOf: (order: FenceOrder, side: readonly NodeName[]) => NodeName | undefined;
-  /** `priority-fencing-delay`, where it applies to what `side` wants. */
+  /** Returns the `priority-fencing-delay` that applies when `side` fences the target. */
   readonly priorityDelayMs: (target: NodeName, side: readonly NodeName[]) => number;
 };
 
@@ -69,7 +69,7 @@ export function forecastRace(cluster: RaceCluster): RaceForecast {
   return { cuts, notes };
 }
 
-/** Every way to part the nodes in two; the first node is always on the left. */
+/** Returns one side of every possible split into two partitions: the side that contains the first node. */
 function splits(nodes: readonly NodeName[]): readonly (readonly NodeName[])[] {
   if (nodes.length > NODES_MAX) return nodes.map((name) => [name]);
   const [first, ...rest] = nodes;
@@ -138,7 +138,10 @@ function oneSided(
 
 type Side = readonly [readonly NodeName[], readonly (ForecastFence | undefined)[]];
 
-/** Both sides may fence: the one that is certainly later loses, if the other's device is quick enough. */
+/**
+ * Judges a split in which both sides may fence. The side that is certain to act later loses, provided that the other
+ * side's device is fast enough.
+ */
 function duel(left: Side, right: Side): Verdict {
   const [a, shotsA] = left;
   const [b, shotsB] = right;

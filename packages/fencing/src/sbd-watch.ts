@@ -1,11 +1,13 @@
 /**
  * Decides whether a message on shared disks reaches a node.
  *
- * An SBD agent reports success when msgwait has passed, whether or not anything reads the slot. That is
- * proof only if the target cannot keep its watchdog fed without seeing the message. So every member
- * announces the disks it watches, and a device is used only if each set of disks that keeps the target
- * alive contains one that the agent has written. Disks are identified by the UUID in their header,
- * because the same path can lead to different disks on two hosts, and different paths to the same disk.
+ * An SBD agent reports success when msgwait has passed, whether or not anything reads the slot. That confirms the
+ * fencing only if the target cannot keep feeding its watchdog without seeing the message. Every member therefore
+ * announces the disks that it watches, and a device is used only if each set of disks that keeps the target alive
+ * contains one that the agent has written.
+ *
+ * Disks are identified by the UUID in their header, because the same path can lead to different disks on two hosts,
+ * and different paths to the same disk.
  */
 import { type NodeName, sameNodeName } from '@holdfast/base';
 import { sbdDisksToRead, sbdDisksToWrite, splitWatchdogDisks } from '@holdfast/watchdog';
@@ -17,11 +19,11 @@ import { fencePlanFor } from './topology.ts';
 /** The shared disks as one node found them when its daemon started. */
 export type SbdAnnouncement = {
   readonly watched: readonly SbdDiskId[];
-  /** Other paths that its fence devices named. */
+  /** Other disks that its fence devices refer to. */
   readonly named: readonly SbdDiskId[];
 };
 
-/** Returns the disks that the parameters name; an empty list stands for the executing node's own. */
+/** Returns the disks that the parameters name. An empty list means the executing node's own disks. */
 export function sbdDevicePaths(parameters: Readonly<Record<string, string>>): readonly string[] {
   const { devices, device, sbd_device: legacy } = parameters;
   return splitWatchdogDisks(devices ?? device ?? legacy ?? '');
@@ -35,7 +37,7 @@ export type SbdDelivery = {
   readonly watched: readonly SbdDiskId[];
 };
 
-/** Returns why the target could miss the message, with the fix, or undefined if it cannot. */
+/** Returns the reason why the target could miss the message, with the fix, or undefined if it cannot miss it. */
 export function sbdDeliveryProblem(delivery: SbdDelivery): string | undefined {
   const { target, plug, written, watched } = delivery;
   const fix = `set SBD_DEVICE in /etc/holdfast/sbd on ${target} to the disks of the fence device, then restart Holdfast there`;
@@ -69,21 +71,21 @@ function listOf(disks: readonly SbdDiskId[]): string {
 export type SbdWatchFinding = {
   /** One message for each SBD device that cannot fence the node. */
   readonly problems: readonly string[];
-  /** No fencing path is left, so the node must not run resources. */
+  /** Whether no fencing path is left, in which case the node must not run resources. */
   readonly isUnfenceable: boolean;
 };
 
 type SbdTarget = {
   readonly name: NodeName;
   readonly watched: readonly SbdDiskId[];
-  /** Its watchdog resets it when it loses quorum. */
+  /** Whether the node's watchdog resets it when it loses quorum. */
   readonly hasWatchdog: boolean;
 };
 
 /**
- * Checks a node's SBD devices without reading a disk. A path means what it does on the first of
- * `members` that knows it, so a node that joins with a wrong disk does not discredit the others. A path
- * that no member knows is not judged here; it is when the device is used.
+ * Checks a node's SBD devices without reading a disk. Each path is resolved by the first of `members` that knows it,
+ * so a node that joins with a wrong disk does not invalidate the others. A path that no member knows is not checked
+ * here, but when the device is used.
  */
 export function checkSbdWatch(
   config: FencingConfig,

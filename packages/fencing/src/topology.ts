@@ -1,4 +1,4 @@
-/** Which devices fence a target, in which order, and how long all of it may take at most. */
+/** Determines which devices fence a target, in which order, and the maximum time that this may take. */
 import { milliseconds, type Milliseconds, type NodeName, sameNodeName } from '@holdfast/base';
 import { delayBounds } from './delays.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
@@ -13,12 +13,13 @@ import {
 
 export type DeviceLevel = readonly FenceDevice[];
 
-/** Stands for a watchdog that no resource is configured for. */
+/** The implicit device for a watchdog that has no configured resource. */
 const IMPLIED_WATCHDOG: FenceDevice = { id: 'watchdog', agent: 'fence_watchdog', parameters: {} };
 
 /**
- * The devices to use for an order, level by level; without a topology each device that may know the
- * target is a level. Where no device can, the target's watchdog may. A level that proves nothing is none.
+ * Returns the devices to use for a request, level by level. Without a topology, each device that may be able to fence
+ * the target is its own level. If no device can, the target's watchdog may be used. Levels that cannot confirm that
+ * the target is off are omitted.
  */
 export function fencePlanFor(config: FencingConfig, order: FenceOrder): readonly DeviceLevel[] {
   const levels = candidates(config, order);
@@ -50,7 +51,7 @@ function candidates(config: FencingConfig, order: FenceOrder): readonly DeviceLe
   return action !== 'on' && watchdogMs !== undefined ? [[IMPLIED_WATCHDOG]] : [];
 }
 
-/** The topology of a target, first level first. */
+/** Returns a target's topology levels in order. */
 export function fenceLevelsFor({ levels }: FencingConfig, target: NodeName): readonly FenceLevel[] {
   return levels
     .filter((level) => sameNodeName(level.target, target))
@@ -75,12 +76,12 @@ function byId(a: FenceDevice, b: FenceDevice): number {
   return a.id < b.id ? -1 : a.id > b.id ? 1 : 0;
 }
 
-/** Room for what the devices do not count: starting agents, switching between devices. */
+/** Margin for time that the device timeouts do not cover, such as starting agents and moving between devices. */
 const BUDGET_FACTOR = 1.2;
 
 /**
- * How long an order may take at most, in ms: the timeouts and delays of every device in the plan,
- * with a fifth to spare. Only "off" counts of a reboot; the "on" after the proof is nobody's wait.
+ * Returns the maximum duration of a request in milliseconds: the timeouts and delays of every device in the plan,
+ * plus 20%. For a reboot only the "off" counts, because nothing waits for the "on" after the confirmation.
  */
 export function fenceBudgetMs(config: FencingConfig, order: FenceOrder): Milliseconds {
   const devices = fencePlanFor(config, order).flat();

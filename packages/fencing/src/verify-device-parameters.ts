@@ -1,4 +1,4 @@
-/** What is written into the parameters of one fence device, and cannot be read or cannot be meant. */
+/** Checks the parameters of one fence device for invalid or probably unintended values. */
 import { nearestWord } from '@holdfast/base';
 import { type CibFault, parseDurationLeniently, optionValueFault } from '@holdfast/cib';
 import type { ConfiguredFenceDevice } from './configuration.ts';
@@ -31,7 +31,7 @@ export function checkFenceDeviceParameters(
   );
 }
 
-/** What is wrong with the value by itself. */
+/** Returns the problems with a value on its own. */
 function faultsIn(name: string, value: string): readonly Fault[] {
   const parameter = findFencingParameter(name);
   if (parameter === undefined) return name.startsWith('pcmk_') ? [unknown(name)] : [];
@@ -52,7 +52,10 @@ function unknown(name: string): Fault {
   return warning(`unknown fencing parameter${hint}`);
 }
 
-/** Until it is corrected the device waits: without any delay both nodes would fence each other. */
+/**
+ * Checks a delay. Until an invalid one is corrected, the device uses a fallback delay, because without any delay both
+ * nodes would fence each other.
+ */
 function delayFaults(value: string): readonly Fault[] {
   const seconds = UNREADABLE_DELAY_MS / 1000;
   return delayEntries(value).flatMap((entry): readonly Fault[] => {
@@ -89,7 +92,7 @@ function plugFaults(value: string): readonly Fault[] {
   return [...together, ...bare, ...sharedPlugs(entries)];
 }
 
-/** Two nodes at one plug, or one node twice. */
+/** Finds two nodes that share a plug, and nodes that are listed twice. */
 function sharedPlugs(entries: readonly HostEntry[]): readonly Fault[] {
   const seen = new Map<string, string>();
   const names = new Set<string>();
@@ -118,7 +121,7 @@ function nameFaults(value: string): readonly Fault[] {
       ];
 }
 
-/** What is wrong beside the device's other parameters. */
+/** Returns the conflicts between a parameter and the device's other parameters. */
 function misfits(
   device: FenceDevice,
   name: string,
@@ -168,7 +171,9 @@ function isBelowBase(base: string | undefined, most: string): boolean {
   );
 }
 
-/** The agent is killed before it may give up by itself, so that its off never ends well. */
+/**
+ * Warns if the agent would be killed before its own delay or timeout elapses, so that its "off" could never succeed.
+ */
 function tooLong(
   device: FenceDevice,
   name: string,

@@ -1,4 +1,4 @@
-/** A fence device that only its own target may watch. */
+/** Warns about a fence device that can be monitored only from its own target. */
 import { MINUS_INFINITY, type NodeName, sameNodeName } from '@holdfast/base';
 import { type CibFault, clusterOption, type Configuration } from '@holdfast/cib';
 import { deviceKnowsTarget } from './hosts.ts';
@@ -24,7 +24,7 @@ export function checkFenceDevicePlacement(
   });
 }
 
-/** By plain location constraints; what a rule says is left to the scheduler. */
+/** Returns true if plain location constraints allow the device on the node. Rules are left to the scheduler. */
 function mayRun(configuration: Configuration, { id }: FenceDevice, node: NodeName): boolean {
   const scores = configuration.constraints.flatMap((each) =>
     each.kind === 'location' &&

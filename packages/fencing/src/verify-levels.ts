@@ -1,4 +1,4 @@
-/** Fencing levels that will not do what they are for. */
+/** Finds fencing levels that will not work as intended. */
 import { type CibFault, type Configuration, type FencingLevel } from '@holdfast/cib';
 import type { ConfiguredFenceDevice } from './configuration.ts';
 import { levelProvesOff, proofKindOf } from './proof.ts';
@@ -33,7 +33,7 @@ function checkLevel(
   return [{ ...fault, severity: 'warning', what }];
 }
 
-/** A condition behind a device that switches. */
+/** Returns true for a condition device that comes after a device that switches power. */
 function isLateCondition(level: readonly ConfiguredFenceDevice['device'][], at: number): boolean {
   const device = level[at];
   return (

@@ -1,4 +1,4 @@
-/** Checks that need a live cluster: a second way to fence, names of nodes, and what fails together. */
+/** Checks that need a live cluster: redundant fencing paths, node names, and shared points of failure. */
 import { nearestWord, type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault, Configuration } from '@holdfast/cib';
 import { parseHostList, parseHostMap, deviceKnowsTarget } from './hosts.ts';
@@ -6,9 +6,9 @@ import type { FenceDevice, FencingConfig } from './fencer-types.ts';
 import { supportsFenceStatus, isSbdFenceDevice } from './proof.ts';
 import { fenceLevelsFor, fencePlanFor } from './topology.ts';
 
-/** What a live cluster knows beyond its configuration; needed to see what fails together. */
+/** Facts about a live cluster that are not in its CIB, needed to find shared points of failure. */
 export type FencingSurroundings = {
-  /** Every address the ring runs on, as written. */
+  /** All ring addresses, as configured. */
   readonly ringAddresses: readonly string[];
 };
 
@@ -31,7 +31,10 @@ export function checkLiveFencing(
 
 const ADDRESSES = ['ip', 'ipaddr', 'ipaddress', 'address', 'hostname'];
 
-/** The switch that parts the nodes must not be the one that fencing goes over. */
+/**
+ * Warns if a device is on the ring's network. Fencing must not depend on the switch whose failure separates the
+ * nodes.
+ */
 function checkNetwork(device: FenceDevice, ringAddresses: readonly string[]): readonly CibFault[] {
   return ADDRESSES.flatMap((attribute): readonly CibFault[] => {
     const value = device.parameters[attribute];
@@ -44,7 +47,9 @@ function checkNetwork(device: FenceDevice, ringAddresses: readonly string[]): re
   });
 }
 
-/** The first 24 bits of an IPv4 address, the first 64 of an IPv6 one: as networks are mostly cut. */
+/**
+ * Returns the first 24 bits of an IPv4 address or the first 64 bits of an IPv6 address, the most common subnet sizes.
+ */
 function networkOf(address: string | undefined): string | undefined {
   const four = /^(\d{1,3}\.\d{1,3}\.\d{1,3})\.\d{1,3}$/.exec(address ?? '');
   if (four !== null) return four[1];
@@ -60,7 +65,10 @@ function networkOf(address: string | undefined): string | undefined {
     .join(':');
 }
 
-/** A device that switches one machine and names nobody would vouch for every node. */
+/**
+ * Warns about a device that names no nodes. If it controls a single machine, it would falsely confirm any node as
+ * off.
+ */
 function checkNames(device: FenceDevice): readonly CibFault[] {
   const names = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
   if (names.some((name) => device.parameters[name] !== undefined)) return [];
@@ -70,7 +78,7 @@ function checkNames(device: FenceDevice): readonly CibFault[] {
   return [{ severity: 'warning', element: device.id, attribute: '', value: '', what }];
 }
 
-/** A name that nobody has is most often a typing error: the node meant is not fenced by this device. */
+/** Warns about unknown node names. These are usually typos, which leave the intended node unfenced by this device. */
 function checkTargets(
   { id: element, parameters }: FenceDevice,
   known: readonly NodeName[],
@@ -113,7 +121,10 @@ function checkLevelTargets(
   );
 }
 
-/** One device is one cable, one login, one power supply away from a cluster that cannot recover. */
+/**
+ * Warns about a node without a second fencing path. With only one, a single failed cable, login or power supply
+ * prevents recovery.
+ */
 function checkSecond(fencer: FencingConfig, node: NodeName): readonly CibFault[] {
   const { devices } = fencer;
   if (devices.length === 0) return [];

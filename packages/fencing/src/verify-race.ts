@@ -1,4 +1,7 @@
-/** Delays in a cluster of two: nodes that lose sight of each other fence at once, and both go down. */
+/**
+ * Checks the fencing delays of a two-node cluster. Without them, nodes that lose contact fence each other
+ * simultaneously and both go down.
+ */
 import type { NodeName } from '@holdfast/base';
 import {
   type CibFault,
@@ -65,7 +68,10 @@ function onResources(what: string): CibFault {
   };
 }
 
-/** It is waited for the node whose resources have the higher priority: without any, for none. */
+/**
+ * Checks `priority-fencing-delay`. It protects the node whose resources have the higher priority, so it has no effect
+ * without priorities.
+ */
 function checkPriority(
   configuration: Configuration,
   { devices }: FencingConfig,
@@ -111,7 +117,7 @@ function noDelay(): CibFault {
   );
 }
 
-/** Where it is not known who fences whom, at least some delay should be there. */
+/** If it is not known which device fences which node, checks that at least one has a delay. */
 function checkAnyDelay(
   devices: readonly FenceDevice[],
   members: readonly NodeName[],
@@ -119,12 +125,12 @@ function checkAnyDelay(
   const hasDelay = devices.some((device) =>
     members.some((node) => delayBounds(device, node).mostMs + fenceAgentDelayMs(device) > 0),
   );
-  // A single device may be for one of them; a disk is for both.
+  // A single device may serve only one node, but a shared disk serves both.
   const isForOne = devices.length < 2 && !devices.some(isSbdFenceDevice);
   return hasDelay || isForOne ? [] : [noDelay()];
 }
 
-/** The wait of the first level that fences the node; undefined: it is not known which that is. */
+/** Returns the delay of the first level that fences the node, or undefined if that level is not known. */
 function waitBefore(fencer: FencingConfig, node: NodeName): FenceWait | undefined {
   const [level = []] = fencePlanFor(fencer, { target: node, action: 'off' });
   const isCertain = fenceLevelsFor(fencer, node).length > 0;

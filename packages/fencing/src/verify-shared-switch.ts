@@ -1,10 +1,10 @@
-/** Two nodes that the same switch turns off: whoever fences one has fenced both, or the wrong one. */
+/** Finds two nodes on the same power switch. Fencing one would power off both, or the wrong one. */
 import { type NodeName, sameNodeName } from '@holdfast/base';
 import type { CibFault } from '@holdfast/cib';
 import type { FenceDevice } from './fencer-types.ts';
 import { deviceKnowsTarget, parseHostMap } from './hosts.ts';
 
-/** Each switches the one machine that it is built into, and looks at no plug. */
+/** BMC agents. Each controls only the machine that it is built into, and ignores the plug. */
 const BOARD = /^fence[-_](holdfast_)?(ipmi|ipmilan|idrac|ilo\d*|imm)$/;
 
 export function checkSharedSwitches(
@@ -17,7 +17,7 @@ export function checkSharedSwitches(
       switchesOf(device, node).flatMap((key): readonly CibFault[] => {
         const other = first.get(key);
         if (other === undefined) first.set(key, { node, device: device.id });
-        // Within one device its own parameters are looked at.
+        // Conflicts within one device are found by the check of its parameters.
         if (other === undefined || other.node === node || other.device === device.id) return [];
         return [faultOf(device, node, other)];
       }),
@@ -44,7 +44,10 @@ function faultOf(
       };
 }
 
-/** What it switches for this node, as texts that are the same for the same switch; none where that is not written. */
+/**
+ * Returns a key for each switch that the device operates for this node. Equal keys mean the same switch. Returns none
+ * if the configuration does not identify it.
+ */
 function switchesOf(device: FenceDevice, node: NodeName): readonly string[] {
   const address = addressOf(device);
   if (address === undefined || deviceKnowsTarget(device, node) !== 'yes') return [];

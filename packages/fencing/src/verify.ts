@@ -1,4 +1,4 @@
-/** Fencing that will not work when it is needed, or that hits both nodes: reported before it happens. */
+/** Reports fencing configurations that would fail when needed, or that would fence both nodes. */
 import type { NodeName } from '@holdfast/base';
 import {
   type CibFault,
@@ -24,8 +24,8 @@ import { checkLiveFencing, type FencingSurroundings } from './verify-live-cluste
 import { checkFenceDeviceParameters } from './verify-device-parameters.ts';
 
 /**
- * Everything wrong with the configuration below `<cib>`, fencing included; with its surroundings also
- * what a cluster that runs should not be left with.
+ * Returns all problems in the configuration under `<cib>`, including fencing. With `surroundings`, also runs the
+ * checks for a live cluster.
  */
 export function verifyCibWithFencing(
   cib: XmlElement,
@@ -35,7 +35,10 @@ export function verifyCibWithFencing(
   return [...verifyConfiguration(cib), ...verifyFencing(configuration, surroundings)];
 }
 
-/** What is wrong with `cib` and was not with `before`: old faults do not stop a change that is not about them. */
+/**
+ * Returns the problems in `cib` that `before` did not have, so that existing problems do not block an unrelated
+ * change.
+ */
 export function newCibFaults(
   before: XmlElement,
   cib: XmlElement,
@@ -79,7 +82,7 @@ function membersOf({ nodes }: Configuration): readonly NodeName[] {
   return nodes.filter(({ kind }) => kind === 'member').map(({ name }) => name);
 }
 
-/** Is there anything that could prove a node off? */
+/** Checks that there is at least one means of confirming that a node is off. */
 function checkMeans(
   configuration: Configuration,
   devices: readonly ConfiguredFenceDevice[],
@@ -104,14 +107,17 @@ function checkMeans(
 
 const NO_MEANS = 'no-fence-device';
 
-/** Fencing without means: an error, and still how every cluster begins. */
+/** Returns true for the error that fencing is enabled without a device, which is how every new cluster starts. */
 export function isMissingFenceMeans({ code }: CibFault): boolean {
   return code === NO_MEANS;
 }
 
 const USELESS_IN_PAIR = 'two-node-watchdog';
 
-/** The CIB does not tell whether there is an arbitrator: with one, only one half of a pair keeps its quorum. */
+/**
+ * Drops the two-node warnings if there is an arbitrator, which the CIB does not show. With one, only one side of a
+ * split keeps quorum.
+ */
 export function cibFaultsWithArbitrator(
   faults: readonly CibFault[],
   hasArbitrator: boolean,
@@ -120,7 +126,10 @@ export function cibFaultsWithArbitrator(
   return faults.filter(({ code }) => code !== USELESS_IN_PAIR && code !== FENCE_RACE);
 }
 
-/** In a pair both halves keep their quorum, so that no watchdog fires: its silence proves nothing. */
+/**
+ * Checks watchdog fencing in a two-node cluster. Both sides of a split keep quorum, so no watchdog fires and a node's
+ * silence confirms nothing.
+ */
 function checkWatchdog(
   configuration: Configuration,
   devices: readonly ConfiguredFenceDevice[],

@@ -1,6 +1,6 @@
 /**
- * When the time of a node's own watchdog proves that it is off, and whether the cluster's times go with
- * those of this host's watchdog and shared disks.
+ * Determines when a node's own watchdog timeout confirms that it is off, and whether the cluster's timeouts are
+ * consistent with this host's watchdog and shared disks.
  */
 import { type Milliseconds, milliseconds } from '@holdfast/base';
 import { clusterOption, type Configuration } from '@holdfast/cib';
@@ -14,13 +14,13 @@ import { everyFenceDevice } from './configuration.ts';
 import { fenceDeviceTimeoutMs } from './device.ts';
 import { isSbdFenceDevice, fenceDeviceOffCommand } from './proof.ts';
 
-/** Those of corosync.conf. */
+/** The relevant timeouts from corosync.conf. */
 export type FencingRingTimes = Pick<WatchdogTimes, 'tokenMs' | 'deviceTimeoutMs'>;
 
 /**
- * How long a lost node is given to be reset by its own watchdog, which ends it within `armedMs` once it
- * has lost its quorum; never less than the ring's times demand. Undefined: its silence proves nothing,
- * since nobody minds the quorum or the time is too short for the watchdog itself.
+ * Returns how long to wait for a lost node to be reset by its own watchdog, which fires within `armedMs` after it
+ * loses quorum. The result is never less than the ring's timeouts require. Returns undefined if silence confirms
+ * nothing, because quorum loss is ignored or the configured time is too short for the watchdog.
  */
 export function watchdogFencingWaitMs(
   configuration: Configuration,
@@ -36,13 +36,14 @@ export function watchdogFencingWaitMs(
 
 type OwnTimes = {
   readonly timeoutMs: Milliseconds;
-  /** Undefined: there are no disks. */
+  /** Undefined if there are no shared disks. */
   readonly msgwaitMs: Milliseconds | undefined;
 };
 
 /**
- * A sentence for each set of times that would call a living node dead. `ring`: given where there is an
- * arbitrator; other clusters were never refused for their token, and wait longer by themselves.
+ * Returns a message for each combination of timeouts that could declare a running node dead. `ring` is given only if
+ * there is an arbitrator; other clusters have never been rejected because of their token timeout, and wait longer
+ * automatically.
  */
 export function watchdogFencingTimeConflicts(
   { timeoutMs, msgwaitMs }: OwnTimes,
@@ -52,7 +53,7 @@ export function watchdogFencingTimeConflicts(
   if (!clusterOption(configuration, 'stonith-enabled')) return [];
   const given = clusterOption(configuration, 'stonith-watchdog-timeout');
   const ownWait = impossibleTimes({
-    // With disks nobody counts on the loss of quorum.
+    // With shared disks, fencing does not rely on the loss of quorum.
     ...(msgwaitMs === undefined ? ring : {}),
     watchdogMs: timeoutMs,
     watchdogWaitMs: given === 'auto' || given === 0 ? undefined : given,
@@ -74,8 +75,8 @@ export function watchdogFencingTimeConflicts(
 }
 
 /**
- * What an operator should know where time is to prove something that this node cannot promise: to be
- * ended within `promisedMs`.
+ * Warns if the cluster relies on watchdog fencing but this node cannot guarantee to be reset, that is, `promisedMs`
+ * is undefined.
  */
 export function watchdogFencingWarnings(
   promisedMs: Milliseconds | undefined,

@@ -1,4 +1,4 @@
-/** Bytes put together and taken apart. IPMI numbers have their low byte first. */
+/** Byte encoding and decoding helpers. IPMI numbers are little-endian. */
 
 import { concatBytes as concat } from '@holdfast/base';
 
@@ -16,7 +16,7 @@ export function encodeIpmiUint32(value: number): Uint8Array {
   return concat(encodeIpmiUint16(value & 0xffff), encodeIpmiUint16(value >>> 16));
 }
 
-/** Zero beyond the end: callers check lengths first. */
+/** Returns the byte, or zero beyond the end; callers check the length first. */
 export function readIpmiByte(from: Uint8Array, at: number): number {
   return from[at] ?? 0;
 }
@@ -35,14 +35,14 @@ export function ipmiUtf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** `from` with zeros behind, or cut, to `length` bytes. */
+/** Returns `from` zero-padded or truncated to `length` bytes. */
 export function padIpmiBytes(from: Uint8Array, length: number): Uint8Array {
   const whole = new Uint8Array(length);
   whole.set(from.subarray(0, length));
   return whole;
 }
 
-/** The byte that makes the sum of all, itself included, zero modulo 256 (IPMI v2.0 §13.8). */
+/** Returns the checksum byte, which makes the sum of all bytes including itself zero modulo 256 (IPMI v2.0 §13.8). */
 export function ipmiChecksum(over: Uint8Array): number {
   return -over.reduce((sum, value) => sum + value, 0) & 0xff;
 }

@@ -1,4 +1,7 @@
-/** The ciphers and hashes that IPMI names. The only file of the room's pure part with a `node:` module. */
+/**
+ * The ciphers and hashes that IPMI uses. This is the only file in the package's pure part that imports a `node:`
+ * module.
+ */
 import {
   createCipheriv,
   createDecipheriv,
@@ -26,7 +29,10 @@ export function ipmiMd5(...data: readonly Uint8Array[]): Uint8Array {
     .digest();
 }
 
-/** AES-128-CBC without padding of its own: `plain` is whole blocks of 16, `key` and `iv` are 16 bytes. */
+/**
+ * Encrypts with AES-128-CBC without adding padding. `plain` must consist of whole 16-byte blocks; `key` and `iv` are
+ * 16 bytes.
+ */
 export function aesEncrypt(key: Uint8Array, iv: Uint8Array, plain: Uint8Array): Uint8Array {
   const cipher = createCipheriv('aes-128-cbc', key, iv).setAutoPadding(false);
   return concat(cipher.update(plain), cipher.final());
@@ -37,7 +43,7 @@ export function aesDecrypt(key: Uint8Array, iv: Uint8Array, sealed: Uint8Array):
   return concat(decipher.update(sealed), decipher.final());
 }
 
-/** Takes equally long wherever two values of one length differ. */
+/** Compares in constant time, regardless of where two values of equal length differ. */
 export function isEqualConstantTime(one: Uint8Array, other: Uint8Array): boolean {
   return one.length === other.length && timingSafeEqual(one, other);
 }

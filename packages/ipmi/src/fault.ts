@@ -1,37 +1,37 @@
-/** Why a session or a command came to nothing, told apart so that the operator knows what to repair. */
+/** The errors of sessions and commands, distinguished so that the operator knows what to fix. */
 import { COMPLETION_CODE } from './message.ts';
 import { RMCP_STATUS } from './rakp.ts';
 
-/** Where it went silent, in the order of a login. */
+/** The step at which the BMC stopped responding, in login order. */
 export type IpmiLoginStep = 'opening' | 'name' | 'proof' | 'privilege' | 'command';
 
 export type IpmiPrivilege = 'callback' | 'user' | 'operator' | 'administrator';
 
 export type IpmiFault =
-  /** `cause`: what the network said, where it said anything. */
+  /** `cause` is the network error, if there was one. */
   | {
       readonly kind: 'no-answer';
       readonly step: IpmiLoginStep;
       readonly waitedMs: number;
       readonly cause: string | undefined;
     }
-  /** The BMC's proof is not made with our password, or ours is not accepted. */
+  /** The BMC's authentication code does not match the password, or the BMC rejected the client's. */
   | { readonly kind: 'wrong-password' }
   | { readonly kind: 'unknown-user' }
-  /** Password right, session key wrong. `isSet`: a group key was given. */
+  /** The password is correct but the session key is not. `isSet` tells whether a group key was given. */
   | { readonly kind: 'wrong-kg'; readonly isSet: boolean }
   | { readonly kind: 'not-allowed'; readonly what: 'privilege' | 'command' }
-  /** It has no session to give. */
+  /** The BMC has no free session. */
   | { readonly kind: 'busy'; readonly waitedMs: number }
   | { readonly kind: 'no-suite'; readonly tried: readonly number[] }
-  /** Any other refusal of the login, by its status code. */
+  /** Any other rejection of the login, with its status code. */
   | { readonly kind: 'login-refused'; readonly step: IpmiLoginStep; readonly status: number }
   | { readonly kind: 'command-refused'; readonly completion: number }
-  /** An answer that says nothing we could use. */
+  /** The response contains no usable information. */
   | { readonly kind: 'useless-answer'; readonly what: string }
-  /** Its name has no address, or the socket could not be opened. */
+  /** The host name does not resolve, or the socket could not be opened. */
   | { readonly kind: 'unreachable'; readonly cause: string }
-  /** What we were told to log in with cannot be right. */
+  /** The login settings are invalid. */
   | { readonly kind: 'bad-login'; readonly what: string };
 
 export type IpmiFaultContext = {
@@ -40,7 +40,7 @@ export type IpmiFaultContext = {
   readonly privilege: IpmiPrivilege;
 };
 
-/** One sentence with place, value and way out; never with a secret. */
+/** Returns a one-sentence message with the BMC, the problem and the fix. It never contains a secret. */
 export function describeIpmiFault(fault: IpmiFault, said: IpmiFaultContext): string {
   const { where, username, privilege } = said;
   switch (fault.kind) {

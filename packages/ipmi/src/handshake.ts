@@ -1,4 +1,4 @@
-/** From nothing to an open session: Open Session, RAKP 1 to 4, and the privilege asked for. */
+/** The session handshake: Open Session, RAKP messages 1 to 4, and the privilege request. */
 import { assert, type Instant } from '@holdfast/base';
 import { ipmiBytes, padIpmiBytes, readIpmiUint32, ipmiUtf8 } from './bytes.ts';
 import { isEqualConstantTime } from './crypto.ts';
@@ -31,11 +31,11 @@ import {
 } from './session-state.ts';
 import { makeIpmiSequenceWindow } from './window.ts';
 
-/** Where the user is looked up by name alone. */
+/** Role flag that makes the BMC look up the user by name only. */
 const NAME_ONLY = 0x10;
-/** So many attempts end without an agreement before it is a refusal. */
+/** Number of failed handshake attempts after which the login counts as refused. */
 const ATTEMPTS_MAX = 3;
-/** So often a message is sent before the login is begun anew. */
+/** Number of times that a message is sent before the login restarts. */
 const SENT_MAX = 3;
 const REST_MS = 500;
 
@@ -44,7 +44,7 @@ type Handshake<Kind extends IpmiSessionPhase['kind']> = Extract<
   { readonly kind: Kind }
 >;
 
-/** Begins the first attempt. */
+/** Starts the first login attempt. */
 export function startLogin(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
   assert(state.phase.kind === 'new', 'a session is opened once');
   const giveUpAt = ipmiDeadlineAfter(now, state.login.loginMs);
@@ -58,7 +58,7 @@ type Begun = Pick<IpmiLoginAttempt, 'number' | 'suiteIndex' | 'startedAt' | 'giv
 function attempt(state: IpmiSessionState, begun: Begun, now: Instant): IpmiSessionEffect[] {
   const suite = state.login.suites[begun.suiteIndex];
   assert(suite !== undefined, 'an attempt has a suite');
-  // Zero is no session.
+  // Session ID zero means no session.
   const consoleId = readIpmiUint32(drawIpmiRandomBytes(state, 4), 0) || 1;
   const { furthest = 'opening' } = begun;
   const made: IpmiLoginAttempt = { ...begun, suite, consoleId, furthest, wasRepeated: false };
@@ -105,7 +105,7 @@ function onOpenResponse(
     algorithms.authentication === suite.authentication &&
     algorithms.integrity === suite.integrity &&
     algorithms.confidentiality === suite.confidentiality;
-  // There are BMCs that answer with the one suite they have, whatever was asked.
+  // Some BMCs respond with the only suite that they support, regardless of the request.
   if (!isAsAsked) return nextSuite(state, made, now);
   made.furthest = furthestOf(made.furthest, 'name');
   const consoleRandom = drawIpmiRandomBytes(state, rakp.RANDOM_BYTES);
@@ -144,7 +144,7 @@ function onRakp2(
     username: ipmiUtf8(login.username),
   };
   const user = ipmiUserKey(login.password);
-  // Nothing more is sent: a proof made with a wrong password would be counted against the user.
+  // Send nothing more: the BMC would count an authentication code made with a wrong password as a failed login.
   if (!isEqualConstantTime(rakp2Proof(exchange, user), code))
     return endSession(state, { kind: 'wrong-password' });
   made.furthest = furthestOf(made.furthest, 'proof');
@@ -187,7 +187,7 @@ function onRakp4(
   return raise(state, made, link, now);
 }
 
-/** A session begins as a user's; more has to be asked for. */
+/** Requests a higher privilege if needed, because a session starts at user level. */
 function raise(
   state: IpmiSessionState,
   made: IpmiLoginAttempt,
@@ -237,7 +237,10 @@ function onRefused(
   }
 }
 
-/** What is no verdict on the user: after a repetition the two sides may just have missed each other. */
+/**
+ * Handles a status that says nothing definite about the user. After a retransmission, the two sides may just be out
+ * of step.
+ */
 function onDisagreement(
   state: IpmiSessionState,
   made: IpmiLoginAttempt,
@@ -260,7 +263,7 @@ function nextSuite(
   return endSession(state, { kind: 'no-suite', tried: state.login.suites.map(({ id }) => id) });
 }
 
-/** Begins the login anew, within the same time. */
+/** Restarts the login with the same deadline. */
 function retryLogin(
   state: IpmiSessionState,
   made: IpmiLoginAttempt,
@@ -269,7 +272,7 @@ function retryLogin(
   return attempt(state, { ...made, number: made.number + 1 }, now);
 }
 
-/** What time brings to a login: a repetition, a new attempt, the end. */
+/** Handles a timer tick during the login: retransmits, starts a new attempt, or gives up. */
 export function onIpmiHandshakeTick(
   state: IpmiSessionState,
   phase: Handshake<'opening' | 'greeting' | 'proving' | 'resting'>,
@@ -311,7 +314,10 @@ function isMine(made: IpmiLoginAttempt, answer: rakp.RakpAnswerHeader): boolean 
   return answer.tag === tagOf(made) && answer.consoleId === made.consoleId;
 }
 
-/** Every attempt has its own, so that a late answer to an earlier one is not taken for an answer. */
+/**
+ * Returns the attempt's message tag. Each attempt has its own, so that late responses to earlier attempts are
+ * ignored.
+ */
 function tagOf({ number }: IpmiLoginAttempt): number {
   return number & 0xff;
 }

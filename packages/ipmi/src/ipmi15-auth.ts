@@ -1,11 +1,14 @@
-/** Authentication of IPMI 1.5 packets (IPMI v2.0 §22.17.1): read where a BMC is met that speaks no RMCP+. */
+/** Authentication of IPMI 1.5 packets (IPMI v2.0 §22.17.1), for BMCs that do not support RMCP+. */
 import { encodeIpmiUint32, padIpmiBytes, ipmiUtf8 } from './bytes.ts';
 import { ipmiMd5 } from './crypto.ts';
 import type { Ipmi15Packet } from './packet.ts';
 
 const PASSWORD_BYTES = 16;
 
-/** The MD5 code over a packet: password, session, message, sequence number, password. */
+/**
+ * Returns a packet's MD5 authentication code, computed over password, session ID, message, sequence number and
+ * password.
+ */
 export function ipmiMd5Code(
   password: string,
   { sessionId, sequence, payload }: Pick<Ipmi15Packet, 'sessionId' | 'sequence' | 'payload'>,

@@ -1,11 +1,14 @@
-/** What two sides that know the same secrets compute from one exchange (IPMI v2.0 §13.28 to §13.32). */
+/**
+ * The keys and authentication codes that both sides derive from their shared secrets and the handshake (IPMI v2.0
+ * §13.28 to §13.32).
+ */
 import { ipmiBytes, concat, encodeIpmiUint32, padIpmiBytes, ipmiUtf8 } from './bytes.ts';
 import { ipmiHmac } from './crypto.ts';
 import type { IpmiCipherSuite } from './suites.ts';
 
 export const IPMI_SECRET_BYTES = 20;
 
-/** Everything that went over the wire and that the proofs are over. */
+/** The handshake values that the authentication codes cover. */
 export type RakpExchange = {
   readonly suite: IpmiCipherSuite;
   readonly consoleId: number;
@@ -17,19 +20,19 @@ export type RakpExchange = {
   readonly username: Uint8Array;
 };
 
-/** What a session is protected with: K1 signs, K2 seals. */
+/** The session's keys. K1 signs and K2 encrypts. */
 export type IpmiSessionKeys = {
   readonly session: Uint8Array;
   readonly signing: Uint8Array;
   readonly sealing: Uint8Array;
 };
 
-/** K[UID]: the password with zeros to 20 bytes. */
+/** Returns K[UID], the password zero-padded to 20 bytes. */
 export function ipmiUserKey(password: string): Uint8Array {
   return padIpmiBytes(ipmiUtf8(password), IPMI_SECRET_BYTES);
 }
 
-/** The BMC's proof that it knows the user's key (RAKP message 2). */
+/** Returns the code with which the BMC proves that it knows the user's key (RAKP message 2). */
 export function rakp2Proof(exchange: RakpExchange, user: Uint8Array): Uint8Array {
   const { suite, consoleId, managedId, consoleRandom, managedRandom, guid } = exchange;
   return ipmiHmac(
@@ -44,13 +47,13 @@ export function rakp2Proof(exchange: RakpExchange, user: Uint8Array): Uint8Array
   );
 }
 
-/** The console's proof (RAKP message 3). */
+/** Returns the console's authentication code (RAKP message 3). */
 export function rakp3Proof(exchange: RakpExchange, user: Uint8Array): Uint8Array {
   const { suite, consoleId, managedRandom } = exchange;
   return ipmiHmac(suite.hash, user, managedRandom, encodeIpmiUint32(consoleId), identity(exchange));
 }
 
-/** `group` is K[G]; where a BMC has none, it is the user's key again. */
+/** Derives the session keys. `group` is K[G], or the user's key if the BMC has no group key. */
 export function ipmiSessionKeys(exchange: RakpExchange, group: Uint8Array): IpmiSessionKeys {
   const { suite, consoleRandom, managedRandom } = exchange;
   const session = ipmiHmac(suite.hash, group, consoleRandom, managedRandom, identity(exchange));
@@ -61,7 +64,7 @@ export function ipmiSessionKeys(exchange: RakpExchange, group: Uint8Array): Ipmi
   };
 }
 
-/** The BMC's proof that it made the same session key (RAKP message 4). */
+/** Returns the code with which the BMC proves that it derived the same session key (RAKP message 4). */
 export function rakp4Proof(exchange: RakpExchange, { session }: IpmiSessionKeys): Uint8Array {
   const { suite, consoleRandom, managedId, guid } = exchange;
   const whole = ipmiHmac(suite.hash, session, consoleRandom, encodeIpmiUint32(managedId), guid);

@@ -1,4 +1,4 @@
-/** What a session is opened with, checked once. */
+/** The login settings of a session, and their validation. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { ipmiUtf8 } from './bytes.ts';
 import type { IpmiFault, IpmiPrivilege } from './fault.ts';
@@ -9,16 +9,16 @@ import { type IpmiCipherSuite, suiteById } from './suites.ts';
 export type IpmiLoginOptions = {
   readonly username: string;
   readonly password: string;
-  /** K[G] as bytes; empty or undefined: the BMC has none. */
+  /** K[G] as bytes. Empty or undefined if the BMC has none. */
   readonly kg?: Uint8Array | undefined;
-  /** Tried in this order where the BMC refuses one. */
+  /** The cipher suites to try, in order, until the BMC accepts one. */
   readonly suites: readonly number[];
   readonly privilege: IpmiPrivilege;
-  /** Whether the BMC looks for a user of that name, or of that name with that privilege. */
+  /** Whether the BMC looks up the user by name only, or by name and privilege. */
   readonly lookup?: 'name' | 'name-and-privilege';
-  /** After how long what was not answered is sent again. */
+  /** Retransmission interval for unanswered messages. */
   readonly repeatMs: number;
-  /** How long a login may take, waiting for a free session included. */
+  /** Login timeout, including any wait for a free session. */
   readonly loginMs: number;
   readonly commandMs: number;
 };
@@ -36,7 +36,7 @@ export const PRIVILEGE_LEVEL: Readonly<Record<IpmiPrivilege, number>> = {
   administrator: 4,
 };
 
-/** A fault names the length that is wrong, never the value. */
+/** Validates the login settings. An error states the invalid length, never the value. */
 export function readIpmiLogin(words: IpmiLoginOptions): Result<IpmiLogin, IpmiFault> {
   const lengths: readonly (readonly [string, Uint8Array, number])[] = [
     ['username', ipmiUtf8(words.username), USERNAME_BYTES_MAX],

@@ -1,7 +1,7 @@
-/** IPMI messages as they travel over a LAN (IPMI v2.0 §13.8): requests and responses with two checksums. */
+/** IPMI messages over LAN (IPMI v2.0 §13.8): requests and responses with two checksums. */
 import { readIpmiByte, ipmiBytes, ipmiChecksum, concat } from './bytes.ts';
 
-/** What is asked. `netFn` is even. */
+/** The content of a request. `netFn` is even. */
 export type IpmiCommand = {
   readonly netFn: number;
   readonly command: number;
@@ -9,9 +9,9 @@ export type IpmiCommand = {
 };
 
 export type IpmiRequest = IpmiCommand & {
-  /** 0 to 63: a response has the number of its request. */
+  /** The sequence number, 0 to 63, which the response repeats. */
   readonly sequence: number;
-  /** Who asks, and its logical unit: a response goes back there. */
+  /** The requester's address and logical unit, to which the response is sent. */
   readonly from: number;
   readonly fromUnit: number;
 };
@@ -20,14 +20,14 @@ export type IpmiResponse = {
   readonly netFn: number;
   readonly command: number;
   readonly sequence: number;
-  /** 0: done. */
+  /** The completion code; 0 means success. */
   readonly completion: number;
   readonly data: Uint8Array;
 };
 
 export const NET_FN = { chassis: 0x00, application: 0x06 } as const;
 
-/** Numbers of commands (appendix G), each with its network function. */
+/** The command numbers (appendix G), each with its network function. */
 export const IPMI_COMMAND = {
   chassisStatus: { netFn: NET_FN.chassis, command: 0x01 },
   chassisControl: { netFn: NET_FN.chassis, command: 0x02 },
@@ -86,8 +86,9 @@ export function encodeIpmiResponse(
 }
 
 /**
- * Undefined where it is no response, or a checksum is wrong. `isProven`: a signature over all of it was
- * right. Then the checksums have nothing to add, and some BMCs (Supermicro X9) send wrong ones.
+ * Returns the response, or undefined if the payload is not a response or a checksum is wrong. If `isProven` is set, a
+ * signature over the whole payload has been verified, so the checksums are skipped: they add nothing, and some BMCs
+ * (Supermicro X9) send wrong ones.
  */
 export function decodeIpmiResponse(
   payload: Uint8Array,
@@ -105,7 +106,10 @@ export function decodeIpmiResponse(
   };
 }
 
-/** Undefined where it is no request, not for the BMC itself, or a checksum is wrong. */
+/**
+ * Returns the request, or undefined if the payload is not a request, is not addressed to the BMC itself, or has a
+ * wrong checksum.
+ */
 export function decodeIpmiRequest(payload: Uint8Array): IpmiRequest | undefined {
   const netFn = readIpmiByte(payload, 1) >> 2;
   if (payload.length < REQUEST_BYTES_MIN || (netFn & 1) === 1 || !isWhole(payload))

@@ -1,4 +1,4 @@
-/** RMCP and session headers (IPMI v2.0 §13.6): a datagram as fields, without looking into its payload. */
+/** Encodes and decodes RMCP and session headers (IPMI v2.0 §13.6). The payload is treated as opaque. */
 import {
   readIpmiByte,
   ipmiBytes,
@@ -9,7 +9,7 @@ import {
   readIpmiUint32,
 } from './bytes.ts';
 
-/** Numbers of payload types (table 13-16). */
+/** Payload type numbers (table 13-16). */
 export const IPMI_PAYLOAD_TYPE = {
   message: 0x00,
   openRequest: 0x10,
@@ -20,14 +20,14 @@ export const IPMI_PAYLOAD_TYPE = {
   rakp4: 0x15,
 } as const;
 
-/** A packet as IPMI 1.5 frames it; outside a session, every IPMI version does. */
+/** A packet in IPMI 1.5 format, which every IPMI version uses outside a session. */
 export type Ipmi15Packet = {
   readonly kind: 'plain';
   /** 0 none, 2 MD5, 4 password. */
   readonly authType: number;
   readonly sequence: number;
   readonly sessionId: number;
-  /** 16 bytes, or none. */
+  /** The authentication code: 16 bytes, or empty. */
   readonly authCode: Uint8Array;
   readonly payload: Uint8Array;
 };
@@ -40,15 +40,18 @@ export type RmcpPlusPacket = {
   readonly sessionId: number;
   readonly sequence: number;
   readonly payload: Uint8Array;
-  /** From the authentication type to the payload's end: what a signature is over, but for the trailer. */
+  /**
+   * The bytes from the authentication type to the end of the payload. The signature covers these and the start of the
+   * trailer.
+   */
   readonly body: Uint8Array;
-  /** Integrity pad, its length, next header, authentication code. */
+  /** The integrity pad, pad length, next header and authentication code. */
   readonly trailer: Uint8Array;
 };
 
 export type IpmiPacket = Ipmi15Packet | RmcpPlusPacket;
 
-/** Presence ping of ASF: who asks whether anybody speaks RMCP here. */
+/** An ASF presence ping, which checks whether a host supports RMCP. */
 type Ping = { readonly kind: 'ping'; readonly tag: number };
 
 const RMCP_VERSION = 6;
@@ -70,7 +73,7 @@ const ASF_PONG = 0x40;
 
 const RMCP = ipmiBytes(RMCP_VERSION, 0, NO_ACKNOWLEDGE, CLASS_IPMI);
 
-/** Undefined for whatever is no IPMI datagram; lengths that do not add up included. */
+/** Decodes a datagram. Returns undefined if it is not a valid IPMI datagram or its length fields are inconsistent. */
 export function decodeIpmiPacket(datagram: Uint8Array): IpmiPacket | Ping | undefined {
   if (datagram.length < RMCP_BYTES + 2 || datagram[0] !== RMCP_VERSION) return undefined;
   const body = datagram.subarray(RMCP_BYTES);
@@ -79,7 +82,7 @@ export function decodeIpmiPacket(datagram: Uint8Array): IpmiPacket | Ping | unde
   return body[0] === AUTH_TYPE_PLUS ? decodePlus(body) : decodePlain(body);
 }
 
-/** The header and the payload; a signature's trailer comes behind. */
+/** Encodes the header and the payload. For a signed packet, the caller appends the trailer. */
 export function encodeRmcpPlusPacket(
   packet: Pick<RmcpPlusPacket, 'payloadType' | 'sessionId' | 'sequence' | 'payload'> & {
     readonly isSigned?: boolean;
@@ -97,17 +100,17 @@ export function encodeRmcpPlusPacket(
   );
 }
 
-/** What a signature is over: everything behind the RMCP header. */
+/** Returns the bytes that the signature covers: everything after the RMCP header. */
 export function signedPart(datagram: Uint8Array): Uint8Array {
   return datagram.subarray(RMCP_BYTES);
 }
 
-/** Outside any session. */
+/** Encodes a sessionless IPMI 1.5 packet. */
 export function encodeIpmi15Packet(payload: Uint8Array): Uint8Array {
   return concat(RMCP, new Uint8Array(PLAIN_HEADER_BYTES - 1), ipmiBytes(payload.length), payload);
 }
 
-/** Says that somebody here speaks IPMI. */
+/** Encodes an ASF presence pong that advertises IPMI support. */
 export function encodeRmcpPong(tag: number): Uint8Array {
   return concat(
     ipmiBytes(RMCP_VERSION, 0, NO_ACKNOWLEDGE, CLASS_ASF),
@@ -126,7 +129,7 @@ function decodePing(body: Uint8Array): Ping | undefined {
 function decodePlus(body: Uint8Array): RmcpPlusPacket | undefined {
   const type = readIpmiByte(body, 1);
   const payloadType = type & TYPE_MASK;
-  // A vendor's own payload has a longer header; nobody here speaks one.
+  // OEM payloads have a longer header and are not supported.
   if (body.length < PLUS_HEADER_BYTES || payloadType === OEM_EXPLICIT) return undefined;
   const end = PLUS_HEADER_BYTES + readIpmiUint16(body, 10);
   if (end > body.length) return undefined;

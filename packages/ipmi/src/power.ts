@@ -1,4 +1,4 @@
-/** The power verbs (IPMI v2.0 §28.2, §28.3): what to ask, and what the answer says. */
+/** Encodes and decodes the chassis status and power control commands (IPMI v2.0 §28.2, §28.3). */
 import { readIpmiByte, ipmiBytes } from './bytes.ts';
 import { type IpmiCommand, IPMI_COMMAND } from './message.ts';
 
@@ -7,10 +7,10 @@ export type ChassisPowerVerb = 'off' | 'on' | 'cycle' | 'reset';
 const CONTROL: Readonly<Record<ChassisPowerVerb, number>> = { off: 0, on: 1, cycle: 2, reset: 3 };
 const POWER_ON = 0x01;
 
-/** What the chassis says of itself. */
+/** The status reported by the chassis. */
 export type ChassisStatus = {
   readonly power: 'on' | 'off';
-  /** Why power may not come: an overload, a fault of the supply, an interlock. */
+  /** Conditions that may prevent power-on, such as an overload, a power supply fault or an open interlock. */
   readonly troubles: readonly string[];
 };
 
@@ -19,12 +19,12 @@ export const CHASSIS_STATUS_COMMAND: IpmiCommand = {
   data: new Uint8Array(),
 };
 
-/** Switches at once; nothing is asked of the operating system. */
+/** Returns a command that switches the power immediately, without involving the operating system. */
 export function chassisPowerCommand(verb: ChassisPowerVerb): IpmiCommand {
   return { ...IPMI_COMMAND.chassisControl, data: ipmiBytes(CONTROL[verb]) };
 }
 
-/** The verb that a Chassis Control request orders; undefined for one that is none of ours. */
+/** Returns the power action of a Chassis Control request, or undefined if it is not supported. */
 export function readChassisControl(data: Uint8Array): ChassisPowerVerb | undefined {
   const wanted = readIpmiByte(data, 0) & 0x0f;
   const verbs: readonly ChassisPowerVerb[] = ['off', 'on', 'cycle', 'reset'];
@@ -38,7 +38,7 @@ const TROUBLES: readonly (readonly [number, string])[] = [
   [0x10, 'power control fault'],
 ];
 
-/** Undefined where the answer is too short to say anything. */
+/** Parses a Get Chassis Status response. Returns undefined if it is too short. */
 export function readChassisStatus(data: Uint8Array): ChassisStatus | undefined {
   if (data.length < 3) return undefined;
   const state = readIpmiByte(data, 0);
@@ -48,8 +48,8 @@ export function readChassisStatus(data: Uint8Array): ChassisStatus | undefined {
   };
 }
 
-/** Power state; last event; no interlock, no front panel lock. */
+/** Encodes a chassis status with the given power state and no last event, interlock or front panel lockout. */
 export function writeChassisStatus(power: 'on' | 'off'): Uint8Array {
-  // Bits 6:5: what happens when mains return (11b: unknown).
+  // Bits 6:5 are the power restore policy (11b means unknown).
   return ipmiBytes((power === 'on' ? POWER_ON : 0) | 0x60, 0, 0);
 }

@@ -1,4 +1,4 @@
-/** The messages that open a session (IPMI v2.0 §13.17 to §13.24), for both sides. */
+/** Encodes and decodes the session handshake messages for both the console and the BMC (IPMI v2.0 §13.17 to §13.24). */
 import { readIpmiByte, ipmiBytes, concat, encodeIpmiUint32, readIpmiUint32 } from './bytes.ts';
 import type { CipherSuiteAlgorithms } from './suites.ts';
 
@@ -23,13 +23,13 @@ export const RMCP_STATUS = {
 
 export type OpenRequest = {
   readonly tag: number;
-  /** 0: the highest that the algorithms allow. */
+  /** The requested privilege level. 0 requests the highest level that the algorithms allow. */
   readonly privilege: number;
   readonly consoleId: number;
   readonly algorithms: CipherSuiteAlgorithms;
 };
 
-/** What every answer begins with; one that is not `done` may end there. */
+/** The header of every handshake response. If the status is not `done`, the response may end after the header. */
 export type RakpAnswerHeader = {
   readonly tag: number;
   readonly status: number;
@@ -47,7 +47,7 @@ export type Rakp1 = {
   readonly managedId: number;
   /** 16 bytes. */
   readonly consoleRandom: Uint8Array;
-  /** The privilege asked for, and 0x10 where the user is looked up by name alone. */
+  /** The requested privilege level, with bit 0x10 set if the user is looked up by name only. */
   readonly role: number;
   readonly username: Uint8Array;
 };
@@ -67,7 +67,7 @@ export type Rakp3 = {
 
 export type Rakp4 = RakpAnswerHeader & { readonly code: Uint8Array };
 
-/** An answer that carries what it should, or only why not. */
+/** A handshake response: either the complete message or an error status. */
 export type RakpAnswer<Whole> =
   | { readonly kind: 'done'; readonly answer: Whole }
   | { readonly kind: 'refused'; readonly tag: number; readonly status: number };
@@ -114,7 +114,7 @@ export function decodeOpenResponse(payload: Uint8Array): RakpAnswer<OpenResponse
   }));
 }
 
-/** Why not: an answer without the rest. */
+/** Encodes an error response, which consists of the header only. */
 export function encodeRakpRefusal({ tag, status, consoleId }: RakpAnswerHeader): Uint8Array {
   return concat(ipmiBytes(tag, status, 0, 0), encodeIpmiUint32(consoleId));
 }
@@ -129,7 +129,7 @@ export function encodeRakp1(rakp: Rakp1): Uint8Array {
   );
 }
 
-/** A name may be cut short by its sender's mistake: what is missing makes it no message. */
+/** Decodes RAKP message 1. Returns undefined if the payload is shorter than its user name length field requires. */
 export function decodeRakp1(payload: Uint8Array): Rakp1 | undefined {
   const nameBytes = readIpmiByte(payload, 27);
   if (payload.length < 28 + nameBytes) return undefined;
@@ -181,7 +181,10 @@ export function decodeRakp4(payload: Uint8Array): RakpAnswer<Rakp4> | undefined 
   return answered(payload, 8, (answer) => ({ ...answer, code: payload.subarray(8) }));
 }
 
-/** Real BMCs cut a refusal off behind its status: two bytes are enough for one. */
+/**
+ * Decodes a handshake response. Real BMCs truncate error responses after the status, so two bytes are enough for an
+ * error.
+ */
 function answered<Whole>(
   payload: Uint8Array,
   wholeBytes: number,
@@ -195,7 +198,7 @@ function answered<Whole>(
   return { kind: 'done', answer: read({ tag, status, consoleId: readIpmiUint32(payload, 4) }) };
 }
 
-/** Three records of eight bytes, of which the length is the fourth and the algorithm the fifth. */
+/** Encodes three 8-byte records. In each, the fourth byte is the length and the fifth is the algorithm. */
 function encodeAlgorithms(algorithms: CipherSuiteAlgorithms): Uint8Array {
   const { authentication, integrity, confidentiality } = algorithms;
   const record = (kind: number, algorithm: number): Uint8Array =>

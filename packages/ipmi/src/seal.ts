@@ -1,4 +1,4 @@
-/** Packets within a session: signed and sealed as the suite says (IPMI v2.0 §13.28.4, §13.29). */
+/** Signs and encrypts the packets of a session according to its cipher suite (IPMI v2.0 §13.28.4, §13.29). */
 import { readIpmiByte, ipmiBytes, concat } from './bytes.ts';
 import { aesDecrypt, aesEncrypt, ipmiHmac, isEqualConstantTime } from './crypto.ts';
 import type { IpmiSessionKeys } from './keys.ts';
@@ -13,12 +13,12 @@ import type { IpmiCipherSuite } from './suites.ts';
 export type IpmiProtection = { readonly suite: IpmiCipherSuite; readonly keys: IpmiSessionKeys };
 
 type Sealed = {
-  /** The receiver's. */
+  /** The session ID assigned by the receiver. */
   readonly sessionId: number;
   readonly sequence: number;
   /** An IPMI message. */
   readonly payload: Uint8Array;
-  /** 16 bytes that nobody could foresee; unused where the suite does not seal. */
+  /** An unpredictable 16-byte initialization vector. Unused if the suite does not encrypt. */
   readonly iv: Uint8Array;
 };
 
@@ -46,7 +46,10 @@ export function sealIpmiPacket({ suite, keys }: IpmiProtection, packet: Sealed):
   return concat(signed, sign({ suite, keys }, signedPart(signed)));
 }
 
-/** The message inside; undefined where the packet is not protected as the suite says, or not by these keys. */
+/**
+ * Returns the message in the packet, or undefined if the packet is not protected as the suite requires or was
+ * protected with other keys.
+ */
 export function openIpmiPacket(
   protection: IpmiProtection,
   packet: RmcpPlusPacket,
@@ -70,7 +73,10 @@ function isSignatureRight(protection: IpmiProtection, { body, trailer }: RmcpPlu
   return isEqualConstantTime(sign(protection, signed), trailer.subarray(split));
 }
 
-/** IV, then the message padded with 1, 2, 3 … and the pad's length to whole blocks. */
+/**
+ * Returns the IV followed by the ciphertext. The message is padded to whole blocks with the bytes 1, 2, 3, … and the
+ * pad length.
+ */
 function encrypt({ sealing }: IpmiSessionKeys, { payload, iv }: Sealed): Uint8Array {
   const padBytes = -(payload.length + 1) & (BLOCK - 1);
   const pad = Uint8Array.from({ length: padBytes }, (_, index) => index + 1);

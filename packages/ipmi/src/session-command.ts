@@ -1,4 +1,4 @@
-/** Within an open session: commands out, answers in, each packet once. */
+/** Sends commands and matches responses within an open session. Each received packet is accepted only once. */
 import type { Instant } from '@holdfast/base';
 import { encodeIpmiUint32 } from './bytes.ts';
 import type { IpmiFault } from './fault.ts';
@@ -25,7 +25,7 @@ import { isFreshIpmiSequence, recordIpmiSequence } from './window.ts';
 const MESSAGE_NUMBERS = 64;
 const IV_BYTES = 16;
 
-/** Makes a command the current one; `send` lets it leave. */
+/** Assigns the next message number to a command and sets its deadlines. Use `sendIpmiCommand` to transmit it. */
 export function beginIpmiCommand(
   link: OpenIpmiSession,
   ask: NumberedIpmiCommand,
@@ -44,17 +44,17 @@ export function beginIpmiCommand(
 
 type Waits = { readonly repeatMs: number; readonly giveUpMs: number };
 
-/** For commands that the BMC was too busy to take. */
+/** Delay before retrying a command that the BMC rejected as busy. */
 const BUSY_PAUSE_MS = 250;
 
-/** What can only mean that nothing was done (IPMI v2.0, table 5-2). */
+/** Completion codes that guarantee that the command was not executed (IPMI v2.0, table 5-2). */
 const NOT_DONE: readonly number[] = [
   COMPLETION_CODE.busy,
   COMPLETION_CODE.updatingRecords,
   COMPLETION_CODE.updatingFirmware,
   COMPLETION_CODE.starting,
 ];
-/** Here it may have been done, and only the answer is missing. */
+/** Completion codes that leave open whether the command was executed. */
 const UNDECIDED: readonly number[] = [
   COMPLETION_CODE.timeout,
   COMPLETION_CODE.outOfSpace,
@@ -63,8 +63,11 @@ const UNDECIDED: readonly number[] = [
 ];
 
 /**
- * The same command once more, after a pause, where its answer was "later"; undefined where that is no use.
- * It gets a number of its own: a BMC answers an old one as before. The time to give up stays.
+ * Schedules a retry of a command that failed with a transient completion code. Returns undefined if a retry is
+ * unsafe, pointless or too late.
+ *
+ * The retry gets a new message number, because a BMC replays its previous response to a number that it has already
+ * seen. The original deadline still applies.
  */
 export function retryBusyCommand(
   link: OpenIpmiSession,
@@ -81,7 +84,9 @@ export function retryBusyCommand(
   return { ask, sequence: link.asked, askedAt, giveUpAt, repeatAt, refusal };
 }
 
-/** The command in a packet of its own: a repetition has a new packet number and the old message number. */
+/**
+ * Sends the command in a new packet. A retransmission has a new packet sequence number but keeps the message number.
+ */
 export function sendIpmiCommand(
   state: IpmiSessionState,
   link: OpenIpmiSession,
@@ -100,7 +105,10 @@ export function sendIpmiCommand(
   };
 }
 
-/** The response to `current`, or undefined for everything else: forged, stale, seen before, another's. */
+/**
+ * Returns the response to `current`, or undefined if the packet is forged, stale, a duplicate, or belongs to another
+ * session or command.
+ */
 export function matchResponse(
   link: OpenIpmiSession,
   current: PendingIpmiCommand,

@@ -1,4 +1,4 @@
-/** A session's state, its inputs and its effects. */
+/** The state, inputs and effects of the IPMI session state machine. */
 import { instantAfter, type Instant, milliseconds } from '@holdfast/base';
 import { encodeIpmiUint32 } from './bytes.ts';
 import { ipmiHmac } from './crypto.ts';
@@ -10,21 +10,21 @@ import type { IpmiProtection } from './seal.ts';
 import type { IpmiCipherSuite } from './suites.ts';
 import type { IpmiSequenceWindow } from './window.ts';
 
-/** A command with the caller's number, which its outcome carries. */
+/** A command with a number chosen by the caller. The result carries the same number. */
 export type NumberedIpmiCommand = {
   readonly number: number;
   readonly command: IpmiCommand;
-  /** False: sent once, for twice would be another thing than once. */
+  /** Whether the command is idempotent. If not, it is never retransmitted. */
   readonly isRepeatable: boolean;
 };
 
 export type IpmiSessionInput =
   | { readonly kind: 'open' }
   | { readonly kind: 'datagram'; readonly bytes: Uint8Array }
-  /** The network says why nothing may come: nobody listens, no way there. */
+  /** A network error that may explain a missing response, such as connection refused or no route to host. */
   | { readonly kind: 'trouble'; readonly cause: string }
   | { readonly kind: 'ask'; readonly ask: NumberedIpmiCommand }
-  /** Says goodbye. No ask may be unanswered. */
+  /** Closes the session. No command may be outstanding. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'tick' };
 
@@ -33,15 +33,15 @@ export type IpmiSessionEffect =
   | { readonly kind: 'opened'; readonly suite: number }
   | { readonly kind: 'answered'; readonly ask: number; readonly data: Uint8Array }
   | { readonly kind: 'failed'; readonly ask: number; readonly fault: IpmiFault }
-  /** Nothing comes after it. Without a fault: as was wished. */
+  /** The last effect of a session. `fault` is undefined if the session was closed normally. */
   | { readonly kind: 'ended'; readonly fault: IpmiFault | undefined };
 
 export type IpmiSessionState = {
   readonly login: IpmiLogin;
-  /** 32 bytes nobody knows: all that must be unforeseeable is drawn from it. */
+  /** 32 secret bytes from which all random values of the session are derived. */
   readonly seed: Uint8Array;
   drawn: number;
-  /** What the network said last. */
+  /** The most recent network error. */
   cause: string | undefined;
   readonly waiting: NumberedIpmiCommand[];
   phase: IpmiSessionPhase;
@@ -68,7 +68,7 @@ export type IpmiSessionPhase =
       readonly keys: IpmiSessionKeys;
       readonly pending: PendingIpmiHandshake;
     }
-  /** The BMC has no session free: it is asked again at `until`. */
+  /** The BMC has no free session. The login is retried at `until`. */
   | { readonly kind: 'resting'; readonly attempt: IpmiLoginAttempt; readonly until: Instant }
   | {
       readonly kind: 'raising';
@@ -88,33 +88,33 @@ export type IpmiSessionPhase =
     }
   | { readonly kind: 'over' };
 
-/** One try to log in; several may be made before `giveUpAt`. */
+/** One login attempt. Several may be made before `giveUpAt`. */
 export type IpmiLoginAttempt = {
   readonly number: number;
-  /** Which of the login's suites. */
+  /** Index into the login's list of cipher suites. */
   readonly suiteIndex: number;
   readonly suite: IpmiCipherSuite;
   readonly consoleId: number;
   readonly startedAt: Instant;
   readonly giveUpAt: Instant;
-  /** The furthest that any attempt came: where the silence began. */
+  /** The furthest step that any attempt reached, which is where the BMC stopped responding. */
   furthest: IpmiLoginStep;
-  /** Something was sent twice: the two sides may have different answers in mind. */
+  /** Whether a message was retransmitted. If so, the two sides may be working from different responses. */
   wasRepeated: boolean;
 };
 
-/** A handshake message that waits for its answer. */
+/** A handshake message that is waiting for its response. */
 export type PendingIpmiHandshake = { readonly bytes: Uint8Array; repeatAt: Instant; sent: number };
 
-/** A command that waits for its answer. */
+/** A command that is waiting for its response. */
 export type PendingIpmiCommand = {
   readonly ask: NumberedIpmiCommand;
-  /** Of the message: its answer has the same. */
+  /** The message number. The response carries the same number. */
   readonly sequence: number;
   readonly askedAt: Instant;
   readonly giveUpAt: Instant;
   repeatAt: Instant;
-  /** Why it is asked once more: what the BMC answered the last time was "later". */
+  /** The transient error from the BMC that caused this retry. */
   readonly refusal?: IpmiFault | undefined;
 };
 
@@ -123,14 +123,14 @@ export type OpenIpmiSession = {
   readonly protection: IpmiProtection;
   readonly consoleId: number;
   readonly managedId: number;
-  /** Of the packet sent last. */
+  /** Sequence number of the last packet sent. */
   sent: number;
-  /** Of the message sent last. */
+  /** Number of the last message sent. */
   asked: number;
   readonly received: IpmiSequenceWindow;
 };
 
-/** `length` bytes, at most 32, that were never drawn before. */
+/** Returns `length` fresh pseudorandom bytes. `length` must be at most 32. */
 export function drawIpmiRandomBytes(state: IpmiSessionState, length: number): Uint8Array {
   state.drawn += 1;
   return ipmiHmac('sha256', state.seed, encodeIpmiUint32(state.drawn)).subarray(0, length);
@@ -140,7 +140,7 @@ export function ipmiDeadlineAfter(now: Instant, ms: number): Instant {
   return instantAfter(now, milliseconds(ms));
 }
 
-/** Over: every ask that waits has the same fault. */
+/** Ends the session and fails all queued commands with the same error. */
 export function endSession(
   state: IpmiSessionState,
   fault: IpmiFault | undefined,

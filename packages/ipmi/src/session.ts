@@ -1,6 +1,6 @@
 /**
- * A console's session with a BMC over RMCP+ (IPMI v2.0 §13): logs in, asks one command after
- * another, repeats what was not answered, and says what went wrong in words that tell what to repair.
+ * The console side of an RMCP+ session with a BMC (IPMI v2.0 §13). It logs in, sends commands one at a time,
+ * retransmits on timeout, and reports errors in enough detail to show what needs fixing.
  */
 import { assert, type Instant } from '@holdfast/base';
 import type { IpmiFault } from './fault.ts';
@@ -28,19 +28,19 @@ import {
   type IpmiSessionState,
 } from './session-state.ts';
 
-/** Commands that may wait. */
+/** Maximum number of queued commands. */
 const ASKS_MAX = 16;
 const SEED_BYTES_MIN = 32;
-/** A goodbye is given so many repetitions. */
+/** Number of times that Close Session is sent before giving up. */
 const GOODBYE_TIMES = 2;
 
-/** `seed`: 32 bytes or more that nobody can guess, another one for every session. */
+/** Creates a session. `seed` must be at least 32 unpredictable bytes and must be unique to the session. */
 export function makeIpmiSession(login: IpmiLogin, seed: Uint8Array): IpmiSessionState {
   assert(seed.length >= SEED_BYTES_MIN, 'a session has a seed of 32 bytes');
   return { login, seed, drawn: 0, cause: undefined, waiting: [], phase: { kind: 'new' } };
 }
 
-/** Takes one input at `now`; answers with what the world must do, in order. */
+/** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
 export function stepIpmiSession(
   state: IpmiSessionState,
   input: IpmiSessionInput,
@@ -63,7 +63,7 @@ export function stepIpmiSession(
   }
 }
 
-/** When `step` wants a tick; undefined where nothing is waited for. */
+/** Returns the time at which the next tick is due, or undefined if no timer is pending. */
 export function ipmiSessionDeadline({ phase }: IpmiSessionState): Instant | undefined {
   switch (phase.kind) {
     case 'new':
@@ -175,7 +175,10 @@ function askNext(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
   return [sendIpmiCommand(state, phase.link, phase.current)];
 }
 
-/** Waits for the BMC to say goodbye too, or a one-session BMC would stay taken. */
+/**
+ * Closes the session and waits for the acknowledgment. Otherwise a BMC that supports only one session could remain
+ * occupied.
+ */
 function onLeave(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
   const { phase, login } = state;
   if (phase.kind === 'over' || phase.kind === 'leaving') return [];
@@ -188,7 +191,7 @@ function onLeave(state: IpmiSessionState, now: Instant): IpmiSessionEffect[] {
   return [sendIpmiCommand(state, link, current)];
 }
 
-/** Said once, and not waited for. */
+/** Sends Close Session once, without waiting for the response. */
 function goodbye(state: IpmiSessionState, link: OpenIpmiSession, now: Instant): IpmiSessionEffect {
   return sendIpmiCommand(
     state,

@@ -1,16 +1,19 @@
-/** Cipher suites (IPMI v2.0 tables 22-20, 13-17 to 13-19): how a login is proven, packets signed and sealed. */
+/**
+ * Cipher suites (IPMI v2.0 tables 22-20, 13-17 to 13-19), which define how logins are authenticated and how packets
+ * are signed and encrypted.
+ */
 import type { IpmiHashAlgorithm } from './crypto.ts';
 
 export type IpmiCipherSuite = {
   readonly id: number;
-  /** Proves the login; also makes the keys. */
+  /** The hash used for login authentication and key derivation. */
   readonly hash: IpmiHashAlgorithm;
   readonly authentication: number;
   readonly integrity: number;
   readonly confidentiality: number;
-  /** How much of the hash signs a packet, in bytes; 0: packets are not signed. */
+  /** Length in bytes of the truncated hash that signs a packet, or 0 if packets are not signed. */
   readonly codeBytes: number;
-  /** How much of the hash RAKP message 4 carries. */
+  /** Length in bytes of the truncated hash in RAKP message 4. */
   readonly proofBytes: number;
   readonly isSealed: boolean;
 };
@@ -22,8 +25,9 @@ const CODE_BYTES: Readonly<Record<IpmiHashAlgorithm, number>> = { sha1: 12, md5:
 const AES_CBC_128 = 1;
 
 /**
- * Those that prove the user with a keyed hash. Suite 0 proves nobody anything, and xRC4 (4, 5, 9, 10,
- * 13, 14) and the keyless MD5-128 (11, 12) protect nothing today: they are not spoken.
+ * The supported suites, all of which authenticate the user with a keyed hash. Suite 0 is not supported because it has
+ * no authentication. The xRC4 suites (4, 5, 9, 10, 13, 14) and the keyless MD5-128 suites (11, 12) are not supported
+ * because they are insecure.
  */
 export const IPMI_CIPHER_SUITES: readonly IpmiCipherSuite[] = [
   suite(1, 'sha1', 'login'),
@@ -41,7 +45,7 @@ export function suiteById(id: number): IpmiCipherSuite | undefined {
   return IPMI_CIPHER_SUITES.find((each) => each.id === id);
 }
 
-/** The suite that is made of these three algorithms, by their numbers on the wire. */
+/** Returns the suite with these three algorithm numbers, or undefined if none is supported. */
 export function suiteOf(algorithms: CipherSuiteAlgorithms): IpmiCipherSuite | undefined {
   return IPMI_CIPHER_SUITES.find(
     (each) =>

@@ -1,4 +1,4 @@
-/** The driver: one session over one UDP socket, from opening to closing. */
+/** The driver that runs one IPMI session over one UDP socket. */
 import { randomBytes } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -10,7 +10,7 @@ import { ipmiSessionDeadline, makeIpmiSession, stepIpmiSession } from './session
 import type { IpmiSessionEffect, IpmiSessionInput, IpmiSessionState } from './session-state.ts';
 
 export type BmcAddress = {
-  /** An address or a name. */
+  /** An IP address or host name. */
   readonly host: string;
   readonly port: number;
 };
@@ -19,10 +19,7 @@ type Answer = Result<Uint8Array, IpmiFault>;
 
 const SEED_BYTES = 32;
 
-/**
- * Opens a session, lets `work` use it, and says goodbye whatever comes of it. Never rejects but where
- * `work` does.
- */
+/** Opens a session, passes it to `work`, and closes it regardless of the outcome. Rejects only if `work` does. */
 export async function withIpmiSession<Value>(
   address: BmcAddress,
   login: IpmiLogin,
@@ -39,7 +36,7 @@ export async function withIpmiSession<Value>(
   }
 }
 
-/** Owns its socket until `close`. */
+/** An IPMI session. Owns its socket until `close` is called. */
 export class IpmiSession {
   readonly #socket: Socket;
   readonly #state: IpmiSessionState;
@@ -67,7 +64,7 @@ export class IpmiSession {
     });
   }
 
-  /** `isRepeatable`: twice is as good as once. */
+  /** Sends a command. Set `isRepeatable` only if the command is idempotent. */
   ask(command: IpmiCommand, isRepeatable: boolean): Promise<Answer> {
     return new Promise((resolve) => {
       this.#asked += 1;
@@ -128,7 +125,7 @@ export class IpmiSession {
   }
 }
 
-/** A socket that hears nobody but the BMC, and what the network says about it. */
+/** Returns a connected UDP socket, which receives only the BMC's datagrams and the related network errors. */
 async function connect({ host, port }: BmcAddress): Promise<Result<Socket, IpmiFault>> {
   let found;
   try {

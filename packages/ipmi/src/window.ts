@@ -1,9 +1,9 @@
-/** Which packets of a session were received: each counts once. */
+/** The replay window, which ensures that each packet of a session is accepted only once. */
 
 export type IpmiSequenceWindow = {
-  /** The highest number so far. */
+  /** The highest sequence number received so far. */
   highest: number;
-  /** Which of the 32 below it: the lowest bit is the next lower. */
+  /** Bitmap of the 32 numbers below `highest`, set if received. Bit 0 is `highest` - 1. */
   seen: number;
 };
 
@@ -14,9 +14,11 @@ export function makeIpmiSequenceWindow(): IpmiSequenceWindow {
 }
 
 /**
- * A number above all before is fresh however far ahead, since nobody else could have signed it (the
- * specification allows 16: a console that heard nothing for long would then reject every later packet). Below,
- * each of the last 32 counts once.
+ * Returns true if a packet with this sequence number is not a replay.
+ *
+ * A number above `highest` is accepted however far ahead it is, because only the peer could have signed the packet.
+ * The specification allows a gap of only 16, but then a console that missed many packets would reject all later ones.
+ * Each of the 32 numbers below `highest` is accepted once.
  */
 export function isFreshIpmiSequence(
   { highest, seen }: IpmiSequenceWindow,
@@ -28,7 +30,7 @@ export function isFreshIpmiSequence(
   return below > 0 && below <= WINDOW && ((seen >>> (below - 1)) & 1) === 0;
 }
 
-/** Only what was proven genuine is remembered. */
+/** Records a sequence number as received. Call this only for authenticated packets. */
 export function recordIpmiSequence(window: IpmiSequenceWindow, sequence: number): void {
   const { highest, seen } = window;
   if (sequence <= highest) {

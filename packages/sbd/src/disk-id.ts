@@ -10,7 +10,7 @@ export function sbdHeaderUuid({ uuid }: SbdHeader): string | null {
   return uuid.every((byte) => byte === 0) ? null : Buffer.from(uuid).toString('hex');
 }
 
-/** Returns null if the disk has no UUID, cannot be read, or does not answer in time. */
+/** Reads a disk's UUID. Returns null if the disk has no UUID, cannot be read, or does not respond in time. */
 export async function readSbdDiskUuid(path: string): Promise<string | null> {
   const read = async (): Promise<string | null> => {
     const disk = await openSbdDisk(path);

@@ -1,4 +1,4 @@
-/** A shared disk with SBD's slots: made, listed, written to. What is wrong with it is a fault in words. */
+/** Creates, lists and writes the slots of an SBD disk. Errors are returned as messages. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
@@ -22,13 +22,13 @@ export type SbdTimes = Pick<SbdHeader, 'watchdogMs' | 'allocateMs' | 'loopMs' | 
 export type SbdSlot = {
   readonly index: number;
   readonly name: string;
-  /** Undefined: a word that nobody knows. */
+  /** The message in the slot, or undefined if its type is unknown. */
   readonly mail: SbdMail | undefined;
   /** Set by `allocate` if the node had no slot before. */
   readonly isNew?: true;
 };
 
-/** Overwrites the beginning of the disk: a new header, and every slot free. */
+/** Initializes the disk by writing a new header and marking every slot as free. */
 export async function createSbdDisk(path: string, times: SbdTimes): Promise<Result<void, string>> {
   return inWords(path, async () => {
     const sectorBytes = await sectorBytesOf(path);
@@ -59,7 +59,7 @@ export async function openSbdDisk(path: string): Promise<Result<SbdDisk, string>
   });
 }
 
-/** What the system throws becomes a sentence that begins with the disk's path. */
+/** Converts an exception into an error message that starts with the disk's path. */
 async function inWords<Value>(
   path: string,
   work: () => Promise<Result<Value, string>>,
@@ -71,7 +71,7 @@ async function inWords<Value>(
   }
 }
 
-/** Holds the disk open until `close`. */
+/** An open SBD disk. Holds the device open until `close` is called. */
 export class SbdDisk {
   readonly header: SbdHeader;
   readonly #sectors: DiskSectors;
@@ -85,7 +85,7 @@ export class SbdDisk {
     return this.#sectors.path;
   }
 
-  /** The slots that belong to somebody. */
+  /** Returns the allocated slots. */
   slots(): Promise<Result<readonly SbdSlot[], string>> {
     return inWords(this.path, async () => {
       const slots: SbdSlot[] = [];
@@ -98,8 +98,10 @@ export class SbdDisk {
   }
 
   /**
-   * The slot of `name`, a free one taken for it where it has none. Two nodes may take the same one at
-   * the same time: after the disk's allocation time the later writer has it, and the other looks on.
+   * Returns the slot of `name`, allocating a free one if necessary.
+   *
+   * Two nodes may claim the same slot at the same time. After the disk's allocation timeout, the later writer owns it
+   * and the other node tries another slot.
    */
   async allocate(name: string): Promise<Result<SbdSlot, string>> {
     const trouble = slotNameTrouble(name);
@@ -126,7 +128,7 @@ export class SbdDisk {
     }
   }
 
-  /** Fails if the disk was initialized again, or the slot now belongs to another node. */
+  /** Fails if the disk was reinitialized or the slot now belongs to another node. */
   verifySlot({ index, name }: SbdSlot): Promise<Result<void, string>> {
     return inWords(this.path, async () => {
       const header = decodeSbdHeader(await this.#read(0));
@@ -145,7 +147,7 @@ export class SbdDisk {
     });
   }
 
-  /** What stands in a mailbox; undefined: a word that nobody knows. */
+  /** Reads the message in a mailbox. Returns undefined if its type is unknown. */
   read(index: number): Promise<Result<SbdMail | undefined, string>> {
     return inWords(this.path, async () => ok(await this.#mail(index)));
   }

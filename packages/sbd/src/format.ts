@@ -20,11 +20,11 @@ export type SbdHeader = {
   readonly uuid: Uint8Array;
 };
 
-/** What may stand in a mailbox, by the byte that stands for it. */
+/** The message types, indexed by their byte value on disk. */
 export const SBD_MESSAGES = ['clear', 'test', 'reset', 'off', 'exit', 'crashdump'] as const;
 export type SbdMessage = (typeof SBD_MESSAGES)[number];
 
-/** Does it end the machine that reads it? */
+/** Returns true if the message makes the receiving node reset, power off or crash. */
 export function isSbdFencingMessage(word: SbdMessage): boolean {
   return word === 'reset' || word === 'off' || word === 'crashdump';
 }
@@ -34,7 +34,7 @@ export type SbdMail = { readonly word: SbdMessage; readonly from: string };
 const MAGIC = 'SBD_SBD_';
 const VERSION = 2;
 const USED = 1;
-/** Bytes for a name, with the zero at its end. */
+/** Size of a name field, including the terminating zero. */
 const NAME_BYTES = 64;
 const UUID_AT = 33;
 
@@ -52,7 +52,7 @@ export function encodeSbdHeader(header: SbdHeader): Uint8Array {
   return sector;
 }
 
-/** The header in a disk's first sector; or why it is none, as a clause. */
+/** Decodes the header in a disk's first sector. An error is a clause that explains why the header is invalid. */
 export function decodeSbdHeader(sector: Uint8Array): Result<SbdHeader, string> {
   const view = new DataView(sector.buffer, sector.byteOffset, sector.byteLength);
   if (new TextDecoder('latin1').decode(sector.subarray(0, 8)) !== MAGIC)
@@ -74,12 +74,12 @@ export function decodeSbdHeader(sector: Uint8Array): Result<SbdHeader, string> {
   });
 }
 
-/** The sector of slot `index`'s name; its mailbox is the one behind. */
+/** Returns the sector that holds the name of slot `index`. The mailbox is in the next sector. */
 export function slotSector(index: number): number {
   return 1 + 2 * index;
 }
 
-/** Why a node of this name can have no slot, as a sentence; undefined: it can. */
+/** Returns an error message if the node name cannot be stored in a slot, otherwise undefined. */
 export function slotNameTrouble(name: string): string | undefined {
   const bytes = new TextEncoder().encode(name).length;
   if (bytes === 0) return 'a slot requires a node name';
@@ -91,7 +91,7 @@ export function encodeSlot(name: string, sectorBytes: number): Uint8Array {
   return withName(USED, name, sectorBytes);
 }
 
-/** The name a slot belongs to; undefined: nobody's. */
+/** Returns the name of the slot's owner, or undefined if the slot is free. */
 export function decodeSlot(sector: Uint8Array): string | undefined {
   return sector[0] === USED ? nameIn(sector) : undefined;
 }
@@ -100,7 +100,7 @@ export function encodeSbdMail({ word, from }: SbdMail, sectorBytes: number): Uin
   return withName(SBD_MESSAGES.indexOf(word), word === 'clear' ? '' : from, sectorBytes);
 }
 
-/** What stands in a mailbox; or the byte that nobody knows. */
+/** Decodes a mailbox. If the message type is unknown, the error is its byte value. */
 export function decodeSbdMail(sector: Uint8Array): Result<SbdMail, number> {
   const byte = sector[0] ?? 0;
   const word = SBD_MESSAGES[byte];

@@ -1,4 +1,7 @@
-/** A message to a node over all its disks: delivered when most of them have it and msgwait is over. */
+/**
+ * Sends a message to a node through all of its disks. The message counts as delivered when a majority of the disks
+ * have it and msgwait has expired.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { openSbdDisk, type SbdDisk, type SbdSlot } from './disk.ts';
@@ -9,8 +12,8 @@ const WRITES_MAX = 2;
 export type NodeSbdSlot = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
 /**
- * Writes `mail` into the slot that `node` has on each disk. A word that is to end the node resolves after
- * the longest msgwait of the disks: then it has been read, or the node's own watchdog has ended it.
+ * Writes `mail` to the slot of `node` on each disk. For a fencing message, resolves after the longest msgwait of the
+ * disks. By then, the node has either read the message or been reset by its own watchdog.
  */
 export async function writeSlotMessage(
   paths: readonly string[],
@@ -33,9 +36,11 @@ export async function writeSlotMessage(
 }
 
 /**
- * Returns true after msgwait, or false if the message was overwritten soon after it was written. A slot
- * has room for one message: a drill may write `test` at the same moment, and the node clears a `test`
- * that it has just read. The node may also have released its slot. Later changes do not count, because a node that was reset clears its slot.
+ * Returns true after msgwait, or false if the message was overwritten soon after it was written.
+ *
+ * A slot holds only one message. A drill may write `test` at the same moment, and the node clears a `test` that it
+ * has just read. The node may also have released its slot. Later changes are ignored, because a node that was reset
+ * clears its slot.
  */
 async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean> {
   const msgwaitMs = Math.max(...written.map(({ disk }) => disk.header.msgwaitMs));
@@ -48,14 +53,17 @@ async function staysForMsgwait(written: readonly NodeSbdSlot[]): Promise<boolean
   return kept.every(Boolean);
 }
 
-/** A disk that can no longer be read counts, because the message was written to it. */
+/**
+ * Returns true if the slot still holds a fencing message. A disk that can no longer be read counts, because the
+ * message was written to it.
+ */
 async function holdsFencingMessage({ disk, slot }: NodeSbdSlot): Promise<boolean> {
   const mail = await disk.read(slot.index);
   if (!mail.ok) return true;
   return isSbdFencingMessage(mail.value?.word ?? 'clear') && (await disk.verifySlot(slot)).ok;
 }
 
-/** What stands in the node's slots, on most of the disks. */
+/** Reads the node's slots. Fails unless a majority of the disks have one. */
 export async function readNodeSlots(
   paths: readonly string[],
   node: string,

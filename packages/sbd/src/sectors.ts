@@ -1,12 +1,12 @@
 /**
- * Sectors of a shared disk, read and written past the page cache: what a peer wrote a moment ago must be
- * seen, and what is written must be there when the call returns.
+ * Reads and writes the sectors of a shared disk, bypassing the page cache. A peer's recent write must be visible, and
+ * a write must be on the disk when the call returns.
  */
 import { constants } from 'node:fs';
 import { type FileHandle, open, readFile, realpath, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 
-/** Direct transfers want memory that begins at a page; a WebAssembly memory is such, and a Buffer is not. */
+/** Direct I/O requires page-aligned memory. WebAssembly memory is page-aligned, whereas a Buffer is not. */
 declare const WebAssembly: {
   Memory: new (size: { initial: number }) => { readonly buffer: ArrayBuffer };
 };
@@ -14,7 +14,7 @@ declare const WebAssembly: {
 /** Enough for the header of a disk with the largest sectors. */
 export const SBD_HEADER_BYTES_MAX = 4096;
 
-/** Holds a file until `close`. */
+/** An open disk. Holds a file handle until `close` is called. */
 export class DiskSectors {
   readonly path: string;
   readonly #file: FileHandle;
@@ -26,15 +26,18 @@ export class DiskSectors {
     this.#file = file;
   }
 
-  /** Throws what the system says where the disk cannot be opened. */
+  /** Opens the disk. Throws the system's error on failure. */
   static async open(path: string): Promise<DiskSectors> {
     const flags = constants.O_RDWR | constants.O_SYNC;
-    // A plain file is a demonstration, and may lie where nothing is direct.
+    // A regular file is used only for demonstrations and may be on a file system that does not support O_DIRECT.
     const isFile = (await stat(path)).isFile();
     return new DiskSectors(path, await open(path, isFile ? flags : flags | constants.O_DIRECT));
   }
 
-  /** `bytes` from `at` on, both multiples of a sector; throws where the disk does not give them. */
+  /**
+   * Reads `bytes` bytes at offset `at`. Both must be multiples of the sector size. Throws on an error or a short
+   * read.
+   */
   read(at: number, bytes: number): Promise<Uint8Array> {
     return this.#inTurn(async () => {
       const { bytesRead } = await this.#file.read(this.#page, 0, bytes, at);
@@ -57,7 +60,7 @@ export class DiskSectors {
     await this.#file.close();
   }
 
-  /** All transfers share one page of memory. */
+  /** Serializes transfers, because they all share one page of memory. */
   #inTurn<Value>(transfer: () => Promise<Value>): Promise<Value> {
     const done = this.#last.then(transfer);
     this.#last = done.catch(() => undefined);
@@ -65,7 +68,7 @@ export class DiskSectors {
   }
 }
 
-/** The size of a sector as the device has it; 512 where the system does not say. */
+/** Returns the device's logical sector size, or 512 if the system does not report one. */
 export async function sectorBytesOf(path: string): Promise<number> {
   const name = basename(await realpath(path));
   for (const queue of ['queue', '../queue']) {
@@ -73,7 +76,7 @@ export async function sectorBytesOf(path: string): Promise<number> {
       const file = `/sys/class/block/${name}/${queue}/logical_block_size`;
       return Number(await readFile(file, 'utf8'));
     } catch {
-      // A partition has no queue of its own; a file has none at all.
+      // A partition has no `queue` directory of its own, and a regular file has none at all.
     }
   }
   return 512;

@@ -1,4 +1,4 @@
-/** Proves that a node reads its slots: it must clear a `test` message. */
+/** Verifies that a node reads its slots by checking that it clears a `test` message. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, formatDuration, milliseconds, ok, type Result } from '@holdfast/base';
 import { isSbdFencingMessage } from './format.ts';

@@ -1,4 +1,4 @@
-/** The timeout of a watchdog of the kernel: set, and then read back from the device. */
+/** Sets the timeout of a kernel watchdog and reads it back from the device. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,8 +12,11 @@ const CLASS_FOLDER = '/sys/class/watchdog';
 type Described = { readonly identity: string; readonly warnings: readonly string[] };
 
 /**
- * Before it is opened for good: the device has one user at a time, and keeps the value. A device that does
- * not tell its timeout is refused: a longer one would let this node live on when the others think it reset.
+ * Sets and verifies the timeout. Call this before opening the device, which allows one user at a time and retains the
+ * value.
+ *
+ * A device that does not report its timeout is rejected. With a longer timeout, this node could still be running when
+ * the other nodes assume that it has been reset.
  */
 export function setWatchdogTimeout(
   path: string,
@@ -50,11 +53,11 @@ type Facts = {
   readonly identity: string;
   readonly hasMagicClose: boolean;
   readonly isNoWayOut: boolean;
-  /** Why the timeout is not known, if it is not. */
+  /** The reason why the timeout is unknown, if it is. */
   readonly trouble: string;
 };
 
-/** From the kernel, which speaks no language; what an older one does not say there, from wdctl. */
+/** Reads the device's properties from sysfs, which is locale-independent, and falls back to wdctl on older kernels. */
 function readFacts(path: string, classFolder: string): Facts {
   const read = (name: string): string | undefined => readEntry(path, classFolder, name);
   const told = runWdctl([path]);
@@ -72,18 +75,18 @@ function wholeNumber(text: string | undefined): number | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** `/dev/watchdog` is another name of the first one. */
+/** Reads a sysfs attribute of the device. `/dev/watchdog` is an alias for `watchdog0`. */
 function readEntry(path: string, classFolder: string, name: string): string | undefined {
   const numbered = /watchdog\d+$/.exec(realpathSync(path))?.[0] ?? 'watchdog0';
   try {
     return readFileSync(join(classFolder, numbered, name), 'utf8').trim();
   } catch {
-    // Old drivers have no entry there.
+    // Old drivers have no sysfs entry.
     return undefined;
   }
 }
 
-/** In English, since its words are read. */
+/** Runs wdctl in the C locale because its output is parsed. */
 function runWdctl(args: readonly string[]): Result<string, string> {
   const env = { ...process.env, LC_ALL: 'C' };
   const done = spawnSync('wdctl', args, { encoding: 'utf8', timeout: 10_000, env });

@@ -1,6 +1,6 @@
 /**
- * A watchdog of the kernel. From the moment it is opened it resets the machine unless it is written to
- * in time; only a `V` before the close calls it off.
+ * A kernel watchdog device. Once opened, it resets the machine unless it is written to in time. Only writing `V`
+ * before closing it (magic close) disarms it.
  */
 import {
   closeSync,
@@ -18,23 +18,23 @@ import { WATCHDOG_HELD, setWatchdogTimeout } from './device-timeout.ts';
 export type WatchdogDevice = {
   readonly name: string;
   readonly isStandIn: boolean;
-  /** What is odd about it, each a sentence. */
+  /** Warning messages about the device. */
   readonly warnings: readonly string[];
   readonly feed: () => void;
-  /** Calls `onDone` when it is switched off for good. */
+  /** Disarms the watchdog and then calls `onDone`. */
   readonly disarm: (onDone: () => void) => void;
-  /** Ends the machine at once, where that can be done. */
+  /** Resets, powers off or crashes the machine immediately, if possible. */
   readonly endMachine: (how: WatchdogGuardEnding) => void;
 };
 
-/** The kernel's words for it (Documentation/admin-guide/sysrq): reboot, power off, crash. */
+/** SysRq commands for reboot, power off and crash (Documentation/admin-guide/sysrq). */
 const SYSRQ: Readonly<Record<WatchdogGuardEnding, string>> = {
   reset: 'b',
   off: 'o',
   crashdump: 'c',
 };
 
-/** `/dev/watchdog` of old: a miscellaneous device with this number. */
+/** Device numbers of the legacy `/dev/watchdog`, which is a miscellaneous device. */
 const MISC_MAJOR = 10;
 const WATCHDOG_MINOR = 130;
 
@@ -48,7 +48,7 @@ export function openWatchdog(
   if (!set.ok) return set;
   let file: number;
   try {
-    // Never with O_CREAT: where the driver is missing it would make a plain file that guards nothing.
+    // Never use O_CREAT. If the driver is missing, it would create a regular file that protects nothing.
     file = openSync(path, constants.O_WRONLY);
   } catch (cause) {
     return fail(`could not open ${path}: ${words(cause)}; ${WATCHDOG_HELD}`);
@@ -72,7 +72,7 @@ export function openWatchdog(
   });
 }
 
-/** At once, without a word to anybody; only for a machine that has a real watchdog. */
+/** Takes the machine down immediately, without any shutdown. Use this only on a machine with a real watchdog. */
 export function endMachineBySysrq(how: WatchdogGuardEnding): void {
   writeFileSync('/proc/sysrq-trigger', SYSRQ[how]);
 }

@@ -1,42 +1,42 @@
-/** What passes between a daemon and the keeper of its watchdog. */
+/** The messages exchanged between the daemon and its watchdog keeper. */
 import type { Note } from '@holdfast/base';
 import type { WatchdogSettings, Lease } from '@holdfast/watchdog';
 
 export type KeeperOptions = {
   readonly settings: WatchdogSettings;
-  /** This node's name: its slot on the disks. */
+  /** Name of this node, which identifies its slot on the SBD disks. */
   readonly node: string;
-  /** The daemon's process: with a stand-in its whole group is ended. */
+  /** PID of the daemon. The stand-in watchdog kills its whole process group. */
   readonly daemon: number;
-  /** The keeper's own log: the daemon may be gone when it has something to say. */
+  /** Path of the keeper's own log, which is needed because the daemon may have exited. */
   readonly log: string;
-  /** Says that the watchdog is armed in this boot; a reset takes it away. */
+  /** Path of a marker file that shows that the watchdog was armed during this boot. A reset removes it. */
   readonly marker: string;
 };
 
 export type ToKeeper =
   | { readonly kind: 'begin'; readonly options: KeeperOptions }
-  /** `atMs`: when the daemon looked, on the host's monotonic clock. */
+  /** `atMs` is the time of the daemon's health check on the host's monotonic clock. */
   | { readonly kind: 'lease'; readonly lease: Lease; readonly atMs: number }
-  /** `hasActiveResources`: unmanaged resources keep running after the daemon has gone. */
+  /** `hasActiveResources` is set if unmanaged resources keep running after the daemon exits. */
   | { readonly kind: 'goodbye'; readonly hasActiveResources: boolean };
 
-/** What is known of an armed watchdog. */
+/** Describes an armed watchdog. */
 export type ArmedWatchdog = {
-  /** `/dev/watchdog (iTCO_wdt)`, or what the stand-in is. */
+  /** A name such as `/dev/watchdog (iTCO_wdt)`, or a description of the stand-in. */
   readonly name: string;
   readonly isStandIn: boolean;
   readonly timeoutMs: number;
-  /** After it a message on the disks counts as delivered; null: there are no disks. */
+  /** Time after which a message on the disks counts as delivered, or null if there are no disks. */
   readonly msgwaitMs: number | null;
-  /** The disks that are watched, with the UUID in their header if it could be read. */
+  /** The monitored disks, each with the UUID from its header if it could be read. */
   readonly disks: readonly { readonly path: string; readonly uuid: string | null }[];
 };
 
 export type FromKeeper =
   | ({ readonly kind: 'armed' } & ArmedWatchdog)
-  /** It cannot guard this node; one sentence. */
+  /** The keeper cannot protect this node. `sentence` is the error message. */
   | { readonly kind: 'refused'; readonly sentence: string }
-  /** A peer tells this node to leave the cluster. */
+  /** A peer has requested that this node leave the cluster. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'said'; readonly note: Note };

@@ -1,6 +1,6 @@
 /**
- * The keeper: a process beside the daemon that holds the watchdog. It runs until the daemon says goodbye;
- * any other end of the daemon, or of the keeper, resets the machine.
+ * The watchdog keeper, a process separate from the daemon that holds the watchdog. It runs until the daemon shuts
+ * down cleanly. Any other exit of the daemon or the keeper resets the machine.
  */
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
@@ -31,7 +31,7 @@ import { type WatchdogDevice, openWatchdog } from './device.ts';
 import { type WatchdogKeeperSlots, claimWatchdogKeeperSlots } from './sbd-slots.ts';
 import { openWatchdogStandIn } from './stand-in.ts';
 
-/** One keeper at work. */
+/** The state of a running keeper. */
 type Post = {
   readonly options: KeeperOptions;
   readonly device: WatchdogDevice;
@@ -44,11 +44,11 @@ let hasActiveResources = false;
 let timer: NodeJS.Timeout | undefined;
 
 function say(message: FromKeeper): void {
-  // A daemon that is gone hears nothing, which is no fault of ours.
+  // Send errors are ignored because the daemon may have exited.
   if (process.connected) process.send?.(message, undefined, undefined, () => undefined);
 }
 
-/** To the daemon's log, and flushed to our own: the machine may end in a moment. */
+/** Logs to the daemon, and also flushes the entry to the keeper's own log because the machine may be about to reset. */
 function tell(path: string, told: Note): void {
   say({ kind: 'said', note: told });
   appendToLog(path, told);
@@ -62,7 +62,7 @@ function appendToLog(path: string, told: Note): void {
     fsyncSync(file);
     closeSync(file);
   } catch {
-    // A full disk must not keep the watchdog from being fed.
+    // A full disk must not prevent feeding the watchdog.
   }
 }
 
@@ -77,9 +77,10 @@ async function begin(options: KeeperOptions): Promise<void> {
     refuse(disks.fault);
     return;
   }
-  // All who use the disk reckon with its header, so that it wins over this node's file.
+  // All nodes rely on the timeout in the disk header, so it takes precedence over this node's settings file.
   const timeoutMs = disks?.value.header.watchdogMs ?? settings.timeoutMs;
-  // After an unexplained reset, this shows whether the watchdog was in use. The disk may be slow, so it comes first.
+  // After an unexplained reset, this entry shows whether the watchdog was in use. Write it before arming, because the
+  // disk may be slow.
   appendToLog(
     log,
     note('info', 'watchdog', `arming the watchdog with a timeout of ${timeoutMs / 1000} s`),
@@ -164,9 +165,11 @@ function carryOut(current: Post, effect: WatchdogGuardEffect): void {
 }
 
 /**
- * A node that keeps resources running gives up its slot first. Otherwise any SBD agent, on any node,
- * would report it as fenced although nothing reads the slot. A daemon that started without a slot and
- * never joined a partition may have inherited such resources, so it leaves no slot either.
+ * Disarms the watchdog and exits.
+ *
+ * A node that leaves resources running must release its slot first. Otherwise an SBD agent on any node would report
+ * it as fenced although nothing reads the slot. A daemon that started without a slot and never joined a partition may
+ * have inherited such resources, so it also releases its slot.
  */
 async function disarm({ options, device, disks, state }: Post): Promise<void> {
   const hasJoined = state.lease !== undefined && state.lease.lease !== 'idle';
@@ -207,17 +210,20 @@ function hear(message: ToKeeper): void {
   }
 }
 
-/** A terminal or a service manager tells the whole group to end: only the daemon's goodbye counts. */
+/**
+ * A terminal or service manager may signal the whole process group. Ignore these signals, because only the daemon's
+ * `goodbye` may stop the keeper.
+ */
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined);
 try {
   setPriority(constants.priority.PRIORITY_HIGHEST);
 } catch {
-  // Without root it takes its turn like everybody else.
+  // Without root privileges, run at normal priority.
 }
 process.on('message', hear);
 process.on('disconnect', () => {
   if (post === undefined) process.exit(0);
   take({ kind: 'daemon-lost' });
-  // It goes on holding the device: some are switched off by a close.
+  // Keep the device open, because closing it disarms some watchdogs.
   setInterval(() => undefined, 60_000);
 });

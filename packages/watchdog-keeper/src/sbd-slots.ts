@@ -1,4 +1,4 @@
-/** This node's slots on the shared disks: taken at the start, then read once a round. */
+/** Manages this node's slots on the shared disks. They are allocated at startup and then read once per round. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   fail,
@@ -25,38 +25,38 @@ import {
   type WatchdogSlotState,
 } from '@holdfast/watchdog';
 
-/** A disk that has not answered for so long counts as unreadable. */
+/** Read timeout. A disk that does not respond within this time counts as unreadable. */
 const READ_MS_MAX = milliseconds(3000);
 
-/** The watchdog is not fed meanwhile. */
+/** Timeout for releasing the slots, during which the watchdog is not fed. */
 const RELEASE_MS_MAX = 1500;
 
 type Place = { readonly disk: SbdDisk; readonly slot: SbdSlot };
 
 type Seat = {
   readonly path: string;
-  /** As announced to the other members; null if the disk could not be read at startup. */
+  /** The UUID announced to the other members, or null if the disk could not be read at startup. */
   readonly uuid: string | null;
   place: Place | undefined;
-  /** A disk that hangs is not asked again before it has answered. */
+  /** Set while a read is in progress, so that a hung disk does not get further requests. */
   isReading: boolean;
 };
 
 export type WatchdogKeeperSlots = {
   readonly header: SbdHeader;
   readonly disks: readonly Pick<Seat, 'path' | 'uuid'>[];
-  /** Reads all disks once; `onReading` is called for each as it answers or fails to. */
+  /** Reads all disks once. `onReading` is called for each disk when its read succeeds or fails. */
   readonly readRound: (onReading: (disk: number, reading: WatchdogSlotState) => void) => void;
   readonly clear: (disk: number) => void;
-  /** This node had no slot before, on one of the disks at least. */
+  /** Whether this node had no slot before on at least one of the disks. */
   readonly isNew: boolean;
   /** Stops reading and frees the slots. Fails if the node could still be reported as fenced. */
   readonly release: () => Promise<Result<void, string>>;
 };
 
 /**
- * Takes this node's slots. Most of the disks must be there and agree about their times. A node that was
- * fenced waits until those who did it have seen its message in its place, and then clears it.
+ * Allocates this node's slots. A majority of the disks must be available, and their timeouts must match. A node that
+ * was fenced waits until the fencing node has seen the message in the slot, and then clears it.
  */
 export async function claimWatchdogKeeperSlots(
   settings: WatchdogSettings,
@@ -91,7 +91,7 @@ export async function claimWatchdogKeeperSlots(
   return ok(watchOf(header, seats, node));
 }
 
-/** Makes the checks of `claimWatchdogKeeperSlots` without writing to a disk. */
+/** Performs the checks of `claimWatchdogKeeperSlots` without writing to a disk. */
 export async function inspectWatchdogKeeperSlots(
   settings: WatchdogSettings,
   node: string,
@@ -121,7 +121,10 @@ type FoundDisks = {
   readonly killers: readonly string[];
 };
 
-/** A node starts only if it could be fenced: that takes one disk of one, both of two, or two of three. */
+/**
+ * Returns the reason why the node may not start, if any. It starts only if it can be fenced, which requires one disk
+ * of one, both of two, or two of three.
+ */
 function startTrouble(
   { disks, startsOnlyClean }: WatchdogSettings,
   node: string,
@@ -133,7 +136,10 @@ function startTrouble(
   return `this node was fenced (${killer}) and SBD_STARTMODE is clean: investigate the cause, then run holdfast sbd message ${node} clear`;
 }
 
-/** The node that fenced this one clears its slot once it has the proof, or takes it as fenced after msgwait. */
+/**
+ * Waits until the fencing node clears the slot after confirming the fencing, or until msgwait has passed and it
+ * assumes success.
+ */
 async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promise<void> {
   for (let waitedMs = 0; waitedMs < msgwaitMs; waitedMs += disk.header.loopMs) {
     await sleep(disk.header.loopMs);
@@ -142,7 +148,10 @@ async function untilSeen({ disk, slot }: Place, msgwaitMs: Milliseconds): Promis
   }
 }
 
-/** `uuid`: the other members rely on this disk being watched, so no other disk can take its place. */
+/**
+ * Opens a disk and allocates this node's slot. If `uuid` is given, the disk must match it, because the other members
+ * rely on that disk being monitored.
+ */
 async function takeSlot(
   path: string,
   node: string,
@@ -209,7 +218,7 @@ async function releaseSeats(seats: readonly Seat[]): Promise<Result<void, string
   const messages: string[] = [];
   const release = async ({ disk, slot }: Place): Promise<boolean> => {
     if (!(await disk.verifySlot(slot)).ok || !(await disk.release(slot.index)).ok) return false;
-    // Read afterwards, so that a message sent before the release is not missed.
+    // Read after the release so that a message sent before it is not missed.
     const mail = await disk.read(slot.index);
     if (mail.ok) messages.push(...fencingMessages([{ ...slot, mail: mail.value }]));
     return mail.ok;
@@ -225,14 +234,14 @@ async function releaseSeats(seats: readonly Seat[]): Promise<Result<void, string
     : fail("this node's slot could not be released on enough disks");
 }
 
-/** Reads the slot again first: a fencing message may have replaced the one that was consumed. */
+/** Clears a processed message. The slot is read again first, because a fencing message may have replaced it. */
 async function clearConsumed({ disk, slot }: Place, node: string): Promise<void> {
   const mail = await disk.read(slot.index);
   if (!mail.ok || isSbdFencingMessage(mail.value?.word ?? 'clear')) return;
   await disk.write(slot.index, { word: 'clear', from: node });
 }
 
-/** One reading, in `limitMs` at most; the disk is opened anew after a failure. */
+/** Reads the slot with a timeout of `limitMs`. After a failure, the disk is reopened. */
 async function readSeat(
   seat: Seat,
   node: string,

@@ -1,4 +1,4 @@
-/** The stand-in's process: fed through its standard input, it ends a process group when that stops. */
+/** The stand-in watchdog process. It is fed through standard input and kills a process group when feeding stops. */
 import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { wallClockNow } from '@holdfast/base';
 import {
@@ -25,14 +25,17 @@ function fire(): void {
       try {
         process.kill(target, 'SIGKILL');
       } catch {
-        // It has already exited.
+        // The process has already exited.
       }
     }
   }
   process.exit(0);
 }
 
-/** Services have sessions of their own, but descend from keeper processes in the group. */
+/**
+ * Returns the processes in the group and their descendants. Services run in their own sessions but descend from
+ * keeper processes in the group.
+ */
 function findDescendants(): readonly number[] {
   const children = new Map<number, number[]>();
   const found = new Set<number>();

@@ -1,6 +1,6 @@
 /**
- * A stand-in for a watchdog, for tests and demonstrations: a process that takes the place of the machine's
- * timer, and the daemon's process group that of the machine. It protects no data, and says so.
+ * A stand-in watchdog for tests and demonstrations. A process replaces the hardware timer, and the daemon's process
+ * group represents the machine. It protects no data and is reported as such.
  */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -10,18 +10,18 @@ import { installedProgram } from '@holdfast/base/installation';
 import type { WatchdogDevice } from './device.ts';
 
 export type WatchdogStandInOptions = {
-  /** The leader of the process group that stands for the machine. */
+  /** PID of the leader of the process group that represents the machine. */
   readonly group: number;
-  /** When it began: another process with its number is let live. */
+  /** Start time of the leader, so that another process that reuses its PID is not killed. */
   readonly startedAt: string;
   readonly timeoutMs: number;
-  /** Removed when it fires, as a reset would empty /run. */
+  /** Marker file that is removed when the watchdog fires, just as a reset would clear /run. */
   readonly marker: string;
-  /** Gets a line when it fires. */
+  /** Log file that receives an entry when the watchdog fires. */
   readonly log: string;
 };
 
-/** What is written to it, beside anything that feeds it. */
+/** Control characters for the stand-in. Any other input feeds it. */
 export const STAND_IN_DISARM = 'V';
 export const STAND_IN_FIRE = 'X';
 
@@ -39,7 +39,7 @@ export function openWatchdogStandIn(
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });
-  // One that is gone can neither be fed nor called off; there is nobody else to tell.
+  // Ignore write errors. A stand-in that has exited cannot be fed or disarmed, and there is nowhere to report that.
   child.stdin.on('error', () => undefined);
   child.unref();
   return ok({
@@ -58,7 +58,7 @@ export function openWatchdogStandIn(
   });
 }
 
-/** The group and the start of a process, from the kernel; undefined: there is none. */
+/** Returns the process group and start time of a process, or undefined if the process does not exist. */
 export function readKeeperProcessGroup(
   pid: number,
 ): { readonly group: number; readonly startedAt: string } | undefined {

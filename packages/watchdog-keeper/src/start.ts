@@ -1,4 +1,4 @@
-/** The daemon's side: starts the keeper, hands it leases, and notices when it ends. */
+/** The daemon's interface to the watchdog keeper: starts it, sends it leases, and detects its exit. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { fail, monotonicNow, note, type Note, ok, type Result } from '@holdfast/base';
@@ -14,23 +14,23 @@ import { endMachineBySysrq } from './device.ts';
 
 export type KeeperEvents = {
   readonly onNote: (note: Note) => void;
-  /** A peer tells this node to leave the cluster. */
+  /** Called when a peer requests that this node leave the cluster. */
   readonly onLeave: () => void;
 };
 
 export type Keeper = {
   readonly armed: ArmedWatchdog;
-  /** False once it has ended by itself: the machine is about to be reset. */
+  /** Returns false once the keeper has exited. If the exit was unexpected, the machine is about to be reset. */
   readonly isAlive: () => boolean;
   readonly lease: (lease: Lease) => void;
-  /** Resolves when the watchdog is switched off. */
+  /** Resolves when the watchdog has been disarmed. */
   readonly disarm: (hasActiveResources: boolean) => Promise<void>;
 };
 
-/** Of the watchdog's timeout: if the machine still runs then, its watchdog has failed. */
+/** Multiple of the watchdog timeout after which the watchdog has failed if the machine is still running. */
 const OVERDUE = 1.5;
 
-/** Resolves when the watchdog is armed, or with the sentence that says why it cannot be. */
+/** Starts the keeper. Resolves when the watchdog is armed, or with an error message if it cannot be. */
 export async function startKeeper(
   options: KeeperOptions,
   events: KeeperEvents,
@@ -76,7 +76,7 @@ export async function startKeeper(
 }
 
 function tell(child: ChildProcess, message: ToKeeper): void {
-  // A message that a dead keeper misses does not matter: its end is noticed.
+  // Send errors are ignored because the keeper's exit is detected separately.
   if (child.connected) child.send(message, () => undefined);
 }
 
@@ -103,7 +103,10 @@ function hear(
   }
 }
 
-/** The device fires by itself; where it does not, this process is the last that can end the machine. */
+/**
+ * Handles an unexpected exit of the keeper. The watchdog should fire on its own. If it does not, the daemon resets
+ * the machine as a last resort.
+ */
 function onLost({ name, isStandIn, timeoutMs }: ArmedWatchdog, { onNote }: KeeperEvents): void {
   const text = `the watchdog keeper has exited: ${name} will reset this machine within ${timeoutMs / 1000} s`;
   onNote(note('critical', 'keeper-lost', text));

@@ -1,8 +1,10 @@
 /**
- * When the watchdog is fed. Every feed stands on a proof of its own: a fresh lease of the daemon, and
- * where there are disks, a fresh reading of this node's slot on enough of them, unless the cluster
- * vouches for it. Nothing feeds by the clock, so that silence of anything ends in a reset; but for the
- * time in which the daemon is idle: a slow start must not reset the machine again and again.
+ * Decides when the watchdog is fed.
+ *
+ * Every feed requires fresh evidence: a recent lease from the daemon and, if there are disks, a recent read of this
+ * node's slot on enough of them. The disks are not required if the lease is `vouched`. No timer feeds the watchdog,
+ * so a hang in any component leads to a reset. The only exception is while the daemon is idle, because a slow startup
+ * must not cause a reset loop.
  */
 import {
   instantAfter,
@@ -16,7 +18,7 @@ import {
 import { sbdDisksToRead } from './disk-counts.ts';
 import type { Lease } from './lease.ts';
 
-/** What a peer may write into a node's slot. */
+/** The messages that a peer can write to a node's slot. */
 export type WatchdogSlotWord = 'clear' | 'test' | 'reset' | 'off' | 'exit' | 'crashdump';
 
 export type WatchdogSlotState =
@@ -26,18 +28,18 @@ export type WatchdogSlotState =
 export type WatchdogGuardEnding = 'reset' | 'off' | 'crashdump';
 
 export type WatchdogGuardInput =
-  /** The daemon's lease; `at`: when it looked. */
+  /** A lease from the daemon. `at` is the time of its health check. */
   | { readonly kind: 'lease'; readonly lease: Lease; readonly at: Instant }
-  /** All disks are read once a round; `disk` counts from 0. */
+  /** The result of reading one slot. All disks are read once per round, and `disk` is a zero-based index. */
   | {
       readonly kind: 'slot';
       readonly disk: number;
       readonly round: number;
       readonly reading: WatchdogSlotState;
     }
-  /** The daemon has stopped everything and goes. */
+  /** The daemon has stopped everything and is exiting. */
   | { readonly kind: 'goodbye' }
-  /** The daemon has ended without a word. */
+  /** The daemon has exited unexpectedly. */
   | { readonly kind: 'daemon-lost' }
   | { readonly kind: 'tick' };
 
@@ -45,11 +47,11 @@ export type WatchdogGuardEffect =
   | { readonly kind: 'feed' }
   /** Close the device so that it does not fire. */
   | { readonly kind: 'disarm' }
-  /** End this machine now; the watchdog, which is not fed again, is the second way. */
+  /** Take the machine down now. The watchdog is no longer fed and serves as a fallback. */
   | { readonly kind: 'end-machine'; readonly how: WatchdogGuardEnding }
   /** Ask the daemon to leave the cluster. */
   | { readonly kind: 'leave' }
-  /** The message in the slot is done with. */
+  /** Clear the message in the slot, which has been processed. */
   | { readonly kind: 'clear-slot'; readonly disk: number }
   | Note;
 
@@ -62,19 +64,19 @@ export type WatchdogGuardState = {
   round: number;
   /** Disks read in this round. */
   readonly seen: Set<number>;
-  /** Why a disk could not be read the last time. */
+  /** The last read error of each unreadable disk. */
   readonly trouble: Map<number, string>;
   fedAt: Instant;
   hasWarned: boolean;
 };
 
-/** Of the timeout: a lease this old proves nothing any more, and a watchdog unfed so long is worth a word. */
+/** Fractions of the timeout after which a lease expires and an unfed watchdog is logged. */
 const LEASE_SHARE = 0.25;
 const WARN_SHARE = 0.6;
-/** How often a watchdog is fed that has nothing to guard yet. */
+/** Feed interval while the daemon is idle, as a fraction of the timeout. */
 const IDLE_SHARE = 0.25;
 
-/** A keeper whose device has just been opened, which is its first feed. */
+/** Creates the state for a device that has just been opened, which counts as its first feed. */
 export function newWatchdogGuard(
   timeoutMs: Milliseconds,
   diskCount: number,
@@ -94,14 +96,17 @@ export function newWatchdogGuard(
   };
 }
 
-/** When `stepWatchdogGuard` wants a tick: to feed while nothing runs, and to warn once when it is not fed. */
+/**
+ * Returns the time of the next tick, which either feeds the watchdog while idle or warns once that it is not being
+ * fed.
+ */
 export function watchdogGuardDeadline(state: WatchdogGuardState): Instant | undefined {
   if (state.phase !== 'guarding' || state.hasWarned) return undefined;
   const share = isIdle(state) ? IDLE_SHARE : WARN_SHARE;
   return instantAfter(state.fedAt, milliseconds(state.timeoutMs * share));
 }
 
-/** Nobody is to be protected from this node yet: the daemon says so before that changes. */
+/** Returns true while this node cannot endanger the cluster. The daemon notifies the keeper before that changes. */
 function isIdle({ lease }: WatchdogGuardState): boolean {
   return lease === undefined || lease.lease === 'idle';
 }
@@ -182,13 +187,13 @@ function onSlot(
   }
   if (round < state.round) return effects;
   state.seen.add(disk);
-  // Only the reading that reaches the required count feeds: the rest of the round proves nothing new.
+  // Feed only on the read that reaches the required count. Later reads in the same round prove nothing new.
   const isEnough = state.seen.size === sbdDisksToRead(state.diskCount);
   if (isEnough && isFresh(state, now)) effects.push(...feed(state, now));
   return effects;
 }
 
-/** Does what a peer has written. What ends the machine stays in the slot until the next start. */
+/** Acts on a message from a peer. A fencing message stays in the slot until the next start. */
 function obey(
   state: WatchdogGuardState,
   disk: number,

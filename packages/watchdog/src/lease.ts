@@ -1,52 +1,53 @@
 /**
- * The daemon's half of the watchdog: what it may vouch for, looked at again at every beat. It is called
- * from the main loop with what the ring's thread has just answered, so that a call is itself the proof
- * that both turn.
+ * Computes the lease that the daemon grants to the watchdog keeper, reevaluated on every heartbeat. The main loop
+ * calls it with a fresh response from the ring thread, so each call proves that both are running.
  */
 import { type Instant, instant, type Milliseconds, note, type Note } from '@holdfast/base';
 
 /**
- * What a node's partition may do. `lost`: run nothing. `allowed`: run resources, but somebody outside
- * may take this node for dead. `vouched`: run them, and nobody outside can go on without this node.
+ * The rights of a node's partition.
+ * `lost`: it must not run resources.
+ * `allowed`: it may run resources, but nodes outside it may declare this node dead.
+ * `vouched`: it may run resources, and no node outside it can continue without this node.
  */
 export type WatchdogPartitionRights = 'lost' | 'allowed' | 'vouched';
 
 /**
- * `idle`: since its start this node was in no partition that may run anything, and has started nothing.
- * Nobody is to be protected from it, and a reset would only keep it from meeting the others: after a
- * power cut hosts boot at different times.
+ * `idle` means that since startup this node has not been in a partition that may run resources and has not started
+ * any. It cannot endanger the cluster, and a reset would only keep it from meeting its peers, which boot at different
+ * times after a power outage.
  */
 export type Lease = WatchdogPartitionRights | 'idle';
 
 export type LeaseInput = {
   /**
-   * The ring's token goes round, and its members have agreed on a view and counted its votes. A ring that
-   * was asked after a standstill has looked at its token's time first, so that its answer holds.
+   * Whether the token is circulating and the members have agreed on a view and counted its votes. After a stall, the
+   * ring checks its token timeout before it responds, so this value is current.
    */
   readonly isAgreed: boolean;
-  /** Of that view. */
+  /** The rights of that view. */
   readonly rights: WatchdogPartitionRights;
-  /** The arbitrator's vote, on which those rights depended, may have moved to another partition. */
+  /** Whether the arbitrator's vote, on which those rights depend, may have moved to another partition. */
   readonly hasVoteExpired?: boolean;
-  /** As they are now: a reload may change them. */
+  /** The current timeouts, which a reload may change. */
   readonly times: LeaseTimes;
 };
 
 export type LeaseTimes = {
   /**
-   * How long a ring may take to form anew: what the others wait at least before they believe that
-   * this node is lost (corosync.conf(5), `consensus`).
+   * Time allowed for a new ring to form. The other nodes wait at least this long before they consider this node lost
+   * (`consensus` in corosync.conf(5)).
    */
   readonly consensusMs: Milliseconds;
 };
 
 export type LeaseState = {
-  /** Of the last agreed view, and when it was seen last. */
+  /** The rights of the last agreed view, and the time at which it was last seen. */
   rights: WatchdogPartitionRights;
   agreedAt: Instant;
-  /** It is not idle any more. */
+  /** Whether the node is no longer idle. */
   matters: boolean;
-  /** That its watchdog is not fed. */
+  /** Whether it has been logged that the watchdog is no longer fed. */
   hasTold: boolean;
 };
 
@@ -61,7 +62,7 @@ export function newLeaseState(): LeaseState {
   };
 }
 
-/** What this node may be kept alive for at `now`. */
+/** Returns the lease that applies at `now`. */
 export function renewLease(state: LeaseState, look: LeaseInput, now: Instant): LeaseEffect[] {
   if (look.isAgreed) {
     state.rights = look.rights;
@@ -74,17 +75,17 @@ export function renewLease(state: LeaseState, look: LeaseInput, now: Instant): L
   return give(state, isStale ? 'lost' : state.rights, isStale);
 }
 
-/** Tasks after which a resource may be active that was not. */
+/** Tasks that can make a resource active. */
 const BEGINS: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_from']);
 
-/** To be called before an agent is run: from the first start on this node matters. */
+/** Call this before running an agent. The node is no longer idle once it starts a resource. */
 export function endIdleLease(state: LeaseState, task: string): LeaseEffect[] {
   if (state.matters || !BEGINS.has(task)) return [];
   state.matters = true;
   return give(state, state.rights, false);
 }
 
-/** Lost quorum is logged; a ring that is still forming is not. */
+/** Emits the lease. Loss of quorum is logged, but a ring that is still forming is not. */
 function give(
   state: LeaseState,
   standing: WatchdogPartitionRights,

@@ -1,9 +1,9 @@
-/** Translates SBD_OPTS, the extra command-line options of sbd(8), into the settings they stand for. */
+/** Translates SBD_OPTS, the extra command-line options of sbd(8), into the equivalent settings. */
 
 export type SbdOptions = {
   /** Settings by their name in the file. They take precedence over the file, as in sbd. */
   readonly settings: readonly { readonly name: string; readonly value: string }[];
-  /** From -d; they are watched in addition to SBD_DEVICE. */
+  /** Disks given with -d, which are monitored in addition to SBD_DEVICE. */
   readonly disks: readonly string[];
   /** Options that have no effect, as written. */
   readonly ignored: readonly string[];
@@ -18,7 +18,7 @@ const SETTING_OF_OPTION: Readonly<Record<string, string>> = {
   '1': 'SBD_WATCHDOG_TIMEOUT',
 };
 
-/** Given once they enable a feature, twice they disable it. */
+/** Options that enable a feature if given once and disable it if given twice. */
 const SETTING_OF_TOGGLE: Readonly<Record<string, string>> = {
   W: 'SBD_WATCHDOG',
   P: 'SBD_PACEMAKER',

@@ -1,6 +1,6 @@
 /**
- * The file that names a node's watchdog and shared disks. It has the syntax and the keys of SBD's own
- * file. Every setting takes effect, is refused, or produces a warning.
+ * Parses the file that configures a node's watchdog and shared disks. It uses the syntax and keys of SBD's own
+ * configuration file. Every setting either takes effect, is rejected, or produces a warning.
  */
 import {
   fail,
@@ -14,13 +14,13 @@ import { readSbdOptions } from './sbd-options.ts';
 import { readShellAssignments, type ShellAssignment } from './shell-assignments.ts';
 
 export type WatchdogSettings = {
-  /** A device's path, or the stand-in that ends processes instead of machines. */
+  /** The path of a device, or the stand-in, which kills processes instead of resetting the machine. */
   readonly device:
     { readonly kind: 'device'; readonly path: string } | { readonly kind: 'stand-in' };
   readonly timeoutMs: Milliseconds;
   /** Up to three shared disks. */
   readonly disks: readonly string[];
-  /** A node that was fenced stays down until its slot is cleared. */
+  /** Whether a fenced node stays down until its slot is cleared. */
   readonly startsOnlyClean: boolean;
   /** One message, with file and line, for each setting that has no effect. */
   readonly warnings: readonly string[];
@@ -37,12 +37,12 @@ const DEFAULTS: WatchdogSettings = {
 /** The value of `SBD_WATCHDOG_DEV` that selects the test watchdog. */
 const STAND_IN = 'stand-in';
 
-/** With less, an ordinary pause of a program would reset the machine. */
+/** With a shorter timeout, an ordinary process stall would reset the machine. */
 const TIMEOUT_S_MIN = 2;
 const TIMEOUT_S_MAX = 600;
 const DISKS_MAX = 3;
 
-/** Returns the changed settings, or what was expected instead of the value. */
+/** Returns the changed settings, or an error message that describes the expected value. */
 type Reader = (value: string) => Partial<WatchdogSettings> | string;
 
 const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
@@ -55,7 +55,10 @@ const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
 const YES = /^(yes|y|true|on|1)$/i;
 const NO = /^(no|n|false|off|0)$/i;
 
-/** Behavior that cannot be configured: the values that describe it, and the reason for a warning. */
+/**
+ * Settings whose behavior is fixed, each with a pattern of the matching values and the reason to log for other
+ * values.
+ */
 const FIXED: ReadonlyMap<string, readonly [RegExp, string]> = new Map([
   ['SBD_WATCHDOG', [YES, 'the watchdog is always used']],
   ['SBD_PACEMAKER', [YES, "the cluster's state is always taken into account"]],
@@ -79,7 +82,7 @@ export function splitWatchdogDisks(text: string): readonly string[] {
   return text.split(/[;,\s]+/).filter((each) => each !== '');
 }
 
-/** Returns the settings, or a message with file, line, value and fix. */
+/** Returns the settings, or an error message with the file, line, value and fix. */
 export function readWatchdogSettings(text: string, file: string): Result<WatchdogSettings, string> {
   const read = readShellAssignments(text);
   if (!read.ok) return fail(`${file}:${read.fault.line}: ${read.fault.message}`);
@@ -117,7 +120,7 @@ function overridden(
   return { warnings: [`${place}: ${name}=${value} is ignored: line ${final.line} sets it again`] };
 }
 
-/** An empty value leaves the default. */
+/** An empty value keeps the default. */
 function applySetting(
   { name, value }: Pick<ShellAssignment, 'name' | 'value'>,
   place: string,
@@ -134,7 +137,7 @@ function applySetting(
   return typeof change === 'string' ? fail(`${name}=${value}: ${change}`) : ok(change);
 }
 
-/** An option that cannot be used is a warning, because earlier releases started with any SBD_OPTS. */
+/** An unusable option causes only a warning, because earlier releases started with any value of SBD_OPTS. */
 function applyOptions(
   before: WatchdogSettings,
   { value }: ShellAssignment,

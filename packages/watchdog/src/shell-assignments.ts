@@ -19,7 +19,7 @@ export type ShellAssignments = {
 
 export type ShellSyntaxError = { readonly line: number; readonly message: string };
 
-/** Limits the file, and each value after expansion. */
+/** Maximum length of the file, and of each value after expansion. */
 const TEXT_LENGTH_MAX = 65_536;
 
 const SKIPPED = /(?:[\s;]|#.*|export(?:[ \t]+\w+)+[ \t]*(?=$|[;#]))+/my;

@@ -1,34 +1,35 @@
 /**
- * The times of ring, arbitrator, watchdogs and disks depend on each other: each waits for the one before it. Where one is too
- * short, a running node is taken for dead. Such a set is refused, with both values.
+ * Validates the timeouts of the ring, arbitrator, watchdog and disks. Each must cover the one before it. If one is
+ * too short, a running node could be declared dead. Such a combination is rejected with a message that shows both
+ * values.
  */
 import { formatDuration, type Milliseconds, milliseconds } from '@holdfast/base';
 
-/** Whatever is known of them; what is not set is not checked. */
+/** The known timeouts. Those that are not set are not checked. */
 export type WatchdogTimes = {
-  /** A node that may not go on is reset within this time. */
+  /** A node that must not continue is reset within this time. */
   readonly watchdogMs?: Milliseconds | undefined;
   /** A message on the disk counts as delivered after this time. */
   readonly msgwaitMs?: Milliseconds | undefined;
   /** `stonith-timeout`, or a device's own `pcmk_off_timeout`. */
   readonly fenceTimeoutMs?: Milliseconds | undefined;
-  /** `stonith-watchdog-timeout`: after it a lost node counts as reset. */
+  /** `stonith-watchdog-timeout`, after which a lost node is assumed to have been reset. */
   readonly watchdogWaitMs?: Milliseconds | undefined;
-  /** `totem.token`: one side of a cut may notice it so much later than the other one. */
+  /** `totem.token`. One side of a network split may detect it up to this much later than the other. */
   readonly tokenMs?: Milliseconds | undefined;
-  /** `quorum.device.timeout`: so long a node may count on an arbitrator that has dropped its connection. */
+  /** `quorum.device.timeout`. A node may rely on an arbitrator's vote for this long after losing the connection. */
   readonly deviceTimeoutMs?: Milliseconds | undefined;
 };
 
 /**
- * A node may read its slot just before the message is written, and then has its watchdog's time; the
- * two sides of a cut do not notice it at the same moment either.
+ * Safety factor on the watchdog timeout. A node may read its slot just before the message is written and then run for
+ * a full watchdog timeout. The two sides of a network split also do not detect it at the same time.
  */
 export const WATCHDOG_FACTOR = 2;
-/** Room for starting the agent and writing the message. */
+/** Margin for starting the agent and writing the message. */
 const FENCE_FACTOR = 1.2;
 
-/** One sentence for each pair that cannot be; none: the chain holds. */
+/** Returns one error message for each invalid pair of timeouts. The result is empty if all are consistent. */
 export function impossibleTimes(times: WatchdogTimes): readonly string[] {
   const { watchdogMs, msgwaitMs, fenceTimeoutMs } = times;
   const dog = { name: WATCHDOG, ms: watchdogMs };
@@ -40,7 +41,7 @@ export function impossibleTimes(times: WatchdogTimes): readonly string[] {
   ];
 }
 
-/** From when the others have their quorum until a lost node has certainly been reset. */
+/** Returns the time from when the other nodes have quorum until a lost node has certainly been reset. */
 export function leastWatchdogWaitMs(
   watchdogMs: Milliseconds,
   { tokenMs, deviceTimeoutMs }: Pick<WatchdogTimes, 'tokenMs' | 'deviceTimeoutMs'>,

@@ -1,6 +1,6 @@
 /**
- * What alerts tell of. Every member tells who came and went and what was fenced, each node its own
- * operations, and the DC the attributes (C7.3).
+ * Generates alert events. Every member reports membership changes and fencing, each node reports its own operations,
+ * and the DC reports attribute changes (C7.3).
  */
 import type { TransientNodeAttributes } from '@holdfast/attributes';
 import { type NodeName, OCF_OPERATION_STATUS } from '@holdfast/base';
@@ -12,7 +12,7 @@ import { emitControllerEffect } from './emit-effects.ts';
 import { isFailedOperation } from './operations/operation-history.ts';
 import { type ControllerState, isDc, localNodeName, nodeNameOf } from './state.ts';
 
-/** Members and attributes changed in this step. */
+/** Emits alerts for the members and attributes that changed in this step. */
 export function emitMemberAndAttributeAlerts(state: ControllerState): void {
   const { view, alerted } = state;
   if (view.kind !== 'agreed') return;
@@ -23,7 +23,7 @@ export function emitMemberAndAttributeAlerts(state: ControllerState): void {
   for (const node of state.replica.nodes.values()) emitAttributeAlerts(state, node);
 }
 
-/** A node that has restarted between two views was lost, too. */
+/** Emits alerts for nodes that joined or left. A node that restarted between two views is also reported as lost. */
 function emitMemberAlerts(state: ControllerState, members: ReadonlySet<NodeName>): void {
   const { alerted, replica } = state;
   const before = alerted.members;
@@ -38,7 +38,10 @@ function emitMemberAlerts(state: ControllerState, members: ReadonlySet<NodeName>
   for (const [name, life] of now) if (before.get(name) !== life) tell(name, 'member');
 }
 
-/** Attributes go and come with their node: only what changes in between is told. */
+/**
+ * Emits alerts for changed attributes. Attributes that appear or disappear because their node joins or leaves are not
+ * reported.
+ */
 function emitAttributeAlerts(state: ControllerState, node: CibNodeState): void {
   const { attributes: told } = state.alerted;
   const before = told.get(node.name);
@@ -74,7 +77,7 @@ function countedAttributes(node: TransientNodeAttributes): ReadonlyMap<string, s
   return new Map([...Object.entries(plain), ...Object.entries(utilization)]);
 }
 
-/** An operation has ended on this node. A probe that found what was expected is no news. */
+/** Emits an alert for an operation that finished on this node. A probe with the expected result is not reported. */
 export function emitOperationAlert(
   state: ControllerState,
   { resource, task, intervalMs }: ResourceGraphAction,
@@ -91,7 +94,7 @@ export function emitOperationAlert(
   emitControllerEffect(state, { kind: 'alert', event });
 }
 
-/** One that was withdrawn is no news, nor is one that was on record already. */
+/** Emits an alert for a fencing result, unless the request was withdrawn or the result was already recorded. */
 export function emitFenceAlert(
   state: ControllerState,
   entry: FenceHistoryEntry | undefined,

@@ -1,4 +1,4 @@
-/** One command of the agreed stream, applied: the same on every member. */
+/** Applies one command from the agreed message order. The result is the same on every member. */
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { settleAcceptedChange } from './attributes/accepted-changes.ts';
 import { applyAttributeCommand } from './attributes/apply-attributes.ts';
@@ -32,7 +32,7 @@ import { emitControllerEffect } from './emit-effects.ts';
 
 type Envelope = ClusterCommandEnvelope;
 
-/** A command in its place in the stream. One that was made in another view is void. */
+/** Applies a command at its position in the agreed order. A command that was sent in a different view is discarded. */
 export function applyClusterCommand(
   state: ControllerState,
   from: NodeId,
@@ -64,7 +64,7 @@ export function applyClusterCommand(
 
 function voided(state: ControllerState, from: NodeId, envelope: ClusterCommandEnvelope): void {
   if (from !== state.config.self || envelope.tag === undefined) return;
-  // It was said again in this view.
+  // Attribute changes are resent in the new view, so the request has not failed.
   if (state.waiting.get(envelope.tag)?.kind === 'attribute-change') return;
   answerOperatorRequest(
     state,
@@ -193,7 +193,7 @@ function applyStatusChange(
   if (from === state.config.self && tag !== undefined) settleAcceptedChange(state, tag);
 }
 
-/** The controller only hands it on. */
+/** Applies a command that the controller only passes on. */
 function applyCarried(
   state: ControllerState,
   from: NodeId,

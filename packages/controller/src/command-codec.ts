@@ -1,34 +1,40 @@
-/** Commands as bytes, and which of them members of an older version know. */
+/** Encodes and decodes commands, and defines which protocol version supports each one. */
 import type { ClusterCommand, ClusterCommandEnvelope } from './commands.ts';
 
 /** The protocol version of a ring that reports none. */
 export const FIRST_COMMAND_PROTOCOL = 2;
 
-/** Since then, failures are counted and forgotten by operation. */
+/** From this version on, failures are counted and cleared per operation. */
 export const ATTRIBUTES_PROTOCOL = 3;
 
-/** Since then, a member whose daemon was started anew is the youngest of a view. */
+/** From this version on, a member whose daemon has restarted is the youngest member of a view. */
 export const RESTARTS_PROTOCOL = 3;
 
-/** Since then, proposals may be operations, and those that wait are prepared together. */
+/** From this version on, proposals may be operations, and queued proposals are prepared as a batch. */
 export const BATCH_PROTOCOL = 4;
 
-/** Since then, what was prepared is stored, and members say when what was refused is gone from their disks. */
+/**
+ * From this version on, a prepared change counts as stored, and members report when they have removed a rejected
+ * change from disk.
+ */
 export const ONE_FLUSH_PROTOCOL = 5;
 
-/** Since then, changes wait for those who were answered together (`configuration/gathering.ts`). */
+/**
+ * From this version on, a batch waits for the clients that received their responses together
+ * (`configuration/gathering.ts`).
+ */
 export const GATHERING_PROTOCOL = 6;
 
-/** Since then, a failure that is said again does not count against the member that has taken the fence over. */
+/** From this version on, a resent fencing failure does not count against the member that has taken over the fencing. */
 export const FENCE_ORIGIN_PROTOCOL = 7;
 
-/** Since then, of two replicas with the same term that of the later ring wins. */
+/** From this version on, if two replicas have the same term, the one from the later ring wins. */
 export const TERM_RING_PROTOCOL = 8;
 
 /** From this version on, offers carry testimony about absent nodes (`view/witness.ts`) and watchdog promises. */
 export const WITNESS_PROTOCOL = 9;
 
-/** Since then, what is too large for the ring travels in parts (`payload-parts.ts`). */
+/** From this version on, payloads that are too large for the ring are sent in parts (`payload-parts.ts`). */
 export const PARTS_PROTOCOL = 3;
 
 const encoder = new TextEncoder();
@@ -39,9 +45,9 @@ export function encodeClusterCommand(envelope: ClusterCommandEnvelope): Uint8Arr
 }
 
 /**
- * The version of the ring's protocol since which members know each command. A new command stands here with
- * a new version, and is not said where the ring speaks an older one; a new field of a known command is one
- * that older members may ignore.
+ * The ring protocol version that introduced each command. A new command must be listed here with a new version, and
+ * is not sent while the ring uses an older one. A new field in an existing command must be safe for older members to
+ * ignore.
  */
 const SINCE: Readonly<Record<ClusterCommand['kind'], number>> = {
   offer: FIRST_COMMAND_PROTOCOL,
@@ -89,8 +95,8 @@ export function isCommandSupported(protocol: number, { kind }: ClusterCommand): 
 }
 
 /**
- * Reads what a member multicast. The ring has let in only members of this cluster, so the fields of a known
- * kind are not checked; an unknown kind (a newer version's) is logged and ignored.
+ * Decodes a command that a member multicast. The ring admits only members of this cluster, so the fields of a known
+ * command are not validated. An unknown command, from a newer version, is logged and ignored.
  */
 export function decodeClusterCommand(payload: Uint8Array): ClusterCommandEnvelope | undefined {
   const read = parseJson(decoder.decode(payload));

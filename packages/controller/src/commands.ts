@@ -1,10 +1,10 @@
 /**
- * Every change to cluster state is one of these, in one totally ordered stream, applied by every
- * member in the same order. JSON on the wire.
+ * The commands that change cluster state. They are multicast as JSON in one total order, and every member applies
+ * them in that order.
  *
- * Each command carries the view (ring) it was made in; a command that arrives in a later view is
- * void: its reasons may no longer hold. What must not be lost over a change of views is said again
- * in the `offer` that every member makes at its start.
+ * Each command carries the view (ring) in which it was sent. A command that is delivered in a later view is
+ * discarded, because the reasons for it may no longer hold. Anything that must survive a membership change is
+ * repeated in the `offer` that every member sends at the start of a view.
  */
 import type { AttributeChange, DueAttribute, FailedOperationKey } from '@holdfast/attributes';
 import type { Milliseconds, NodeId, NodeName } from '@holdfast/base';
@@ -23,53 +23,53 @@ import type { AgentSecretFile, CarriedQuorumOrder, JoinOfferQuorum } from './inp
 import type { FenceAction, ProvenBy, SbdAnnouncement } from '@holdfast/fencing';
 import type { Testimony, WatchdogPromise } from './view/witness-state.ts';
 
-/** `<representative>.<seq>`: one view of the cluster, as a word. */
+/** The ID of a view, in the form `<representative>.<seq>`. */
 export type ViewId = string;
 
-/** What a member brings into a new view. */
+/** The state that a member reports at the start of a new view. */
 export type ViewOffer = {
   readonly kind: 'offer';
   /**
-   * The view it was in step with, and `/` before each ring it passed through since without an
-   * agreement; empty for a member that has just started.
+   * The last view in which the member was in sync, followed by each ring that it has since passed through without
+   * reaching agreement, separated by `/`. Empty for a member that has just started.
    */
   readonly previous: string;
-  /** One run of one daemon; another one after every start. */
+  /** The ID of this run of the daemon. It changes with every start. */
   readonly incarnation: string;
   readonly term: number;
   readonly version: string;
   readonly quorum: JoinOfferQuorum;
-  /** Nodes that something on its way to a device may still switch off. */
+  /** The nodes that this member's fencing operations in progress may still power off. */
   readonly shooting: readonly NodeName[];
-  /** Fences of its own that have ended, and of which the stream has not told yet. */
+  /** The IDs of this member's finished fencing operations whose results have not been delivered yet. */
   readonly ended: readonly string[];
-  /** The time of this node's own armed watchdog, in ms; null: it has none. */
+  /** The timeout of this node's armed watchdog in milliseconds, or null if it has none. */
   readonly watchdogMs: number | null;
-  /** What its wall clock says, so that all members date the view alike. */
+  /** The member's wall clock time, sent so that all members give the view the same timestamp. */
   readonly atMs: number;
-  /** What this member itself knows of its own resources: nobody knows better. */
+  /** The history of this member's own resources, for which it is the authoritative source. */
   readonly history: readonly ResourceHistory[];
   readonly transientAttributes: Readonly<Record<string, string>>;
-  /** All its attributes, and what it knows of each name; absent here and below: an older member. */
+  /** All of the member's attributes and their settings. Older members omit this field and the following ones. */
   readonly attributes?: JoinOfferAttributes;
-  /** What its last daemon had, which died while the host lived. */
+  /** The attributes saved by the member's previous daemon, if that daemon died without a reboot of the host. */
   readonly restored?: RejoinAttributes;
-  /** Operations that it was ordered, and that have not ended; recurring ones not. */
+  /** The non-recurring operations that the member was told to run and that have not finished. */
   readonly running?: readonly JoinOfferOperation[];
-  /** The shared disks that it watches. */
+  /** The shared disks that the member monitors. */
   readonly sbd?: SbdAnnouncement;
-  /** Processors it may use. */
+  /** The number of CPU cores available to the member. */
   readonly cores?: number;
-  /** The ring in which its term began. Sent only in rings of protocol version 8. */
+  /** The ring in which the member's term began. Sent only in rings of protocol version 8. */
   readonly termRingSeq?: number;
-  /** A change was made in the view that began its term. Omitted in rings with older members. */
+  /** Whether a change was made in the view that began the member's term. Omitted in rings with older members. */
   readonly hasChangeInTerm?: boolean;
-  /** What it knows about the nodes outside this ring. */
+  /** The member's information about the nodes outside this ring. */
   readonly testimony?: Testimony;
   readonly watchdogPromise?: WatchdogPromise;
 };
 
-/** The whole replica, from the member whose lineage wins, for those who are not in step with it. */
+/** The complete replica, sent by the member whose lineage wins to the members that are out of sync with it. */
 export type ReplicaSnapshot = {
   readonly kind: 'snapshot';
   readonly term: number;
@@ -93,73 +93,78 @@ export type ReplicatedSbdAnnouncement = SbdAnnouncement & { readonly incarnation
 /** The failed operation that a node is fenced for. */
 export type FencedFailure = Readonly<Record<'resource' | 'operation' | 'reason', string>>;
 
-/** A fence as all members know it. */
+/** A fencing operation, as replicated to all members. */
 export type FenceHistoryEntry = {
   readonly id: string;
   readonly target: NodeName;
-  /** The target's incarnation that it was ordered against; it counts for no other. */
+  /** The incarnation of the target against which fencing was ordered. The result applies to no other incarnation. */
   readonly life: string;
   readonly action: FenceAction;
   readonly state: 'pending' | 'done' | 'failed' | 'withdrawn';
-  /** Only by this device; null: as configured for the target. */
+  /** The only device to use, or null to use the devices configured for the target. */
   readonly device: string | null;
-  /** The target's watchdog has this time, in ms, where no device can do it; null: it does not count. */
+  /**
+   * The target's watchdog timeout in milliseconds, used if no device can fence it. Null if the watchdog cannot be
+   * relied on.
+   */
   readonly watchdogMs: number | null;
-  /** The member whose fencer runs it, and those that tried before it and failed. */
+  /** The member whose fencer executes the operation. `tried` lists the members that failed before it. */
   readonly origin: NodeName;
   readonly tried: readonly NodeName[];
-  /** The incarnation of the node that runs it; after a restart the node knows nothing of it. */
+  /** The incarnation of the executing node. After a restart, that node has no knowledge of the operation. */
   readonly originLife: string;
   readonly byHand: boolean;
-  /** Why it was ordered; absent where an older member has made the entry. */
+  /** The reason for fencing. Absent if an older member created the entry. */
   readonly reason?: string;
   readonly failure?: FencedFailure;
   /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
   readonly isConfirmedByHand?: boolean;
-  /** The reason while it is pending, then how it ended. */
+  /** The reason while the operation is pending, and its result afterward. */
   readonly detail: string;
-  /** What is being done about it, while it is pending. */
+  /** The current progress of a pending operation. */
   readonly progress: ReplicatedFenceProgress | null;
   readonly devices: readonly string[];
   readonly startedAtMs: number;
   readonly endedAtMs: number | null;
 };
 
-/** One clause on what the fencer does, and until when (wall clock) at most. */
+/** A short description of what the fencer is doing, and its deadline in wall clock time. */
 export type ReplicatedFenceProgress = { readonly words: string; readonly untilMs: number | null };
 
-/** Fences of one target that failed in a row. */
+/** The consecutive fencing failures for one target. */
 export type ReplicatedFenceFailures = {
   readonly failures: number;
   readonly reason: string;
-  /** When it is tried again; null: it was given up until something changes. */
+  /** The time of the next attempt, or null if there is none until something changes. */
   readonly nextAtMs: number | null;
 };
 
-/** The last that is known of one way to fence a node: this device, used from this member. */
+/** The latest result for a fencing path, which is a device, the member that uses it, and the target. */
 export type ReplicatedFenceProof = {
   readonly target: NodeName;
   readonly device: string;
   readonly executor: NodeName;
-  /** `asked`: it tells the target's status. `cycled`: it switched the target off, and proved it. */
+  /**
+   * `asked` is a status query for the target. `cycled` means that the device powered the target off and confirmed it.
+   */
   readonly kind: 'asked' | 'cycled';
   readonly isGood: boolean;
   readonly words: string;
   readonly tookMs: number;
   readonly atMs: number;
-  /** When it was good for the last time, and how; null: never. */
+  /** The time of the last successful check, or null if there was none. */
   readonly goodAtMs: number | null;
 };
 
-/** An operation that a member was ordered, and that has not ended. */
+/** An operation that a member was told to run and that has not finished. */
 export type JoinOfferOperation = {
   readonly transitionKey: string;
   readonly resource: string;
   readonly task: string;
-  /** How long ago it was ordered, and how long it may take with its delay, in ms. */
+  /** Milliseconds since the operation was requested. `limitMs` is its timeout, including its start delay. */
   readonly ageMs: number;
   readonly limitMs: number;
-  /** What was on record of the resource before; null: nothing. */
+  /** The resource's history before the operation, or null if it had none. */
   readonly before: ResourceHistory | null;
 };
 
@@ -168,24 +173,27 @@ export type ClusterCommand =
   | ReplicaSnapshot
   | { readonly kind: 'begin-term'; readonly term: number }
   | { readonly kind: 'propose'; readonly proposal: CibPatchProposal }
-  /** What the sender had, as its disk has it: it lost against the snapshot of this view, with changes of its own. */
+  /**
+   * The sender's configuration as stored on its disk. It had changes of its own, but was replaced by this view's
+   * snapshot.
+   */
   | { readonly kind: 'lost-configuration'; readonly text: string }
-  /** Somebody has looked at all that lost. */
+  /** An administrator has reviewed all replaced configurations. */
   | { readonly kind: 'lost-configuration-seen' }
   | { readonly kind: 'propose-operation'; readonly proposal: CibOperationProposal }
   | {
       readonly kind: 'prepared';
-      /** Of the first proposal in the batch. */
+      /** The ID of the first proposal in the batch. */
       readonly id: string;
       readonly fault: string | undefined;
-      /** Of what was written; older members do not say it. */
+      /** The digest of the written configuration. Older members omit it. */
       readonly digest?: string;
     }
-  /** The sender would find it on its disk if it started anew. */
+  /** The sender has this version on disk and would find it after a restart. */
   | { readonly kind: 'stored'; readonly term: number; readonly version: string }
-  /** Those who have not come are not waited for any longer: what was proposed until here is prepared. */
+  /** Stops waiting for further clients and prepares all proposals delivered so far. */
   | { readonly kind: 'next-batch' }
-  /** A batch that was refused is gone from the sender's disk; or it is not, for this reason. */
+  /** The sender has removed a rejected batch from its disk, or `fault` explains why it could not. */
   | { readonly kind: 'discarded'; readonly id: string; readonly fault: string | undefined }
   | {
       readonly kind: 'execute';
@@ -206,15 +214,18 @@ export type ClusterCommand =
       readonly entry: HistoryEntry;
       readonly status: OperationResult['status'];
     }
-  /** It was not begun, and will not be. */
+  /** The operation was not started and never will be. */
   | {
       readonly kind: 'operation-refused';
       readonly transitionKey: string;
       readonly resource: string;
-      /** What is on record of the resource on that node again; null: nothing. */
+      /** The restored history of the resource on that node, or null if it has none. */
       readonly history: ResourceHistory | null;
     }
-  /** The DC has waited for its result for too long. What it writes down in the node's place. */
+  /**
+   * The DC timed out waiting for the operation's result. `entry` is the history entry that it records on the node's
+   * behalf.
+   */
   | {
       readonly kind: 'operation-lost';
       readonly action: ResourceGraphAction;
@@ -234,10 +245,10 @@ export type ClusterCommand =
       readonly action: FenceAction;
       readonly reason: string;
       readonly origin: NodeName;
-      /** Asked for by an operator, who may fence a node that is a member. */
+      /** Whether an operator requested it. An operator may also fence a current member. */
       readonly byHand: boolean;
       readonly device: string | null;
-      /** `priority-fencing-delay`, in ms; 0 where it does not apply. */
+      /** The `priority-fencing-delay` in milliseconds, or 0 if it does not apply. */
       readonly delayMs: number;
       readonly watchdogMs: number | null;
       readonly atMs: number;
@@ -248,13 +259,18 @@ export type ClusterCommand =
       readonly target: NodeName;
       readonly outcome: 'fenced' | 'failed' | 'withdrawn';
       readonly by: ProvenBy;
-      /** The target's incarnation when its devices were asked: proven off, whatever the fence was ordered against. */
+      /**
+       * The target's incarnation when its devices were invoked. This incarnation is confirmed off, regardless of
+       * which one fencing was ordered against.
+       */
       readonly life: string | null;
       readonly devices: readonly string[];
       readonly detail: string;
-      /** Nobody has a device for it: another try is pointless until something changes. */
+      /** True if no member has a device for the target, so retrying is pointless until something changes. */
       readonly isHopeless: boolean;
-      /** The view in which the proof counts for all members; absent if it is only the sender's belief. */
+      /**
+       * The view in which the confirmation is valid for all members. Absent if it reflects only the sender's belief.
+       */
       readonly provenIn?: ViewId;
       readonly tookMs: number;
       readonly atMs: number;
@@ -272,15 +288,18 @@ export type ClusterCommand =
       readonly target: NodeName;
       readonly progress: ReplicatedFenceProgress;
     }
-  /** Nothing of the sender's is on its way to switch the target off any more. */
+  /** The sender no longer has any operation in progress that could power the target off. */
   | { readonly kind: 'fence-released'; readonly target: NodeName }
-  /** Records of ended fences and proofs that the snapshot of this view does not have. */
+  /** Finished fencing operations and fencing path results that are missing from this view's snapshot. */
   | {
       readonly kind: 'fence-news';
       readonly fences: readonly FenceHistoryEntry[];
       readonly proofs: readonly ReplicatedFenceProof[];
     }
-  /** Every other member is to ask each device (or this one) about the target; nothing is switched. */
+  /**
+   * Tells every member except the target to query each device, or only the given one, about the target. No power is
+   * switched.
+   */
   | {
       readonly kind: 'drill-ask';
       readonly id: string;
@@ -301,42 +320,44 @@ export type ClusterCommand =
       readonly value: string | null;
     }
   | { readonly kind: 'attribute-change'; readonly change: AttributeChange }
-  /** The DC has waited for the delay of these: their newest values count from here on. */
+  /** The dampening delay of these attributes has expired on the DC, so their latest values take effect now. */
   | { readonly kind: 'attribute-publish'; readonly due: readonly DueAttribute[] }
   | {
       readonly kind: 'cleanup';
       readonly resource: string | null;
       readonly node: NodeName | null;
-      /** Only how often it failed, or only what was done; absent: both. */
+      /** Clears only the fail counts or only the operation history. If absent, both are cleared. */
       readonly what?: 'failures' | 'history';
-      /** Only the failures of this one; said since `ATTRIBUTES_PROTOCOL`. */
+      /** Clears only the failures of this operation. Sent since `ATTRIBUTES_PROTOCOL`. */
       readonly operation?: FailedOperationKey;
     }
-  /** `crm_resource --fail`. */
+  /** A failure injected with `crm_resource --fail`. */
   | {
       readonly kind: 'simulated-failure';
       readonly resource: string;
       readonly node: NodeName;
       readonly atMs: number;
     }
-  /** What an agent reads from a file, on every member; null: the file goes. */
+  /** Writes an agent's secret file on every member, or removes it if the value is null. */
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
-  /** `fault`: in the system's own words. */
+  /** The result of writing a secret file. `fault` is the operating system's error message. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
   /** For the daemon of one member; it changes no state. */
   | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
   | { readonly kind: 'shutdown-go'; readonly node: NodeName }
-  /** The sender gives or withdraws its promise. `isLeaving`: its goodbye follows. */
+  /** The sender gives or withdraws its watchdog promise. If `isLeaving` is true, its `goodbye` follows. */
   | { readonly kind: 'watchdog-promise'; readonly isGiven: boolean; readonly isLeaving?: boolean }
-  /** `active`: the resources that may still be active on the node. Older members omit it. */
+  /**
+   * The node is leaving. `active` lists the resources that may still be active on it. Older members omit this field.
+   */
   | {
       readonly kind: 'goodbye';
       readonly node: NodeName;
       readonly active?: readonly ResourceHistory[];
     };
 
-/** A command in the stream. `tag` is its sender's own word for it, to know it again. */
+/** A multicast command with its view. `tag` is an ID that lets the sender recognize the command on delivery. */
 export type ClusterCommandEnvelope = {
   readonly view: ViewId;
   readonly tag?: string | undefined;

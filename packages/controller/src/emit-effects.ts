@@ -1,4 +1,4 @@
-/** Sends commands into the agreed stream, and collects the effects for the driver. */
+/** Multicasts commands in the agreed order, and collects effects for the driver. */
 import { note, type LogFields, type LogSeverity } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import type { ClusterCommand, ViewOffer } from './commands.ts';
@@ -26,8 +26,8 @@ export function logControllerEvent(
 }
 
 /**
- * Multicasts a command, bound to the view it is made in. Without a view there is nobody to agree
- * with, and nothing is sent: what matters is said again in the next offer.
+ * Multicasts a command, bound to the current view. Without a view, nothing is sent. Anything that matters is repeated
+ * in the next offer.
  */
 export function multicastClusterCommand(
   state: ControllerState,
@@ -47,8 +47,8 @@ export function multicastClusterCommand(
 }
 
 /**
- * Returns true for a command that no member may act on while another has not received it: a change of the vote count,
- * and the withdrawal of a watchdog promise.
+ * Returns true for a command that no member may act on until all members have received it, such as a change of the
+ * vote count or the withdrawal of a watchdog promise.
  */
 function isSafe(state: ControllerState, command: ClusterCommand): boolean {
   if (command.kind === 'offer')
@@ -57,7 +57,10 @@ function isSafe(state: ControllerState, command: ClusterCommand): boolean {
   return command.kind === 'order' || isSafeForOlderMembers(state, command);
 }
 
-/** Members may still hold a promise of this node, or of its previous daemon. */
+/**
+ * Returns whether an offer may withdraw a watchdog promise that other members still hold from this node or its
+ * previous daemon.
+ */
 function mayWithdrawPromise(state: ControllerState, { watchdogPromise }: ViewOffer): boolean {
   if (watchdogPromise !== 'refused' || !hasOtherMembers(state)) return false;
   return clusterOption(state.store.configuration, 'stonith-watchdog-timeout') !== 0;

@@ -1,9 +1,10 @@
 /**
- * The last steps of a node that leaves: the DC's consent, the release of the watchdog, and the goodbye.
+ * The last steps of a node's shutdown: the DC's approval, the release of the watchdog, and the goodbye message.
  *
  * A node that leaves unmanaged resources running also disarms its watchdog, so no node may rely on that watchdog
- * afterwards. The node first withdraws its promise in a safe message, and says goodbye in response to its delivery.
- * If the ring breaks in between, the response is void and the node stays, with its watchdog armed.
+ * afterward. The node first withdraws its watchdog promise with safe delivery, and sends the goodbye only when the
+ * withdrawal has been delivered. If the ring breaks in between, the goodbye is discarded and the node stays, with its
+ * watchdog armed.
  */
 import type { NodeId, NodeName } from '@holdfast/base';
 import { isCibNodeDaemonStopped, mayResourceBeActive, type ResourceHistory } from '@holdfast/cib';
@@ -65,7 +66,7 @@ export function applyLeaveCommand(
 }
 
 function onShutdownAllowed(state: ControllerState): void {
-  // The DC consents again when it has the result.
+  // The DC approves the shutdown again when it receives the probe result.
   if (state.local.own.history.some(isBeingProbed)) return;
   const wait = watchdogReleaseWait(state);
   if (wait !== undefined) {
@@ -87,7 +88,7 @@ function onShutdownAllowed(state: ControllerState): void {
 export function watchdogReleaseWait(state: ControllerState): string | undefined {
   if (!state.witness.isEngaged || !resetsWithoutQuorum(state)) return undefined;
   const active = activeResourceNames(ownActiveResources(state));
-  // Every later quorum then includes a member that has received the withdrawal.
+  // If this partition is a majority, every later quorum includes a member that has received the withdrawal.
   const isMajority =
     2 * absentNodeVotes(state) < configuredNodeVotes(state) &&
     (state.quorum.quorate || !partitionRulesOf(state).allowsMinority);
@@ -100,7 +101,10 @@ export function watchdogReleaseWait(state: ControllerState): string | undefined 
   return `${absent.join(', ')}, which may rely on this node's watchdog to stop ${active.join(', ')}: fence it (crm node fence ${first}), or check that it is off and run crm fence confirm ${first}`;
 }
 
-/** A resource whose history was erased counts as active until it has been probed again. */
+/**
+ * Returns the resources that may be active on this node. A resource whose history was erased counts as active until
+ * it has been probed again.
+ */
 function ownActiveResources({ local }: ControllerState): readonly ResourceHistory[] {
   const { history } = local.own;
   const unprobed = local.erased.filter(
@@ -114,7 +118,10 @@ function sayGoodbye(state: ControllerState): void {
   multicastClusterCommand(state, { kind: 'goodbye', node: localNodeName(state), active });
 }
 
-/** The list overrides what was ordered or erased while it was on its way. For an older member, the history counts. */
+/**
+ * Handles a goodbye. Its list of active resources overrides any operation ordered or history erased while the message
+ * was in transit. Older versions send no list, so the replicated history is used instead.
+ */
 function onGoodbye(
   state: ControllerState,
   node: NodeName,

@@ -1,4 +1,4 @@
-/** Everything that goes into the controller and comes out of it. */
+/** The controller's input and effect types. */
 import type { AttributeRequest, FailedOperationKey } from '@holdfast/attributes';
 import type { AlertEvent } from '@holdfast/alerts';
 import type { EpochMs, Milliseconds, NodeId, NodeName, Note, ResourceId } from '@holdfast/base';
@@ -13,52 +13,53 @@ import type { StoppedNodes } from './view/witness-state.ts';
 
 export type ControllerConfig = {
   readonly self: NodeId;
-  /** Every configured node; the names are what the CIB and the operators use. */
+  /** The names of all configured nodes, as used in the CIB and by operators. */
   readonly names: ReadonlyMap<NodeId, NodeName>;
   readonly votes: ReadonlyMap<NodeId, number>;
   readonly clusterName: string;
-  /** One run of one daemon: never the same twice. */
+  /** Unique identifier of this run of the daemon. */
   readonly incarnation: string;
-  /** The time of this node's own armed watchdog; undefined: it has none. */
+  /** Timeout of the local node's armed watchdog, or undefined if it has none. */
   readonly watchdogMs?: Milliseconds | undefined;
-  /** A lost node is given time to notice that it is lost. */
+  /** Ring timeouts, which determine how long a lost node needs to detect its isolation. */
   readonly ringTimes?: FencingRingTimes;
   /** The shared disks that this node watches. */
   readonly sbd?: SbdAnnouncement | undefined;
-  /** Processors that this node may use. */
+  /** Number of processor cores available to this node. */
   readonly cores?: number | undefined;
   /**
-   * Offers are delivered only when every member has them: needed where the count of a view decides
-   * who may count later (tie-breaks, expected votes that shrink). It costs two rotations of the token.
+   * If true, offers use safe delivery: they are delivered only after every member has received them. This is required
+   * if one view's vote count affects later counts (tie-breakers, shrinking expected votes). It costs two token
+   * rotations.
    */
   readonly hasSafeOffers?: boolean;
   readonly partitionRules: ControllerPartitionRules;
-  /** A voter outside the nodes, which stores nothing; undefined: there is none. */
+  /** The quorum device, an external voter that stores no data. Undefined if none is configured. */
   readonly quorumDevice?:
     | {
-        /** With its vote, a node that boots alone goes on with whatever configuration it has. */
+        /** If true, the device's vote lets a node that boots alone proceed with whatever configuration it has. */
         readonly letsStartAlone: boolean;
       }
     | undefined;
 };
 
-/** What the voting rules allow the nodes outside a partition to do; see `PartitionRules` in `quorum`. */
+/** The limits that the voting rules place on nodes outside a partition. See `PartitionRules` in `quorum`. */
 export type ControllerPartitionRules = {
   readonly isExclusive: boolean;
   readonly allowsMinority: boolean;
   readonly coldStartVotes: number;
 };
 
-/** What the controller needs of a vote count. */
+/** The parts of a vote count that the controller uses. */
 export type ControllerQuorumReading = {
   readonly quorate: boolean;
-  /** Of the members; a device's are not among them. */
+  /** Total votes of the members, excluding those of a quorum device. */
   readonly totalVotes: number;
-  /** The rules including an operator's changes; undefined before the first count. */
+  /** The voting rules, including an operator's changes. Undefined before the first count. */
   readonly rules?: ControllerPartitionRules;
 };
 
-/** What a member brings of its vote count into a new view; the controller only carries it. */
+/** The quorum state that a member brings into a new view. The controller passes it through without interpreting it. */
 export type JoinOfferQuorum = {
   readonly isQuorate: boolean;
   readonly isWaiting: boolean;
@@ -69,25 +70,25 @@ export type JoinOfferQuorum = {
   readonly digests: Readonly<Record<string, string>>;
 };
 
-/** What changes the vote count between two views; the controller only carries it. */
+/** A command that changes the vote count within a view. The controller passes it through without interpreting it. */
 export type CarriedQuorumOrder = Readonly<Record<string, unknown>>;
 
-/** What an operator says of a change. */
+/** Metadata that an operator supplies with a configuration change. */
 export type ConfigurationChangeNote = {
-  /** What was typed, for the history. */
+  /** The command line that made the change, recorded in the history. */
   readonly client?: string | undefined;
-  /** It undoes itself then, unless it is confirmed. */
+  /** The change is rolled back unless it is confirmed within this time. */
   readonly confirmWithinMs?: number | undefined;
 };
 
-/** A parameter whose value stands in a file of its own, and not in the configuration; null: the file goes. */
+/** A parameter whose value is stored in a separate file instead of the configuration. A null value removes the file. */
 export type AgentSecretFile = {
   readonly resource: string;
   readonly parameter: string;
   readonly value: string | null;
 };
 
-/** What an operator (through the daemon) may ask for. Each is answered exactly once. */
+/** A request from an operator, passed on by the daemon. Each request receives exactly one response. */
 export type OperatorRequest =
   | {
       readonly kind: 'replace-configuration';
@@ -96,16 +97,16 @@ export type OperatorRequest =
       readonly user: string;
       readonly note?: ConfigurationChangeNote;
     }
-  /** A change of `<configuration>` that may be made on a later version, too. */
+  /** A change to `<configuration>` that can also be applied to a later version. */
   | {
       readonly kind: 'change-configuration';
       readonly change: CibChange;
       readonly user: string;
       readonly note?: ConfigurationChangeNote;
     }
-  /** Somebody has looked at the configurations that lost against another partition's. */
+  /** Acknowledges the configurations that were discarded in favor of another partition's. */
   | { readonly kind: 'see-lost-configurations' }
-  /** What waits for a confirmation is there to stay. */
+  /** Makes the changes that are awaiting confirmation permanent. */
   | { readonly kind: 'confirm-changes'; readonly user: string }
   | {
       readonly kind: 'set-attribute';
@@ -115,29 +116,32 @@ export type OperatorRequest =
       readonly lifetime: 'forever' | 'reboot';
       readonly user: string;
     }
-  /** Transient attributes; answered when the stream has them, or after a second. */
+  /** Updates transient attributes. The response is sent when the update has been delivered, or after one second. */
   | { readonly kind: 'update-attributes'; readonly update: AttributeRequest }
   | {
       readonly kind: 'cleanup';
       readonly resource: string | undefined;
       readonly node: NodeName | undefined;
-      /** Only the failures of this one. */
+      /** Restricts the cleanup to failures of this operation. */
       readonly operation?: FailedOperationKey | undefined;
-      /** History is forgotten only where something has failed. */
+      /** If true, history is erased only for resources that have failed. */
       readonly isOnlyFailed?: boolean | undefined;
     }
-  /** `isForMembers`: nodes that are not there now go without. */
+  /** Writes or removes a secret. If `isForMembers` is set, absent nodes are skipped. */
   | ({ readonly kind: 'write-secret'; readonly isForMembers: boolean } & AgentSecretFile)
-  /** Has it recovered as if it had failed there. */
+  /** Recovers the resource as if it had failed on the node. */
   | { readonly kind: 'fail-resource'; readonly resource: string; readonly node: NodeName }
   | {
       readonly kind: 'fence';
       readonly node: NodeName;
       readonly action: FenceAction;
-      /** Only by this device: a drill in earnest. */
+      /** Restricts fencing to this device, for a drill that really fences the node. */
       readonly device?: string | undefined;
     }
-  /** Have every other member ask each device (or this one) about the node; nothing is switched. */
+  /**
+   * Makes every other member query the node's status through each device, or only the given one. The power is not
+   * switched.
+   */
   | { readonly kind: 'drill'; readonly node: NodeName; readonly device: string | undefined }
   | { readonly kind: 'confirm-fenced'; readonly node: NodeName; readonly by: string }
   | { readonly kind: 'stop' };
@@ -152,7 +156,7 @@ export type OperatorRequestFault = {
     | 'unsafe'
     | 'refused'
     | 'lost';
-  /** One sentence: the place, the value, the way out. */
+  /** One sentence that names the location, the value and the fix. */
   readonly message: string;
 };
 
@@ -172,9 +176,9 @@ export type ViewMembership = {
   readonly kind: 'regular';
   readonly ringId: { readonly representative: NodeId; readonly seq: number };
   readonly members: readonly NodeId[];
-  /** The members that came directly from this node's previous ring, and so have not restarted. */
+  /** The members that came directly from this node's previous ring and therefore have not restarted. */
   readonly stayed?: readonly NodeId[];
-  /** The version of the protocol that all members speak; absent: the first. */
+  /** The protocol version that all members support. Defaults to the first version. */
   readonly protocol?: number;
 };
 
@@ -185,13 +189,13 @@ export type ControllerInput =
       readonly membership: ViewMembership;
       readonly quorumOffer: JoinOfferQuorum;
     }
-  /** To be sent into the agreed stream. Where no view is agreed on, it is dropped without an answer. */
+  /** A quorum command to multicast. It is silently dropped if no view has been agreed. */
   | { readonly kind: 'order'; readonly order: CarriedQuorumOrder }
   /** For the daemon of another member. It is lost if the membership changes. */
   | { readonly kind: 'member-message'; readonly to: NodeName; readonly body: unknown }
-  /** The vote count of the view just agreed on, or a later change of it. */
+  /** The vote count of the newly agreed view, or a later update to it. */
   | { readonly kind: 'quorum'; readonly reading: ControllerQuorumReading }
-  /** The graph for the latest `schedule` effect; one with an older `seq` is ignored. */
+  /** The transition graph for the latest `schedule` effect. A graph with an older `seq` is ignored. */
   | {
       readonly kind: 'scheduled';
       readonly seq: number;
@@ -206,21 +210,24 @@ export type ControllerInput =
       readonly result: OperationResult;
       readonly queueMs: Milliseconds;
     }
-  /** The operation was not begun, and will not be. */
+  /** The operation was not started and never will be. */
   | { readonly kind: 'refused'; readonly op: Operation }
-  /** The nodelist has changed, for all members at this place in the stream. */
+  /** The nodelist has changed. All members apply the change at the same point in the message order. */
   | ({ readonly kind: 'nodes' } & Required<
       Pick<ControllerConfig, 'names' | 'votes' | 'hasSafeOffers' | 'partitionRules'>
     > &
       Pick<ControllerConfig, 'quorumDevice'>)
   | FencerResult
-  /** The answer to `secret-file`. */
+  /** The result of a `secret-file` effect. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
   | { readonly kind: 'request'; readonly id: string; readonly request: OperatorRequest }
-  /** What the wall clock says at `now`: for histories, and for no deadline that can be counted without it. */
+  /**
+   * The wall-clock time at `now`. Used for history entries, and for deadlines only if monotonic time cannot express
+   * them.
+   */
   | { readonly kind: 'clock'; readonly wall: EpochMs }
-  /** A reload has changed them. */
+  /** A configuration reload has changed the ring timeouts. */
   | { readonly kind: 'ring-times'; readonly ringTimes: FencingRingTimes }
   | { readonly kind: 'tick' };
 
@@ -230,10 +237,13 @@ export type ReplicatedCibDiskEffect = Extract<
 >;
 
 export type ControllerEffect =
-  /** `isSafe`: delivered only when every member has it. */
+  /** If `isSafe` is set, the message is delivered only after every member has received it. */
   | { readonly kind: 'multicast'; readonly payload: Uint8Array; readonly isSafe: boolean }
   | ReplicatedCibDiskEffect
-  /** Decide: answer with `scheduled` and the same `seq`. `why`: what has happened since the last time. */
+  /**
+   * Run the scheduler and respond with `scheduled` and the same `seq`. `why` describes what has changed since the
+   * last run.
+   */
   | {
       readonly kind: 'schedule';
       readonly seq: number;
@@ -255,36 +265,40 @@ export type ControllerEffect =
       readonly target: NodeName;
       readonly device: string;
     }
-  /** Write it, or remove it, and answer with `secret-file-end`. */
+  /** Write or remove the secret file, and respond with `secret-file-end`. */
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
-  /** What is to outlive restarts: ended fences and proofs. Losing the last of it does no harm. */
+  /** Persist completed fencing operations and verification records. Losing the most recent write is harmless. */
   | { readonly kind: 'persist-fences'; readonly text: string }
-  /** For the next daemon of this host, while it is up; before whatever follows. */
+  /**
+   * Persist the attributes for the next daemon on this host, until the host reboots. Carry this out before any later
+   * effect.
+   */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
-  /** The cluster has proof that this node is off, and it runs: `fence-reaction`. */
+  /** The cluster has confirmed this node off, but it is still running. Apply `fence-reaction`. */
   | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
   | { readonly kind: 'fence-withdraw'; readonly target: NodeName; readonly why: string }
-  /** The configuration in force changed: settings taken from it must be read again. */
+  /** The active configuration has changed. Settings derived from it must be read again. */
   | { readonly kind: 'in-force'; readonly configuration: Configuration }
-  /** All members are in step: count their votes, and answer with `quorum`. */
+  /** All members are synchronized. Count their votes and respond with `quorum`. */
   | {
       readonly kind: 'agreed';
       readonly ringSeq: number;
       readonly members: readonly { readonly id: NodeId; readonly info: JoinOfferQuorum }[];
     }
-  /** An order about the vote count, in its place in the stream. */
+  /** A quorum command, delivered in the agreed message order. */
   | { readonly kind: 'order'; readonly from: NodeId; readonly order: CarriedQuorumOrder }
   | { readonly kind: 'member-message'; readonly from: NodeName; readonly body: unknown }
-  /** Something that alerts tell of. */
+  /** An event to report to alert agents. */
   | { readonly kind: 'alert'; readonly event: AlertEvent }
-  /** In its place in the stream: this member has stopped everything and goes. */
+  /** The member is leaving after its shutdown. Emitted in the agreed message order. */
   | { readonly kind: 'leaving'; readonly id: NodeId }
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
-  /** Stop feeding the watchdog without quorum from now on. Carry it out before any later effect. */
+  /** From now on, stop feeding the watchdog whenever quorum is lost. Carry this out before any later effect. */
   | { readonly kind: 'engage-watchdog' }
   /**
-   * Leave the ring, disarm the watchdog and exit. `isForced`: exit without a goodbye, so that the other nodes treat
-   * this one as lost. `stopped` may be handed to the next daemon, once, if the host is not rebooted.
+   * Leave the ring, disarm the watchdog and exit. If `isForced` is set, exit without a goodbye, so that the other
+   * nodes treat this one as lost. `stopped` may be passed to the next daemon, once, provided that the host is not
+   * rebooted.
    */
   | { readonly kind: 'leave'; readonly isForced?: boolean; readonly stopped?: StoppedNodes }
   | Note;

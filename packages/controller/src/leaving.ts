@@ -1,4 +1,4 @@
-/** A node that leaves: what it waits for, and its end where it has waited for too long (C6.3). */
+/** Node shutdown: reports what the node is waiting for, and forces it to leave if it has waited too long (C6.3). */
 import { epochMs, formatDuration, instantAfter, type Instant, milliseconds } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type ClusterResource, readClusterStatus } from '@holdfast/status';
@@ -15,14 +15,17 @@ import {
   type OperationUnderWay,
 } from './state.ts';
 
-/** `what`: a clause. How long it has taken, and may take; null: nobody can tell. */
+/**
+ * One reason for a delayed shutdown. `what` completes the phrase "waiting for". `ageMs` and `limitMs` are the elapsed
+ * and maximum time, or null if unknown.
+ */
 export type ShutdownWait = {
   readonly what: string;
   readonly ageMs: number | null;
   readonly limitMs: number | null;
 };
 
-/** What a node that was asked to leave waits for. Empty: nothing holds it up. */
+/** Returns the reasons why a requested shutdown has not completed, or an empty list if nothing blocks it. */
 export function shutdownWaits(state: ControllerState, now: Instant): readonly ShutdownWait[] {
   if (state.leavingSince === undefined) return [];
   if (state.view.kind !== 'agreed' || !state.view.isCounted)
@@ -64,7 +67,10 @@ function activeHere(state: ControllerState, now: Instant): readonly ClusterResou
     .filter(({ active }) => active.some(({ name }) => name === here));
 }
 
-/** When it leaves whatever still runs here; undefined: it does not leave. */
+/**
+ * Returns the time at which this node leaves even if resources are still active, or undefined if it is not shutting
+ * down.
+ */
 export function shutdownEscalationAt({
   leavingSince,
   store,
@@ -74,7 +80,10 @@ export function shutdownEscalationAt({
   return instantAfter(leavingSince, milliseconds(afterMs));
 }
 
-/** Without a goodbye: the others take this node for lost, and fence it before they go on. */
+/**
+ * Leaves without a goodbye once `shutdown-escalation` has expired. The other nodes treat this node as lost and fence
+ * it before they continue.
+ */
 export function escalateShutdown(state: ControllerState, now: Instant): void {
   const at = shutdownEscalationAt(state);
   if (at === undefined || at > now) return;

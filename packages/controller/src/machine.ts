@@ -1,8 +1,10 @@
 /**
- * The controller: the agreed stream in, status, decisions and operations out.
+ * The controller state machine. It consumes messages in the agreed order and produces status, decisions and
+ * operations.
  *
- * Every member applies every command; the DC (a function of the agreed view, so there is no election)
- * also decides. Nothing here reads a clock or a disk; see `inputs-and-effects.ts` for what it asks of the world.
+ * Every member applies every command, and the DC also runs the scheduler. The DC is derived from the agreed view, so
+ * there is no election. This code never accesses a clock or a disk; see `inputs-and-effects.ts` for the effects that
+ * the driver performs.
  */
 import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { clusterOption, ensureCibNodeEntry, formatCibVersion } from '@holdfast/cib';
@@ -83,7 +85,10 @@ export function stepController(
   return effects;
 }
 
-/** When `step` wants a tick, if nothing happens before; undefined: never. */
+/**
+ * Returns the time at which `stepController` needs a tick if no other input arrives first, or undefined if it needs
+ * none.
+ */
 export function controllerDeadline(state: ControllerState): Instant | undefined {
   return earliestInstant(
     dcDeadline(state),
@@ -194,7 +199,7 @@ function onQuorum(state: ControllerState, reading: ControllerState['quorum'], no
   state.quorum = reading;
 }
 
-/** What ended and what was proven is on every member's disk, as it was agreed. */
+/** Writes the agreed fencing results and verification records to disk when they change. Every member does this. */
 function persistFences(state: ControllerState): void {
   const { fences, proofs } = state.replica;
   const mark = state.recordedOf;
@@ -206,10 +211,16 @@ function persistFences(state: ControllerState): void {
   emitControllerEffect(state, { kind: 'persist-fences', text });
 }
 
-/** A member's disk that has refused it would refuse it again at once, and all the others would write for nothing. */
+/**
+ * Delay before retrying a node entry that a member failed to write to disk. An immediate retry would fail again and
+ * cause useless writes on all other members.
+ */
 const INTRODUCE_AGAIN = milliseconds(5000);
 
-/** The DC writes every member, and who was lost, into the configuration's nodes, so that operators can name it. */
+/**
+ * On the DC, adds every member and every lost node to the configuration's node list, so that operators can refer to
+ * them.
+ */
 function introduceMembers(state: ControllerState, now: Instant): void {
   if (state.view.kind !== 'agreed' || !isDc(state) || !state.quorum.quorate) return;
   if (state.batch !== undefined) return;

@@ -1,4 +1,4 @@
-/** Operators' requests: checked here, sent into the stream, answered exactly once. */
+/** Validates operator requests, multicasts them, and sends exactly one response to each. */
 import type { AttributeRequest } from '@holdfast/attributes';
 import { type Instant, nearestWord, type NodeName } from '@holdfast/base';
 import { updateAttributes } from './attributes/accepted-changes.ts';
@@ -25,7 +25,7 @@ import {
 import { emitControllerEffect, multicastClusterCommand } from './emit-effects.ts';
 import { requestSecretFile } from './secret-files.ts';
 
-/** Requests that may wait for their answers at once. */
+/** Maximum number of requests that may be waiting for a response. */
 const WAITING_MAX = 1024;
 
 export function onOperatorRequest(
@@ -137,7 +137,7 @@ function fenceByHand(
   request: OperatorRequest & { kind: 'fence' | 'confirm-fenced' },
   now: Instant,
 ): void {
-  // One that was taken out of corosync.conf may run all the same.
+  // A node that was removed from corosync.conf may still be running.
   const configured = state.store.configuration.nodes.map(({ name }) => name);
   if (!configured.includes(request.node) && !isKnown(state, id, request.node)) return;
   if (request.kind === 'fence') {
@@ -175,7 +175,10 @@ function fenceByHand(
   );
 }
 
-/** A device must know the target; and what a node must switch on itself, nobody does for it. */
+/**
+ * Returns true if the fencing request can be executed, and refuses it otherwise. A named device must be able to fence
+ * the target, and unfencing requires the target to be a member.
+ */
 function hasExecutor(
   state: ControllerState,
   id: string,
@@ -192,8 +195,8 @@ function hasExecutor(
 }
 
 /**
- * Leave: the DC moves everything away and gives the word (C6.3). A node that is in no view, or runs
- * nothing and decides alone without quorum, has nobody to ask and nothing to move.
+ * Starts the shutdown of this node. The DC moves all resources away and then approves the shutdown (C6.3). A node
+ * that has not joined a view has no DC to ask and nothing to move, so it leaves immediately.
  */
 function stopHere(state: ControllerState, id: string, now: Instant): void {
   state.waiting.set(id, { kind: 'stopping' });
@@ -209,7 +212,7 @@ function stopHere(state: ControllerState, id: string, now: Instant): void {
   requestShutdown(state, now);
 }
 
-/** Said again in every view until the DC has given the word. */
+/** Multicasts the shutdown request. It is repeated in every view until the DC has approved it. */
 export function requestShutdown(state: ControllerState, now: Instant): void {
   if (state.leavingSince === undefined) return;
   const value = String(Math.floor(controllerWallClockMs(state, now) / 1000));

@@ -1,18 +1,18 @@
 /**
- * What is longer than the ring takes, such as the snapshot of a large cluster, travels in parts. Those of
- * one sender arrive in their order, with others' messages between them. The first byte tells them from
- * whole payloads, which are JSON.
+ * Splits and reassembles payloads that exceed the ring's message size limit, such as the snapshot of a large cluster.
+ * The parts from one sender arrive in order, possibly interleaved with messages from other senders. The first byte
+ * distinguishes a part from a complete payload, which is JSON.
  */
 import { concatBytes, type NodeId } from '@holdfast/base';
 
 const MARK = 1;
-/** Mark, whether it is the last one (1), its number. */
+/** Header layout: marker (1 byte), last-part flag (1 byte), part index (4 bytes). */
 const HEADER_BYTES = 6;
 
-/** With its header well below the 1 MiB that the ring takes. */
+/** Size of a part. Including its header, it is well below the ring's 1 MiB message limit. */
 const PART_BYTES = 512 * 1024;
 
-/** Of one sender; as much as the ring lets wait. */
+/** Maximum number of bytes collected per sender. It matches the limit of the ring's queue. */
 const COLLECTED_BYTES_MAX = 16 * 1024 * 1024;
 
 export function splitPayload(payload: Uint8Array): readonly Uint8Array[] {
@@ -29,10 +29,13 @@ export function splitPayload(payload: Uint8Array): readonly Uint8Array[] {
   });
 }
 
-/** Parts that have arrived, by sender. */
+/** The parts received so far, by sender. */
 export type CollectedParts = Map<NodeId, readonly Uint8Array[]>;
 
-/** The whole payload, once its last part is there. One whose beginning was not heard never is. */
+/**
+ * Returns the complete payload when its last part arrives, and undefined until then. A payload whose first parts were
+ * missed is discarded.
+ */
 export function collectPayload(
   collected: CollectedParts,
   from: NodeId,
@@ -43,7 +46,7 @@ export function collectPayload(
   const before = index === 0 ? [] : (collected.get(from) ?? []);
   collected.delete(from);
   if (index !== before.length || index * PART_BYTES >= COLLECTED_BYTES_MAX) return undefined;
-  // The ring takes its buffer back.
+  // Copy the data, because the ring reuses its buffer.
   const parts = [...before, payload.slice(HEADER_BYTES)];
   if (payload[1] === 1) return concatBytes(...parts);
   collected.set(from, parts);

@@ -1,10 +1,10 @@
 /**
- * Pauses before a resource that keeps failing on a node is started there again.
+ * Backoff for restarting a resource that keeps failing on a node.
  *
- * What is started, and where, is the scheduler's decision alone. Where no number of failures drives a
- * resource away (`migration-threshold` 0 or INFINITY), it would be tried several times a second for ever.
- * One that has a threshold moves when it is reached, and that must not wait.
- * Every member counts, for its own screens; a new view starts from zero.
+ * The scheduler alone decides what is started and where. If failures never move a resource away
+ * (`migration-threshold` is 0 or INFINITY), it would be retried several times a second indefinitely. A resource with
+ * a threshold is not delayed, because it must move promptly when the threshold is reached. Every member keeps its own
+ * counts for status output, and resets them in each new view.
  */
 import {
   instantAfter,
@@ -23,7 +23,7 @@ import { resourceBaseName, isFailedOperation } from './operations/operation-hist
 import { type ControllerState, type ResourceFailures, controllerWallClockMs } from './state.ts';
 import { logControllerEvent } from './emit-effects.ts';
 
-/** What has run for so long has recovered: its next failure is the first of a new row. */
+/** A resource that has run this long is considered recovered, and its next failure starts a new count. */
 const RECOVERED_MS = 5000;
 const FIRST_PAUSE_MS = 1000;
 const LONGEST_PAUSE_MS = 60_000;
@@ -34,7 +34,7 @@ function keyOf(node: NodeName, resource: string): string {
   return `${node} ${resource}`;
 }
 
-/** Notes how an operation on `node` ended. */
+/** Updates the consecutive failure count with the result of an operation on `node`. */
 export function countOperationResult(
   { failing }: ControllerState,
   where: { readonly node: NodeName; readonly resource: string },
@@ -48,7 +48,7 @@ export function countOperationResult(
     if (before !== undefined && isBeginning) failing.set(key, { ...before, upSince: now });
     return;
   }
-  // A second monitor that finds the same service dead tells nothing new.
+  // Do not count a second monitor that detects the same failure.
   if (!isBeginning && (entry.intervalMs === 0 || isDown(before))) return;
   const hadRecovered = before?.upSince !== undefined && now - before.upSince >= RECOVERED_MS;
   const isInRow = before !== undefined && !hadRecovered;
@@ -65,7 +65,9 @@ function isDown(known: ResourceFailures | undefined): boolean {
   return known !== undefined && known.upSince === undefined;
 }
 
-/** A clean-up: the next try comes at once. `resource` null: of all. */
+/**
+ * Resets the backoff after a cleanup, so that the next attempt is immediate. A null `resource` or `node` matches all.
+ */
 export function resetRetryPauses(
   { failing }: ControllerState,
   resource: string | null,
@@ -78,7 +80,10 @@ export function resetRetryPauses(
   }
 }
 
-/** The first repeat comes at once, the next after 1 s, then 2 s, 4 s … up to a minute. */
+/**
+ * Returns the time of the next attempt. The first retry is immediate, and the delay then doubles from 1 s up to one
+ * minute.
+ */
 function nextTryAt({ count, lastAt }: ResourceFailures): Instant {
   if (count < 2) return lastAt;
   return instantAfter(
@@ -87,7 +92,7 @@ function nextTryAt({ count, lastAt }: ResourceFailures): Instant {
   );
 }
 
-/** May it fail on a node as often as it likes, and is tried there again? */
+/** Returns a predicate that tests whether a resource is retried on the same node regardless of how often it fails. */
 function isEndless(state: ControllerState, now: Instant): (resource: string) => boolean {
   const standing = readStanding(cibSnapshot(state), epochMs(controllerWallClockMs(state, now)));
   return (resource) => {
@@ -96,7 +101,10 @@ function isEndless(state: ControllerState, now: Instant): (resource: string) => 
   };
 }
 
-/** Until when this action has to wait; undefined: it need not. Says so once in a row of failures. */
+/**
+ * Returns the time until which the action must be delayed, or undefined if it may run now. Logs one warning per
+ * series of failures.
+ */
 export function retryPauseUntil(
   state: ControllerState,
   action: GraphAction,
@@ -123,7 +131,7 @@ type Retry = {
   readonly inMs: number;
 };
 
-/** What is not tried again yet, for screens. */
+/** Returns the retries that are currently delayed, for status output. */
 export function pausedRetries(state: ControllerState, now: Instant): readonly Retry[] {
   const waiting = [...state.failing.values()].filter(
     (each) => isDown(each) && nextTryAt(each) > now,

@@ -1,6 +1,6 @@
 /**
- * Values that agents read from files (`lrm://`): every member writes the same file. They go through the ring,
- * and are in no record of the cluster.
+ * Distributes secrets that agents read from files (`lrm://`). Every member writes the same file. The values are sent
+ * over the ring, but never appear in the CIB or any other cluster record.
  */
 import type { NodeName } from '@holdfast/base';
 import { BATCH_PROTOCOL } from './command-codec.ts';
@@ -10,7 +10,10 @@ import { emitControllerEffect, multicastClusterCommand } from './emit-effects.ts
 import type { ControllerInput, OperatorRequest } from './inputs-and-effects.ts';
 import { type ControllerState, nodeNameOf } from './state.ts';
 
-/** On all nodes or on none: a service would not start where its secret is missing. */
+/**
+ * Requests that every node write a secret. Unless `isForMembers` is set, the request is refused if a node is absent,
+ * because the service could not start on a node that lacks its secret.
+ */
 export function requestSecretFile(
   state: ControllerState,
   id: string,
@@ -51,7 +54,7 @@ export function applySecretFile(
   else onSecretFileReport(state, from, command);
 }
 
-/** The file of this member is written, or is not. */
+/** Multicasts whether this member succeeded in writing the file. */
 export function onSecretFileEnd(
   state: ControllerState,
   { id, fault }: ControllerInput & { kind: 'secret-file-end' },

@@ -1,4 +1,4 @@
-/** The controller's state: plain data, written only by `step` and the functions it calls. */
+/** The controller's state. It is plain data, modified only by `stepController` and the functions that it calls. */
 import type { TransientNodeAttributes } from '@holdfast/attributes';
 import { instant, type Instant, type NodeId, type NodeName, nodeName } from '@holdfast/base';
 import type { CibNodeState, ResourceHistory, CibVersion, XmlElement } from '@holdfast/cib';
@@ -30,17 +30,17 @@ import { newReplicatedState, type ReplicatedState } from './view/replica.ts';
 import { newWitnessState, type StoppedNodes, type WitnessState } from './view/witness-state.ts';
 import { newTransitionRunner, type TransitionRunner } from './dc/runner-state.ts';
 
-/** Where this member stands with regard to the view. */
+/** The current view and how far this member has progressed in agreeing on it. */
 type View =
   | { readonly kind: 'none' }
-  /** A new ring: members tell what they bring, then agree on whose lineage holds. */
+  /** A new ring has formed. The members exchange offers and then agree on which replica wins. */
   | {
       readonly kind: 'joining';
       readonly id: ViewId;
       readonly ringSeq: number;
       readonly members: readonly NodeId[];
       readonly offers: Map<NodeId, ViewOffer>;
-      /** Commands of this view that came before it was agreed; applied after. */
+      /** Commands that were delivered before this view was agreed. They are applied once it is. */
       readonly backlog: { readonly from: NodeId; readonly envelope: ClusterCommandEnvelope }[];
     }
   | {
@@ -48,92 +48,97 @@ type View =
       readonly id: ViewId;
       readonly ringSeq: number;
       readonly members: readonly NodeId[];
-      /** The votes are counted: until then nothing is decided. */
+      /** True once the votes have been counted. No decisions are made before that. */
       isCounted: boolean;
-      /** A term was begun here: what is stored here cannot lose a later argument. */
+      /** True if a term began in this view, so that changes stored in it cannot lose a later conflict. */
       authoritative: boolean;
     };
 
-/** The wait for a term to reach the members' disks (`dc/term-wait.ts`). */
+/** State of the wait for a term to reach the members' disks (`dc/term-wait.ts`). */
 type TermStorage = {
-  /** The last view with a term, and when its wait ends at the latest; undefined: there is none, or it is over. */
+  /**
+   * The last view in which a term began, and the deadline of its wait. Undefined if there is no wait or it has ended.
+   */
   view: ViewId | undefined;
   until: Instant | undefined;
-  /** Of the members that need not be waited for again. */
+  /** Incarnations of the members that need not be waited for again. */
   incarnations: readonly (string | undefined)[];
 };
 
-/** A proposal in the stream, and who has made it. */
+/** A delivered proposal and its sender. */
 export type PendingProposal = { readonly proposal: CibProposal; readonly from: NodeId };
 
-/** Proposals on their way to the disks. */
+/** A batch of proposals that the members are writing to disk. */
 export type CibProposalBatch = {
-  /** That of the first one. */
+  /** The ID of the first proposal. */
   readonly id: string;
   readonly proposals: readonly PendingProposal[];
   readonly since: Instant;
-  /** Who has them on disk, and the checksum of what is written there. */
+  /** The members that have the batch on disk, each with the checksum of what it wrote. */
   readonly prepared: Map<NodeId, string | undefined>;
 };
 
-/** The same on every member, but for the time. */
+/** State of the wait for further proposals. Identical on every member, except for the deadline. */
 type CibProposalGathering = {
-  /** So many proposals are waited for. */
+  /** Number of proposals to wait for. */
   readonly count: number;
   readonly until: Instant;
   readonly isEndSaid: boolean;
 };
 
-/** This node's own proposals for the next batch, until they are multicast together. */
+/** This node's proposals for the next batch, held back so that they can be multicast together. */
 type HeldCibProposals = {
-  /** So many are waited for. */
+  /** Number of proposals to wait for. */
   readonly count: number;
   readonly until: Instant;
   readonly commands: ClusterCommand[];
 };
 
-/** What this node knows of itself, in any view. */
+/** This node's own state, which is independent of the view. */
 type LocalState = {
   own: TransientNodeAttributes & Pick<CibNodeState, 'history'>;
-  /** In the order they were taken. */
+  /** Accepted attribute changes, in order of acceptance. */
   readonly accepted: AcceptedAttributeChange[];
-  /** Whether this daemon has met another node, or may run resources without having met one. */
+  /** Whether this daemon has seen another node, or may run resources without having seen one. */
   start: 'waiting' | 'alone' | 'met-peer';
-  /** The view in which a change of that was multicast, until it has been delivered. */
+  /** The view in which a change of `start` was multicast. Cleared when the change is delivered. */
   startSentIn: ViewId | undefined;
   /** Active resources whose history a cleanup erased while this node was leaving. */
   erased: readonly ResourceHistory[];
-  /** What its last daemon had, until the members have seen it. */
+  /** Attributes left by the previous daemon, kept until the members have received them. */
   restored: RejoinAttributes | undefined;
-  /** What the next daemon would find. */
+  /** The state last persisted for the next daemon. */
   kept: readonly unknown[];
-  /** Operations handed to the executor, by transition key; recurring ones stay until cancelled. */
+  /** Operations passed to the executor, by transition key. Recurring operations remain until they are canceled. */
   readonly running: Map<string, ResourceGraphAction>;
-  /** What was on record of a resource before an operation on it was ordered; by transition key. */
+  /** Each resource's history from before an operation was ordered, by the operation's transition key. */
   readonly before: Map<string, ResourceHistory | undefined>;
-  /** Ends of fences run here that the stream has not brought back yet. */
+  /** Results of local fencing operations that have not been delivered yet. */
   fenceEnds: (ClusterCommand & { kind: 'fence-end' })[];
-  /** Those that the stream has brought back: members that were away then may not have heard them. */
+  /**
+   * Results that have been delivered. They are kept because members that were absent at the time may have missed
+   * them.
+   */
   deliveredFenceEnds: (ClusterCommand & { kind: 'fence-end' })[];
   /** When this member last learned the incarnation of each node. */
   incarnationsSince: Instant;
-  /** Targets the local fencer is working on, and whether a device may still switch them off. */
+  /** The targets that the local fencer is working on, and whether a device may still power them off. */
   readonly jobs: Map<
     NodeName,
     { readonly progress: ReplicatedFenceProgress; readonly fencingInFlight: boolean }
   >;
-  /** Records that the snapshot of the view being agreed on does not have. */
+  /** Local records that are missing from the snapshot of the view being agreed on. */
   unsharedFenceRecords: {
     readonly fences: readonly FenceHistoryEntry[];
     readonly proofs: readonly ReplicatedFenceProof[];
   };
 };
 
-/** A request that waits for its answer. */
+/** A request that is waiting for its response. */
 type WaitingRequest =
-  /** Sent; its own command in the stream answers it. */
+  /** Multicast. The response is sent when the command is delivered. */
   | { readonly kind: 'sent' }
-  /** An operation among older members: not proposed yet, or overtaken by another change so often. */
+  /** A CIB operation in a ring with older members. `attempts` counts how often another change has overtaken it. */
   | {
       readonly kind: 'operation';
       readonly operation: ProposedCibOperation;
@@ -141,20 +146,20 @@ type WaitingRequest =
       readonly isProposed: boolean;
       readonly attempts: number;
     }
-  /** A transient one: kept with the accepted changes. */
+  /** A transient attribute change, tracked in `accepted`. */
   | { readonly kind: 'attribute-change' }
-  /** Refused with this fault; answered when it is gone from these disks. */
+  /** Rejected with the error `fault`. The response is sent once the batch has been removed from `disks`. */
   | {
       readonly kind: 'discarding';
       readonly batch: string;
       readonly fault: string;
       readonly disks: Set<NodeId>;
     }
-  /** In force; answered when every member has it on disk. */
+  /** Committed. The response is sent once every member has the change on disk. */
   | { readonly kind: 'storing'; readonly version: CibVersion; readonly since: Instant }
-  /** `view`: the one it was asked in. */
+  /** `view` is the view in which fencing was requested. */
   | { readonly kind: 'fencing'; readonly target: NodeName; readonly view: ViewId }
-  /** `open`: devices and members whose answers are missing. */
+  /** `open` holds the device and member pairs that have not responded yet. */
   | {
       readonly kind: 'drilling';
       readonly target: NodeName;
@@ -162,24 +167,24 @@ type WaitingRequest =
       readonly open: Set<string>;
       readonly proofs: ReplicatedFenceProof[];
     }
-  /** `open`: members that have not told its end. */
+  /** `open` holds the members that have not reported a result yet. */
   | {
       readonly kind: 'writing-secret';
       readonly open: Set<NodeName>;
       readonly faults: string[];
-      /** Nodes that were not there, in words; empty: all were. */
+      /** A message naming the absent nodes, or an empty string if none were absent. */
       readonly without: string;
     }
   | { readonly kind: 'stopping' };
 
-/** How a resource has failed on a node. */
+/** The recent failures of a resource on a node. */
 export type ResourceFailures = {
   readonly resource: string;
   readonly node: NodeName;
-  /** In a row. */
+  /** Number of consecutive failures. */
   readonly count: number;
   readonly lastAt: Instant;
-  /** When it was last started or promoted since; undefined: not yet. */
+  /** When the resource was last started or promoted after the failure, or undefined if it has not been. */
   readonly upSince: Instant | undefined;
   readonly isTold: boolean;
 };
@@ -192,23 +197,23 @@ export type ResourceRuns = Pick<ResourceFailures, 'resource' | 'node'> &
     readonly since: Instant;
   };
 
-/** `holder` has something on its way to a device that may switch `target` off. */
+/** A request that `executor` has sent to a fence device and that may still power off `target`. */
 export type FenceInFlight = { readonly executor: NodeName; readonly target: NodeName };
 
-/** An operation that was ordered in the stream, and has not ended. */
+/** An operation that has been ordered and has not finished. */
 export type OperationUnderWay = Omit<JoinOfferOperation, 'transitionKey' | 'ageMs'> & {
   readonly node: NodeName;
   readonly since: Instant;
-  /** It was ordered in an earlier view. */
+  /** True if the operation was ordered in an earlier view. */
   readonly isCarried: boolean;
-  /** `record-pending=false`: clients see what was on record before, until it has ended. */
+  /** True for `record-pending=false`. Clients see the previous history until the operation has finished. */
   readonly isHidden: boolean;
 };
 
-/** What alerts were told last. */
+/** The state last reported to alert agents. */
 type AlertedState = {
   view: string;
-  /** By incarnation. */
+  /** The incarnation of each member. */
   members: ReadonlyMap<NodeName, string>;
   readonly attributes: Map<NodeName, TransientNodeAttributes>;
 };
@@ -220,54 +225,60 @@ export type ControllerState = {
   readonly witness: WitnessState;
   view: View;
   readonly parts: CollectedParts;
-  /** The version of the ring's protocol that all members of the view speak. */
+  /** The ring protocol version that all members of the view support. */
   protocol: number;
   previous: string;
   quorum: ControllerQuorumReading;
   readonly local: LocalState;
-  /** They wait until `batch` is in force or refused. */
+  /** Proposals queued until `batch` is committed or rejected. */
   proposals: PendingProposal[];
   batch: CibProposalBatch | undefined;
-  /** The next batch waits for those who were answered together (`configuration/gathering.ts`). */
+  /** Delays the next batch for the clients that received their responses together (`configuration/gathering.ts`). */
   gathering: CibProposalGathering | undefined;
   heldProposals: HeldCibProposals | undefined;
-  /** Last stored version each member told of, in this view. */
+  /** The last stored term and version that each member reported in this view. */
   readonly stored: Map<NodeId, { readonly term: number; readonly version: CibVersion }>;
   readonly termStorage: TermStorage;
   readonly waiting: Map<string, WaitingRequest>;
   readonly transitionRunner: TransitionRunner;
-  /** Members that a fence begun before this view may still switch off; nothing is decided until it has ended. */
+  /**
+   * Members that a fencing operation from an earlier view may still power off. Scheduling waits until the operation
+   * has finished.
+   */
   fencesInFlight: readonly FenceInFlight[];
-  /** Fences whose end will be reported in this view: until then nothing else ends them, and nothing is decided. */
+  /**
+   * Fencing operations whose result will be reported in this view. Until then, they stay pending and scheduling
+   * waits.
+   */
   expectedFenceEnds: Set<string>;
-  /** Fences whose target rejoined before they ended: if they fail, they are not retried. */
+  /** Fencing operations whose target rejoined before they finished. They are not retried if they fail. */
   readonly supersededFences: Set<string>;
-  /** What all members call the time of this view, for records. */
+  /** The view's timestamp for history entries, identical on all members. */
   agreedAtMs: number;
-  /** What the disk holds, or is being told to hold, of fences and proofs. */
+  /** The serialized fencing history that is on disk or being written. */
   recorded: string;
-  /** What that was made of. */
+  /** The records from which `recorded` was serialized. */
   recordedOf: Pick<ReplicatedState, 'fences' | 'proofs'>;
   /** Wall clock minus monotonic clock, in ms. */
   wallOffsetMs: number;
-  /** What was seen coming into force, and waits for a confirmation (`confirmation-time.ts`). */
+  /** Deadline of a committed change that is awaiting confirmation (`confirmation-time.ts`). */
   unconfirmed: { readonly untilMs: number; readonly dueAt: Instant } | undefined;
-  /** When this node was asked to leave; undefined: it was not. */
+  /** When this node was asked to shut down, or undefined if it has not been. */
   leavingSince: Instant | undefined;
-  /** Operations that were ordered and have not ended, by transition key. */
+  /** Operations that have been ordered and have not finished, by transition key. */
   readonly underWay: Map<string, OperationUnderWay>;
-  /** Processors each member may use, as it says. */
+  /** Number of processor cores that each member reported. */
   readonly cores: Map<NodeName, number>;
   /** Resources that failed in this view, by node and name. */
   readonly failing: Map<string, ResourceFailures>;
   readonly runs: Map<string, ResourceRuns>;
-  /** When a disk that refused what is in force is asked again. */
+  /** When to retry a failed write of the committed configuration. */
   storeAgainAt: Instant | undefined;
   readonly alerted: AlertedState;
   effects: ControllerEffect[];
 };
 
-/** What the former daemon of this node has left. */
+/** The state left by this node's previous daemon. */
 type RestoredState = {
   readonly root: XmlElement;
   readonly term: number;
@@ -340,12 +351,12 @@ export function localNodeName(state: ControllerState): NodeName {
   return nodeNameOf(state, state.config.self);
 }
 
-/** The configured name; a member the configuration does not know is called by its number. */
+/** Returns the node's configured name, or a name derived from its ID if it is not configured. */
 export function nodeNameOf(state: ControllerState, id: NodeId): NodeName {
   return state.config.names.get(id) ?? nodeName(`node-${id}`);
 }
 
-/** A node's id as the CIB writes it, for one that may never have been seen. */
+/** Returns the node's ID as written in the CIB, and its name. The node need not ever have been a member. */
 export function cibNodeRef(
   { config, store }: ControllerState,
   name: NodeName,
@@ -374,7 +385,9 @@ export function hasOtherMembers({ view }: ControllerState): boolean {
   return view.kind !== 'none' && view.members.length > 1;
 }
 
-/** The DC is a function of the agreed view: its longest-standing member. */
+/**
+ * Returns the DC, which is the longest-standing member of the agreed view, or undefined until the votes are counted.
+ */
 export function dcOf(state: ControllerState): NodeId | undefined {
   return state.view.kind === 'agreed' && state.view.isCounted
     ? state.replica.seniority[0]

@@ -1,4 +1,4 @@
-/** The addresses of every link, from the names and numbers in the nodelist (rules T4.1, T6.8). */
+/** Resolves the addresses of each link from the host names and IP addresses in the nodelist (rules T4.1, T6.8). */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -9,7 +9,7 @@ import { HOLDFASTD_EXIT, type StartFault } from './exit.ts';
 
 type Family = 4 | 6;
 
-/** `ip_version`: which family is looked for first, and whether the other will do. */
+/** The address families that each `ip_version` allows, in order of preference. */
 const FAMILIES: Readonly<Record<CorosyncConf['totem']['ipVersion'], readonly Family[]>> = {
   ipv4: [4],
   ipv6: [6],
@@ -17,7 +17,10 @@ const FAMILIES: Readonly<Record<CorosyncConf['totem']['ipVersion'], readonly Fam
   'ipv6-4': [6, 4],
 };
 
-/** Where `self` listens on each link (`own` says it where the file does not), and where the others do. */
+/**
+ * Returns the local bind address and the peer addresses of each link. A non-empty entry in `own` overrides the bind
+ * address from the file.
+ */
 export async function resolveDaemonLinks(
   conf: CorosyncConf,
   self: ConfNode,
@@ -40,7 +43,10 @@ export async function resolveDaemonLinks(
   return ok(links);
 }
 
-/** A name that leads to this host itself, where others lead elsewhere: those would never hear its node. */
+/**
+ * Returns an error if a name resolves to a loopback address while other nodes have real addresses. Those nodes could
+ * never communicate with that node.
+ */
 function leadsNowhere(
   conf: CorosyncConf,
   link: number,
@@ -56,7 +62,7 @@ function leadsNowhere(
   return undefined;
 }
 
-/** One address for each node, all of one family. */
+/** Returns one address for each node, all of the same family. */
 async function resolveLink(
   conf: CorosyncConf,
   link: number,
@@ -76,7 +82,7 @@ async function resolveLink(
     }
     choices.set(node.id, found.value);
   }
-  // Numbers are taken as they are: ip_version is about names.
+  // Literal IP addresses are used as given; ip_version applies only to host names.
   const areNumbers = conf.nodes.every(({ addresses }) => isIP(addresses[link] ?? '') !== 0);
   for (const family of areNumbers ? ([4, 6] as const) : FAMILIES[conf.totem.ipVersion]) {
     const chosen = [...choices].flatMap(([id, all]) => {
@@ -103,8 +109,8 @@ async function resolveName(
 }
 
 /**
- * Without one nobody can know a name: a local resolver says at boot that it does not exist, because the
- * servers and the search domain come with the network.
+ * Returns true if a network interface is configured. Until then a failed lookup is not conclusive: during boot, a
+ * local resolver reports that names do not exist, because it gets its servers and search domain from the network.
  */
 function hasNetwork(): boolean {
   const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);

@@ -1,4 +1,4 @@
-/** Where agents are found: the host's own folders, and those that came with this installation. */
+/** The search paths for agents: the host's directories, and those shipped with this installation. */
 import { existsSync } from 'node:fs';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { DaemonPaths } from './paths.ts';
@@ -9,9 +9,9 @@ type AgentPlaces = {
   readonly fence: string[];
   /** Modules of agents that run as plugins. */
   readonly plugins: string[];
-  /** The commands that agents call: `crm_attribute` and the like. */
+  /** Directory of the commands that agents call, such as `crm_attribute`. */
   readonly tools: string;
-  /** Programs for alerts. */
+  /** Directory of the alert agents. */
   readonly alerts: string;
 };
 

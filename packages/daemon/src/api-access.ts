@@ -1,4 +1,4 @@
-/** What a caller may see and do: known by the socket that he came through, and the access rules in force. */
+/** Determines what a caller may read and change, from the socket that it connected to and the active ACLs. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   type AclPermission,
@@ -24,10 +24,10 @@ import {
 import { type Caller, type MethodName, readOnlyRefusal, type RpcFault } from '@holdfast/ipc';
 import type { PrivateParameters } from './private-parameters.ts';
 
-/** Plain data: it goes to the thread of long commands as it is. */
+/** Plain data, so that it can be sent to a worker thread. */
 export type ApiAccess =
   | { readonly kind: 'full' }
-  /** Everything but secrets, and no change. */
+  /** Read-only access to everything except secrets. */
   | ({ readonly kind: 'reading' } & Masking)
   | ({ readonly kind: 'rules'; readonly permissions: readonly AclPermission[] } & Masking);
 
@@ -82,7 +82,7 @@ export function apiSizeRefusal(
   return { code: 'invalid', message };
 }
 
-/** Undefined: nothing of it may be seen. */
+/** Returns the CIB as the caller may see it, or undefined if nothing is readable. */
 export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | undefined {
   switch (access.kind) {
     case 'full':
@@ -97,8 +97,8 @@ export function visibleApiCib(access: ApiAccess, cib: XmlElement): XmlElement | 
 type Need = { readonly right: 'read' | 'write'; readonly section?: 'status' | 'configuration' };
 
 /**
- * What a method needs where access rules hold. Those that are not named are for who may write the whole
- * CIB: fencing, votes, agents called by hand.
+ * The permission that each method requires when ACLs are enabled. Unlisted methods, such as fencing, vote changes and
+ * direct agent calls, require write access to the whole CIB.
  */
 const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'cib.history': { right: 'read', section: 'configuration' },
@@ -117,7 +117,7 @@ const NEEDS: Readonly<Partial<Record<MethodName, Need>>> = {
   'resource.cleanup': { right: 'write', section: 'status' },
 };
 
-/** For everybody who may see something; what they see and change is looked at element by element. */
+/** Methods open to every caller with any read access. Their results and changes are checked element by element. */
 const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
   'cib.query',
   'cib.change',
@@ -138,7 +138,10 @@ const FOR_ALL: ReadonlySet<MethodName> = new Set<MethodName>([
 const NOTHING =
   'Access control lists are enabled, and no rule grants you read access; ask root to assign you a role (acl_target, acl_group).';
 
-/** Why this caller is not served; undefined: he is. Rules may speak of the status, which is not in the document on the disk. */
+/**
+ * Returns the error for a caller who may not use the method, or undefined if access is allowed. `readWholeCib` is
+ * needed because ACLs may refer to the status, which the document on disk lacks.
+ */
 export function apiAccessRefusal(
   access: ApiAccess,
   method: MethodName,
@@ -168,14 +171,17 @@ function missingRight(
   return { code: 'forbidden', message };
 }
 
-/** The document after a caller has sent another configuration, made from what he sees of this one. */
+/**
+ * Returns the document with the caller's replacement configuration applied. The replacement is based on the caller's
+ * filtered view of the current one.
+ */
 export function applyCallerReplacement(
   access: ApiAccess,
   cib: XmlElement,
   { base, sent }: { readonly base: string; readonly sent: XmlElement },
 ): Result<XmlElement, RpcFault> {
   if (access.kind !== 'rules') return ok(withConfiguration(cib, sent));
-  // Compared with another version, what others have done would look like his doing.
+  // If the base were another version, other users' changes would be attributed to this caller.
   const stale = staleCibBase(readCibVersion(cib), base);
   if (stale !== undefined) return fail({ code: 'stale', message: stale });
   const seen = aclVisibleCib(cib, access.permissions) ?? newXmlElement('cib');

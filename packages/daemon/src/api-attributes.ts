@@ -1,4 +1,4 @@
-/** Transient node attributes for clients. */
+/** The client API for transient node attributes. */
 import { attributeRecords, type AttributeRequest } from '@holdfast/attributes';
 import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
 import { cibNodeAttributeFault } from '@holdfast/cib';
@@ -16,7 +16,7 @@ type Viewer = {
   readonly checkInThread: RequestChecker;
 };
 
-/** Refused where it makes no sense, and where the caller may not do it. */
+/** Converts an update into an attribute request. Fails if the update is invalid or the caller lacks permission. */
 export async function attributeRequestOf(
   machine: NodeMachine,
   update: RpcAttributeUpdate,
@@ -61,7 +61,7 @@ function faultOf({ name, pattern, value, delayMs }: RpcAttributeUpdate): string 
   return fault === undefined ? undefined : `${what}="${value}": ${fault.what}`;
 }
 
-/** As this caller may see them. */
+/** Returns the attributes that the caller may see. */
 export async function apiAttributes(
   node: NodeMachine,
   name: string | undefined,

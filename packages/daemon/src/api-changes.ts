@@ -1,4 +1,6 @@
-/** Configurations that clients send, over the one in force. What is wrong with them is refused by name. */
+/**
+ * Applies the configurations that clients send to the committed one, and rejects invalid ones with a specific error.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   applyCibChange,
@@ -29,7 +31,7 @@ export type ChangeParts = {
   readonly conf: Pick<CorosyncConf, 'quorum' | 'nodes'>;
 };
 
-/** The whole document after a client has sent another configuration. */
+/** Returns the whole document with the client's replacement configuration applied. */
 export function readApiReplacement(
   parts: ChangeParts,
   replacement: { readonly base: string; readonly sent: XmlElement },
@@ -38,7 +40,7 @@ export function readApiReplacement(
   return replaced.ok ? verified(parts, replaced.value) : replaced;
 }
 
-/** A configuration before and after somebody has worked on it, perhaps without what is the same in both. */
+/** A configuration before and after an edit. The unchanged parts may be omitted. */
 export type EditedConfiguration = { readonly before: XmlElement; readonly after: XmlElement };
 
 export function parseApiChange({
@@ -67,7 +69,7 @@ export function readApiChange(
   return ok({ change, root: next.value });
 }
 
-/** What would be wrong after such a change, and is not already. */
+/** Returns the problems that the change would introduce. */
 export function verifyApiChange(
   parts: ChangeParts,
   edited: EditedConfiguration,
@@ -91,7 +93,7 @@ function changedByCaller(
   return replacedByCaller(access, root, { base, sent: changed.value });
 }
 
-/** The whole document, if this caller may change it so. */
+/** Returns the whole document with the replacement applied, if the caller is allowed to make this change. */
 function replacedByCaller(
   access: ApiAccess,
   root: XmlElement,
@@ -117,7 +119,7 @@ export function parseConfiguration(xml: string): Result<XmlElement, RpcFault> {
   return fail({ code: 'invalid', message });
 }
 
-/** What was wrong before does not stop a change that is not about it. */
+/** Rejects the document if it has new errors. Existing errors do not block an unrelated change. */
 function verified(
   { root: current, conf }: ChangeParts,
   root: XmlElement,

@@ -1,4 +1,4 @@
-/** Changes that clients ask for: checked, handed to the node, and recorded where they are refused. */
+/** Handles change requests from clients: checks them, passes them to the node, and records those that are rejected. */
 import { fail, maskSecretValue, nodeName, ok, type Result } from '@holdfast/base';
 import { cibNodeAttributeFault, formatCibVersion } from '@holdfast/cib';
 import { attributesHere, type OperatorRequest } from '@holdfast/controller';
@@ -58,13 +58,13 @@ export async function setApiNodeAttribute(
     refusal === undefined
       ? await requestApiChange(parts, { kind: 'set-attribute', ...params, node: nodeName(node) })
       : fail(refusal);
-  // A transient attribute is no part of the configuration.
+  // A transient attribute is not part of the configuration.
   if (!result.ok && lifetime === 'forever')
     recordRefusedRequest(parts.world, { user, words: attributeCommand(params) }, result.fault);
   return result;
 }
 
-/** The shell's words for it: the request does not say what was typed. */
+/** Returns the equivalent shell command, because the request does not include what the user typed. */
 function attributeCommand({ node, name, value }: Methods['node.attribute']['params']): string {
   if (value === null) return `node attribute ${node} delete ${name}`;
   return `node attribute ${node} set ${name} ${JSON.stringify(maskSecretValue(name, value)).replace(/^"([\w*]+)"$/, '$1')}`;

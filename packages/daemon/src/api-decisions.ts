@@ -1,4 +1,4 @@
-/** What clients ask about decisions that this node has made as the DC. */
+/** The client API for the decisions that this node made as DC. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { formatXml, newXmlElement, parseXml } from '@holdfast/cib';
 import type { Methods, RpcFault } from '@holdfast/ipc';
@@ -13,7 +13,7 @@ export type Viewer = {
   readonly checkAccess: RequestChecker;
 };
 
-/** One decision, with what this caller may see of the CIB that it was made from. */
+/** Returns one decision, with its input CIB filtered for the caller. */
 export async function apiDecision(
   decisions: DecisionFiles,
   number: number,

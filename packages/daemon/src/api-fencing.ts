@@ -1,11 +1,14 @@
-/** What clients ask about fencing: how well it could be done, what a cut would lead to, drills. */
+/** The client API for fencing: the status of fencing paths, the outcome of a network split, and drills. */
 import { nodeName } from '@holdfast/base';
 import type { OperatorAnswer } from '@holdfast/controller';
 import type { FenceRecord, FencingStatus, Methods } from '@holdfast/ipc';
 import { type NodeMachine, readNodeFencing, readNodeMachine } from '@holdfast/node';
 import type { NodeDriver } from './node-driver.ts';
 
-/** In earnest, a drill is a fence that may use only this device; else every device is only asked. */
+/**
+ * Runs a drill. With `really`, the node is fenced using only the given device; otherwise the devices are only
+ * queried.
+ */
 export function serveFenceDrill(
   world: NodeDriver,
   { node, device, really }: Methods['fence.drill']['params'],
@@ -39,7 +42,7 @@ export function apiFencingStatus(node: NodeMachine): FencingStatus {
   };
 }
 
-/** The fence history for clients, without the incarnations that fences were ordered against. */
+/** Returns the fencing history for clients, without the incarnations that the operations targeted. */
 export function apiFenceHistory(node: NodeMachine): readonly FenceRecord[] {
   return readNodeMachine(node).fences.map((fence) => ({
     id: fence.id,

@@ -1,4 +1,6 @@
-/** `crm_resource --force-start` and its like: the agent is called here and now, whatever the cluster does. */
+/**
+ * `crm_resource --force-start` and similar options: calls the agent immediately on this node, bypassing the cluster.
+ */
 import {
   fail,
   milliseconds,
@@ -17,7 +19,7 @@ const TIMEOUT_MS = 20_000;
 
 type Self = { readonly id: number; readonly name: string };
 
-/** With the parameters that the cluster would give it on this node. */
+/** Returns the operation, with the parameters that the cluster would pass on this node. */
 export function directOperation(
   cib: Cib,
   { id, name }: Self,

@@ -1,4 +1,4 @@
-/** What clients ask about earlier configurations. */
+/** The client API for earlier versions of the configuration. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   decodeCibFile,
@@ -22,10 +22,10 @@ import type { Viewer } from './api-decisions.ts';
 import type { CibVersions } from './cib-versions.ts';
 import type { NodeDriver } from './node-driver.ts';
 
-/** Names that are told where another one was asked for. */
+/** Number of version names listed if the requested one does not exist. */
 const NAMES_TOLD = 5;
 
-/** More says nobody in one line. */
+/** Maximum length of the command line recorded with a change. */
 const WORDS_MAX = 500;
 
 export function apiChangeNote({
@@ -37,7 +37,7 @@ export function apiChangeNote({
   return { client, confirmWithinMs };
 }
 
-/** For screens, as long as a change waits for a confirmation. */
+/** Returns a status warning while a change is awaiting confirmation. */
 export function unconfirmedCommitWarnings(root: XmlElement): readonly string[] {
   const untilMs = unconfirmedUntilMs(root);
   if (untilMs === undefined) return [];
@@ -48,7 +48,7 @@ export function unconfirmedCommitWarnings(root: XmlElement): readonly string[] {
   ];
 }
 
-/** Who may change everything has looked at what lost: nobody is warned of it any more. */
+/** Clears the warnings about configurations that lost a conflict, once a user with full access has viewed them. */
 export function seeLostConfigurations(world: NodeDriver, access: ApiAccess): void {
   if (access.kind === 'full' && world.parts.disk.replacedWarnings.length > 0)
     void world.request({ kind: 'see-lost-configurations' });
@@ -74,7 +74,7 @@ export async function apiCibHistory(
   return ok({ versions: shown });
 }
 
-/** One version, with what this caller may see of it. */
+/** Returns one version, filtered for the caller. */
 export async function apiCibVersion(
   versions: CibVersions,
   name: string,

@@ -1,4 +1,7 @@
-/** What clients may ask, answered from the node: readings at once, changes through the agreed stream. */
+/**
+ * Serves client requests. Queries are answered directly from the node's state; changes are multicast in the agreed
+ * order.
+ */
 import {
   fail,
   formatAgentName,
@@ -60,18 +63,18 @@ type ApiParts = {
   readonly checkers: Readonly<Record<'full' | 'restricted', RequestChecker>>;
 };
 
-/** The same for one request. */
+/** `ApiParts` plus the context of one request. */
 type CallParts = ApiParts & {
   readonly access: ApiAccess;
   readonly privateParameters: PrivateParameters;
   readonly checkInThread: RequestChecker;
   /** Runs in the thread if the caller has ACL rules, and inline otherwise. */
   readonly checkAccess: RequestChecker;
-  /** The node's state when the request came. */
+  /** The node's state when the request arrived. */
   readonly reading: ReturnType<typeof readNodeMachine>;
 };
 
-/** Of what an agent has printed, the end. */
+/** Maximum length of the agent output that is returned. The end of the output is kept. */
 const OUTPUT_MAX = 65_536;
 
 const NOT_SEALED =
@@ -199,7 +202,7 @@ const ANSWERS: Answers = {
   explain: async (parts, { subject }) => ok({ lines: await explain(parts, subject) }),
 };
 
-/** These mask what is secret in their XML. */
+/** Methods that mask the secrets in their XML themselves. */
 const SECRETS_MASKED: ReadonlySet<MethodName> = new Set<MethodName>([
   'cib.query',
   'cib.version',
@@ -236,7 +239,7 @@ export function apiHandler(
   };
 }
 
-/** Whose socket it is counts, and not who a client says he is. */
+/** Replaces the user name that the client claims with the one that the socket identifies. */
 function withCallerName<Params>(params: Params, { user }: Caller): Params {
   const hasUser = typeof params === 'object' && params !== null && 'user' in params;
   return user === undefined || !hasUser ? params : { ...params, user: user.name };

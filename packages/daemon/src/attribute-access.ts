@@ -1,6 +1,6 @@
 /**
- * Access rules for transient attributes. They speak of elements in the CIB's status; a value that waits for
- * its delay has none yet, and counts as if it had.
+ * ACL checks for transient attributes. ACLs refer to elements in the status section of the CIB. A value that is still
+ * being dampened has no element yet, and is checked as if it had one.
  */
 import {
   type AttributeChange,
@@ -29,7 +29,7 @@ import type { Methods, RpcFault } from '@holdfast/ipc';
 import { aclFault, type ApiAccess } from './api-access.ts';
 import { composeDaemonCib, type DaemonCibReading } from './cib-document.ts';
 
-/** What these rules show; values that open doors are masked where they are for reading alone. */
+/** Returns the attributes that the permissions make visible. Secret values are masked if the access is read-only. */
 export function visibleAttributes(
   reading: DaemonCibReading,
   permissions: readonly AclPermission[],
@@ -37,7 +37,7 @@ export function visibleAttributes(
 ): readonly AttributeRecord[] {
   const seen = aclVisibleCib(cibWithAttributes(reading, records), permissions);
   const visible = seen === undefined ? [] : readCibStatus(seen).nodes;
-  // An element that encloses something visible may show its id alone.
+  // An ancestor of a readable element may expose only its `id`.
   const names = new Map(reading.cib.status.nodes.map(({ id, name }) => [id, name]));
   return records.flatMap((record) => {
     const values = visible.flatMap((state): readonly (readonly [string, string])[] => {
@@ -50,7 +50,10 @@ export function visibleAttributes(
   });
 }
 
-/** Why a caller may not change these transient attributes; undefined: he may, or it is refused for another reason. */
+/**
+ * Returns the error if the caller may not change these transient attributes. Returns undefined if the change is
+ * allowed, or is invalid for another reason.
+ */
 export function attributeUpdateRefusal(
   access: ApiAccess,
   reading: DaemonCibReading,
@@ -71,7 +74,7 @@ export function attributeUpdateRefusal(
   return refusal && aclFault(refusal);
 }
 
-/** Why a caller may not set this attribute of a node; undefined: he may. */
+/** Returns the error if the caller may not set this node attribute, or undefined if it is allowed. */
 export function nodeAttributeRefusal(
   access: ApiAccess,
   reading: DaemonCibReading,
@@ -90,7 +93,7 @@ export function nodeAttributeRefusal(
   return refusal === undefined ? nodePowerRefusal(access, root, [name]) : aclFault(refusal);
 }
 
-/** The same for a whole configuration that takes the place of this one. */
+/** Returns the error if a replacement configuration changes a `NODE_POWER` attribute that the caller may not set. */
 export function nodePowerChangeRefusal(
   access: ApiAccess,
   before: XmlElement,
@@ -113,7 +116,7 @@ function valuesOn(nodes: readonly NodeEntry[] = [], wanted: string): string {
   return JSON.stringify(found);
 }
 
-/** What these attributes do to a node; to ask for it directly takes the right to write everything. */
+/** Attributes that fence or stop a node. Requesting these actions directly requires write access to the whole CIB. */
 const NODE_POWER: ReadonlyMap<string, string> = new Map([
   ['terminate', 'fences'],
   ['shutdown', 'stops'],
@@ -140,7 +143,10 @@ function namesWithNewDelay(
   return new Set(change.names.filter((name) => delayIn(after, name) !== delayIn(table, name)));
 }
 
-/** With another value, or none any more, wherever the change reaches. Another delay alone is a change, too. */
+/**
+ * Returns the records with every affected value altered or removed, for the ACL check. Changing only the delay also
+ * counts as a change.
+ */
 function touchAttributes(
   before: readonly AttributeRecord[],
   { names, nodes, value, isUtilization = false }: AttributeChange & { readonly kind: 'set' },
@@ -149,13 +155,13 @@ function touchAttributes(
   const blank = { delayMs: 0, isPrivate: false, isUtilization, values: {} };
   const touched = names.map((name): AttributeRecord => {
     const there = before.find((each) => each.name === name);
-    // The first value says what kind of attribute it is, also of one that has lost its last.
+    // The first value determines the kind of attribute, including for an attribute whose values were all deleted.
     const isUsed = there !== undefined && Object.keys(there.values).length > 0;
     const record = isUsed ? there : { ...blank, name };
     const known = new Map(Object.entries(record.values));
     const values = new Map(known);
     const isDelayed = delayed.has(name);
-    // A delay holds for the values of all nodes, whichever is named.
+    // A delay applies to the values of all nodes, whichever node the request names.
     if (isDelayed) for (const [node, current] of known) values.set(node, `${current} `);
     for (const node of nodes) {
       const current = known.get(node);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Another one after every start of the machine. */
+/** Returns the kernel's boot ID, which changes with every boot. */
 export function bootId(): string {
   return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8');
 }

@@ -1,4 +1,4 @@
-/** When links and quorum last changed, as far as this daemon has seen it. */
+/** Tracks when the links and quorum last changed, as observed by this daemon. */
 
 type LinkEvent =
   | { readonly kind: 'link-up' | 'link-down'; readonly link: number; readonly peer: number }
@@ -20,7 +20,7 @@ export class ChangeTimes {
       this.#links.set(`${event.link} ${event.peer}`, atMs);
   }
 
-  /** `now` is read only where quorum has changed. */
+  /** Records a quorum change. `now` is called only if quorum has changed. */
   onQuorum(isQuorate: boolean, now: () => number): void {
     if (isQuorate === this.#isQuorate) return;
     this.#isQuorate = isQuorate;

@@ -41,7 +41,7 @@ export async function checkReplacement(
   return conflict === undefined ? read : fail(conflict);
 }
 
-/** Returns the faults that the change would add. */
+/** Returns the problems that the change would introduce. */
 export function verifyChange(
   parts: CheckParts,
   edited: EditedConfiguration,

@@ -1,17 +1,18 @@
 /**
- * Which changes become `cib.xml`, and so a version of the history. Each does, but for those of a flood that goes on:
- * to create, link and later delete a file for each would take longer than the flush that makes it safe.
+ * Decides which changes are checkpointed to `cib.xml` and thus become a version in the history. Every change is,
+ * except during a sustained burst: creating, linking and later deleting a file for each change would take longer than
+ * the flush that makes it durable.
  */
 
-/** A token bucket: so many changes in a row, as many as the history holds, and then one in every `REFILL_MS`. */
+/** A token bucket: allows a burst of as many changes as the history holds, then one change every `REFILL_MS`. */
 const BURST = 100;
 const REFILL_MS = 250;
-/** The last change of a flood waits no longer. While the flood goes on, the next token comes first. */
+/** Maximum delay for the last change of a burst. While the burst continues, the next token arrives sooner than this. */
 const POSTPONED_MS_MAX = 2 * REFILL_MS;
 
 export class CheckpointThrottle {
   readonly #onDue: () => void;
-  /** From then on the bucket is full. */
+  /** The time at which the bucket is full again. */
   #fullAtMs = -Infinity;
   #timer: NodeJS.Timeout | undefined;
 
@@ -19,7 +20,10 @@ export class CheckpointThrottle {
     this.#onDue = onDue;
   }
 
-  /** Asked for every change. True: `onDue` is called later, unless a later change is not postponed. */
+  /**
+   * Called for every change. Returns true if the checkpoint is postponed; `onDue` is then called later, unless a
+   * later change is checkpointed first.
+   */
   postpone(nowMs = performance.now()): boolean {
     const fullAtMs = Math.max(this.#fullAtMs, nowMs) + REFILL_MS;
     if (fullAtMs - nowMs <= BURST * REFILL_MS) {

@@ -1,4 +1,4 @@
-/** The CIB with its status: as clients see it, and as tools get it. */
+/** Composes the CIB with its status section, for clients and tools. */
 import {
   changeChild,
   type Cib,
@@ -18,7 +18,7 @@ import { withoutMemberMarks } from '@holdfast/controller';
 import type { ToolCib } from '@holdfast/pacemaker-tools';
 import { type ApiAccess, visibleApiCib } from './api-access.ts';
 
-/** `root` is the document on the disk, which has no status. */
+/** `root` is the document on disk, which has no status. */
 export type DaemonCibReading = { readonly cib: Cib; readonly root: XmlElement };
 
 export function composeDaemonCib({ cib, root }: DaemonCibReading, isWithStatus = true): XmlElement {
@@ -30,8 +30,9 @@ export function composeDaemonCib({ cib, root }: DaemonCibReading, isWithStatus =
 }
 
 /**
- * What a decision was made from, as a document that `crm simulate` decides in the same way. `status`: the text of
- * that section. The scheduler is told of members that nobody has written down yet, and of watchdogs.
+ * Returns a decision's input as a document from which `crm simulate` reaches the same decision. `status` is the text
+ * of the status section. The document includes what the scheduler knows beyond the stored configuration: members
+ * without a node entry, and watchdogs.
  */
 export function decisionInputText(reading: DaemonCibReading, status: string, atMs: number): string {
   const { nodes, properties } = reading.cib.configuration;
@@ -66,7 +67,7 @@ function dcId(
   return nodes.find((node) => node.name === name)?.id ?? name;
 }
 
-/** The document is made where a tool looks at it; most need only what was read from it. */
+/** Returns the CIB for a tool. The XML document is built lazily, because most tools need only the parsed model. */
 export function toolCib(reading: DaemonCibReading): ToolCib {
   let root: XmlElement | undefined;
   return {
@@ -79,11 +80,12 @@ export function toolCib(reading: DaemonCibReading): ToolCib {
   };
 }
 
-/** The same, with nothing in any part of it that this caller may not see. */
+/** Like `toolCib`, but with everything that the caller may not see removed from every part. */
 export function toolCibFor(access: ApiAccess, reading: DaemonCibReading): ToolCib {
   if (access.kind === 'full') return toolCib(reading);
   const root = visibleApiCib(access, composeDaemonCib(reading)) ?? newXmlElement('cib');
-  // Nobody's secrets, and missing where the attributes of <cib> are hidden. Every change names the version.
+  // These fields are not secret, but would be missing if ACLs hide the attributes of <cib>. Every change needs the
+  // version.
   const { version, quorate, dc } = reading.cib;
   const cib = { ...readCibElement(root).cib, version, quorate, dc };
   return { cib, root, configuration: firstChild(root, 'configuration') };

@@ -1,4 +1,7 @@
-/** What is wrong with a configuration. Who verifies a change, makes it, and makes the next one asks for the same. */
+/**
+ * Finds the problems in a configuration. Results are cached, because verifying a change, committing it and making the
+ * next change all check the same configuration.
+ */
 import {
   type CibFault,
   cibConfigurationElement,
@@ -12,7 +15,7 @@ import { ringAddressFaults } from './ring-address-faults.ts';
 
 type Verified = { readonly configuration: XmlElement; readonly faults: readonly CibFault[] };
 
-/** The newest last: the one in force, and what may take its place. */
+/** Cache size: the committed configuration and a candidate to replace it. The newest entry is last. */
 const LAST_MAX = 2;
 let last: readonly Verified[] = [];
 
@@ -21,7 +24,7 @@ export function daemonCibFaults(
   { quorum, nodes }: Pick<CorosyncConf, 'quorum' | 'nodes'>,
 ): readonly CibFault[] {
   const configuration = cibConfigurationElement(root);
-  // Where it came into force it was made anew, of the same parts.
+  // Compare by content, because a commit rebuilds the element from the same parts.
   const known = last.find((each) => sameXml(each.configuration, configuration));
   const faults = known?.faults ?? verifyCibWithFencing(root);
   const others = last.filter((each) => each !== known);

@@ -1,7 +1,9 @@
 /**
- * The files of the configuration in the state folder. What is prepared is flushed beside the CIB in force, and a
- * daemon that starts takes the newest: so nobody waits for the rename over `cib.xml`, which may even be left to a
- * later change, and what was refused is removed from the disk (`docs/decisions/0008`).
+ * Manages the configuration files in the state directory.
+ *
+ * A prepared change is flushed to a file next to the committed CIB, and at startup the daemon loads the newest file.
+ * Therefore no client has to wait for the rename to `cib.xml`, which may even be deferred to a later change. For the
+ * same reason, a rejected change must be removed from disk (`docs/decisions/0008`).
  */
 import {
   closeSync,
@@ -27,7 +29,7 @@ import {
 export const DAEMON_CIB_FILE = 'cib.xml';
 export const DAEMON_LAST_GOOD_CIB_FILE = 'cib.last.xml';
 
-/** Where a daemon that starts does not look. */
+/** A file that the daemon ignores at startup. */
 const UNDECIDED_CIB_FILE = 'cib.prepared.xml';
 
 type PreparedFile = { readonly path: string; readonly text: string };
@@ -37,34 +39,36 @@ type OnCibStored = (path: string, text: string) => Promise<unknown>;
 export class CibFiles {
   readonly #folder: string;
   readonly #onStored: OnCibStored;
-  /** Neither committed nor removed yet. */
+  /** The prepared file that is neither committed nor removed yet. */
   #prepared: PreparedFile | undefined;
-  /** In force, and still under the name that it was prepared with. */
+  /** The committed file that has not been renamed to `cib.xml` yet. */
   #committed: PreparedFile | undefined;
-  /** Committed before that one and never renamed: the next change overwrites it. */
+  /** An earlier committed file that was never renamed. The next change overwrites it. */
   #superseded: PreparedFile | undefined;
-  /** While the disk refuses the rename, nothing new is written beside it. */
+  /** Set while a rename has not succeeded. No new change is written until it does. */
   #isCheckpointDue = false;
   #turn: 0 | 1 = 0;
   #stored: string | undefined;
 
-  /** `onStored`: `cib.xml`, at that path, has this text now. */
+  /** `onStored` is called with the path and the text of `cib.xml` whenever that file has been replaced. */
   constructor(folder: string, onStored: OnCibStored = () => Promise.resolve()) {
     this.#folder = folder;
     this.#onStored = onStored;
   }
 
-  /** What `cib.xml` holds, once this daemon has written it. */
+  /** The content of `cib.xml`, or undefined until this daemon has written it. */
   get stored(): string | undefined {
     return this.#stored;
   }
 
-  /** Somebody has removed `cib.xml`: without it a daemon that starts would not know the term. */
+  /** True if `cib.xml` was deleted externally. Without it, a restarted daemon would not know the term. */
   get isMissing(): boolean {
     return this.#stored !== undefined && !existsSync(join(this.#folder, DAEMON_CIB_FILE));
   }
 
-  /** Beside the one in force. `isKept`: a daemon that starts takes it, if it is newer. */
+  /**
+   * Writes a change next to the committed CIB. If `isKept` is set, a restarted daemon loads the file if it is newer.
+   */
   async prepare(text: string, isKept = true): Promise<void> {
     await this.discard();
     if (this.#isCheckpointDue) await this.checkpoint();
@@ -76,14 +80,14 @@ export class CibFiles {
       if (isReused && existsSync(path)) await overwriteFlushed(path, text);
       else await writeNamedFlushed(this.#folder, name, text);
     } catch (cause) {
-      // What the disk refused may be there all the same, and is removed like all that is refused.
+      // The file may exist even though the write failed. It is removed like any rejected change.
       if (isReused || existsSync(path)) this.#prepared = { path, text };
       throw cause;
     }
     this.#prepared = { path, text };
   }
 
-  /** What was prepared is in force. The disk has nothing to do for that: `checkpoint` gives it its name. */
+  /** Marks the prepared file as committed. This needs no disk I/O; `checkpoint` renames the file later. */
   commit(): void {
     if (this.#prepared === undefined) throw new Error('the prepared configuration is missing');
     this.#superseded = this.#committed;
@@ -92,12 +96,12 @@ export class CibFiles {
     this.#turn = this.#turn === 0 ? 1 : 0;
   }
 
-  /** Renames what was committed last over `cib.xml`, unless that is done. */
+  /** Renames the last committed file to `cib.xml`, unless that has already been done. */
   async checkpoint(): Promise<void> {
     if (this.#committed === undefined) return;
     this.#isCheckpointDue = true;
     const { path, text } = this.#committed;
-    // Somebody has removed it.
+    // The file was deleted externally.
     if (!existsSync(path)) await replaceFile(this.#folder, basename(path), text);
     if (this.#superseded !== undefined) await this.#remove(this.#superseded);
     this.#superseded = undefined;
@@ -106,20 +110,23 @@ export class CibFiles {
     this.#isCheckpointDue = false;
   }
 
-  /** While the disk refuses that, nothing new is written beside it. */
+  /** Removes the prepared file. No new change is written until the removal succeeds. */
   async discard(): Promise<void> {
     if (this.#prepared !== undefined) await this.#remove(this.#prepared);
     this.#prepared = undefined;
   }
 
-  /** In force at once, whatever was prepared: the next daemon must not find that beside it. */
+  /**
+   * Stores a configuration immediately. Any prepared file is removed first, so that a restarted daemon does not find
+   * it.
+   */
   async store(text: string): Promise<void> {
     await this.discard();
     await this.checkpoint();
     await this.#replace(text);
   }
 
-  /** Writes what is in force again, where somebody has removed it. */
+  /** Rewrites `cib.xml` after it was deleted externally. */
   async repair(): Promise<void> {
     if (this.#stored !== undefined) await this.#replace(this.#stored);
   }
@@ -136,7 +143,7 @@ export class CibFiles {
     await flushFolder(this.#folder);
   }
 
-  /** The CIB so far becomes the last good one; the new one takes its name. */
+  /** Keeps the current `cib.xml` as the last good CIB, and renames the new file to `cib.xml`. */
   async #putInForce(path: string, text: string): Promise<void> {
     const current = join(this.#folder, DAEMON_CIB_FILE);
     if (existsSync(current)) {
@@ -151,8 +158,8 @@ export class CibFiles {
 }
 
 /**
- * What counts for a daemon that starts: `inForce`, or what was prepared after it. All members may have had that
- * on their disks, and somebody may have been told so.
+ * Returns the CIB to start with: `inForce`, or a newer prepared one. All members may have stored the prepared CIB,
+ * and a client may have been told that it was committed.
  */
 export function takePreparedCib(folder: string, inForce: CibFile): CibFile {
   let newest = inForce;
@@ -160,7 +167,7 @@ export function takePreparedCib(folder: string, inForce: CibFile): CibFile {
     const path = join(folder, name);
     if (!existsSync(path)) continue;
     const read = decodeCibFile(readFileSync(path, 'utf8'));
-    // One that is not whole was not flushed, and nobody has counted on it.
+    // An incomplete file was never flushed, so nothing depends on it.
     if (read.ok && isNewerCibFile(read.value, newest)) {
       renameSync(path, join(folder, DAEMON_CIB_FILE));
       newest = read.value;

@@ -1,6 +1,6 @@
 /**
- * Earlier configurations on this node's disk, whole: one file for each that was in force here. A version is
- * a hard link to the CIB that was just written, so that keeping it costs no write.
+ * Stores earlier configurations on this node's disk, one complete file for each version committed here. A version is
+ * a hard link to the CIB file that was just written, so keeping it needs no extra write.
  */
 import { existsSync, linkSync, mkdirSync, rmSync } from 'node:fs';
 import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
@@ -17,25 +17,25 @@ import { hasFileErrorCode } from './flushed-files.ts';
 
 const FOLDER = 'versions';
 
-/** The newest that are kept in any case; before them, the last of each day. */
+/** Number of newest versions to keep. Of the older ones, the last version of each day is kept. */
 const NEWEST_KEPT = 100;
 const DAYS_KEPT = 30;
 const BYTES_MAX = 64 * 1024 * 1024;
-/** So many more may gather before the folder is looked at again. */
+/** Number of extra versions that may accumulate before the directory is pruned again. */
 const SURPLUS_MAX = 20;
 
-/** The root's tag is at the start, and nearly always shorter. */
+/** Bytes to read for the root tag, which is at the start of the file and almost always shorter than this. */
 const HEAD_BYTES = 16_384;
 const DIGEST_LENGTH = 8;
 const ROOT_TAG = /<cib(\s[^>]*?)?\/?>/;
 
 export type KeptCibVersion = {
   /**
-   * What it is asked for by: `13`, or `13@haone` where two nodes apart have made a 13; with the beginning of its
-   * checksum where one node has made two.
+   * The name that identifies the version: `13`, or `13@haone` if two partitions have each created a version 13. A
+   * checksum prefix is appended if one node has created both.
    */
   readonly name: string;
-  /** The root element without what is in it. */
+  /** The root element without its children. */
   readonly root: XmlElement;
 };
 
@@ -43,16 +43,16 @@ type VersionFile = {
   readonly file: string;
   readonly version: string;
   readonly node: string;
-  /** The beginning of the checksum; empty where the file has none. */
+  /** The checksum prefix, or an empty string if the file has no checksum. */
   readonly digest: string;
 };
 
 export class CibVersions {
   readonly #folder: string;
   readonly #log: (told: Note) => void;
-  /** Files that are there; undefined: not counted yet. */
+  /** Number of version files, or undefined if they have not been counted yet. */
   #count: number | undefined;
-  /** Those that were looked at: none is ever changed. */
+  /** Cached file sizes and times. Version files never change. */
   #known: ReadonlyMap<string, FileOnDisk> = new Map();
   #isRefused = false;
   #isFirstKept = false;
@@ -63,8 +63,8 @@ export class CibVersions {
   }
 
   /**
-   * `path` is the file in force, `text` what it says. A version that cannot be kept is no reason to refuse
-   * a change: it is told once.
+   * Adds the committed file at `path`, whose content is `text`, to the history. A failure does not reject the change,
+   * and is logged only once.
    */
   async keep(path: string, text: string): Promise<boolean> {
     const fault = await this.#link(path, text).then(() => undefined, String);
@@ -76,7 +76,7 @@ export class CibVersions {
     return !this.#isRefused;
   }
 
-  /** What the last daemon has left: it may have kept no versions, or have ended before it had kept this one. */
+  /** Adds the CIB left by the previous daemon, which may have kept no history or exited before adding this version. */
   async keepFirst(path: string): Promise<void> {
     if (this.#isFirstKept || !existsSync(path)) return;
     this.#isFirstKept = true;
@@ -86,11 +86,11 @@ export class CibVersions {
   async #link(path: string, text: string): Promise<void> {
     const root = readCibRootTag(text);
     if (root === undefined) throw new Error('the file has no <cib> element');
-    // A node whose 13 has lost against others' may make another 13.
+    // A node whose version 13 lost a conflict may later create another version 13.
     const digest = cibFileChecksum(text).slice(0, DIGEST_LENGTH);
     const target = join(this.#folder, `${fileNameOf(root)}~${digest}.xml`);
     try {
-      // The same version is written again when a term begins.
+      // The link may exist already, because the same version is rewritten when a term begins.
       linkInPlace(path, target);
     } catch (cause) {
       if (!hasFileErrorCode(cause, 'ENOENT')) throw cause;
@@ -101,20 +101,20 @@ export class CibVersions {
     if (this.#count > NEWEST_KEPT + DAYS_KEPT + SURPLUS_MAX) await this.#dropSurplus();
   }
 
-  /** The newest first. */
+  /** Returns the stored versions, newest first. */
   async list(): Promise<readonly KeptCibVersion[]> {
     const files = await this.#files();
     const read = await Promise.all(
       files.map(async (each) => ({
         name: nameAmong(each, files),
-        // One that was dropped meanwhile is none.
+        // Skip a version that was deleted in the meantime.
         root: await readCibRootOf(join(this.#folder, each.file)).catch(() => undefined),
       })),
     );
     return read.flatMap(({ name, root }) => (root === undefined ? [] : [{ name, root }]));
   }
 
-  /** The texts of all versions that a name stands for: more than one where it says too little. */
+  /** Returns the texts of all versions that match the name: more than one if the name is ambiguous. */
   async find(name: string): Promise<readonly { readonly name: string; readonly text: string }[]> {
     const files = await this.#files();
     const meant = files.filter((each) => isMeantBy(each, name));
@@ -126,7 +126,7 @@ export class CibVersions {
     );
   }
 
-  /** A full disk needs its room for what comes next: all but the newest go. */
+  /** Deletes all versions but the newest, to free space on a full disk. */
   async makeRoom(): Promise<void> {
     const [, ...older] = await this.#files();
     for (const { file } of older) rmSync(join(this.#folder, file), { force: true });
@@ -154,7 +154,10 @@ export class CibVersions {
   }
 }
 
-/** A hard link, in the place of what has that name. Mostly nothing has: to look first would cost each change. */
+/**
+ * Creates a hard link, replacing any existing `target`. It does not check first, because the target rarely exists and
+ * the check would slow down every change.
+ */
 export function linkInPlace(path: string, target: string): void {
   try {
     linkSync(path, target);
@@ -167,7 +170,10 @@ export function linkInPlace(path: string, target: string): void {
 
 type FileOnDisk = { readonly file: string; readonly bytes: number; readonly writtenMs: number };
 
-/** Which of these, the newest first, are too many or too large together. The newest always stays. */
+/**
+ * Returns the files that exceed the count or total size limit. `files` must be sorted newest first; the newest is
+ * always kept.
+ */
 export function surplusCibVersions(files: readonly FileOnDisk[]): readonly string[] {
   const days = new Set<string>();
   let bytes = 0;
@@ -183,13 +189,13 @@ export function surplusCibVersions(files: readonly FileOnDisk[]): readonly strin
     .map(({ file }) => file);
 }
 
-/** `0.13@haone`: the number, and the node where it was made. */
+/** Returns a name such as `0.13@haone`: the version and the node that created it. */
 function fileNameOf({ attributes }: XmlElement): string {
   const { admin_epoch: admin = '0', epoch = '0', 'update-origin': node = '' } = attributes;
   return `${admin}.${epoch}@${encodeURIComponent(node)}`;
 }
 
-/** The same of a file that the daemon has written. */
+/** Returns the `fileNameOf` name for the text of a CIB file that the daemon wrote. */
 export function cibVersionFileName(text: string): string {
   const root = readCibRootTag(text);
   return root === undefined ? '' : fileNameOf(root);
@@ -207,7 +213,7 @@ function compareFiles(a: VersionFile, b: VersionFile): number {
   return compareCibVersions(one.value, other.value) || (a.file < b.file ? -1 : 1);
 }
 
-/** The shortest name that means only this one. */
+/** Returns the shortest name that identifies this file uniquely. */
 function nameAmong(file: VersionFile, files: readonly VersionFile[]): string {
   const { version, node, digest } = file;
   const epoch = version.replace(/^\d+\./, '');
@@ -217,7 +223,7 @@ function nameAmong(file: VersionFile, files: readonly VersionFile[]): string {
   return names.find(isOnly) ?? `${epoch}@${node}~${digest}`;
 }
 
-/** `13`, `0.13`, `0.13.0`, each with `@haone` or `@haone~1f2e3d4c` behind it or without. */
+/** Matches `13`, `0.13` and `0.13.0`, each optionally followed by `@haone` or `@haone~1f2e3d4c`. */
 function isMeantBy({ version, node, digest }: VersionFile, name: string): boolean {
   const [, number = '', where] = /^([\d.]+)(?:@(.*))?$/.exec(name) ?? [];
   const isNumber = number.includes('.')
@@ -226,7 +232,10 @@ function isMeantBy({ version, node, digest }: VersionFile, name: string): boolea
   return isNumber && (where === undefined || where === node || where === `${node}~${digest}`);
 }
 
-/** While a change waits for a confirmation, the tag has the way back in it, and may be as long as the rest. */
+/**
+ * Reads the root tag of a file. While a change awaits confirmation, the tag holds the rollback data and may be as
+ * long as the rest of the file.
+ */
 async function readCibRootOf(path: string): Promise<XmlElement | undefined> {
   const file = await open(path, 'r');
   try {
@@ -240,7 +249,7 @@ async function readCibRootOf(path: string): Promise<XmlElement | undefined> {
   }
 }
 
-/** The element `<cib>` alone. In what the daemon writes, no value of an attribute has a `>`. */
+/** Parses only the `<cib>` start tag. In files that the daemon writes, attribute values never contain `>`. */
 function readCibRootTag(text: string): XmlElement | undefined {
   const [, attributes] = ROOT_TAG.exec(text) ?? [];
   if (attributes === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What `crm status` shows of the cluster around its resources: ring, votes, links, and what is wrong. */
+/** The part of `crm status` that is not about resources: the ring, votes, links and warnings. */
 import { instant } from '@holdfast/base';
 import {
   type Configuration,
@@ -37,12 +37,12 @@ type StatusParts = {
   readonly version: string;
 };
 
-/** Everything an operator sees first; the ring's part is asked from its thread. */
+/** Returns the cluster summary. The ring status is fetched from the ring thread. */
 export async function clusterStatus({ world, version }: StatusParts): Promise<ClusterStatus> {
   const { configured, running: conf } = world.parts.confFile;
   const { self } = configured;
   const thread = await world.parts.ring.status();
-  // Read after the ring, or the quorum of an earlier ring would be shown with the new members.
+  // Read the node after the ring, or the quorum of an earlier ring could be shown with the new members.
   const reading = readNodeMachine(world.parts.node);
   const { ring, links, sealing } = thread;
   const nameOf = (id: number): string =>
@@ -104,7 +104,7 @@ function memberFindings(
   };
 }
 
-/** This node's address on every link, then everybody else's. */
+/** Returns, for each link, this node's address followed by those of its peers. */
 function addressesOf({ addresses }: DaemonConfiguration): readonly string[] {
   return addresses.flatMap(({ bind, peers }) => [
     bind.address,
@@ -132,7 +132,7 @@ function linkRecords(
   });
 }
 
-/** Settings that do not count as they are written; `crm verify` names them all. */
+/** Maximum number of invalid option values to show; `crm verify` lists all of them. */
 const VALUES_SHOWN = 5;
 
 function valueWarnings(cib: XmlElement): readonly string[] {
@@ -142,23 +142,23 @@ function valueWarnings(cib: XmlElement): readonly string[] {
   return [...faults.slice(0, VALUES_SHOWN), ...more];
 }
 
-/** Of this node's disks. */
+/** Returns warnings about this node's disks. */
 function diskWarnings({ parts: { disk, log } }: NodeDriver): readonly string[] {
   const warnings = [disk.warning, log.warning()].filter((each) => each !== undefined);
   return [...warnings, ...disk.replacedWarnings];
 }
 
-/** Of fence devices and levels: they do something else than what is written. */
+/** Returns the errors in fence devices and levels, which make them behave differently than configured. */
 function unreadableSettings(configuration: Configuration): readonly string[] {
   return verifyFencing(configuration)
     .filter(({ severity, element }) => severity === 'error' && !COMMON_PLACES.has(element))
     .map(describeCibFault);
 }
 
-/** What is wrong with fencing as a whole is said with the quorum. */
+/** Problems with fencing as a whole are reported together with quorum instead. */
 const COMMON_PLACES: ReadonlySet<string> = new Set(['resources', 'cib-bootstrap-options']);
 
-/** Of this node's watchdog, and of what the cluster expects of it. */
+/** Returns warnings about this node's watchdog, including mismatches with what the cluster expects of it. */
 function guardWarnings({ parts }: NodeDriver, configuration: Configuration): readonly string[] {
   const { guard, confFile } = parts;
   const missing = watchdogFencingWarnings(guard?.promisedMs, configuration);
@@ -166,7 +166,7 @@ function guardWarnings({ parts }: NodeDriver, configuration: Configuration): rea
   return [...(guard?.warnings ?? []), ...conflicts, ...missing, ...sbdWatchWarnings(parts.node)];
 }
 
-/** Weak or off is allowed, and never in silence. */
+/** Weak or disabled encryption settings are accepted, but always produce a warning. */
 function sealingWarnings({ totem }: CorosyncConf, sealing: RingCryptoStatus): readonly string[] {
   const { cipher, hash, isWeak } = totem.crypto;
   const warnings: string[] = [];
@@ -189,7 +189,9 @@ function sealingWarnings({ totem }: CorosyncConf, sealing: RingCryptoStatus): re
   return warnings;
 }
 
-/** A link lost is a warning as long as another one reaches the node; so is one that loses large packets. */
+/**
+ * Warns about links that drop large packets, and about links that are down while another link still reaches the node.
+ */
 function linkWarnings({ paths }: LinksStatus, nameOf: (id: number) => string): readonly string[] {
   const reached = new Set(paths.filter(({ state }) => state === 'up').map(({ peer }) => peer));
   const lost = paths
@@ -208,7 +210,7 @@ function linkWarnings({ paths }: LinksStatus, nameOf: (id: number) => string): r
   return [...lost, ...narrow];
 }
 
-/** Nodes that are still to be upgraded, and those that are too far apart for a ring. */
+/** Warns about nodes that still need an upgrade, and about nodes whose protocol version is incompatible. */
 function protocolWarnings(
   { version, newest, older, apart }: RingProtocolStatus,
   nameOf: (id: number) => string,

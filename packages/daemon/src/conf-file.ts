@@ -1,4 +1,4 @@
-/** corosync.conf while the daemon runs: what is in force, what the file says now, and taking it over. */
+/** Manages corosync.conf at run time: the active configuration, the file's current content, and reloads. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   compareConf,
@@ -21,12 +21,12 @@ import {
 } from './node-configuration.ts';
 import { daemonQdeviceConfig } from './qdevice-config.ts';
 
-/** What this daemon takes over while it runs; everything else waits for its next start. */
+/** Groups of settings that a reload applies. All others take effect when the daemon restarts. */
 const LIVE: ReadonlySet<ConfReloadGroup> = new Set(['votes', 'timers', 'links', 'nodes']);
 
 type Reading = Pick<NodeInput & { kind: 'reread' }, 'reading' | 'qdevice'>;
 
-/** What the file says now, beside what runs. */
+/** The file's current content compared with the active configuration. */
 export type ConfComparison = {
   readonly conf: CorosyncConf;
   readonly now: readonly ConfChange[];
@@ -35,10 +35,10 @@ export type ConfComparison = {
 
 type Staged = ConfComparison & { readonly merged: CorosyncConf };
 
-/** Between such a file and the watchdogs and CIB in force, one sentence each. */
+/** Returns one message for each timeout in `conf` that conflicts with the watchdogs or the committed CIB. */
 type TimeConflicts = (conf: CorosyncConf) => readonly string[];
 
-/** One daemon's file. It has a memory: the configuration in force, and what was read for a reload. */
+/** The daemon's corosync.conf. Holds the active configuration and the one staged for a reload. */
 export class DaemonConfFile {
   readonly #self: ConfNode;
   readonly #timeConflicts: TimeConflicts;
@@ -58,12 +58,12 @@ export class DaemonConfFile {
     return this.#running;
   }
 
-  /** What the ring and its links work with. */
+  /** The resolved configuration that the ring and its links use. */
   get configured(): DaemonConfiguration {
     return this.#configured;
   }
 
-  /** Addresses and key as they are now, for the configuration in force. */
+  /** Resolves the addresses and reads the key again for the active configuration. */
   async refresh(): Promise<Result<DaemonConfiguration, string>> {
     const fresh = await deriveDaemonConfiguration(this.#running, this.#self, this.#configured.bind);
     if (!fresh.ok) return fail(fresh.fault.sentences.join(' '));
@@ -71,17 +71,20 @@ export class DaemonConfFile {
     return fresh;
   }
 
-  /** What the reload before this one changed, or would have. */
+  /** The changes that the last reload applied, or would have applied. */
   get last(): ConfComparison | undefined {
     return this.#last;
   }
 
-  /** What the file says now, and what a reload would make of it; nothing changes. */
+  /** Reads the file and returns what a reload would change, without changing anything. */
   compare(): Result<ConfComparison, string> {
     return this.#read();
   }
 
-  /** For the reload called `of`: kept until `mergeReloadableChanges`, or until the next reading. */
+  /**
+   * Reads the file for the reload identified by `of`. The result is staged until it is applied or the file is read
+   * again.
+   */
   reread(of: string): Reading {
     this.#staged = undefined;
     this.#last = undefined;
@@ -98,7 +101,7 @@ export class DaemonConfFile {
     };
   }
 
-  /** All members read the same: it is in force. Tells what changed, one sentence each. */
+  /** Applies the staged configuration once all members have read the same file. Returns one message per change. */
   takeOver(of: string): readonly string[] {
     if (this.#staged?.of !== of) return [];
     const { merged, now, afterRestart } = this.#staged.reading;

@@ -1,4 +1,4 @@
-/** Changes of the configuration as the shell's launcher asks for them: see `runCrmConfigure`. */
+/** Serves `crm configure` requests from the shell's launcher. See `runCrmConfigure`. */
 import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import {
   fail,
@@ -29,14 +29,16 @@ import { composeDaemonCib } from './cib-document.ts';
 import type { NodeDriver } from './node-driver.ts';
 import type { RequestChecker } from './request-checks.ts';
 
-/** What the launcher calls itself. */
+/** The program name that the launcher sends. */
 export const CRM_CONFIGURE_PROGRAM = 'crm-configure';
 
-/** Nothing was done: the launcher starts the shell. libexec/tool-client knows the number. */
+/**
+ * Tells the launcher that nothing was done and that it must start the shell. The code must match libexec/tool-client.
+ */
 const IN_SHELL: ToolSocketAnswer = { code: 93, stdout: '', stderr: '' };
 
 const ANSWER_MS_MAX = 30_000;
-/** So long at a time a large file may keep the daemon from its other work. */
+/** Time slice after which processing a large file yields to the daemon's other work. */
 const TURN = milliseconds(5);
 
 type ConfigureParts = {
@@ -55,7 +57,7 @@ export async function answerCrmConfigure(
     const reading = readNodeMachine(world.parts.node);
     return { world, reading, access: { kind: 'full' } as const, checkInThread: checkers.full };
   };
-  // Others may see and change parts alone, which the socket's methods look after.
+  // Other users may have only partial access, which the regular socket methods enforce.
   if (uid !== 0 || isRestrictedCaller(caller)) return IN_SHELL;
   const result = await runCrmConfigure(words, {
     user: 'root',
@@ -85,7 +87,7 @@ function configurationsOf({ before, after }: EditedConfiguration): EditedConfigu
   return { before: cibConfigurationElement(before), after: cibConfigurationElement(after) };
 }
 
-/** The daemon's own methods, as a shell asks for them over the socket. */
+/** Returns a client that calls the daemon's API in-process instead of over the socket. */
 function clientOf(api: Handler, caller: Caller): Client {
   return {
     call: (method, params, limitMs) => inTime(method, api(method, params, caller), limitMs),
@@ -94,7 +96,7 @@ function clientOf(api: Handler, caller: Caller): Client {
   };
 }
 
-/** Nobody is to wait for a disk that hangs. */
+/** Applies a timeout, so that a hung disk does not block the client. */
 async function inTime<Value>(
   method: MethodName,
   work: Promise<Result<Value, RpcFault>>,

@@ -1,4 +1,7 @@
-/** `crm status` as the shell's launcher asks for it: the daemon has everything at hand, and Node alone takes longer to start. */
+/**
+ * Serves `crm status` requests from the shell's launcher. The daemon has all the data in memory and responds faster
+ * than Node.js can start.
+ */
 import { epochMs, wallClockNow } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import {
@@ -11,17 +14,17 @@ import type { Caller, Handler, ToolSocketAnswer } from '@holdfast/ipc';
 import { CRM_EXIT } from '@holdfast/pacemaker-tools';
 import { readClusterStatus } from '@holdfast/status';
 
-/** What the launcher calls itself, and its first word. */
+/** The program name that the launcher sends, which is also its first argument. */
 export const CRM_STATUS_PROGRAM = 'crm-status';
 
-/** The launcher starts the shell, which says what is wrong. */
+/** Tells the launcher to start the shell, which then reports the problem. */
 export const CRM_STATUS_IN_SHELL: ToolSocketAnswer = {
   code: CRM_EXIT.usage,
   stdout: '',
   stderr: '',
 };
 
-/** `cib`: what this caller may see of it. */
+/** Returns the status output. `cib` is already filtered for the caller. */
 export async function answerCrmStatus(
   api: Handler,
   caller: Caller,
@@ -45,7 +48,7 @@ export async function answerCrmStatus(
     problems: [],
     now: new Date(now),
   };
-  // Why takes a calculation, and this thread has the cluster to look after.
+  // Explaining problems requires a scheduler run, which must not block the daemon's main thread.
   if (showsStatusProblems(view) && hasStatusTrouble(status)) return CRM_STATUS_IN_SHELL;
   return { code: CRM_EXIT.ok, stdout: crmStatusText(status, view), stderr: '' };
 }

@@ -1,6 +1,6 @@
 /**
- * Decisions on this node's disk, each with the CIB that it was made from: two files, the record and the packed
- * input. They help people; whoever needs the room more gets it.
+ * Stores scheduler decisions on this node's disk. Each has two files: the record and the compressed input CIB. They
+ * serve only for diagnosis, and are deleted if the space is needed.
  */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -17,7 +17,7 @@ const INPUT = '.xml.gz';
 const COUNT_MAX = 500;
 const BYTES_MAX = 32 * 1024 * 1024;
 
-/** Only root may read it: it holds passwords. */
+/** Readable only by root, because the input contains passwords. */
 const FILE_MODE = 0o600;
 
 const pack = promisify(gzip);
@@ -25,17 +25,17 @@ const unpack = promisify(gunzip);
 
 export type KeptDecision = {
   readonly decision: DecisionRecord;
-  /** `web start on haone` */
+  /** Action descriptions such as `web start on haone`. */
   readonly actions: readonly string[];
 };
 
 type DecisionOnDisk = { readonly number: number; readonly bytes: number };
 
-/** One after the other is written; nobody waits for it. */
+/** The decision store. Writes are queued and run in the background. */
 export class DecisionFiles {
   readonly #folder: string;
   readonly #log: (told: Note) => void;
-  /** The oldest first; undefined: not looked at yet. */
+  /** The stored decisions, oldest first, or undefined until the directory has been read. */
   #kept: DecisionOnDisk[] | undefined;
   #queue: Promise<void> = Promise.resolve();
   #isRefused = false;
@@ -45,7 +45,10 @@ export class DecisionFiles {
     this.#log = log;
   }
 
-  /** Gives it the next number. One that the disk refuses is told once, and not kept. */
+  /**
+   * Stores a decision under the next number. If the write fails, the decision is dropped; repeated failures are
+   * logged only once.
+   */
   keep(
     made: Omit<DecisionRecord, 'number'>,
     actions: readonly string[],
@@ -62,7 +65,7 @@ export class DecisionFiles {
     return this.#queue;
   }
 
-  /** The newest first. */
+  /** Returns the stored decisions, newest first. */
   async list(): Promise<readonly DecisionRecord[]> {
     const kept = await Promise.all(
       (await this.#files()).map(({ number }) => this.#read(number).catch(() => undefined)),
@@ -70,7 +73,7 @@ export class DecisionFiles {
     return kept.flatMap((each) => (each === undefined ? [] : [each.decision])).reverse();
   }
 
-  /** With the CIB as text; undefined: there is none, or no longer. */
+  /** Returns a decision with its input CIB as text, or undefined if it is not stored. */
   async find(number: number): Promise<(KeptDecision & { readonly xml: string }) | undefined> {
     try {
       const kept = await this.#read(number);
@@ -81,14 +84,14 @@ export class DecisionFiles {
     }
   }
 
-  /** A full disk needs its room for the configuration: all go. */
+  /** Deletes all decisions to free space for the configuration on a full disk. */
   makeRoom(): void {
     if (existsSync(this.#folder))
       this.#log(
         note('warning', 'decisions', 'deleted the stored decisions because the disk is full'),
       );
     rmSync(this.#folder, { recursive: true, force: true });
-    // Numbers go on: nobody is to find another decision under one that he knows.
+    // Continue the numbering, so that a number is never reused for a different decision.
     this.#kept = this.#kept?.slice(-1).map(({ number }) => ({ number, bytes: 0 }));
   }
 
@@ -147,7 +150,10 @@ export class DecisionFiles {
   }
 }
 
-/** How many of these, the oldest first, are too many or too large together. The newest always stays. */
+/**
+ * Returns how many of the oldest decisions exceed the count or total size limit. `kept` is sorted oldest first; the
+ * newest is always kept.
+ */
 export function surplusDecisionCount(kept: readonly DecisionOnDisk[]): number {
   let bytes = 0;
   const isKept = ({ bytes: size }: DecisionOnDisk, age: number): boolean => {

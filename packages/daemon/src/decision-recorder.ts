@@ -1,4 +1,4 @@
-/** Has what the DC decides kept on its disk, with what it was decided from. */
+/** Records the DC's decisions on its disk, together with their input. */
 import { type Cib, formatCibVersion, lastCibChange, type XmlElement } from '@holdfast/cib';
 import { decisionInputText } from './cib-document.ts';
 import type { DecisionFiles } from './decision-files.ts';
@@ -8,7 +8,7 @@ type SchedulerQuestion = {
   readonly seq: number;
   readonly why: string;
   readonly cib: Cib;
-  /** The document in force. */
+  /** The committed document. */
   readonly root: XmlElement;
 };
 
@@ -16,7 +16,7 @@ export class DecisionRecorder {
   readonly #node: string;
   readonly #files: Pick<DecisionFiles, 'keep'>;
   #asked: SchedulerQuestion | undefined;
-  /** What could not be done the last time: it is found again at every look, and kept once. */
+  /** Summary of the last blocked decision. Every scheduler run finds it again, but it is stored only once. */
   #heldUp = '';
 
   constructor(node: string, files: Pick<DecisionFiles, 'keep'>) {
@@ -29,8 +29,9 @@ export class DecisionRecorder {
   }
 
   /**
-   * To be called when the node has taken the answer. `transition`: its number; null: nothing could be done. The
-   * scheduler's thread still has the status, and writes it down where nobody waits for this one.
+   * Call this after the node has processed the scheduler's result. `transition` is the transition number, or null if
+   * no action could be taken. The scheduler thread still has the status and serializes it, so that the main thread is
+   * not delayed.
    */
   async onAnswer(
     { seq, decision }: { readonly seq: number; readonly decision: ScheduledDecision },
@@ -51,12 +52,12 @@ export class DecisionRecorder {
   }
 }
 
-/** Of a change also what was typed, and by whom. */
+/** Returns the reason for a decision. For a configuration change, adds the command and the user. */
 function describeDecisionReason(why: string, cib: Cib): string {
   const { client, user } = lastCibChange(cib);
   if (why !== CONFIGURATION_CHANGED || client === '') return why;
   return `${why}: ${client}${user === '' ? '' : `, by ${user}`}`;
 }
 
-/** In the words of the DC. */
+/** Must match the reason that the DC gives. */
 const CONFIGURATION_CHANGED = 'the configuration changed';

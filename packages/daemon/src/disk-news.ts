@@ -1,6 +1,6 @@
 /**
- * A node whose state disk fails reports it to the others, for their screens. It is a transient attribute,
- * which members of every version carry and bring into new views.
+ * A node whose state disk fails reports this to the other members, for their status output. The report is a transient
+ * attribute, which members of every version replicate and carry into new views.
  */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -14,12 +14,12 @@ import type { NodeDriver } from './node-driver.ts';
 
 const ATTRIBUTE = 'holdfast-disk';
 
-/** To be called whenever the disk was tried; what could not be sent is sent again the next time. */
+/** Returns a function to call after every disk access. A report that could not be sent is retried on the next call. */
 export function reportDaemonDiskFaults(
   folder: string,
   worldNow: () => NodeDriver | undefined,
 ): (trouble: string | undefined) => void {
-  // Found now: later the disk may hang.
+  // Look up the mount point now, because the disk may hang later.
   const mountPoint = mountPointOf(folder);
   let told: string | undefined;
   let isAsking = false;
@@ -49,7 +49,7 @@ function mountPointOf(folder: string): string {
   return path;
 }
 
-/** Of all members, this one included. */
+/** Returns the disk problems of all members, including this one. */
 export function memberDiskTroubles(
   machine: NodeMachine,
   { status }: Cib,
@@ -63,7 +63,7 @@ export function memberDiskTroubles(
   });
 }
 
-/** What other members have said of their disks. */
+/** Returns warnings for the disk problems that other members have reported. */
 export function peersDiskWarnings({ status }: Cib, self: string): readonly string[] {
   return status.nodes.flatMap(({ name, transientAttributes }) => {
     const trouble = transientAttributes[ATTRIBUTE];

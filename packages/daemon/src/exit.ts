@@ -1,4 +1,4 @@
-/** Exit codes of the daemon (docs/spec/interfaces.md, 4a), and the one sentence that goes with them. */
+/** The daemon's exit codes (docs/spec/interfaces.md, 4a) and startup error reporting. */
 
 export const HOLDFASTD_EXIT = {
   ok: 0,
@@ -10,19 +10,19 @@ export const HOLDFASTD_EXIT = {
   io: 74,
   permission: 77,
   config: 78,
-  /** It would destroy something, and nobody confirmed it. */
+  /** A destructive operation was not confirmed. */
   refused: 107,
   exists: 108,
-  /** The cluster has proof that this node is off: stay down. */
+  /** The cluster considers this node confirmed off, so the daemon must stay down. */
   fenced: 100,
-  /** The same, and the machine is to be reset. */
+  /** Like `fenced`, and the machine must also be reset. */
   panic: 101,
 } as const;
 
 export type StartFault = {
   readonly code: number;
   readonly sentences: readonly string[];
-  /** It may pass by itself, as the host comes up: a start waits for that. */
+  /** Whether the error may clear by itself as the host boots. If so, startup waits and retries. */
   readonly isPassing?: boolean;
 };
 

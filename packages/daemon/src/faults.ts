@@ -1,4 +1,4 @@
-/** Faults of the machines as faults of a call. */
+/** Converts state machine errors to RPC errors. */
 import type { FaultCode, RpcFault } from '@holdfast/ipc';
 
 export function toApiFault({

@@ -1,4 +1,4 @@
-/** Removes the constraints of `resource move --until-done`, whether the shell that made them is there or not. */
+/** Removes the constraints of `resource move --until-done`, even if the shell that created them has exited. */
 import { note } from '@holdfast/base';
 import { removeCibConstraints } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
@@ -6,8 +6,8 @@ import type { NodeDriver } from './node-driver.ts';
 import type { FinishedMoves } from './scheduler-worker.ts';
 
 /**
- * Refused where somebody has changed the configuration since: a new move has the same id. What is still
- * finished is found again at the next look.
+ * Removes the constraints. The request is rejected if the configuration has changed since `base`, because a new move
+ * would have the same ID. Moves that are still finished are found again on the next check.
  */
 export function endFinishedMoves(world: NodeDriver, { ids, base }: FinishedMoves): void {
   if (ids.length === 0) return;

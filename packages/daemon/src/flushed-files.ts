@@ -1,4 +1,7 @@
-/** Writes that are on the disk when they end. Only `replaceFile` keeps the old text through a power cut. */
+/**
+ * File writes that are durable when they return. Only `replaceFile` preserves the old content if the power fails
+ * during the write.
+ */
 import { closeSync, constants, fstatSync, fsync, ftruncate, openSync, write } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,24 +11,24 @@ const flush = promisify(fsync);
 const truncate = promisify(ftruncate);
 const writeBytes = promisify(write);
 
-/** What is written is flushed with the write itself: each further call would wait for a thread. */
+/** `O_DSYNC` flushes as part of the write, because a separate call would have to wait for a pool thread again. */
 const ANEW_AND_FLUSHED =
   constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_DSYNC;
 
-/** Rejects where the disk does not take all of it, and then there is no such file. */
+/** Writes and flushes a file. If the write fails, removes the file and throws. */
 export async function writeFlushed(path: string, text: string): Promise<void> {
   try {
     await writeAndFlush(path, text, () => Promise.resolve());
   } catch (cause) {
-    // A part of it would only take the room that others need.
+    // A partial file would only waste space that other writes need.
     await rm(path, { force: true }).catch(() => undefined);
     throw cause;
   }
 }
 
 /**
- * The same with its name in the folder. Both are flushed at once, which takes a journal one turn. Where the disk
- * refuses, any part of it may be there, or all.
+ * Like `writeFlushed`, but also flushes the directory entry. Both flushes run concurrently, so they need only one
+ * journal commit. After an error, the file may exist partially or completely.
  */
 export async function writeNamedFlushed(folder: string, name: string, text: string): Promise<void> {
   await writeAndFlush(join(folder, name), text, () => flushFolder(folder));
@@ -38,18 +41,19 @@ async function writeAndFlush(
 ): Promise<void> {
   const file = await open(path, ANEW_AND_FLUSHED, 0o600);
   try {
-    // Both end before it is closed: a write that is under way would go to the next file with this descriptor.
+    // Wait for both before closing: a write still in progress would go to the next file that gets this descriptor.
     const ends = await Promise.allSettled([writeWhole(file.fd, Buffer.from(text)), flushBeside()]);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   } finally {
-    // Nobody waits for it: it is flushed.
+    // The data is already flushed, so there is no need to wait for the close.
     void file.close().catch(() => undefined);
   }
 }
 
 /**
- * Over a file whose name is on the disk already. The file system has no inode and mostly no block to find, and so
- * nothing of its own to flush. After a power cut in between it may hold parts of both texts.
+ * Overwrites a file whose directory entry is already on disk. The file system need not allocate an inode or, usually,
+ * any blocks, so it has no metadata to flush. After a power failure during the write, the file may contain parts of
+ * both versions.
  */
 export async function overwriteFlushed(path: string, text: string): Promise<void> {
   const bytes = Buffer.from(text);
@@ -64,19 +68,19 @@ export async function overwriteFlushed(path: string, text: string): Promise<void
   }
 }
 
-/** In one piece, if the disk takes it so. */
+/** Writes all bytes, in a single call if possible. */
 async function writeWhole(file: number, bytes: Buffer): Promise<void> {
   for (let at = 0; at < bytes.length;) at += (await writeBytes(file, bytes, at)).bytesWritten;
 }
 
-/** Beside it first, then renamed over it, and the folder flushed. */
+/** Replaces a file atomically: writes a temporary file, renames it, and flushes the directory. */
 export async function replaceFile(folder: string, name: string, text: string): Promise<void> {
   await writeFlushed(join(folder, `${name}.new`), text);
   await rename(join(folder, `${name}.new`), join(folder, name));
   await flushFolder(folder);
 }
 
-/** As the system calls it: `ENOENT`, `ENOSPC`. */
+/** Returns true if the error has this system error code, such as `ENOENT` or `ENOSPC`. */
 export function hasFileErrorCode(cause: unknown, code: string): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === code;
 }

@@ -1,6 +1,6 @@
 /**
- * The watchdog of this node, if its host is to have one: armed before the node joins the ring, fed through
- * leases while the daemon is well, and switched off only by a clean goodbye.
+ * Manages this node's watchdog, if the host is configured for one. The watchdog is armed before the node joins the
+ * ring, fed through leases while the daemon is healthy, and disarmed only by a clean shutdown.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import {
@@ -36,23 +36,28 @@ import { ringTimeoutsFromConf } from './ring-options.ts';
 import { readDaemonWatchdogFile } from './watchdog-file.ts';
 import { type SbdDiskId, watchdogFencingTimeConflicts } from '@holdfast/fencing';
 
-/** Looks in one timeout of the watchdog: some may be late, and nothing happens. */
+/** Number of health checks per watchdog timeout, so that a few late checks do no harm. */
 const LOOKS = 10;
-/** A ring that forms anew does so in less; whoever looks rarely finds it at work again and again. */
+/**
+ * A ring re-forms in less than this time. With less frequent checks, successive checks could all find it re-forming.
+ */
 const LOOK_EVERY_MS_MAX = 1000;
 
 type GuardParts = {
   readonly paths: DaemonPaths;
   readonly node: string;
   readonly log: DaemonLog;
-  /** The last one that was stored here. */
+  /** The configuration last stored on this node. */
   readonly configuration: Configuration;
   readonly conf: CorosyncConf;
-  /** A peer tells this node to leave, through the disk. */
+  /** Called when a peer tells this node to leave through the shared disk. */
   readonly onLeave: () => void;
 };
 
-/** Arms what the host's file asks for; undefined: there is no such file, and no watchdog. */
+/**
+ * Arms the watchdog as the host's SBD file specifies. Returns undefined if there is no such file, and thus no
+ * watchdog.
+ */
 export async function openDaemonWatchdogGuard(
   parts: GuardParts,
 ): Promise<Result<DaemonWatchdogGuard | undefined, StartFault>> {
@@ -87,7 +92,8 @@ export async function openDaemonWatchdogGuard(
     await guard.disarm();
     return refusal(`${paths.guard}: ${clash}`, HOLDFASTD_EXIT.config);
   }
-  // Only a running daemon can change the property, and the cluster waits long enough whatever it says.
+  // Only warn: changing the property needs a running daemon, and the cluster waits long enough regardless of its
+  // value.
   const times = confArbitratorTimes(parts.conf);
   const tooShort = watchdogFencingTimeConflicts(guard, parts.configuration, times).map(
     (conflict) => `${conflict}; until then, the cluster automatically waits that long`,
@@ -105,7 +111,7 @@ function refusal(sentence: string, code: number): Result<never, StartFault> {
   return fail({ code, sentences: [sentence] });
 }
 
-/** What is looked at, of a node at work. */
+/** The parts of a running node that the health check inspects. */
 type Guarded = {
   readonly node: NodeMachine;
   readonly ring: RingThread;
@@ -114,7 +120,7 @@ type Guarded = {
 
 type Mark = { readonly marker: string; readonly boot: string };
 
-/** Feeds the watchdog until `disarm`, or until this process is not well any more. */
+/** Feeds the watchdog until `disarm` is called or this process becomes unhealthy. */
 export class DaemonWatchdogGuard {
   readonly #keeper: Keeper;
   readonly #parts: GuardParts;
@@ -142,21 +148,21 @@ export class DaemonWatchdogGuard {
     return this.#keeper.armed.disks;
   }
 
-  /** Undefined: there are no disks. */
+  /** The SBD msgwait timeout, or undefined if there are no disks. */
   get msgwaitMs(): Milliseconds | undefined {
     const { msgwaitMs } = this.#keeper.armed;
     return msgwaitMs === null ? undefined : milliseconds(msgwaitMs);
   }
 
   /**
-   * What the others may count on: this node is reset within this time once it has lost its quorum.
-   * Undefined where it has disks, which keep it alive without a quorum.
+   * The guarantee to other nodes: this node is reset within this time after losing quorum. Undefined if the node has
+   * SBD disks, which keep it alive without quorum.
    */
   get promisedMs(): Milliseconds | undefined {
     return this.msgwaitMs === undefined ? this.timeoutMs : undefined;
   }
 
-  /** What an operator should know, each a sentence. */
+  /** Warning messages for the operator. */
   get warnings(): readonly string[] {
     const { name, isStandIn } = this.#keeper.armed;
     const warnings = [...this.#ignoredSettings];
@@ -190,7 +196,7 @@ export class DaemonWatchdogGuard {
     );
   }
 
-  /** To be called before an agent is run. */
+  /** Call this before running an agent. */
   beforeRunning(task: string): void {
     this.#carryOut(endIdleLease(this.#lease, task));
   }
@@ -202,7 +208,7 @@ export class DaemonWatchdogGuard {
     this.#carryOut(renewLease(this.#lease, look, monotonicNow()));
   }
 
-  /** Switches the watchdog off when the daemon exits cleanly. */
+  /** Disarms the watchdog when the daemon exits cleanly. */
   async disarm(): Promise<void> {
     clearInterval(this.#timer);
     if (!this.#keeper.isAlive()) return;
@@ -226,8 +232,8 @@ export class DaemonWatchdogGuard {
   }
 
   /**
-   * From now on only a clean goodbye keeps this machine from a reset. The keeper has heard it first: a
-   * daemon that ended in between would leave a mark of a reset that never comes.
+   * Writes the marker file. From now on, only a clean shutdown prevents a reset of this machine. The keeper must be
+   * told first: otherwise a daemon that exited in between would leave a marker for a reset that never happens.
    */
   #leaveMark(): void {
     if (this.#isMarked) return;
@@ -235,7 +241,7 @@ export class DaemonWatchdogGuard {
     try {
       writeFileSync(this.#mark.marker, this.#mark.boot);
     } catch (cause) {
-      // It only helps the next start to say why it has to wait: no reason to end this one.
+      // The marker only lets the next start explain why it must wait, so this failure is not fatal.
       const words = errorMessage(cause);
       this.#parts.log.write(
         note(

@@ -1,4 +1,4 @@
-/** What `holdfast` says about itself. */
+/** The help text of `holdfast`. */
 import type { ProgramHelp } from '@holdfast/base';
 import { SBD_MESSAGES } from '@holdfast/sbd';
 

@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** `holdfast`: what is done to a node before its daemon runs: the shared key, the shared disks, links. */
+/**
+ * `holdfast`: prepares a node before its daemon runs, by creating the shared key, the shared disks and the command
+ * links.
+ */
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage, formatProgramHelp } from '@holdfast/base';
@@ -16,7 +19,7 @@ function say(sentence: string): void {
 
 type Options = HoldfastSbdOptions & { readonly file: string | undefined };
 
-/** The words and options given; a sentence where they make no sense. */
+/** Parses the arguments and options. Returns an error message if they are invalid. */
 function read(
   argv: readonly string[],
 ): { readonly words: readonly string[]; readonly options: Options; isHelp: boolean } | string {

@@ -1,27 +1,27 @@
-/** Users and groups of the host, from wherever it has them: files, LDAP. */
+/** Looks up the host's users and groups in all configured sources, such as local files and LDAP. */
 import { type ExecException, execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** A directory service that does not answer is not waited for. */
+/** Timeout for an unresponsive directory service. */
 const ANSWER_MS_MAX = 5000;
 
 export type HostAccount = {
   readonly uid: number;
   readonly name: string;
-  /** Names of all groups that the user is in. */
+  /** Names of all groups that the user belongs to. */
   readonly groups: readonly string[];
 };
 
-/** Undefined: the host does not know this user. */
+/** Returns the account, or undefined if the host does not know the user. */
 export async function hostAccount(name: string): Promise<HostAccount | undefined> {
   const [uid, groups] = await Promise.all([hostUserId(name), answerOf('id', ['-Gnz', '--', name])]);
   if (uid === undefined || groups === undefined) return undefined;
   return { uid, name, groups: groups.split('\0').filter((each) => each !== '') };
 }
 
-/** Found in the host's own files, nobody else is asked. */
+/** Returns the UID. If the user is in the host's local files, no directory service is queried. */
 export async function hostUserId(name: string): Promise<number | undefined> {
   const [, , uid] = (await answerOf('getent', ['passwd', '--', name]))?.split(':') ?? [];
   return uid === undefined ? undefined : Number(uid);
@@ -29,7 +29,7 @@ export async function hostUserId(name: string): Promise<number | undefined> {
 
 export type HostGroup = { readonly gid: number; readonly members: readonly string[] };
 
-/** Undefined: the host does not know this group. Those whose first group it is are no `members`. */
+/** Returns the group, or undefined if the host does not know it. `members` omits users whose primary group it is. */
 export async function hostGroup(name: string): Promise<HostGroup | undefined> {
   const line = await answerOf('getent', ['group', '--', name]);
   const [, , gid, members = ''] = line?.trim().split(':') ?? [];
@@ -37,7 +37,7 @@ export async function hostGroup(name: string): Promise<HostGroup | undefined> {
   return { gid: Number(gid), members: members.split(',').filter((each) => each !== '') };
 }
 
-/** The last answer to each question: it holds while the directory service is too slow for another. */
+/** The last result of each query, used as a fallback while the directory service times out. */
 const answers = new Map<string, string>();
 
 async function answerOf(program: string, words: readonly string[]): Promise<string | undefined> {

@@ -1,8 +1,8 @@
 /**
- * This node's attributes below `run/`, for the next daemon if this one dies. What was written before the
- * machine was started again counts for nothing, and a node that has left takes its attributes along.
+ * Saves this node's attributes under `run/` for the next daemon, in case this one crashes. A file written before the
+ * last reboot is ignored, and a node that leaves the cluster discards its attributes.
  *
- * After a clean stop, the file holds the nodes that the daemon knew to be stopped instead. Every release overwrites
+ * After a clean stop, the file instead holds the nodes that the daemon knew to be stopped. Every release overwrites
  * this file when it joins a cluster, so the list cannot survive a daemon that may have seen one of them return.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,18 +24,20 @@ export class KeptAttributesFile {
     this.#log = log;
   }
 
-  /** What the last daemon of this boot had; undefined: nothing that is of use. */
+  /**
+   * Returns the attributes that the previous daemon saved during this boot, or undefined if there are no usable ones.
+   */
   read(): RejoinAttributes | undefined {
     try {
       const read = JSON.parse(readFileSync(this.#path, 'utf8')) as Partial<Content>;
       return read.boot === bootId() && isWhole(read.attributes) ? read.attributes : undefined;
     } catch {
-      // There is none, or it was never written by us.
+      // The file is missing, or was not written by Holdfast.
       return undefined;
     }
   }
 
-  /** At once: whoever has set an attribute is answered after it. */
+  /** Writes synchronously, so that the file is saved before the client that set the attribute gets its response. */
   write(attributes: RejoinAttributes): void {
     const content: Content = { boot: bootId(), attributes };
     try {

@@ -1,4 +1,4 @@
-/** What the last daemon here left running is ended, and what it did not finish is found out. */
+/** Kills the processes that the previous daemon left running, and finds the operations that it did not finish. */
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { InterruptedOperation } from '@holdfast/executor';
 import type { RingThread } from '@holdfast/ring-thread';
@@ -6,7 +6,7 @@ import { endLeftoverProcesses } from '@holdfast/runners';
 import { HOLDFASTD_EXIT, type StartFault } from './exit.ts';
 import type { DaemonLog } from './log.ts';
 
-/** A ring that has said nothing yet, and what the last daemon began to do to resources. */
+/** A ring that has not sent anything yet, and the resource operations that the previous daemon left unfinished. */
 export type CleanStart = {
   readonly ring: RingThread;
   readonly interrupted: readonly InterruptedOperation[];

@@ -1,6 +1,6 @@
 /**
- * What a node finds on stable storage when it starts: the CIB and the last good one before it, the ring
- * numbers, the quorum record, the history of fences.
+ * Loads a node's persistent state at startup: the CIB or the last good one, the ring sequence number, the quorum
+ * record and the fencing history.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,13 +14,13 @@ export type LoadedState = {
   readonly term: number;
   readonly ringSeq: number;
   readonly quorum: QuorumRecord | undefined;
-  /** Ended fences and proofs, as the node wrote them. */
+  /** Completed fencing operations and fencing path checks, as the node serialized them. */
   readonly fences: string | undefined;
-  /** Sentences about what was found damaged and what was done instead. */
+  /** Messages about damaged files and the fallbacks that were used. */
   readonly trouble: readonly string[];
 };
 
-/** The beginning of a name: configurations that lost against those of other members. */
+/** File name prefix for configurations that lost a conflict with those of other members. */
 export const DAEMON_REPLACED_CIB_FILE = 'cib.replaced-';
 const RING_SEQ = 'ring-seq';
 export const DAEMON_QUORUM_RECORD_FILE = 'quorum.json';
@@ -28,8 +28,8 @@ const LIFE = 'life';
 export const DAEMON_FENCE_HISTORY_FILE = 'fences.json';
 
 /**
- * Reads everything; what is damaged is kept aside under another name, and said. `runFolder` has copies of
- * the numbers.
+ * Reads all state files. Damaged files are reported, and a damaged CIB is kept under another name. `runFolder` holds
+ * copies of the sequence numbers.
  */
 export function loadStateFolder(folder: string, runFolder: string, asideMark: string): LoadedState {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -112,12 +112,12 @@ function parseQuorum(text: string): QuorumRecord | undefined {
   return { allSeen, expectedVotes };
 }
 
-/** Where the ring's thread keeps how far its sequence went. */
+/** Returns the path of the file in which the ring thread stores its sequence number. */
 export function daemonRingSeqPath(folder: string): string {
   return join(folder, RING_SEQ);
 }
 
-/** The file with this node's incarnation number. */
+/** Returns the path of the file with this node's incarnation number. */
 export function daemonIncarnationPath(folder: string): string {
   return join(folder, LIFE);
 }

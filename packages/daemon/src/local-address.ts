@@ -1,4 +1,4 @@
-/** A daemon may start before its network does: DHCP, a name service, or a bridge that comes up late. */
+/** Waits for the network at startup. The daemon may start before DHCP, the name service or a bridge is ready. */
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { note, type Result } from '@holdfast/base';
@@ -11,7 +11,7 @@ import { type DaemonConfiguration, loadDaemonConfiguration } from './node-config
 
 const LOOK_EVERY_MS = 500;
 
-/** Resolves when an interface has one of this node's addresses; says what it waits for. */
+/** Resolves when an interface has one of this node's addresses. Logs a warning while it waits. */
 export async function waitForDaemonAddress(
   links: readonly UdpLinkAddresses[],
   log: DaemonLog,
@@ -26,7 +26,7 @@ export async function waitForDaemonAddress(
   log.write(note('notice', 'address-awaited', `the address ${wanted} is now available`));
 }
 
-/** The configuration, as soon as its names can be looked up; says what it waits for. */
+/** Returns the configuration once its host names can be resolved. Logs a warning while it waits. */
 export async function configureDaemonInTime(
   paths: DaemonPaths,
   options: HoldfastdOptions,

@@ -1,4 +1,4 @@
-/** A file for log lines that never fails: losing a line is better than losing a node. */
+/** A log file whose writes never throw, because losing a line is better than losing a node. */
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorMessage } from '@holdfast/base';
@@ -7,10 +7,10 @@ const RETRY_MS = 5000;
 
 const MISPLACED: ReadonlySet<string> = new Set(['EEXIST', 'ENOTDIR', 'EISDIR', 'ELOOP', 'EACCES']);
 
-/** Lines that did not reach the file, and why the last of them did not. */
+/** The number of lines that could not be written, and the most recent error. */
 export type LostDaemonLogLines = { readonly count: number; readonly why: string };
 
-/** Holds a file, and a timer while lines are lost. */
+/** Owns an open file, and a retry timer while lines are being lost. */
 export class LogFile {
   readonly #path: string;
   readonly #lineFor: (lost: LostDaemonLogLines) => string;
@@ -18,23 +18,26 @@ export class LogFile {
   #lostCount = 0;
   #why = '';
   #code = '';
-  /** A full disk took a part of the last line. */
+  /** True if only part of the last line was written because the disk was full. */
   #isTorn = false;
   #retry: NodeJS.Timeout | undefined;
 
-  /** `lineFor` makes the line that tells of the lost ones, once the disk is back. */
+  /** `lineFor` formats the line that reports the lost lines once the disk works again. */
   constructor(path: string, lineFor: (lost: LostDaemonLogLines) => string) {
     this.#path = path;
     this.#lineFor = lineFor;
     this.#file = this.#open();
   }
 
-  /** Undefined while every line is written. */
+  /** The lost lines, or undefined if there are none. */
   get lost(): LostDaemonLogLines | undefined {
     return this.#lostCount === 0 ? undefined : { count: this.#lostCount, why: this.#why };
   }
 
-  /** Why there is no file: something else has its name. A full or broken disk is no such reason. */
+  /**
+   * The error if the file cannot be opened because its path is obstructed or inaccessible. A full or failed disk does
+   * not count.
+   */
   get misplaced(): string | undefined {
     return this.#file === undefined && MISPLACED.has(this.#code) ? this.#why : undefined;
   }
@@ -45,7 +48,7 @@ export class LogFile {
     this.#retry ??= setInterval(() => this.#tellLost(), RETRY_MS).unref();
   }
 
-  /** The file was moved away: what comes from now on goes into a new one of the old name. */
+  /** Opens a new file at the same path after the old one was rotated. */
   reopen(): void {
     const old = this.#file;
     const fresh = this.#open();
@@ -61,7 +64,7 @@ export class LogFile {
     this.#file = undefined;
   }
 
-  /** True when nothing is left to tell. */
+  /** Writes the notice about lost lines. Returns true if nothing remains to be reported. */
   #tellLost(): boolean {
     if (this.lost === undefined) return true;
     if (!this.#append(this.#lineFor(this.lost))) return false;

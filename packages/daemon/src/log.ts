@@ -1,4 +1,4 @@
-/** The daemon's log: one JSON object a line in its file, one plain line on a terminal. */
+/** The daemon's log: one JSON object per line in the log file, and plain lines on a terminal. */
 import { type Note, type LogSeverity, wallClockNow } from '@holdfast/base';
 import { type Logger, pino } from 'pino';
 import { LogFile, type LostDaemonLogLines } from './log-file.ts';
@@ -14,16 +14,16 @@ const PINO_LEVEL: Readonly<Record<LogSeverity, 'debug' | 'info' | 'warn' | 'erro
 
 export type DaemonLog = {
   readonly write: (note: Note, data?: Readonly<Record<string, unknown>>) => void;
-  /** The file was moved away by a rotation: a new one is begun. */
+  /** Starts a new file after log rotation. */
   readonly reopen: () => void;
   readonly close: () => void;
-  /** Why there can never be a file of that name; a sentence. */
+  /** An error message if the log file can never be created at its path. */
   readonly refusal: string | undefined;
-  /** What an operator should know; undefined while every line is written. */
+  /** Returns a warning for the operator, or undefined if no lines are being lost. */
   readonly warning: () => string | undefined;
 };
 
-/** Opens `path` for appending. `echo` also says everything from `notice` up on stderr. */
+/** Opens `path` for appending. With `echo`, entries of severity `notice` and higher are also printed to stderr. */
 export function openDaemonLog(path: string, node: string, echo: boolean): DaemonLog {
   const file = new LogFile(path, (lost) => lostLine(node, lost));
   const logger: Logger = pino(

@@ -1,4 +1,4 @@
-/** Since when nodes are gone, as far as this daemon has seen it. */
+/** Tracks when nodes were lost, as observed by this daemon. */
 import type { AlertEvent } from '@holdfast/alerts';
 import type { ClusterStatus } from '@holdfast/ipc';
 

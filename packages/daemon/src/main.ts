@@ -83,7 +83,7 @@ async function start(options: HoldfastdOptions): Promise<Result<undefined, Start
   return run(options, paths, configured.value, prepared.value);
 }
 
-/** One running daemon: what its drivers call back into, and how it ends. */
+/** The state of the running daemon that drivers call back into, and its fatal error handler. */
 type Life = {
   world: NodeDriver | undefined;
   readonly log: DaemonLog;
@@ -142,7 +142,7 @@ async function run(
   const drivers: Drivers = { guard: guard.value, ring, ...openDrivers(paths, life, sbd) };
   const world = openWorld(paths, configured, { ...disk, interrupted }, { life, drivers, sbd });
   const parts = { world, runners: drivers.runners, version: installedVersion() };
-  // Whoever finds a socket may send signals.
+  // Install the signal handlers first: a client may send signals as soon as it sees the socket.
   attendSignals(world, life);
   const server = await openDaemonSockets(paths, parts);
   if (!server.ok) {
@@ -163,7 +163,10 @@ async function run(
   return ok(undefined);
 }
 
-/** Makes the ring's thread, with its sockets open; it waits for `start`. Nobody else runs agents here then. */
+/**
+ * Creates the ring thread with its sockets open; the thread waits for `start`. On success, no process of an earlier
+ * daemon is still running agents on this host.
+ */
 async function openRing(
   {
     paths,
@@ -175,7 +178,8 @@ async function openRing(
   const { conf, self } = configured;
   const { log } = life;
   const opened = await startRingThread(daemonRingOptions(paths, configured, disk), {
-    // A copy: a node that asks first whether its view still stands keeps the event, and the ring does not.
+    // Copy the payload: the node may hold on to the event while it checks that its view is still valid, but the ring
+    // does not keep the buffer.
     onDelivered: (from, payload) =>
       life.world?.nodeInput({
         kind: 'ring',
@@ -268,7 +272,7 @@ function openWorld(
   return world;
 }
 
-/** The first signal to end leaves politely, the second at once; SIGHUP reads files anew. */
+/** The first SIGTERM or SIGINT leaves the cluster cleanly, and the second exits immediately. SIGHUP rereads files. */
 function attendSignals(world: NodeDriver, life: Life): void {
   process.on('uncaughtException', life.onBroken);
   process.on('SIGHUP', () => void onHangup(world));
@@ -298,14 +302,14 @@ async function endPolitely({ world, server, log }: Running, drivers: Drivers): P
   process.exit(HOLDFASTD_EXIT.ok);
 }
 
-/** A bug of ours: on record, and the daemon is gone; the cluster fences this node if it must. */
+/** Handles a bug in Holdfast: records it and exits. The cluster fences this node if necessary. */
 function endBroken(paths: DaemonPaths, log: DaemonLog, cause: unknown): void {
   const words = errorStack(cause);
   log.write(note('critical', 'broken', `this is a bug in Holdfast: ${words}`));
   try {
     writeFileSync(join(paths.state, `broken-${wallClockNow()}.txt`), `${words}\n`);
   } catch {
-    // The log has it already.
+    // The error is already in the log.
   }
   process.exit(HOLDFASTD_EXIT.bug);
 }

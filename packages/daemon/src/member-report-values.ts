@@ -1,6 +1,6 @@
 /** Reads the fields of a member report. */
 
-/** Its fields are unchecked: any version of the daemon may have written them. */
+/** A member report. Its fields are not validated, because any version of the daemon may have written them. */
 export type MemberReport = Readonly<Record<string, unknown>>;
 
 export function reportEntries(report: MemberReport | undefined): readonly MemberReport[] {

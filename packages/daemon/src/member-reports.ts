@@ -1,6 +1,7 @@
 /**
- * What a member reports of itself for the screens of the others. A report is a private transient attribute: members
- * bring it into every new view, it needs neither quorum nor a disk, and it is no reason for the scheduler to run.
+ * Reports that a member publishes about itself for the status output of other members. A report is a private
+ * transient attribute: members carry it into every new view, it needs neither quorum nor a disk, and it does not
+ * trigger the scheduler.
  */
 import { newestAttribute } from '@holdfast/attributes';
 import { nodeName } from '@holdfast/base';
@@ -21,7 +22,10 @@ export function isMemberReportAttribute(name: string): boolean {
   return name.startsWith(PREFIX);
 }
 
-/** Replaces this node's report; null withdraws it. False: this node is in no membership yet. */
+/**
+ * Replaces this node's report, or withdraws it if `report` is null. Returns false if the node has not joined a
+ * membership yet.
+ */
 export async function publishMemberReport(
   world: MemberReportPublisher,
   name: ReportName,
@@ -38,7 +42,7 @@ export async function publishMemberReport(
   return (await world.request({ kind: 'update-attributes', update })).kind === 'outcome';
 }
 
-/** By node. */
+/** Returns the reports with this name, keyed by node. */
 export function readMemberReports(
   { controller }: NodeMachine,
   name: ReportName,

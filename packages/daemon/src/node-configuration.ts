@@ -1,4 +1,4 @@
-/** From files to a configured node: everything that can be wrong at a start is found and said here. */
+/** Builds the node's configuration from its files, and detects and reports all configuration errors at startup. */
 import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
@@ -18,7 +18,7 @@ import type { QuorumConfig } from '@holdfast/quorum';
 import { HOLDFASTD_EXIT, type StartFault } from './exit.ts';
 import { readSharedKey } from './shared-key.ts';
 
-/** Which node this is and where it listens, as its command line says; empty: as the file does. */
+/** The node name and bind addresses from the command line. If they are empty, the file determines them. */
 type NodeSelection = {
   readonly node: string | undefined;
   readonly bind: readonly string[];
@@ -31,12 +31,12 @@ export type DaemonConfiguration = {
   readonly quorum: QuorumConfig;
   readonly addresses: readonly UdpLinkAddresses[];
   readonly links: LinksSettings;
-  /** The shared key; undefined: datagrams are clear. */
+  /** The shared key, or undefined if datagrams are not encrypted. */
   readonly key: Uint8Array | undefined;
   readonly warnings: readonly string[];
 };
 
-/** What of an IPv4 packet is not payload of its datagram. */
+/** Size of the IPv4 and UDP headers. */
 const PACKET_HEADER_BYTES = 28;
 
 export async function loadDaemonConfiguration(
@@ -55,7 +55,7 @@ export async function loadDaemonConfiguration(
   return self.ok ? deriveDaemonConfiguration(conf, self.value, bind) : self;
 }
 
-/** Everything that follows from a configuration for one of its nodes: names looked up, the key read. */
+/** Derives one node's settings from the configuration, resolving host names and reading the key. */
 export async function deriveDaemonConfiguration(
   conf: CorosyncConf,
   self: ConfNode,
@@ -90,7 +90,7 @@ function linksOf({ nodes, totem }: CorosyncConf, self: ConfNode): LinksSettings 
   };
 }
 
-/** What the quorum machine counts with; sentences where the options contradict each other. */
+/** Returns the configuration of the quorum state machine, or error messages if the options contradict each other. */
 export function daemonQuorumConfig(
   conf: CorosyncConf,
   self: ConfNode,
@@ -101,12 +101,13 @@ export function daemonQuorumConfig(
   return ok({ ...effective.value, names, digests: { ...confSectionDigests(conf) } });
 }
 
-/** The text of the file, or why it cannot be read, as one sentence. */
+/** Returns the text of the file, or an error message if it cannot be read. */
 export function readConfText(file: string): Result<string, StartFault> {
   try {
     const bytes = readFileSync(file);
     const text = decodeTextFile(bytes);
-    // A letter of an old code page stops no cluster that ran with it: the parser warns of it.
+    // A character from a legacy encoding must not stop a cluster that has been running with it. The parser warns
+    // about it.
     return text.ok ? text : ok(bytes.toString('utf8'));
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';

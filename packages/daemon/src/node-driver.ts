@@ -1,6 +1,6 @@
 /**
- * The driver of one node's machine: carries out its effects, and gives it what happens as inputs. One
- * queue, so that it is not entered while it works. The ring has a thread of its own.
+ * The driver of a node's state machine: performs its effects and feeds it events as inputs. Inputs go through a
+ * single queue, so the state machine is never reentered. The ring runs in its own thread.
  */
 import { randomInt } from 'node:crypto';
 import {
@@ -45,41 +45,41 @@ import type { StateDisk } from './state-disk.ts';
 type RunnerKind = 'run' | 'kill' | 'repeat' | 'end-repeat' | 'run-device' | 'kill-device';
 type RunnerEffect = Extract<NodeEffect, { kind: RunnerKind | 'alert' | 'engage-watchdog' }>;
 
-/** How often the node gets the time of the wall clock. */
+/** Interval at which the node is given the wall-clock time. */
 const CLOCK_EVERY_MS = 30_000;
 
-/** Until answers that were given have left. */
+/** Grace period for pending responses to be sent before the process exits. */
 const LAST_ANSWERS_MS = 100;
 
 type NodeDriverParts = {
-  /** Where all files of this node are below. */
+  /** The root directory of all of this node's files. */
   readonly root: string;
   readonly node: NodeMachine;
   readonly ring: RingThread;
   readonly runners: Runners;
   readonly scheduler: SchedulerWorker;
   readonly decisions: DecisionRecorder;
-  /** Undefined: this host has no watchdog. */
+  /** Undefined if this host has no watchdog. */
   readonly guard: DaemonWatchdogGuard | undefined;
   readonly log: DaemonLog;
   readonly confFile: DaemonConfFile;
   readonly disk: StateDisk;
   readonly attributes: KeptAttributesFile;
   readonly alerts: DaemonAlertCaller;
-  /** Settled by `onLeft`, once, after the node has said goodbye. */
+  /** Resolved once by `onLeft`, after the node has left the ring. */
   readonly left: Promise<void>;
   readonly onLeft: () => void;
-  /** All members have taken over a new corosync.conf: the ring's links and key follow. */
+  /** Called when all members have applied a new corosync.conf, so that the ring's links and key can be updated. */
   readonly onTakenOver: () => void;
-  /** The cluster has proof that this node is off, or it has waited for too long to leave. */
+  /** Exits immediately, because the cluster considers this node confirmed off or its shutdown has timed out. */
   readonly onEndAtOnce: (code: 'ok' | 'fenced' | 'panic') => void;
-  /** A broken invariant: record the state and end; the cluster fences us if it must. */
+  /** Called on an invariant violation to record the state and exit. The cluster fences this node if necessary. */
   readonly onBroken: (cause: unknown) => void;
 };
 
 /** Holds timers and sockets until `close`. */
 export class NodeDriver {
-  /** For readers: what the machines hold, never to be written from outside. */
+  /** The state machines and their drivers. Other code may read them, but must never modify them. */
   readonly parts: NodeDriverParts;
   readonly lostNodes = new LostNodes();
   readonly changeTimes = new ChangeTimes(wallClockNow());
@@ -88,7 +88,7 @@ export class NodeDriver {
   readonly qdevice: DaemonQdeviceConnection;
   readonly diagnostics: NodeDiagnostics;
   #timer: NodeJS.Timeout | undefined;
-  /** When it goes off. */
+  /** The time at which the timer fires. */
   #timerDue: Instant | undefined;
   #isWorking = false;
   #isClosed = false;
@@ -117,12 +117,12 @@ export class NodeDriver {
     this.#work();
   }
 
-  /** Asks the node for something; resolves with its one answer. */
+  /** Sends a request to the node, and resolves with its single response. */
   request(request: OperatorRequest): Promise<OperatorAnswer> {
     return this.#ask((id) => ({ kind: 'request', id, request }));
   }
 
-  /** Asks for something about votes; resolves with its one answer. */
+  /** Sends a quorum request to the node, and resolves with its single response. */
   askQuorum(ask: QuorumAsk): Promise<OperatorAnswer> {
     return this.#ask((id) => ({ kind: 'quorum-ask', id, ask }));
   }
@@ -284,19 +284,22 @@ export class NodeDriver {
     onTakenOver();
   }
 
-  /** Each is answered before the next begins. */
+  /** Performs a disk effect. Each one is acknowledged before the next begins. */
   #toDisk(effect: ReplicatedCibDiskEffect): void {
     void this.parts.disk.carryOut(effect).then((failure) => {
       this.nodeInput({ kind: 'disk', token: effect.token, failure });
     });
   }
 
-  /** What still runs here goes on, and the watchdog stays armed: the others count on it. */
+  /**
+   * Exits without a clean shutdown. Resources keep running, and the watchdog stays armed because the other nodes rely
+   * on it.
+   */
   #endAtOnce(code: 'ok' | 'fenced' | 'panic'): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     if (code !== 'ok') this.parts.attributes.remove();
-    // Those who asked this node to leave are answered first.
+    // Let the clients that requested the stop receive their responses first.
     if (code === 'ok') setTimeout(this.parts.onEndAtOnce, LAST_ANSWERS_MS, code);
     else this.parts.onEndAtOnce(code);
   }
@@ -321,7 +324,7 @@ export class NodeDriver {
   #setTimer(): void {
     if (this.#isClosed) return;
     const due = earliestInstant(nodeDeadline(this.parts.node), instant(this.#clockDue));
-    // Most inputs change nothing about it.
+    // Most inputs do not change the deadline.
     if (due === this.#timerDue) return;
     clearTimeout(this.#timer);
     this.#timerDue = due;

@@ -1,4 +1,4 @@
-/** The machine of this host's node, from corosync.conf and what the disk held. */
+/** Creates this node's state machine from corosync.conf and the state on disk. */
 import { randomUUID } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { type Milliseconds, milliseconds, wallClockNow } from '@holdfast/base';

@@ -5,9 +5,9 @@ import { errorMessage, fail, ok, type ProgramHelp, type Result } from '@holdfast
 
 export type HoldfastdOptions = {
   readonly root: string;
-  /** This host's name in the nodelist; without it, the node whose address is here. */
+  /** This host's name in the nodelist. If undefined, the node is identified by its local address. */
   readonly node: string | undefined;
-  /** Where to listen, link by link, where that is not what the nodelist says. */
+  /** The bind address of each link, if it differs from the nodelist. */
   readonly bind: readonly string[];
   readonly configuration: string | undefined;
   readonly isQuiet: boolean;

@@ -1,23 +1,25 @@
-/** Where a node keeps its things. One root option moves them all, so that many nodes fit one machine. */
+/**
+ * The paths of a node's files. A single root option relocates them all, so that several nodes can share one machine.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 export type DaemonPaths = {
   readonly root: string;
-  /** The first that exists of `/etc/holdfast/corosync.conf` and `/etc/corosync/corosync.conf`. */
+  /** `/etc/holdfast/corosync.conf` if it exists, otherwise `/etc/corosync/corosync.conf`. */
   readonly configuration: string;
   readonly state: string;
   readonly run: string;
   readonly socket: string;
-  /** Of the commands that agents call, in `libexec`. */
+  /** Socket for the commands in `libexec` that agents call. */
   readonly toolSocket: string;
   readonly log: string;
-  /** Says which watchdog and which shared disks this host has; without it, none. */
+  /** The file that configures this host's watchdog and shared disks. Without it, the host has neither. */
   readonly guard: string;
   readonly guardLog: string;
-  /** OCF agents: `<dir>/<provider>/<type>`, first hit wins. */
+  /** Search path for OCF agents (`<dir>/<provider>/<type>`). The first match wins. */
   readonly ocf: readonly string[];
-  /** Fence agents by name. */
+  /** Search path for fence agents. */
   readonly fence: readonly string[];
 };
 

@@ -1,4 +1,4 @@
-/** The node's small records, each to its file. */
+/** Writes each of the node's small persistent records to its file. */
 import type { NodeEffect } from '@holdfast/node';
 import type { KeptAttributesFile } from './kept-attributes.ts';
 import { DAEMON_FENCE_HISTORY_FILE, DAEMON_QUORUM_RECORD_FILE } from './load-state.ts';

@@ -12,7 +12,7 @@ export async function prepareDaemonDirectories(
 ): Promise<Result<LoadedState, StartFault>> {
   try {
     await mkdir(paths.run, { recursive: true, mode: 0o755 });
-    // While another daemon runs here, nothing of this node is touched.
+    // Fail before touching any state if another daemon is running on this node.
     await freeSocketPath(paths.socket);
     const loaded = loadStateFolder(paths.state, paths.run, String(wallClockNow()));
     await probeStateDisk(paths.state, stateFolderBytesNeeded(0));

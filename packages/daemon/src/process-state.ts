@@ -1,25 +1,28 @@
-/** What a daemon inherits from who starts it, and its agents and their services from the daemon. */
+/** Resets the process state that the daemon inherits from its parent and would pass on to agents and their services. */
 import { closeSync, readdirSync, readFileSync } from 'node:fs';
 import { CIB_FILE_VARIABLES } from '@holdfast/cib';
 
-/** No one but root and its group reads what agents create (C1.4.3). */
+/** Files that agents create are readable only by root and its group (C1.4.3). */
 const UMASK = 0o026;
 
-/** The kernel's O_CLOEXEC: what this process has opened itself is closed in the programs it starts. */
+/** The kernel's O_CLOEXEC flag. Files that this process opened itself have it, and are closed in child processes. */
 const CLOSES_ON_EXEC = 0o2000000;
 
 export function resetDaemonProcess(): void {
-  // A terminal that is gone, or a full disk behind it, is no reason to end.
+  // A closed terminal or a full disk behind stderr must not terminate the daemon.
   process.stderr.on('error', () => undefined);
   process.umask(UMASK);
-  // What agents store with crm_attribute would go into somebody's copy of the configuration.
+  // With these variables set, agents that call crm_attribute would write to a shadow copy instead of the live CIB.
   for (const name of CIB_FILE_VARIABLES) Reflect.deleteProperty(process.env, name);
   for (const fd of inheritedFiles()) closeQuietly(fd);
 }
 
-/** A lock or a terminal's end that a shell has left open would be held by every service for ever. */
+/**
+ * Returns the inherited file descriptors. A lock or terminal left open by the parent shell would otherwise be held by
+ * every service forever.
+ */
 function inheritedFiles(): readonly number[] {
-  // Whoever talks to this process through such a file still needs it.
+  // A parent process that has an IPC channel to this process still needs that descriptor.
   if (process.connected) return [];
   try {
     return readdirSync('/proc/self/fd')
@@ -35,7 +38,7 @@ function isPassedOn(fd: number): boolean {
     const flags = /^flags:\s*([0-7]+)/m.exec(readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8'))?.[1];
     return flags !== undefined && (Number.parseInt(flags, 8) & CLOSES_ON_EXEC) === 0;
   } catch {
-    // It was the one that the folder was read through.
+    // This was the descriptor used to read the directory.
     return false;
   }
 }
@@ -44,6 +47,6 @@ function closeQuietly(fd: number): void {
   try {
     closeSync(fd);
   } catch {
-    // Gone already.
+    // Already closed.
   }
 }

@@ -1,4 +1,4 @@
-/** With what this node proves to the arbitrator that it belongs to its cluster. */
+/** Loads the certificate with which this node proves to the arbitrator that it belongs to its cluster. */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 
 const OWN = 'etc/holdfast/qdevice';
-/** What `holdfast arbiter certificate` prints: key, certificate and authority in one text. */
+/** The output of `holdfast arbiter certificate`: key, certificate and CA certificate in one file. */
 const WHOLE = 'cluster.pem';
 /** The NSS database of an installed corosync-qdevice. */
 const INHERITED = 'etc/corosync/qdevice/net/nssdb';
@@ -18,12 +18,12 @@ const NICKNAME = 'Cluster Cert';
 const EXPORT_MS_MAX = 10_000;
 
 type Source = {
-  /** It is there where the first of them is. */
+  /** The source's files. The source is present if the first file exists. */
   readonly files: readonly string[];
   readonly read: () => Promise<SecureContextOptions>;
 };
 
-/** The first that can be used counts. */
+/** Returns the certificate sources in order of preference. The first usable one is taken. */
 function sourcesBelow(root: string): readonly Source[] {
   const whole = join(root, OWN, WHOLE);
   const [key = '', cert = '', ca = ''] = ['key', 'cert', 'ca'].map((name) =>
@@ -49,12 +49,12 @@ function sourcesBelow(root: string): readonly Source[] {
       }),
     },
     { files: [join(database, 'cert9.db')], read: () => exportFromDatabase(database) },
-    // Corosync's tools leave it on some nodes; it serves where those of NSS are gone.
+    // Corosync's tools leave this file on some nodes. It is the fallback if the NSS tools are not installed.
     { files: [exported], read: async () => ({ pfx: await readFile(exported), passphrase: '' }) },
   ];
 }
 
-/** Key, certificate and authority, with a cipher that Node still reads. */
+/** Exports the key, certificate and CA certificate with a cipher that Node.js still supports. */
 async function exportFromDatabase(database: string): Promise<SecureContextOptions> {
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-qdevice-'));
   const file = join(folder, 'node.p12');
@@ -83,7 +83,10 @@ function versionOf(file: string): string {
 
 type Loaded = Promise<Result<SecureContext, string>>;
 
-/** Read anew when a file has changed, so that a new set needs no restart; an export takes its time. */
+/**
+ * Caches the certificates, because an export is slow. They are reloaded when a file changes, so new ones need no
+ * restart.
+ */
 export class QdeviceCertificates {
   readonly #root: string;
   #last: { readonly version: string; readonly loaded: Loaded } | undefined;
@@ -92,13 +95,13 @@ export class QdeviceCertificates {
     this.#root = root;
   }
 
-  /** A fault completes "the arbitrator has no vote here: …". */
+  /** Returns the TLS context, or an error message that completes "the arbitrator has no vote here: …". */
   async load(): Loaded {
     const sources = sourcesBelow(this.#root).filter(({ files }) => existsSync(files[0] ?? ''));
     const version = sources.flatMap(({ files }) => files.map(versionOf)).join();
     if (this.#last?.version !== version) this.#last = { version, loaded: this.#read(sources) };
     const loaded = await this.#last.loaded;
-    // It may work the next time, when a tool was installed.
+    // Do not cache a failure: the next attempt may succeed once a missing tool is installed.
     if (!loaded.ok) this.#last = undefined;
     return loaded;
   }

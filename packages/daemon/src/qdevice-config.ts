@@ -1,4 +1,4 @@
-/** The arbitrator in corosync.conf, as its client wants it. */
+/** Converts the arbitrator settings in corosync.conf to the quorum device client's configuration. */
 import { createHash } from 'node:crypto';
 import { nodeId } from '@holdfast/base';
 import {
@@ -10,7 +10,7 @@ import {
 } from '@holdfast/corosync-conf';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 
-/** Undefined: there is no device, or none that this version can ask. */
+/** Returns the client configuration, or undefined if there is no quorum device that this version supports. */
 export function daemonQdeviceConfig(
   { nodes, quorum, totem }: CorosyncConf,
   self: ConfNode,

@@ -1,4 +1,4 @@
-/** The connection to the arbitrator: carries out what its client wants, and tells it what comes. */
+/** The connection to the arbitrator. Performs the effects of the quorum device client and feeds it socket events. */
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { errorMessage } from '@holdfast/base';
@@ -7,7 +7,7 @@ import type { NodeEffect, NodeInput } from '@holdfast/node';
 import type { Runners } from '@holdfast/runners';
 import { QdeviceCertificates } from './qdevice-certificates.ts';
 
-/** The name in the certificate of every such server; it has no other (T7.12). */
+/** The only name in the certificate of every qnetd server (T7.12). */
 const SERVER_NAME = 'Qnetd Server';
 
 type QdeviceEffect = (NodeEffect & { kind: 'qdevice' })['effect'];
@@ -55,7 +55,7 @@ export class DaemonQdeviceConnection {
     }
   }
 
-  /** What was written leaves first; nobody waits for a server that is gone. */
+  /** Closes the connection after flushing pending writes, without waiting for a server that may be gone. */
   close(): void {
     this.#parts.runners.heuristics.cancel();
     const socket = this.#socket;
@@ -92,7 +92,7 @@ export class DaemonQdeviceConnection {
     });
   }
 
-  /** On the same connection; its clear part has been read to the end. */
+  /** Upgrades the connection to TLS. All plaintext data has been read by now. */
   async #startTls(connection: number): Promise<void> {
     const clear = this.#socket;
     if (clear === undefined) return;

@@ -1,4 +1,4 @@
-/** What clients may ask about votes and about corosync.conf. */
+/** The client API for votes and corosync.conf. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { clusterOption, type Configuration } from '@holdfast/cib';
 import { type ConfChange, describeConfFault } from '@holdfast/corosync-conf';
@@ -16,7 +16,7 @@ import type { ConfComparison } from './conf-file.ts';
 import { toApiFault } from './faults.ts';
 import type { NodeDriver } from './node-driver.ts';
 
-/** Reads corosync.conf again: on every member, or (`isDry`) here alone and only to compare. */
+/** Reloads corosync.conf on every member. With `isDry`, only compares the file on this node. */
 export async function reloadCorosyncConf(
   world: NodeDriver,
   isDry: boolean,
@@ -59,7 +59,7 @@ function reportOf({ conf, now, afterRestart }: ConfComparison, outcome: string):
   };
 }
 
-/** The arbitrator of corosync.conf, and how this node stands with it. */
+/** Returns the arbitrator from corosync.conf and this node's status with it, or null if there is none. */
 export function apiQuorumDevice(
   { parts }: NodeDriver,
   { device: counted }: QuorumView,
@@ -77,7 +77,10 @@ export function apiQuorumDevice(
   return { host, port, algorithm, ...client, ...votes, heuristics: heuristics ?? null };
 }
 
-/** While all nodes are there, nothing else shows that the next failure would stop the cluster. */
+/**
+ * Warns about arbitrator problems. While all nodes are up, nothing else shows that the next failure would stop the
+ * cluster.
+ */
 export function daemonArbitratorWarnings(device: QuorumDeviceRecord | null): readonly string[] {
   if (device === null) return [];
   const { host, isConnected, trouble, heuristics } = device;
@@ -93,7 +96,7 @@ export function daemonArbitratorWarnings(device: QuorumDeviceRecord | null): rea
       ];
 }
 
-/** The vote count with names instead of numbers. */
+/** Returns the quorum status with node names instead of IDs. */
 export function apiQuorumStatus(
   view: QuorumView,
   nameOf: (id: number) => string,
@@ -108,8 +111,8 @@ export function apiQuorumStatus(
 }
 
 /**
- * With two_node both halves of a split have quorum: only fencing keeps them from running everything
- * twice (T6.41). Said for as long as nothing here could fence.
+ * Warns while a two_node cluster has no working fencing configuration. With two_node, both sides of a split have
+ * quorum, and only fencing prevents them from running every resource twice (T6.41).
  */
 export function daemonTwoNodeFencingWarning(
   view: QuorumView,
@@ -125,7 +128,7 @@ export function daemonTwoNodeFencingWarning(
   ];
 }
 
-/** A member with another file is a warning, for as long as it is one. */
+/** Warns about each member whose corosync.conf differs. */
 export function confMismatchWarnings({ strangers }: ClusterStatus['quorum']): readonly string[] {
   return strangers.map(
     ({ node, sections }) =>

@@ -1,4 +1,4 @@
-/** Changes of the configuration that were refused: the last one of each member is known on all of them. */
+/** Records rejected configuration changes. Each member's most recent one is replicated to all members. */
 import { note, redactSecretValues, SECRET_MASK, wallClockNow } from '@holdfast/base';
 import { cibSecretValues, formatCibVersion, readCibVersion, type XmlElement } from '@holdfast/cib';
 import type { RefusalRecord, RpcFault } from '@holdfast/ipc';
@@ -8,19 +8,22 @@ import { reportText, reportTime } from './member-report-values.ts';
 import { publishMemberReport, readMemberReports } from './member-reports.ts';
 import type { NodeDriver } from './node-driver.ts';
 
-/** A report travels with every change of the membership. */
+/** Reports are kept small, because they are resent with every membership change. */
 const REASONS_MAX = 8;
 const TEXT_LENGTH_MAX = 400;
 
 export type RefusedChange = {
   readonly user: string;
   readonly words?: string | undefined;
-  /** What was to come into force: a reason may quote its secrets. */
+  /** The rejected configuration. Its secrets must be masked, because a reason may quote them. */
   readonly sent?: XmlElement | undefined;
   readonly isOutcomeUnknown?: boolean | undefined;
 };
 
-/** A conflict with another writer is left out: clients repeat such a change, and say so if they give up. */
+/**
+ * Records a rejected request. Conflicts with other writers are skipped: clients retry those, and report them if they
+ * give up.
+ */
 export function recordRefusedRequest(
   world: NodeDriver,
   change: RefusedChange,
@@ -39,7 +42,7 @@ export async function recordRefusal(
   const { root } = world.parts.node.controller.store;
   const secrets = [root, sent].flatMap((cib) => (cib === undefined ? [] : cibSecretValues(cib)));
   const clean = (text: string): string =>
-    // An address may be that of a webhook.
+    // Mask URLs, which may be webhooks.
     shorten(redactSecretValues(text, secrets).replace(/\b\w+:\/\/[^\s"]+/g, SECRET_MASK));
   const report = {
     atMs: wallClockNow(),
@@ -61,7 +64,10 @@ function shorten(text: string): string {
   return line.length <= TEXT_LENGTH_MAX ? line : `${line.slice(0, TEXT_LENGTH_MAX)}…`;
 }
 
-/** The newest first. Words and reasons may name anything: who is denied a part of the CIB gets neither. */
+/**
+ * Returns the rejected changes, newest first. Commands and reasons may mention any object, so both are hidden from
+ * callers who are denied any part of the CIB.
+ */
 export function apiRefusals(machine: NodeMachine, access: ApiAccess): readonly RefusalRecord[] {
   const isHidden =
     access.kind === 'rules' && access.permissions.some(({ right }) => right === 'deny');

@@ -1,7 +1,7 @@
 /**
- * Reload. What concerns the whole cluster is taken over by all members at one place in the agreed stream,
- * or by none (`crm corosync reload`; SIGHUP asks for the same); then every member's ring follows. The
- * shared key is read again in any case: its rotation does not need the stream.
+ * Reloads the configuration (`crm corosync reload` or SIGHUP). Cluster-wide settings are applied by all members at
+ * the same point in the message order, or by none; each member then updates its ring. The shared key is always
+ * reread, because key rotation does not need the message order.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Note, note } from '@holdfast/base';
@@ -10,7 +10,7 @@ import { describeUdpFault } from '@holdfast/transport-udp';
 import { daemonRingConfig } from './ring-options.ts';
 import type { NodeDriver } from './node-driver.ts';
 
-/** The ring takes up what is in force: members, times, links, addresses as they resolve now, and the key. */
+/** Applies the active configuration to the ring: members, timeouts, links, freshly resolved addresses and the key. */
 export async function reloadDaemonRing({
   ring,
   log,
@@ -28,7 +28,7 @@ export async function reloadDaemonRing({
   log.write(note('warning', 'reload', text));
 }
 
-/** Nobody can answer a signal that it came between two memberships: it is tried again for so long. */
+/** A signal has no caller to report an error to, so a reload that arrives during a membership change is retried. */
 const TRIES_MAX = 20;
 const AGAIN_MS = 500;
 
@@ -36,7 +36,10 @@ function isEarly(answer: OperatorAnswer): boolean {
   return answer.kind === 'fault' && answer.fault.code === 'not-ready';
 }
 
-/** SIGHUP: a new log file where the old one was moved away; the key here; and where the file has changed, all members are asked to take it over. */
+/**
+ * Handles SIGHUP: reopens the log file, rereads this node's key and, if corosync.conf has changed, asks all members
+ * to reload it.
+ */
 export async function onHangup(world: NodeDriver): Promise<void> {
   world.parts.log.reopen();
   await reloadDaemonRing(world.parts);

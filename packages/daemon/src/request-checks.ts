@@ -52,7 +52,10 @@ export function requestChecker(
   return ((name, ...args) => Promise.resolve(run(name, args))) as RequestChecker;
 }
 
-/** For requests that evaluate no expression. It saves the start of a thread and a copy of the CIB. */
+/**
+ * Runs checks on the main thread, for requests that evaluate no expression. This avoids starting a thread and copying
+ * the CIB.
+ */
 export const checkInline: RequestChecker = requestChecker(runRequestCheck);
 
 const EXPRESSION_ATTRIBUTES = ['rsc-pattern', 'target-pattern', 'xpath'];

@@ -26,7 +26,7 @@ type Entry = Omit<ResourceWarningRecord, 'node'>;
 
 type ResourceWarningDrivers = {
   readonly executor: Pick<ExecutorState, 'warnings' | 'warningsRevision'>;
-  /** Returns this node's report as the cluster has it. */
+  /** Returns this node's report as currently replicated in the cluster. */
   readonly read: () => MemberReport | undefined;
   readonly publish: (report: MemberReport | null) => void;
   readonly log: (note: Note) => void;
@@ -132,7 +132,7 @@ function entriesOf(report: MemberReport | undefined): readonly Entry[] {
   }));
 }
 
-/** Leaves out the reports of nodes that are no longer members. */
+/** Returns the warnings of all members, omitting the reports of nodes that are no longer members. */
 export function resourceWarningRecords(
   reports: ReadonlyMap<string, MemberReport>,
   members: readonly string[],

@@ -1,4 +1,4 @@
-/** A service address that is also a ring address would cut its node off when the resource stops. */
+/** Rejects a service address that is also a ring address, because stopping the resource would disconnect the node. */
 import { isIPv6, SocketAddress } from 'node:net';
 import { type CibFault, type Configuration, everyResource } from '@holdfast/cib';
 import type { ConfNode } from '@holdfast/corosync-conf';

@@ -1,4 +1,4 @@
-/** From a configured node to what its ring needs. */
+/** Derives the ring's options from the node's configuration. */
 import {
   beginRingIncarnation,
   ringIncarnationFromClock,
@@ -11,7 +11,10 @@ import { daemonIncarnationPath, type LoadedState, daemonRingSeqPath } from './lo
 import type { DaemonPaths } from './paths.ts';
 import type { DaemonConfiguration } from './node-configuration.ts';
 
-/** Begins a new incarnation of this node; throws where the disk cannot store it. */
+/**
+ * Returns the ring thread's options and starts a new incarnation of this node. Throws if the incarnation number
+ * cannot be stored on disk.
+ */
 export function daemonRingOptions(
   paths: DaemonPaths,
   configured: DaemonConfiguration,
@@ -40,10 +43,10 @@ export function daemonRingOptions(
   };
 }
 
-/** What the ring is to know of the file: who is in it, and every time and limit that it spells out. */
+/** Returns the ring's configuration: its nodes, its timeouts, and the limits that the file sets explicitly. */
 export function daemonRingConfig(conf: CorosyncConf, self: ConfNode): RingConfig {
   const { totem, nodes, written } = conf;
-  // Defaults of the reference that are not written would only make this ring slower.
+  // Apply these limits only if they are set explicitly, because Corosync's defaults would only slow this ring down.
   const limits = {
     ...(written.has('totem.window_size') && { windowSize: totem.windowSize }),
     ...(written.has('totem.max_messages') && { maxMessages: totem.maxMessages }),
@@ -58,7 +61,7 @@ export function daemonRingConfig(conf: CorosyncConf, self: ConfNode): RingConfig
   };
 }
 
-/** The ring's times, as the file has them or derives them from the token time. */
+/** Returns the ring's timeouts, as set in the file or derived from the token timeout. */
 export function ringTimeoutsFromConf({ totem }: CorosyncConf): TotemTimeouts {
   return {
     tokenMs: totem.effectiveTokenMs,

@@ -1,4 +1,4 @@
-/** `holdfast sbd …`: shared disks made ready, looked at and written to, in the format of SBD. */
+/** `holdfast sbd …`: initializes, inspects and writes to shared disks in SBD format. */
 import { hostname } from 'node:os';
 import { createInterface } from 'node:readline/promises';
 import { fail, formatDuration, milliseconds, ok, parseDuration, type Result } from '@holdfast/base';
@@ -25,11 +25,11 @@ export type HoldfastSbdOptions = {
   readonly isForced: boolean;
 };
 
-/** What was refused, or went wrong: an exit code and a sentence. */
+/** A failed or refused command: its exit code and error message. */
 type Trouble = { readonly code: number; readonly sentence: string };
 type Done = Result<string, Trouble>;
 
-/** Carries out one command; prints what it has to tell, and answers with the exit code. */
+/** Runs one command, prints its output and returns the exit code. */
 export async function runHoldfastSbd(
   words: readonly string[],
   options: HoldfastSbdOptions,
@@ -90,7 +90,7 @@ function perform(
   }
 }
 
-/** The times for a new disk; those that nobody needs to choose are SBD's own. */
+/** Returns the timeouts for a new disk. Those without an option use SBD's defaults. */
 function timesOf(options: HoldfastSbdOptions): Result<SbdTimes, string> {
   const watchdog = parseDuration(options.watchdog ?? '5s');
   if (!watchdog.ok) return fail(`--watchdog ${watchdog.fault.text}: not a valid duration`);
@@ -176,7 +176,7 @@ async function onEach(
   return ok(said.join(''));
 }
 
-/** Number, name, word and sender, with tabs between them. */
+/** Lists the slots as tab-separated lines: index, node name, message and sender. */
 async function list(disk: SbdDisk): Promise<Result<string, string>> {
   const slots = await disk.slots();
   if (!slots.ok) return slots;

@@ -1,4 +1,4 @@
-/** This node's announcement of its shared disks, and what the daemon does with those of all members. */
+/** Builds this node's announcement of its shared disks, and applies the announcements of all members. */
 import type { Configuration } from '@holdfast/cib';
 import { isSbdFencePointless, sbdAnnouncementOf, sbdWatchFindings } from '@holdfast/controller';
 import {

@@ -1,6 +1,6 @@
 /**
- * The CIB on its way to the scheduler's thread. Nearly all of it are resources and their histories, and most of
- * them are those of the question before: the thread still has them, and is told their places.
+ * Packs the CIB for transfer to the scheduler thread. Resources and their histories make up nearly all of it, and
+ * most are unchanged since the previous request. The thread still has those, so only their indexes are sent.
  */
 import type { Cib, ResourceHistory } from '@holdfast/cib';
 
@@ -8,15 +8,15 @@ type Resource = Cib['configuration']['resources'][number];
 type CibPart = Resource | ResourceHistory;
 
 export type PackedCib = {
-  /** Without resources and histories. */
+  /** The CIB without resources and histories. */
   readonly rest: Cib;
-  /** Resources first, then each node's histories. A number: what stood there the last time. */
+  /** The resources, then each node's histories. A number refers to the part at that index in the previous request. */
   readonly parts: readonly (CibPart | number)[];
   readonly resourceCount: number;
   readonly historyCounts: readonly number[];
 };
 
-/** One for each thread: it remembers what that has. */
+/** Remembers which parts a thread already has, so each thread needs its own packer. */
 export class SchedulerCibPacker {
   #sent: ReadonlyMap<CibPart, number> = new Map();
 

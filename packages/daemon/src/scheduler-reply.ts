@@ -1,4 +1,4 @@
-/** What the scheduler's thread has answered goes to the node, to the history, and to moves that are over. */
+/** Passes the scheduler's result to the node and the decision history, and removes finished moves. */
 import { milliseconds } from '@holdfast/base';
 import { readNodeTransition } from '@holdfast/node';
 import { endFinishedMoves } from './finished-moves.ts';

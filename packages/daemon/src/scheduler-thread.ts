@@ -1,4 +1,4 @@
-/** Inside the scheduler's thread: one question in, one graph out. */
+/** The scheduler thread: calculates one transition graph per request. */
 import { parentPort } from 'node:worker_threads';
 import { assert, epochMs } from '@holdfast/base';
 import { type Cib, formatCibVersion, formatXml, statusToXml } from '@holdfast/cib';
@@ -12,7 +12,7 @@ import type {
   StatusTextRequest,
 } from './scheduler-worker.ts';
 
-/** A move "until done" is looked at once more as soon as the transition is over. */
+/** A move "until done" is rechecked shortly after the transition has completed. */
 const LOOK_AGAIN_MS = 500;
 
 const port = parentPort;
@@ -20,7 +20,7 @@ assert(port !== null, 'this file runs in a worker');
 
 const unpacker = new SchedulerCibUnpacker();
 
-/** Of the last question. */
+/** The status section of the last request. */
 let status: Cib['status'] = { nodes: [], tickets: [] };
 
 port.on('message', (request: ScheduleRequest | StatusTextRequest) => {
@@ -51,7 +51,7 @@ function answer({ seq, cib: packed, wallMs }: ScheduleRequest): ScheduleReply {
   };
 }
 
-/** What is begun outside the DC, in the words of the log. */
+/** Describes an action that is executed outside the DC, in the same wording as the log. */
 function actionText(action: GraphAction): readonly string[] {
   if (action.kind === 'resource') return [describeOperation(action, action.node)];
   return action.kind === 'fence' ? [`fence ${action.target}`] : [];

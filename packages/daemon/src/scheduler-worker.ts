@@ -1,4 +1,4 @@
-/** The scheduler in a thread of its own, so that a long calculation never delays the token. */
+/** Runs the scheduler in its own thread, so that a long calculation never delays the token. */
 import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
@@ -14,7 +14,7 @@ export type ScheduleRequest = {
   readonly wallMs: number;
 };
 
-/** The status section of the last question, as text. */
+/** Requests the status section of the last scheduler request as text. */
 export type StatusTextRequest = { readonly statusOf: number };
 export type StatusTextReply = StatusTextRequest & { readonly text: string };
 
@@ -27,28 +27,25 @@ export type ScheduleReply = {
   readonly decision: ScheduledDecision;
 };
 
-/** A decision as people read it. */
+/** A decision in human-readable form. */
 export type ScheduledDecision = {
   readonly atMs: number;
-  /** A line for each resource that something is to be done with, and for each fence. */
+  /** One line for each affected resource and each fencing operation. */
   readonly summary: readonly string[];
-  /** `web start on haone`, `fence hatwo` */
+  /** Action descriptions such as `web start on haone` or `fence hatwo`. */
   readonly actions: readonly string[];
 };
 
-/** Constraints of moves "until done" that have done their work. */
+/** The constraints of completed moves "until done". */
 export type FinishedMoves = {
   readonly ids: readonly string[];
-  /** The version of the configuration that they were found in. */
+  /** The version of the configuration in which they were found. */
   readonly base: string;
 };
 
 export type SchedulerWorker = {
   readonly schedule: (seq: number, cib: Cib) => void;
-  /**
-   * The status that `schedule` was given last, as XML. Of a thread that ends before it has written it, nobody
-   * hears anything.
-   */
+  /** Returns the status last passed to `schedule`, as XML. The promise never resolves if the thread exits first. */
   readonly statusText: (seq: number) => Promise<string>;
   readonly close: () => Promise<void>;
 };
@@ -58,12 +55,15 @@ type Memory = {
   readonly maxYoungGenerationSizeMb: number;
 };
 
-/** From two gigabytes on V8 lets a heap grow to four times what is in use before it cleans up; below, to twice. */
+/**
+ * With a limit of 2 GB or more, V8 lets the heap grow to four times the live data before collecting; below that, only
+ * to twice.
+ */
 const OLD_MB_MAX = 2047;
 
 /**
- * What a calculation may take: half the machine's memory at most. Left to itself, V8 gives what was just
- * made 48 MB, more than a processor's caches hold; 12 take less memory and about the same time.
+ * Memory limits for a calculation: at most half the machine's memory. By default V8 uses 48 MB for the young
+ * generation, which exceeds the CPU caches; 12 MB uses less memory and takes about the same time.
  */
 export const SCHEDULER_MEMORY: Memory = {
   maxOldGenerationSizeMb: Math.min(OLD_MB_MAX, Math.floor(totalmem() / 2 ** 20 / 2)),
@@ -71,29 +71,29 @@ export const SCHEDULER_MEMORY: Memory = {
 };
 
 /**
- * MB of older objects before V8 looks for the first time what of them is still in use, a sixteenth of the
- * machine's memory at most. Left to itself it looks several times in one calculation, while nearly all of
- * it is: a quarter of the work of large clusters.
+ * Old generation size in MB at which V8 runs its first full collection, at most 1/16 of the machine's memory. By
+ * default V8 collects several times per calculation while nearly all objects are still live, which accounts for a
+ * quarter of the work in large clusters.
  */
 const OLD_MB_AT_FIRST = Math.min(144, Math.floor(totalmem() / 2 ** 20 / 16));
 
-/** For threads that start from now on; there is no other way to say it. */
+/** A V8 flag for threads started after it is set. There is no per-thread option for this. */
 export const DAEMON_THREAD_HEAP_FLAG = `--initial-old-space-size=${OLD_MB_AT_FIRST}`;
 const OLD_MB_USUAL = '--initial-old-space-size=0';
 
-/** After that long a calculation that took too much is tried again. */
+/** Delay before retrying a calculation that exceeded a limit. */
 const RETRY_MS = 60_000;
 
-/** A calculation that takes longer is ended (C6.5.1). */
+/** A calculation that takes longer is aborted (C6.5.1). */
 const CALCULATION_MS_MAX = 120_000;
 
-/** The wait is counted in steps, so that the time of a process that was stopped is one step at most. */
+/** The timeout is counted in steps, so that a period in which the process was suspended counts as at most one step. */
 const WAIT_STEPS = 12;
 
 /**
- * Starts the thread. `onReply` gets every result; where a calculation takes more than `memory`, or longer than
- * `limitMs`, the result is that nothing is done, and says so. `onBroken`: an error that the scheduler threw,
- * which is a bug of ours and ends the daemon.
+ * Starts the scheduler thread. `onReply` receives every result. If a calculation exceeds `memory` or `limitMs`, the
+ * result is an empty transition with a log entry that explains why. `onBroken` receives any error that the scheduler
+ * throws, which is a bug and terminates the daemon.
  */
 export function startSchedulerWorker(
   onReply: (reply: ScheduleReply) => void,
@@ -162,7 +162,7 @@ function startSchedulerThread(memory: Memory): Worker {
   return started;
 }
 
-/** Calls `onEnd` after so many steps, unless it is stopped. */
+/** Calls `onEnd` after the given number of steps, unless it is stopped first. */
 class StepTimer {
   readonly #stepMs: number;
   readonly #steps: number;

@@ -1,4 +1,4 @@
-/** Answers other than the CIB, for those who may only read. */
+/** Masks secrets in responses other than the CIB, for callers with restricted access. */
 import { isSecretName, maskSecretsInText, redactSecretValues, SECRET_MASK } from '@holdfast/base';
 import {
   cibSecretValues,
@@ -10,10 +10,10 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 
-/** An agent's defaults may be passwords that nobody has changed. */
+/** Masks the defaults of secret parameters, which may be passwords that were never changed. */
 export function maskMetadataSecrets(xml: string): string {
   const parsed = parseXml(xml);
-  // What is no XML tells nobody which of its words is a default.
+  // If the metadata is not valid XML, its defaults cannot be identified.
   return parsed.ok
     ? formatXml(maskDefaults(parsed.value, privateAgentParameters(xml), false))
     : xml;
@@ -37,7 +37,10 @@ function maskDefaults(
   );
 }
 
-/** An answer whose sentences hold none of the secrets that are in `cib`. Names and single words stay. */
+/**
+ * Returns the response with the secrets of `cib` masked in its messages. Names and other single words are left
+ * unchanged.
+ */
 export function redactApiAnswer<Value>(
   answer: Value,
   cib: XmlElement,

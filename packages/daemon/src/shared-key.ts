@@ -1,4 +1,4 @@
-/** The key that all nodes share: where the configuration says it is, if it asks for sealing at all. */
+/** Reads the key that all nodes share from its configured location, if encryption is enabled. */
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
@@ -10,7 +10,7 @@ import {
 } from '@holdfast/datagram-crypto';
 import { HOLDFASTD_EXIT, type StartFault } from './exit.ts';
 
-/** The key's bytes; undefined where datagrams stay clear. */
+/** Returns the key, or undefined if datagrams are not encrypted. */
 export function readSharedKey(conf: CorosyncConf): Result<Uint8Array | undefined, StartFault> {
   const { sealed, keyFile, key } = conf.totem;
   if (!sealed) return ok(undefined);

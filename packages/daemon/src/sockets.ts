@@ -9,7 +9,7 @@ import { DaemonToolWorker } from './tool-worker.ts';
 import { daemonToolHandler } from './tools.ts';
 import { UserSockets } from './user-sockets.ts';
 
-/** All of them, or none. */
+/** Opens all sockets. If one fails, the others are closed again. */
 export async function openDaemonSockets(
   paths: DaemonPaths,
   given: Omit<Parameters<typeof apiHandler>[0], 'checkers'>,
@@ -31,7 +31,7 @@ export async function openDaemonSockets(
     const handler = daemonToolHandler({ ...parts, api, workers, privateParameters });
     servers.push(await serve({ path: paths.socket, handler: api }));
     servers.push(await serveToolSocket({ path: paths.toolSocket, handler }));
-    // Only root can give a socket to others.
+    // Only root can create sockets owned by other users.
     if (process.getuid?.() === 0) {
       const users = new UserSockets({ paths, world: parts.world, api, tools: handler });
       servers.push(users);

@@ -1,4 +1,4 @@
-/** `holdfastd --check`: the checks of a start, without arming a watchdog, opening a port or writing a file. */
+/** `holdfastd --check`: runs the startup checks without arming a watchdog, opening a port or writing a file. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, type NodeName, ok, type Result } from '@holdfast/base';
@@ -28,7 +28,7 @@ import { readDaemonWatchdogFile } from './watchdog-file.ts';
 
 type Checked = Result<readonly string[], StartFault>;
 
-/** Prints warnings to standard output, and errors and the exit code as a failed start does. */
+/** Prints warnings to standard output. Errors and the exit code are the same as for a failed start. */
 export async function checkDaemonStart(options: HoldfastdOptions): Promise<void> {
   const paths = daemonPathsUnder(options.root, options.configuration);
   const configured = await loadDaemonConfiguration(paths.configuration, options);
@@ -97,7 +97,10 @@ async function checkOwnSbdWatch(
   return checkSbdWatch(readFencingConfig(configuration), { name, watched, hasWatchdog }, [own]);
 }
 
-/** A CIB that is missing or damaged does not prevent a start: it is taken from another member. */
+/**
+ * Returns the stored configuration. A missing or damaged CIB does not prevent a start, because it is copied from
+ * another member.
+ */
 function storedConfiguration({ state }: DaemonPaths): Configuration {
   let text: string;
   try {

@@ -1,8 +1,9 @@
 /**
- * The state folder while the daemon runs. One write at a time; every write goes to a side file, is flushed,
- * and replaces the old by rename (in a flood of changes, only some do).
- * A failing disk never ends the daemon: it may be the last one running.
- * What could not be written is kept, reported, and written as soon as the disk works again.
+ * Manages the state directory while the daemon runs. Writes are serialized. Each goes to a temporary file, is
+ * flushed, and is renamed over the old file; during a burst of changes, only some are renamed.
+ *
+ * A failing disk never terminates the daemon, which may be the last one running. Data that could not be written is
+ * kept in memory, the failure is reported, and the write is retried as soon as the disk works again.
  */
 import { constants, existsSync, mkdirSync } from 'node:fs';
 import { access, copyFile, readdir, readFile, rm, statfs } from 'node:fs/promises';
@@ -24,26 +25,26 @@ import {
 } from './load-state.ts';
 
 const CHECK_EVERY_MS = 10_000;
-/** A write that takes longer is worth a word. */
+/** A write that takes longer than this is reported. */
 const SLOW_MS = 10_000;
 const CLOSE_MS_MAX = 5000;
-/** A disk with less room is not one that a node can begin with. */
+/** Minimum free space for a node to start. */
 const ROOM_BYTES_MIN = 64 * 1024;
 
 const PROBE = 'probe';
 
-/** Small files that are written as a whole; only the newest text counts. */
+/** Small files that are always rewritten completely; only the newest content matters. */
 type RecordName = typeof DAEMON_FENCE_HISTORY_FILE | typeof DAEMON_QUORUM_RECORD_FILE;
 
 type StateFolders = {
   readonly state: string;
-  /** Holds copies of the numbers that the ring's thread writes. */
+  /** Holds copies of the sequence numbers that the ring thread writes. */
   readonly run: string;
 };
 
 /** Holds a timer until `close`. */
 export class StateDisk {
-  /** What was in force before. */
+  /** The history of earlier configurations. */
   readonly versions: CibVersions;
   readonly decisions: DecisionFiles;
   readonly #folder: string;
@@ -60,12 +61,12 @@ export class StateDisk {
   #queue: Promise<void> = Promise.resolve();
   #busySince: number | undefined;
   #trouble: string | undefined;
-  /** `cib.xml` was missing, and a change has made a new one: the other files may still be. */
+  /** Set if `cib.xml` was missing and a change has recreated it. The other files may still be missing. */
   #isRepairDue = false;
-  /** Names of files with configurations that lost against others'. */
+  /** Names of the files with configurations that lost a conflict with other members. */
   #replaced: readonly string[] = [];
 
-  /** `onTried` is told whenever the disk was tried: undefined, or what is wrong with it. */
+  /** `onTried` is called after each disk access with the error, or with undefined on success. */
   constructor(
     { state, run }: StateFolders,
     log: (told: Note) => void,
@@ -85,13 +86,16 @@ export class StateDisk {
     this.#timer.unref();
   }
 
-  /** What an operator must know; undefined while all is well. */
+  /** A warning for the operator, or undefined if the disk works. */
   get warning(): string | undefined {
     if (this.#trouble === undefined) return undefined;
     return `this node cannot write its state to ${this.#folder} (${this.#trouble}): it keeps running, but the configuration cannot be changed, and holdfastd cannot be restarted here until the disk works`;
   }
 
-  /** Until somebody has looked at them: what was changed while others did not see it, and is not in force. */
+  /**
+   * Warnings about changes that were made in another partition and discarded. They persist until an administrator has
+   * viewed those versions.
+   */
   get replacedWarnings(): readonly string[] {
     return this.#replaced.map((name) => {
       const [, mark = ''] = /^cib\.replaced-(?:\d+\.)?(.*)-\w+\.xml$/.exec(name) ?? [];
@@ -100,14 +104,14 @@ export class StateDisk {
     });
   }
 
-  /** Carries out one write of the CIB; the answer is undefined, or the system's own words. */
+  /** Performs one CIB write. Resolves with the system's error message, or with undefined on success. */
   carryOut(effect: ReplicatedCibDiskEffect): Promise<string | undefined> {
     if (effect.kind === 'disk-commit') return this.#enqueue(() => this.#commit(), false);
     const write = (): Promise<void> => this.#retryOnFullDisk(() => this.#writeCib(effect));
     return this.#enqueue(write, effect.kind !== 'disk-discard');
   }
 
-  /** Keeps a record; nobody waits for it. */
+  /** Stores a record in the background. */
   keep(name: RecordName, text: string): void {
     this.#records.set(name, text);
     const isQueued = this.#unwritten.has(name);
@@ -115,17 +119,20 @@ export class StateDisk {
     if (!isQueued || this.#trouble !== undefined) void this.#enqueue(() => this.#writeRecords());
   }
 
-  /** The history, once it has what was committed so far: a change is answered before it becomes a version. */
+  /**
+   * Returns the history after pending writes have finished, because a change is acknowledged before it is added as a
+   * version.
+   */
   async currentVersions(): Promise<CibVersions> {
     await this.#queue;
     return this.versions;
   }
 
-  /** Resolves when everything asked for so far was tried; a disk that hangs is not waited for. */
+  /** Resolves when all pending writes have been attempted, or after a timeout if the disk hangs. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#checkpoints.cancel();
-    // Where that fails, the next daemon does it.
+    // If the checkpoint fails, the next daemon completes it.
     this.#queue = this.#queue.then(() => this.#cib.checkpoint()).catch(() => undefined);
     await Promise.race([this.#queue, sleep(CLOSE_MS_MAX)]);
   }
@@ -135,7 +142,10 @@ export class StateDisk {
     else if (performance.now() - this.#busySince > SLOW_MS) this.#judge('a write is hanging');
   }
 
-  /** `isProof`: its success shows that the disk takes writes. A file can be renamed on a full one, or removed. */
+  /**
+   * Queues a disk operation. `isProof` means that its success shows the disk to be writable, which is not true of
+   * renames and deletions: they also work on a full disk.
+   */
   #enqueue(act: () => Promise<void>, isProof = true): Promise<string | undefined> {
     const done = this.#queue.then(async () => {
       this.#busySince = performance.now();
@@ -148,7 +158,7 @@ export class StateDisk {
     return done;
   }
 
-  /** Undefined, or the system's own words. */
+  /** Returns the system's error message, or undefined on success. */
   async #attempt(act: () => Promise<void>): Promise<string | undefined> {
     try {
       if (!existsSync(this.#folder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
@@ -168,7 +178,7 @@ export class StateDisk {
     this.#onTried(fault);
   }
 
-  /** What helps people alone gives way to the configuration. */
+  /** Deletes diagnostic data to make space for the configuration. */
   async #makeRoom(): Promise<void> {
     this.decisions.makeRoom();
     await this.versions.makeRoom();
@@ -186,7 +196,7 @@ export class StateDisk {
     this.#cib.commit();
     this.#isRepairDue ||= this.#cib.isMissing;
     if (!this.#isRepairDue && this.#checkpoints.postpone()) return;
-    // Nobody waits for it; the answers of those who were waiting for the change go first.
+    // The checkpoint is not urgent; let the responses to the waiting clients go out first.
     await nextTurn();
     await this.#retryOnFullDisk(() => this.#cib.checkpoint());
   }
@@ -209,7 +219,7 @@ export class StateDisk {
     }
   }
 
-  /** The same text has the same name, however often it is tried. */
+  /** Saves a discarded configuration. The name depends only on the text, so retries are idempotent. */
   async #keepReplaced(text: string): Promise<void> {
     const mark = `${cibVersionFileName(text)}-${sha256(text).slice(0, 12)}`;
     const name = `${DAEMON_REPLACED_CIB_FILE}${mark}.xml`;
@@ -218,7 +228,7 @@ export class StateDisk {
     await this.#findReplaced();
   }
 
-  /** Somebody has looked at them: they stay in the history alone. */
+  /** Removes the discarded configurations once an administrator has viewed them. They remain in the history. */
   async #dropReplaced(): Promise<void> {
     for (const name of this.#replaced) {
       const path = join(this.#folder, name);
@@ -242,7 +252,7 @@ export class StateDisk {
     }
   }
 
-  /** Finds a disk that will refuse before it is needed, and one that takes writes again. */
+  /** Periodic check that detects a failing disk before it is needed, and notices when it works again. */
   async #check(): Promise<void> {
     const { stored } = this.#cib;
     if (this.#isRepairDue || this.#cib.isMissing) await this.#repair();
@@ -257,7 +267,7 @@ export class StateDisk {
     await this.#writeRecords();
   }
 
-  /** Somebody has removed what was there; the node has it all in its memory. */
+  /** Restores externally deleted files from the node's memory. */
   async #repair(): Promise<void> {
     await this.#cib.repair();
     for (const name of this.#records.keys()) this.#unwritten.add(name);
@@ -269,12 +279,12 @@ export class StateDisk {
   }
 }
 
-/** For a configuration of that length: one is in force, another beside it. */
+/** Returns the space needed for a configuration of this size: one committed copy and one prepared copy. */
 export function stateFolderBytesNeeded(bytes: number): number {
   return Math.max(ROOM_BYTES_MIN, 2 * bytes);
 }
 
-/** Rejects where the disk does not take so much. */
+/** Throws if the disk cannot store that many bytes. */
 export async function probeStateDisk(folder: string, bytes: number): Promise<void> {
   const path = join(folder, PROBE);
   await writeFlushed(path, '0'.repeat(bytes));

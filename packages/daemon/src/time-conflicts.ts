@@ -1,4 +1,4 @@
-/** The chain of times, as this daemon knows it: corosync.conf, the members' watchdogs, and the CIB. */
+/** Checks that the timeouts in corosync.conf, the members' watchdogs and the CIB are consistent. */
 import { milliseconds } from '@holdfast/base';
 import type { Configuration } from '@holdfast/cib';
 import { confArbitratorTimes, type CorosyncConf } from '@holdfast/corosync-conf';
@@ -8,7 +8,9 @@ import type { DaemonWatchdogGuard } from './guard.ts';
 
 type Parts = { readonly guard: DaemonWatchdogGuard | undefined; readonly node: NodeMachine };
 
-/** One sentence each. The slowest watchdog counts, on whichever node a change is asked for. */
+/**
+ * Returns one message per conflict. The slowest member's watchdog is considered, whichever node receives the change.
+ */
 export function daemonTimeConflicts(
   { guard, node: { controller } }: Parts,
   configuration: Configuration,

@@ -1,4 +1,4 @@
-/** Links to the client of the commands that agents and scripts know from Pacemaker. */
+/** Creates the links that make the Pacemaker-compatible commands available to agents and scripts. */
 import {
   existsSync,
   lstatSync,
@@ -12,24 +12,27 @@ import { basename, join } from 'node:path';
 import { installedFolder } from '@holdfast/base/installation';
 import { TOOL_NAMES } from '@holdfast/pacemaker-tools';
 
-/** The client is a script of Perl, which starts faster than Node; there is one for hosts without it. */
+/** The client is a Perl script, which starts faster than Node.js. Hosts without Perl use a Node.js version. */
 const PERL = '/usr/bin/perl';
 
 function toolClient(): string {
   return join(installedFolder('libexec'), existsSync(PERL) ? 'tool-client' : 'tool-client.mjs');
 }
 
-/** A package keeps this link when the folder of its version goes. */
+/** A stable link that the package keeps when an upgrade removes the versioned directory. */
 const PACKAGE_COMMANDS = '/usr/lib/holdfast/bin';
 
-/** What a link for people points to: it is to hold after an upgrade, too. */
+/** Returns the target for user-facing links, preferring a path that survives an upgrade. */
 function lastingToolClient(): string {
   const client = toolClient();
   const lasting = join(PACKAGE_COMMANDS, basename(client));
   return existsSync(lasting) && realpathSync(lasting) === realpathSync(client) ? lasting : client;
 }
 
-/** Where agents find the commands. What lies there needs Perl; without it, links are made below `run`. */
+/**
+ * Returns the directory in which agents find the commands. The installed ones need Perl; without it, links are
+ * created under `run`.
+ */
 export function prepareToolFolder(run: string): string {
   if (existsSync(PERL)) return installedFolder('libexec');
   const folder = join(run, 'bin');
@@ -40,11 +43,11 @@ export function prepareToolFolder(run: string): string {
 
 export type ToolLinks = {
   readonly changed: readonly string[];
-  /** Files of somebody else: they stay as they are. */
+  /** Files that do not belong to Holdfast and were left unchanged. */
   readonly others: readonly string[];
 };
 
-/** A link for every command that is not there yet. */
+/** Creates a link for every command that does not exist in the directory yet. */
 export function linkTools(folder: string): ToolLinks {
   const changed: string[] = [];
   const others: string[] = [];
@@ -62,7 +65,7 @@ export function linkTools(folder: string): ToolLinks {
   return { changed, others };
 }
 
-/** Takes away what `linkTools` has made, and nothing else. */
+/** Removes only the links that `linkTools` created. */
 export function unlinkTools(folder: string): ToolLinks {
   const there = TOOL_NAMES.filter(
     (name) => lstatSync(join(folder, name), { throwIfNoEntry: false }) !== undefined,

@@ -1,4 +1,4 @@
-/** Inside the thread of tools that take long: calls in, requests and results out. */
+/** The worker thread for long-running tools. It receives calls, and sends back requests and results. */
 import { parentPort } from 'node:worker_threads';
 import { assert, errorStack, ok } from '@holdfast/base';
 import { CRM_EXIT, runTool, type ToolSteps, type ToolResult } from '@holdfast/pacemaker-tools';
@@ -34,7 +34,7 @@ function continueToolRun(
   }
 }
 
-/** Parts that have not changed since the last time are not sent again. */
+/** The last reading. The document is not sent again if it has not changed. */
 let known: DaemonCibReading | undefined;
 
 function readingOf({

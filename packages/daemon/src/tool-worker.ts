@@ -1,6 +1,6 @@
 /**
- * Tools that may calculate for long, in a thread of their own: the daemon's main thread has the cluster to
- * look after. It is started when it is needed, and ends when it was idle for a while.
+ * Runs tools that may compute for a long time in a worker thread, so that the main thread stays free to manage the
+ * cluster. The thread starts on demand and exits after an idle period.
  */
 import { Worker } from 'node:worker_threads';
 import { assert } from '@holdfast/base';
@@ -31,9 +31,9 @@ export type DaemonToolThreadInput =
       readonly reading: Partial<DaemonCibReading> & Pick<DaemonCibReading, 'cib'>;
       readonly access: ApiAccess;
     }
-  /** The client has disconnected: the tool runs its cleanup (`finally`), and ends. */
+  /** The client has disconnected. The tool runs its cleanup (`finally`) and exits. */
   | { readonly kind: 'abandon'; readonly id: number }
-  /** Nobody waits for it any more. */
+  /** The call is closed, and its state can be dropped. */
   | { readonly kind: 'gone'; readonly id: number };
 
 export type DaemonToolThreadOutput =
@@ -42,7 +42,7 @@ export type DaemonToolThreadOutput =
   | { readonly kind: 'checked'; readonly id: number; readonly value: unknown }
   | { readonly kind: 'broken'; readonly id: number; readonly words: string };
 
-/** What a call does next: it asks for something, or has ended. */
+/** The next step of a call: a request or the final result. */
 export type ToolStep =
   | { readonly done: false; readonly value: ToolRequest }
   | { readonly done: true; readonly value: ToolResult };
@@ -52,12 +52,12 @@ export type ToolRun = {
   readonly answer: (answer: unknown) => Promise<ToolStep>;
   readonly answerCib: (reading: DaemonCibReading, access: ApiAccess) => Promise<ToolStep>;
   readonly abandon: () => Promise<ToolStep>;
-  /** To be called at the end, whatever it is. */
+  /** Must be called when the call ends, whatever the outcome. */
   readonly close: () => void;
 };
 
 const IDLE_MS = 60_000;
-/** The longest that the thread may calculate without any output. */
+/** Maximum time that the thread may compute without producing any output. */
 const BUSY_MS_MAX = 120_000;
 
 type Waiting = {
@@ -65,7 +65,7 @@ type Waiting = {
   readonly reject: (cause: Error) => void;
 };
 
-/** One thread for all long calls. It has a memory: the document that the thread has. */
+/** A single thread shared by long-running calls. Tracks which document the thread already has. */
 export class DaemonToolWorker {
   readonly #idleMs: number;
   readonly #busyMsMax: number;
@@ -110,7 +110,7 @@ export class DaemonToolWorker {
     };
   }
 
-  /** The next call starts it again. */
+  /** Terminates the thread. The next call starts a new one. */
   async close(): Promise<void> {
     clearTimeout(this.#timer);
     clearTimeout(this.#busyTimer);
@@ -182,7 +182,7 @@ export class DaemonToolWorker {
     worker.on('error', (error: Error) => {
       cause = error;
     });
-    // Calls that were in it have no other end.
+    // Reject the pending calls, which would otherwise never complete.
     worker.on('exit', () => {
       if (this.#worker !== worker) return;
       this.#worker = undefined;

@@ -1,6 +1,6 @@
 /**
- * Answers the commands that agents and scripts know from Pacemaker: lets each tool run as a generator, and
- * does what it asks for on its way.
+ * Serves the Pacemaker-compatible commands that agents and scripts call. Each tool runs as a generator, and this
+ * module performs the requests that it yields.
  */
 import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -34,7 +34,7 @@ import type { DaemonToolWorker } from './tool-worker.ts';
 type ToolParts = {
   readonly world: NodeDriver;
   readonly version: string;
-  /** The daemon's own methods. */
+  /** The daemon's API handler. */
   readonly api: Handler;
   /** Users with restricted access have their own thread, so that they cannot delay root or an agent. */
   readonly workers: Readonly<Record<'full' | 'restricted', DaemonToolWorker>>;
@@ -44,7 +44,7 @@ type ToolParts = {
 
 type Caller = Parameters<ToolSocketHandler>[1];
 
-/** A bug in a tool ends its call, and never the node. */
+/** Returns the handler for tool calls. A bug in a tool fails only that call and never crashes the node. */
 export function daemonToolHandler(parts: ToolParts): ToolSocketHandler {
   return async (client, caller) => {
     try {
@@ -73,7 +73,7 @@ async function runCall(
   if (call.program === CRM_CONFIGURE_PROGRAM) return answerCrmConfigure(parts, client, caller);
   if (call.program === CRM_STATUS_PROGRAM) {
     const cib = cibFor(parts, caller);
-    // The shell asks through the socket, which evaluates ACL rules in a thread.
+    // Leave ACL users to the shell. It uses the API socket, which evaluates ACLs in a worker thread.
     if (!cib.ok || cib.value.access.kind === 'rules') return CRM_STATUS_IN_SHELL;
     const { cib: seen } = toolCibFor(cib.value.access, cib.value.reading);
     return answerCrmStatus(parts.api, caller, call.words, seen);
@@ -84,7 +84,7 @@ async function runCall(
   while (step.done !== true) {
     const answer = await carryOut(parts, step.value, client, caller);
     if (client.gone.aborted && !isEnding) {
-      // What the tool has to put back (`finally`), it still does.
+      // Let the tool still run its cleanup (`finally`).
       isEnding = true;
       step = steps.return(NOBODY_LISTENS);
     } else step = steps.next(answer);
@@ -92,7 +92,7 @@ async function runCall(
   return step.value;
 }
 
-/** The same, with the tool in another thread. */
+/** Runs a call with the tool in a worker thread. */
 async function runLongCall(
   parts: ToolParts,
   call: ToolCall,
@@ -141,7 +141,7 @@ function callOf(
   };
 }
 
-/** What is slow because somebody else is. */
+/** Requests that are slow because they wait for an agent, a device or the cluster. */
 const WAITING: ReadonlySet<string> = new Set([
   'resource.run',
   'fence.request',
@@ -172,7 +172,7 @@ function carryOut(
   return WAITING.has(request.name) ? caller.rest(asked) : asked;
 }
 
-/** The CIB as it is, and what this caller may see of it. */
+/** Returns the current CIB and the caller's access to it. */
 function cibFor(
   { world, privateParameters }: ToolParts,
   caller: Caller,

@@ -1,6 +1,7 @@
 /**
- * Sockets for others than root: one that only reads, for the group that may look; one for the cluster's own
- * user, and, while access control lists are in force, one for each member of that group. They only tell who asks: what he may do is decided at every request.
+ * Sockets for users other than root: a read-only one for the `haclient` group, one for the cluster's own user and,
+ * while ACLs are enabled, one for each member of that group. A socket only identifies the caller; permissions are
+ * checked on every request.
  */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,13 +22,13 @@ import { type HostAccount, hostAccount, hostGroup, hostUserId } from './host-acc
 import type { NodeDriver } from './node-driver.ts';
 import type { DaemonPaths } from './paths.ts';
 
-/** Who is in it may look at the cluster, and be given more by access rules. */
+/** Members of this group may read the cluster's state, and ACLs can grant them more. */
 const CLUSTER_GROUP = 'haclient';
-/** Pacemaker's own user: no access rule holds for it. */
+/** Pacemaker's own user, to which ACLs do not apply. */
 const CLUSTER_USER = 'hacluster';
 
 const LOOK_EVERY: Milliseconds = milliseconds(1000);
-/** The host's users and groups change without a word. */
+/** Polling interval for the host's users and groups, which change without notification. */
 const ACCOUNTS_EVERY: Milliseconds = milliseconds(60_000);
 const USERS_MAX = 256;
 
@@ -39,7 +40,7 @@ type UserSocketsParts = {
 };
 
 type Wanted = {
-  /** As the socket's file is called: a user's id, or `read`. */
+  /** The suffix of the socket's file name: a UID, or `read`. */
   readonly who: number | 'read';
   readonly holder: SocketOwner;
   readonly caller: Caller;
@@ -51,9 +52,9 @@ export class UserSockets {
   readonly #open = new Map<string, readonly Server[]>();
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
-  /** Sockets that are being opened: one that came after `close` would keep the process alive. */
+  /** Sockets that are being opened. `close` waits for them, because one opened later would keep the process alive. */
   #opening: Promise<void> | undefined;
-  /** Names in the rules when sockets were last compared with them; undefined: no rule was in force. */
+  /** The user names in the ACLs when the sockets were last updated, or undefined if ACLs were disabled. */
   #names: string | undefined;
   #comparedAt = 0;
 
@@ -61,14 +62,14 @@ export class UserSockets {
     this.#parts = parts;
   }
 
-  /** What a daemon that died has left is removed first: nobody answers there. */
+  /** Starts serving, after removing stale sockets left by a crashed daemon. */
   async begin(): Promise<void> {
     const { run } = this.#parts.paths;
     const left = (await readdir(run)).filter((name) =>
       /^(holdfast|tools)-(\d+|read)\.sock$/.test(name),
     );
     await Promise.all(left.map((name) => rm(join(run, name), { force: true })));
-    // A directory service that hangs does not keep the node from starting.
+    // Do not wait: a hung directory service must not block the node's startup.
     void this.#compare(this.#namesInForce()).then(() => {
       this.#wait();
     });
@@ -137,7 +138,7 @@ export class UserSockets {
       const toolPath = socketPathFor(paths.toolSocket, who);
       servers.push(await serveToolSocket({ path: toolPath, handler: tools, caller, ...holder }));
     } catch (cause) {
-      // Tried again when the accounts are looked up the next time.
+      // Retried at the next account lookup.
       this.#open.delete(key);
       await Promise.all(servers.map((server) => server.close()));
       const words = errorMessage(cause);
@@ -149,7 +150,10 @@ export class UserSockets {
   }
 }
 
-/** `names`: users that access rules name; undefined: no rule is in force. */
+/**
+ * Returns the sockets that should exist. `names` lists the users named in the ACLs, and is undefined if ACLs are
+ * disabled.
+ */
 async function wantedSockets(names: string | undefined): Promise<readonly Wanted[]> {
   const [own, group] = await Promise.all([hostUserId(CLUSTER_USER), hostGroup(CLUSTER_GROUP)]);
   const always: readonly Wanted[] = [

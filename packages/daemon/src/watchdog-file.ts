@@ -1,4 +1,4 @@
-/** The file with the settings of watchdog and shared disks, where there is one. */
+/** Reads the file with the watchdog and shared disk settings, if it exists. */
 import { existsSync, readFileSync } from 'node:fs';
 import { decodeTextFile, ok, type Result } from '@holdfast/base';
 import { readWatchdogSettings, type WatchdogSettings } from '@holdfast/watchdog';
@@ -7,6 +7,6 @@ export function readDaemonWatchdogFile(file: string): Result<WatchdogSettings | 
   if (!existsSync(file)) return ok(undefined);
   const bytes = readFileSync(file);
   const text = decodeTextFile(bytes);
-  // What runs today with a letter of an old code page in it goes on.
+  // A file that contains a character from a legacy encoding must keep working.
   return readWatchdogSettings(text.ok ? text.value : bytes.toString('utf8'), file);
 }

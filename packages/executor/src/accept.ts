@@ -1,4 +1,4 @@
-/** What is asked of the executor: operations to run, recurring ones to end. */
+/** Handles the executor's requests: running operations and canceling recurring ones. */
 import {
   instantAfter,
   callId,
@@ -20,11 +20,14 @@ import type { ExecutorEffect, ExecutorInput, Operation } from './protocol.ts';
 import { cancelledExecutorOperation, refusedExecutorOperation } from './results.ts';
 import { dropMonitorWarnings } from './warnings.ts';
 
-/** Operations one resource may have waiting, and recurring. More are refused, since they point to a bug in the caller. */
+/**
+ * Limits on queued and recurring operations per resource. Further ones are refused, because they indicate a bug in
+ * the caller.
+ */
 export const OPERATION_QUEUE_MAX = 64;
 const RECURRING_MAX = 64;
 
-/** After SIGKILL, how long until a process that is still there is worth telling (C1.7.2). */
+/** Time after SIGKILL at which a process that has not exited is logged (C1.7.2). */
 const GONE_WITHIN = milliseconds(5000);
 
 const CHANGES_NOTHING: ReadonlySet<string> = new Set([
@@ -34,12 +37,12 @@ const CHANGES_NOTHING: ReadonlySet<string> = new Set([
   'meta-data',
   'validate-all',
 ]);
-/** Whether a task may leave the resource in another state than it found it in. */
+/** Returns true if the task may change the state of the resource. */
 export function isStateChangingOperation(task: string): boolean {
   return !CHANGES_NOTHING.has(task);
 }
 
-/** A service that takes over new parameters runs on, and so do its monitors. */
+/** Returns true if the task cancels the resource's monitors. A reload does not, because the service keeps running. */
 function endsMonitors(task: string): boolean {
   return isStateChangingOperation(task) && task !== 'reload' && task !== 'reload-agent';
 }
@@ -64,7 +67,7 @@ export function acceptOperation(
   return effects;
 }
 
-/** C1.1.6: a start or stop never recurs, and no timeout means the interval. */
+/** A start or stop never recurs, and the timeout defaults to the interval (C1.1.6). */
 function normalise(asked: Operation): { op: Operation; effects: ExecutorEffect[] } {
   const effects: ExecutorEffect[] = [];
   let op = asked;
@@ -81,7 +84,10 @@ function enqueue(lane: ResourceQueue, op: Operation, now: Instant): void {
   lane.queue.push({ op, notBefore: instantAfter(now, op.startDelayMs) });
 }
 
-/** C1.8.5: the same operation sent again replaces the one before it, and is reported anew. */
+/**
+ * Accepts a recurring operation. If the same operation already exists, it is replaced and its result is reported
+ * again (C1.8.5).
+ */
 function acceptRecurring(lane: ResourceQueue, op: Operation, now: Instant): ExecutorEffect[] {
   const known = lane.recurring.find((each) => isSameOperationKey(each.op, op));
   if (known === undefined) {
@@ -109,7 +115,7 @@ function acceptRecurring(lane: ResourceQueue, op: Operation, now: Instant): Exec
       }
       known.phase = { kind: 'queued' };
       enqueue(lane, op, now);
-      // What is repeated and may not run now is not killed for that: it ends before the next one begins.
+      // An unchanged operation that the driver repeats is not killed. The repetition ends before the next run starts.
       if (lane.running?.kind === 'repeated' && isSameOperation(before, op)) {
         lane.running = { ...lane.running, op };
         return [];
@@ -120,7 +126,7 @@ function acceptRecurring(lane: ResourceQueue, op: Operation, now: Instant): Exec
   }
 }
 
-/** The asker wants a recurring operation ended: said exactly once, even where there was none. */
+/** Cancels a recurring operation. The cancellation is reported exactly once, even if there was no such operation. */
 export function cancelRecurringOperation(
   state: ExecutorState,
   input: ExecutorInput & { kind: 'cancel' },
@@ -142,7 +148,7 @@ export function cancelRecurringOperation(
   return effects;
 }
 
-/** Stands in reports for an operation nobody knows. */
+/** Returns a placeholder for reporting an unknown operation. */
 function nothing(resource: ResourceId, key: OperationKey): Operation {
   return {
     resource,
@@ -156,7 +162,7 @@ function nothing(resource: ResourceId, key: OperationKey): Operation {
   };
 }
 
-/** Empties a queue, the newest first: the caller takes operations back in that order. */
+/** Empties a queue and refuses its operations newest first, the order in which the caller rolls them back. */
 export function refuseQueuedOperations(lane: ResourceQueue, now: Instant): ExecutorEffect[] {
   const refused = lane.queue.filter(({ op }) => op.intervalMs === 0).reverse();
   lane.queue = [];
@@ -166,8 +172,8 @@ export function refuseQueuedOperations(lane: ResourceQueue, now: Instant): Execu
 }
 
 /**
- * What changes a resource ends its recurring operations first (C1.8.3, C2.3.1b). The history keeps its
- * entries, so an end is reported only where there was no result yet.
+ * Cancels all recurring operations before an operation that changes the resource's state (C1.8.3, C2.3.1b). The
+ * history keeps its entries, so a cancellation is reported only for operations that have no result yet.
  */
 function endAllRecurring(lane: ResourceQueue, because: string, now: Instant): ExecutorEffect[] {
   const effects: ExecutorEffect[] = [];
@@ -188,7 +194,7 @@ function endRecurring(lane: ResourceQueue, key: OperationKey, now: Instant): Exe
   return killRunningOperation(lane, key, now);
 }
 
-/** Kills what runs, where it is `key`. The lane is free again when it is gone, not before. */
+/** Kills the running operation if it matches `key`. The queue stays blocked until the process has exited. */
 export function killRunningOperation(
   lane: ResourceQueue,
   key: OperationKey,

@@ -1,18 +1,18 @@
-/** What the executor knows of one resource: what waits, what runs, what recurs. */
+/** The executor's state for one resource: its queued, running and recurring operations. */
 import type { CallId, Instant, Milliseconds, ResourceId } from '@holdfast/base';
 import type { Operation, OperationResult, OperationWarning } from './protocol.ts';
 
 export type ResourceWarnings = {
-  /** By the interval of the monitor that reported them; 0 for any other operation. */
+  /** Warnings keyed by the interval of the monitor that reported them, or by 0 for any other operation. */
   readonly sets: ReadonlyMap<number, readonly OperationWarning[]>;
   readonly active: readonly (OperationWarning & { readonly since: Instant })[];
 };
 
-/** An operation that has not begun. Only the head of a queue is looked at (C1.8.2). */
+/** A queued operation. Only the head of a queue is considered for execution (C1.8.2). */
 type Waiting = {
   readonly op: Operation;
   readonly notBefore: Instant;
-  /** A probe that did not answer in time, asked once more. */
+  /** Set for the retry of a probe that timed out. */
   readonly isRepeated?: true;
 };
 
@@ -23,27 +23,27 @@ type Running =
       readonly op: Operation;
       readonly startedAt: Instant;
       readonly queueMs: Milliseconds;
-      /** Undefined: it may take as long as it likes. */
+      /** The deadline, or undefined if the operation has no timeout. */
       readonly killAt: Instant | undefined;
       readonly isRepeated?: true | undefined;
     }
-  /** Killed and reported, but not known to be gone; at `overdueAt` that is worth telling. */
+  /** Killed and reported, but not yet known to have exited. If it still exists at `overdueAt`, that is logged. */
   | {
       readonly kind: 'dying';
       readonly call: CallId;
       readonly op: Operation;
       readonly overdueAt: Instant | undefined;
-      /** Not reported yet: a probe that is asked again when this one is gone. */
+      /** A probe that has not been reported yet and is retried once this process has exited. */
       readonly repeats?: AliveOperation | undefined;
       /** A timeout that is reported when the agent has exited and its output is known, or else at `until`. */
       readonly unreported?: UnreportedTimeout | undefined;
     }
-  /** Whoever runs agents repeats it by itself, and may be running it now. */
+  /** The driver repeats this operation on its own, and may be running it now. */
   | {
       readonly kind: 'repeated';
       readonly call: CallId;
       readonly op: Operation;
-      /** That was asked for, and is not answered yet. */
+      /** Whether `end-repeat` was sent and has not been acknowledged yet. */
       readonly isEnding: boolean;
     };
 
@@ -69,7 +69,7 @@ type Phase =
 type Recurring = {
   op: Operation;
   phase: Phase;
-  /** rc and status as last reported; undefined: the asker has heard nothing yet. */
+  /** The rc and status last reported, or undefined if nothing has been reported yet. */
   lastReport: string | undefined;
 };
 
@@ -77,17 +77,17 @@ export type ResourceQueue = {
   queue: Waiting[];
   running: Running | undefined;
   recurring: Recurring[];
-  /** What the resource was last started or found running with; a stop uses it (C1.1.5). */
+  /** The operation with which the resource was last started or found running. A stop uses its parameters (C1.1.5). */
   startedWith: Operation | undefined;
 };
 
-/** Plain data, owned by one caller. Only `step` writes it. */
+/** Plain data, owned by one caller. Only `stepExecutor` modifies it. */
 export type ExecutorState = {
   readonly lanes: Map<ResourceId, ResourceQueue>;
   /** How long the report of a timeout waits for the output of the killed agent. */
   readonly outputWaitMs: Milliseconds;
   lastCall: number;
-  /** Wall clock minus monotonic clock, in ms, as the last result showed it. */
+  /** Wall clock minus monotonic clock in milliseconds, as derived from the last result. */
   wallOffsetMs: number | undefined;
   /** Contains only the resources that have warnings. */
   readonly warnings: Map<ResourceId, ResourceWarnings>;
@@ -108,7 +108,7 @@ export function resourceQueueOf(state: ExecutorState, resource: ResourceId): Res
   return created;
 }
 
-/** Removes empty lanes, so that they do not pile up while the daemon runs. */
+/** Removes empty queues, so that they do not accumulate while the daemon runs. */
 export function forgetEmptyQueues(state: ExecutorState): void {
   for (const [resource, lane] of state.lanes) {
     const { queue, running, recurring, startedWith } = lane;
@@ -119,12 +119,12 @@ export function forgetEmptyQueues(state: ExecutorState): void {
 
 export type OperationKey = Pick<Operation, 'task' | 'intervalMs'>;
 
-/** Two recurring operations of one resource are the same when task and interval are (C1.8.5). */
+/** Two recurring operations of a resource are the same if their task and interval match (C1.8.5). */
 export function isSameOperationKey(one: OperationKey, other: OperationKey): boolean {
   return one.task === other.task && one.intervalMs === other.intervalMs;
 }
 
-/** Whether the agent would be asked for exactly the same. */
+/** Returns true if both operations call the same agent with the same parameters and timeout. */
 export function isSameOperation(one: Operation, other: Operation): boolean {
   if (one.timeoutMs !== other.timeoutMs) return false;
   if (!isSameOperationAgent(one, other)) return false;

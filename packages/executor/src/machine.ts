@@ -1,13 +1,14 @@
 /**
- * Runs operations on resources: one at a time for each resource, in the order they came.
+ * Runs resource operations, one at a time per resource, in order of arrival.
  *
- *   execute ──> queue ──run──> alive ──exited──> report ──(recurring)──> due at now + interval
- *                                └──timeout, cancel──> kill + report ──> dying ──exited──> free
+ * An operation is queued on `execute`, is `alive` while it runs, and is reported when it exits. A recurring operation
+ * is then due again after its interval. On a timeout or cancellation, the operation is killed and reported, and is
+ * `dying` until it has exited; only then can the next one start.
  *
- * A monitor that ends as before may be repeated by the driver itself, until something else is to run.
+ * A monitor whose result has not changed may be repeated by the driver itself until another operation is due.
  *
- * The machine decides; a driver runs the processes. It reads no clock: `step` is told the time, and
- * `deadline` says when to call again.
+ * This state machine only makes decisions; a driver runs the processes. It reads no clock: `stepExecutor` is given
+ * the time, and `executorDeadline` returns when to call it again.
  */
 import { instantAfter, type CallId, callId, type Instant, milliseconds, OCF } from '@holdfast/base';
 import { acceptOperation, cancelRecurringOperation, refuseQueuedOperations } from './accept.ts';
@@ -24,7 +25,7 @@ import { advanceMonitor, endRepeat, onRepeatEnded, repeatOperation } from './rep
 import { endLate, reportDeferredTimeout, reportOperation, tellOverdue } from './reports.ts';
 import { recordOperationWarnings } from './warnings.ts';
 
-/** Exit codes that say the resource runs: ok, promoted, and both degraded (C0.1). */
+/** Exit codes that mean the resource is running: ok, promoted, and their degraded variants (C0.1). */
 const RUNS: ReadonlySet<number> = new Set([
   OCF.ok,
   OCF.promoted,
@@ -32,12 +33,12 @@ const RUNS: ReadonlySet<number> = new Set([
   OCF.promotedDegraded,
 ]);
 
-/** The DC waits for a minute longer than an operation may take, and then calls it lost. */
+/** Limit for postponing an operation. The DC considers an operation lost one minute after its timeout. */
 const POSTPONED_MS_MAX = 45_000;
 
 /**
- * One lost answer to a probe would have a healthy service restarted, so it is asked once more. Both
- * attempts fit into the time that the DC waits.
+ * Timeout limit for the retry of a probe. A probe that times out is retried once, because a single lost response
+ * would otherwise restart a healthy service. Both attempts fit within the time that the DC waits.
  */
 const REPEATED_PROBE_MS_MAX = 45_000;
 
@@ -59,7 +60,7 @@ export function executor(outputWaitMs = milliseconds(0)): ExecutorState {
   };
 }
 
-/** Takes one input at `now`, and answers with what the world must do, in order. */
+/** Processes one input at `now`, and returns the effects for the driver to perform, in order. */
 export function stepExecutor(
   state: ExecutorState,
   input: ExecutorInput,
@@ -72,7 +73,10 @@ export function stepExecutor(
   return effects;
 }
 
-/** When `step` must be called with a tick, if nothing happens before; undefined: never. */
+/**
+ * Returns the time at which `stepExecutor` needs a tick if no other input arrives first, or undefined if it needs
+ * none.
+ */
 export function executorDeadline(state: ExecutorState): Instant | undefined {
   let soonest: Instant | undefined;
   const consider = (due: Instant | undefined): void => {
@@ -138,10 +142,13 @@ function startNext(state: ExecutorState, lane: ResourceQueue, now: Instant): Exe
   return [{ kind: 'run', call, op: withOldParameters(lane, op) }];
 }
 
-/** What belongs to the request and not to the service: the cluster's words, and how an agent is traced. */
+/** Parameters that belong to the request, not to the service: cluster meta-attributes and trace settings. */
 const OF_THE_REQUEST = /^(CRM_meta_|trace_(ra|dir|file)$)/;
 
-/** C1.1.5: what was started with an old address is stopped with it, whatever is configured now. */
+/**
+ * Stops a resource with the parameters that it was started with, such as an old address, whatever is configured now
+ * (C1.1.5).
+ */
 function withOldParameters(lane: ResourceQueue, op: Operation): Operation {
   const { startedWith } = lane;
   if (op.task !== 'stop' || startedWith === undefined || !isSameOperationAgent(startedWith, op))
@@ -164,7 +171,7 @@ function exited(
     lane.running = undefined;
     rearm(lane, running.op, now);
     if (running.kind === 'dying') return onKilledExit(lane, running, result, now);
-    // Told without its `repeat-ended`: the next run shows what became of it.
+    // The exit arrived without a preceding `repeat-ended`. The next run will determine the result.
     if (running.kind === 'repeated') return [];
     if (result.startedAt > 0) state.wallOffsetMs = result.startedAt - running.startedAt;
     remember(lane, running.op, result);
@@ -198,7 +205,7 @@ function postpone(state: ExecutorState, call: CallId, now: Instant): ExecutorEff
   return [];
 }
 
-/** C2.1.1: again one interval after the end, whatever the end was. */
+/** Schedules the next run one interval after the end of this one, whatever its result (C2.1.1). */
 function rearm(lane: ResourceQueue, op: Operation, now: Instant): void {
   const recurring = lane.recurring.find((each) => isSameOperationKey(each.op, op));
   if (recurring?.phase.kind !== 'running') return;

@@ -1,25 +1,25 @@
-/** Everything that goes into the executor and comes out of it. */
+/** The executor's inputs and effects. */
 import type { AgentName, CallId, EpochMs, Milliseconds, Note, ResourceId } from '@holdfast/base';
 
-/** One thing to do to a resource. `intervalMs` 0 means once; else it recurs until cancelled. */
+/** An operation on a resource. It runs once if `intervalMs` is 0, and otherwise recurs until it is canceled. */
 export type Operation = {
   readonly resource: ResourceId;
   readonly agent: AgentName;
   readonly task: string;
   readonly intervalMs: Milliseconds;
-  /** 0: no limit. */
+  /** The timeout, or 0 for no limit. */
   readonly timeoutMs: Milliseconds;
   readonly startDelayMs: Milliseconds;
-  /** Instance attributes and `CRM_meta_*`, flat, exactly as the agent's environment gets them. */
+  /** Instance attributes and `CRM_meta_*` values, exactly as they are passed to the agent's environment. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** Opaque; comes back with every result (the transition key, C4.3). */
+  /** Opaque data that is returned with every result (the transition key, C4.3). */
   readonly userData: string;
 };
 
 /** A problem that an agent reports for a resource that is still running. The code identifies it. */
 export type OperationWarning = { readonly code: string; readonly message: string };
 
-/** How a run ended, in the words of the operation history (C0.1, C0.2, C1.6). */
+/** The result of a run, as recorded in the operation history (C0.1, C0.2, C1.6). */
 export type OperationResult = {
   readonly rc: number;
   readonly status:
@@ -30,38 +30,38 @@ export type OperationResult = {
     | 'error'
     | 'not-installed'
     | 'hard-error'
-    /** A file with a parameter's value could not be read (C1.11); the agent was not run. */
+    /** A secret parameter's file could not be read, so the agent was not run (C1.11). */
     | 'no-secrets';
-  /** The agent's own words (`ocf-exit-reason:`), or ours; empty for none. */
+  /** The exit reason from the agent (`ocf-exit-reason:`) or from Holdfast, or an empty string. */
   readonly reason: string;
   readonly output: string;
   /** The last lines that the agent or service printed before a failure, masked. The executor adds them to the reason. */
   readonly lastOutput?: string | undefined;
   readonly warnings?: readonly OperationWarning[];
-  /** Wall-clock time at which the run began; 0 where nobody can say. */
+  /** Wall-clock time at which the run started, or 0 if unknown. */
   readonly startedAt: EpochMs;
   readonly execMs: Milliseconds;
   /**
-   * Of a resource that runs now: the parameters whose change needs a restart. Undefined where the agent
-   * cannot take over any while it runs, or did not say.
+   * For a running resource, the parameters that require a restart when changed. Undefined if the agent does not
+   * support reloading or did not report them.
    */
   readonly restartParameters?: readonly string[];
-  /** Whoever ran it can go on by itself, until it ends in another way: see `repeat`. */
+  /** Whether the driver can repeat the operation on its own until the result changes. See `repeat`. */
   readonly isRepeatable?: boolean | undefined;
 };
 
-/** What a former daemon of this node began to do to a resource, and nobody has made an end of. */
+/** An operation that an earlier daemon on this node started and that was never concluded. */
 export type InterruptedOperation = Pick<Operation, 'resource' | 'agent' | 'task'> & {
   readonly startedAt: EpochMs;
-  /** Of a live migration: the names of both nodes. */
+  /** For a live migration, the names of both nodes. */
   readonly migration?: { readonly source: string; readonly target: string } | undefined;
-  /** It was done all the same: a migration whose source has not been stopped yet. */
+  /** Set if the operation itself completed: a migration whose source has not been stopped yet. */
   readonly isDone?: boolean | undefined;
 };
 
 /**
- * A call that was repeated is not any more. Either it runs, and has for so long: its `exited` follows. Or
- * it does not, and would have been due in so long.
+ * The driver has stopped repeating a call. Either the call has been running for `runningForMs` and its `exited`
+ * follows, or it is not running and would have been due in `dueInMs`.
  */
 export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId } & (
   { readonly runningForMs: Milliseconds } | { readonly dueInMs: Milliseconds }
@@ -69,7 +69,7 @@ export type RepeatEnded = { readonly kind: 'repeat-ended'; readonly call: CallId
 
 export type ExecutorInput =
   | { readonly kind: 'execute'; readonly op: Operation }
-  /** Stops a recurring operation; reported as cancelled, exactly once, even if none was there. */
+  /** Cancels a recurring operation. The cancellation is reported exactly once, even if there was no such operation. */
   | {
       readonly kind: 'cancel';
       readonly resource: ResourceId;
@@ -78,27 +78,30 @@ export type ExecutorInput =
       readonly userData: string;
     }
   | { readonly kind: 'exited'; readonly call: CallId; readonly result: OperationResult }
-  /** The agent has not begun yet, for this node is not ready to run it: its time begins anew. */
+  /** The agent has not started yet because this node is not ready to run it, so its timeout restarts. */
   | { readonly kind: 'postponed'; readonly call: CallId }
   | RepeatEnded
   /** A process of the resource has exited, so its most frequent monitor is due now. */
   | { readonly kind: 'process-exited'; readonly resource: string }
-  /** What waits was ordered by a view that is over: it is `refused`. Recurring operations wait for a tick. */
+  /**
+   * Refuses the queued operations, which were ordered in a view that has ended. Recurring operations wait for the
+   * next tick.
+   */
   | { readonly kind: 'refuse-waiting' }
   | { readonly kind: 'tick' };
 
 export type ExecutorEffect =
   | { readonly kind: 'run'; readonly call: CallId; readonly op: Operation }
   /**
-   * Kill the call and everything it started. Its `exited` comes when it is really gone: that is not
-   * reported, but until then nothing else runs on the resource (C1.7.2). `isAlone`: what it started is
-   * spared, for people to look into (`on-fail=block`, C1.7.1).
+   * Kills the call and all its child processes. Its `exited` input arrives once it has really exited; that is not
+   * reported, but nothing else runs on the resource until then (C1.7.2). With `isAlone`, the child processes are
+   * spared for an administrator to inspect (`on-fail=block`, C1.7.1).
    */
   | { readonly kind: 'kill'; readonly call: CallId; readonly isAlone?: boolean }
   /**
-   * Run this call again, each time its interval after the last end, as long as it ends as it did. Nothing
-   * is told until that changes, it takes long, or `end-repeat` or `kill` comes: then `repeat-ended` is.
-   * `rc`: as its last result said.
+   * Asks the driver to repeat this call, one interval after each run ends, for as long as its exit code is `rc`. The
+   * driver reports nothing until the result changes, a run is slow, or it receives `end-repeat` or `kill`; it then
+   * sends `repeat-ended`.
    */
   | {
       readonly kind: 'repeat';
@@ -106,11 +109,11 @@ export type ExecutorEffect =
       readonly op: Operation;
       readonly rc: number;
     }
-  /** Something else waits for the resource. */
+  /** Stops the repetition, because another operation is waiting for the resource. */
   | { readonly kind: 'end-repeat'; readonly call: CallId }
   /**
-   * One result. A one-off operation is reported once; a recurring one on its first result and then
-   * only when rc or status changes (C2).
+   * Reports a result. A one-time operation is reported once; a recurring one on its first result, and then only when
+   * rc or status changes (C2).
    */
   | {
       readonly kind: 'report';
@@ -119,6 +122,6 @@ export type ExecutorEffect =
       readonly result: OperationResult;
       readonly queueMs: Milliseconds;
     }
-  /** It was never begun. */
+  /** The operation was never started. */
   | { readonly kind: 'refused'; readonly op: Operation }
   | Note;

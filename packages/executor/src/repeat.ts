@@ -1,4 +1,7 @@
-/** Monitors that whoever runs agents repeats by itself: with many of them, each turn costs the least this way. */
+/**
+ * Hands monitors over to the driver to repeat on its own, which minimizes the cost per run when there are many of
+ * them.
+ */
 import { type Instant, instant, instantAfter, milliseconds, resourceId } from '@holdfast/base';
 import {
   type AliveOperation,
@@ -9,7 +12,10 @@ import {
 } from './lane.ts';
 import type { ExecutorEffect, RepeatEnded } from './protocol.ts';
 
-/** Nothing where another operation of the resource waits, or recurs: they run one after the other. */
+/**
+ * Hands a monitor over to the driver, unless the resource has another queued or recurring operation, because those
+ * must run sequentially.
+ */
 export function repeatOperation(
   lane: ResourceQueue,
   { call, op }: AliveOperation,
@@ -23,7 +29,10 @@ export function repeatOperation(
   return [{ kind: 'repeat', call, op: recurring.op, rc }];
 }
 
-/** Another operation is due. It begins when `repeat-ended` has come, and what runs has ended. */
+/**
+ * Ends a repetition because another operation is due. That operation starts after `repeat-ended` has arrived and any
+ * run in progress has finished.
+ */
 export function endRepeat(lane: ResourceQueue, repeated: RepeatedOperation): ExecutorEffect[] {
   if (repeated.isEnding) return [];
   lane.running = { ...repeated, isEnding: true };
@@ -41,9 +50,9 @@ export function onRepeatEnded(state: ExecutorState, ended: RepeatEnded, now: Ins
       own.phase = { kind: 'idle', dueAt: instantAfter(now, ended.dueInMs) };
     return;
   }
-  // One that was killed meanwhile ends as such.
+  // A call that was killed in the meantime stays in the `dying` state.
   if (running.kind === 'dying') return;
-  // C1.8.5: what was asked for again meanwhile is what runs.
+  // If the operation was requested again in the meantime, the run in progress satisfies that request (C1.8.5).
   if (own?.phase.kind === 'queued') {
     own.phase = { kind: 'running' };
     lane.queue = lane.queue.filter((waiting) => !isSameOperationKey(waiting.op, running.op));

@@ -1,12 +1,15 @@
-/** Results the executor gives itself, where no agent could. Words for people, codes for the history. */
+/**
+ * Results that the executor generates itself if there is none from an agent, each with a message and codes for the
+ * history.
+ */
 import { epochMs, formatDuration, type Instant, milliseconds, OCF } from '@holdfast/base';
 import type { ExecutorState } from './lane.ts';
 import type { Operation, OperationResult } from './protocol.ts';
 
-/** OCF: generic error. */
+/** The OCF generic error code. */
 const RC_ERROR = 1;
 
-/** Killed at its deadline (C1.6). */
+/** Returns the result of an operation that was killed at its timeout (C1.6). */
 export function timedOutExecutorOperation(
   state: ExecutorState,
   op: Operation,
@@ -30,24 +33,24 @@ export function withLastOutput(result: OperationResult): OperationResult {
   return { ...result, reason: `${reason === '' ? '' : `${reason}; `}last output: ${lastOutput}` };
 }
 
-/** A recurring operation that will not come back. */
+/** Returns the result of a canceled recurring operation. */
 export function cancelledExecutorOperation(): OperationResult {
   return withoutRun(0, 'cancelled', '');
 }
 
-/** More was asked of a resource than may wait for it. */
+/** Returns the result of an operation that was refused because the resource's queue is full. */
 export function refusedExecutorOperation(reason: string): OperationResult {
   return withoutRun(RC_ERROR, 'error', reason);
 }
 
-/** How much of it a log gets: the end, where the reason usually stands. */
+/** Maximum length of the agent output that is logged. The end is kept, because it usually contains the reason. */
 const OUTPUT_SHOWN = 2000;
 
 const WELL: ReadonlySet<number> = new Set([
   ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
 ]);
 
-/** What an agent printed that failed (C1.5.3); undefined where there is nothing to tell. */
+/** Returns a log message with the output of a failed agent (C1.5.3), or undefined if there is nothing to log. */
 export function describeAgentOutput(op: Operation, result: OperationResult): string | undefined {
   const output = result.output.trim();
   const isWell = WELL.has(result.rc) || (op.task === 'monitor' && result.rc === OCF.notRunning);

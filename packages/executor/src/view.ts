@@ -1,4 +1,4 @@
-/** What the executor is doing, for status output. */
+/** The executor's current activity, for status output. */
 import {
   type CallId,
   type Instant,
@@ -20,14 +20,14 @@ export type RunningOperationView = {
   readonly call: CallId;
   readonly task: string;
   readonly intervalMs: Milliseconds;
-  /** True after its deadline or a cancel: it is killed, and not yet known to be gone. */
+  /** True after a timeout or cancellation, while the process has been killed but is not yet known to have exited. */
   readonly isKilled: boolean;
 };
 
 export type RecurringOperationView = {
   readonly task: string;
   readonly intervalMs: Milliseconds;
-  /** Until its next run; undefined while it waits or runs. */
+  /** Time until the next run, or undefined while the operation is queued or running. */
   readonly nextInMs: Milliseconds | undefined;
 };
 

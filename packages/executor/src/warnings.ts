@@ -44,7 +44,7 @@ function nextSets(
   return isMonitor ? new Map([...ofMonitors, [intervalMs, warnings]]) : undefined;
 }
 
-/** A cancelled monitor can no longer withdraw its warnings. */
+/** Drops the warnings of a canceled monitor, which can no longer withdraw them. */
 export function dropMonitorWarnings(
   state: ExecutorState,
   { resource, intervalMs }: Pick<Operation, 'resource' | 'intervalMs'>,

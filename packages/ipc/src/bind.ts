@@ -1,11 +1,11 @@
-/** Opening and closing a socket that only its owner may use. */
+/** Opens and closes sockets that only their owner may use. */
 import { chmod, chown } from 'node:fs/promises';
 import type { Server, Socket } from 'node:net';
 
 export const SOCKET_OWNER_MODE = 0o600;
 const MODE_GROUP = 0o660;
 
-/** The umask makes the file unreachable for others from its first moment. */
+/** Binds the socket. The umask makes the file inaccessible to other users from the moment it is created. */
 export function bindIpcSocket(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
@@ -21,15 +21,21 @@ export function bindIpcSocket(server: Server, path: string): Promise<void> {
   });
 }
 
-/** Who may open a socket besides root: who asks is known by that, and by nothing that he says. */
+/**
+ * The user or group that may open a socket besides root. Callers are identified by the socket, never by what they
+ * claim.
+ */
 export type SocketOwner = {
-  /** This user alone (uid). */
+  /** The UID of the only user with access. */
   readonly owner?: number | undefined;
-  /** Everybody in this group (gid). */
+  /** The GID of the group whose members have access. */
   readonly group?: number | undefined;
 };
 
-/** The file exists with the owner's rights alone until this is done. A container may not have the group. */
+/**
+ * Grants access to the socket, which until then is accessible only to its creator. A failure to set the group is
+ * ignored, because a container may not have it.
+ */
 export async function setSocketOwner(path: string, { owner, group }: SocketOwner): Promise<void> {
   if (owner !== undefined) {
     await chown(path, owner, process.getgid?.() ?? 0);

@@ -1,4 +1,4 @@
-/** Values against the schemas. */
+/** Validates values against the RPC schemas. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import type { Methods } from './methods.ts';
@@ -6,7 +6,7 @@ import { reduceToShape, shapeOfSchema } from './result-shape.ts';
 import { type MethodName, RPC_METHOD_SCHEMAS } from './schemas.ts';
 import { answerValidator, paramsValidator, resultValidator } from './validators.ts';
 
-/** `value` as parameters of `method`, or what is wrong with it. */
+/** Returns `value` as the parameters of `method`, or a validation error. */
 export function checkParams<Name extends MethodName>(
   method: Name,
   value: unknown,
@@ -15,7 +15,7 @@ export function checkParams<Name extends MethodName>(
   return wrong === undefined ? ok(value as Methods[Name]['params']) : fail(wrong);
 }
 
-/** `value` as result of `method`, or what is wrong with it. */
+/** Returns `value` as the result of `method`, or a validation error. */
 export function checkResult<Name extends MethodName>(
   method: Name,
   value: unknown,

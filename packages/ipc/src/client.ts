@@ -1,4 +1,4 @@
-/** The asking side of the socket: calls with a time limit, answers checked before anybody sees them. */
+/** The client side of the socket. Calls have a timeout, and responses are validated before they are returned. */
 import { createConnection, type Socket } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
@@ -11,13 +11,13 @@ import type { MethodName } from './schemas.ts';
 import { readRpcResponse, type RpcRequestId, writeRpcRequest } from './wire.ts';
 
 export type Client = {
-  /** Asks once. `timeoutMs`: how long for this call, where the connection's own limit is not right. */
+  /** Sends one request. `timeoutMs` overrides the connection's timeout for this call. */
   call<Name extends MethodName>(
     method: Name,
     params: Methods[Name]['params'],
     timeoutMs?: number,
   ): Promise<Result<Methods[Name]['result'], RpcFault>>;
-  /** The connection has ended: every call fails from now on. */
+  /** Returns true if the connection has ended, after which every call fails. */
   isLost(): boolean;
   close(): void;
 };
@@ -28,8 +28,8 @@ type Waiting = Map<RpcRequestId, (outcome: Result<unknown, RpcFault>) => void>;
 let ownVersion: string | undefined;
 
 /**
- * Connects to the daemon's socket. `timeoutMs` limits the connecting and, unless it says otherwise,
- * every call. Rejects with an `IpcError` where no daemon answers.
+ * Connects to the daemon's socket. `timeoutMs` applies to connecting and is the default for every call. Rejects with
+ * an `IpcError` if the daemon is not reachable.
  */
 export async function connect(path: string, timeoutMs: number): Promise<Client> {
   const clientVersion = (ownVersion ??= installedVersion());
@@ -77,8 +77,8 @@ export async function connect(path: string, timeoutMs: number): Promise<Client> 
 }
 
 /**
- * The same for whoever asks: where the daemon's own socket is not his to open, through his own, or the one
- * that only reads.
+ * Connects as the current user. If the main socket is not accessible, tries the user's own socket and then the
+ * read-only one.
  */
 export async function connectAsUser(path: string, timeoutMs: number): Promise<Client> {
   const uid = process.getuid?.() ?? 0;

@@ -1,16 +1,16 @@
 /**
- * What all clients of a socket may take together. Where it would be too much, the client that has been
- * silent for longest is disconnected, so that active ones are not locked out.
+ * Limits the resources that all clients of a socket may use together. If a limit would be exceeded, the client that
+ * has been idle longest is disconnected, so that active ones are not locked out.
  */
 import type { Socket } from 'node:net';
 import type { RpcLineFraming } from './framing.ts';
 
 export type RpcServerLimits = {
-  /** Clients at once on one socket. */
+  /** Maximum number of concurrent clients on one socket. */
   readonly clientsMax: number;
-  /** Bytes of requests that have not come to their end. */
+  /** Maximum total size of incomplete requests, in bytes. */
   readonly heldBytesMax: number;
-  /** Bytes answered but not read yet. */
+  /** Maximum total size of responses that clients have not read yet, in bytes. */
   readonly unreadBytesMax: number;
 };
 
@@ -25,16 +25,16 @@ export const RPC_SERVER_LIMITS: RpcServerLimits = {
 export type ConnectedClient = {
   readonly socket: Socket;
   readonly frames: RpcLineFraming;
-  /** Requests that wait for their answer. */
+  /** Number of requests awaiting a response. */
   pending: number;
-  /** Of its last byte, in the order of all clients' bytes. */
+  /** Sequence number of the last data received from this client, counted across all clients. */
   heardAt: number;
 };
 
-/** A memory of who is connected. */
+/** Tracks the connected clients. */
 export class ConnectedClients {
   readonly #limits: RpcServerLimits;
-  /** Says farewell, with a reason. */
+  /** Disconnects a client and tells it why. */
   readonly #dismiss: (client: ConnectedClient, why: string) => void;
   readonly #all = new Set<ConnectedClient>();
   #heard = 0;
@@ -48,7 +48,10 @@ export class ConnectedClients {
     return [...this.#all].map(({ socket }) => socket);
   }
 
-  /** Undefined: every client there is waits for an answer, and none more can be served. */
+  /**
+   * Registers a client. Returns undefined if the limit is reached and every existing client is waiting for a
+   * response.
+   */
   admit(socket: Socket, frames: RpcLineFraming): ConnectedClient | undefined {
     if (this.#all.size >= this.#limits.clientsMax && !this.#makeRoom()) return undefined;
     const client = { socket, frames, pending: 0, heardAt: 0 };
@@ -58,7 +61,7 @@ export class ConnectedClients {
     return client;
   }
 
-  /** To be called after everything that a client has sent. */
+  /** Call this whenever data has arrived from a client. */
   heard(client: ConnectedClient): void {
     this.#heard += 1;
     client.heardAt = this.#heard;
@@ -72,7 +75,7 @@ export class ConnectedClients {
     }
   }
 
-  /** To be called after every answer. */
+  /** Call this after every response. */
   answered(): void {
     while (this.#sum(({ socket }) => socket.writableLength) > this.#limits.unreadBytesMax) {
       const [greedy] = [...this.#all].sort(

@@ -1,10 +1,10 @@
-/** What may go wrong between a client and the daemon, and how JSON-RPC spells it on the wire. */
+/** The errors between a client and the daemon, and their JSON-RPC encoding. */
 
-/** Every fault a call can end with. One word for machines; the sentence beside it is for people. */
+/** All error codes of a call. The code is for programs; the accompanying message is for people. */
 const FAULT_CODES = [
-  /** What was asked is wrong in itself; asking again will not help. */
+  /** The request is invalid, and retrying will not help. */
   'invalid',
-  /** Somebody else changed the configuration since it was read. */
+  /** Another client changed the configuration after it was read. */
   'stale',
   /** This partition may not change anything. */
   'no-quorum',
@@ -12,19 +12,19 @@ const FAULT_CODES = [
   'unknown-resource',
   'unknown-agent',
   'unknown-method',
-  /** The daemon is there, but has not joined a cluster yet. */
+  /** The daemon is running, but has not joined a cluster yet. */
   'not-ready',
   'timeout',
-  /** It could be done, but could harm; only a stronger word does it. */
+  /** The request is possible but could cause harm, and must be forced. */
   'unsafe',
-  /** Not through this socket. */
+  /** The request is not allowed through this socket. */
   'forbidden',
   'unsupported',
-  /** It was tried, and failed. */
+  /** The request was attempted and failed. */
   'failed',
-  /** No daemon behind the socket, or it went away. */
+  /** No daemon is listening on the socket, or the connection was lost. */
   'unreachable',
-  /** What came over the socket is not the agreed language. */
+  /** The data received does not follow the protocol. */
   'garbled',
 ] as const;
 
@@ -32,15 +32,15 @@ export type FaultCode = (typeof FAULT_CODES)[number];
 
 export type RpcFault = {
   readonly code: FaultCode;
-  /** One clear sentence. */
+  /** A one-sentence error message. */
   readonly message: string;
-  /** Where there is more than one thing to say: one sentence each. */
+  /** Further details, one sentence each. */
   readonly details?: readonly string[];
   /** Set if the change may have been applied despite the error. Versions up to 0.2.0 do not set it. */
   readonly isOutcomeUnknown?: boolean;
 };
 
-/** JSON-RPC's own numbers where they fit; every other fault of ours is -32000 and told apart by its word. */
+/** Standard JSON-RPC error numbers, if one fits. All other errors use -32000 and are distinguished by their code. */
 const WIRE_CODES: Readonly<Partial<Record<FaultCode, number>>> = {
   garbled: -32700,
   'unknown-method': -32601,
@@ -55,7 +55,7 @@ export function isRpcFaultCode(word: unknown): word is FaultCode {
   return FAULT_CODES.some((code) => code === word);
 }
 
-/** A socket that could not be served or reached. `fault` says it for machines. */
+/** Thrown if a socket cannot be served or reached. `fault` holds the machine-readable error. */
 export class IpcError extends Error {
   readonly fault: RpcFault;
 

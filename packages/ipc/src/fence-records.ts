@@ -1,14 +1,14 @@
-/** What the daemon tells of fences, devices and races. */
+/** The daemon's records of fencing operations, devices and fence races. */
 
 export type FenceRecord = {
   readonly id: string;
   readonly target: string;
   readonly action: string;
   readonly state: 'pending' | 'done' | 'failed' | 'withdrawn';
-  /** The node whose fencer does it; those in `tried` could not. */
+  /** The node whose fencer executes the operation. The nodes in `tried` have already failed to. */
   readonly origin: string;
   readonly tried: readonly string[];
-  /** Why it was ordered; absent: an older daemon has recorded it, or nobody ordered it. */
+  /** The reason for the operation. Absent if an older daemon recorded it or it was not requested. */
   readonly reason?: string;
   /** The failed operation that the node is fenced for. */
   readonly failure?: Readonly<Record<'resource' | 'operation' | 'reason', string>>;
@@ -16,23 +16,23 @@ export type FenceRecord = {
   readonly isRequested?: boolean;
   /** Set if an operator, not a device, confirmed that the target is off. Versions up to 0.2.0 do not set it. */
   readonly isConfirmedByHand?: boolean;
-  /** What the fencer is doing or why it failed, in words. */
+  /** A description of what the fencer is doing, or of why it failed. */
   readonly detail: string;
-  /** What is being done now, and until when at most; null: nothing. */
+  /** The current step and its deadline, or null if nothing is in progress. */
   readonly progress: { readonly words: string; readonly untilMs: number | null } | null;
   readonly devices: readonly string[];
   readonly startedAtMs: number;
   readonly endedAtMs: number | null;
 };
 
-/** One way to fence a node: this device, used from that node. */
+/** A fencing path: a device, the node that uses it, and the target. */
 export type FencePath = {
   readonly target: string;
   readonly device: string;
   readonly executor: string;
-  /** When it was good for the last time; null: never. */
+  /** The time at which the path last worked, or null if it never has. */
   readonly goodAtMs: number | null;
-  /** The last try, whenever it was: null for none. */
+  /** The most recent attempt, or null if there was none. */
   readonly last: {
     readonly kind: 'asked' | 'cycled';
     readonly isGood: boolean;
@@ -45,27 +45,27 @@ export type FencePath = {
 export type FencingStatus = {
   readonly targets: readonly {
     readonly node: string;
-    /** Devices level by level; all of a level must succeed. */
+    /** The devices of each level. All devices of a level must succeed. */
     readonly levels: readonly (readonly string[])[];
-    /** Failed fences in a row; null: the last one succeeded, or there was none. */
+    /** Consecutive failed fencing attempts, or null if the last one succeeded or there was none. */
     readonly attempts: {
       readonly failures: number;
       readonly reason: string;
-      /** Null: given up until something changes. */
+      /** The time of the next attempt, or null if retries are suspended until something changes. */
       readonly nextAtMs: number | null;
     } | null;
-    /** It is a member again, and something on its way may still switch it off. */
+    /** Whether the node has rejoined while a fencing operation in progress may still power it off. */
     readonly isHeld: boolean;
-    /** How long it takes at most, in ms. */
+    /** Maximum time to fence the node, in milliseconds. */
     readonly budgetMs: number;
   }[];
   readonly paths: readonly FencePath[];
 };
 
-/** What each possible cut of the ring comes to. */
+/** The predicted outcome of each possible network split. */
 export type FenceRace = {
   readonly cuts: readonly FenceCut[];
-  /** What was left out, or holds for all of it. */
+  /** Notes on omissions, and remarks that apply to all splits. */
   readonly notes: readonly string[];
 };
 
@@ -75,14 +75,14 @@ export type FenceCut = {
     readonly by: string;
     readonly target: string;
     readonly devices: readonly string[];
-    /** From the cut to the command at the first device, in ms. */
+    /** Time in milliseconds from the split until the command to the first device. */
     readonly leastMs: number;
     readonly mostMs: number;
-    /** How long the devices may take. */
+    /** The total timeout of the devices. */
     readonly timeoutMs: number;
   }[];
   readonly survivors: readonly string[];
-  /** One sentence: who survives, and what it depends on. */
+  /** One sentence on which side survives, and under what conditions. */
   readonly verdict: string;
   readonly isSafe: boolean;
 };

@@ -1,4 +1,4 @@
-/** One JSON document a line: bytes in, whole lines out, never more than the limit held. */
+/** Newline-delimited JSON framing: splits incoming bytes into complete lines, and never buffers more than the limit. */
 import { fail, ok, type Result } from '@holdfast/base';
 
 /** The largest message either side accepts, in bytes: a CIB of thousands of resources fits. */
@@ -12,7 +12,7 @@ export function newRpcLineFraming(): RpcLineFraming {
   return { held: [], heldBytes: 0 };
 }
 
-/** Takes what arrived; answers with the lines it completes, or says that the sender goes on too long. */
+/** Consumes a chunk and returns the lines that it completes, or `too-long` if a line exceeds the limit. */
 export function splitRpcLines(
   state: RpcLineFraming,
   chunk: Buffer,

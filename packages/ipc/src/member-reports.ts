@@ -1,19 +1,19 @@
-/** What each member reports of itself to the others, so that any node can answer for it. */
+/** The reports that each member replicates about itself, so that any node can respond on its behalf. */
 
 export type RefusalRecord = {
-  /** Where the change was asked for. */
+  /** The node on which the change was requested. */
   readonly node: string;
   readonly atMs: number;
   readonly user: string;
-  /** What was typed, without secrets; empty: unknown, or hidden by access rules. */
+  /** The typed command without secrets. Empty if it is unknown or hidden by ACLs. */
   readonly words: string;
-  /** As in a fault: `invalid`, `no-quorum`, `failed` … */
+  /** The error code, such as `invalid`, `no-quorum` or `failed`. */
   readonly code: string;
-  /** One sentence each, the decisive one first; empty: hidden by access rules. */
+  /** One message per reason, the decisive one first. Empty if hidden by ACLs. */
   readonly reasons: readonly string[];
   /** Set if the change may have been applied despite the error. Versions up to 0.2.0 do not set it. */
   readonly isOutcomeUnknown?: boolean;
-  /** The version of the configuration that stayed in force. */
+  /** The version of the configuration that remained active. */
   readonly version: string;
 };
 
@@ -52,9 +52,12 @@ export type AlertFailureRecord = {
 
 export type DiskTroubleRecord = {
   readonly node: string;
-  /** In the system's own words. */
+  /** The operating system's error message. */
   readonly trouble: string;
-  /** The state folder and the mount point of its file system; empty: an older daemon does not say. */
+  /**
+   * The state directory and the mount point of its file system. Both are empty if an older daemon did not report
+   * them.
+   */
   readonly folder: string;
   readonly mountPoint: string;
   readonly sinceMs: number | null;

@@ -1,6 +1,6 @@
 /**
- * What a client may ask of the daemon: JSON-RPC 2.0 method name → parameters and result.
- * One table; the schemas beside it check both ways.
+ * The daemon's JSON-RPC 2.0 methods, as one table of parameters and results. The accompanying schemas validate both
+ * directions.
  */
 import type { DiagnosticMethods } from './diagnostic-methods.ts';
 import type { FenceRace, FenceRecord, FencingStatus } from './fence-records.ts';
@@ -12,15 +12,15 @@ import type {
   ResourceWarningRecord,
 } from './member-reports.ts';
 
-/** How far a change got before its asker was answered. */
+/** The response to a change, which reports how far it had been stored at that point. */
 export type Receipt = {
   /** `admin_epoch.epoch.num_updates` after the change. */
   readonly version: string;
   /** Nodes that have the change on stable storage. */
   readonly storedOn: readonly string[];
   /**
-   * True: no failure that the cluster is built for can lose it. False: it is stored on every current
-   * member, but a node that is not proven down may know nothing of it and win a later argument.
+   * True if no failure that the cluster is designed for can lose the change. If false, the change is stored on every
+   * current member, but a node that is not confirmed off may lack it and win a later conflict.
    */
   readonly durable: boolean;
   readonly warnings: readonly string[];
@@ -28,58 +28,63 @@ export type Receipt = {
 
 export type Methods = DiagnosticMethods & {
   /**
-   * The whole CIB (configuration and status) as XML text, and its version. `withoutStatus`: with an empty status,
-   * which is most of it while many resources run.
+   * Returns the whole CIB (configuration and status) as XML text, and its version. `withoutStatus` leaves the status
+   * empty, which makes up most of the CIB if many resources are running.
    */
   'cib.query': {
     params: { section?: string; withoutStatus?: boolean };
     result: { xml: string; version: string };
   };
   /**
-   * Replace the configuration by `xml` (a whole `<cib>` or `<configuration>`), made from version `base`.
-   * Refused as `stale` where somebody else changed it since, as `invalid` with every fault named,
-   * as `no-quorum` where this partition may not change anything.
+   * Replaces the configuration with `xml` (a complete `<cib>` or `<configuration>`), which is based on version
+   * `base`. Fails with `stale` if another client has changed the configuration since, with `invalid` and a list of
+   * all errors, or with `no-quorum` if this partition may not make changes.
    */
   'cib.replace': {
     params: { base: string; xml: string; user: string } & RpcChangeNote;
     result: Receipt;
   };
-  /** Whatever was changed with `confirmWithinMs` is there to stay. `storedOn` is empty: nothing waited. */
+  /** Makes all changes made with `confirmWithinMs` permanent. `storedOn` is empty if none was awaiting confirmation. */
   'cib.confirm': { params: { user: string }; result: Receipt };
   /**
-   * Earlier configurations on this node's disk, the newest first. `isRead`, here and below: a person looks, and
-   * needs no more warnings of those that lost against another partition's.
+   * Lists the earlier configurations on this node's disk, newest first. Here and in `cib.version`, `isRead` means
+   * that a person is viewing them, which clears the warnings about versions that lost a conflict with another
+   * partition.
    */
   'cib.history': {
     params: { isRead?: boolean };
     result: { versions: readonly CibVersionRecord[] };
   };
-  /** One of them, whole. */
+  /** Returns one complete earlier configuration. */
   'cib.version': {
     params: { name: string; isRead?: boolean };
     result: { name: string; xml: string };
   };
   /**
-   * Change the configuration from `before` to `after`, two `<configuration>` elements; what is the same in both
-   * may be left out. What others have changed meanwhile stays; refused as `stale` only where both touch the same.
+   * Applies the difference between two `<configuration>` elements, `before` and `after`, from which unchanged parts
+   * may be omitted. Concurrent changes by other clients are preserved; the request fails with `stale` only if both
+   * modify the same item.
    */
   'cib.change': {
     params: { before: string; after: string; user: string } & RpcChangeNote;
     result: Receipt;
   };
-  /** What would be wrong after such a `cib.change`, and is not wrong already; with all that is only worth a warning. */
+  /** Returns the errors and warnings that the same `cib.change` would introduce. */
   'cib.verify': {
     params: { before: string; after: string };
     result: { faults: readonly RpcCibFault[] };
   };
-  /** The last change that each member has refused, the newest first. */
+  /** Returns each member's most recently rejected change, newest first. */
   'cib.refusals': { params: Record<string, never>; result: { refusals: readonly RefusalRecord[] } };
-  /** A client has refused a change itself and not sent it: `cib.refusals` is to have it, too. */
+  /** Records a change that a client rejected itself without sending it, so that `cib.refusals` includes it. */
   'cib.refused': {
     params: { code: 'invalid' | 'stale'; reasons: readonly string[]; words: string; user: string };
     result: { outcome: string };
   };
-  /** Set or remove (null) a node attribute: `forever` in the configuration, `reboot` in the status. */
+  /**
+   * Sets a node attribute, or removes it if `value` is null. `forever` stores it in the configuration, and `reboot`
+   * in the status.
+   */
   'node.attribute': {
     params: {
       node: string;
@@ -91,28 +96,30 @@ export type Methods = DiagnosticMethods & {
     result: Receipt;
   };
   /**
-   * Change transient attributes, which live until their node leaves. Answered when every member has the
-   * change, or after a second: it is not lost then either. A value that is there already costs nothing.
+   * Changes transient attributes, which last until their node leaves. Responds when every member has the change, or
+   * after one second; the change is not lost in that case. Setting an unchanged value costs nothing.
    */
   'attribute.update': { params: RpcAttributeUpdate; result: { outcome: string } };
-  /** The newest values, whether they count yet or not. A name that was never set is not in the answer. */
+  /**
+   * Returns the newest values, including those that are still being dampened. Names that were never set are omitted.
+   */
   'attribute.query': {
     params: { name?: string };
     result: { attributes: readonly AttributeRecord[] };
   };
-  /** Whatever waits for its delay counts now. */
+  /** Applies all dampened values immediately. */
   'attribute.refresh': { params: { user: string }; result: { outcome: string } };
-  /** Forget failures and history of a resource (all where undefined) on a node (all where undefined). */
+  /** Clears the failures and history of a resource on a node. An omitted resource or node means all. */
   'resource.cleanup': { params: RpcResourceCleanup; result: Receipt };
-  /** Have a resource recovered as if it had failed on that node. */
+  /** Triggers recovery of a resource as if it had failed on the node. */
   'resource.fail': {
     params: { resource: string; node: string; user: string };
     result: { outcome: string };
   };
   /**
-   * Write a parameter into a file on every node, for the agent alone; null removes it. All nodes must be there,
-   * unless `membersOnly`: the outcome names those that were not. Refused as `unsupported` where the ring would
-   * show it to others.
+   * Writes a parameter to a file on every node, for the agent only; null removes it. All nodes must be members unless
+   * `membersOnly` is set, in which case the outcome names the absent ones. Fails with `unsupported` if ring traffic
+   * is not encrypted.
    */
   'resource.secret': {
     params: {
@@ -124,16 +131,19 @@ export type Methods = DiagnosticMethods & {
     };
     result: { outcome: string };
   };
-  /** Call the agent of a resource on this node, beside the cluster; nothing of it is on record. */
+  /** Calls a resource's agent on this node, bypassing the cluster. The call is not recorded. */
   'resource.run': { params: RpcResourceRun; result: RpcResourceRunEnd };
-  /** Ask for a node to be fenced; answered when it is proven or has failed. */
+  /** Requests fencing of a node. Responds when fencing is confirmed or has failed. */
   'fence.request': {
     params: { node: string; action: 'off' | 'on' | 'reboot'; user: string };
     result: { outcome: string };
   };
-  /** A human vouches that a node is off. */
+  /** Records an administrator's confirmation that a node is off. */
   'fence.confirm': { params: { node: string; user: string }; result: { outcome: string } };
-  /** Have the other nodes ask each device (or one) about a node; nothing is switched. */
+  /**
+   * Has the other nodes query each device, or only `device`, about a node. Nothing is switched unless `really` is
+   * set.
+   */
   'fence.drill': {
     params: { node: string; device?: string; really: boolean; user: string };
     result: { outcome: string };
@@ -141,60 +151,65 @@ export type Methods = DiagnosticMethods & {
   'fence.status': { params: Record<string, never>; result: FencingStatus };
   'fence.race': { params: Record<string, never>; result: FenceRace };
   'fence.history': { params: Record<string, never>; result: { entries: readonly FenceRecord[] } };
-  /** Everything `crm status` needs that is not in the CIB. */
+  /** Returns everything that `crm status` needs besides the CIB. */
   'cluster.status': { params: Record<string, never>; result: ClusterStatus };
-  /** Leave the cluster: stop everything here first, then end the daemon. */
+  /** Leaves the cluster: stops all resources on this node, then terminates the daemon. */
   'cluster.stop': { params: { user: string }; result: { outcome: string } };
-  /** What holds up a node that was asked to leave. */
+  /** Returns what a stopping node is waiting for. */
   'cluster.stopping': { params: Record<string, never>; result: RpcStopProgress };
-  /** The arbitrator as this node sees it; null: corosync.conf names none. */
+  /** Returns the arbitrator as this node sees it, or null if corosync.conf has none. */
   'quorum.device': { params: Record<string, never>; result: { device: QuorumDeviceRecord | null } };
-  /** Wait no longer for nodes that were not seen since the start: an operator vouches for them. */
+  /**
+   * Stops waiting for nodes that have not been seen since startup. The operator takes responsibility for their state.
+   */
   'quorum.unblock': { params: { user: string }; result: { outcome: string } };
-  /** Expect so many votes from now on, on every member. */
+  /** Sets the expected votes on every member. */
   'quorum.expect': { params: { votes: number; user: string }; result: { outcome: string } };
   /**
-   * Read corosync.conf again on every member, and take over what a running daemon can: all members
-   * or none. `dry`: only on this node, and only to tell what would change.
+   * Rereads corosync.conf on every member and applies the settings that can change at run time, on all members or
+   * none. With `dry`, only reports what would change on this node.
    */
   'corosync.reload': { params: { dry: boolean; user: string }; result: ReloadReport };
-  /** Agents this node knows: all of a class, or one's metadata XML. */
+  /** Lists the agents on this node, optionally of one class or provider. */
   'agent.list': {
     params: { class?: string; provider?: string };
     result: { agents: readonly string[] };
   };
-  /** Files and packages on this node that were to be agents and cannot be used. */
+  /** Lists the agent files and packages on this node that cannot be used. */
   'agent.broken': {
     params: Record<string, never>;
     result: { broken: readonly { readonly path: string; readonly reason: string }[] };
   };
   'agent.metadata': { params: { agent: string }; result: { xml: string } };
-  /** Units that systemd starts at boot on this node, whatever the cluster does. */
+  /** Lists the units that systemd starts at boot on this node, independently of the cluster. */
   'agent.boot': { params: Record<string, never>; result: { units: readonly string[] } };
-  /** What this node has decided as the DC, the newest first. */
+  /** Lists the decisions that this node made as DC, newest first. */
   'decision.list': {
     params: Record<string, never>;
     result: { decisions: readonly DecisionRecord[] };
   };
-  /** One of them, with what it was made from: a whole CIB. `actions`: what was begun, `web start on haone`. */
+  /**
+   * Returns one decision with its complete input CIB. `actions` lists the initiated actions, such as `web start on
+   * haone`.
+   */
   'decision.query': {
     params: { number: number };
     result: { decision: DecisionRecord; actions: readonly string[]; xml: string };
   };
-  /** Why the last decision was what it was, for one resource or one node. */
+  /** Explains the last decision for one resource or node. */
   explain: { params: { subject: string }; result: { lines: readonly string[] } };
 };
 
 export type RpcChangeNote = {
-  /** What was typed, or the program that makes the change: for the history. */
+  /** The typed command, or the name of the program that makes the change, for the history. */
   words?: string;
-  /** The change undoes itself then, unless `cib.confirm` has come. */
+  /** The change is rolled back after this time unless `cib.confirm` is called first. */
   confirmWithinMs?: number;
 };
 
 export type RpcCibFault = {
   readonly severity: 'error' | 'warning';
-  /** The id of the element, the attribute and its value; empty where there is none. */
+  /** The element's ID. This field, `attribute` and `value` are empty if they do not apply. */
   readonly element: string;
   readonly attribute: string;
   readonly value: string;
@@ -204,38 +219,40 @@ export type RpcCibFault = {
 };
 
 export type CibVersionRecord = {
-  /** What `cib.version` takes: `13`, or `13@haone` where two nodes apart have made a 13. */
+  /** The name for `cib.version`: `13`, or `13@haone` if two partitions have each created a version 13. */
   readonly name: string;
   readonly version: string;
-  /** When it was written, as the node it was made on says; empty here and below: nobody knows. */
+  /**
+   * The time of the change, by the originating node's clock. This and the following text fields are empty if unknown.
+   */
   readonly at: string;
   readonly user: string;
   readonly node: string;
-  /** What was typed, or the program that made the change. */
+  /** The typed command, or the name of the program that made the change. */
   readonly words: string;
   readonly isCurrent: boolean;
 };
 
 export type DecisionRecord = {
-  /** Counted by the node that made it. */
+  /** The sequence number, which is local to the node that made the decision. */
   readonly number: number;
   readonly node: string;
   readonly atMs: number;
-  /** What had happened since the decision before it. */
+  /** The events since the previous decision that triggered this one. */
   readonly why: string;
-  /** A line for each resource that something was to be done with, and for each fence; also what was held up. */
+  /** One line for each affected resource and each fencing operation, including blocked actions. */
   readonly summary: readonly string[];
-  /** As the log of that node calls it; null: nothing could be done. */
+  /** The transition number in that node's log, or null if no action could be taken. */
   readonly transition: number | null;
-  /** Of the configuration. */
+  /** The version of the configuration. */
   readonly version: string;
 };
 
 export type RpcResourceRun = {
   resource: string;
-  /** `start`, `monitor` … */
+  /** The action, such as `start` or `monitor`. */
   task: string;
-  /** How deep a monitor looks. */
+  /** The monitor's check level. */
   level?: number;
   user: string;
 };
@@ -243,7 +260,7 @@ export type RpcResourceRun = {
 export type RpcResourceRunEnd = {
   /** The agent's exit code. */
   readonly rc: number;
-  /** Why it failed, as far as anybody says; else empty. */
+  /** The reason for the failure, or an empty string if none was given. */
   readonly reason: string;
   readonly output: string;
   /** The messages of the agent's warnings; absent if there are none, and from daemons before 0.3.0. */
@@ -253,29 +270,38 @@ export type RpcResourceRunEnd = {
 export type RpcResourceCleanup = {
   resource?: string;
   node?: string;
-  /** Only the failures of this operation, as `monitor`. */
+  /** Restricts the cleanup to failures of this operation, such as `monitor`. */
   operation?: string;
-  /** Of that operation; default 0. */
+  /** The interval of that operation; 0 by default. */
   intervalMs?: number;
-  /** Where nothing has failed, history stays, and nothing is looked for anew. */
+  /** If set, resources without failures keep their history and are not probed again. */
   onlyFailed?: boolean;
   user: string;
 };
 
-/** Of `name` and `pattern` exactly one. */
+/** An attribute update. Exactly one of `name` and `pattern` must be given. */
 export type RpcAttributeUpdate = {
   readonly name?: string;
-  /** All known names in which this extended regular expression is found. */
+  /** An extended regular expression that selects all existing names that it matches. */
   readonly pattern?: string;
-  /** Absent: every node. */
+  /** The node to update. If absent, all nodes are updated. */
   readonly node?: string;
-  /** `value++` and `value+=10` count from the value before; null: none any more; absent: only the delay changes. */
+  /**
+   * The new value. `value++` and `value+=10` increment the previous value, and null deletes it. If absent, only the
+   * delay changes.
+   */
   readonly value?: string | null;
-  /** How long a new value waits for others before it counts. */
+  /** The dampening delay, during which a new value waits for further changes before it takes effect. */
   readonly delayMs?: number;
-  /** True: only where the name is new (`-U … -d`); otherwise its delay changes, and everything counts at once. */
+  /**
+   * If true, the delay applies only to new names (`-U … -d`). Otherwise the name's delay changes, and pending values
+   * take effect immediately.
+   */
   readonly delaysNewOnly?: boolean;
-  /** Never in the CIB. The first value of a name decides, here and below. */
+  /**
+   * Whether the attribute is kept out of the CIB. Like `isUtilization`, this is fixed by the first value set for a
+   * name.
+   */
   readonly isPrivate?: boolean;
   readonly isUtilization?: boolean;
   readonly user: string;
@@ -286,18 +312,24 @@ export type AttributeRecord = {
   readonly delayMs: number;
   readonly isPrivate: boolean;
   readonly isUtilization: boolean;
-  /** By node; one without a value is missing. */
+  /** The values by node. Nodes without a value are omitted. */
   readonly values: Readonly<Record<string, string>>;
 };
 
 export type RpcStopProgress = {
-  /** `what`: a clause. How long it has taken, and may take; null: nobody can tell. */
+  /**
+   * The pending waits. `what` is a clause; `ageMs` and `limitMs` are the elapsed time and the timeout, or null if
+   * unknown.
+   */
   readonly waitsFor: readonly {
     readonly what: string;
     readonly ageMs: number | null;
     readonly limitMs: number | null;
   }[];
-  /** When the node leaves whatever still runs there (`shutdown-escalation`); null: it was not asked to leave. */
+  /**
+   * Time until the node leaves even if resources are still running (`shutdown-escalation`), or null if it is not
+   * stopping.
+   */
   readonly escalatesInMs: number | null;
 };
 
@@ -305,31 +337,31 @@ export type LinkRecord = {
   readonly link: number;
   readonly node: string;
   readonly state: 'up' | 'down' | 'no-interface';
-  /** A mean round trip; null before the first. */
+  /** The mean round-trip time, or null before the first measurement. */
   readonly rttMs: number | null;
-  /** How often it went down since the start. */
+  /** Number of times that the link has gone down since the daemon started. */
   readonly downs: number;
-  /** Of the other node, and of this one. Absent, here and below: an older daemon. */
+  /** The peer's address; `localAddress` is this node's. Older daemons omit this and the following fields. */
   readonly address?: string;
   readonly localAddress?: string;
-  /** When it last went up or down; else when the daemon started. */
+  /** The time at which the link last went up or down, or else the daemon's start time. */
   readonly sinceMs?: number;
 };
 
 export type ReloadReport = {
   readonly outcome: string;
   readonly changes: readonly ConfChangeRecord[];
-  /** What the file says that is worth knowing, one sentence each. */
+  /** Warnings about the file, one sentence each. */
   readonly warnings: readonly string[];
 };
 
 export type ConfChangeRecord = {
-  /** As in the file, dotted: `totem.token`. */
+  /** The dotted name of the setting, such as `totem.token`. */
   readonly key: string;
-  /** Empty: there was none. */
+  /** The old value, or an empty string if it was not set. */
   readonly from: string;
   readonly to: string;
-  /** `now`: in force with the reload; `restart`: when holdfastd is started again. */
+  /** `now` if the reload applies the change, or `restart` if it takes effect when holdfastd restarts. */
   readonly effect: 'now' | 'restart';
 };
 
@@ -338,19 +370,19 @@ export type QuorumDeviceRecord = {
   readonly port: number;
   readonly algorithm: string;
   readonly isConnected: boolean;
-  /** Why it is not connected, as the log has it; null: there was no trouble yet, or it is over. */
+  /** The logged reason why it is not connected, or null if there is no current problem. */
   readonly trouble: string | null;
-  /** What it says to this node's partition: `yes`, `no`, `waiting` (it has not decided), `none`. */
+  /** Its vote for this node's partition: `yes`, `no`, `waiting` (undecided) or `none`. */
   readonly word: string;
   readonly votes: number;
   readonly counted: boolean;
-  /** Null: they are off. Older daemons do not tell. */
+  /** Null if heuristics are disabled. Older daemons omit this field. */
   readonly heuristics?: {
     readonly mode: string;
     readonly commands: readonly { readonly name: string; readonly command: string }[];
-    /** Of the last run, `pass` or `fail`; null: there was none yet. */
+    /** The result of the last run, `pass` or `fail`, or null before the first run. */
     readonly result: string | null;
-    /** Which command has failed, and how. */
+    /** The command that failed, and how. */
     readonly failure: string | null;
   } | null;
 };
@@ -365,7 +397,7 @@ export type ClusterStatus = {
     readonly id: string;
     readonly state: string;
     readonly members: readonly string[];
-    /** Every address the ring runs on. */
+    /** All ring addresses. */
     readonly addresses: readonly string[];
     /** Each link to each other node, as this node sees it. */
     readonly links: readonly LinkRecord[];
@@ -377,23 +409,26 @@ export type ClusterStatus = {
     readonly needed: number;
     readonly flags: readonly string[];
     readonly waitingFor: readonly string[];
-    /** Members with another corosync.conf, and the sections in which it differs. */
+    /** Members with a different corosync.conf, and the sections that differ. */
     readonly strangers: readonly { readonly node: string; readonly sections: readonly string[] }[];
-    /** Votes of a quorum device, and whether they are counted here; null: there is none. */
+    /** The quorum device's votes and whether this node counts them, or null if there is no device. */
     readonly device: { readonly votes: number; readonly counted: boolean } | null;
   };
-  /** Nodes that are gone, since when; those alone that the daemon has seen go. Absent: an older daemon. */
+  /** The nodes that this daemon has seen leave, and when. Older daemons omit this field. */
   readonly lost?: readonly { readonly node: string; readonly sinceMs: number }[];
-  /** When quorum was last gained or lost; else when the daemon started. Absent, here and below: an older daemon. */
+  /**
+   * The time at which quorum was last gained or lost, or else the daemon's start time. Older daemons omit this and
+   * the following optional fields.
+   */
   readonly quorumSinceMs?: number;
   /** Members that cannot write their state. */
   readonly disks?: readonly DiskTroubleRecord[];
   readonly resourceWarnings?: readonly ResourceWarningRecord[];
   readonly failingResources?: readonly FailingResourceRecord[];
   readonly alertFailures?: readonly AlertFailureRecord[];
-  /** `idle`, `scheduling`, `transition`, `joining`, `waiting`. */
+  /** The controller's state: `idle`, `scheduling`, `transition`, `joining` or `waiting`. */
   readonly controller: string;
-  /** Sentences an operator must see: plain datagrams, fencing disabled, a fence that keeps failing. */
+  /** Warnings that an operator must see, such as unencrypted traffic, disabled fencing or repeated fencing failures. */
   readonly warnings: readonly string[];
   readonly counters: Readonly<Record<string, number>>;
 };

@@ -1,13 +1,13 @@
-/** Where a cluster's socket is: one root, or one path, chooses the cluster. */
+/** Locates a cluster's socket from a root directory or an explicit path. */
 import { join } from 'node:path';
 
 export type SocketChoice = {
-  /** What the command line said (`crm --root DIR`); wins over the environment. */
+  /** The value from the command line (`crm --root DIR`), which overrides the environment. */
   readonly root?: string | undefined;
   readonly socket?: string | undefined;
 };
 
-/** The daemon's socket: command line first, then HOLDFAST_SOCKET, then HOLDFAST_ROOT, then `/`. */
+/** Returns the daemon's socket path from the command line, HOLDFAST_SOCKET, HOLDFAST_ROOT or `/`, in that order. */
 export function socketPath(
   environment: Readonly<Record<string, string | undefined>>,
   choice: SocketChoice = {},
@@ -24,7 +24,7 @@ function socketUnder(root: string): string {
   return join(root, 'run/holdfast/holdfast.sock');
 }
 
-/** Beside the daemon's own socket: the one of a user, by his id, and the one that only reads. */
+/** Returns the path of a user's socket (by UID) or of the read-only socket, both next to the daemon's main socket. */
 export function socketPathFor(path: string, who: number | 'read'): string {
   return `${path.replace(/\.sock$/, '')}-${who}.sock`;
 }

@@ -1,6 +1,6 @@
 import type { MethodName } from './schemas.ts';
 
-/** Methods that change nothing: the only ones the read-only socket answers. */
+/** Methods that change nothing. The read-only socket serves only these. */
 export const READING_METHODS: ReadonlySet<MethodName> = new Set<MethodName>([
   'attribute.query',
   'cib.history',

@@ -1,8 +1,8 @@
-/** What the schemas are put together from. */
+/** Building blocks for the RPC schemas. */
 
 export type RpcSchema = Readonly<Record<string, unknown>>;
 
-/** No text in a request is longer than this, except the CIB itself, which the message limit bounds. */
+/** Maximum length of any text in a request except the CIB, which is bounded by the message size limit. */
 export const RPC_TEXT_MAX = 65_536;
 
 const text: RpcSchema = { type: 'string' };
@@ -10,14 +10,14 @@ const text: RpcSchema = { type: 'string' };
 export const RPC_SCHEMA = {
   text,
   word: { type: 'string', minLength: 1, maxLength: RPC_TEXT_MAX },
-  /** XML: the limit of a message is its limit. */
+  /** An XML document, bounded only by the message size limit. */
   document: { type: 'string', minLength: 1 },
   texts: { type: 'array', items: text },
   count: { type: 'number', minimum: 0 },
   flag: { type: 'boolean' },
 } as const satisfies Readonly<Record<string, RpcSchema>>;
 
-/** An object of exactly these fields; those named in `optional` may be missing. */
+/** Returns the schema of an object with exactly these fields. Those in `optional` may be missing. */
 export function rpcRecordSchema(
   fields: Readonly<Record<string, RpcSchema>>,
   optional: readonly string[] = [],

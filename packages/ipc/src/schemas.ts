@@ -18,23 +18,23 @@ export type MethodName = keyof Methods;
 const { text, word, document, texts, count, flag } = RPC_SCHEMA;
 const { fenceRecord, fencingStatus, fenceRace, clusterStatus } = RPC_STATUS_SCHEMAS;
 
-/** More votes than any cluster has; a slip of the finger beyond it would block for ever. */
+/** More votes than any cluster has. A larger value is a typo that would block quorum forever. */
 const VOTES_MAX = 1_000_000;
 
-/** A day: what takes longer to count is a slip of the finger. */
+/** One day. A longer dampening delay is assumed to be a typo. */
 const DELAY_MS_MAX = 86_400_000;
 
-/** A week: nobody waits longer to see whether a change was good. */
+/** One week, the longest time that a change may await confirmation. */
 const CONFIRM_MS_MAX = 7 * DELAY_MS_MAX;
 
 const nothing = record({});
-/** Null: it is removed. */
+/** A value, or null to remove it. */
 const value = orNull({ type: 'string', maxLength: TEXT_MAX });
 const lifetime = oneOf('forever', 'reboot');
 const outcome = record({ outcome: text });
 const receipt = record({ version: word, storedOn: texts, durable: flag, warnings: texts });
 
-/** With what may be said about a change (`RpcChangeNote`). */
+/** Returns the schema of a change request, including the `RpcChangeNote` fields. */
 function changeOf(fields: Readonly<Record<string, Schema>>): Schema {
   const confirmWithinMs = { type: 'integer', minimum: 1, maximum: CONFIRM_MS_MAX };
   const note = { words: text, confirmWithinMs };

@@ -1,4 +1,4 @@
-/** The daemon's side of the socket: many clients, each with its own limits, none able to hurt another. */
+/** The daemon's side of the socket. Each client has its own limits, so that none can disrupt another. */
 import { chmod } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
@@ -25,15 +25,15 @@ import { freeSocketPath } from './socket-file.ts';
 import { unversionedResult } from './unversioned-results.ts';
 import { readRpcRequest, type RpcRequest, writeRpcResponse } from './wire.ts';
 
-/** Requests of one client that wait for their answer at once. */
+/** Maximum number of pending requests per client. */
 const PENDING_MAX = 64;
-/** Bytes answered but not read yet; a client that lets more pile up is closed. */
+/** Maximum size of a client's unread responses in bytes. A client that exceeds it is disconnected. */
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Through which socket a request came: what an answer may show, and what is done, depends on it. */
+/** Identifies the socket on which a request arrived, which determines what the caller may see and do. */
 export type Caller = {
   readonly readOnly: boolean;
-  /** Whose socket it is, where access rules say what he may do. */
+  /** The owner of the socket, if ACLs determine the user's permissions. */
   readonly user?: { readonly name: string; readonly groups: readonly string[] } | undefined;
 };
 
@@ -46,15 +46,15 @@ export type Handler = <Name extends MethodName>(
 export type ServeOptions = SocketOwner & {
   readonly path: string;
   readonly handler: Handler;
-  /** Who comes through it; default: root. */
+  /** The identity of this socket's callers; root by default. */
   readonly caller?: Caller;
-  /** What all its clients may take together. */
+  /** The limits for all its clients together. */
   readonly limits?: RpcServerLimits;
 };
 
 export type Server = { close(): Promise<void> };
 
-/** Opens the socket (mode 0600). Rejects with an `IpcError` where the path is not ours to take. */
+/** Opens the socket (mode 0600). Rejects with an `IpcError` if the path is already in use. */
 export async function serve(options: ServeOptions): Promise<Server> {
   const { path, handler, caller = { readOnly: false }, limits = RPC_SERVER_LIMITS } = options;
   await freeSocketPath(path);
@@ -62,7 +62,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
     dismiss(socket, `the connection was closed: ${why}`);
   });
   const server = createServer((socket) => {
-    // A client that vanishes is no fault of ours; 'close' follows.
+    // A client that disconnects abruptly is not an error; 'close' follows.
     socket.on('error', () => undefined);
     const client = clients.admit(socket, newRpcLineFraming());
     if (client === undefined)
@@ -75,7 +75,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
   return { close: () => closeServer(server, clients.sockets) };
 }
 
-/** Tells a client why, and closes; what it still sends is not read. */
+/** Sends the reason to the client and closes the connection, ignoring any further input. */
 function dismiss(socket: Socket, message: string): void {
   if (socket.destroyed) return;
   socket.removeAllListeners('data');
@@ -125,7 +125,7 @@ function serveClient(
   });
 }
 
-/** Why a caller who may only look is not served; undefined: he is. */
+/** Returns the error if a read-only caller may not use the method, or undefined if it may. */
 export function readOnlyRefusal(method: MethodName, { readOnly }: Caller): RpcFault | undefined {
   if (!readOnly || READING_METHODS.has(method)) return undefined;
   const message = `Permission denied: you have read-only access to this cluster, and ${method} requires root.`;

@@ -1,15 +1,15 @@
-/** The socket's file: a stale one is removed, one that another daemon uses never is. */
+/** Removes a stale socket file, but never one that another daemon is using. */
 import { randomUUID } from 'node:crypto';
 import { link, lstat, rename, unlink } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { IpcError } from './faults.ts';
 
-/** Nobody takes longer than this to accept on a local socket unless he is frozen: then he is alive. */
+/** Only a frozen process takes longer than this to accept on a local socket, and it counts as alive. */
 const PROBE_MS_MAX = 1000;
 
 /**
- * Frees `path` for a new socket. What lies there is first moved aside, then asked once more, so that
- * two daemons that start together cannot take the path from each other.
+ * Frees `path` for a new socket. An existing socket is moved aside and then probed again, so that two daemons
+ * starting at the same time cannot take the path from each other.
  */
 export async function freeSocketPath(path: string): Promise<void> {
   const found = await kindOf(path);

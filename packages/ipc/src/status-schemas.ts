@@ -1,4 +1,4 @@
-/** The schemas of what the daemon tells of the cluster around its configuration. */
+/** The schemas of the daemon's cluster and fencing status results. */
 import {
   RPC_SCHEMA,
   rpcListSchema as list,

@@ -1,4 +1,4 @@
-/** One caller at the tools' socket: its call as it comes in, and what can be asked of it meanwhile. */
+/** Serves one caller on the tool socket: receives its call, and sends it requests while the call runs. */
 import type { Socket } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -26,29 +26,29 @@ export type ToolSocketAnswer = {
   };
 };
 
-/** Files are opened by the caller, with its own rights; a fault is the system's sentence. */
+/** A connected caller. It opens files itself, with its own permissions; errors are the system's messages. */
 export type ToolSocketClient = {
   readonly call: ToolSocketCall;
-  /** Aborted when the caller is gone. */
+  /** Aborted when the caller disconnects. */
   readonly gone: AbortSignal;
   readonly readFile: (path: string) => Promise<Result<Uint8Array, string>>;
   readonly writeFile: (
     path: string,
     content: string | Uint8Array,
-    /** Only the owner may read it; its folder is made where it is missing. */
+    /** If set, only the owner may read the file, and its directory is created if missing. */
     isSecret?: boolean,
   ) => Promise<Result<undefined, string>>;
-  /** One that is not there is gone already. */
+  /** Removes a file. A missing file is not an error. */
   readonly removeFile: (path: string) => Promise<Result<undefined, string>>;
   readonly readInput: () => Promise<Uint8Array>;
 };
 
 type Reply = Result<Uint8Array, string>;
 
-/** Arguments and variables of one call; the kernel's own limit for a program is near. */
+/** Maximum number of arguments and environment variables in one call, close to the kernel's own limit for a program. */
 const FIELDS_MAX = 4096;
 
-/** `onCall` is called once, when the call is complete. */
+/** Reads a call from the socket, and invokes `onCall` once when it is complete. */
 export function serveToolSocketClient(
   socket: Socket,
   onCall: (client: ToolSocketClient) => void,
@@ -123,7 +123,7 @@ function readCall(fields: readonly ToolSocketMessage[]): ToolSocketCall {
   };
 }
 
-/** Everything that the caller prints, and its exit code, in one packet. */
+/** Encodes the caller's output and exit code as one packet. */
 export function writeToolSocketAnswer({ code, stdout, stderr, repeat }: ToolSocketAnswer): Buffer {
   const parts: Buffer[] = [];
   if (stdout !== '') parts.push(toolSocketMessage('O', stdout));

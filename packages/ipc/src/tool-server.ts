@@ -1,4 +1,4 @@
-/** The socket of the commands that agents call. Callers wait for their turn; none is sent away. */
+/** The socket for the commands that agents call. Callers are queued instead of being rejected. */
 import { chmod } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import {
@@ -18,15 +18,17 @@ import {
 } from './tool-client.ts';
 import { RpcTurns } from './turns.ts';
 
-/** Calls that are worked on at once. */
+/** Maximum number of calls that are processed concurrently. */
 const CALLS_MAX = 64;
-/** Connections, with those that wait; further ones are refused, and the caller says so. */
+/**
+ * Maximum number of connections, including queued ones. Further connections are refused, and the caller reports that.
+ */
 const CLIENTS_MAX = 4096;
 
 export type ToolSocketHandler = (
   client: ToolSocketClient,
   caller: Caller & {
-    /** For work that takes long, and is mostly waiting: others have this call's turn meanwhile. */
+    /** Releases this call's slot to other calls while it awaits `work`. Use it for long waits. */
     readonly rest: <Value>(work: Promise<Value>) => Promise<Value>;
   },
 ) => Promise<ToolSocketAnswer>;
@@ -34,11 +36,11 @@ export type ToolSocketHandler = (
 export type ServeToolSocketOptions = SocketOwner & {
   readonly path: string;
   readonly handler: ToolSocketHandler;
-  /** Who comes through it; default: root. */
+  /** The identity of this socket's callers; root by default. */
   readonly caller?: Caller;
 };
 
-/** Opens the socket (mode 0600). Rejects with an `IpcError` where the path is not ours to take. */
+/** Opens the socket (mode 0600). Rejects with an `IpcError` if the path is already in use. */
 export async function serveToolSocket(options: ServeToolSocketOptions): Promise<Server> {
   const { path, handler, caller: who = { readOnly: false } } = options;
   await freeSocketPath(path);

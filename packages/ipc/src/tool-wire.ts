@@ -1,22 +1,24 @@
 /**
- * What goes over the tools' socket: a letter, a length in four bytes, and so many bytes. The client is a
- * script without a parser for anything else.
+ * The tool socket's wire format: a type letter, a four-byte length, and the payload. It is this simple because the
+ * client is a script without a parser.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 
-/** A file that a tool reads or writes is the longest of them. */
+/** Maximum message size. The largest messages are files that a tool reads or writes. */
 const TOOL_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 const HEAD_BYTES = 5;
 
 /**
- * From the client: the call's `P`rogram, `A`rguments, `E`nvironment (`NAME=value`), `U`ser id, `V`ersion, and `G`o;
- * then for each request `D`ata or `F`ault.
- * From the daemon: `R`ead a file, read `I`nput, `W`rite a file (its name before the first NUL) or
- * a `S`ecret one, `U`nlink one, `L`oop (`seconds NUL d NUL file`); at the end text for `O`utput and `E`rrors, and e`X`it with a code.
+ * The client sends the call as `P` (program), `A` (argument), `E` (environment, `NAME=value`), `U` (UID), `V`
+ * (version) and `G` (go). It then responds to each request with `D` (data) or `F` (failure).
  *
- * The daemon ignores unknown messages in a call. A client that sends `V` ignores unknown lower-case
- * messages and responds to unknown upper-case ones with `F`. The 0.2.0 client sends no `V` and takes
- * any unknown message for the exit code, so it must receive only the messages listed above.
+ * The daemon sends the requests `R` (read a file), `I` (read input), `W` (write a file, whose name precedes the first
+ * NUL), `S` (write a secret file), `U` (unlink a file) and `L` (loop, `seconds NUL d NUL file`). It ends with `O`
+ * (output), `E` (error output) and `X` (exit code).
+ *
+ * The daemon ignores unknown messages in a call. A client that sends `V` ignores unknown lowercase messages and
+ * responds to unknown uppercase ones with `F`. The 0.2.0 client sends no `V` and treats any unknown message as the
+ * exit code, so it must receive only the messages listed above.
  */
 export type ToolSocketMessage = { readonly kind: string; readonly bytes: Buffer };
 
@@ -35,7 +37,7 @@ export function newToolSocketFraming(): ToolSocketFraming {
   return { chunks: [], bytes: 0, needed: HEAD_BYTES };
 }
 
-/** Takes what arrived; answers with the messages it completes. */
+/** Consumes a chunk and returns the messages that it completes. */
 export function splitToolSocketMessages(
   state: ToolSocketFraming,
   chunk: Buffer,

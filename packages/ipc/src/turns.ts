@@ -1,4 +1,4 @@
-/** Places for so many at once; who comes later waits, in the order of arrival. */
+/** A counting semaphore. Callers beyond the limit wait in order of arrival. */
 export class RpcTurns {
   readonly #waiting: (() => void)[] = [];
   #free: number;
@@ -23,7 +23,7 @@ export class RpcTurns {
     else next();
   }
 
-  /** Others have the place until `work` is done. */
+  /** Releases the slot until `work` has finished, then acquires one again. */
   async rest<Value>(work: Promise<Value>): Promise<Value> {
     this.leave();
     try {

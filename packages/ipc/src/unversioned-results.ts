@@ -1,9 +1,9 @@
 /**
- * The results for clients that announce no version, as those of 0.1.0 and 0.2.0 do not.
+ * The results for clients that announce no version, such as 0.1.0 and 0.2.0.
  *
- * The 0.1.0 client rejects unknown fields, and both reject unknown enum values. This table lists
- * what both accept, and everything else is withheld or replaced. It is frozen: a new field or enum
- * value needs no entry, and adding one would break those clients.
+ * The 0.1.0 client rejects unknown fields, and both reject unknown enum values. This table lists what both accept;
+ * everything else is withheld or replaced. It is frozen: a new field or enum value needs no entry, and adding one
+ * would break those clients.
  */
 import { reduceToShape, type ResultShape } from './result-shape.ts';
 import type { MethodName } from './schemas.ts';
@@ -24,7 +24,7 @@ const receipt = record('version storedOn durable warnings');
 const decision = record('node why version number atMs summary transition');
 
 const RESULTS: Readonly<Partial<Record<MethodName, ResultShape>>> = {
-  // Methods of both releases, as 0.1.0 knows them.
+  // Methods of both releases, with the results that 0.1.0 knows.
   'cib.query': record('xml version'),
   'cib.replace': receipt,
   'node.attribute': receipt,

@@ -1,14 +1,14 @@
 /**
- * The schemas as functions. The last step of the build (.ci/validators.mjs) writes them as code, so that no
- * command compiles one when it starts. Where that step was left out, or a schema is newer, it is compiled
- * here, when it is first needed. A bundle has the written code alone.
+ * Validator functions for the schemas. The last build step (.ci/validators.mjs) generates them as code, so that no
+ * command has to compile one at startup. If that step was skipped or a schema has changed since, the schema is
+ * compiled here on first use. A bundle contains only the generated code.
  */
 import { createRequire } from 'node:module';
 import type { Ajv, Options, ValidateFunction } from 'ajv';
 import { openSchema } from './result-shape.ts';
 import { type MethodName, RPC_METHOD_SCHEMAS } from './schemas.ts';
 
-/** `answer`: a result as a client reads it, whose daemon may be newer. */
+/** `answer` is a result as read by a client, whose daemon may be newer. */
 export type SchemaUse = 'params' | 'result' | 'answer';
 
 export const VALIDATOR_OPTIONS: Readonly<Record<SchemaUse, Options>> = {

@@ -1,4 +1,4 @@
-/** JSON-RPC 2.0 messages: text to typed message and back. Neither side trusts the other. */
+/** Encodes and decodes JSON-RPC 2.0 messages. Neither side trusts the other. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type FaultCode, isRpcFaultCode, type RpcFault, jsonRpcErrorCode } from './faults.ts';
 
@@ -17,7 +17,10 @@ type WireResponse = {
   readonly outcome: Result<unknown, RpcFault>;
 };
 
-/** `clientVersion` is not a parameter, because daemons reject unknown parameters but no other member. */
+/**
+ * `clientVersion` is a top-level member instead of a parameter, because daemons reject unknown parameters but ignore
+ * unknown members.
+ */
 export function writeRpcRequest({ id, method, params, clientVersion }: RpcRequest): string {
   return `${JSON.stringify({ jsonrpc: '2.0', id, method, params, clientVersion })}\n`;
 }
@@ -32,7 +35,7 @@ export function writeRpcResponse(
   return `${JSON.stringify({ jsonrpc: '2.0', id, error: { code: jsonRpcErrorCode(code), message, data } })}\n`;
 }
 
-/** A request as read from the wire; what it asks for is not checked yet. */
+/** Parses a request. Its method and parameters are not validated yet. */
 export function readRpcRequest(line: string): Result<RpcRequest, string> {
   const document = parse(line);
   if (document === undefined) return fail('the request is not a JSON object');

@@ -6,7 +6,10 @@ import { qdeviceClientDeadline } from '@holdfast/qdevice';
 import { quorumDeadline } from '@holdfast/quorum';
 import type { NodeMachine } from './state.ts';
 
-/** When `stepNode` must be called with a tick, if nothing happens before; undefined: never. */
+/**
+ * Returns the time at which `stepNode` must be called with a tick if no other input arrives first, or undefined if no
+ * timer is pending.
+ */
 export function nodeDeadline(state: NodeMachine): Instant | undefined {
   const { trust } = state;
   if (trust.kind === 'asking') return undefined;

@@ -1,4 +1,7 @@
-/** How well this cluster could fence, for screens: devices, proofs, what failed. Changes nothing. */
+/**
+ * Reads the cluster's fencing readiness for status output: devices, successful checks and failures. Has no side
+ * effects.
+ */
 import type { NodeName } from '@holdfast/base';
 import {
   type ReplicatedFenceFailures,
@@ -9,7 +12,7 @@ import {
 import type { NodeMachine } from './state.ts';
 import { fenceBudgetMs, fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 
-/** One way to fence a node: this device, used from that node; undefined: it was never tried. */
+/** A fencing path: a device, the node that uses it, and the target. `proof` is undefined if the path is untested. */
 export type NodeFencePathReading = {
   readonly target: NodeName;
   readonly device: string;
@@ -19,10 +22,10 @@ export type NodeFencePathReading = {
 
 type FenceTargetReading = {
   readonly node: NodeName;
-  /** Devices level by level; all of a level must succeed. */
+  /** The devices of each fencing level. All devices of a level must succeed. */
   readonly levels: readonly (readonly string[])[];
   readonly attempts: ReplicatedFenceFailures | undefined;
-  /** It is a member again, and something on its way may still switch it off. */
+  /** Whether the node has rejoined while a fencing operation in progress may still power it off. */
   readonly isHeld: boolean;
   readonly budgetMs: number;
 };

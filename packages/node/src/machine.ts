@@ -1,6 +1,7 @@
 /**
- * One whole cluster node as a state machine: quorum, controller, executor and fencer. Routes the effects of
- * each to the others as inputs. The daemon drives it with real devices, the simulator with simulated ones.
+ * A complete cluster node as one state machine, composed of quorum, controller, executor and fencer. The effects of
+ * each component are routed to the others as inputs. The daemon drives it with real devices and the simulator with
+ * simulated ones.
  */
 import { type Instant, nodeName } from '@holdfast/base';
 import { type ControllerEffect, type ControllerInput, stepController } from '@holdfast/controller';
@@ -22,7 +23,7 @@ import { controllerReading, controllerVoting, type NodeMachine } from './state.t
 import { isViewTrusted, onViewChecked } from './view-trust.ts';
 import { readFencingConfig } from '@holdfast/fencing';
 
-/** Takes one input at `now`, and answers with what the world must do, in order. */
+/** Processes one input at time `now` and returns the effects that the driver must perform, in order. */
 export function stepNode(state: NodeMachine, input: NodeInput, now: Instant): NodeEffect[] {
   const effects: NodeEffect[] = [];
   if (input.kind === 'view-checked') {
@@ -34,7 +35,7 @@ export function stepNode(state: NodeMachine, input: NodeInput, now: Instant): No
 }
 
 function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeEffect[]): void {
-  // Before anything that is decided with it.
+  // Expire the quorum device's vote before any decision can rely on it.
   if (hasNodeQdeviceVoteEnded(state, now)) toQdevice(state, { kind: 'tick' }, now, effects);
   switch (input.kind) {
     case 'ring': {
@@ -87,7 +88,10 @@ function take(state: NodeMachine, input: NodeInput, now: Instant, effects: NodeE
   trustAgain(state, now, effects);
 }
 
-/** What was ordered in a view that is void is not begun; the next view decides anew. */
+/**
+ * Refuses pending operations and fencing that were requested in an invalidated view. They are scheduled again in the
+ * next view.
+ */
 function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   toExecutor(state, { kind: 'refuse-waiting' }, now, out);
   for (const target of [...state.fencer.jobs.keys()])
@@ -96,7 +100,7 @@ function refuseWaiting(state: NodeMachine, now: Instant, out: NodeEffect[]): voi
 
 const REFUSED = 'it was requested before this node was frozen';
 
-/** The members have agreed on a view since, and counted its votes: what is due goes on. */
+/** Resumes pending work after the members have agreed on a newer view and counted its votes. */
 function trustAgain(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   const { trust, ringSeq, controller: control } = state;
   if (trust.kind !== 'void' || ringSeq <= trust.upTo) return;
@@ -161,7 +165,7 @@ function fromQuorum(
   }
 }
 
-/** Nodes have come or gone with the votes: known to all from the same place in the stream on. */
+/** Applies the node list of a new quorum configuration. All members do this at the same point in the message order. */
 function takeOver(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   const { config } = state.quorum;
   const names = new Map([...config.names].map(([id, name]) => [id, nodeName(name)]));
@@ -170,7 +174,7 @@ function takeOver(state: NodeMachine, now: Instant, out: NodeEffect[]): void {
   for (const news of replaceNodeQdevice(state, out)) toQdevice(state, news, now, out);
 }
 
-/** Orders about votes are said in the agreed stream: without an agreed view nobody would hear them. */
+/** Handles a request about votes. Such requests are multicast in the agreed order, so they require an agreed view. */
 function askQuorum(
   state: NodeMachine,
   { id, ask }: NodeInput & { kind: 'quorum-ask' },

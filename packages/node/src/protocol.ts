@@ -1,4 +1,4 @@
-/** Everything that goes into a whole node and comes out of it, in the daemon and in the simulator. */
+/** The inputs and effects of a complete node, shared by the daemon and the simulator. */
 import type { AlertEvent } from '@holdfast/alerts';
 import type { CallId, EpochMs, Milliseconds, NodeId, NodeName, Note } from '@holdfast/base';
 import type { Cib, XmlElement } from '@holdfast/cib';
@@ -42,37 +42,37 @@ export type NodeConfig = {
   /** Every configured node. */
   readonly names: ReadonlyMap<NodeId, NodeName>;
   readonly quorum: QuorumConfig;
-  /** The arbitrator that is asked for the device's vote; undefined: there is none. */
+  /** The quorum device's arbitrator, or undefined if none is configured. */
   readonly qdevice?: QdeviceClientConfig | undefined;
-  /** One run of one daemon: never the same twice. */
+  /** A unique identifier for this run of the daemon. */
   readonly incarnation: string;
-  /** For the fencer's random delays. */
+  /** Seed for the fencer's random delays. */
   readonly seed: number;
   /**
-   * The token time: a node that was not run for longer asks the ring whether its view still stands
-   * (`check-view`) before it acts. Undefined: it never does.
+   * The token timeout. A node that was stalled for longer asks the ring whether its view is still valid
+   * (`check-view`) before it acts. If undefined, the check is disabled.
    */
   readonly frozenAfterMs?: Milliseconds | undefined;
   /** How long the report of a timeout waits for the output of the killed agent; default 0. */
   readonly outputWaitMs?: Milliseconds;
-  /** Processors that this node may use. */
+  /** Number of CPU cores available to this node. */
   readonly cores?: number | undefined;
-  /** The time of this node's own armed watchdog; undefined: nobody keeps one. */
+  /** The timeout of this node's armed watchdog, or undefined if it has none. */
   readonly watchdogMs?: Milliseconds | undefined;
-  /** The shared disks that this node watches. */
+  /** The shared disks that this node monitors. */
   readonly sbd?: SbdAnnouncement | undefined;
 };
 
-/** What the disk of this node held when it started. */
+/** The persistent state that this node read from disk at startup. */
 export type NodeDisk = {
   readonly root: XmlElement;
   readonly term: number;
   readonly quorum: QuorumRecord | undefined;
-  /** What the last `persist-fences` wrote; undefined: nothing yet. */
+  /** The text written by the last `persist-fences` effect, or undefined if there was none. */
   readonly fences?: string | undefined;
-  /** What the last daemon here began to do to resources, and did not end. */
+  /** Resource operations that the previous daemon on this node started but did not finish. */
   readonly interrupted?: readonly InterruptedOperation[] | undefined;
-  /** What the last `persist-attributes` wrote, if the host has not been started since. */
+  /** The attributes written by the last `persist-attributes` effect, unless the host has rebooted since. */
   readonly attributes?: RejoinAttributes | undefined;
   /** From the `leave` effect of the previous daemon, if no other daemon has run since. */
   readonly stopped?: StoppedNodes | undefined;
@@ -84,7 +84,10 @@ type QdeviceConnectionInput = Extract<
 >;
 
 export type NodeInput =
-  /** Once, first: the wall clock at `now`; again whenever it has moved by more than a second. */
+  /**
+   * The wall clock time at `now`. Must be the first input, and is sent again whenever the clock shifts by more than a
+   * second.
+   */
   | { readonly kind: 'clock'; readonly wall: EpochMs }
   | { readonly kind: 'ring'; readonly event: RingEvent }
   | { readonly kind: 'exited'; readonly call: CallId; readonly result: OperationResult }
@@ -100,7 +103,7 @@ export type NodeInput =
     }
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined }
   | Extract<ControllerInput, { kind: 'member-message' }>
-  /** The answer to `secret-file`: null, or the system's own words. */
+  /** The result of `secret-file`. `fault` is null on success, otherwise the system's error message. */
   | { readonly kind: 'secret-file-end'; readonly id: string; readonly fault: string | null }
   | {
       readonly kind: 'scheduled';
@@ -110,42 +113,48 @@ export type NodeInput =
       readonly notes: readonly Note[];
     }
   | { readonly kind: 'request'; readonly id: string; readonly request: OperatorRequest }
-  /** An operator's ask about votes; answered as a request is. */
+  /** An operator's request about votes. The response is an `answer` effect, as for `request`. */
   | { readonly kind: 'quorum-ask'; readonly id: string; readonly ask: QuorumAsk }
-  /** From the connection to the arbitrator, and from its heuristics. */
+  /** An event from the arbitrator connection or the heuristics. */
   | { readonly kind: 'qdevice'; readonly input: QdeviceConnectionInput }
-  /** The answer to `reread`; `qdevice`: the arbitrator in that file. */
+  /** The result of `reread`. `qdevice` is the arbitrator configured in that file. */
   | (Extract<QuorumInput, { kind: 'reread' }> & Pick<NodeConfig, 'qdevice'>)
-  /** The answer to `check-view`: rings up to this sequence are over, for this node was frozen in them. */
+  /**
+   * The result of `check-view`. Rings up to this sequence number are invalid, because this node was frozen during
+   * them.
+   */
   | { readonly kind: 'view-checked'; readonly voidUpTo: number }
-  /** The token time is another one now; see `frozenAfterMs`. */
+  /** The token timeout has changed. See `frozenAfterMs`. */
   | { readonly kind: 'token-time'; readonly tokenMs: Milliseconds }
   | { readonly kind: 'tick' };
 
 export type NodeEffect =
   | { readonly kind: 'multicast'; readonly payload: Uint8Array; readonly isSafe: boolean }
-  /** Each is answered by `disk` with its token, in the order they were asked. */
+  /** The driver responds to each of these with a `disk` input that carries its token, in request order. */
   | ReplicatedCibDiskEffect
-  /** Write and flush before anything later in the list is done. */
+  /** Write and flush the record before performing any later effect. */
   | { readonly kind: 'persist-quorum'; readonly record: QuorumRecord }
-  /** For the connection to the arbitrator, and for its heuristics. */
+  /** An effect for the arbitrator connection or the heuristics. */
   | {
       readonly kind: 'qdevice';
       readonly effect: Exclude<QdeviceClientEffect, { kind: 'vote' | 'note' }>;
     }
-  /** For whoever reads corosync.conf. */
+  /** Effects for the component that reads corosync.conf. */
   | Extract<QuorumEffect, { kind: 'reread' | 'take-over' }>
-  /** Write it when there is time, the newest only: what it tells is for people. */
+  /**
+   * Write the fencing history when convenient. Only the newest text needs to be written, because it is purely
+   * informational.
+   */
   | { readonly kind: 'persist-fences'; readonly text: string }
-  /** What an agent reads from a file: write it, or remove it where it is null. */
+  /** Write a secret file for an agent, or remove the file if the value is null. */
   | ({ readonly kind: 'secret-file'; readonly id: string } & AgentSecretFile)
-  /** Keep it as long as the host is up, before anything later in the list is done. */
+  /** Store the attributes until the host reboots. Do this before performing any later effect. */
   | { readonly kind: 'persist-attributes'; readonly attributes: RejoinAttributes }
-  /** The cluster has proof that this node is off: end now, and at `panic` reset the machine. */
+  /** The cluster has confirmed this node as off. Exit immediately, and reset the machine if `reaction` is `panic`. */
   | { readonly kind: 'fenced-alive'; readonly reaction: 'stop' | 'panic' }
-  /** Something that alerts tell of: call their programs, and do not wait for them. */
+  /** Run the alert agents for this event without waiting for them. */
   | { readonly kind: 'alert'; readonly event: AlertEvent }
-  /** `why`: what has happened since the last time. */
+  /** Run the scheduler. `why` describes what has happened since its last run. */
   | {
       readonly kind: 'schedule';
       readonly seq: number;
@@ -159,7 +168,9 @@ export type NodeEffect =
   | { readonly kind: 'run-device'; readonly call: CallId; readonly run: FenceAgentRun }
   | { readonly kind: 'kill-device'; readonly call: CallId }
   | { readonly kind: 'answer'; readonly id: string; readonly answer: OperatorAnswer }
-  /** Ask the ring, which sees for itself whether it was frozen; answer with `view-checked`. */
+  /**
+   * Ask the ring, which detects freezes independently, whether the view is still valid. Respond with `view-checked`.
+   */
   | { readonly kind: 'check-view' }
   | Extract<ControllerEffect, { kind: 'engage-watchdog' | 'leave' | 'member-message' }>
   | Note;

@@ -1,4 +1,7 @@
-/** The client of the arbitrator inside a node: what quorum and server tell each other through it. */
+/**
+ * Connects the quorum device client to the rest of the node, passing information between the quorum state machine and
+ * the arbitrator.
+ */
 import type { Instant } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import {
@@ -13,7 +16,7 @@ import { doesDeviceDecide, type QuorumInput, type QuorumView } from '@holdfast/q
 import type { NodeEffect } from './protocol.ts';
 import type { NodeMachine } from './state.ts';
 
-/** Gives it one input; answers with what quorum is to hear of it. */
+/** Passes one input to the quorum device client and returns the resulting inputs for the quorum state machine. */
 export function stepNodeQdevice(
   { qdevice, controller }: NodeMachine,
   input: QdeviceClientInput,
@@ -31,7 +34,9 @@ export function stepNodeQdevice(
   return heard;
 }
 
-/** True where a vote has ended that still counts: this process was not run in time. */
+/**
+ * Returns true if the device's vote has expired but is still counted, because this process was not scheduled in time.
+ */
 export function hasNodeQdeviceVoteEnded({ qdevice }: NodeMachine, now: Instant): boolean {
   const end = qdevice && qdeviceVoteEnd(qdevice);
   return end !== undefined && end <= now;
@@ -48,7 +53,7 @@ export function hasNodeQdeviceGraceEnded({ qdevice, quorum }: NodeMachine, now: 
   );
 }
 
-/** What the server wants to know of a count (T7.21). */
+/** Returns the quorum state to report to the arbitrator after a vote count (T7.21). */
 export function nodeQdeviceQuorum(
   { config, quorum }: NodeMachine,
   view: QuorumView,
@@ -61,7 +66,7 @@ export function nodeQdeviceQuorum(
   return { kind: 'quorum', isQuorate: view.quorate, nodes };
 }
 
-/** A reload has brought, changed or removed the arbitrator; answers with what its client is to hear. */
+/** Applies a reload that added, changed or removed the arbitrator. Returns the inputs for the quorum device client. */
 export function replaceNodeQdevice(
   state: NodeMachine,
   out: NodeEffect[],
@@ -76,7 +81,7 @@ export function replaceNodeQdevice(
   return [{ kind: 'membership', ringSeq: quorum.ringSeq, members }];
 }
 
-/** How this node stands with its arbitrator, for screens; undefined: there is none. */
+/** Returns the state of this node's arbitrator connection for status output, or undefined if there is no arbitrator. */
 export function readNodeQdevice({ qdevice }: NodeMachine):
   | {
       readonly isConnected: boolean;

@@ -16,7 +16,7 @@ export function quorumRequestAnswer({
   return { kind: 'fault', fault: { code: 'refused', message: text } };
 }
 
-/** Once for every change of whom wait_for_all waits for. */
+/** Logs the nodes that wait_for_all is waiting for, once each time the list changes. */
 export function noteWaitForAll(
   state: NodeMachine,
   { waitingFor }: QuorumView,

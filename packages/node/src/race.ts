@@ -1,4 +1,4 @@
-/** What a cut of the ring would lead to, for the cluster as it is. */
+/** Predicts the outcome of a network partition for the current cluster state. */
 import type { NodeId, NodeName } from '@holdfast/base';
 import { chooseFenceExecutorAmong, priorityFencingDelayMs } from '@holdfast/controller';
 import { forecastRace, type RaceForecast, readFencingConfig } from '@holdfast/fencing';
@@ -6,7 +6,10 @@ import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import { type QuorumConfig, votesNeeded } from '@holdfast/quorum';
 import type { NodeMachine } from './state.ts';
 
-/** `detectMs`: from a cut to a new membership: token, consensus and a little. */
+/**
+ * Returns the fence race forecast. `detectMs` is the time from the partition to the new membership: the token and
+ * consensus timeouts plus a small margin.
+ */
 export function readNodeFenceRace(
   state: NodeMachine,
   detectMs: number,
@@ -40,7 +43,10 @@ function votesOf(config: QuorumConfig, ids: Iterable<NodeId>): number {
   return [...ids].reduce((sum, id) => sum + (config.votes.get(id) ?? 0), 0);
 }
 
-/** Its votes go to the larger side, and of equal ones to that with the node that breaks the tie. */
+/**
+ * Returns true if `side` would be quorate with an arbitrator. The arbitrator votes for the larger side or, in an even
+ * split, for the side with the tie-breaker node.
+ */
 function isQuorateWithArbitrator(
   config: QuorumConfig,
   { nodes, tieBreaker }: QdeviceClientConfig,
@@ -56,7 +62,9 @@ function isQuorateWithArbitrator(
   return total >= votesNeeded(config, expected, total);
 }
 
-/** Quorate right after the cut, when all were together before. */
+/**
+ * Returns true if `side` would be quorate immediately after a partition, assuming that all nodes were members before.
+ */
 function isQuorate(config: QuorumConfig, side: readonly NodeId[]): boolean {
   const total = votesOf(config, side);
   if (config.twoNode) return total > 0;

@@ -1,4 +1,4 @@
-/** The state of a node, for status output. Changes nothing. */
+/** Reads the state of a node for status output, without side effects. */
 import { formatDuration, milliseconds, type Instant } from '@holdfast/base';
 import { type Cib, clusterOption, type XmlElement } from '@holdfast/cib';
 import {
@@ -18,7 +18,7 @@ import type { NodeMachine } from './state.ts';
 
 export type NodeReading = {
   readonly cib: Cib;
-  /** The document in force: its status section means nothing, `cib` has what is known. */
+  /** The committed CIB document. Its status section is not meaningful; use `cib` for the current status. */
   readonly root: XmlElement;
   readonly quorum: QuorumView;
   /** `waiting`, `joining`, `scheduling`, `transition`, `idle`. */
@@ -40,8 +40,8 @@ export function readNodeMachine(state: NodeMachine): NodeReading {
 }
 
 /**
- * After an answer of the scheduler: the number of the transition that the DC began with it; null: there is nothing
- * that it could do; undefined: the answer was out of date, or this is not the DC.
+ * After a scheduler result, returns the number of the transition that the DC started. Returns null if the DC had
+ * nothing that it could do, and undefined if the result was stale or this node is not the DC.
  */
 export function readNodeTransition({ controller }: NodeMachine): number | null | undefined {
   const { replica, config, view, transitionRunner } = controller;
@@ -51,17 +51,17 @@ export function readNodeTransition({ controller }: NodeMachine): number | null |
   return phase.kind === 'idle' && !isConfigurationNew ? null : undefined;
 }
 
-/** What this node's partition may do; undefined while its members are agreeing on a view. */
+/** Returns the rights of this node's partition, or undefined while its members are agreeing on a view. */
 export function nodePartitionRights({
   controller,
   quorum: quorumState,
   trust,
 }: NodeMachine): WatchdogPartitionRights | undefined {
-  // It was not run for a while, and has not heard yet whether its view still stands.
+  // The node was stalled and does not know yet whether its view is still valid.
   if (trust.kind !== 'sure') return undefined;
   const { view, quorum, store } = controller;
   if (view.kind !== 'agreed') return undefined;
-  // The arbitrator is there: it gives its vote to nobody else before this partition has heard a no.
+  // A reachable arbitrator does not vote for another partition before it has told this one that it lost the vote.
   if (!view.isCounted) return isQuorumAwaitingDevice(quorumState) ? 'allowed' : undefined;
   if (quorum.quorate) return view.authoritative ? 'vouched' : 'allowed';
   return clusterOption(store.configuration, 'no-quorum-policy') === 'ignore' ? 'allowed' : 'lost';
@@ -74,7 +74,7 @@ function activityOf(state: NodeMachine): string {
   switch (deciding.phase.kind) {
     case 'idle': {
       if (deciding.isConfigurationNew) return 'scheduling';
-      // Only the DC walks through a transition; the others see what it has ordered.
+      // Only the DC executes a transition. The other nodes see only the actions that it has requested.
       const isFencing = replica.fences.some((fence) => fence.state === 'pending');
       return underWay.size > 0 || isFencing ? 'transition' : 'idle';
     }
@@ -86,7 +86,7 @@ function activityOf(state: NodeMachine): string {
   }
 }
 
-/** Resources that keep failing and are not tried again yet, one sentence each. */
+/** Returns one message for each repeatedly failing resource whose retries are currently paused. */
 export function readNodeResourceRetries(
   { controller }: NodeMachine,
   now: Instant,
@@ -99,11 +99,11 @@ export function readNodeResourceRetries(
 
 type ShutdownReading = {
   readonly waits: readonly ShutdownWait[];
-  /** When it leaves without the cluster's consent; undefined: it was not asked to leave. */
+  /** Time until the node leaves without the cluster's approval, or undefined if no shutdown was requested. */
   readonly escalatesInMs: number | undefined;
 };
 
-/** What holds up a node that was asked to leave. */
+/** Returns what a requested shutdown of this node is waiting for. */
 export function readNodeShutdown({ controller }: NodeMachine, now: Instant): ShutdownReading {
   const at = shutdownEscalationAt(controller);
   return {
@@ -112,7 +112,7 @@ export function readNodeShutdown({ controller }: NodeMachine, now: Instant): Shu
   };
 }
 
-/** What the fencer on this node is doing, one sentence a target. */
+/** Returns the current activity of this node's fencer, one message per target. */
 export function readNodeFencerActivity(state: NodeMachine, now: Instant): readonly string[] {
   return fencerActivity(state.fencer).map((each) => {
     const wait =

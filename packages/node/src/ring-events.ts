@@ -1,4 +1,4 @@
-/** Events of the ring as inputs of the controller. */
+/** Translates ring events into controller inputs. */
 import type { ControllerInput } from '@holdfast/controller';
 import { quorumInfo } from '@holdfast/quorum';
 import type { RingEvent } from '@holdfast/totem';

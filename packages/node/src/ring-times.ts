@@ -1,4 +1,4 @@
-/** The times of corosync.conf that the controller needs, to know when a lost node has been reset. */
+/** The corosync.conf timeouts that the controller needs to determine when a lost node has been reset. */
 import type { Milliseconds } from '@holdfast/base';
 import type { ControllerInput } from '@holdfast/controller';
 import type { FencingRingTimes } from '@holdfast/fencing';
@@ -8,7 +8,7 @@ export function nodeRingTimes({ frozenAfterMs, quorum: { device } }: NodeConfig)
   return { tokenMs: frozenAfterMs, deviceTimeoutMs: device?.timeoutMs };
 }
 
-/** Takes the new token over; answers with what the controller is to hear. */
+/** Applies a new token timeout and returns the corresponding input for the controller. */
 export function nodeRingTimesAfterReload(
   state: { config: NodeConfig },
   tokenMs: Milliseconds,

@@ -1,4 +1,4 @@
-/** What a whole node consists of: the state of its four machines, and what ties them. */
+/** The state of a complete node: its four state machines and the data that connects them. */
 import type { NodeId } from '@holdfast/base';
 import { controller, type ControllerInput, type ControllerState } from '@holdfast/controller';
 import { executor, type ExecutorState } from '@holdfast/executor';
@@ -21,20 +21,20 @@ import { readFencingConfig } from '@holdfast/fencing';
 export type NodeMachine = ViewTrust & {
   config: NodeConfig;
   readonly quorum: QuorumState;
-  /** Undefined: there is no arbitrator. */
+  /** The quorum device client, or undefined if there is no arbitrator. */
   qdevice: QdeviceClientState | undefined;
-  /** The arbitrator in a file that was read for a reload. */
+  /** The arbitrator configuration from the file that was read for a reload. */
   stagedQdevice: NodeConfig['qdevice'];
   readonly controller: ControllerState;
   readonly executor: ExecutorState;
   readonly fencer: FencerState;
-  /** What was last told about the nodes wait_for_all waits for. */
+  /** The most recently logged list of nodes that wait_for_all is waiting for. */
   lastWaitingFor: string;
   /** The members of the transitional membership that precedes the next ring. */
   stayed: readonly NodeId[];
 };
 
-/** What the controller needs to know of the rules that votes are counted by. */
+/** Returns the voting rules that the controller needs. */
 export function controllerVoting(
   config: QuorumConfig,
 ): Omit<ControllerInput & { kind: 'nodes' }, 'kind' | 'names'> {
@@ -47,7 +47,9 @@ export function controllerVoting(
   };
 }
 
-/** A count as the controller reads it: votes of a device store nothing. */
+/**
+ * Converts a vote count for the controller. The quorum device's votes are excluded because the device stores no data.
+ */
 export function controllerReading(
   state: QuorumState,
   { quorate, totalVotes, device }: QuorumView,

@@ -1,29 +1,31 @@
 /**
- * Whether this node's view still holds. A node that was not run for longer than the token time (a stopped
- * process, a paused machine) may have been removed by the others meanwhile: before it acts on anything, it
- * asks the ring whether its view still stands. If not, operations and fences that were ordered in it are
- * refused, and nothing is begun before the members have agreed on a new view.
+ * Tracks whether this node's view is still valid.
+ *
+ * If a node is stalled for longer than the token timeout (a stopped process or a paused machine), the other nodes may
+ * have removed it from the membership. Before it acts on any input, it therefore asks the ring whether its view is
+ * still valid. If it is not, the operations and fencing requested in that view are refused, and nothing is started
+ * until the members have agreed on a new view.
  */
 import { formatDuration, type Instant, milliseconds, note } from '@holdfast/base';
 import type { NodeEffect, NodeInput } from './protocol.ts';
 
 type Trust =
   | { readonly kind: 'sure' }
-  /** The ring is being asked; what comes in meanwhile waits for the answer. */
+  /** A check with the ring is in progress. Inputs are queued until the result arrives. */
   | { readonly kind: 'asking'; readonly awayMs: number; readonly kept: NodeInput[] }
-  /** Every ring up to this sequence is over; a later one is to be agreed on. */
+  /** All rings up to this sequence number are invalid. The members must agree on a later one. */
   | { readonly kind: 'void'; readonly upTo: number };
 
-/** What this file needs to know of a node. */
+/** The part of the node state that this module uses. */
 export type ViewTrust = {
   trust: Trust;
-  /** When it was last run; undefined: it has just been made. */
+  /** Time of the last step, or undefined before the first step. */
   lastStepAt: Instant | undefined;
-  /** Sequence of the ring it was last told of. */
+  /** Sequence number of the most recent ring reported to this node. */
   ringSeq: number;
 };
 
-/** True where the input may be taken now; false where it is kept until the ring has answered. */
+/** Returns true if the input may be processed now, or false if it was queued until the ring responds. */
 export function isViewTrusted(
   state: ViewTrust & { readonly config: { readonly frozenAfterMs?: number | undefined } },
   input: NodeInput,
@@ -41,7 +43,10 @@ export function isViewTrusted(
   return false;
 }
 
-/** The ring's answer. What was kept may be taken now, in its order; `isVoid`: after refusing what waits. */
+/**
+ * Handles the result of the view check and returns the queued inputs, to be processed in order. If `isVoid` is true,
+ * the caller must first refuse all pending work.
+ */
 export function onViewChecked(
   state: ViewTrust,
   voidUpTo: number,

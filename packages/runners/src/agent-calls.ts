@@ -2,7 +2,10 @@ import type { CallId } from '@holdfast/base';
 import type { PluginHost } from './plugin-host.ts';
 import { type AgentRun, ENDED_AGENT_RUN } from './work.ts';
 
-/** Calls under way. Each end is reported once, and never from inside the call that began it. */
+/**
+ * Tracks agent calls in progress. Each result is reported exactly once, and never synchronously from the call that
+ * started it.
+ */
 export class AgentCalls<End> {
   readonly #host: PluginHost;
   readonly #tell: (call: CallId, end: End) => void;
@@ -14,7 +17,7 @@ export class AgentCalls<End> {
     this.#tell = tell;
   }
 
-  /** `mayBeNew`: its agent may be one of those that are being loaded. Others do not wait for them. */
+  /** Starts a call. `mayBeNew` means that its agent may still be loading. Other calls do not wait for that. */
   start(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun, mayBeNew = false): void {
     this.#running.set(call, undefined);
     const act = (): void => {
@@ -25,7 +28,7 @@ export class AgentCalls<End> {
     else this.#host.whenFirstKnown(act);
   }
 
-  /** With a call that has begun. */
+  /** Continues a call that has already started. */
   goOn(call: CallId, begin: (onEnd: (end: End) => void) => AgentRun): void {
     const running = begin((end) => {
       setImmediate(() => {
@@ -35,7 +38,7 @@ export class AgentCalls<End> {
     this.#running.set(call, running);
   }
 
-  /** Those whose agent has not begun. */
+  /** Returns the calls whose agent has not started yet. */
   waiting(): readonly CallId[] {
     return [...this.#running].flatMap(([call, running]) =>
       running === undefined || running.isWaiting?.() === true ? [call] : [],

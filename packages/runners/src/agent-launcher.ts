@@ -1,6 +1,6 @@
 /**
- * The process that starts agents. The daemon itself would stand still, with all its threads, while the
- * kernel copies the tables of its memory for every new process.
+ * Manages the helper process that spawns agents. If the daemon forked them itself, all of its threads would stall
+ * while the kernel copies its page tables for each new process.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -24,13 +24,16 @@ import { AGENT_RUN_MARK, killProcesses, resetProcessPriority } from './process-t
 type LauncherProgram = {
   readonly interpreter: string;
   readonly options: readonly string[];
-  /** Its name in the folder `libexec`. */
+  /** The file name in the `libexec` directory. */
   readonly file: string;
-  /** Whether it can repeat a run by itself. */
+  /** Whether the program can repeat a run on its own. */
   readonly canRepeat: boolean;
 };
 
-/** The best first: Python starts a process with a third of the work. Without either, the daemon does it itself. */
+/**
+ * The launcher programs in order of preference. Python spawns a process at a third of the cost. If neither is
+ * available, the daemon spawns agents itself.
+ */
 export const AGENT_LAUNCHER_PROGRAMS: readonly LauncherProgram[] = [
   {
     interpreter: '/usr/bin/python3',
@@ -40,9 +43,9 @@ export const AGENT_LAUNCHER_PROGRAMS: readonly LauncherProgram[] = [
   },
   { interpreter: '/usr/bin/perl', options: [], file: 'agent-launcher', canRepeat: false },
 ];
-/** So often the program says that it still repeats what it was told to, if anything. */
+/** Interval between liveness checks of the launcher while it is repeating runs. */
 const ALIVE_EVERY_MS = 10_000;
-/** The number of no run. */
+/** A run number that refers to no run. */
 const NO_RUN = 0;
 
 type LaunchedEnvironment = Readonly<Record<string, string | undefined>>;
@@ -50,34 +53,37 @@ type LaunchedEnvironment = Readonly<Record<string, string | undefined>>;
 export type LaunchedAgent = {
   readonly path: string;
   readonly args: readonly string[];
-  /** What many agents have in common; its text is made once for each such object. */
+  /** Environment variables shared by many agents. They are serialized only once per object. */
   readonly commonEnv?: LaunchedEnvironment | undefined;
   readonly env: LaunchedEnvironment;
   readonly directory: string;
-  /** Undefined: the daemon's own. */
+  /** The user to run as, or undefined for the daemon's own user. */
   readonly user: { readonly uid: number; readonly gid: number } | undefined;
 };
 
-/** How an agent is repeated. */
+/** The settings for a repeated agent run. */
 export type LaunchedRepetition = {
   readonly intervalMs: number;
-  /** A run that takes longer is told of. */
+  /** A run that takes longer than this is reported. */
   readonly longRunMs: number;
-  /** An exit code that is no news. */
+  /** The expected exit code, which is not reported. */
   readonly code: number;
 };
 
 type Run = {
-  /** Undefined: the launcher has ended before the agent. */
+  /** Called with the result, or with undefined if the launcher exited before the agent. */
   readonly onEnd: (end: LaunchedAgentEnd | undefined) => void;
-  /** Undefined: it is not repeated. */
+  /** Undefined if the run is not repeated. */
   onRepeatEnd?: ((end: LaunchedRepeatEnd) => void) | undefined;
   readonly onProcess: ((pid: number | undefined) => void)[];
 };
 
 type Process = ChildProcessByStdio<Writable, Readable, null>;
 
-/** A launcher is found by its daemon's agents: all their marks begin with the same UUID. */
+/**
+ * Returns the launcher's mark. It can be derived from the mark of any agent, because all marks of one daemon start
+ * with the same UUID.
+ */
 export function agentLauncherMark(mark: string): string {
   return `${mark.slice(0, '00000000-0000-0000-0000-000000000000'.length)}-launcher`;
 }
@@ -97,10 +103,10 @@ export class AgentLauncher {
   #isTooOldToRepeat = false;
   #isAnswering = true;
   #aliveTimer: NodeJS.Timeout | undefined;
-  /** Those that may work, the one in use first. */
+  /** The launcher programs that may work, with the one in use first. */
   #programs: readonly LauncherProgram[];
 
-  /** `mark`: of any agent of this daemon. */
+  /** `mark` is the mark of any agent of this daemon. */
   constructor(
     mark: string,
     log: (note: Note) => void,
@@ -121,14 +127,14 @@ export class AgentLauncher {
     return this.#programs[0]?.canRepeat === true && !this.#isTooOldToRepeat;
   }
 
-  /** The number of the run, for `processOf`. */
+  /** Starts an agent and returns the run number, for use with `processOf`. */
   start(agent: LaunchedAgent, onEnd: Run['onEnd']): number {
     return this.#send('S', this.#wordsOf(agent), { onEnd, onProcess: [] });
   }
 
   /**
-   * Runs it again and again, for the first time after an interval. `onRepeatEnd` comes once; where it runs
-   * then, `onEnd` follows. That comes alone, and with nothing, where the program has ended or hangs.
+   * Runs an agent periodically, starting after one interval. `onRepeatEnd` is called once. If the agent is running at
+   * that time, `onEnd` follows. If the launcher exits or hangs, only `onEnd` is called, with undefined.
    */
   repeat(
     agent: LaunchedAgent,
@@ -143,7 +149,7 @@ export class AgentLauncher {
     return run;
   }
 
-  /** `onRepeatEnd` follows, if it has not come. */
+  /** Stops a repetition. `onRepeatEnd` follows unless it has already been called. */
   endRepeat(run: number): void {
     this.#process?.stdin.write(launcherRequest('H', run, ''));
   }
@@ -164,7 +170,10 @@ export class AgentLauncher {
     return [...words, ...this.#environmentOf(agent)];
   }
 
-  /** What a program that does not answer was to repeat is run as if it had ended: that shows what is wrong. */
+  /**
+   * Checks that the launcher is responsive. If it is not, its repeated runs are handled as if it had exited, so that
+   * running them again reveals the problem.
+   */
   #askWhetherAlive(): void {
     const repeated = [...this.#runs].filter(([, { onRepeatEnd }]) => onRepeatEnd !== undefined);
     const hasAnswered = this.#isAnswering;
@@ -182,7 +191,7 @@ export class AgentLauncher {
     }
   }
 
-  /** Of a name that comes twice the last value counts. */
+  /** Returns the environment entries. If a name occurs twice, the last value wins. */
   #environmentOf({ commonEnv, env }: LaunchedAgent): readonly string[] {
     if (commonEnv === undefined) return launcherEnvironmentWords(env);
     if (this.#common?.env !== commonEnv)
@@ -191,7 +200,7 @@ export class AgentLauncher {
     return [...(text === '' ? [] : [text]), ...launcherEnvironmentWords(env)];
   }
 
-  /** Undefined: it has ended. */
+  /** Returns the PID of a run, or undefined if it has exited. */
   processOf(run: number): Promise<number | undefined> {
     return new Promise((resolve) => {
       const found = this.#runs.get(run);
@@ -204,7 +213,7 @@ export class AgentLauncher {
     });
   }
 
-  /** Nobody is told of what still runs: it is killed. */
+  /** Shuts down the launcher. Running agents are killed without reporting their results. */
   close(): void {
     const process = this.#process;
     const isBusy = this.#runs.size > 0;
@@ -218,7 +227,7 @@ export class AgentLauncher {
     if (isBusy && process.pid !== undefined)
       killProcesses({ marks: new Set([this.#mark]), roots: [process.pid] });
     process.stdin.end();
-    // Who is killing an agent goes on, and finds by its mark what has left the launcher's family.
+    // Let pending kills continue. They use the mark to find processes that are no longer descendants of the launcher.
     for (const tell of waiting) tell(undefined);
   }
 
@@ -229,7 +238,7 @@ export class AgentLauncher {
     const path = join(installedFolder('libexec'), file);
     const started: Process = spawn(interpreter, [...options, path], {
       cwd: '/',
-      // Perl complains of a locale that the host does not have.
+      // Pass no other variables, because Perl warns about a locale that the host does not have.
       env: { [AGENT_RUN_MARK]: this.#mark },
       stdio: ['pipe', 'pipe', 'ignore'],
       detached: true,
@@ -248,7 +257,10 @@ export class AgentLauncher {
     return started;
   }
 
-  /** Somebody has ended it. The next agent gets a new one, unless this one was never of use. */
+  /**
+   * Handles an unexpected exit of the launcher. The next agent starts a new one, unless this program never ran an
+   * agent successfully.
+   */
   #onLauncherExit(process: Process): void {
     if (this.#process !== process) return;
     this.#process = undefined;
@@ -300,7 +312,7 @@ export class AgentLauncher {
       tell(pid === 0 ? undefined : pid);
       return;
     }
-    // A program of an older release takes the order to repeat for this question.
+    // A launcher from an older release interprets the repeat request as a PID query.
     this.#isTooOldToRepeat = true;
     this.#onRepeatEnd(id, run, { dueInMs: 0 });
   }
@@ -311,7 +323,7 @@ export class AgentLauncher {
   }
 }
 
-/** This program does not end while an agent runs; for an idle launcher it may. */
+/** Keeps this process alive while an agent is running. An idle launcher does not prevent it from exiting. */
 function hold(process: Process): void {
   process.ref();
   for (const stream of [process.stdin, process.stdout]) if (stream instanceof Socket) stream.ref();

@@ -1,6 +1,6 @@
 /**
- * How found agents import: `@holdfast/agent` where nobody has installed it beside them is this installation's
- * own, and the files of a changed agent are read again with it.
+ * Module resolution for discovered agents. `@holdfast/agent` resolves to this installation's copy unless it is
+ * installed next to the agent. When an agent changes, the files that it imports are reloaded with it.
  */
 import * as nodeModule from 'node:module';
 import { installedAgentLibrary } from '@holdfast/base/installation';
@@ -16,10 +16,13 @@ type Resolve = (
   next: (specifier: string, context: ResolveContext) => Resolved,
 ) => Resolved;
 
-/** Since Node 22.15; the older way runs a thread of its own, which knows nothing of this file. */
+/**
+ * `registerHooks` is available since Node 22.15. The older API runs hooks on a separate thread, which has no access
+ * to this module.
+ */
 type WithHooks = { readonly registerHooks?: (hooks: { readonly resolve: Resolve }) => void };
 
-/** The version of an agent's own file stands behind its address: its other files get the same. */
+/** Copies the version query string from an agent's module URL to its relative imports. */
 function withVersion(found: Resolved, specifier: string, context: ResolveContext): Resolved {
   const version = /\?.*$/.exec(context.parentURL ?? '')?.[0];
   const isOwn = specifier.startsWith('.') && context.conditions.includes('import');

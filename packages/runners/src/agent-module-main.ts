@@ -1,6 +1,6 @@
 /**
- * Runs an agent's module as an OCF executable: `agent-module-main.js FILE ACTION`. So every action begins with
- * nothing in memory, as in a daemon that was started anew.
+ * Runs an agent module as an OCF executable: `agent-module-main.js FILE ACTION`. Every action thus starts with no
+ * in-memory state, as after a daemon restart.
  */
 import { pathToFileURL } from 'node:url';
 import { type Agent, OCF } from '@holdfast/agent';
@@ -21,7 +21,7 @@ if (agent === undefined) {
   );
   process.exitCode = OCF.error;
 } else if (agent.definitionFaults?.length) {
-  // A daemon does not run it either.
+  // The daemon would also refuse to run this agent.
   for (const fault of agent.definitionFaults) process.stderr.write(`ocf-exit-reason:${fault}\n`);
   process.exitCode = OCF.notConfigured;
 } else process.exitCode = await runAgent(agent);

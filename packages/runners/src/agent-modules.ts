@@ -1,4 +1,4 @@
-/** Agents that did not come with this installation: in `/etc/holdfast/agents`, and in installed npm packages. */
+/** Finds third-party agents in `/etc/holdfast/agents` and in installed npm packages. */
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
@@ -7,11 +7,11 @@ import { isTypeScriptFile, nodeRunsTypeScript } from './typescript-hooks.ts';
 /** A module that exports agents. */
 export type AgentModule = {
   readonly path: string;
-  /** Another text after each change of the file; empty for what came with this installation. */
+  /** A string that changes whenever the file changes. Empty for built-in agents. */
   readonly version: string;
 };
 
-/** What cannot be used as an agent, and a sentence that says why. */
+/** A file that cannot be used as an agent, with the reason. */
 export type BrokenAgentModule = { readonly path: string; readonly reason: string };
 
 export type FoundAgentModules = {
@@ -19,12 +19,15 @@ export type FoundAgentModules = {
   readonly broken: readonly BrokenAgentModule[];
 };
 
-/** Below the node's root. */
+/** Relative to the node's root directory. */
 const AGENTS_FOLDER = 'etc/holdfast/agents';
 const MODULE = /\.(?:js|mjs|ts|mts)$/;
 const DECLARED = `"holdfast": { "agents": ["agent.js"] }`;
 
-/** Where `npm install --global` puts packages: beside the running Node, and where distributions have them. */
+/**
+ * The directories that `npm install --global` uses: next to the running Node binary, and the distributions' standard
+ * locations.
+ */
 const GLOBAL_PACKAGES: readonly string[] = [
   ...new Set([
     join(dirname(dirname(process.execPath)), 'lib/node_modules'),
@@ -60,7 +63,10 @@ function packagesIn(folder: string): readonly string[] {
   });
 }
 
-/** Of packages that npm has installed most have no agents; one that somebody put among agents must. */
+/**
+ * Adds the agents of a package. Most npm packages have none, but a package that was placed in the agents directory
+ * must declare some.
+ */
 function addPackage(found: Finding, folder: string, mustHaveAgents: boolean): void {
   const path = join(folder, 'package.json');
   const text = textOf(path);
@@ -81,7 +87,7 @@ function addPackage(found: Finding, folder: string, mustHaveAgents: boolean): vo
 
 const NOT_DECLARED = `it declares no agents: ${DECLARED} is missing`;
 
-/** Files as the package's author names them; or what is wrong. */
+/** Returns the agent files as declared in package.json, or an error message. */
 function declaredAgents(text: string): readonly string[] | string {
   let manifest: unknown;
   try {
@@ -102,7 +108,7 @@ function memberOf(value: unknown, name: string): unknown {
     : undefined;
 }
 
-/** `isBuilt`: a script of its package makes it. */
+/** Adds one module. `isBuilt` means that its package has a build script that creates it. */
 function addModule({ modules, broken }: Finding, path: string, isBuilt = false): void {
   const stat = statOf(path);
   const hint = isBuilt ? '; run "npm run build" in the package directory to create it' : '';
@@ -137,7 +143,7 @@ function isFolder(path: string): boolean {
   return statOf(path)?.isDirectory() === true;
 }
 
-/** Links may lead in a circle, and file systems may fail. */
+/** Returns undefined on any error, such as a symlink loop or a failing file system. */
 function statOf(path: string): Stats | undefined {
   try {
     return statSync(path);

@@ -1,4 +1,4 @@
-/** Which agents there are, and what they say of themselves. */
+/** Queries for the available agents and their metadata. */
 import { type AgentName, formatAgentName } from '@holdfast/base';
 import type { BrokenAgentModule } from './agent-modules.ts';
 import { listAgents } from './catalogue.ts';
@@ -8,13 +8,16 @@ import type { AgentRunJournal } from './operation-book.ts';
 import type { PluginHost } from './plugin-host.ts';
 import type { AgentRunnerTools } from './work.ts';
 
-/** How long a question about agents waits for the plugins; then it is answered without them. */
+/** How long a query waits for the plugins to load before it is answered without them. */
 const KNOWN_MS_MAX = 5000;
 
 export type AgentQuestions = {
-  /** `ocf:heartbeat:IPaddr2` or `stonith:fence_apc_snmp`; undefined where there is none. */
+  /**
+   * Returns the metadata of an agent such as `ocf:heartbeat:IPaddr2` or `stonith:fence_apc_snmp`, or undefined if
+   * there is none.
+   */
   readonly metadata: (agent: string) => Promise<string | undefined>;
-  /** Files that were to be agents and are none. */
+  /** Returns the agent files that cannot be used. */
   readonly brokenAgents: () => Promise<readonly BrokenAgentModule[]>;
   readonly listAgents: (standard?: string, provider?: string) => Promise<readonly string[]>;
 };
@@ -25,7 +28,10 @@ export type AskAgents = <Answer>(
   question: (mark: string) => Promise<Answer>,
 ) => Promise<Answer>;
 
-/** Questions to agents are on record too: one that hangs is ended with the daemon, or by the next. */
+/**
+ * Journals agent queries like other runs, so that a hung query is killed when this daemon exits or by the next
+ * daemon.
+ */
 export function recordedAgentQuestions(book: AgentRunJournal, life: string): AskAgents {
   let asked = 0;
   return (agent, task, question) => {
@@ -38,7 +44,7 @@ export function recordedAgentQuestions(book: AgentRunJournal, life: string): Ask
   };
 }
 
-/** Each looks first whether somebody has installed, changed or removed an agent. */
+/** Returns the query functions. Each first checks whether an agent has been installed, changed or removed. */
 export function agentQuestions(
   tools: AgentRunnerTools,
   ask: AskAgents,
@@ -60,8 +66,8 @@ export function agentQuestions(
 }
 
 /**
- * Agents of others may come and change while the daemon runs; what came with it does not, nor do executables.
- * True: this one may have come or changed.
+ * Rescans the agent modules if necessary, and returns true if this agent may be new or changed. Third-party modules
+ * can appear or change while the daemon is running. Built-in agents and executables need no rescan.
  */
 export function refreshAgentModules(tools: AgentRunnerTools, agent: AgentName): boolean {
   if (agent.class !== 'ocf' && agent.class !== 'stonith') return false;

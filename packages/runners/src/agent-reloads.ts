@@ -1,4 +1,4 @@
-/** Which parameters of a resource may change while it runs, as its agent says (C1.9.4). */
+/** Determines from an agent's metadata which parameters can change while the resource is running (C1.9.4). */
 import { type AgentName, formatAgentName, redactSecrets } from '@holdfast/base';
 import {
   childElements,
@@ -11,23 +11,23 @@ import {
 import type { Operation, OperationResult } from '@holdfast/executor';
 
 export type AgentReload = {
-  /** The older name is that of agents before OCF 1.1. */
+  /** The agent's reload action. Agents older than OCF 1.1 use `reload`. */
   readonly task: 'reload-agent' | 'reload';
-  /** Parameters whose change needs a restart all the same. */
+  /** Parameters whose change still requires a restart. */
   readonly restartParameters: readonly string[];
 };
 
-/** An operation that is done does not wait longer for what its agent says of itself. */
+/** Maximum time that a completed operation waits for its agent's metadata. */
 const ANSWER_MS = 2000;
 
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
-/** After these the history tells what the resource runs with (C1.9.1). */
+/** Operations after which the history records the parameters that the resource is running with (C1.9.1). */
 const LEAVES_RUNNING: ReadonlySet<string> = new Set([
   ...['start', 'promote', 'demote', 'migrate_from', ...RELOADS],
 ]);
 
 type Metadata = (agent: string) => Promise<string | undefined>;
-/** Another one after each change of the agent. */
+/** Returns a string that changes whenever the agent changes. */
 type Version = (agent: AgentName) => string;
 type Known = { readonly version: string; readonly reload: Promise<AgentReload | undefined> };
 
@@ -36,7 +36,7 @@ export class AgentReloads {
   readonly #version: Version;
   readonly #asked = new Map<string, Known>();
   readonly #privateNames = new Map<string, readonly string[]>();
-  /** Of those that have answered. */
+  /** The reload action of each agent whose metadata has been read. */
   readonly #tasks = new Map<string, AgentReload['task']>();
 
   constructor(metadata: Metadata, version: Version) {
@@ -44,12 +44,15 @@ export class AgentReloads {
     this.#version = version;
   }
 
-  /** The name by which its agent knows a reload. */
+  /** Returns the action name to pass to the agent, using the agent's own name for a reload. */
   taskOf({ task, agent }: Operation): string {
     return RELOADS.has(task) ? (this.#tasks.get(formatAgentName(agent)) ?? task) : task;
   }
 
-  /** Asks beside the operation, so that this takes none of its time; the result gets the answer. */
+  /**
+   * Fetches the metadata concurrently with the operation, so that it does not use up the operation's time. The
+   * returned function applies the metadata to the result.
+   */
   attend(op: Operation): (result: OperationResult) => Promise<OperationResult> {
     const early = LEAVES_RUNNING.has(op.task) ? this.#read(op.agent) : undefined;
     const isProbe = op.task === 'monitor' && op.intervalMs === 0;
@@ -103,7 +106,10 @@ export class AgentReloads {
   }
 }
 
-/** The message of a finished operation is logged and stored, and may quote a private parameter. */
+/**
+ * Returns true if the result may quote a parameter value. This matters because the message is logged and stored, and
+ * the parameter may be private.
+ */
 function mayQuoteParameters({ parameters }: Operation, result: OperationResult): boolean {
   const text = result.reason + result.output;
   return (
@@ -124,7 +130,7 @@ function inTime<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
   });
 }
 
-/** Undefined: every change needs a restart. */
+/** Parses reload support from the metadata. Returns undefined if every change requires a restart. */
 export function readReload(xml: string): AgentReload | undefined {
   const parsed = parseXml(xml.replace(/<!DOCTYPE[^>]*>/, ''));
   if (!parsed.ok) return undefined;

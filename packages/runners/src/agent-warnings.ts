@@ -1,4 +1,7 @@
-/** The warnings in an agent's result: parsed from an executable's stderr, masked, and bounded. */
+/**
+ * Handles the warnings in an agent's result: parses them from an executable's stderr, masks secrets, and limits their
+ * number and length.
+ */
 import type { OperationWarning } from '@holdfast/executor';
 import { printableLine } from './printable-text.ts';
 
@@ -9,7 +12,10 @@ const WARNINGS_MAX = 8;
 const CODE_MAX = 64;
 const MESSAGE_MAX = 500;
 
-/** Parses the lines `holdfast-warning:CODE:MESSAGE`. A line without a message is its own code. */
+/**
+ * Parses lines of the form `holdfast-warning:CODE:MESSAGE`. If the message is missing, the code is used as the
+ * message.
+ */
 export function parseAgentWarnings(stderr: string): readonly OperationWarning[] {
   if (!stderr.includes(WARNING_PREFIX)) return [];
   return stderr
@@ -21,7 +27,7 @@ export function parseAgentWarnings(stderr: string): readonly OperationWarning[] 
     });
 }
 
-/** `warnings` is unchecked, because a plugin may be plain JavaScript. */
+/** Validates, masks and truncates warnings. `warnings` is untrusted, because a plugin may be plain JavaScript. */
 export function cleanAgentWarnings(
   warnings: unknown,
   mask: (text: string) => string,

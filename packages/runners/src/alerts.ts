@@ -1,4 +1,4 @@
-/** Runs alert programs, not as root where that will do, and kills those that take too long (C7.4, C7.5). */
+/** Runs alert agents, as an unprivileged user if possible, and kills them on timeout (C7.4, C7.5). */
 import { randomUUID } from 'node:crypto';
 import { chownSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -13,10 +13,13 @@ import type { AgentRunnerTools } from './work.ts';
 
 type AlertTools = AgentRunnerTools & { readonly book: AgentRunJournal };
 
-/** How long programs may go on when the daemon ends: it tells of its last stops, and then waits for nobody. */
+/**
+ * How long alert agents may keep running at shutdown. The daemon sends the alerts for its final stops but does not
+ * wait beyond this.
+ */
 const CLOSE_WAIT_MS = 5000;
 
-/** Of what a failed program said. */
+/** Maximum length of the output quoted from a failed alert agent. */
 const WORDS_MAX = 300;
 
 export class AlertProgramRunner {
@@ -29,7 +32,7 @@ export class AlertProgramRunner {
     createAlertLogDirectory(tools.root);
   }
 
-  /** `onEnd` comes once, and never before this returns. */
+  /** Runs an alert agent. `onEnd` is called exactly once, and never before this function returns. */
   readonly call = (call: AlertCall, onEnd: (end: AlertCallEnd) => void): void => {
     if (this.#onIdle !== undefined) return;
     const { book, childOptions, alertFolder } = this.#tools;
@@ -50,7 +53,7 @@ export class AlertProgramRunner {
     this.#running.set(mark, child);
   };
 
-  /** Nothing more is called; what runs may finish, for a moment. */
+  /** Stops accepting calls and gives running alert agents a short time to finish. */
   async close(): Promise<void> {
     const isIdle = new Promise<void>((resolve) => {
       this.#onIdle = resolve;

@@ -1,10 +1,12 @@
-/** What systemd starts by itself when this machine boots: a unit is enabled by a link in such a folder. */
+/**
+ * Finds the units that systemd starts at boot. A unit is enabled by a symlink in a `.wants` or `.requires` directory.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 const FOLDER = '/etc/systemd/system';
 
-/** Sorted, each once; none where there is no systemd. */
+/** Returns the enabled units, sorted and without duplicates. Returns an empty list if there is no systemd. */
 export function unitsAtBoot(folder = FOLDER): readonly string[] {
   const wanted = namesIn(folder).filter((name) => /\.(wants|requires)$/.test(name));
   return [...new Set(wanted.flatMap((name) => namesIn(join(folder, name))))].sort();

@@ -1,4 +1,4 @@
-/** Which agents this node has, and their metadata. */
+/** Lists the agents on this node and reads their metadata. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentName } from '@holdfast/base';
@@ -11,19 +11,19 @@ import { isServiceClass, listServices, serviceMetadata } from './service-catalog
 import { isExecutable } from './services.ts';
 import type { AgentRunnerTools } from './work.ts';
 
-/** How long an agent may think about who it is (C1.9.1). */
+/** Timeout for an agent's metadata action (C1.9.1). */
 const METADATA_MS = 20_000;
 
 export type AgentQuestion = {
   readonly standard: string | undefined;
   readonly provider: string | undefined;
-  /** For the processes that have to be asked. */
+  /** The mark for any processes started by the query. */
   readonly mark: string;
 };
 
 /**
- * Full names, sorted: all of a class and provider, or of every class where none is named. Services of
- * the system are listed only where their class is named: there is no end of them.
+ * Returns the sorted full names of the agents of a class and provider, or of all classes if none is given. System
+ * services are listed only if their class is given, because there are so many of them.
  */
 export async function listAgents(
   tools: AgentRunnerTools,
@@ -51,7 +51,7 @@ export async function listAgents(
   return ofProvider.sort();
 }
 
-/** Metadata XML; undefined where there is no such agent, or it has nothing to say. */
+/** Returns an agent's metadata XML, or undefined if the agent does not exist or provides none. */
 export async function readAgentMetadata(
   tools: AgentRunnerTools,
   agent: string,
@@ -67,7 +67,10 @@ export async function readAgentMetadata(
   return undefined;
 }
 
-/** Not as root where that will do (C1.9.1): who asks is often only thinking about an agent. */
+/**
+ * Reads OCF metadata as an unprivileged user if possible (C1.9.1), because the caller is often only considering
+ * whether to use the agent.
+ */
 async function ocfMetadata(
   tools: AgentRunnerTools,
   provider: string,
@@ -99,7 +102,7 @@ function askOcfAgent(
   });
 }
 
-/** Another text after each change of an executable: what it said of itself may have changed, too. */
+/** Returns a string that changes whenever the agent changes, in which case its metadata may also have changed. */
 export function agentVersion(tools: AgentRunnerTools, { provider, type }: AgentName): string {
   const plugin = tools.host.version(`ocf:${provider}:${type}`);
   if (plugin !== undefined) return plugin;

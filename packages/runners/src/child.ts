@@ -1,4 +1,7 @@
-/** One agent's process: started, read, ended; its end is reported once, when it is really gone. */
+/**
+ * Starts an agent process, collects its output and kills it on request. The result is reported exactly once, after
+ * the process has really exited.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync } from 'node:fs';
 import { decodeTextFile, wallClockNow } from '@holdfast/base';
@@ -10,22 +13,25 @@ import {
   resetProcessPriority,
 } from './process-tree.ts';
 
-/** What is kept of each stream (C1.5.1); the rest is read and dropped. */
+/** Maximum output kept per stream (C1.5.1). The rest is read and discarded. */
 const OUTPUT_MAX = 10 * 1024 * 1024;
 
-/** How long after the end its pipes may stay open: who inherited them is not waited for (C1.5.2). */
+/**
+ * How long the pipes may stay open after the process has exited. Processes that inherited them are not waited for
+ * (C1.5.2).
+ */
 const PIPES_MS = 50;
 
-/** How often to look whether the killed are gone: at first, and at most. */
+/** Initial and maximum interval for polling whether killed processes have exited. */
 const GONE_FIRST_MS = 5;
 const GONE_MAX_MS = 500;
 
-/** What the processes of all agents have in common. */
+/** Options shared by all agent processes. */
 export type AgentRunnerChildOptions = {
-  /** Where they begin; in `/` where that folder is gone. */
+  /** The working directory. `/` is used if it no longer exists. */
   readonly directory: string;
   readonly pipes: OutputPipes;
-  /** Told of a process as soon as there is one. */
+  /** Called as soon as a process has been spawned. */
   readonly onSpawned: (mark: string, pid: number) => void;
 };
 
@@ -35,14 +41,14 @@ export type AgentRunnerCommand = {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly options: AgentRunnerChildOptions;
   readonly mark: string;
-  /** Text for stdin; undefined: /dev/null. */
+  /** Text for stdin, or undefined for /dev/null. */
   readonly stdin?: string;
   /**
-   * It leads a process group (C1.4.2), so that what it sends to its own group does not reach the daemon.
-   * Node makes that a session as well.
+   * Whether the process leads its own process group (C1.4.2), so that signals to its group do not reach the daemon.
+   * Node also makes it a session leader.
    */
   readonly leadsGroup?: boolean;
-  /** Undefined: the daemon's own. */
+  /** The user to run as, or undefined for the daemon's own user. */
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
 };
 
@@ -55,13 +61,13 @@ export type AgentRunnerChildEnd = {
   readonly how:
     | { readonly kind: 'exited'; readonly code: number }
     | { readonly kind: 'signalled'; readonly signal: string }
-    /** Killed by us: it says nothing about the resource. */
+    /** Killed by the daemon. This result implies nothing about the state of the resource. */
     | { readonly kind: 'killed' }
     | { readonly kind: 'not-started'; readonly errno: string };
 };
 
 export type AgentRunnerChild = {
-  /** Ends it and all it has started; `isAlone`: only the agent itself. */
+  /** Kills the agent and all processes that it started, or only the agent itself if `isAlone` is true. */
   readonly kill: (isAlone?: boolean) => void;
 };
 
@@ -95,7 +101,7 @@ function spawnCommand(command: AgentRunnerCommand): Spawned {
   }
 }
 
-/** Without a named pipe, Node's own kind will do. */
+/** Returns the write end of a named pipe, falling back to Node's own pipes. */
 function writeEnd(pipe: OutputPipe | undefined): number | 'pipe' {
   return pipe?.writeEnd ?? 'pipe';
 }
@@ -138,7 +144,7 @@ export function startAgentRunnerChild(
   child.once('exit', (code, signal) => {
     if (isKilled) return;
     if (code === null) {
-      // Somebody else ended it in the middle of its work: what it has started so far is not wanted.
+      // The agent was killed externally in the middle of its work, so kill whatever it has started so far.
       void killAgentProcesses(undefined, mark).then(() => {
         end({ kind: 'signalled', signal: signal ?? 'a signal' });
       });
@@ -148,7 +154,8 @@ export function startAgentRunnerChild(
     void Promise.all([stdout.whenClosed, stderr.whenClosed]).then(() => {
       end(how);
     });
-    // On a busy host this timer may be due before anybody has looked into the pipes: that comes first.
+    // On a busy host, this timer may fire before the pipes have been read. `setImmediate` lets the reads happen
+    // first.
     setTimeout(() => setImmediate(end, how), PIPES_MS);
   });
   const kill = (isAlone = false): void => {
@@ -174,7 +181,7 @@ async function killAgent(child: ChildProcess, mark: string, isAlone: boolean): P
   await ended;
 }
 
-/** Kills operations' processes, and returns when none of them is left. */
+/** Kills the processes of the given operations and resolves when all of them have exited. */
 export async function killAgentProcesses(
   root: number | undefined,
   ...marks: readonly string[]
@@ -195,7 +202,7 @@ type Collected = {
   readonly whenClosed: Promise<void>;
 };
 
-/** XML, such as an agent's metadata, may name another encoding. */
+/** Decodes an agent's output as UTF-8, unless it is XML (such as metadata) that declares another encoding. */
 export function agentOutputText(bytes: Buffer): string {
   const declared = bytes[0] === 0x3c ? decodeTextFile(bytes) : undefined;
   return declared?.ok === true ? declared.value : bytes.toString('utf8');

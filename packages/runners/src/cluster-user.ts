@@ -1,9 +1,12 @@
-/** The user whom Pacemaker's own programs run as, where the host has it: for what need not be root. */
+/**
+ * The `hacluster` user that Pacemaker's own programs run as. If it exists, it is used for work that does not require
+ * root.
+ */
 import { readFileSync } from 'node:fs';
 
 export type ClusterUser = { readonly uid: number; readonly gid: number };
 
-/** Undefined: there is none, or this daemon may not become another user. */
+/** Returns the cluster user, or undefined if it does not exist or this daemon cannot switch users. */
 export function clusterUser(): ClusterUser | undefined {
   if (process.getuid?.() !== 0) return undefined;
   let users = '';

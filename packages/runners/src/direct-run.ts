@@ -1,4 +1,4 @@
-/** A call of an agent that somebody waits for, beside what the cluster has running. */
+/** Runs an agent on behalf of a waiting client, independently of the cluster's own operations. */
 import type { OperationResult } from '@holdfast/executor';
 import type { AgentRun } from './work.ts';
 
@@ -8,7 +8,7 @@ const LATE = {
   reason: 'Resource agent did not exit within specified timeout',
 } as const;
 
-/** `timeoutMs` 0: it may take as long as it likes. */
+/** Runs an agent with a timeout. A `timeoutMs` of 0 means no limit. */
 export function runAgentDirectly(
   timeoutMs: number,
   begin: (onEnd: (result: OperationResult) => void) => AgentRun,

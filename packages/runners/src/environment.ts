@@ -1,19 +1,19 @@
-/** What agents find in their environment (C1.3). */
+/** Builds the environment of agents (C1.3). */
 import { existsSync } from 'node:fs';
 import type { Operation } from '@holdfast/executor';
 import { resourceLogDirectory, resourceLogPath } from './state-folder.ts';
 import type { AgentRunnerEnvironment, AgentRunnerTools } from './work.ts';
 
-/** What the environment says of this node. */
+/** The properties of this node that go into the environment. */
 type Host = Pick<AgentRunnerTools, 'root' | 'stateFolder' | 'toolFolder' | 'hostEnvironment'>;
 
 const SYSTEM_PATHS = '/sbin:/bin:/usr/sbin:/usr/bin';
 /** Pacemaker's `crm_mon` wrapper for agents needs a shell that knows process substitution. */
 const BASH = '/bin/bash';
-/** With a facility, agents' log lines go to syslog; without one, to whoever reads their stderr. */
+/** If a log facility is set, agents log to syslog. Otherwise they log to stderr. */
 const SYSLOG_SOCKET = '/dev/log';
 
-/** Agents and their libraries ask for these to know which cluster manager they serve. */
+/** Agents and their libraries read these variables to identify the cluster manager. */
 const CLUSTER: AgentRunnerEnvironment = {
   HA_cluster_type: 'corosync',
   HA_quorum_type: 'corosync',
@@ -23,29 +23,29 @@ const CLUSTER: AgentRunnerEnvironment = {
   PCMK_service: 'pacemaker-execd',
 };
 
-/** Only for the DC (C1.1.3). */
+/** Parameters that are intended only for the DC (C1.1.3). */
 const NOT_FOR_AGENTS: ReadonlySet<string> = new Set(['CRM_meta_op_target_rc']);
 
 /** Exported under its own name, unlike every other parameter (C1.3.3). */
 const CHECK_LEVEL = 'OCF_CHECK_LEVEL';
 
 /**
- * What this program was started with, but for what tells of one resource. Read once: Node asks the C library
- * for each variable, and for many agents that takes more time than the rest.
+ * Returns this process's environment without the resource-specific `OCF_*` variables. Call it only once: Node queries
+ * the C library for each variable, which with many agents would cost more than all the other work.
  */
 export function readHostEnvironment(): AgentRunnerEnvironment {
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('OCF_'));
   return Object.fromEntries(variables);
 }
 
-/** What every agent's process gets, whatever its class. */
+/** Returns the environment that every agent process gets, regardless of its class. */
 export function agentRunnerEnvironment(tools: Host): AgentRunnerEnvironment {
   const { root, stateFolder, toolFolder, hostEnvironment } = tools;
   const paths = [toolFolder, hostEnvironment['PATH'], SYSTEM_PATHS].filter(Boolean).join(':');
   return {
     ...hostEnvironment,
     ...(toolFolder === undefined ? {} : { HA_SBIN_DIR: toolFolder }),
-    // An agent looks for each command in one folder after the other.
+    // Remove duplicates, because an agent searches the directories one by one for every command.
     PATH: [...new Set(paths.split(':'))].join(':'),
     HA_RSCTMP: stateFolder,
     HOLDFAST_ROOT: root,
@@ -53,15 +53,15 @@ export function agentRunnerEnvironment(tools: Host): AgentRunnerEnvironment {
   };
 }
 
-/** The last one made, and what it was made from. */
+/** Caches the most recently built environment together with its inputs. */
 const commonEnvironments = new WeakMap<
   AgentRunnerEnvironment,
   { readonly hasSyslog: boolean; readonly env: AgentRunnerEnvironment }
 >();
 
 /**
- * For class ocf, without anything that belongs to one resource: enough to ask an agent who it is. The same
- * object every time, as long as the host is the same.
+ * Returns the OCF environment without any resource-specific variables, which is sufficient for a metadata query. The
+ * same object is returned as long as the host settings are unchanged.
  */
 export function ocfScriptBaseEnvironment(tools: Host): AgentRunnerEnvironment {
   const hasSyslog = existsSync(SYSLOG_SOCKET);
@@ -82,7 +82,7 @@ export function ocfScriptBaseEnvironment(tools: Host): AgentRunnerEnvironment {
   return env;
 }
 
-/** What is added to that for one operation. */
+/** Returns the variables that are added to the base environment for one operation. */
 export function ocfOperationEnvironment(op: Operation): AgentRunnerEnvironment {
   const env: AgentRunnerEnvironment = {
     OCF_RESOURCE_INSTANCE: op.resource,
@@ -108,7 +108,10 @@ export function ocfLogFileEnvironment(
   return { HA_LOGFILE: resourceLogPath(tools.root, resource, 'agent') };
 }
 
-/** As configured, with what the cluster always says: the timeout, and the interval of what recurs. */
+/**
+ * Returns the configured parameters plus those that the cluster always passes: the timeout and, for recurring
+ * operations, the interval.
+ */
 export function agentRunnerParameters(op: Operation): Record<string, string> {
   const parameters: Record<string, string> = { CRM_meta_timeout: String(op.timeoutMs) };
   if (op.intervalMs > 0) parameters['CRM_meta_interval'] = String(op.intervalMs);

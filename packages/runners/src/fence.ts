@@ -1,4 +1,4 @@
-/** Fence agents: plugins, and executables that get everything on stdin. */
+/** Runs fence agents, which are either plugins or executables that read all parameters from stdin. */
 import { privateAgentParameters } from '@holdfast/cib';
 import { join } from 'node:path';
 import { milliseconds, redactSecrets } from '@holdfast/base';
@@ -27,16 +27,19 @@ const DONE = 0;
 const FAILED = 1;
 const OFF = 2;
 
-/** An agent that has not begun, for its plugin is not ready, is given a second more, so many times. */
+/**
+ * If an agent has not started because its plugin is not ready, its timeout is extended by `WAIT_MS`, at most
+ * `WAITS_MAX` times.
+ */
 const WAIT_MS = 1000;
 const WAITS_MAX = 20;
 
 type FenceRequest = {
-  /** Whose secrets are given to the agent; none where it is only asked who it is. */
+  /** The device whose secrets are passed to the agent. Absent for a metadata query. */
   readonly device?: string;
   readonly agent: string;
   readonly given: Readonly<Record<string, string>>;
-  /** 0: no limit. */
+  /** The timeout, or 0 for no limit. */
   readonly timeoutMs: number;
   readonly mark: string;
 };
@@ -46,7 +49,10 @@ export function fenceAgentRequest(run: FenceAgentRun, mark: string): FenceReques
   return { device: run.device, agent: run.agent, given, timeoutMs: run.timeoutMs, mark };
 }
 
-/** Tells the end exactly once. A run past its time is killed, and is over when it is gone. */
+/**
+ * Runs a fence agent and calls `onEnd` exactly once. A run that times out is killed, and is reported only after it
+ * has exited.
+ */
 export function runFenceAgent(
   tools: AgentRunnerTools,
   asked: FenceRequest,
@@ -148,7 +154,10 @@ function processEnd({ how, stdout, stderr }: AgentRunnerChildEnd): [number, stri
   }
 }
 
-/** The answer is on stdout, whatever an agent grumbles beside it; why it failed is on stderr. */
+/**
+ * Selects the relevant output. A result is on stdout, regardless of any warnings on stderr. The reason for a failure
+ * is on stderr.
+ */
 function wordsOf(code: number, stdout: string, stderr: string): string {
   const isAnswer = code === DONE || code === OFF;
   const [first, second] = isAnswer ? [stdout, stderr] : [stderr, stdout];
@@ -156,8 +165,8 @@ function wordsOf(code: number, stdout: string, stderr: string): string {
 }
 
 /**
- * Operations on a fence device as a resource (C1.10): it "runs" on the node that watches it. `started`
- * is what this node remembers, since a device itself knows nothing of the sort.
+ * Runs an operation on a fence device as a resource (C1.10). The device counts as running on the node that monitors
+ * it. This node tracks that state in `started`, because the device itself has no such concept.
  */
 export function runFenceAgentAsResource(
   tools: AgentRunnerTools,
@@ -237,7 +246,7 @@ function monitorDevice(
   });
 }
 
-/** One lost answer is no broken device: what failed is asked again, `tries` times in all. */
+/** Runs an agent up to `tries` times, because a single lost response does not mean that the device is broken. */
 function tryAgent(
   tools: AgentRunnerTools,
   request: FenceRequest,
@@ -263,7 +272,7 @@ function tryAgent(
   };
 }
 
-/** The fencer's and the cluster's own words are not for the agent. */
+/** Returns true for parameters that are meant for the fencer or the cluster and are not passed to the agent. */
 function isForOthers(name: string): boolean {
   return name.startsWith('pcmk_') || name.startsWith('CRM_meta_') || name === 'crm_feature_set';
 }

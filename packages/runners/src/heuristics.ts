@@ -1,4 +1,7 @@
-/** Runs the heuristics of a quorum device: all commands at once, and all must end with 0 in time (T7.27). */
+/**
+ * Runs the heuristics of a quorum device. All commands run concurrently, and all must exit with status 0 before the
+ * timeout (T7.27).
+ */
 import { randomUUID } from 'node:crypto';
 import { formatDuration, type Milliseconds } from '@holdfast/base';
 import { type AgentRunnerChild, type AgentRunnerChildEnd, startAgentRunnerChild } from './child.ts';
@@ -6,10 +9,13 @@ import { agentRunnerEnvironment } from './environment.ts';
 import type { AgentRunJournal } from './operation-book.ts';
 import type { AgentRunnerTools } from './work.ts';
 
-/** A killed process may stay, in a read from a dead disk for example; more than so many are not piled up. */
+/**
+ * Maximum number of heuristics processes. Killed processes can linger, for example in a read from a dead disk, and
+ * must not pile up.
+ */
 const PROCESSES_MAX = 160;
 
-/** Of what a failed command said. */
+/** Maximum length of the output quoted from a failed command. */
 const WORDS_MAX = 200;
 
 type Command = { readonly name: string; readonly words: readonly string[] };
@@ -19,7 +25,7 @@ export type HeuristicsRun = {
   readonly timeoutMs: Milliseconds;
 };
 
-/** `failure`: the first command that failed, and how; undefined: all have passed. */
+/** `failure` describes the first command that failed, or is undefined if all passed. */
 type OnEnd = (failure: string | undefined) => void;
 
 type Tools = AgentRunnerTools & { readonly book: AgentRunJournal };
@@ -27,7 +33,7 @@ type Tools = AgentRunnerTools & { readonly book: AgentRunJournal };
 export class HeuristicsRunner {
   readonly #tools: Tools;
   #processes = 0;
-  /** Of the current run: the commands that have not ended, by name. */
+  /** The commands of the current run that have not exited, by name. */
   #pending = new Map<string, AgentRunnerChild>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -35,7 +41,10 @@ export class HeuristicsRunner {
     this.#tools = tools;
   }
 
-  /** Cancels the run before it. `onEnd` comes once at most, and does not wait until the killed are gone. */
+  /**
+   * Starts a run and cancels the previous one. `onEnd` is called at most once and does not wait for killed commands
+   * to exit.
+   */
   readonly run = ({ commands, timeoutMs }: HeuristicsRun, onEnd: OnEnd): void => {
     this.cancel();
     const pending = this.#pending;
@@ -60,7 +69,7 @@ export class HeuristicsRunner {
     }, timeoutMs);
   };
 
-  /** Kills what runs, with all that it has started; nobody is told. */
+  /** Kills the running commands and all processes that they started, without reporting a result. */
   readonly cancel = (): void => {
     clearTimeout(this.#timer);
     for (const child of this.#pending.values()) child.kill();
@@ -84,7 +93,7 @@ export class HeuristicsRunner {
         finish(failureOf(ended, path));
       });
     } catch (cause) {
-      // Node throws some of the reasons at once, such as a path that leads through a file.
+      // Node throws some errors synchronously, such as for a path with a component that is not a directory.
       const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown';
       setImmediate(finish, notStarted(path, errno));
       return { kill: () => undefined };

@@ -1,4 +1,7 @@
-/** A resource agent's process, started by the launcher; its end is reported once, when it is really gone. */
+/**
+ * Runs a resource agent through the launcher. The result is reported exactly once, after the process has really
+ * exited.
+ */
 import { wallClockNow } from '@holdfast/base';
 import type { AgentLauncher, LaunchedAgent } from './agent-launcher.ts';
 import {
@@ -11,19 +14,24 @@ import {
 import type { LaunchedAgentEnd } from './launcher-frames.ts';
 import { AGENT_RUN_MARK } from './process-tree.ts';
 
-/** From then on its process is on record: who may not read its environment finds it by that. */
+/** After this delay the agent's PID is recorded, so that it can be found even if /proc/PID/environ is unreadable. */
 const LONG_RUN_MS = 1000;
 
-/** What an agent's run needs of the launcher. */
+/** The part of the launcher that an agent run uses. */
 export type AgentRunLauncher = Pick<AgentLauncher, 'isUsable' | 'start' | 'processOf'>;
 
-/** What the launcher does for every program. */
+/**
+ * A command for the launcher. Process group and stdin are not configurable, because the launcher handles them the
+ * same way for every program.
+ */
 export type LaunchedAgentCommand = Omit<AgentRunnerCommand, 'leadsGroup' | 'stdin'> & {
-  /** Where `env` is only what is added to it: the same object for many runs. */
+  /** A base environment object shared by many runs. If set, `env` contains only the additions to it. */
   readonly commonEnv?: AgentRunnerCommand['env'] | undefined;
 };
 
-/** Where there is no launcher, or none any more, the daemon starts the agent itself. */
+/**
+ * Starts an agent through the launcher. If no launcher is available or it exits, the daemon starts the agent itself.
+ */
 export function startLaunchedAgent(
   launcher: AgentRunLauncher,
   command: LaunchedAgentCommand,
@@ -43,13 +51,15 @@ export function startLaunchedAgent(
 
   const finish = async (ended: LaunchedAgentEnd | undefined): Promise<void> => {
     clearTimeout(recording);
-    // Somebody else ended it in the middle of its work: what it has started so far is not wanted.
+    // The agent or its launcher was killed externally in the middle of its work, so kill whatever the agent has
+    // started so far.
     if (ended === undefined || (killing === undefined && ended.how.kind === 'signalled'))
       await killAgentProcesses(undefined, mark);
     const isKilled = killing !== undefined;
     await killing;
     if (ended === undefined && !isKilled) {
-      // An agent may be told the same twice, and its service is not to suffer.
+      // Agent actions are idempotent, so run the action again rather than let the service suffer from the launcher's
+      // exit.
       successor = startHere();
       return;
     }
@@ -72,7 +82,7 @@ export function startLaunchedAgent(
   };
 }
 
-/** As the launcher is told of it; the mark is the last variable. */
+/** Converts a command to the launcher's format. The mark is the last environment variable. */
 export function launchedAgent(command: LaunchedAgentCommand): LaunchedAgent {
   const { path, args, commonEnv, mark, user, options } = command;
   const env = { ...command.env, [AGENT_RUN_MARK]: mark };
@@ -92,6 +102,6 @@ async function killLaunched(
   try {
     if (pid !== undefined) process.kill(pid, 'SIGKILL');
   } catch {
-    // It has just ended.
+    // The process has just exited.
   }
 }

@@ -1,4 +1,4 @@
-/** What passes between the daemon and the program that starts agents; libexec/agent-launcher says how it reads. */
+/** The protocol between the daemon and the agent launcher. The format is documented in libexec/agent-launcher. */
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { agentOutputText } from './child.ts';
@@ -15,11 +15,14 @@ export type LaunchedAgentEnd = {
   readonly isTruncated: boolean;
 };
 
-/** Since when it runs, or when it would have been due; `count`: the number of its last run. */
+/**
+ * The end of a repetition: either how long the agent has been running, with `count` as the number of its last run, or
+ * when it would have been due next.
+ */
 export type LaunchedRepeatEnd =
   { readonly runningForMs: number; readonly count: number } | { readonly dueInMs: number };
 
-/** No program can be told of a NUL. */
+/** Removes NUL characters, which cannot be passed to a program. */
 export function withoutNul(word: string | number): string {
   return String(word).replaceAll('\0', '');
 }
@@ -41,7 +44,10 @@ export function launcherRequest(kind: 'S' | 'P' | 'R' | 'H', run: number, text: 
   return bytes;
 }
 
-/** Behind the letter and the run: wait status, error, whether output was dropped, length of stdout, both streams. */
+/**
+ * Decodes a result frame. After the type letter and run number come the wait status, errno, truncation flag, stdout
+ * length, stdout and stderr.
+ */
 export function readLaunchedAgentEnd(frame: Buffer): LaunchedAgentEnd {
   const status = frame.readUInt32BE(5);
   const errno = frame.readUInt32BE(9);
@@ -54,7 +60,10 @@ export function readLaunchedAgentEnd(frame: Buffer): LaunchedAgentEnd {
   };
 }
 
-/** Behind the letter and the run: whether it runs, for how long or when it would have been due, the last run's number. */
+/**
+ * Decodes a repeat-end frame. After the type letter and run number come a running flag, the elapsed time or the time
+ * until the next run, and the number of the last run.
+ */
 export function readLaunchedRepeatEnd(frame: Buffer): LaunchedRepeatEnd {
   const ms = frame.readUInt32BE(6);
   return frame[5] === 0 ? { dueInMs: ms } : { runningForMs: ms, count: frame.readUInt32BE(10) };
@@ -68,7 +77,7 @@ function endOfProcess(status: number, errno: number): LaunchedAgentEnd['how'] {
   return { kind: 'signalled', signal: name ?? String(signal) };
 }
 
-/** What comes in pieces, as whole frames. */
+/** Reassembles complete frames from stream chunks. */
 export class LauncherFrames {
   readonly #onFrame: (frame: Buffer) => void;
   #pieces: Buffer[] = [];

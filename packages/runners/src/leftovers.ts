@@ -1,4 +1,4 @@
-/** Processes that a former daemon left running here are ended before this one joins the ring. */
+/** Kills the processes that a previous daemon left running, before this daemon joins the ring. */
 import { note, type Note } from '@holdfast/base';
 import type { InterruptedOperation } from '@holdfast/executor';
 import { agentLauncherMark } from './agent-launcher.ts';
@@ -12,18 +12,18 @@ import { bootId, agentMayChangeService, type AgentRunRecord, AgentRunRecords } f
 
 const LOOK_FIRST_MS = 5;
 const LOOK_MAX_MS = 500;
-/** When processes that do not end are logged: soon, and then again and again. */
+/** Delay before processes that do not exit are first logged, followed by the interval for repeating the message. */
 const TELL_FIRST_MS = 1000;
 const TELL_EVERY_MS = 10_000;
 
 type LeftoverOptions = { readonly root: string; readonly log: (note: Note) => void };
 
-/** A former daemon that still runs: its operations are not left over. */
+/** A previous daemon that is still running. Its operations are not leftovers. */
 export type LeftoverDaemon = { readonly livingDaemon: number };
 
 /**
- * Comes back when no process of an interrupted operation is left, however long that takes, and tells of
- * which operations on resources nobody knows the outcome. Throws where the records cannot be read.
+ * Kills the processes of interrupted operations and waits, without a time limit, until all of them have exited.
+ * Returns the resource operations whose outcome is unknown. Throws if the records cannot be read.
  */
 export async function endLeftoverProcesses({
   root,

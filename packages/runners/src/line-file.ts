@@ -1,6 +1,6 @@
 /**
- * A file of lines of equal length, each written in place: keeping one up to date makes and removes no
- * file, and needs no room on the disk that was not taken at the beginning.
+ * A file of fixed-length lines that are overwritten in place. Updating a line creates and removes no files, and needs
+ * no disk space beyond what was preallocated.
  */
 import {
   closeSync,
@@ -14,7 +14,7 @@ import {
 import { dirname } from 'node:path';
 
 const LINE_BYTES = 1024;
-/** The file begins with room for so many lines, and grows by as many. */
+/** Number of lines that are allocated initially and each time the file grows. */
 const LINES_MORE = 64;
 
 export class AgentRunRecordFile {
@@ -22,18 +22,18 @@ export class AgentRunRecordFile {
   readonly #lines: string[];
   #file: number | undefined;
 
-  /** Throws where there is a file that cannot be read. */
+  /** Throws if the file exists but cannot be read. */
   constructor(path: string) {
     this.path = path;
     this.#lines = readLines(path);
   }
 
-  /** Empty ones too. */
+  /** All lines, including empty ones. */
   get lines(): readonly string[] {
     return this.#lines;
   }
 
-  /** Throws where it cannot be written; it is as it was then. */
+  /** Overwrites one line. Throws if the write fails, in which case the line is unchanged. */
   write(index: number, text: string): void {
     const file = this.#open();
     while (index >= this.#lines.length) this.#grow(file);
@@ -46,7 +46,7 @@ export class AgentRunRecordFile {
     this.#file = undefined;
   }
 
-  /** The open file; a new one with the same lines where somebody has removed it. */
+  /** Returns the open file. If the file was deleted, it is recreated with the same lines. */
   #open(): number {
     if (this.#file !== undefined && fstatSync(this.#file).nlink > 0) return this.#file;
     this.close();

@@ -1,16 +1,16 @@
-/** Why this node does not have an agent. */
+/** Explains why an agent is not available on this node. */
 import { agentModulesFolder } from './agent-modules.ts';
 import type { AgentRunnerTools } from './work.ts';
 
 type Sought = {
-  /** For the sentence: `ocf:local:tea`. */
+  /** The agent as named in the message, such as `ocf:local:tea`. */
   readonly what: string;
   readonly type: string;
-  /** Where executables are looked for. */
+  /** The directories that are searched for executables. */
   readonly folders: readonly string[];
 };
 
-/** Its file may be there, and be none that can be used: then that is told. */
+/** Returns the reason why an agent is unavailable. If its file exists but is unusable, the message says so. */
 export function whyAgentIsMissing(
   { host, root }: Pick<AgentRunnerTools, 'host' | 'root'>,
   { what, type, folders }: Sought,

@@ -1,4 +1,6 @@
-/** Resource agents of class ocf: plugins, and executables that get everything in their environment. */
+/**
+ * Runs OCF resource agents, which are either plugins or executables that receive all parameters in their environment.
+ */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, milliseconds, note } from '@holdfast/base';
@@ -97,7 +99,10 @@ export function ocfScriptCommand(
 
 type Unreachable = Extract<FoundAgent, { kind: 'unreachable' }>;
 
-/** Its folder cannot be looked into: nobody knows whether it is there (C1.2.3). */
+/**
+ * Returns the result for an agent whose directory is inaccessible, so that it is unknown whether the agent exists
+ * (C1.2.3).
+ */
 function unreachable({ errno, reason }: Unreachable): OperationResult {
   const isForbidden = errno === 'EACCES' || errno === 'EPERM';
   const rc = isForbidden ? AGENT_RUNNER_EXIT_CODES.noPrivilege : AGENT_RUNNER_EXIT_CODES.error;
@@ -109,7 +114,10 @@ export type FoundAgent =
   | { readonly kind: 'missing' }
   | { readonly kind: 'unreachable'; readonly errno: string; readonly reason: string };
 
-/** The first `<dir>/<provider>/<type>` that is there; whether it may be executed shows when it is (C1.2.1). */
+/**
+ * Finds the first existing `<dir>/<provider>/<type>`. Execute permission is checked only when the agent is run
+ * (C1.2.1).
+ */
 export function findOcfAgent(paths: readonly string[], provider: string, type: string): FoundAgent {
   if (/[/\0]/.test(provider) || /[/\0]/.test(type)) return { kind: 'missing' };
   try {
@@ -124,7 +132,7 @@ export function findOcfAgent(paths: readonly string[], provider: string, type: s
   }
 }
 
-/** What cannot be looked at is none. */
+/** Returns true if the path is a regular file, and false if it is not or cannot be accessed. */
 export function isFile(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false })?.isFile() === true;

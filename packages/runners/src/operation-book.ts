@@ -1,4 +1,4 @@
-/** Keeps the records of what runs, from before it begins until nothing of it is left. */
+/** Journals each agent run from before it starts until all of its processes have exited. */
 import { note, type Note, resourceId, wallClockNow } from '@holdfast/base';
 import { isStateChangingOperation, type Operation, type OperationResult } from '@holdfast/executor';
 import { agentLauncherMark } from './agent-launcher.ts';
@@ -7,23 +7,26 @@ import { agentMayChangeService, AgentRunRecords } from './records.ts';
 import { AGENT_RUNNER_EXIT_CODES } from './results.ts';
 
 /**
- * These are done without a record where there can be none. One that goes on after this daemon has died
- * starts nothing, and refusing them would have every resource fail, and the node fenced.
+ * Operations that proceed even if they cannot be journaled. If one outlives this daemon, it starts nothing, whereas
+ * refusing it would make every resource fail and get the node fenced.
  */
 const GOES_UNRECORDED: ReadonlySet<string> = new Set(['stop', 'demote']);
 
-/** Stands where an agent is run for no resource. */
+/** The placeholder resource ID for agent runs that belong to no resource. */
 const NOBODY = resourceId('none');
 
-/** The agent was not run at all. */
+/** Statuses that mean that the agent was not run at all. */
 const WITHOUT_RUN: ReadonlySet<string> = new Set(['not-installed', 'no-secrets']);
 
-/** A failed start may have begun something all the same: only a stop ends the doubt. */
+/**
+ * Returns true if a failed operation may still have had an effect. A failed start may have started something, and
+ * only a stop resolves the uncertainty.
+ */
 function hasUnknownOutcome({ status, rc }: OperationResult): boolean {
   return !WITHOUT_RUN.has(status) && rc !== AGENT_RUNNER_EXIT_CODES.unimplemented;
 }
 
-/** A stop that was done, or an answer to a probe. */
+/** Returns true if the result establishes the resource's state: a successful stop or a conclusive probe. */
 function showsState({ task, intervalMs }: Operation, { status, rc }: OperationResult): boolean {
   if (status !== 'done') return false;
   if (task === 'stop') return rc === AGENT_RUNNER_EXIT_CODES.ok;
@@ -46,7 +49,7 @@ export class AgentRunJournal {
     process.on('exit', this.#killOpen);
   }
 
-  /** Undefined: it may begin. Else why it may not. */
+  /** Journals an operation. Returns undefined if it may start, otherwise the reason why it may not. */
   begin(mark: string, { resource, agent, task, parameters }: Operation): string | undefined {
     const source = parameters['CRM_meta_migrate_source'];
     const target = parameters['CRM_meta_migrate_target'];
@@ -59,11 +62,11 @@ export class AgentRunJournal {
       : undefined;
   }
 
-  /** It has ended, and all that it started but what it was to leave running. */
+  /** Records that an operation and its processes have finished, except for those that it was meant to leave running. */
   end(mark: string, op: Operation, result: OperationResult): void {
     if (!this.#open.delete(mark)) return;
     const isDone = result.rc === AGENT_RUNNER_EXIT_CODES.ok;
-    // What has migrated away is to be stopped here too, even by a later daemon.
+    // A resource that has migrated away must still be stopped on this node, even by a later daemon.
     const isOpen = isDone ? op.task === 'migrate_to' : hasUnknownOutcome(result);
     if (agentMayChangeService(op) && isOpen) {
       this.#records.interrupt(mark, isDone);
@@ -73,7 +76,7 @@ export class AgentRunJournal {
     if (showsState(op, result)) this.#records.settle(op.resource);
   }
 
-  /** A fence agent's run, or a question to an agent. */
+  /** Journals a fence agent run or an agent query. */
   beginRun(mark: string, name: string, task: string): void {
     const agent = { class: 'stonith', provider: '', type: name };
     this.#add({ mark, resource: NOBODY, agent, task });
@@ -87,7 +90,10 @@ export class AgentRunJournal {
     this.#records.addProcess(mark, pid);
   };
 
-  /** After everything that ran was killed: what may have changed a service stays on record. */
+  /**
+   * Closes the journal after all running agents have been killed. Operations that may have changed a service stay
+   * recorded.
+   */
   close(): void {
     process.off('exit', this.#killOpen);
     for (const record of this.#records.all())
@@ -108,7 +114,7 @@ export class AgentRunJournal {
     return fault;
   }
 
-  /** A daemon that ends in the middle of its work leaves none of it behind. */
+  /** Kills all unfinished operations when the daemon exits, so that none is left behind. */
   readonly #killOpen = (): void => {
     const marks = new Set([...this.#open].flatMap((mark) => [mark, agentLauncherMark(mark)]));
     if (marks.size > 0) killProcesses({ marks, roots: [] });

@@ -1,17 +1,18 @@
 /**
- * Pipes for what agents print. Node itself gives a process sockets, and those cannot be opened by name: in
- * a shell `echo problem > /dev/stderr` fails. A named pipe can, and is used again when nobody holds it.
+ * Named pipes for agent output. Node connects a child's output to sockets, which cannot be opened by name, so `echo
+ * problem > /dev/stderr` fails in a shell. A named pipe can be opened that way. Each pipe is reused once no process
+ * holds it open.
  */
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdirSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 
-/** So many are made at a time. */
+/** Number of pipes created at a time. */
 const PIPES_MORE = 32;
 
 export type OutputPipe = {
-  /** For the process; to be closed here when it has been started. */
+  /** The child's end of the pipe. The caller must close it after spawning the child. */
   readonly writeEnd: number;
   readonly stream: NodeJS.ReadableStream & { destroy(): unknown };
 };
@@ -21,13 +22,13 @@ export class OutputPipes {
   #free: string[] = [];
   #made = 0;
 
-  /** What an earlier daemon left there is removed; whoever writes into it goes on. */
+  /** Removes the pipes left by an earlier daemon. Processes that are still writing to them are not affected. */
   constructor(folder: string) {
     this.#folder = folder;
     rmSync(folder, { recursive: true, force: true });
   }
 
-  /** Undefined where there can be none, as without `mkfifo`. */
+  /** Opens a pipe. Returns undefined if none can be created, for example without `mkfifo`. */
   open(): OutputPipe | undefined {
     let path: string | undefined;
     let readEnd: number | undefined;
@@ -53,7 +54,7 @@ export class OutputPipes {
     });
     stream.on('error', () => undefined);
     stream.once('close', () => {
-      // Where somebody may still write, the next reader would get it.
+      // Do not reuse a pipe that may still have a writer, because the next reader would receive its output.
       if (isAtEnd) this.#free.push(path);
       else rmSync(path, { force: true });
     });

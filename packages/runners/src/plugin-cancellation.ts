@@ -1,8 +1,8 @@
-/** How an operation in the plugins' thread is cancelled: its context ends what waits in it, and refuses from then on. */
+/** Cancels an operation in the plugin thread. Its context aborts pending waits and rejects all further calls. */
 import { setMaxListeners } from 'node:events';
 import type { AgentContext } from '@holdfast/agent';
 
-/** Of one operation. */
+/** The cancellation state of one operation. */
 export class PluginCancellation {
   readonly #controller = new AbortController();
   #callsUnderWay = 0;
@@ -12,12 +12,15 @@ export class PluginCancellation {
     setMaxListeners(0, this.#controller.signal);
   }
 
-  /** For the context that `guard` gets. */
+  /** The abort signal for the context that is passed to `guard`. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }
 
-  /** Cancelled, but a file that is being written is written whole: what comes next must not meet half of it. */
+  /**
+   * Whether the operation is canceled but a context call is still in progress. A file write is always completed, so
+   * that the next operation never sees a partial file.
+   */
   get isFinishing(): boolean {
     return this.signal.aborted && this.#callsUnderWay > 0;
   }

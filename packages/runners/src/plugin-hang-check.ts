@@ -1,32 +1,35 @@
 /**
- * Is a silent thread blocked, or only not run? A busy host keeps a thread waiting for as long as it likes;
- * what counts is the time that the thread had for itself.
+ * Determines whether an unresponsive thread is blocked or merely not being scheduled. A busy host can delay a thread
+ * indefinitely, so only the time in which the thread could have run is counted.
  */
 import { readFileSync } from 'node:fs';
 
-/** What the kernel says of a thread, in ms since it began. */
+/** The kernel's scheduling statistics for a thread, in milliseconds since it started. */
 export type PluginThreadUse = {
   readonly runMs: number;
-  /** For a processor: this thread, and the one that watches it. */
+  /** Time spent waiting for a CPU by this thread and the thread that monitors it. */
   readonly waitMs: number;
   readonly isAsleep: boolean;
 };
 
-/** Since a question went unanswered. */
+/** The time accounted since a ping went unanswered. */
 export type PluginHangCheck = {
   readonly at: number;
   readonly use: PluginThreadUse;
-  /** The thread worked, or slept though the host had time for it. */
+  /** Time in which the thread ran, or slept although a CPU was available. */
   readonly ownMs: number;
-  /** It slept while the host was busy: perhaps it waits for another thread that is not run. */
+  /**
+   * Time in which the thread slept while the host was busy. It may have been waiting for another thread that was not
+   * scheduled.
+   */
   readonly doubtfulMs: number;
 };
 
-/** More between two looks, and the watcher itself was not run. */
+/** A longer gap between two checks means that the monitoring thread itself was not scheduled. */
 const LOOK_MS_MAX = 1000;
-/** A host on which threads wait for more of the time is busy. */
+/** The host counts as busy if threads wait for a CPU for more than this fraction of the time. */
 const BUSY_SHARE = 0.1;
-/** So much longer a thread may sleep on a busy host. */
+/** Factor by which the limit is extended for time that a thread sleeps on a busy host. */
 const DOUBT_FACTOR = 10;
 
 export function beginPluginHangCheck(use: PluginThreadUse, at: number): PluginHangCheck {
@@ -59,7 +62,10 @@ export function isPluginThreadHung(
   return ownMs >= limitMs || doubtfulMs >= DOUBT_FACTOR * limitMs;
 }
 
-/** Of a thread of this process; where the kernel does not count, all its time is its own. */
+/**
+ * Reads the statistics of a thread in this process. If the kernel provides none, all elapsed time counts against the
+ * thread.
+ */
 export function readPluginThreadUse(thread: number): PluginThreadUse {
   try {
     const own = readTimes(thread);
@@ -72,7 +78,7 @@ export function readPluginThreadUse(thread: number): PluginThreadUse {
   }
 }
 
-/** `schedstat` begins with the nanoseconds on a processor and those in a queue for one. */
+/** Reads `schedstat`, whose first two fields are the nanoseconds spent on a CPU and in the run queue. */
 function readTimes(thread: number): { readonly runMs: number; readonly waitMs: number } {
   const text = readFileSync(`/proc/self/task/${thread}/schedstat`, 'latin1');
   const [run = 0, wait = 0] = text.split(' ').map((each) => Number(each) / 1e6);

@@ -1,4 +1,4 @@
-/** Keeps the plugins' thread alive: asks it, aborts, and starts a new one where it blocks or dies. */
+/** Supervises the plugin thread: pings it, aborts its operations, and restarts it if it hangs or dies. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { assert, note, type Note } from '@holdfast/base';
@@ -24,30 +24,33 @@ import type {
 } from './plugin-protocol.ts';
 import { PluginHeartbeat } from './plugin-pulse.ts';
 
-/** A thread in a system call does not end before the call does. */
+/** Maximum wait for a thread to terminate. A thread in a system call cannot exit before the call returns. */
 const TERMINATE_MS_MAX = 5000;
 
 /**
- * What a thread's end interrupts is done once more in the next one (agents' actions may be repeated),
- * but one after the other, so that who ends threads ends the next one alone. Only one that takes
- * longer than this, on a busy host too, is joined by the next.
+ * Operations interrupted by the thread's exit are retried once in the next thread, which is safe because agent
+ * actions are idempotent.
+ *
+ * They are retried one at a time, so that an operation that kills threads does not take others down with it again.
+ * The next one starts concurrently only if the current one takes longer than `SUSPECT_APART_MS`, which allows for a
+ * busy host.
  */
 const ATTEMPTS_MAX = 2;
 const SUSPECT_APART_MS = 3000;
 
-/** A thread that died is started again after a while; after ever longer ones where it dies at its start. */
+/** Delay before a dead thread is restarted. It increases while the thread keeps dying at startup. */
 const RESTART_FIRST_MS = 100;
 const RESTART_MAX_MS = 10_000;
-/** After so many threads that never got ready, nobody waits for their plugins any more. */
+/** After this many threads have failed to become ready, callers stop waiting for the plugins. */
 const FALLS_AT_START_MAX = 5;
 
 export type PluginHostOptions = Omit<PluginThreadData, 'modules'> & {
-  /** Modules that came with this installation. */
+  /** The built-in modules. */
   readonly modules: readonly string[];
   readonly find: () => FoundAgentModules;
 };
 
-/** Holds a thread until `close`. */
+/** The plugin host. Holds a thread until `close` is called. */
 export class PluginHost {
   /** Called when a process that a plugin watches has exited. */
   onProcessExit: ((resource: string) => void) | undefined;
@@ -63,7 +66,7 @@ export class PluginHost {
   #wasKnown = false;
   #isClosed = false;
   #hasNothingToLoad = false;
-  /** The thread answers each, its first one too. */
+  /** Number of outstanding load requests, including the initial one. The thread responds to each. */
   #loadsUnderWay = 0;
   #lastTicket = 0;
   #fallsAtStart = 0;
@@ -86,18 +89,18 @@ export class PluginHost {
     this.#start();
   }
 
-  /** It is not known yet which plugins there are. */
+  /** Whether the set of plugins is still unknown. */
   get isLoading(): boolean {
     return !this.#isKnown;
   }
 
-  /** Calls back when it is known which plugins there are: at once, but for the first moments. */
+  /** Calls `act` once the set of plugins is known. This is immediate unless plugins are being loaded. */
   whenKnown(act: () => void): void {
     if (this.#isKnown) act();
     else this.#onReady.push(act);
   }
 
-  /** Does not wait for modules that have come or changed since the start: one of them may hang. */
+  /** Like `whenKnown`, but does not wait for modules added or changed since startup, because one of them may hang. */
   whenFirstKnown(act: () => void): void {
     if (this.#wasKnown) act();
     else this.whenKnown(act);
@@ -111,7 +114,7 @@ export class PluginHost {
     return this.#plugins.get(plugin)?.metadata;
   }
 
-  /** Another text after each change of the plugin's file; undefined where there is no such plugin. */
+  /** Returns a string that changes whenever the plugin's file changes, or undefined if there is no such plugin. */
   version(plugin: PluginName): string | undefined {
     return this.#plugins.get(plugin)?.module.version;
   }
@@ -120,7 +123,10 @@ export class PluginHost {
     return this.#modules.broken;
   }
 
-  /** Somebody may have installed, changed or removed an agent; then `whenKnown` waits for it. */
+  /**
+   * Checks whether an agent was installed, changed or removed. If so, `whenKnown` waits until the modules are
+   * reloaded.
+   */
   refreshModules(triesAgain: boolean): void {
     if (!this.#modules.refresh(triesAgain)) return;
     this.#isKnown = false;
@@ -128,7 +134,7 @@ export class PluginHost {
       this.#start();
       return;
     }
-    // Where there is no thread now, the next one begins with them.
+    // If no thread is running, the next one loads the new modules at startup.
     if (this.#worker === undefined) return;
     this.#loadsUnderWay += 1;
     this.#post({ kind: 'load', modules: this.#modules.usable });
@@ -154,7 +160,7 @@ export class PluginHost {
     return ticket;
   }
 
-  /** Ends an operation and everything it started. `onEnd` says `killed` when that is so. */
+  /** Aborts an operation and kills everything that it started. `onEnd` then reports `killed`. */
   abort(ticket: number): void {
     const pending = this.#pending.get(ticket);
     if (pending === undefined || pending.answersSinceAbort !== undefined) return;
@@ -164,12 +170,12 @@ export class PluginHost {
       return;
     }
     this.#post({ kind: 'abort', ticket });
-    // An answer that is under way says nothing of what comes after.
+    // Do not count the response to an outstanding ping, because that ping precedes the abort.
     pending.answersSinceAbort = this.#pulse.isAsking ? -1 : 0;
     this.#pulse.lookSoon();
   }
 
-  /** It has not reached the thread yet, which loads its plugins or is started anew. */
+  /** Returns true if the job has not been sent yet because the thread is loading plugins or restarting. */
   isWaiting(ticket: number): boolean {
     return this.#pending.get(ticket)?.isSent === false;
   }
@@ -277,7 +283,10 @@ export class PluginHost {
     }
   }
 
-  /** Never into a thread that is silent: what blocks it is to end it alone. */
+  /**
+   * Schedules the next retry. It is never sent to an unresponsive thread, so that the blocking operation is the only
+   * one affected by the restart.
+   */
   #sendSuspectLater(): void {
     this.#suspectTimer = setTimeout(() => {
       if (this.#pulse.isSilent) this.#sendSuspectLater();
@@ -298,7 +307,7 @@ export class PluginHost {
     if (pending.attempts > 1) this.#sendSuspect();
   }
 
-  /** The thread answers; what was aborted should have ended by now. */
+  /** Handles a pong. Restarts the thread if an aborted operation should have finished by now. */
   #afterAnswer(finishing: readonly number[]): void {
     const overdue = countPluginAnswer(this.#pending, finishing);
     if (overdue === undefined) return;
@@ -340,7 +349,10 @@ export class PluginHost {
     if (this.#fallsAtStart >= FALLS_AT_START_MAX) this.#tellKnown();
   }
 
-  /** Aborted actions have ended with their thread; those tried twice fail; the others are tried again. */
+  /**
+   * Handles pending actions after the thread has exited. Aborted actions are reported as killed, actions already
+   * tried twice fail, and the others are retried.
+   */
   #afterFall(reason: string): void {
     for (const [ticket, pending] of [...this.#pending]) {
       if (pending.answersSinceAbort !== undefined) {
@@ -350,7 +362,7 @@ export class PluginHost {
         this.#pending.delete(ticket);
         endPluginRun(pending, { kind: 'died', reason });
       } else if (pending.isSent) {
-        // What the first try has started would be there twice after the second.
+        // Kill the processes of the first attempt, or the retry would duplicate them.
         void killAgentProcesses(undefined, pending.mark);
       }
       pending.isSent = false;

@@ -1,28 +1,28 @@
-/** Which modules the plugins' thread is to load: all but those that end it. */
+/** Tracks which modules the plugin thread should load: all except those that crash it. */
 import { note, type Note } from '@holdfast/base';
 import type { AgentModule, BrokenAgentModule, FoundAgentModules } from './agent-modules.ts';
 
-/** A module that ends the thread so often while it loads is left out. */
+/** A module is excluded after it has crashed the thread this many times while loading. */
 const FALLS_MAX = 2;
 
 type PluginModulesOptions = {
-  /** Modules that came with this installation. */
+  /** The built-in modules. */
   readonly installed: readonly string[];
-  /** Looks for those of others. */
+  /** Searches for third-party modules. */
   readonly find: () => FoundAgentModules;
   readonly log: (note: Note) => void;
 };
 
-/** A memory of what happened to earlier threads. */
+/** The module list, including the failures of earlier threads. */
 export class PluginModules {
-  /** What happens to the thread now is that module's doing. */
+  /** The module being loaded. It is held responsible if the thread fails now. */
   loading: AgentModule | undefined;
   readonly #options: PluginModulesOptions;
   readonly #installed: readonly AgentModule[];
   readonly #falls = new Map<string, number>();
   readonly #told = new Set<string>();
   #found: FoundAgentModules = { modules: [], broken: [] };
-  /** Broken in the thread's eyes. */
+  /** Modules that the thread reported as broken. */
   #unusable: readonly BrokenAgentModule[] = [];
 
   constructor(options: PluginModulesOptions) {
@@ -44,8 +44,8 @@ export class PluginModules {
   }
 
   /**
-   * True where a module has come, changed or gone since. `triesAgain`: also where one could not be used, for what
-   * it lacked may be there now.
+   * Rescans the modules and returns true if any was added, changed or removed. With `triesAgain`, also returns true
+   * if a module was unusable, because whatever it was missing may now be available.
    */
   refresh(triesAgain = false): boolean {
     const before = this.#found.modules.map(idOf).join('\n');
@@ -55,14 +55,14 @@ export class PluginModules {
     return !isSame || (triesAgain && this.#unusable.length > 0);
   }
 
-  /** The thread has loaded what is usable, but for these. */
+  /** Records that the thread has finished loading. `broken` lists the modules that failed. */
   loaded(broken: readonly BrokenAgentModule[]): void {
     this.loading = undefined;
     this.#unusable = broken;
     this.#tell(broken);
   }
 
-  /** The thread has ended, or was ended. */
+  /** Records that the thread has exited or was terminated. */
   fell(): void {
     const { loading } = this;
     if (loading === undefined) return;
@@ -72,7 +72,7 @@ export class PluginModules {
     if (falls >= FALLS_MAX) this.#tell([{ path: loading.path, reason: endsThread() }]);
   }
 
-  /** Each once, as long as it says the same. */
+  /** Logs broken modules. Each distinct message is logged only once. */
   #tell(broken: readonly BrokenAgentModule[]): void {
     for (const { path, reason } of broken) {
       const text = `${path} cannot be used as an agent: ${reason}`;

@@ -1,11 +1,11 @@
-/** What plugins are doing, as the daemon's thread remembers it. */
+/** The main thread's bookkeeping of pending plugin operations. */
 import { killAgentProcesses } from './child.ts';
 import type { PluginAnswer, PluginJob } from './plugin-protocol.ts';
 
 export type PluginEnd =
   | { readonly kind: 'done'; readonly answer: PluginAnswer }
   | { readonly kind: 'killed'; readonly output?: string }
-  /** The thread ended under it, twice. */
+  /** The thread exited twice while running the operation. */
   | { readonly kind: 'died'; readonly reason: string };
 
 export type PendingPluginRun = {
@@ -14,7 +14,7 @@ export type PendingPluginRun = {
   readonly onEnd: (end: PluginEnd) => void;
   attempts: number;
   isSent: boolean;
-  /** Pings answered since this was aborted; undefined: it was not. */
+  /** Number of pings answered since the operation was aborted, or undefined if it was not aborted. */
   answersSinceAbort: number | undefined;
 };
 
@@ -23,13 +23,13 @@ export function hasAbortedPluginRun(pending: ReadonlyMap<number, PendingPluginRu
 }
 
 /**
- * An aborted action must end before its thread has answered so many pings, or the thread is ended. It has longer
- * where it waits for a file: a slow disk is not its fault.
+ * An aborted action must finish before its thread has answered this many pings, or the thread is terminated. The
+ * limit is higher while the action waits for file I/O, because the disk may be slow.
  */
 const ANSWERS_AFTER_ABORT = 5;
 const ANSWERS_WHILE_FINISHING = 100;
 
-/** The thread has answered a ping. Undefined: what was aborted has ended, or still has time. */
+/** Counts an answered ping. Returns an aborted run that is overdue, or undefined if there is none. */
 export function countPluginAnswer(
   pending: ReadonlyMap<number, PendingPluginRun>,
   finishing: readonly number[],
@@ -44,7 +44,7 @@ export function countPluginAnswer(
   return overdue;
 }
 
-/** Tells its end once all that it has started is gone. */
+/** Kills all processes that the run started, then reports its result. */
 export function endPluginRun({ mark, onEnd }: PendingPluginRun, end: PluginEnd): void {
   void killAgentProcesses(undefined, mark).then(() => {
     onEnd(end);

@@ -1,9 +1,9 @@
-/** What the daemon's thread and the plugins' thread say to each other. */
+/** The messages between the daemon's main thread and the plugin thread. */
 import type { Warning } from '@holdfast/agent';
 import type { LogSeverity } from '@holdfast/base';
 import type { AgentModule, BrokenAgentModule } from './agent-modules.ts';
 
-/** `ocf:holdfast:dummy` or `stonith:fence-pdu`. */
+/** A plugin name such as `ocf:holdfast:dummy` or `stonith:fence-pdu`. */
 export type PluginName = string;
 
 export type PluginJob =
@@ -29,9 +29,9 @@ export type ToPluginThread =
       readonly job: PluginJob;
       readonly mark: string;
     }
-  /** Its world refuses from now on; a well-behaved action then ends by itself. */
+  /** Aborts an action. Its context rejects all further calls, so a well-behaved action exits on its own. */
   | { readonly kind: 'abort'; readonly ticket: number }
-  /** From now on there are these. */
+  /** Replaces the set of modules. */
   | { readonly kind: 'load'; readonly modules: readonly AgentModule[] }
   | { readonly kind: 'ping' };
 
@@ -49,9 +49,9 @@ export type LoadedPlugin = {
 };
 
 export type FromPluginThread =
-  /** `thread`: its number in the kernel; 0 where there is none. */
+  /** The thread has started. `thread` is its kernel thread ID, or 0 if that is unavailable. */
   | { readonly kind: 'begun'; readonly thread: number }
-  /** What happens now is that module's doing. */
+  /** A module is being loaded. It is held responsible if the thread fails now. */
   | { readonly kind: 'loading'; readonly module: AgentModule }
   | {
       readonly kind: 'ready';
@@ -61,12 +61,15 @@ export type FromPluginThread =
   | { readonly kind: 'done'; readonly ticket: number; readonly answer: PluginAnswer }
   | { readonly kind: 'log'; readonly severity: LogSeverity; readonly text: string }
   | { readonly kind: 'process-exited'; readonly resource: string }
-  /** `finishing`: cancelled operations that wait for a file or another short call of their context. */
+  /**
+   * The response to a ping. `finishing` lists canceled operations that are waiting for file I/O or another short
+   * context call.
+   */
   | { readonly kind: 'pong'; readonly finishing: readonly number[] };
 
 export type PluginThreadData = {
   readonly modules: readonly AgentModule[];
   readonly stateFolder: string;
-  /** For what plugins run: agents' commands are found there as by executables. */
+  /** The environment for commands run by plugins, so that they find the same commands as executable agents do. */
   readonly env: Readonly<Record<string, string | undefined>>;
 };

@@ -1,4 +1,4 @@
-/** Pings the plugins' thread, and finds out when it is blocked. */
+/** Pings the plugin thread and detects when it is blocked. */
 import {
   beginPluginHangCheck,
   continuePluginHangCheck,
@@ -7,31 +7,37 @@ import {
   type PluginHangCheck,
 } from './plugin-hang-check.ts';
 
-/** How often it is asked; more often while an action is to end. */
+/** The ping interval. It is shorter while an aborted action is still running. */
 const ASK_EVERY_MS = 500;
 const ASK_HURRIED_MS = 50;
 
-/** So much time of its own a thread may be silent, and while it loads its plugins. */
+/**
+ * How much of its own time a thread may spend unresponsive. Separate limits apply while it loads plugins and while an
+ * aborted action is still running.
+ */
 const SILENT_MS_MAX = 3000;
 const SILENT_LOADING_MS_MAX = 30_000;
 const SILENT_HURRIED_MS_MAX = 250;
 
-/** A thread that was found blocked has a successor with twice the time, for a while: perhaps the host is slow. */
+/**
+ * After a thread is found blocked, its successor temporarily gets twice the limit, up to this factor, because the
+ * host may just be slow.
+ */
 const PATIENCE_MAX = 16;
 const PATIENCE_KEPT_MS = 600_000;
 
 type PulseEvents = {
   readonly onAsk: () => void;
-  /** Is something to end that has not ended yet? */
+  /** Returns true if an aborted action is still running. */
   readonly isHurried: () => boolean;
-  /** The thread has had time enough, and does not answer. */
+  /** Called if the thread has not responded within its limit. */
   readonly onBlocked: () => void;
 };
 
-/** Holds a timer until `stop`. */
+/** The heartbeat of the plugin thread. Holds a timer until `stop` is called. */
 export class PluginHeartbeat {
   readonly #events: PulseEvents;
-  /** Its number in the kernel; undefined until it has begun. */
+  /** The kernel thread ID, or undefined until the thread has started. */
   #thread: number | undefined;
   #isLoaded = false;
   #silence: PluginHangCheck | undefined;
@@ -44,12 +50,12 @@ export class PluginHeartbeat {
     this.#events = events;
   }
 
-  /** A question is under way. */
+  /** Whether a ping is outstanding. */
   get isAsking(): boolean {
     return this.#silence !== undefined;
   }
 
-  /** The last question was not answered before the next was due. */
+  /** Whether the last ping was still unanswered when the next one was due. */
   get isSilent(): boolean {
     return this.#isOverdue;
   }
@@ -75,7 +81,7 @@ export class PluginHeartbeat {
     clearTimeout(this.#timer);
   }
 
-  /** To be called when something is to end. */
+  /** Reschedules the next check. Call this when an action is aborted. */
   lookSoon(): void {
     clearTimeout(this.#timer);
     const pauseMs = this.#events.isHurried() ? ASK_HURRIED_MS : ASK_EVERY_MS;

@@ -1,4 +1,7 @@
-/** The plugins' own thread: loads them once, performs what it is asked, and may die without harm. */
+/**
+ * The plugin thread. It loads the plugins once and runs the requested actions. The daemon survives if this thread
+ * dies.
+ */
 import { readlinkSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -30,24 +33,24 @@ import { AGENT_RUN_MARK } from './process-tree.ts';
 
 type Plugin = Agent | FenceAgent;
 
-// The one who starts this thread gives it exactly this.
+// `PluginHost` always passes a `PluginThreadData`.
 const { modules, stateFolder, env } = workerData as PluginThreadData;
 const plugins = new Map<string, Plugin>();
 
-/** The plugins of a module, or why it has none. */
+/** The plugins of a module, or the reason why it has none. */
 type Imported = readonly Plugin[] | string;
-/** By path and version. */
+/** Imports by path and version. */
 const imported = new Map<string, Promise<Imported>>();
-/** By path: its plugins when it could last be used. Services that run need them while the file is replaced. */
+/** The last usable plugins of each module, by path. Running services need them while the file is being replaced. */
 const lastUsable = new Map<string, readonly Plugin[]>();
-/** Those that have taken too long, and may still come. */
+/** Imports that have timed out but may still complete. */
 const late = new Set<string>();
-/** All that is done with agents waits at the start until modules are imported, and one may wait for ever. */
+/** Import timeout. At startup, all agent work waits for the imports, and a module could wait forever. */
 const IMPORT_MS_MAX = 10_000;
 const TOO_LATE = `the import did not finish within ${IMPORT_MS_MAX / 1000} s; move anything that waits at import time into the agent's actions`;
 let importCount = 0;
 let isLibraryProvided = false;
-/** What is being performed, by ticket. */
+/** The operations in progress, by ticket. */
 const underWay = new Map<number, PluginCancellation>();
 const watches = new PluginWatches((resource) => {
   say({ kind: 'process-exited', resource });
@@ -127,16 +130,16 @@ function importOnce(module: AgentModule): Promise<Imported> {
   if (known !== undefined) return inTime(id, known);
   say({ kind: 'loading', module });
   const importing = importPlugins(path, version).catch((cause: unknown) => {
-    // What it lacks may come later.
+    // Do not cache the failure, because a missing dependency may be installed later.
     imported.delete(id);
     const text = errorMessage(cause);
-    // Node does not say in which line.
+    // Node's error does not include the line number.
     return cause instanceof SyntaxError
       ? `${text} (run "node --check ${path}" for the location)`
       : text;
   });
   imported.set(id, importing);
-  // What came with this installation waits for nothing.
+  // Built-in modules never wait during import, so they need no timeout.
   return version === '' ? importing : inTime(id, importing);
 }
 
@@ -156,7 +159,7 @@ function inTime(id: string, importing: Promise<Imported>): Promise<Imported> {
   });
 }
 
-/** A file that has changed, or is tried again, is another module to Node only if its address is another one. */
+/** Imports a module's plugins. Node caches modules by URL, so a changed or retried file needs a new URL. */
 async function importPlugins(path: string, version: string): Promise<Imported> {
   if (version !== '' && !isLibraryProvided) {
     isLibraryProvided = true;
@@ -169,9 +172,9 @@ async function importPlugins(path: string, version: string): Promise<Imported> {
   const found = Object.values(module ?? {}).filter(isPlugin);
   if (found.length === 0) return 'it exports no agent';
   const [fault] = found.flatMap(({ definitionFaults = [] }) => definitionFaults);
-  // The cause may lie in another file of the agent: after a change there it is tried again.
+  // Throw so that the import is retried, because the cause may be in another file of the agent that is fixed later.
   if (fault !== undefined) throw new Error(fault);
-  // One that cannot describe itself must not end this thread.
+  // Check the metadata now, so that a plugin whose metadata throws cannot crash this thread later.
   for (const plugin of found) plugin.metadata();
   return found;
 }
@@ -241,7 +244,7 @@ function worldFor(
   return logDirectory === undefined ? context : { ...context, logDirectory };
 }
 
-/** What `crm_attribute` and its like want to know of the agent that calls them. */
+/** Returns the environment variables that `crm_attribute` and similar tools expect from the calling agent. */
 function operationEnvironment(job: PluginJob): Readonly<Record<string, string>> {
   if (job.kind === 'fence') return {};
   const told: Record<string, string> = { OCF_RESOURCE_INSTANCE: job.resource };

@@ -1,6 +1,6 @@
 /**
- * Ends everything an operation started. A process can leave its group, so they are found by descent, and
- * by the mark they carry in their environment.
+ * Kills all processes that an operation started. A process can leave its process group, so processes are found by
+ * ancestry and by the mark in their environment.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
@@ -8,20 +8,20 @@ import { getPriority, setPriority } from 'node:os';
 /** The environment variable that marks an operation's processes. */
 export const AGENT_RUN_MARK = 'HOLDFAST_OP';
 
-/** A process forking faster than this many rounds of stopping is beyond us. */
+/** Maximum number of rounds of stopping processes. A process that keeps forking for longer can escape. */
 const ROUNDS_MAX = 50;
 
 type Process = { readonly pid: number; readonly parent: number; readonly startTime: string };
 
-/** One process and no later one with the same id. */
+/** Identifies a process uniquely, even if its PID is reused. */
 export type ProcessId = Pick<Process, 'pid' | 'startTime'>;
 
-/** Processes that carry one of the marks, those named, and all that descend from either. */
+/** Selects the processes that carry one of the marks, the processes in `roots`, and all descendants of either. */
 type Sought = { readonly marks: ReadonlySet<string>; readonly roots: readonly number[] };
 
 /**
- * Stops all of them first, round by round until there is no new one, so that nothing can fork away;
- * then kills. This process and those above it are spared.
+ * Kills the selected processes. They are first stopped, in rounds until no new ones appear, so that none can escape
+ * by forking. This process and its ancestors are never killed.
  */
 export function killProcesses(sought: Sought): readonly ProcessId[] {
   const victims = new Map<number, ProcessId>();
@@ -42,26 +42,29 @@ export function isProcessGone({ pid, startTime }: ProcessId): boolean {
   return identifyProcess(pid)?.startTime !== startTime;
 }
 
-/** Undefined where it is gone, or dead and only waits for its parent to notice. */
+/** Returns the identity of a process, or undefined if it has exited or is a zombie. */
 export function identifyProcess(pid: number): ProcessId | undefined {
   const found = readProcess(pid);
   return found === undefined ? undefined : { pid, startTime: found.startTime };
 }
 
-/** Whatever priority the daemon has, an agent and its service have the usual one (C1.4.3). */
+/**
+ * Resets a process to normal priority, so that agents and their services do not inherit the daemon's priority
+ * (C1.4.3).
+ */
 export function resetProcessPriority(pid: number): void {
   try {
     if (getPriority() !== 0) setPriority(pid, 0);
   } catch {
-    // Gone already, or the host does not allow it.
+    // The process has already exited, or permission was denied.
   }
 }
 
 export type OwnedProcess = ProcessId & { readonly parent: number };
 
 /**
- * Processes younger than this one that were given `variable` with `value`, or begun in `folder`. Some change their
- * environment, others their folder.
+ * Returns the processes started after this one that have `variable` set to `value` or whose working directory is in
+ * `folder`. Both are checked because some processes change their environment and others their directory.
  */
 export function findStartedProcesses(sought: {
   readonly variable: string;
@@ -78,7 +81,7 @@ export function findStartedProcesses(sought: {
   });
 }
 
-/** Undefined where it is gone, or not ours to look into. */
+/** Returns the working directory, or undefined if the process has exited or is not accessible. */
 function workingFolderOf(pid: number): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/cwd`);
@@ -87,12 +90,12 @@ function workingFolderOf(pid: number): string | undefined {
   }
 }
 
-/** What it was called with, for people; empty where that cannot be read. */
+/** Returns the command line for display, or an empty string if it cannot be read. */
 export function processCommandLine(pid: number): string {
   return (readQuietly(`/proc/${pid}/cmdline`) ?? '').replaceAll('\0', ' ').trim();
 }
 
-/** Where it writes what it prints; empty where that cannot be read. */
+/** Returns the files that stdout and stderr are connected to, omitting any that cannot be determined. */
 export function processOutputFiles(pid: number): readonly string[] {
   return [1, 2].flatMap((stream) => {
     try {
@@ -103,7 +106,7 @@ export function processOutputFiles(pid: number): readonly string[] {
   });
 }
 
-/** What one look has learned, so that the next one reads the environment of new processes only. */
+/** Caches the results of a scan, so that the next scan reads only the environment of new processes. */
 type Seen = Map<string, boolean>;
 
 function find(
@@ -127,12 +130,15 @@ function find(
   return all.filter(({ pid }) => family.has(pid) && !known.has(pid) && !spared.has(pid));
 }
 
-/** Each run of what is repeated has its number behind a dot; the mark itself stands for all of them. */
+/**
+ * Returns true if `mark` is in the set. Each run of a repeated operation appends a dot and its number, and the base
+ * mark matches all of them.
+ */
 function isOneOfMarks(marks: ReadonlySet<string>, mark: string): boolean {
   return marks.has(mark) || marks.has(mark.replace(/\.\d+$/, ''));
 }
 
-/** This process and all above it. */
+/** Returns the PIDs of this process and its ancestors. */
 function ownLine(all: readonly Process[]): ReadonlySet<number> {
   const parents = new Map(all.map(({ pid, parent }) => [pid, parent]));
   const found = new Set<number>();
@@ -154,7 +160,7 @@ function readAll(): readonly Process[] {
   return found;
 }
 
-/** Undefined where it is gone or dead. */
+/** Reads a process's status. Returns undefined if it has exited or is a zombie. */
 export function readProcess(pid: number): OwnedProcess | undefined {
   const stat = readQuietly(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
@@ -163,7 +169,7 @@ export function readProcess(pid: number): OwnedProcess | undefined {
   return { pid, parent: Number(fields[1]), startTime: fields[19] ?? '' };
 }
 
-/** What a variable was when the process began. */
+/** Returns the value that an environment variable had when the process started. */
 function variableOf(pid: number, name: string): string | undefined {
   const environment = readQuietly(`/proc/${pid}/environ`);
   const word = `\0${name}=`;
@@ -171,7 +177,10 @@ function variableOf(pid: number, name: string): string | undefined {
   return after?.split('\0', 1)[0];
 }
 
-/** Undefined where it is gone: processes and their files come and go while one looks, and some are not ours to look into. */
+/**
+ * Reads a file, or returns undefined on failure. Processes and their files can disappear during a scan, and some are
+ * not accessible.
+ */
 export function readQuietly(path: string): string | undefined {
   try {
     return readFileSync(path, 'latin1');
@@ -184,6 +193,6 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // Gone already, or not ours: who waits for it to be gone will see.
+    // The process has already exited, or permission was denied. The caller finds out when it waits for the exit.
   }
 }

@@ -70,7 +70,10 @@ function withCompletion(
   };
 }
 
-/** On record before it begins, until it has ended; not begun where that cannot be. */
+/**
+ * Records the operation before starting it, and keeps the record until it finishes. If the record cannot be written,
+ * the operation fails without being started.
+ */
 function startRecorded(
   tools: Recording,
   op: Operation,

@@ -1,4 +1,6 @@
-/** Operations under way, on record below `run/`: the next daemon ends what this one leaves behind. */
+/**
+ * Records the operations in progress under `run/`, so that the next daemon can kill whatever this one leaves behind.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
@@ -6,20 +8,20 @@ import { type InterruptedOperation, isStateChangingOperation } from '@holdfast/e
 import { AgentRunRecordFile } from './line-file.ts';
 import { identifyProcess, type ProcessId } from './process-tree.ts';
 
-/** An operation on a resource, a run of a fence agent, or a question to an agent. */
+/** The record of a resource operation, a fence agent run or an agent query. */
 export type AgentRunRecord = InterruptedOperation & {
-  /** What its processes carry in their environment. */
+  /** The mark that the run's processes carry in their environment. */
   readonly mark: string;
-  /** The daemon that runs it, and the boot of the machine: nothing of an earlier boot is left. */
+  /** The daemon that started the run. `boot` is the boot ID, since no process survives from an earlier boot. */
   readonly daemon: ProcessId;
   readonly boot: string;
-  /** Its first process, where it has one. */
+  /** The run's first process, if it has one. */
   readonly process?: ProcessId | undefined;
-  /** Its processes are gone, and what became of the resource is not known yet. */
+  /** Set if the run's processes have exited but the state of the resource is still unknown. */
   readonly isInterrupted?: true | undefined;
 };
 
-/** Whether it may leave a service in another state than it found it in. */
+/** Returns true if the operation may change the state of a service. */
 export function agentMayChangeService({
   agent,
   task,
@@ -31,7 +33,7 @@ function recordsPath(root: string): string {
   return join(root, 'run/holdfast/operations');
 }
 
-/** Another one after every start of the machine. */
+/** Returns the kernel's boot ID, which changes at every boot. */
 export function bootId(): string {
   return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
 }
@@ -42,7 +44,7 @@ export class AgentRunRecords {
   readonly #boot = bootId();
   readonly #daemon: ProcessId;
 
-  /** Throws where there is a file that cannot be read. */
+  /** Throws if the file exists but cannot be read. */
   constructor(root: string) {
     this.#file = new AgentRunRecordFile(recordsPath(root));
     this.#records = this.#file.lines.map(parse);
@@ -53,20 +55,23 @@ export class AgentRunRecords {
     return this.#records.filter((record) => record !== undefined);
   }
 
-  /** Undefined: it is on record. Else why it is not. */
+  /** Adds a record. Returns undefined on success, otherwise an error message. */
   add(record: Omit<AgentRunRecord, 'daemon' | 'boot'>): string | undefined {
     const free = this.#records.findIndex((each) => each === undefined);
     const index = free === -1 ? this.#records.length : free;
     return this.#put(index, { ...record, daemon: this.#daemon, boot: this.#boot });
   }
 
-  /** What descends from this process belongs to it, whatever its environment says. */
+  /** Records the run's process. Its descendants belong to the run regardless of their environment. */
   addProcess(mark: string, pid: number): void {
     const process = identifyProcess(pid);
     if (process !== undefined) this.#change(mark, (record) => ({ ...record, process }));
   }
 
-  /** Its processes are gone, but the resource is yet to be stopped; `isDone`: though it succeeded. */
+  /**
+   * Records that the run's processes have exited but the resource still has to be stopped. `isDone` means that this
+   * applies although the operation succeeded.
+   */
   interrupt(mark: string, isDone = false): void {
     const change = { process: undefined, isInterrupted: true, isDone } as const;
     this.#change(mark, (record) => ({ ...record, ...change }));
@@ -76,7 +81,7 @@ export class AgentRunRecords {
     this.#change(mark, () => undefined);
   }
 
-  /** It is known again what became of the resource. */
+  /** Removes the interrupted records of a resource whose state is known again. */
   settle(resource: string): void {
     for (const record of this.all())
       if (record.isInterrupted && record.resource === resource) this.remove(record.mark);
@@ -104,7 +109,7 @@ export class AgentRunRecords {
   }
 }
 
-/** A line that no daemon wrote tells nothing. */
+/** Parses a record. Returns undefined for an empty or corrupt line. */
 function parse(line: string): AgentRunRecord | undefined {
   if (line === '') return undefined;
   try {

@@ -1,6 +1,6 @@
 /**
- * Monitors that the launcher repeats by itself while their result stays the same. Most of what many
- * resources cost is their monitors, and nine of ten need nothing of the daemon.
+ * Monitors that the launcher repeats on its own as long as their result is unchanged. Monitors account for most of
+ * the cost of running many resources, and nine out of ten need no action from the daemon.
  */
 import { type CallId, milliseconds } from '@holdfast/base';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
@@ -14,18 +14,21 @@ import { AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import { hasSecretsInFiles } from './secrets.ts';
 import type { AgentRunnerTools } from './work.ts';
 
-/** Of a resource that runs well: its history is not to change. */
+/** Exit codes of a healthy resource, which require no change to its history. */
 const GOES_ON: ReadonlySet<number> = new Set([
   AGENT_RUNNER_EXIT_CODES.ok,
   AGENT_RUNNER_EXIT_CODES.promoted,
 ]);
 
-/** The executor is told of a run that takes longer, and ends it in time. */
+/** Returns the run time after which a run is handed to the executor, so that the executor can enforce the timeout. */
 function longRunMsOf({ timeoutMs }: Operation): number {
   return Math.ceil(timeoutMs / 2);
 }
 
-/** It runs, and is to be gone on with as an ordinary run: `launcher` hands it over instead of starting one. */
+/**
+ * A repeated run in progress that continues as an ordinary run. `launcher` hands over the existing process instead of
+ * starting a new one.
+ */
 export type ContinuedAgentRun = {
   readonly call: CallId;
   readonly op: Operation;
@@ -47,14 +50,14 @@ type Repeated = {
   readonly op: Operation;
   readonly mark: string;
   readonly run: RepeatedRun;
-  /** Asked for, and whether the agent alone is to be killed. */
+  /** Set if a kill was requested. `isAlone` means that only the agent itself is killed. */
   killing?: { readonly isAlone: boolean };
 };
 
 export class RepeatedMonitors {
   readonly #options: Options;
   readonly #repeated = new Map<CallId, Repeated>();
-  /** What the launcher has left behind, to be looked for at once. */
+  /** Runs left behind by the launcher, whose processes are searched for in one batch. */
   #lost: Repeated[] = [];
 
   constructor(options: Options) {
@@ -101,7 +104,7 @@ export class RepeatedMonitors {
     if (repeated !== undefined) this.#options.launcher.endRepeat(repeated.run.number);
   }
 
-  /** False: it is not repeated. */
+  /** Kills a repeated monitor. Returns false if the call is not being repeated. */
   kill(call: CallId, isAlone: boolean): boolean {
     const repeated = this.#repeated.get(call);
     if (repeated !== undefined) repeated.killing = { isAlone };
@@ -123,7 +126,7 @@ export class RepeatedMonitors {
     if (killing !== undefined) kill(call, killing.isAlone);
   }
 
-  /** The launcher has ended or hangs: nobody knows what runs. */
+  /** Handles a launcher that has exited or hangs, which leaves it unknown whether the monitor is running. */
   #onLost(repeated: Repeated): void {
     this.#forget(repeated);
     this.#lost.push(repeated);
@@ -144,10 +147,10 @@ export class RepeatedMonitors {
   }
 }
 
-/** One record for all of them, by which the next daemon finds the launcher. */
+/** A single journal record covers all repeated monitors, so that the next daemon can find the launcher. */
 const ON_RECORD = ['recurring', 'monitors'] as const;
 
-/** Hands a run over that is under way. */
+/** Hands over a run that is already in progress. */
 class RepeatedRun implements AgentRunLauncher {
   readonly isUsable = true;
   readonly number: number;

@@ -1,4 +1,4 @@
-/** From how a process ended to what the operation's history says (C1.6). */
+/** Converts a process's exit status into an operation result for the history (C1.6). */
 import { epochMs, milliseconds, OCF, wallClockNow } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
 import type { AgentRunnerChildEnd } from './child.ts';
@@ -10,16 +10,18 @@ const KNOWN: ReadonlySet<number> = new Set(
   Object.values(OCF).filter((code) => code !== OCF.pending),
 );
 const PREFIX = 'ocf-exit-reason:';
-/** A reason is a sentence, and travels to every member. */
+/** Maximum length of an exit reason, which should be one sentence and is sent to every member. */
 export const REASON_MAX = 1000;
 
-/** Why a program could not be executed (C1.2.4); anything else says nothing about the agent. */
+/**
+ * Errors that explain why a program could not be executed (C1.2.4). Any other error implies nothing about the agent.
+ */
 const MAY_NOT: ReadonlySet<string> = new Set(['EACCES', 'EPERM']);
 const IS_NO_PROGRAM: ReadonlySet<string> = new Set([
   ...['ENOENT', 'ENOEXEC', 'ENOTDIR', 'EISDIR', 'EINVAL', 'ELOOP'],
 ]);
 
-/** Signals in the words of the C library, as histories have them. */
+/** The C library's signal descriptions, as they appear in operation histories. */
 const SIGNALS: Readonly<Record<string, string>> = {
   SIGHUP: 'Hangup',
   SIGINT: 'Interrupt',
@@ -38,13 +40,13 @@ const SIGNALS: Readonly<Record<string, string>> = {
   SIGTERM: 'Terminated',
 };
 
-/** How an exit code of the agent's class reads in OCF's numbers. */
+/** Maps an exit code of an agent class to an OCF exit code. */
 type CodeReader = (code: number) => number;
 
 export const ocfScriptExitCode: CodeReader = (code) =>
   KNOWN.has(code) ? code : AGENT_RUNNER_EXIT_CODES.error;
 
-/** LSB status: 1, 2 and 3 are all "not running" (C1.6.1). */
+/** Maps an LSB status code. Codes 1, 2 and 3 all mean "not running" (C1.6.1). */
 export const lsbStatusCode: CodeReader = (code) => {
   if (code === 0) return AGENT_RUNNER_EXIT_CODES.ok;
   if (code <= 3) return AGENT_RUNNER_EXIT_CODES.notRunning;
@@ -54,7 +56,7 @@ export const lsbStatusCode: CodeReader = (code) => {
 
 export const lsbCode: CodeReader = (code) => (code <= 7 ? code : AGENT_RUNNER_EXIT_CODES.error);
 
-/** `path`: the program, for people who have to mend it. */
+/** Returns the operation result for a finished process. `path` names the program in error messages. */
 export function agentRunResult(
   ended: AgentRunnerChildEnd,
   read: CodeReader,
@@ -107,7 +109,7 @@ function notStarted(
     const reason = `${what} ${path}: ${errno}; its first line must name an interpreter that exists on this host`;
     return { rc: AGENT_RUNNER_EXIT_CODES.notInstalled, status: 'done', reason };
   }
-  // The host had no memory, process or file descriptor left.
+  // The host ran out of memory, processes or file descriptors.
   return {
     rc: AGENT_RUNNER_EXIT_CODES.error,
     status: 'error',
@@ -115,7 +117,7 @@ function notStarted(
   };
 }
 
-/** The rest of the line behind the last `ocf-exit-reason:` in what the agent said (C1.5.4). */
+/** Returns the rest of the line after the last `ocf-exit-reason:` in the agent's stderr (C1.5.4). */
 function exitReason(stderr: string): string {
   const at = stderr.lastIndexOf(PREFIX);
   if (at < 0) return '';
@@ -123,7 +125,7 @@ function exitReason(stderr: string): string {
   return printableLine(line, REASON_MAX);
 }
 
-/** A result without a run: known at once. */
+/** Returns a result for an operation whose agent was not run. */
 export function agentResultWithoutRun(
   rc: number,
   status: OperationResult['status'],

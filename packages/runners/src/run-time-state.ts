@@ -1,21 +1,24 @@
-/** Which files of a service below `/run` a boot would have removed; those of others stay. */
+/** Removes the files of one service under `/run` that a reboot would have removed. Files of other services are kept. */
 import { type Dirent, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { readQuietly } from './process-tree.ts';
 
 type RunTimeState = {
   readonly folder: string;
-  /** Of the service, as its pid files have them. */
+  /** The service's PIDs, as they appear in its PID files. */
   readonly pids: readonly number[];
-  /** What is older is none of its own. */
+  /** Files modified before this time do not belong to the service. */
   readonly sinceMs: number;
-  /** Whether a file's name says that it belongs to the service. */
+  /** Returns true if a file's name identifies it as belonging to the service. */
   readonly isNamed: (name: string) => boolean;
 };
 
 const DEPTH_MAX = 3;
 
-/** A pid file in a folder of its own has other files of the service beside it, such as its role. */
+/**
+ * Removes the service's run-time files. If a PID file is in its own subdirectory, the files next to it, such as a
+ * role file, also belong to the service.
+ */
 export function removeRunTimeState(state: RunTimeState, depth = 1): void {
   const { folder, pids, sinceMs, isNamed } = state;
   const entries = readFolder(folder);
@@ -34,7 +37,7 @@ export function removeRunTimeState(state: RunTimeState, depth = 1): void {
       removeRunTimeState({ ...state, folder: join(folder, entry.name) }, depth + 1);
 }
 
-/** Folders come and go while one looks. */
+/** Lists a directory. Returns an empty list on failure, because directories can disappear during the scan. */
 function readFolder(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });

@@ -1,4 +1,7 @@
-/** One interface for all ways of running agents: operations and fence runs by call, each reported once. */
+/**
+ * A single interface for all ways of running agents. Operations and fence runs are identified by call ID, and each
+ * result is reported exactly once.
+ */
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
@@ -50,11 +53,14 @@ import {
 import type { FenceAgentRun } from '@holdfast/fencing';
 
 export type RunnersOptions = AgentRunnerOptions & {
-  /** Comes once for every `run`, never from inside it; after a kill, when everything is gone. */
+  /**
+   * Called exactly once for every `run`, and never synchronously. After a kill, it is called when all processes have
+   * exited.
+   */
   readonly onExit: (call: CallId, result: OperationResult) => void;
-  /** Comes every second while an operation waits for this node's plugins: it has not begun. */
+  /** Called every second while an operation has not started because it is waiting for this node's plugins. */
   readonly onPostponed?: (call: CallId) => void;
-  /** Answers `repeat`. Undefined: nothing is repeatable. */
+  /** Called when a `repeat` ends. If undefined, no operation is repeatable. */
   readonly onRepeatEnded?: (ended: RepeatEnded) => void;
   /** A process that a plugin watches for this resource has exited. */
   readonly onProcessExit?: (resource: string) => void;
@@ -63,33 +69,39 @@ export type RunnersOptions = AgentRunnerOptions & {
 
 export type Runners = AgentQuestions & {
   readonly run: (call: CallId, op: Operation) => void;
-  /** Kills the operation and everything it started, or it alone; `onExit` follows. */
+  /** Kills the operation and everything that it started, or only the agent if `isAlone` is true. `onExit` follows. */
   readonly kill: (call: CallId, isAlone?: boolean) => void;
-  /** Goes on with a call whose result was repeatable, until that changes: `onRepeatEnded` comes once. */
+  /** Repeats a call whose result was repeatable until the result changes. `onRepeatEnded` is then called once. */
   readonly repeat: (call: CallId, op: Operation, rc: number) => void;
   readonly endRepeat: (call: CallId) => void;
-  /** Beside the cluster: it waits for no other operation, and is no part of the record. */
+  /**
+   * Runs an operation outside the cluster's control. It does not wait for other operations and is not recorded in the
+   * history.
+   */
   readonly runDirectly: (op: Operation) => Promise<OperationResult>;
   readonly runFence: (call: CallId, run: FenceAgentRun) => void;
   readonly killFence: (call: CallId) => void;
-  /** Runs an alert program; `onEnd` comes once, unless this is closed before. */
+  /** Runs an alert agent. `onEnd` is called once, unless the runners are closed first. */
   readonly callAlert: (call: AlertCall, onEnd: (end: AlertCallEnd) => void) => void;
   /** Returns masked parts of a resource's logs on this node. */
   readonly readLog: OperationOutput['read'];
-  /** The commands of a quorum device; one run at a time. */
+  /** Runs the heuristics of a quorum device, one run at a time. */
   readonly heuristics: Pick<HeuristicsRunner, 'run' | 'cancel'>;
-  /** It is not known yet which agents there are. */
+  /** Returns true while the set of agents is still unknown. */
   readonly isLoading: () => boolean;
-  /** Kills what runs but alerts, tells nobody, and ends the plugins' thread. Services live on. */
+  /**
+   * Kills all running agents except alerts without reporting results, and terminates the plugin thread. Services keep
+   * running.
+   */
   readonly close: () => Promise<void>;
 };
 
 const POSTPONED_EVERY_MS = 1000;
 
-/** For what agents print, under the node's root. */
+/** The directory for agent output pipes, relative to the node's root. */
 const PIPES_FOLDER = 'run/holdfast/pipes';
 
-/** Agents begin in folders of their own: from there, a relative path would lead elsewhere. */
+/** Makes all paths absolute, because agents run in a different working directory. */
 function withWholePaths(options: RunnersOptions): RunnersOptions {
   return {
     ...options,
@@ -134,7 +146,7 @@ export function createRunners(given: RunnersOptions): Runners {
     runDirectly: (op) => startDirectly(tools, op, ask, started),
     runFence: (call, run) => {
       const agent = { class: 'stonith', provider: '', type: run.agent };
-      // One that is known is not kept waiting.
+      // An agent that is already loaded does not wait for a rescan.
       const mayBeNew = !host.has(formatAgentName(agent)) && refreshAgentModules(tools, agent);
       const begin = (onEnd: (end: FenceAgentRunnerExit) => void): AgentRun =>
         fenceRecorded(tools, run, `${life}-fence-${call}`, onEnd);

@@ -1,6 +1,6 @@
 /**
- * Runs an SBD fence agent only if the target watches the disks that the agent writes. The check is made
- * here, outside the agent, so that it also covers the `fence_sbd` of fence-agents.
+ * Runs an SBD fence agent only if the target monitors the disks that the agent writes to. The check is made here,
+ * outside the agent, so that it also covers `fence_sbd` from fence-agents.
  */
 import { hostname } from 'node:os';
 import { errorMessage } from '@holdfast/base';
@@ -41,7 +41,7 @@ export function runSbdFenceAgent(
   return {
     kill: () => {
       abort.abort();
-      // A disk that hangs must not keep the run alive; a running agent reports its own end.
+      // A hung disk must not keep the run alive. A running agent reports its own exit.
       if (agent !== undefined) agent.kill();
       else
         queueMicrotask(() => {
@@ -68,7 +68,7 @@ async function perform(
   if (run.sbdRefusal !== undefined) return failure(run.sbdRefusal);
   const named = sbdDevicePaths(run.parameters);
   const paths = named.length > 0 ? named : sbdDisks.map(({ path }) => path);
-  // The agent reports what is missing.
+  // Let the agent report the missing parameter.
   if (paths.length === 0) return runAgent();
   if (watched !== undefined) {
     const written = await Promise.all(

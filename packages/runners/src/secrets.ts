@@ -1,6 +1,6 @@
 /**
- * Secrets that stand in files instead of the configuration (C1.11): a parameter `lrm://` is given to the
- * agent with the file's content, and to nobody else.
+ * Secrets that are stored in files instead of the configuration (C1.11). For a parameter whose value is `lrm://`, the
+ * file's contents are passed to the agent and nowhere else.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -12,11 +12,11 @@ const FOLDER = 'var/lib/pacemaker/lrm/secrets';
 type Parameters = Readonly<Record<string, string>>;
 
 export type ResolvedSecrets = {
-  /** What the agent gets. */
+  /** The parameters to pass to the agent. */
   readonly parameters: Parameters;
-  /** What came out of files, by the names of the parameters. */
+  /** The values that were read from files, by parameter name. */
   readonly secrets: Parameters;
-  /** Why a secret could not be read; undefined: all were. */
+  /** The reason why a secret could not be read, or undefined if all were read. */
   readonly fault: string | undefined;
 };
 
@@ -41,10 +41,13 @@ export function resolveSecrets(
   return { parameters: { ...parameters, ...secrets }, secrets, fault: faults[0] };
 }
 
-/** Names that lead to a file in the folder, and nowhere else. */
+/** Matches safe file names, which cannot escape the secrets directory. */
 const FILE_NAME = /^\w[\w.-]*$/;
 
-/** Writes what `resolveSecrets` reads, or removes it where it is null. Undefined: done; else why not. */
+/**
+ * Writes a secret for `resolveSecrets`, or removes it if `value` is null. Returns undefined on success, otherwise an
+ * error message.
+ */
 export async function writeAgentSecret(
   root: string,
   { resource, parameter }: { readonly resource: string; readonly parameter: string },
@@ -70,12 +73,12 @@ export async function writeAgentSecret(
 async function replaceSecretFile(path: string, text: string): Promise<void> {
   const fresh = `${path}.new`;
   await writeFile(fresh, text, { mode: 0o600, flush: true });
-  // It may have been there with other rights.
+  // The file may have already existed with different permissions.
   await chmod(fresh, 0o600);
   await rename(fresh, path);
 }
 
-/** The instances of a clone share the files of their resource. */
+/** Returns the path of a secret. All instances of a clone share the files of their resource. */
 function secretPath(root: string, resource: string, name: string): string {
   return join(root, FOLDER, resource.replace(/:\d+$/, ''), name);
 }
@@ -109,7 +112,7 @@ function readSecret(
   }
 }
 
-/** Without what the agent was given in confidence: words go into histories and logs. */
+/** Masks secrets and private parameter values in agent output, which is stored in histories and logs. */
 export function hideSecrets(
   text: string,
   resolved: ResolvedSecrets,

@@ -1,11 +1,11 @@
-/** The system's own services as agents: which there are, and metadata made for them (C1.9.5, C3). */
+/** Presents system services as agents: lists them and generates their metadata (C1.9.5, C3). */
 import { readdirSync, readFileSync } from 'node:fs';
 import { findInitScript, initScriptFolders, isExecutable } from './services.ts';
 import { HAS_UNIT_FILE, systemdUnitName } from './systemd.ts';
 import { findSystemctl, systemctlOf } from './unit-work.ts';
 import type { AgentRunnerTools } from './work.ts';
 
-/** A systemctl that does not answer is not waited for. */
+/** Timeout for systemctl. */
 const ANSWER_MS = 10_000;
 
 const UNIT_TYPES = 'service,socket,mount,timer,path';
@@ -16,7 +16,7 @@ export function isServiceClass(name: string | undefined): name is ServiceClass {
   return name === 'lsb' || name === 'service' || name === 'systemd';
 }
 
-/** `systemd:nginx`, `lsb:postgresql`: sorted as people read them. */
+/** Returns names such as `systemd:nginx` and `lsb:postgresql`, sorted case-insensitively. */
 export async function listServices(
   tools: AgentRunnerTools,
   standard: ServiceClass,
@@ -29,7 +29,7 @@ export async function listServices(
   return names.map((name) => `${standard}:${name}`);
 }
 
-/** Undefined where this host has no such service. */
+/** Returns generated metadata for a service, or undefined if it does not exist on this host. */
 export async function serviceMetadata(
   tools: AgentRunnerTools,
   standard: ServiceClass,
@@ -77,7 +77,7 @@ async function unitNames(tools: AgentRunnerTools, mark: string): Promise<readonl
     .filter((name) => name !== '');
 }
 
-/** What systemctl prints; undefined where there is none, or it fails. */
+/** Runs systemctl and returns its output, or undefined if it is not installed or fails. */
 function ask(
   tools: AgentRunnerTools,
   mark: string,
@@ -98,20 +98,20 @@ function ask(
   });
 }
 
-/** From the block that begins every init script of the LSB. */
+/** Generates metadata from the LSB header block of an init script. */
 function scriptMetadata(name: string, path: string): string {
   let text = '';
   try {
     text = readFileSync(path, 'utf8');
   } catch {
-    // It may be run all the same.
+    // An unreadable script may still be executable.
   }
   const block = /^### BEGIN INIT INFO$(.*?)^### END INIT INFO$/ms.exec(text)?.[1] ?? '';
   const lines = block.split('\n').map((line) => line.replace(/^#/, ''));
   const short = lines.find((line) => /^\s*Short-Description:/i.test(line)) ?? '';
   const at = lines.findIndex((line) => /^\s*Description:/i.test(line));
   const rest = at < 0 ? [] : lines.slice(at + 1);
-  // It goes on in lines that are set in further.
+  // The description continues on lines that are indented further.
   const end = rest.findIndex((line) => !/^(\t| {2,})\s*\S/.test(line) || /^\s*[\w-]+:/.test(line));
   const long = at < 0 ? [] : [lines[at] ?? '', ...rest.slice(0, end < 0 ? rest.length : end)];
   const valueOf = (line: string): string => line.replace(/^\s*[\w-]+:/, '').trim();

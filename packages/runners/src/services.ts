@@ -1,4 +1,6 @@
-/** Resources that are init scripts, or either a script or a unit: class `lsb` and `service` (C3.2). */
+/**
+ * Runs resources of class `lsb` (init scripts) and class `service` (either an init script or a systemd unit) (C3.2).
+ */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Operation, OperationResult } from '@holdfast/executor';
@@ -17,7 +19,7 @@ type Asked = {
   readonly onEnd: (result: OperationResult) => void;
 };
 
-/** Class `service`: the init script where there is one, else the unit (C3.2.2). */
+/** Runs a `service` resource with its init script if one exists, otherwise as a systemd unit (C3.2.2). */
 export function runService(asked: Asked): AgentRun {
   return scriptOf(asked) === undefined ? runSystemd(asked) : runLsb(asked);
 }
@@ -47,7 +49,7 @@ export function initScriptFolders(root: string): readonly string[] {
   return [...new Set([join(root, 'etc/init.d'), '/etc/init.d'])];
 }
 
-/** Of this name, or at this path. */
+/** Finds an init script by name or by absolute path. */
 export function findInitScript(root: string, type: string): string | undefined {
   if (type.startsWith('/')) return isFile(type) ? type : undefined;
   if (type.includes('/')) return undefined;
@@ -56,7 +58,7 @@ export function findInitScript(root: string, type: string): string | undefined {
     .find(isFile);
 }
 
-/** C1.3.5: neither parameters nor OCF's variables; only our mark. */
+/** Runs an init script. Its environment has no parameters or OCF variables, only our mark (C1.3.5). */
 function command(
   { tools, mark }: Asked,
   [path = '', ...args]: readonly string[],

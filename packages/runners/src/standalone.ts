@@ -1,6 +1,6 @@
 /**
- * Runs OCF executables without a daemon: in the environment that a cluster gives them, with everything the
- * runner leaves behind below one folder, and with their exit codes as they are.
+ * Runs OCF executables without a daemon, in the environment that a cluster would give them. All of the runner's files
+ * are kept under one directory, and exit codes are returned unmodified.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -36,11 +36,11 @@ export type StandaloneRun = {
   readonly resource: string;
   readonly task: string;
   readonly timeoutMs: Milliseconds;
-  /** With `CRM_meta_…`; undefined: nothing but what every agent gets. */
+  /** The parameters, including `CRM_meta_…`. If undefined, the agent gets only the base environment. */
   readonly parameters: Readonly<Record<string, string>> | undefined;
-  /** Absent: one for each resource. */
+  /** The working directory. Defaults to a separate directory for each resource. */
   readonly directory?: string | undefined;
-  /** Absent: none, as from a cluster. */
+  /** The home directory. By default there is none, as in a cluster. */
   readonly home?: string | undefined;
 };
 
@@ -51,25 +51,28 @@ export type StandaloneRunEnd = Pick<AgentRunnerChildEnd, 'stdout' | 'stderr' | '
 };
 
 export type StandaloneRunner = {
-  /** An agent that takes too long is killed, with everything it has started. */
+  /** Runs an agent. On timeout, the agent and all processes that it started are killed. */
   readonly run: (run: StandaloneRun) => Promise<StandaloneRunEnd>;
-  /** What the agent has started for a resource, and still runs. */
+  /** Returns the running processes that the agent started for a resource. */
   readonly processesOf: (resource: string) => readonly StandaloneProcess[];
-  /** SIGSTOP is for a service that hangs: what its first process has started goes on. */
+  /**
+   * Signals a resource's processes. SIGSTOP simulates a hung service, so it stops only the top-level processes and
+   * leaves their children running.
+   */
   readonly signal: (resource: string, signal: NodeJS.Signals) => Promise<void>;
-  /** Removes what a boot would remove: the run-time state of the resource, whose processes were these. */
+  /** Removes the resource's run-time state, as a reboot would. `processes` are the resource's former processes. */
   readonly forgetState: (resource: string, processes: readonly ProcessId[]) => void;
 };
 
 export type StandaloneProcess = OwnedProcess & {
   readonly command: string;
-  /** It still has the output of the call that started it, which nobody reads any more. */
+  /** Whether the process still holds the output pipes of the call that started it, which are no longer read. */
   readonly hasCallOutput: boolean;
 };
 
 /**
- * What service managers give to a daemon: agents find no home, and no program that only a user has, but for the
- * Node that runs this one.
+ * The environment that a service manager gives a daemon. Agents get no home directory and no user-specific programs,
+ * except for the Node binary that runs this one.
  */
 const DAEMON_ENVIRONMENT = {
   PATH: `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${dirname(process.execPath)}`,
@@ -77,24 +80,24 @@ const DAEMON_ENVIRONMENT = {
 };
 
 const RESOURCE = 'OCF_RESOURCE_INSTANCE';
-/** Where many agents have their pid files, whatever folder they are told. */
+/** Many agents write their PID files here, regardless of the state directory that they are given. */
 const RUN_FOLDER = '/run';
 
 /**
- * How long killed processes may take to be gone, in ms. The dead count until init has collected them: agents
- * that ask with `kill -0` cannot tell them from the living.
+ * How long to wait for killed processes to disappear, in milliseconds. Zombies count until init has reaped them,
+ * because agents that check with `kill -0` cannot distinguish them from live processes.
  */
 const GONE_MS_MAX = 5000;
 const LOOK_EVERY_MS = 10;
 
 export function createStandaloneRunner(root: string, toolFolder: string): StandaloneRunner {
   const stateFolder = openAgentStateFolder(root);
-  // An object of its own: what is made from it is remembered with it.
+  // Use a fresh object, because it is the cache key for the environment derived from it.
   const host = { root, stateFolder, toolFolder, hostEnvironment: { ...DAEMON_ENVIRONMENT } };
   const pipeFolder = join(root, 'run/holdfast/pipes');
   const pipes = new OutputPipes(pipeFolder);
   const cores = openRunnerCoresFolder(root);
-  /** One for each resource: who has not left it was started by its agent. */
+  /** Each resource has its own working directory. Any process in that directory was started by the resource's agent. */
   const folderOf = (resource: string): string => join(cores, resource);
   const owners: PidFileOwners = new Map();
   let runs = 0;
@@ -152,12 +155,16 @@ function isNamedAfter(name: string, resource: string): boolean {
   return new RegExp(`${resource}(?![\\w-])`).test(name);
 }
 
-/** Start times of the processes that pid files named when they were first read; undefined: it was gone. */
+/**
+ * The start time of the process that each PID file named when it was first read, or undefined if the process had
+ * exited.
+ */
 type PidFileOwners = Map<string, string | undefined>;
 
 /**
- * Services that were given another environment, as by `su -`: the agent has written their number into a file named
- * after the resource. What is older than this program is none of its own, nor is what has got the number later.
+ * Finds services that run with a different environment, for example through `su -`, by the PID that the agent wrote
+ * to a file named after the resource. Ignores processes that are older than this program or that reused the PID
+ * later.
  */
 function findWrittenProcesses(
   folder: string,
@@ -213,6 +220,6 @@ function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has just ended.
+    // The process has just exited.
   }
 }

@@ -1,4 +1,4 @@
-/** Where agents keep their run-time state, and where their processes begin. */
+/** The directories for the run-time state of agents and for their working directory. */
 import {
   chmodSync,
   lstatSync,
@@ -11,14 +11,20 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
-/** Where agents keep it without a cluster, too: who runs one by hand, or comes from Pacemaker, sees the same. */
+/**
+ * The directory that agents also use without a cluster, so that the state is the same when an agent is run manually
+ * or after a migration from Pacemaker.
+ */
 const STATE_FOLDER = 'run/resource-agents';
-/** Of version 0.1.0, whose resources may still run. */
+/** The state directory of version 0.1.0, whose resources may still be running. */
 const FORMER_FOLDER = 'run/holdfast/agents';
-/** A process that dumps its core leaves it here (C1.4.3). */
+/** The working directory of agents, which receives their core dumps (C1.4.3). */
 const CORES_FOLDER = 'var/lib/holdfast/cores';
 
-/** A subdirectory, so that logrotate's pattern for the daemon's logs does not match the files in it. */
+/**
+ * Returns the resource log directory. It is a subdirectory so that logrotate's pattern for the daemon's logs does not
+ * match its files.
+ */
 export function resourceLogDirectory(root: string): string {
   return join(root, 'var/log/holdfast/resources');
 }
@@ -39,7 +45,7 @@ export function createResourceLogDirectory(root: string): void {
 
 export function openAgentStateFolder(root: string): string {
   const folder = join(root, STATE_FOLDER);
-  // As the agents' own package makes it.
+  // Use the same mode as the resource-agents package.
   if (mkdirSync(folder, { recursive: true }) !== undefined) chmodSync(folder, 0o1755);
   const former = join(root, FORMER_FOLDER);
   if (lstatSync(former, { throwIfNoEntry: false })?.isDirectory() !== true) return folder;
@@ -50,12 +56,15 @@ export function openAgentStateFolder(root: string): string {
     rmdirSync(former);
     symlinkSync(folder, former);
   } catch {
-    // Something of it is in both places: the newer one counts.
+    // Some files exist in both directories. Those in the new directory take precedence.
   }
   return folder;
 }
 
-/** On a disk that cannot be written, agents run all the same: they begin elsewhere then. */
+/**
+ * Creates the working directory for agents. Falls back to `/` if the disk is not writable, so that agents can still
+ * run.
+ */
 export function openRunnerCoresFolder(root: string): string {
   const folder = join(root, CORES_FOLDER);
   try {

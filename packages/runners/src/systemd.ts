@@ -1,4 +1,7 @@
-/** Resources that are units of systemd (C3.1). Whether one runs is what ActiveState says, whatever became of its file. */
+/**
+ * Runs resources that are systemd units (C3.1). ActiveState determines whether a unit is running, regardless of the
+ * state of its unit file.
+ */
 import { milliseconds, wallClockNow } from '@holdfast/base';
 import type { Operation, OperationResult } from '@holdfast/executor';
 import {
@@ -18,11 +21,11 @@ import {
 import { ENDED_AGENT_RUN, type AgentRun } from './work.ts';
 
 const SUFFIX = /\.(service|socket|mount|timer|path)$/;
-/** As systemd allows it; a template without an instance is no unit. */
+/** Matches valid systemd unit names. A template without an instance is not a unit. */
 const NAME = /^[\w:.\\-]+(@[\w:.\\@-]+)?\.[a-z]+$/;
 
 const ACTIVE: ReadonlySet<string> = new Set(['active', 'reloading', 'refreshing']);
-/** Where there is a file, or was to be none on purpose (C3.1.7). */
+/** Load states that mean that the unit has a file or was deliberately masked (C3.1.7). */
 export const HAS_UNIT_FILE: ReadonlySet<string> = new Set(['loaded', 'masked', 'merged']);
 
 export function runSystemd(asked: AskedOfUnit): AgentRun {
@@ -50,7 +53,7 @@ export function runSystemd(asked: AskedOfUnit): AgentRun {
   const startedAt = wallClockNow();
   const from = performance.now();
   void perform(work, op).then((result) => {
-    // One operation is several commands: its time is that of all.
+    // An operation consists of several commands, so report their total time.
     onEnd({ ...result, startedAt, execMs: milliseconds(Math.round(performance.now() - from)) });
   });
   return work;
@@ -122,7 +125,10 @@ async function stop(work: SystemdUnitWork): Promise<OperationResult> {
   return change(work, 'stop', (state) => !ACTIVE.has(state));
 }
 
-/** A command may fail though its work is done, as when systemd executes itself anew meanwhile. */
+/**
+ * Starts or stops the unit. If systemctl fails, the state is checked anyway, because the command may have taken
+ * effect, for example while systemd was re-executing itself.
+ */
 async function change(
   work: SystemdUnitWork,
   task: 'start' | 'stop',

@@ -1,10 +1,13 @@
-/** Lets a Node that runs no TypeScript (before 22.18) import it, with the compiler that lies beside the file. */
+/**
+ * Lets Node versions without TypeScript support (before 22.18) import TypeScript, using the compiler installed next
+ * to the file.
+ */
 import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
 /**
- * Runs in a thread of Node's own, where there is nothing but this text. Loading the compiler takes longer than
- * most agents: what it has made is kept.
+ * The source of the loader hooks. It must be self-contained because Node runs it on a separate thread. The output is
+ * cached because loading the compiler takes longer than most agents do.
  */
 const HOOKS = `
 import { createHash } from 'node:crypto';
@@ -31,7 +34,7 @@ export function isTypeScriptFile(path: string): boolean {
   return /\.m?ts$/.test(path);
 }
 
-/** Undefined: Node needs none, or there is none that an agent at `path` could use. */
+/** Returns the path of the TypeScript compiler that an agent at `path` can use, or undefined if there is none. */
 function compilerFor(path: string): string | undefined {
   try {
     return createRequire(pathToFileURL(path)).resolve('typescript');
@@ -44,7 +47,7 @@ export function nodeRunsTypeScript(): boolean {
   return Boolean((process.features as { readonly typescript?: unknown }).typescript);
 }
 
-/** One sentence on why a TypeScript file cannot be run here; undefined: it can. */
+/** Returns the reason why a TypeScript file cannot be run here, or undefined if it can. */
 export function whyNoTypeScript(path: string): string | undefined {
   if (!isTypeScriptFile(path) || nodeRunsTypeScript() || compilerFor(path) !== undefined)
     return undefined;

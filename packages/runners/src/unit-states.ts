@@ -1,10 +1,10 @@
-/** What systemd says of its units: one question for all that are asked about at the same time. */
+/** Queries the state of systemd units. Concurrent requests are batched into one systemctl call. */
 import type { AgentRunnerChild, AgentRunnerChildEnd } from './child.ts';
 
 export type SystemdUnitState = {
-  /** Of the unit's file: `loaded`, `masked`, `not-found`, `bad-setting`, `error`. */
+  /** The LoadState of the unit file: `loaded`, `masked`, `not-found`, `bad-setting` or `error`. */
   readonly load: string;
-  /** Of what runs: it says nothing about the file, and the file nothing about it. */
+  /** The ActiveState of the unit, which is independent of its LoadState. */
   readonly active: string;
 };
 
@@ -23,7 +23,7 @@ export type Systemctl = (
 export class SystemdUnitStates {
   readonly #systemctl: Systemctl;
   #waiting: Asker[] = [];
-  /** Those that the question under way is for. */
+  /** The requests covered by the query in progress. */
   #asking = new Set<Asker>();
   #child: AgentRunnerChild | undefined;
   #isDue = false;
@@ -32,7 +32,7 @@ export class SystemdUnitStates {
     this.#systemctl = systemctl;
   }
 
-  /** Answers once, with what is so after this call; not at all once it is cancelled. */
+  /** Calls `onRead` once with a state that was read after this call, unless the request is canceled. */
   read(unit: string, onRead: (reading: UnitReading) => void): { readonly cancel: () => void } {
     const asker: Asker = { unit, onRead };
     this.#waiting.push(asker);
@@ -48,7 +48,7 @@ export class SystemdUnitStates {
   #ask(): void {
     if (this.#isDue || this.#child !== undefined) return;
     this.#isDue = true;
-    // Whatever is due at this moment comes in before.
+    // Let the other requests of this event loop turn join the batch.
     setImmediate(() => {
       this.#isDue = false;
       const askers = this.#waiting;
@@ -75,7 +75,7 @@ export class SystemdUnitStates {
   }
 }
 
-/** A block for each unit, in the order of the question, with an empty line between them. */
+/** Parses `systemctl show` output: one block per unit, in request order, separated by blank lines. */
 function readStates(
   { how, stdout }: AgentRunnerChildEnd,
   units: readonly string[],

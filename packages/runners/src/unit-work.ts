@@ -1,4 +1,7 @@
-/** The commands and looks of one operation on a systemd unit, and the drop-in that puts it under the cluster. */
+/**
+ * The commands and state queries of one operation on a systemd unit, and the drop-in that puts the unit under cluster
+ * control.
+ */
 import { randomUUID } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,10 +19,13 @@ const DROP_IN = '50-holdfast.conf';
 /** The unit that starts this daemon. */
 const OWN_UNIT = 'holdfast.service';
 
-/** While a unit is on its way up or down, how often to look again (C3.1.5). */
+/** Polling interval while a unit is activating or deactivating (C3.1.5). */
 const PENDING_MS = 500;
 
-/** A systemd that executes itself anew, as after its own upgrade, does not answer for a moment. */
+/**
+ * Maximum number of attempts at a state query. systemd is briefly unresponsive while it re-executes itself, for
+ * example after an upgrade.
+ */
 const SILENT_LOOKS_MAX = 6;
 
 export const PENDING_UNIT_STATES: ReadonlySet<string> = new Set(['activating', 'deactivating']);
@@ -50,7 +56,7 @@ export function killedResult(): OperationResult {
   return agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', 'the agent was killed');
 }
 
-/** The commands and looks of one operation on one unit, until it is killed. */
+/** Runs the commands and state queries of one operation on one unit until the operation is killed. */
 export class SystemdUnitWork {
   readonly unit: string;
   readonly #asked: AskedOfUnit;
@@ -73,7 +79,7 @@ export class SystemdUnitWork {
     this.#end();
   };
 
-  /** `start` and `stop` get the unit; the words are arguments, and no shell reads them. */
+  /** Runs systemctl. `start` and `stop` get the unit name as an argument, without going through a shell. */
   run(task: 'start' | 'stop' | 'daemon-reload'): Promise<AgentRunnerChildEnd> {
     const { tools, mark } = this.#asked;
     const args = task === 'daemon-reload' ? [task] : [task, '--', this.unit];
@@ -84,7 +90,7 @@ export class SystemdUnitWork {
     });
   }
 
-  /** Asks again where systemd does not answer. */
+  /** Reads the unit's state, retrying if systemd does not respond. */
   async look(): Promise<LookedAtUnit> {
     for (let silent = 1; ; silent += 1) {
       const looked = await this.#lookOnce();
@@ -93,7 +99,7 @@ export class SystemdUnitWork {
     }
   }
 
-  /** Looks until the unit is on its way neither up nor down. */
+  /** Polls until the unit is neither activating nor deactivating. */
   async settled(): Promise<LookedAtUnit> {
     for (;;) {
       const looked = await this.look();
@@ -102,7 +108,7 @@ export class SystemdUnitWork {
     }
   }
 
-  /** A unit under the cluster is restarted by nobody but the cluster (C3.1.3). */
+  /** Installs the drop-in, so that only the cluster restarts the unit (C3.1.3). Returns an error message on failure. */
   takeRestarts(): string | undefined {
     const folder = this.#dropInFolder();
     const restart = this.unit.endsWith('.service') ? '\n[Service]\nRestart=no\n' : '';
@@ -117,7 +123,7 @@ export class SystemdUnitWork {
     }
   }
 
-  /** True where there was something to give back. What cannot be removed is no reason not to stop. */
+  /** Removes the drop-in and returns true if one was removed. A failure to remove it must not prevent the stop. */
   returnRestarts(): boolean {
     const file = join(this.#dropInFolder(), DROP_IN);
     if (!existsSync(file)) return false;
@@ -175,20 +181,20 @@ export function lastSystemctlLine(text: string): string {
 }
 
 /**
- * At shutdown the daemon ends first, and stops the unit itself. That stop would wait for the daemon's own,
- * so the drop-in goes before it (C3.1.3).
+ * Orders the unit before the daemon's own unit (C3.1.3). At shutdown, the daemon is then stopped first and stops the
+ * unit itself. With the opposite order, stopping the unit would wait for the daemon's own stop.
  */
 function unitSection(unit: string): string {
   return `[Unit]\nDescription=Cluster Controlled ${unit}\nBefore=${OWN_UNIT}\n`;
 }
 
-/** One for all operations of a node's runners. */
+/** One instance is shared by all operations of a node's runners. */
 const known = new WeakMap<AgentRunnerTools['host'], SystemdUnitStates>();
 
 export function systemdUnitStatesOf(tools: AgentRunnerTools, systemctl: string): SystemdUnitStates {
   const before = known.get(tools.host);
   if (before !== undefined) return before;
-  // A question belongs to no operation, and does no harm where it outlives the daemon.
+  // A state query belongs to no operation and is harmless if it outlives the daemon.
   const childOptions = { ...tools.childOptions, onSpawned: () => undefined };
   const ask = systemctlOf({ ...tools, childOptions }, systemctl, `units-${randomUUID()}`);
   const made = new SystemdUnitStates(ask);
@@ -196,7 +202,10 @@ export function systemdUnitStatesOf(tools: AgentRunnerTools, systemctl: string):
   return made;
 }
 
-/** C1.3.5: neither parameters nor OCF's variables; only our mark. What it says is read, in English. */
+/**
+ * Returns a function that runs systemctl. Its environment has no parameters or OCF variables, only our mark (C1.3.5).
+ * The locale is C because the output is parsed.
+ */
 export function systemctlOf(tools: AgentRunnerTools, path: string, mark: string): Systemctl {
   const options = tools.childOptions;
   const env = { ...agentRunnerEnvironment(tools), LC_ALL: 'C' };

@@ -1,4 +1,4 @@
-/** What every way of running an agent needs to know, and what it gives back. */
+/** The options and result types shared by all ways of running an agent. */
 import type { Note } from '@holdfast/base';
 import type { SbdDiskId } from '@holdfast/fencing';
 import type { AgentRunnerChildOptions } from './child.ts';
@@ -6,22 +6,22 @@ import type { AgentRunLauncher } from './launched-child.ts';
 import type { PluginHost } from './plugin-host.ts';
 
 export type AgentRunnerOptions = {
-  /** Everything of this node lies under it: `/`, or a folder where several nodes share a machine. */
+  /** The root of this node's files: `/`, or a directory if several nodes share a machine. */
   readonly root: string;
-  /** Folders with `<provider>/<type>` in them; the first that has an agent wins. */
+  /** Directories that contain `<provider>/<type>`. The first one that has the agent is used. */
   readonly ocfPaths: readonly string[];
-  /** Folders with fence agents in them, by name. */
+  /** Directories that are searched for fence agents by name. */
   readonly fencePaths: readonly string[];
-  /** Modules that export agents; where a plugin and an executable have one name, the plugin is used. */
+  /** Modules that export agents. A plugin takes precedence over an executable with the same name. */
   readonly plugins: readonly string[];
-  /** Commands that agents know from Pacemaker; they are found before those of the host. */
+  /** The directory of Pacemaker-compatible commands for agents. It precedes the host's directories in PATH. */
   readonly toolFolder?: string | undefined;
-  /** Alert programs that are called by their name alone. */
+  /** The directory of alert agents that are configured without a path. */
   readonly alertFolder?: string | undefined;
-  /** The shared disks that this node watches. */
+  /** The shared disks that this node monitors. */
   readonly sbdDisks?: readonly SbdDiskId[];
   readonly log: (note: Note) => void;
-  /** Where systemd reads what holds until the next boot; default /run/systemd/system. */
+  /** systemd's directory for runtime unit files, which last until the next boot. Defaults to /run/systemd/system. */
   readonly unitFolder?: string | undefined;
 };
 
@@ -29,26 +29,29 @@ export type AgentRunnerEnvironment = Record<string, string | undefined>;
 
 export type AgentRunnerTools = AgentRunnerOptions & {
   readonly host: PluginHost;
-  /** What the daemon was started with. */
+  /** The environment that the daemon was started with. */
   readonly hostEnvironment: AgentRunnerEnvironment;
-  /** Run-time state of agents; executables know it as HA_RSCTMP. */
+  /** The directory for the run-time state of agents, passed to executables as HA_RSCTMP. */
   readonly stateFolder: string;
   readonly childOptions: AgentRunnerChildOptions;
   readonly launcher: AgentRunLauncher;
 };
 
-/** Something under way. Its end is told once, after a kill too. */
+/** An agent run in progress. Its result is reported exactly once, even after a kill. */
 export type AgentRun = {
-  /** Ends it and all it started; `isAlone`: where it is a process, only that. */
+  /**
+   * Kills the run and everything that it started. With `isAlone`, only the agent's own process is killed, if it has
+   * one.
+   */
   readonly kill: (isAlone?: boolean) => void;
-  /** The agent has not begun, for the plugins' thread is not ready. */
+  /** Returns true if the agent has not started because the plugin thread is not ready. */
   readonly isWaiting?: () => boolean;
 };
 
-/** It ended at once: there is nothing to kill. */
+/** A run that finished immediately, so there is nothing to kill. */
 export const ENDED_AGENT_RUN: AgentRun = { kill: () => undefined };
 
-/** As fence agents exit: 0 done or on, 2 off, everything else failed. */
+/** The result of a fence agent. Exit code 0 means success or on, 2 means off, and any other code means failure. */
 export type FenceAgentRunnerExit = {
   readonly code: number;
   readonly output: string;

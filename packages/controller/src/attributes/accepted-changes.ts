@@ -1,7 +1,9 @@
 /**
- * Changes to transient attributes that this node has taken. It keeps each until the agreed stream has
- * brought it back, and says it again in the next view: what was said in an old one is void, so each is
- * made once. The asker waits a moment for the stream, and no longer.
+ * Transient attribute changes that this node has accepted from clients.
+ *
+ * The node keeps each change until its own multicast is delivered, and resends it after a membership change. Commands
+ * from an old view are discarded, so each change is applied exactly once. The client waits at most one second for the
+ * delivery.
  */
 import {
   type AttributeChange,
@@ -28,10 +30,10 @@ import { type ControllerState, localNodeName } from '../state.ts';
 import type { AcceptedAttributeChange } from './attribute-state.ts';
 
 const ANSWER_MS = milliseconds(1000);
-/** Not said by the stream yet. */
+/** Maximum number of accepted changes that have not been delivered yet. */
 const ACCEPTED_MAX = 1024;
 
-/** Attributes with what this node has taken, though the others have not heard of it. */
+/** Returns the attribute table including the changes that this node has accepted but that are not delivered yet. */
 export function attributesHere({ replica, local }: ControllerState): AttributeTable {
   return withAttributeChanges(
     replica,
@@ -68,7 +70,7 @@ export function updateAttributes(
   say(state, accepted);
 }
 
-/** In a new view, after the offer. */
+/** Resends the accepted changes in a new view. Called after the join offer is sent. */
 export function repeatAcceptedChanges(state: ControllerState): void {
   if (!isCommandSupported(state.protocol, { kind: 'attribute-publish', due: [] }))
     sayDampened(state);
@@ -82,8 +84,8 @@ function say(state: ControllerState, { id, change }: AcceptedAttributeChange): v
 }
 
 /**
- * Older members know neither delays nor values that are counted from others: they are told what comes of
- * it. What they have no place for stays here until they are upgraded.
+ * Sends a change to older members, which support neither dampening nor relative values, as the resulting literal
+ * values. Attributes that they cannot represent stay local until they are upgraded.
  */
 function sayLiterally(state: ControllerState, id: string, change: AttributeChange): void {
   const table = attributesHere(state);
@@ -106,7 +108,7 @@ type LiteralValue = {
   readonly value: string | null;
 };
 
-/** What comes of a change, in a table that has it. */
+/** Returns the values that result from a change. `table` must already include the change. */
 function literalValues(table: AttributeTable, change: AttributeChange): readonly LiteralValue[] {
   if (change.kind === 'refresh' || change.value === undefined) return [];
   return change.names.flatMap((name) =>
@@ -117,7 +119,10 @@ function literalValues(table: AttributeTable, change: AttributeChange): readonly
   );
 }
 
-/** For the next daemon here, which cannot know whether the others have heard of them: made twice, they do no harm. */
+/**
+ * Returns the accepted changes in an idempotent form. They are saved for the next daemon on this node, which cannot
+ * know whether they were delivered.
+ */
 export function repeatableChanges(state: ControllerState): readonly AttributeChange[] {
   const table = attributesHere(state);
   return state.local.accepted.flatMap(({ change }): readonly AttributeChange[] => {
@@ -134,7 +139,10 @@ function isLocal({ attributes }: AttributeTable, name: string): boolean {
   return settings?.isPrivate === true || settings?.isUtilization === true;
 }
 
-/** Nobody would ever say that these count. */
+/**
+ * Multicasts this node's dampened values as plain values, because under an older protocol nothing would ever publish
+ * them.
+ */
 function sayDampened(state: ControllerState): void {
   const node = localNodeName(state);
   for (const [name, value] of Object.entries(state.local.own.unpublishedAttributes ?? {}))
@@ -142,7 +150,7 @@ function sayDampened(state: ControllerState): void {
       multicastClusterCommand(state, { kind: 'attribute', node, name, value });
 }
 
-/** The stream has brought it back, or it needs none. */
+/** Completes an accepted change that has been delivered or needs no multicast. */
 export function settleAcceptedChange(state: ControllerState, id: string): void {
   const { accepted } = state.local;
   const index = accepted.findIndex((each) => each.id === id);
@@ -150,7 +158,7 @@ export function settleAcceptedChange(state: ControllerState, id: string): void {
   answerOperatorRequest(state, id, { kind: 'outcome', text: 'done' });
 }
 
-/** Whoever has waited long enough hears that it will be done. */
+/** Tells clients that have waited too long for delivery that their change was accepted and will be applied. */
 export function answerAcceptedChanges(state: ControllerState, now: Instant): void {
   for (const { id, answerAt } of state.local.accepted) {
     if (answerAt > now) return;

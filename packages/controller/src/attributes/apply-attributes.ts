@@ -1,4 +1,4 @@
-/** What the agreed stream says of transient attributes, applied by every member. */
+/** Applies transient attribute commands, in the agreed order, on every member. */
 import {
   changeAttributes,
   publishDampenedAttributes,
@@ -17,13 +17,16 @@ export function applyAttributeCommand(
   const before = new Map(nodes);
   const [first] = countedAnew(state, command);
   mirrorAttributes(state);
-  // What was written again as it was is no reason to decide anew.
+  // Rewriting an unchanged value does not trigger the scheduler.
   if (first === undefined) return;
   if ([...nodes].some(([name, node]) => isReason(before.get(name), node)))
     state.transitionRunner.dirty ??= `attribute ${first} changed`;
 }
 
-/** Agents take back their scores as they stop, and a node that is shut down loses its resources anyway. */
+/**
+ * Returns whether a node's change should trigger the scheduler. Deletions on a node that is shutting down do not,
+ * because agents remove their scores as they stop and the node loses its resources anyway.
+ */
 function isReason(before: CibNodeState | undefined, node: CibNodeState): boolean {
   if (node === before) return false;
   const { transientAttributes: values } = node;

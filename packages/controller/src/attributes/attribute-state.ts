@@ -1,4 +1,7 @@
-/** Attributes between the table that all members hold and the node that took a change. */
+/**
+ * Attribute state that is kept outside the replicated table, such as changes that a node has accepted but not yet
+ * delivered.
+ */
 import type {
   AttributeChange,
   AttributeSettings,
@@ -7,30 +10,30 @@ import type {
 import type { Instant } from '@holdfast/base';
 
 export type AcceptedAttributeChange = {
-  /** Of the request, and of its command in the stream. */
+  /** The ID of the request, which is also the tag of its multicast command. */
   readonly id: string;
   readonly change: AttributeChange;
-  /** When its asker is answered at the latest. */
+  /** The deadline for responding to the client. */
   readonly answerAt: Instant;
 };
 
-/** What is waited for: until when, and since which change. */
+/** A dampening timer on the DC, with its deadline and the change count at which it started. */
 export type DcDampenedAttribute = {
   readonly changes: number;
   readonly dueAt: Instant;
-  /** The members hear of it. */
+  /** Whether the DC has already multicast that the value is due. */
   readonly isSaid: boolean;
 };
 
-/** What a member says of its attributes. */
+/** The attributes that a member reports in its join offer. */
 export type JoinOfferAttributes = {
   readonly values: TransientNodeAttributes;
   readonly settings: Readonly<Record<string, AttributeSettings>>;
 };
 
-/** Attributes of a former incarnation of this node. */
+/** The attributes of a previous incarnation of this node. */
 export type RejoinAttributes = JoinOfferAttributes & {
   readonly incarnation: string;
-  /** What it had taken, and the others may not have heard. */
+  /** The changes that it had accepted and that may not have been delivered. */
   readonly accepted: readonly AttributeChange[];
 };

@@ -1,6 +1,6 @@
 /**
- * The DC waits until nobody has changed a dampened attribute for as long as its delay, and then says in the
- * stream that the newest values count, those of all nodes together. A new DC begins to wait anew.
+ * Attribute dampening. The DC waits until a dampened attribute has been unchanged for its delay, and then multicasts
+ * a command that puts the latest values of all nodes into effect together. A new DC restarts the delay.
  */
 import { waitingAttributes } from '@holdfast/attributes';
 import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';

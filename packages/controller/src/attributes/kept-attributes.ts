@@ -1,6 +1,6 @@
 /**
- * This node's attributes outlive its daemon, as long as the host lives: promotion scores among them, so that
- * a healthy promoted instance stays what it is. What resources do here, probes tell anew.
+ * Preserves this node's attributes across a daemon restart, until the host reboots. They include promotion scores, so
+ * a healthy promoted instance stays promoted. Resource state is not preserved; probes detect it again.
  */
 import {
   attributeSettings,
@@ -15,12 +15,15 @@ import type { ControllerState } from '../state.ts';
 import type { ReplicatedState } from '../view/replica.ts';
 import { repeatableChanges } from './accepted-changes.ts';
 
-/** What the daemon says of itself ends with it. */
+/** Returns whether an attribute describes the daemon itself and must not outlive it. */
 function isOfDaemon(name: string): boolean {
   return name === 'shutdown' || name.startsWith('holdfast-');
 }
 
-/** Before whoever changed something is answered. */
+/**
+ * Persists this node's attributes if they have changed. This must happen before the client that changed them gets its
+ * response.
+ */
 export function keepAttributesForRejoin(state: ControllerState): void {
   const { local, config, view, previous } = state;
   if (view.kind !== 'agreed' && previous === '') return;
@@ -56,8 +59,10 @@ function without<Value>(values: Readonly<Record<string, Value>>): Readonly<Recor
 }
 
 /**
- * What a member brings into the view. One whose daemon was replaced while the others counted on it has what
- * they know of it. What it kept counts where nobody knows it: not where they have gone on without its values.
+ * Returns the attributes that a member brings into the view.
+ *
+ * If its daemon restarted while the other nodes still considered it a member, it gets the values that they hold. Its
+ * saved values apply only if no member knows the node. They are discarded if the cluster has continued without them.
  */
 export function joinOfferAttributes(
   { nodes, incarnations }: ReplicatedState,
@@ -66,7 +71,7 @@ export function joinOfferAttributes(
   protocol: number,
 ): TransientNodeAttributes {
   const offered = transientNodeAttributesOf({ ...attributes?.values, transientAttributes });
-  // Members of 0.1.0 would not take them.
+  // Members running 0.1.0 would not accept restored attributes.
   if (restored === undefined || protocol === FIRST_COMMAND_PROTOCOL) return offered;
   const known = incarnations.get(name);
   if (known === undefined) return restored.values;

@@ -1,4 +1,4 @@
-/** Changes of the configuration that this node was asked for, on their way into the stream. */
+/** Validates the configuration changes that clients request on this node, and multicasts them as proposals. */
 import type { Instant } from '@holdfast/base';
 import {
   cibChangeBetween,
@@ -20,7 +20,7 @@ import { multicastCibProposal, PROPOSALS_MAX } from './gathering.ts';
 import { forgottenNodeRefusal } from './known-nodes.ts';
 import { refuseOperatorRequest } from './proposals.ts';
 
-/** A whole document. It is refused where it was not made from the version in force. */
+/** Proposes a complete document. It is rejected unless it is based on the committed version. */
 export function proposeReplacement(
   state: ControllerState,
   id: string,
@@ -34,8 +34,10 @@ export function proposeReplacement(
 }
 
 /**
- * False: the asker has his answer. Another member's configuration may be about to take the place of ours, with
- * the same version: a patch that was made from ours would make anything of it.
+ * Returns true if the members have agreed on the view. Otherwise rejects the request.
+ *
+ * Before agreement, another member's configuration with the same version may still replace ours. A patch computed
+ * from ours would then corrupt it.
  */
 function isAgreed(state: ControllerState, id: string): boolean {
   if (state.view.kind === 'agreed') return true;
@@ -49,7 +51,7 @@ type Author = {
   readonly note?: ConfigurationChangeNote | undefined;
 };
 
-/** An operation is made on whatever is in force when its turn comes. */
+/** Proposes an operation. It is applied to whichever configuration is committed when its turn comes. */
 export function proposeOperation(
   state: ControllerState,
   id: string,
@@ -66,7 +68,7 @@ export function proposeOperation(
   multicastOperation(state, id, { operation, user, note }, now);
 }
 
-/** `root` in the place of the configuration in force, as a proposal of the cluster's own. */
+/** Proposes `root` as the new configuration on behalf of the cluster itself. */
 export function proposeOwnChange(
   state: ControllerState,
   id: string,
@@ -80,7 +82,10 @@ export function proposeOwnChange(
   proposeOwnOperation(state, id, { operation: { kind: 'change', change } }, now);
 }
 
-/** An operation of the cluster's own; whoever wants it sees whether it was done. `client`: for the history. */
+/**
+ * Proposes an operation on behalf of the cluster itself. There is no response, so the caller must check whether it
+ * took effect. `client` is recorded in the history.
+ */
 export function proposeOwnOperation(
   state: ControllerState,
   id: string,
@@ -97,8 +102,9 @@ export function proposeOwnOperation(
 }
 
 /**
- * Older members know documents alone. Operations go one at a time, each made from what the one before it has
- * left, and the next one waits until that is stored everywhere, so that other members have their turn.
+ * Proposes queued operations as patches, because older members do not support operations. They are sent one at a
+ * time, each computed from the result of the previous one. The next one waits until that result is stored on all
+ * members, so that other members get their turn.
  */
 export function proposeWaitingOperations(state: ControllerState, now: Instant): void {
   if (state.view.kind !== 'agreed') return;
@@ -108,7 +114,7 @@ export function proposeWaitingOperations(state: ControllerState, now: Instant): 
     if (waiting.isProposed) return;
     const { operation, user } = waiting;
     state.waiting.set(id, { ...waiting, isProposed: true });
-    // Others may have changed the configuration since it was verified.
+    // The configuration may have changed since the operation was verified.
     const asked = { operation, isVerified: false };
     const root = mayPropose(state, id) ? performHere(state, id, asked, now) : undefined;
     if (root === undefined) continue;
@@ -117,15 +123,18 @@ export function proposeWaitingOperations(state: ControllerState, now: Instant): 
   }
 }
 
-/** With that policy each part goes on for itself; the receipt says that the change is not safe. */
+/**
+ * Returns whether this partition may change the configuration. With `no-quorum-policy=ignore`, every partition may,
+ * and the receipt then reports that the change is not durable.
+ */
 export function mayChangeConfiguration({ quorum, store, view }: ControllerState): boolean {
-  // While a quorum device decides, the last count means nothing.
+  // The last vote count is not valid while a quorum device is deciding.
   const isCounted = view.kind !== 'agreed' || view.isCounted;
   const isIgnored = clusterOption(store.configuration, 'no-quorum-policy') === 'ignore';
   return (isCounted && quorum.quorate) || isIgnored;
 }
 
-/** False: the asker has his answer. */
+/** Returns true if a change may be proposed. Otherwise rejects the request. */
 function mayPropose(
   state: ControllerState,
   id: string,
@@ -149,7 +158,7 @@ function mayPropose(
   return false;
 }
 
-/** False: the asker has his answer. */
+/** Returns true if `root` removes no node that may still run resources. Otherwise rejects the request. */
 function mayForgetNodes(state: ControllerState, id: string, root: XmlElement): boolean {
   const refusal = forgottenNodeRefusal(state, root);
   if (refusal !== undefined) refuseOperatorRequest(state, id, 'unsafe', refusal);
@@ -157,8 +166,8 @@ function mayForgetNodes(state: ControllerState, id: string, root: XmlElement): b
 }
 
 /**
- * What the operation would make of the configuration in force; undefined: nothing is to be proposed.
- * `isVerified`: it was made and verified on that configuration.
+ * Returns the result of applying the operation to the committed configuration, or undefined if there is nothing to
+ * propose. `isVerified` is true if the operation was computed from and verified against that configuration.
  */
 function performHere(
   state: ControllerState,
@@ -178,7 +187,8 @@ function performHere(
   }
   if (!mayForgetNodes(state, id, applied.value)) return undefined;
   const isAlone = [...state.waiting].every(([other, { kind }]) => other === id || kind !== 'sent');
-  // What this node has proposed before may undo it.
+  // Even a change with no effect must be proposed if this node has earlier proposals pending, because they may undo
+  // it.
   if (!isAlone || !sameXml(applied.value, root)) return applied.value;
   const version = replicatedCibVersion(state.store);
   state.waiting.set(id, { kind: 'storing', version, since: now });
@@ -206,7 +216,7 @@ function multicastOperation(
   multicastCibProposal(state, { kind: 'propose-operation', proposal });
 }
 
-/** All that a proposal says besides the change itself. */
+/** Returns the metadata of a proposal, which is everything except the change itself. */
 function proposalOrigin(
   state: ControllerState,
   id: string,
@@ -217,7 +227,7 @@ function proposalOrigin(
   const wallMs = controllerWallClockMs(state, now);
   const writtenAt = statusTimeText(new Date(wallMs));
   const origin = { id, base: baseOf(state), user, origin: localNodeName(state), writtenAt };
-  // Older members would leave the attributes that come of the rest as they are.
+  // Older members would not update the CIB attributes that are derived from the remaining fields.
   if (protocol < BATCH_PROTOCOL) return origin;
   const isSafe = view.kind === 'agreed' && view.authoritative;
   return {
@@ -230,7 +240,10 @@ function proposalOrigin(
   };
 }
 
-/** Empty until the members have agreed: what they agree on may have our version, and be another one. */
+/**
+ * Returns the base version for a proposal. It is empty until the members have agreed, because the agreed
+ * configuration may have the same version as ours but different content.
+ */
 function baseOf({ store, view }: ControllerState): string {
   if (view.kind !== 'agreed') return '';
   const { adminEpoch, epoch } = replicatedCibVersion(store);

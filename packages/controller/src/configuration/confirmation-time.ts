@@ -1,12 +1,12 @@
 /**
- * When a change that waits for a confirmation is undone. Members whose clocks differ count from when it came
- * into force; only who was started since, or has joined, must believe the clock.
+ * Computes when an unconfirmed change is rolled back. Because clocks may differ, each member measures the time from
+ * when the change was committed. Only a member that started or joined later must rely on the wall clock.
  */
 import { instant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ControllerState, PendingProposal } from '../state.ts';
 import { unconfirmedUntilMs } from '../store/unconfirmed-commits.ts';
 
-/** To be called when the proposals are in force. */
+/** Starts the confirmation timer. Call this once the proposals are committed. */
 export function noteConfirmationTime(
   state: ControllerState,
   proposals: readonly PendingProposal[],
@@ -14,14 +14,17 @@ export function noteConfirmationTime(
 ): void {
   const untilMs = unconfirmedUntilMs(state.store.root);
   if (untilMs === undefined) return;
-  // One that was refused has left no time there.
+  // A rejected proposal has not left its deadline in the configuration, so it does not match.
   const latest = proposals.findLast(({ proposal }) => proposal.confirmUntilMs === untilMs);
   const withinMs = latest?.proposal.confirmWithinMs;
   if (withinMs === undefined) return;
   state.unconfirmed = { untilMs, dueAt: instantAfter(now, milliseconds(withinMs)) };
 }
 
-/** `untilMs`: what the configuration says, as the clock of the node that was asked has it. */
+/**
+ * Returns the local deadline for a confirmation. `untilMs` is the deadline in the configuration, according to the
+ * clock of the node that received the request.
+ */
 export function confirmationDueAt(
   { unconfirmed, wallOffsetMs }: ControllerState,
   untilMs: number,

@@ -1,6 +1,7 @@
 /**
- * `commit confirmed`: the cluster undoes a change that nobody has confirmed in time. The mark is in the
- * configuration, and the DC looks at it: neither the shell nor the node that was asked is needed.
+ * Implements `commit confirmed`, with which the cluster rolls back a change that is not confirmed in time. The
+ * deadline is stored in the configuration and enforced by the DC, so it depends on neither the shell nor the node
+ * that received the request.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { BATCH_PROTOCOL } from '../command-codec.ts';
@@ -19,18 +20,19 @@ import {
 import { confirmationDueAt } from './confirmation-time.ts';
 import { answerOperatorRequest } from './proposals.ts';
 
-/** A member's disk may have refused it: it is tried again. */
+/** The retry interval for a rollback, which can fail if a member cannot write to its disk. */
 const AGAIN = milliseconds(5000);
 
-/** When this member is to undo what waits for a confirmation; undefined: never, as it stands. */
+/** Returns when this member must roll back the unconfirmed changes, or undefined if it currently has no such duty. */
 export function undoDeadline(state: ControllerState): Instant | undefined {
   const untilMs = unconfirmedUntilMs(state.store.root);
-  // Until the driver has told the time of day, nothing is known to be late.
+  // No deadline can be judged until the driver has supplied the wall clock time.
   if (untilMs === undefined || state.wallOffsetMs === 0) return undefined;
   const { view, protocol } = state;
-  // Until the members have agreed, nothing can be proposed, and the driver would be woken for it without end.
+  // Nothing can be proposed until the members have agreed, so a deadline would wake the driver in a busy loop.
   if (view.kind !== 'agreed' || !view.isCounted) return undefined;
-  // An older DC knows nothing of it: then every member proposes the same, and the first one has done it.
+  // An older DC does not support rollbacks. In that case every member proposes the same rollback, and the first one
+  // takes effect.
   const isOurs = isDc(state) || protocol < BATCH_PROTOCOL;
   if (!isOurs || !mayChangeConfiguration(state)) return undefined;
   const { undoAskedAt } = state.transitionRunner;
@@ -55,7 +57,7 @@ export function undoCommitsInTime(state: ControllerState, now: Instant): void {
   proposeOwnOperation(state, `undo-${now}`, { operation, client }, now);
 }
 
-/** What waits is there to stay. */
+/** Confirms the pending changes, which makes them permanent. */
 export function confirmCommits(
   state: ControllerState,
   id: string,

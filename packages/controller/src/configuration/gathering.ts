@@ -1,10 +1,13 @@
 /**
- * When the next changes go to the disks. Many who change something over and over are answered together, and come
- * again together: begun with the first one who is back, a batch would leave the others to the next, and each change
- * would wait for two flushes. Every member counts the same proposals, and so begins at the same place of the stream.
+ * Decides when the next batch of changes is written to disk.
  *
- * Meanwhile a member holds its own proposals until its askers are all back, and multicasts them together: one by one,
- * each would take a rotation of the token and wake every member.
+ * Clients that make changes in a loop get their responses together and send their next requests together. If a batch
+ * started with the first of these requests, the others would have to wait for the following batch, and each change
+ * would wait for two flushes. Every member therefore waits for the expected number of proposals. All members count
+ * the same proposals, so they start the batch at the same point in the message order.
+ *
+ * Meanwhile, a member holds its own proposals until all of its clients have sent theirs, and multicasts them
+ * together. Sent individually, each would take a token rotation and wake every member.
  */
 import { earliestInstant, type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import { GATHERING_PROTOCOL } from '../command-codec.ts';
@@ -12,20 +15,23 @@ import type { ClusterCommand } from '../commands.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
 import { type CibProposalBatch, type ControllerState, isDc } from '../state.ts';
 
-/** Proposals in the stream at once; further requests are told to try again. */
+/** Maximum number of pending proposals. Further requests are told to try again. */
 export const PROPOSALS_MAX = 256;
 
 /**
- * To be answered and to come again takes about as long as the batch took, and a moment for each answer and request.
- * Who needs much longer is not waited for.
+ * The wait for clients to send their next request. Their round trip takes about as long as the batch did, plus a
+ * little for each response and request. The batch does not wait for clients that take much longer.
  */
 const GATHERING_FACTOR = 2;
 const GATHERING_MS_EACH = 0.5;
 const GATHERING_MS_MAX = 20;
-/** Held proposals are sent after this share of the wait, to be in the stream before the DC ends it. */
+/** Held proposals are sent after this fraction of the wait, so that they are delivered before the DC ends it. */
 const HOLDING_SHARE = 0.75;
 
-/** To be called when a batch is in force. False: the next one is to begin at once. */
+/**
+ * Starts waiting for further proposals. Call this when a batch is committed. Returns false if the next batch should
+ * start immediately.
+ */
 export function gatherProposals(
   state: ControllerState,
   { proposals, since }: CibProposalBatch,
@@ -43,7 +49,9 @@ export function gatherProposals(
   return true;
 }
 
-/** Every proposal of this node goes this way, so that they stay in order. */
+/**
+ * Multicasts or holds a proposal. All of this node's proposals go through this function, so that they stay in order.
+ */
 export function multicastCibProposal(state: ControllerState, command: ClusterCommand): void {
   const held = state.heldProposals;
   if (held === undefined) multicastClusterCommand(state, command);
@@ -56,7 +64,10 @@ export function releaseHeldProposals(state: ControllerState): void {
   for (const command of commands) multicastClusterCommand(state, command);
 }
 
-/** Some of those who were answered have not come again: the DC says when the others go without them. */
+/**
+ * Ends the wait on timeout if some clients have not sent another request. The DC announces when the batch starts
+ * without them.
+ */
 export function endCibGatheringInTime(state: ControllerState, now: Instant): void {
   const { gathering, heldProposals } = state;
   if (heldProposals !== undefined && heldProposals.until <= now) releaseHeldProposals(state);

@@ -1,6 +1,6 @@
 /**
- * Nodes that may run something stay known, whatever the configuration names: the scheduler fences none that
- * it does not know, and starts their services elsewhere.
+ * Keeps track of nodes that may be running resources, even if the configuration does not list them. The scheduler
+ * would not fence an unknown node, but would start its services elsewhere.
  */
 import type { NodeName } from '@holdfast/base';
 import { childElements, firstChild, type XmlElement } from '@holdfast/cib';
@@ -9,14 +9,16 @@ import { isNodeProvenDown } from '../view/replica.ts';
 
 type KnownNode = { readonly id: string; readonly name: NodeName };
 
-/** Members, and whoever was one and is not proven down. */
+/** Returns the current members, and the former members that are not confirmed down. */
 export function nodesThatMayRun({ replica }: ControllerState): readonly KnownNode[] {
   return [...replica.nodes.values()].filter(
     ({ name, remote }) => !remote && !isNodeProvenDown(replica, name),
   );
 }
 
-/** Why this document may not take the place of the one in force; undefined: it forgets nobody who may run. */
+/**
+ * Returns an error message if `root` would remove a node that may still run resources, or undefined if it would not.
+ */
 export function forgottenNodeRefusal(state: ControllerState, root: XmlElement): string | undefined {
   const section = firstChild(firstChild(root, 'configuration'), 'nodes');
   const kept = new Set(
@@ -26,7 +28,7 @@ export function forgottenNodeRefusal(state: ControllerState, root: XmlElement): 
     ({ name, kind }) =>
       kind === 'member' &&
       !kept.has(name) &&
-      // A member is written into the configuration again at once.
+      // A current member is added back to the configuration immediately.
       !isViewMember(state, name) &&
       !isNodeProvenDown(state.replica, name),
   );

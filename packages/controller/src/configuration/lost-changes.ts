@@ -1,6 +1,6 @@
 /**
- * Changes that were made while absent members might go on without them. Where they do, whoever made such a
- * change is told what has become of it (C8.6.3).
+ * Tracks changes that were made while absent nodes could have continued without them. If that happens, the loss of
+ * these changes is reported (C8.6.3).
  */
 import {
   changedCibObjects,
@@ -15,7 +15,10 @@ import type { ControllerState } from '../state.ts';
 import { CHANGES_AT_RISK_MAX } from '../store/changes-at-risk.ts';
 import { cibDescendsFrom } from '../store/lineage.ts';
 
-/** `before`: the configuration that a change has just replaced. */
+/**
+ * Records the objects that a non-durable change affected. `before` is the configuration that the change has just
+ * replaced.
+ */
 export function noteChangesAtRisk(state: ControllerState, before: XmlElement): void {
   const { view, store } = state;
   const { changesAtRisk } = store;
@@ -26,7 +29,10 @@ export function noteChangesAtRisk(state: ControllerState, before: XmlElement): v
 
 export type LostChanges = {
   readonly ids: readonly string[];
-  /** True if `ids` are the objects changed here; false if they are all that differ from the winner's. */
+  /**
+   * True if `ids` are the objects changed on this node. False if they are all objects that differ from the winning
+   * configuration.
+   */
   readonly isExact: boolean;
 };
 

@@ -1,4 +1,7 @@
-/** Configurations that lost against another partition's: every member keeps them until somebody has looked. */
+/**
+ * Configurations that were replaced by that of another partition. Every member keeps them until an administrator has
+ * reviewed them.
+ */
 import type { ClusterCommand } from '../commands.ts';
 import { BATCH_PROTOCOL } from '../command-codec.ts';
 import { multicastClusterCommand } from '../emit-effects.ts';
@@ -9,7 +12,10 @@ import { handleReplicatedCibEffects } from './store-effects.ts';
 
 type LostConfigurationCommand = ClusterCommand & { kind: `lost-configuration${string}` };
 
-/** `text`: what was in force here. Older members keep none. */
+/**
+ * Multicasts `text`, the configuration that was replaced on this node. Older members do not keep replaced
+ * configurations.
+ */
 export function tellLostConfiguration(state: ControllerState, text: string): void {
   if (state.protocol >= BATCH_PROTOCOL)
     multicastClusterCommand(state, { kind: 'lost-configuration', text });
@@ -26,7 +32,7 @@ export function applyLostConfiguration(
   handleReplicatedCibEffects(state, stepStore(state.store, input));
 }
 
-/** Somebody has looked here: nobody is warned any more, on any node. */
+/** Marks the replaced configurations as reviewed, which clears the warning on all nodes. */
 export function seeLostConfigurations(state: ControllerState, id: string): void {
   if (state.protocol >= BATCH_PROTOCOL)
     multicastClusterCommand(state, { kind: 'lost-configuration-seen' });

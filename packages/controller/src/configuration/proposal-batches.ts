@@ -1,6 +1,6 @@
 /**
- * Changes of the configuration in the agreed stream: proposed, prepared together on every member's disk, and put in
- * force everywhere at the same point of the stream, or refused everywhere.
+ * Commits configuration changes in the agreed order. Proposals are prepared in batches on every member's disk. They
+ * are then either committed on all members at the same point in the message order, or rejected on all members.
  */
 import type { Instant, NodeId } from '@holdfast/base';
 import { BATCH_PROTOCOL, ONE_FLUSH_PROTOCOL } from '../command-codec.ts';
@@ -24,7 +24,10 @@ import { answerStoredChanges, refuseOperatorRequest } from './proposals.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 import { readCibVersionText } from './version-text.ts';
 
-/** Among older members an operation is proposed anew where another change was first. */
+/**
+ * Maximum number of attempts for an operation. With older members, an operation is proposed again if another change
+ * was committed first.
+ */
 const ATTEMPTS_MAX = 20;
 
 export function onCibProposal(
@@ -38,7 +41,7 @@ export function onCibProposal(
   if (gathering === undefined || proposals.length >= gathering.count) beginNextBatch(state, now);
 }
 
-/** Whoever else was waited for is not. */
+/** Stops waiting for further proposals and starts the next batch. */
 export function beginNextBatch(state: ControllerState, now: Instant): void {
   state.gathering = undefined;
   releaseHeldProposals(state);
@@ -46,8 +49,8 @@ export function beginNextBatch(state: ControllerState, now: Instant): void {
 }
 
 /**
- * What came while others were on their way to the disks is prepared together, at the same place of the
- * stream on every member. Older members take one after the other.
+ * Prepares, as one batch, the proposals that arrived while the previous batch was being written. This happens at the
+ * same point in the message order on every member. With older members, proposals are prepared one at a time.
  */
 function prepareNextBatch(state: ControllerState, now: Instant): void {
   const isBatched = state.protocol >= BATCH_PROTOCOL;
@@ -58,7 +61,7 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
     const { id } = first.proposal;
     state.batch = { id, proposals, since: now, prepared: new Map() };
     const about = { id, proposals: proposals.map(({ proposal }) => proposal) };
-    // Older members do not say when what was refused is gone.
+    // Older members do not report when they have removed a rejected change from disk.
     const isKept = state.protocol >= ONE_FLUSH_PROTOCOL && hasEveryDiskTerm(state);
     const effects = stepStore(state.store, {
       kind: 'propose',
@@ -72,14 +75,17 @@ function prepareNextBatch(state: ControllerState, now: Instant): void {
       for (const each of refused) refuseProposal(state, proposals, each);
       if (refused.length === proposals.length) state.batch = undefined;
     } else {
-      // They go on when they have heard it of somebody.
+      // Older members continue only after some member has multicast the rejection.
       for (const { fault } of refused)
         multicastClusterCommand(state, { kind: 'prepared', id, fault });
     }
   }
 }
 
-/** The time keeps the id unique if a node has lost its disk and reuses ring numbers. */
+/**
+ * Returns the branch for new changes. The timestamp keeps its ID unique if a node has lost its disk and reuses ring
+ * numbers.
+ */
 function branchOf(state: ControllerState): CibBranch | undefined {
   const { view, store, agreedAtMs } = state;
   if (view.kind !== 'agreed' || hasOlderMembers(state)) return undefined;
@@ -87,12 +93,18 @@ function branchOf(state: ControllerState): CibBranch | undefined {
   return { id: `${view.id}-${agreedAtMs.toString(36)}`, term };
 }
 
-/** Whoever begins another term after all have lost their power then begins a later one. */
+/**
+ * Returns whether every member has stored the current term. If so, any term that begins after a total power loss is
+ * higher.
+ */
 function hasEveryDiskTerm(state: ControllerState): boolean {
   return state.view.kind === 'agreed' && membersWithoutStoredTerm(state).length === 0;
 }
 
-/** A member has the current batch on its disk, or refused it; all members see this in the same order. */
+/**
+ * Handles a member's report that it has prepared or rejected the current batch. All members see these reports in the
+ * same order.
+ */
 export function onCibPrepared(
   state: ControllerState,
   from: NodeId,
@@ -109,7 +121,7 @@ export function onCibPrepared(
   decideOnBatch(state, now);
 }
 
-/** Every member may have it on its disk now. */
+/** Commits or rejects the batch if every member has prepared it. */
 function decideOnBatch(state: ControllerState, now: Instant): void {
   const { batch, view, protocol } = state;
   if (view.kind !== 'agreed' || batch === undefined) return;
@@ -120,7 +132,8 @@ function decideOnBatch(state: ControllerState, now: Instant): void {
     refuseBatch(state, batch, MEMBERS_DIFFER, now);
     return;
   }
-  // In force in a term that one disk alone has, it would win over what those without the term begin after a loss of power.
+  // Commit only once every disk has the term. A change committed in a term that only one disk has would, after a
+  // power loss, override a term begun by the members that lack it.
   if (protocol < ONE_FLUSH_PROTOCOL || hasEveryDiskTerm(state)) commitBatch(state, batch, now);
 }
 
@@ -135,14 +148,14 @@ function commitBatch(state: ControllerState, batch: CibProposalBatch, now: Insta
   noteConfirmationTime(state, batch.proposals, now);
   const version = replicatedCibVersion(state.store);
   for (const { proposal, from } of batch.proposals)
-    // Those that were refused have their answer.
+    // Rejected proposals have already received their response.
     if (from === state.config.self && state.waiting.has(proposal.id))
       state.waiting.set(proposal.id, { kind: 'storing', version, since: now });
   if (!gatherProposals(state, batch, now)) prepareNextBatch(state, now);
 }
 
 function refusalOfMember(state: ControllerState, from: NodeId, fault: string): string {
-  // Among older members this says what they otherwise find out by themselves.
+  // With older members, this reports a stale change that they would otherwise detect themselves.
   if (fault.startsWith(STALE)) return fault;
   return `${nodeNameOf(state, from)} could not store the change (${fault}); it was not applied on any node`;
 }
@@ -162,7 +175,7 @@ function refuseBatch(
   prepareNextBatch(state, now);
 }
 
-/** A member has removed from its disk what was refused, or could not. */
+/** Handles a member's report that it has removed a rejected batch from its disk, or failed to. */
 export function onCibDiscarded(
   state: ControllerState,
   from: NodeId,
@@ -178,14 +191,17 @@ export function onCibDiscarded(
   }
 }
 
-/** The DC's own proposal that writes a view's members into the configuration. */
+/** Returns the ID of the DC's proposal that adds a view's members to the configuration. */
 export function introductionProposalId(view: string | undefined): string {
   return `introduce-${view ?? ''}`;
 }
 
 const STALE = 'stale: ';
 
-/** `disks`: members that may have it on their disks. The asker is told when it is gone from there. */
+/**
+ * Rejects a proposal. `disks` lists the members that may have it on disk. The client gets its response only after all
+ * of them have removed it.
+ */
 function refuseProposal(
   state: ControllerState,
   proposals: readonly PendingProposal[],
@@ -211,7 +227,7 @@ function refuseProposal(
   refuseOperatorRequest(state, id, 'stale', fault.slice(STALE.length));
 }
 
-/** The view is over: what was not in force in it never will be. */
+/** Discards all proposals when a view ends. A proposal that was not committed in its view never will be. */
 export function discardProposals(state: ControllerState): void {
   const { batch } = state;
   state.batch = undefined;

@@ -1,4 +1,4 @@
-/** What is promised to those who asked for something, and the terms that make a promise hold. */
+/** Responses to client requests, the guarantees that they make, and the terms that uphold those guarantees. */
 import type { Instant, NodeName } from '@holdfast/base';
 import { compareCibVersions, formatCibVersion, isCibNodeDaemonStopped } from '@holdfast/cib';
 import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
@@ -9,7 +9,7 @@ import { hasOlderMembers } from '../view/older-members.ts';
 import { absentNodeNames, absentNodeVotes, partitionRulesOf } from '../view/votes.ts';
 import { handleReplicatedCibEffects } from './store-effects.ts';
 
-/** Answers every request whose change is on the disk of every member. */
+/** Responds to every request whose change is stored on the disk of every member. */
 export function answerStoredChanges(state: ControllerState): void {
   const { view } = state;
   if (view.kind !== 'agreed') return;
@@ -53,7 +53,7 @@ function riskOf(state: ControllerState): string {
 
 function unprovenNames(state: ControllerState): readonly string[] {
   const members = state.view.kind === 'none' ? [] : state.view.members;
-  // Who is down now may boot when this partition is gone, and go on alone with the device's vote.
+  // A node that is down now may boot after this partition is gone, and continue alone with the quorum device's vote.
   const isProofEnough = state.config.quorumDevice?.letsStartAlone !== true;
   const isOut = (name: NodeName): boolean =>
     isProofEnough && isCibNodeDaemonStopped(state.replica.nodes.get(name));
@@ -63,8 +63,9 @@ function unprovenNames(state: ControllerState): readonly string[] {
 }
 
 /**
- * May this partition acknowledge? Quorate, and nobody outside can go on without it: either it holds
- * most of the configured votes, or every absent node is proven down.
+ * Returns whether this partition may acknowledge changes. It must be quorate, and no node outside it may be able to
+ * continue without it. That holds if it has a majority of the configured votes, or if every absent node is confirmed
+ * down.
  */
 function mayAcknowledge(state: ControllerState): boolean {
   if (!state.quorum.quorate) return false;
@@ -73,7 +74,7 @@ function mayAcknowledge(state: ControllerState): boolean {
   return state.quorum.totalVotes * 2 > configured || unprovenNames(state).length === 0;
 }
 
-/** The DC begins a term as soon as its partition may acknowledge. */
+/** Begins a new term if this node is the DC and its partition may acknowledge changes. */
 export function beginTermIfAllowed(state: ControllerState): void {
   if (state.view.kind !== 'agreed' || state.view.authoritative || !isDc(state)) return;
   if (!mayAcknowledge(state) || state.transitionRunner.termAsked === state.view.id) return;
@@ -82,9 +83,11 @@ export function beginTermIfAllowed(state: ControllerState): void {
 }
 
 /**
- * An absent node may have stored several terms that no member's disk has taken, and would then win with an older
- * configuration. The ring's sequence number exceeds that of every ring in which those terms began. A pair does not
- * need it, because a node that restarts waits for its peer.
+ * Returns the next term.
+ *
+ * An absent node may have stored several terms that are on no member's disk, and would then win with an older
+ * configuration. Using the ring's sequence number prevents this, because it exceeds that of every ring in which those
+ * terms began. A two-node cluster does not need this, because a restarting node waits for its peer.
  */
 function nextTerm(state: ControllerState, ringSeq: number): number {
   const next = state.store.term + 1;
@@ -100,8 +103,8 @@ export function onBeginTerm(state: ControllerState, term: number): void {
 }
 
 /**
- * Requests whose words may have been lost with the old view are answered, not forgotten. Another member may have
- * heard the last word before it was cut off, and have the change in force.
+ * Responds to requests whose messages may have been lost with the old view. Their outcome is unknown, because another
+ * member may have received the final message and committed the change before it was cut off.
  */
 export function answerLostRequests(state: ControllerState, now: Instant): void {
   for (const [id, waiting] of state.waiting) {
@@ -133,7 +136,10 @@ export function answerLostRequests(state: ControllerState, now: Instant): void {
   }
 }
 
-/** Another partition's configuration takes the place of ours, with or without our last changes. */
+/**
+ * Responds to pending requests when another partition's configuration replaces ours. It may or may not include our
+ * latest changes.
+ */
 export function answerReplacedChanges(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind !== 'storing') continue;

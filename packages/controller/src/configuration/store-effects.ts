@@ -1,4 +1,4 @@
-/** What the CIB store asks for, handed on: to the disk, to the stream, to those who read settings. */
+/** Forwards the effects of the CIB store to the disk, the ring and the consumers of the configuration. */
 import { instantAfter, type Instant, milliseconds } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
 import { needsCibStoreRetry, stepReplicatedCibStore as stepStore } from '../store/cib-store.ts';
@@ -8,10 +8,10 @@ import { holdPreparedChange } from '../dc/scheduler-calls.ts';
 import type { ControllerState } from '../state.ts';
 import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
 
-/** How long a disk that refused is left alone. */
+/** How long to wait before retrying a failed disk write. */
 const STORE_AGAIN = milliseconds(1000);
 
-/** A disk that refused what is in force is asked again until it takes it. */
+/** Retries a failed write of the committed configuration until it succeeds. */
 export function retryCibStore(state: ControllerState, now: Instant): void {
   if (!needsCibStoreRetry(state.store)) {
     state.storeAgainAt = undefined;
@@ -41,15 +41,16 @@ export function handleReplicatedCibEffects(
           multicastClusterCommand(state, effect);
         break;
       case 'discarded':
-        // Older members do not ask.
+        // Older members do not expect this report.
         if (state.protocol >= ONE_FLUSH_PROTOCOL) multicastClusterCommand(state, effect);
         break;
       case 'refused':
-        // Whoever has proposed it answers.
+        // The node that made the proposal responds to the client.
         break;
       case 'stored':
-        // All know that it is on every disk. But who was cut off before hearing so has not put it in force,
-        // and removes it in the next view: an asker who was answered before this word might lose his change.
+        // This report is needed although the change is already on every disk. A member that was cut off before it
+        // learned this has not committed the change, and removes it in the next view. A client that got its response
+        // before this report could therefore lose its change.
         multicastClusterCommand(state, {
           kind: 'stored',
           term: effect.term,

@@ -1,7 +1,7 @@
-/** A version as another member wrote it. */
+/** Parses a CIB version received from another member. */
 import { parseCibVersion, type CibVersion } from '@holdfast/cib';
 
-/** Members write only versions; anything else counts as the oldest there is. */
+/** Parses a version. Members send only valid ones; anything else is treated as the oldest possible version. */
 export function readCibVersionText(text: string): CibVersion {
   const read = parseCibVersion(text);
   return read.ok ? read.value : { adminEpoch: 0, epoch: 0, numUpdates: 0 };

@@ -1,4 +1,4 @@
-/** The cluster as one member sees it, for those who decide or look. */
+/** Builds this member's view of the CIB, for the scheduler and for status queries. */
 import { score } from '@holdfast/base';
 import type { Cib, Configuration, NodeEntry, NvSet, CibStatus } from '@holdfast/cib';
 import { nodesThatMayRun } from '../configuration/known-nodes.ts';
@@ -8,7 +8,7 @@ import { absentNodeForScheduler } from '../view/left-active.ts';
 import { replicatedCibStatus } from '../view/replica.ts';
 import { type ControllerState, dcOf, nodeNameOf } from '../state.ts';
 
-/** Configuration in force, and status. */
+/** Returns the committed configuration and the current status. */
 export function cibSnapshot(state: ControllerState): Cib {
   const dc = dcOf(state);
   return {
@@ -33,8 +33,9 @@ function withAbsent({ store }: ControllerState, status: CibStatus): CibStatus {
 }
 
 /**
- * Members that a fence under way may still switch off are shown as pending; nothing is decided meanwhile.
- * The replica keeps them as they are, so that one lost before the fence has ended counts as unclean.
+ * Shows members as pending if a fencing operation in progress may still power them off. Scheduling waits in the
+ * meantime. The replica keeps their real state, so that a member that is lost before fencing finishes counts as
+ * unclean.
  */
 function withHeld({ fencesInFlight: held }: ControllerState, status: CibStatus): CibStatus {
   if (held.length === 0) return status;
@@ -44,7 +45,9 @@ function withHeld({ fencesInFlight: held }: ControllerState, status: CibStatus):
   return { ...status, nodes };
 }
 
-/** A member that the configuration does not name yet takes part all the same, and so does one that was lost. */
+/**
+ * Adds the nodes that are not yet in the configuration but may run resources, including members that have been lost.
+ */
 function withMembers(state: ControllerState): Configuration {
   const { configuration } = state.store;
   if (state.view.kind !== 'agreed') return configuration;
@@ -57,7 +60,10 @@ function withMembers(state: ControllerState): Configuration {
   return { ...configuration, nodes: [...configuration.nodes, ...nodes] };
 }
 
-/** Somebody has an armed watchdog: silence may be proof, and fencing is possible without devices. */
+/**
+ * Sets `have-watchdog` if any node has an armed watchdog. A timeout can then confirm that a node is off, so fencing
+ * is possible without devices.
+ */
 function withWatchdog({ replica }: ControllerState, configuration: Configuration): Configuration {
   if (replica.watchdogs.size === 0) return configuration;
   const known: NvSet = {

@@ -1,4 +1,4 @@
-/** When the DC has something to do, if nothing happens before. */
+/** Computes the next time at which the DC must act if no other event occurs. */
 import { earliestInstant, type Instant } from '@holdfast/base';
 import { type ControllerState, isDc } from '../state.ts';
 import type { TransitionRunner } from './runner-state.ts';
@@ -13,7 +13,7 @@ function phaseDeadline(deciding: TransitionRunner): Instant | undefined {
   const { phase, dirty, recheckAt, retryAt, isConfigurationNew, restsUntil } = deciding;
   if (phase.kind === 'idle')
     return earliestInstant(recheckAt, retryAt, isConfigurationNew ? restsUntil : undefined);
-  // A delay does not end while an event waits for the term, or for a fence.
+  // The delay does not expire while an event is waiting for the term or for fencing.
   if (phase.kind === 'delayed')
     return earliestInstant(dirty === undefined ? phase.until : undefined, recheckAt, retryAt);
   if (phase.kind === 'scheduling') return retryAt;

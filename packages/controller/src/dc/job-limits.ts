@@ -1,11 +1,14 @@
-/** How many operations each member may run at once (C2.5). */
+/** Computes how many operations each member may run concurrently (C2.5). */
 import type { NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { type ControllerState, nodeNameOf } from '../state.ts';
 
 const JOBS_PER_CORE = 2;
 
-/** Members that do not tell how many cores they have are not limited, unless the configuration does. */
+/**
+ * Returns each member's limit. A member that does not report its core count is unlimited unless `node-action-limit`
+ * is set.
+ */
 export function dcJobLimits(state: ControllerState): ReadonlyMap<NodeName, number> {
   const limits = new Map<NodeName, number>();
   if (state.view.kind !== 'agreed') return limits;

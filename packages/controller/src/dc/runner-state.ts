@@ -1,4 +1,4 @@
-/** What the DC keeps while it decides and walks through a transition. */
+/** The DC's state while it runs the scheduler and executes a transition. */
 import { instantAfter, type Instant, milliseconds, type NodeName } from '@holdfast/base';
 import {
   type ActionId,
@@ -13,69 +13,75 @@ import type { ClusterCommand, ViewId } from '../commands.ts';
 
 export type DcActionInFlight = {
   readonly action: GraphAction;
-  /** When its node has been silent for too long; undefined: its time is kept elsewhere. */
+  /** The deadline for the node's result, or undefined if the timeout is tracked elsewhere. */
   readonly giveUpAt: Instant | undefined;
 };
 
 export type DcTransitionPhase =
   | { readonly kind: 'idle' }
-  /** It waits for further events before it decides. */
+  /** The DC is waiting for further events before it runs the scheduler. */
   | { readonly kind: 'delayed'; readonly why: string; readonly until: Instant }
   | { readonly kind: 'scheduling'; readonly seq: number }
   | {
       readonly kind: 'walking';
       readonly transition: TransitionState;
-      /** By transition key, or by fence id. */
+      /** The actions in progress, keyed by transition key or fencing ID. */
       readonly inFlight: Map<string, DcActionInFlight>;
-      /** Starts that wait, and until when: their resource has just failed there. */
+      /** The deadlines of starts that are postponed because their resource has just failed on that node. */
       readonly postponed: Map<ActionId, Instant>;
       readonly number: number;
     };
 
 type DcEndedAction = { readonly id: ActionId; readonly isGood: boolean };
 
-/** The deciding half; only used while this node is the DC. */
+/** The state of scheduling and transition execution. It is used only while this node is the DC. */
 export type TransitionRunner = {
   phase: DcTransitionPhase;
-  /** Something changed since the last look at the cluster. */
+  /** The reason why the scheduler must run again, or undefined if nothing has changed since its last run. */
   dirty: string | undefined;
-  /** The scheduler has not been asked about the configuration in force (`scheduler-calls.ts`). */
+  /** Whether the scheduler has not yet seen the committed configuration (`scheduler-calls.ts`). */
   isConfigurationNew: boolean;
-  /** When the scheduler was asked last, and until when it is left alone with changed configurations. */
+  /** When the scheduler was last invoked. Until `restsUntil`, configuration changes do not invoke it again. */
   askedAt: Instant | undefined;
   restsUntil: Instant | undefined;
-  /** How long that rest is, and whether a change has had to wait for its end. */
+  /** The length of that pause. `isRestAwaited` is true if a change has had to wait for it to end. */
   restMs: number;
   isRestAwaited: boolean;
-  /** Since then every result was out of date when it came, because the configuration had changed. */
+  /** The time since which every scheduler result has been made stale by a configuration change. */
   overtakenSince: Instant | undefined;
-  /** Changes of the configuration wait for the scheduler, until then at most; and what is to be said of them. */
+  /**
+   * Set while configuration changes are held back for the scheduler, with the deadline and the commands to multicast
+   * on release.
+   */
   heldChanges: { readonly until: Instant; readonly words: ClusterCommand[] } | undefined;
   lastSeq: number;
   lastTransition: number;
   recheckAt: Instant | undefined;
   retryAt: Instant | undefined;
-  /** A fence of this node failed in this step. */
+  /** The node whose fencing failed in this step. */
   retryPlanned: NodeName | undefined;
-  /** What has failed in the transition that is under way: the next look at the cluster is for it. */
+  /** The first failure in the current transition, which is the reason for the next scheduler run. */
   failure: string | undefined;
-  /** Actions whose end was seen in this step; the graph goes on from them. */
+  /** The actions that finished in this step, from which the transition continues. */
   completed: DcEndedAction[];
-  /** Until then starts go before monitors: in a transition, and in those that take its place when it is aborted. */
+  /**
+   * Until this time, starts take priority over monitors, both in a transition and in those that replace it if it is
+   * aborted.
+   */
   monitorsDueAt: Instant | undefined;
-  /** Attributes whose delay is running, by name. */
+  /** The attributes whose dampening delay is running, keyed by name. */
   readonly dampened: Map<string, DcDampenedAttribute>;
-  /** The view in which a term was asked for already. */
+  /** The view in which a new term has already been requested. */
   termAsked: ViewId | undefined;
-  /** The view, and the version of the configuration, for which members were last written into it. */
+  /** The view and configuration version for which the members were last added to the configuration. */
   introduced: string | undefined;
-  /** When that was proposed. */
+  /** When that addition was proposed. */
   introducedAt: Instant | undefined;
-  /** When it last proposed to undo what nobody had confirmed. */
+  /** When this node last proposed to roll back unconfirmed changes. */
   undoAskedAt: Instant | undefined;
 };
 
-/** A service that runs is not left without a monitor for longer while many others start. */
+/** The longest time that a running service may go unmonitored while many others are starting. */
 const MONITORS_DEFERRED_MAX = milliseconds(60_000);
 
 export function beginDcWalk(
@@ -89,7 +95,7 @@ export function beginDcWalk(
   runner.phase = { kind: 'walking', transition, number: runner.lastTransition, ...empty };
 }
 
-/** One step of the walk; it hears in time that monitors have waited for long enough. */
+/** Advances the transition by one event, first releasing the deferred monitors if they are due. */
 export function stepDcWalk(
   { monitorsDueAt }: TransitionRunner,
   transition: TransitionState,

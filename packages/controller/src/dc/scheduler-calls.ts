@@ -1,7 +1,9 @@
 /**
- * When the DC asks the scheduler. While changes of the configuration keep coming, it asks about several at once:
- * asked about each, the scheduler would take a processor for itself, and every result would be out of date. Where all
- * results are, the DC holds the next change back until one is not: nothing is ever decided on an older configuration.
+ * Decides when the DC invokes the scheduler.
+ *
+ * While configuration changes keep arriving, one invocation covers several of them. Otherwise the scheduler would
+ * occupy a whole CPU, and every result would be stale. If all results are stale anyway, the DC holds back the next
+ * change until one is not. No decision is ever based on an outdated configuration.
  */
 import { type Instant, instantAfter, milliseconds } from '@holdfast/base';
 import type { ClusterCommand } from '../commands.ts';
@@ -15,18 +17,24 @@ import type { ControllerState } from '../state.ts';
 import { cibSnapshot } from './cib-snapshot.ts';
 import type { TransitionRunner } from './runner-state.ts';
 
-/** After a result, changes of the configuration wait for so many times as long as it took: a tenth of a processor. */
+/**
+ * After a result, configuration changes wait this multiple of the scheduler's run time, which limits it to a tenth of
+ * a CPU.
+ */
 const REST_FACTOR = 9;
 const REST_MS_MAX = 300;
-/** While every rest ends with a change that waits, each is twice as long as the last, up to this. */
+/**
+ * The maximum backoff. As long as a change is waiting at the end of every pause, each pause is twice as long as the
+ * last.
+ */
 const BACKOFF_MS_MAX = 100;
 
-/** For so long the DC may decide nothing while the configuration changes. */
+/** How long configuration changes may keep the DC from reaching a decision. */
 const OVERTAKEN_MS_MAX = milliseconds(500);
-/** Changes do not wait for a scheduler that takes longer. */
+/** The longest time for which changes are held back for the scheduler. */
 const HELD_MS_MAX = milliseconds(5000);
 
-/** Is the changed configuration a reason to decide anew, now? */
+/** Triggers the scheduler for a changed configuration, unless it is already running or paused. */
 export function lookAtChangedConfiguration(deciding: TransitionRunner, now: Instant): void {
   const { phase, restsUntil, heldChanges } = deciding;
   if (!deciding.isConfigurationNew || phase.kind === 'scheduling') return;
@@ -64,7 +72,7 @@ export function askScheduler(state: ControllerState, now: Instant): void {
   });
 }
 
-/** False: the result is out of date. */
+/** Finishes a scheduler invocation. Returns false if its result is stale. */
 export function endSchedulerCall(deciding: TransitionRunner, now: Instant): boolean {
   const tookMs = now - (deciding.askedAt ?? now);
   const backoffMs = deciding.isRestAwaited ? Math.min(2 * deciding.restMs, BACKOFF_MS_MAX) : 0;
@@ -78,13 +86,16 @@ export function endSchedulerCall(deciding: TransitionRunner, now: Instant): bool
   return isNew;
 }
 
-/** Without the DC's word that it has prepared a change, nobody puts that in force. True: it is said later. */
+/**
+ * Holds back the DC's report that it has prepared a change, without which no member commits it. Returns true if the
+ * report is held and will be sent later.
+ */
 export function holdPreparedChange(deciding: TransitionRunner, word: ClusterCommand): boolean {
   deciding.heldChanges?.words.push(word);
   return deciding.heldChanges !== undefined;
 }
 
-/** When the scheduler's result was not overtaken, or was waited for too long. */
+/** Releases the held changes once the scheduler has returned a current result, or the wait has timed out. */
 export function releaseHeldChanges(state: ControllerState, now: Instant): void {
   const { heldChanges, overtakenSince } = state.transitionRunner;
   if (heldChanges === undefined) return;

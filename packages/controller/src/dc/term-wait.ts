@@ -1,11 +1,12 @@
 /**
- * Only in rings with older members (`view/older-members.ts`).
+ * Makes the DC wait for a new term. This applies only in rings with older members (`view/older-members.ts`).
  *
- * A DC that has asked for a term decides nothing until it is delivered. An order sent right behind it could be
- * carried out while the ring breaks, although a member has received neither.
+ * A DC that has requested a term makes no decisions until the term is delivered. An action sent right after the
+ * request could be executed while the ring breaks, even though some member has received neither.
  *
- * Where a member is new and a node is absent, the DC also waits for the disks. The absent node may hold a replica
- * in which the new member is down, and only the term keeps that from winning over a member that restarts.
+ * If a member is new and a node is absent, the DC also waits until the term is on disk. The absent node may hold a
+ * replica in which the new member is down, and only the term keeps that replica from winning over a member that
+ * restarts.
  */
 import {
   formatDuration,
@@ -25,7 +26,7 @@ import { hasOlderMembers } from '../view/older-members.ts';
 
 type AgreedView = ControllerState['view'] & { readonly kind: 'agreed' };
 
-/** A full or hanging disk must not keep services down. */
+/** Maximum wait for the disks. A full or hung disk must not keep services down. */
 const DISK_WAIT_MAX = milliseconds(10_000);
 
 export function isTermAwaited(state: ControllerState): boolean {
@@ -35,12 +36,15 @@ export function isTermAwaited(state: ControllerState): boolean {
   return transitionRunner.termAsked === view.id;
 }
 
-/** Undefined: nobody waits for the disks. */
+/** Returns the deadline for storing the term, or undefined if there is no wait for the disks. */
 export function termStorageDeadline({ view, termStorage }: ControllerState): Instant | undefined {
   return view.kind === 'agreed' && termStorage.view === view.id ? termStorage.until : undefined;
 }
 
-/** Every member follows this at the end of each step: any of them may be the DC of the next view. */
+/**
+ * Tracks which members have stored the term. Every member calls this at the end of each step, because any of them may
+ * be the DC of the next view.
+ */
 export function trackTermStorage(state: ControllerState, now: Instant): void {
   const { view, termStorage } = state;
   if (view.kind !== 'agreed' || !view.authoritative) return;
@@ -63,7 +67,7 @@ function beginTermStorage(state: ControllerState, { id, members }: AgreedView, n
   const isAnyAbsent = [...config.names.keys()].some((node) => !members.includes(node));
   termStorage.view = id;
   if (isAnyNew && isAnyAbsent && hasOtherMembers(state) && hasOlderMembers(state)) {
-    // A wait that the last view left unfinished goes on: a node that keeps rejoining must not prolong it.
+    // Continue an unfinished wait from the previous view, so that a node that keeps rejoining cannot prolong it.
     if ((termStorage.until ?? now) <= now) termStorage.until = instantAfter(now, DISK_WAIT_MAX);
     return;
   }

@@ -1,9 +1,12 @@
-/** `transition-delay`: before it decides, the DC waits for further events, and each begins the wait anew (C6.5.9). */
+/**
+ * Implements `transition-delay`. The DC waits for further events before it runs the scheduler, and each event
+ * restarts the wait (C6.5.9).
+ */
 import { type Instant, instantAfter } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import type { ControllerState } from '../state.ts';
 
-/** True: it is over, and nothing has happened meanwhile. */
+/** Ends the delay. Returns true if it has expired and no event has occurred in the meantime. */
 export function endTransitionDelay(
   { transitionRunner: deciding }: ControllerState,
   now: Instant,
@@ -15,7 +18,7 @@ export function endTransitionDelay(
   return true;
 }
 
-/** False: none is configured. */
+/** Starts the delay. Returns false if none is configured or there is nothing to schedule. */
 export function beginTransitionDelay(
   { transitionRunner: deciding, store }: ControllerState,
   now: Instant,

@@ -1,12 +1,14 @@
 /**
- * The DC's half: when something has changed, have the scheduler look, and walk the graph it answers
- * with. A node that is not the DC keeps this at rest.
+ * The DC's main loop. When something has changed, it runs the scheduler and executes the resulting transition graph.
+ * On other nodes it stays idle.
  *
- *   dirty ──schedule──> scheduling ──graph──> walking ──finished──> idle
- *                            └──dirty: ask again       └──dirty: abort, wait for what is in flight
+ * dirty ──schedule──> scheduling ──graph──> walking ──finished──> idle
  *
- * A failed action does not make it dirty: the graph itself goes on with what matters more, and the scheduler
- * looks again when it has finished.
+ * If the state becomes dirty during `scheduling`, the scheduler runs again. If it becomes dirty during `walking`, the
+ * transition is aborted and the DC waits for the actions in progress.
+ *
+ * A failed action does not make the state dirty. The graph continues with its more important actions, and the
+ * scheduler runs again when it has finished.
  */
 import {
   instantAfter,
@@ -51,7 +53,7 @@ import {
   logControllerEvent,
 } from '../emit-effects.ts';
 
-/** Looks for something to do; called at the end of every step. */
+/** Checks for pending work. Called at the end of every step. */
 export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   if (!isDc(state)) {
@@ -73,7 +75,10 @@ export function scheduleTransitionIfNeeded(state: ControllerState, now: Instant)
   if (isDelayOver || !beginTransitionDelay(state, now)) askScheduler(state, now);
 }
 
-/** A recheck is for an idle cluster: it does not disturb a transition (C6.5.2). */
+/**
+ * Triggers a recheck or a fencing retry that is due. A recheck applies only to an idle cluster and never interrupts a
+ * transition (C6.5.2).
+ */
 function lookWhenDue(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   if (isAtRest(state) && deciding.recheckAt !== undefined && deciding.recheckAt <= now) {
@@ -86,7 +91,10 @@ function lookWhenDue(state: ControllerState, now: Instant): void {
   }
 }
 
-/** A fence begun before this view may still hit a member, or its end is not reported yet. */
+/**
+ * Returns whether a fencing operation from before this view may still power off a member, or has not reported its
+ * result yet.
+ */
 function isFenceOpen({
   fencesInFlight: held,
   expectedFenceEnds: endsToCome,
@@ -124,7 +132,10 @@ export function onDcTransitionScheduled(
   advance(state, stepDcWalk(deciding, walking, { kind: 'start' }, now), now);
 }
 
-/** What depends on the time of day is looked at when it is due, and everything now and then. */
+/**
+ * Returns the time of the next recheck, which is when a time-based setting changes or `cluster-recheck-interval`
+ * expires, whichever is earlier.
+ */
 function recheckTime(
   { store }: ControllerState,
   inMs: Milliseconds | undefined,
@@ -162,7 +173,7 @@ function advance(state: ControllerState, effects: readonly TransitionEffect[], n
   }
 }
 
-/** `<action>:<transition>:<expected exit code>:<who decided>`. */
+/** Returns the transition key, `<action>:<transition>:<expected exit code>:<DC incarnation>`. */
 function keyOf(
   { config }: ControllerState,
   { number }: DcTransitionPhase & { kind: 'walking' },
@@ -186,7 +197,7 @@ function fire(
     return;
   }
   const key = keyOf(state, phase, action);
-  // How long after its own timeout a node may stay silent about an operation.
+  // How long the DC waits for an operation's result beyond the operation's own timeout.
   const delayMs = clusterOption(state.store.configuration, 'cluster-delay');
   const track = (giveUpAfterMs: number | undefined): void => {
     const flight: DcActionInFlight = {
@@ -231,7 +242,7 @@ function fire(
   }
 }
 
-/** Begins what has waited for its time. */
+/** Starts the postponed actions that are due. */
 function beginPostponed(state: ControllerState, now: Instant): void {
   const { phase } = state.transitionRunner;
   if (phase.kind !== 'walking' || state.transitionRunner.dirty !== undefined) return;
@@ -250,12 +261,12 @@ function forget(
   multicastClusterCommand(state, { kind: 'cleanup', resource, node, what }, key);
 }
 
-/** `why`: in words, for the next look at the cluster. */
+/** Records a failed action. `why` is the reason to log for the next scheduler run. */
 export function noteDcActionFailure({ transitionRunner }: ControllerState, why: string): void {
   transitionRunner.failure ??= why;
 }
 
-/** The stream says that what was in flight under `key` has ended. False: it was not ours. */
+/** Marks the action in progress under `key` as finished. Returns false if it is not part of the current transition. */
 export function completeDcTransitionAction(
   state: ControllerState,
   key: string,
@@ -271,7 +282,7 @@ export function completeDcTransitionAction(
   return true;
 }
 
-/** Lets the graph go on after the actions that have ended in this step. */
+/** Advances the transition past the actions that finished in this step. */
 export function continueDcTransition(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding } = state;
   for (;;) {
@@ -305,12 +316,12 @@ function giveUpSilent(state: ControllerState, now: Instant): void {
   continueDcTransition(state, now);
 }
 
-/** Not the DC (any more): whatever was being decided is void. */
+/** Discards all scheduling state, because this node is not, or is no longer, the DC. */
 export function abandonDcTransition(state: ControllerState): void {
   const { transitionRunner: deciding } = state;
   deciding.phase = { kind: 'idle' };
   deciding.isConfigurationNew = false;
-  // They were made in a view that is over.
+  // The held changes belong to a view that has ended.
   deciding.heldChanges = undefined;
   deciding.overtakenSince = undefined;
   deciding.failure = undefined;

@@ -1,8 +1,8 @@
-/** Answers to operators who asked for a fence or a drill, each sent once. */
+/** Responds exactly once to each operator request for fencing or a drill. */
 import type { ControllerState } from '../state.ts';
 import { answerOperatorRequest, refuseOperatorRequest } from '../configuration/proposals.ts';
 
-/** What was asked for in an earlier view, and of which nobody knows in this one. */
+/** Fails the requests from an earlier view of which the current view has no record. */
 export function answerForgottenFences(state: ControllerState): void {
   if (state.view.kind !== 'agreed') return;
   for (const [id, waiting] of state.waiting) {
@@ -18,7 +18,7 @@ export function answerForgottenFences(state: ControllerState): void {
   }
 }
 
-/** Answers operators whose fence has ended, however it did. */
+/** Responds to operators whose fencing request has finished, whatever its result. */
 export function answerFences(state: ControllerState): void {
   for (const [id, waiting] of state.waiting) {
     if (waiting.kind !== 'fencing') continue;

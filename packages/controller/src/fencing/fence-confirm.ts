@@ -1,4 +1,4 @@
-/** An operator's confirmation that a node is off, where no device could prove it. */
+/** Handles an operator's confirmation that a node is off, for cases in which no device can confirm it. */
 import { emitFenceAlert } from '../alert-events.ts';
 import type { ClusterCommand } from '../commands.ts';
 import { completeDcTransitionAction } from '../dc/transition-runner.ts';
@@ -8,7 +8,7 @@ import { witnessNodeDown } from '../view/witness.ts';
 import { cibNodeRef, type ControllerState, isViewMember, localNodeName } from '../state.ts';
 import { emitControllerEffect, logControllerEvent } from '../emit-effects.ts';
 
-/** A human vouches: as good as a proof, and on record as what it is. */
+/** Applies a manual confirmation. It has the same effect as one from a device, but is recorded as manual. */
 export function onFenceConfirm(
   state: ControllerState,
   command: ClusterCommand & { kind: 'fence-confirm' },
@@ -41,7 +41,7 @@ export function onFenceConfirm(
   state.transitionRunner.dirty = `${target} was confirmed off`;
 }
 
-/** Vouched for while nobody was fencing it: the history says so all the same. */
+/** Adds a history entry for a node that was confirmed off while no fencing operation was pending. */
 function beginConfirmed(
   { replica, config }: ControllerState,
   { target, by, atMs }: ClusterCommand & { kind: 'fence-confirm' },

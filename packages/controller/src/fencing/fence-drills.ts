@@ -1,4 +1,4 @@
-/** Drills: every other member asks each device about a node, and all remember what was said. */
+/** Fencing drills. Every member except the target queries each device about it, and all members record the results. */
 import { type Instant, milliseconds, type NodeName } from '@holdfast/base';
 import type { ClusterCommand, ReplicatedFenceProof } from '../commands.ts';
 import { recordFenceProof } from './fence-history.ts';
@@ -23,7 +23,7 @@ import {
   readFencingConfig,
 } from '@holdfast/fencing';
 
-/** Devices that a fence of the node could use, in any of its levels. */
+/** Returns the devices that could be used to fence the node, across all of its fencing levels. */
 export function fenceDevicesFor(state: ControllerState, target: NodeName): readonly string[] {
   const config = readFencingConfig(state.store.configuration);
   const planned = fencePlanFor(config, { target, action: 'off' }).flat();
@@ -70,7 +70,7 @@ export function noFenceDeviceText(target: NodeName, device: string | null): stri
     : `the fence device ${device} does not exist, or cannot fence ${target}`;
 }
 
-/** The fencer here has asked a device. */
+/** Multicasts the result of the local fencer's device query. */
 export function onFencerDrillResult(
   state: ControllerState,
   input: ControllerInput & { kind: 'drilled' },
@@ -124,7 +124,7 @@ function sentence({
   return `${target} via ${device} from ${executor}: ${verdict}, ${words}, ${tookMs} ms`;
 }
 
-/** A request of an operator here. */
+/** Handles an operator's drill request on this node. */
 export function requestFenceDrill(
   state: ControllerState,
   id: string,

@@ -1,4 +1,4 @@
-/** Which member carries out a fence, and after which delay. */
+/** Chooses the member that executes a fencing operation, and the delay before it starts. */
 import { epochMs, type Instant, type NodeName } from '@holdfast/base';
 import { clusterOption, type CibNodeState } from '@holdfast/cib';
 import { readClusterStatus as readStanding } from '@holdfast/status';
@@ -29,7 +29,10 @@ type PlannedFence = {
   readonly device: string | undefined;
 };
 
-/** Says in the stream who is to fence whom: the same for what was decided and for what was asked for. */
+/**
+ * Multicasts a fencing order that names the executor and the target. Used for both scheduled and manually requested
+ * fencing.
+ */
 export function multicastFenceOrder(
   state: ControllerState,
   wish: PlannedFence,
@@ -53,10 +56,12 @@ export function multicastFenceOrder(
 }
 
 /**
- * The member whose fencer is to do it: one where the devices of the first level are watched and well
- * before any other, the longest-standing first, never the target itself while somebody else is there.
- * An "on" that a node must do for itself is its own. Undefined: nobody is left. The same on every
- * member.
+ * Returns the member that should execute the fencing operation, or undefined if every candidate has been tried. Every
+ * member computes the same result.
+ *
+ * Members that successfully monitor all devices of the first fencing level are preferred, in order of seniority. The
+ * target is chosen only if it is the only member. The exception is unfencing ("on"), which the target must execute
+ * itself.
  */
 export function chooseFenceExecutor(
   state: ControllerState,
@@ -77,7 +82,10 @@ export function chooseFenceExecutor(
   return free.find((name) => isWatching(state, first, name)) ?? free[0];
 }
 
-/** The member of one side of a cut that would do it. */
+/**
+ * Returns the member that would execute the fencing operation if the cluster were partitioned and `side` were one
+ * partition.
+ */
 export function chooseFenceExecutorAmong(
   state: ControllerState,
   order: FenceOrder,
@@ -98,7 +106,7 @@ function isWatching(
   return devices.length > 0 && devices.every(({ id }) => watches(replica.nodes.get(name), id));
 }
 
-/** Its monitor runs there and was well the last time. */
+/** Returns true if the device is started on the node and its most recent operation there succeeded. */
 function watches(node: CibNodeState | undefined, device: string): boolean {
   const ops = node?.history.find(({ resource }) => resource === device)?.ops ?? [];
   const real = ops.filter(({ task, intervalMs }) => task !== 'monitor' || intervalMs > 0);
@@ -110,8 +118,8 @@ function watches(node: CibNodeState | undefined, device: string): boolean {
 }
 
 /**
- * `priority-fencing-delay`: how long a partition with at most half of the nodes waits before it fences the
- * lost node whose resources have the highest priority. 0 where it does not apply.
+ * Returns the `priority-fencing-delay` to apply, or 0 if it does not apply. A partition with at most half of the
+ * nodes waits this long before it fences the lost node whose resources have the highest priority.
  */
 export function priorityFencingDelayMs(
   state: ControllerState,
@@ -130,7 +138,7 @@ export function priorityFencingDelayMs(
   return isTop && isAboveSome ? delayMs : 0;
 }
 
-/** The priorities of what runs on each node, as the scheduler adds them up (A2.9.1). */
+/** Returns the total priority of the resources on each node, as computed by the scheduler (A2.9.1). */
 function carriedBy(state: ControllerState, atMs: number): ReadonlyMap<NodeName, number> {
   const { nodes } = readStanding(cibSnapshot(state), epochMs(atMs));
   return new Map(nodes.map(({ name, priority }) => [name, priority]));

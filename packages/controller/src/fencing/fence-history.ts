@@ -1,6 +1,6 @@
 /**
- * What is on record of fences: pending ones, how they ended, how often they failed in a row, and
- * which ways to fence were proven when. Ended fences and proofs outlive restarts.
+ * Fencing history: pending operations, results, consecutive failures, and when each fencing path was last verified.
+ * Completed operations and verification records persist across restarts.
  */
 import { assert, type Milliseconds, milliseconds, type NodeName } from '@holdfast/base';
 import type {
@@ -11,9 +11,9 @@ import type {
 } from '../commands.ts';
 import type { ReplicatedState } from '../view/replica.ts';
 
-/** Ended fences that are remembered; where there are more, the older half goes. */
+/** Maximum number of completed fencing operations to keep. When it is exceeded, the older half is discarded. */
 const FENCES_MAX = 500;
-/** Ways to fence that are remembered: more than any cluster has. */
+/** Maximum number of fencing paths to keep records for. No real cluster has this many. */
 const PROOFS_MAX = 1024;
 
 export function recordFenceBegin(state: ReplicatedState, entry: FenceHistoryEntry): void {
@@ -36,7 +36,7 @@ export function recordFenceEnds(
   changePendingFences(state, ids, (each) => ({ ...each, ...end, progress: null }));
 }
 
-/** Changes those of `ids` that are pending. */
+/** Applies `change` to the pending fencing operations listed in `ids`. */
 export function changePendingFences(
   state: ReplicatedState,
   ids: readonly string[],
@@ -51,16 +51,19 @@ export function pendingFences(state: ReplicatedState): readonly FenceHistoryEntr
   return state.fences.filter((each) => each.state === 'pending');
 }
 
-/** Pauses between tries of a fence that keeps failing. */
+/** Initial and maximum delay between retries of a failed fencing operation. */
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 10_000;
 
-/** The pause after so many failures in a row: ever longer, up to a limit. */
+/** Returns the retry delay after the given number of consecutive failures (exponential backoff with an upper limit). */
 export function fenceRetryDelay(failures: number): Milliseconds {
   return milliseconds(Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** Math.min(failures - 1, 10)));
 }
 
-/** One more failed fence of a target; it is given up after `most`, or at once where it is hopeless. */
+/**
+ * Counts a failed attempt to fence the target. Retries stop after `most` failures, or immediately if the failure is
+ * permanent.
+ */
 export function countFailedFence(
   state: ReplicatedState,
   target: NodeName,
@@ -92,7 +95,10 @@ function inOrder(proofs: readonly ReplicatedFenceProof[]): readonly ReplicatedFe
 
 type FenceRecords = Pick<ReplicatedState, 'fences' | 'proofs'>;
 
-/** What `theirs` does not have: fences that have ended or are `own`, and newer proofs. */
+/**
+ * Returns the records in `mine` that `theirs` lacks: completed fencing operations, pending ones executed by `own`,
+ * and newer verification records.
+ */
 export function missingFenceRecords(
   theirs: FenceRecords,
   mine: FenceRecords,
@@ -110,7 +116,10 @@ export function missingFenceRecords(
   };
 }
 
-/** Takes over what the member called `from` remembers: what has ended, and what it is still at. */
+/**
+ * Merges the records of the member `from`: completed fencing operations, those that it is still executing, and
+ * verification records.
+ */
 export function mergeFenceRecords(
   state: ReplicatedState,
   news: FenceRecords,
@@ -128,13 +137,16 @@ export function mergeFenceRecords(
   state.proofs = inOrder([...state.proofs.filter((each) => !newer.has(keyOf(each))), ...proofs]);
 }
 
-/** The file that outlives restarts. */
+/** Serializes the history for the file that persists across restarts. */
 export function formatFenceHistory({ fences, proofs }: FenceRecords): string {
   const ended = fences.filter(({ state }) => state !== 'pending');
   return `${JSON.stringify({ version: 1, fences: ended, proofs })}\n`;
 }
 
-/** A record that cannot be read is none: what it tells is for people, and no decision needs it. */
+/**
+ * Parses the history file. Unreadable records are ignored, because the history is informational and no decision
+ * depends on it.
+ */
 export function parseFenceHistory(text: string | undefined): FenceRecords {
   const read = parse(text ?? '');
   if (typeof read !== 'object' || read === null) return { fences: [], proofs: [] };
@@ -147,7 +159,7 @@ export function parseFenceHistory(text: string | undefined): FenceRecords {
   };
 }
 
-/** Fields that are text in every entry; where these are valid, the others are not checked. */
+/** Fields that must be strings in every entry. The remaining fields are not validated. */
 const ENTRY_WORDS = ['id', 'target', 'life', 'action', 'state', 'origin', 'originLife', 'detail'];
 const PROOF_WORDS = ['target', 'device', 'executor', 'kind', 'words'];
 
@@ -177,7 +189,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** A fence in earnest proves the way it took, as a drill does. */
+/** Records the fencing paths used by a real fencing operation as verified, just as a drill does. */
 export function recordFenceCycle(
   replica: ReplicatedState,
   { devices, detail, tookMs, atMs, by }: ClusterCommand & { kind: 'fence-end' },

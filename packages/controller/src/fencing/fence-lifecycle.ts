@@ -1,6 +1,6 @@
 /**
- * Fences as the cluster knows them: begun in the stream, run by the fencer of one member, ended in the
- * stream. A proven end counts only against the incarnation it was ordered against.
+ * The cluster-wide lifecycle of a fencing operation. Its start and its result are multicast, and the fencer of one
+ * member executes it. A successful result applies only to the incarnation that the operation targeted.
  */
 import { type Instant, milliseconds, type NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
@@ -65,7 +65,10 @@ export function onFenceBegin(
   requestHere(state, id, delayMs);
 }
 
-/** The member already running the same fence: two at one outlet would undo each other's work. */
+/**
+ * Returns the member that is already executing the same fencing operation, if any. Two members switching the same
+ * outlet would undo each other's work.
+ */
 function alreadyAt(
   state: ControllerState,
   { target, action, device }: ClusterCommand & { kind: 'fence-begin' },
@@ -79,7 +82,7 @@ function alreadyAt(
   )?.origin;
 }
 
-/** The member whose fencer runs it is still here and has not restarted. */
+/** Returns true if the executor of the fencing operation is still a member and has not restarted. */
 export function isFenceRunning(
   state: ControllerState,
   { origin, originLife }: FenceHistoryEntry,
@@ -87,7 +90,7 @@ export function isFenceRunning(
   return isViewMember(state, origin) && state.replica.incarnations.get(origin) === originLife;
 }
 
-/** Hands a pending fence to the fencer here, if it is this member's. */
+/** Passes a pending fencing operation to the local fencer if this member is its executor. */
 function requestHere(state: ControllerState, id: string, delayMs = 0): void {
   const entry = pendingFences(state.replica).find((each) => each.id === id);
   if (entry === undefined || localNodeName(state) !== entry.origin) return;
@@ -105,8 +108,8 @@ function requestHere(state: ControllerState, id: string, delayMs = 0): void {
 }
 
 /**
- * Another member takes a pending fence over from one that failed or left. Every member comes to the
- * same answer, so nobody has to say it. False: nobody is left to try.
+ * Reassigns a pending fencing operation whose executor failed or left. Every member computes the same new executor,
+ * so no message is needed. Returns false if no candidate remains.
  */
 export function reassignFence(
   state: ControllerState,
@@ -134,7 +137,7 @@ export function reassignFence(
   return true;
 }
 
-/** An operator's request, carried out by the DC even if the votes are not counted yet. */
+/** Handles an operator's fencing request. The DC carries it out even if the votes have not been counted yet. */
 export function onFenceAsk(
   state: ControllerState,
   command: ClusterCommand & { kind: 'fence-ask' },
@@ -196,7 +199,10 @@ function endFences(
   if (awaited.length === 0) state.transitionRunner.dirty ??= `fencing of ${target} finished`;
 }
 
-/** An end is said again in a new view. By then another member may run the fence, and this is not its failure. */
+/**
+ * Returns true if an unsuccessful result is stale because another member has taken over the operation. Results are
+ * resent in a new view, and must not be counted as a failure of the new executor.
+ */
 function isTakenOver(
   state: ControllerState,
   from: NodeName,
@@ -221,7 +227,7 @@ function failed(
   countFailedFence(state.replica, target, { reason: detail, isHopeless, atMs }, most);
 }
 
-/** Ends of own fences that are kept to be said again. */
+/** Maximum number of delivered local fencing results to keep for resending. */
 const TOLD_MAX = 32;
 
 function rememberTold(
@@ -276,7 +282,10 @@ function proven(
   if (target === localNodeName(state)) onOwnFence(state);
 }
 
-/** A proof from an earlier view is only its executor's belief, which the witness rule has already weighed. */
+/**
+ * Returns true if all members may rely on the fencing confirmation. A confirmation from an earlier view is known only
+ * to its executor, and the witness rule has already taken it into account.
+ */
 function isProofShared(
   state: ControllerState,
   target: NodeName,
@@ -284,12 +293,15 @@ function isProofShared(
 ): boolean {
   const { view, witness, replica } = state;
   if (hasOlderMembers(state) || (view.kind === 'agreed' && view.id === provenIn)) return true;
-  // The proof names the incarnation of a member, so that it cannot be out of date.
+  // The confirmation identifies the member's incarnation, so it cannot be stale.
   if (isViewMember(state, target)) return true;
   return isNodeProvenDown(replica, target) || (!hasOtherMembers(state) && witness.down.has(target));
 }
 
-/** All members take this node to be off; it is not, and must stop. */
+/**
+ * Handles the confirmed fencing of the local node. All members consider it off although it is still running, so it
+ * must stop.
+ */
 function onOwnFence(state: ControllerState): void {
   const reaction = clusterOption(state.store.configuration, 'fence-reaction');
   const text = `this node was reported as fenced, but is still running: check the fence device and its plugs; stopping holdfastd now (fence-reaction ${reaction})`;

@@ -1,4 +1,4 @@
-/** Results of the local fencer: what they prove, and their multicast to the members. */
+/** Evaluates the results of the local fencer and multicasts them to the members. */
 import type { Instant, NodeName } from '@holdfast/base';
 import type { FencerResult } from '@holdfast/fencing';
 import type { ClusterCommand, ViewId } from '../commands.ts';
@@ -10,7 +10,10 @@ import { witnessNodeDown } from '../view/witness.ts';
 type FenceResult = FencerResult & { kind: 'fenced' | 'fence-failed' | 'fence-withdrawn' };
 type FenceEnd = ClusterCommand & { kind: 'fence-end' };
 
-/** Multicasts the end of a local fence. It is repeated in later views until it has been delivered. */
+/**
+ * Multicasts the result of a local fencing operation. The result is resent in later views until it has been
+ * delivered.
+ */
 export function onFencerResult(state: ControllerState, result: FenceResult, now: Instant): void {
   const input = withoutInterruptedWait(state, result);
   const command: FenceEnd = {
@@ -27,8 +30,9 @@ export function onFencerResult(state: ControllerState, result: FenceResult, now:
 }
 
 /**
- * Keeps undelivered proofs valid in a ring that has only lost members. All of them come directly from the ring in
- * which the proof counted, so none can have seen the target return. It must be called before the view is replaced.
+ * Keeps undelivered fencing confirmations valid in a new ring that has only lost members. All of its members come
+ * directly from the ring in which the confirmation was valid, so none can have seen the target rejoin. Must be called
+ * before the view is replaced.
  */
 export function carryProofsOver(
   { local, view }: ControllerState,
@@ -50,8 +54,9 @@ function withoutInterruptedWait({ witness }: ControllerState, result: FenceResul
 }
 
 /**
- * A proof counts for this daemon if the target has not joined its ring since. It counts for the other members only
- * if none of them has joined since either: one that did may have seen the target return.
+ * Determines who may rely on a fencing confirmation. This daemon may if the target has not joined its ring since the
+ * operation began. The other members may only if none of them has joined since then either, because a new member may
+ * have seen the target return.
  */
 function witnessProof(
   state: ControllerState,
@@ -68,7 +73,10 @@ function witnessProof(
     : { provenIn: view.id };
 }
 
-/** The incarnation that a device's "off" ended: the one known since before the device was asked. */
+/**
+ * Returns the incarnation that the fence device terminated, or null unless that incarnation was already known before
+ * the device was called.
+ */
 function provenIncarnation({ local, replica }: ControllerState, input: FenceResult): string | null {
   if (input.kind !== 'fenced' || input.provingSince === undefined) return null;
   return input.provingSince > local.incarnationsSince

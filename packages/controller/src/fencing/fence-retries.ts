@@ -1,4 +1,4 @@
-/** When the DC tries a failed fence again. */
+/** Schedules the DC's retries of failed fencing operations. */
 import {
   earliestInstant,
   formatDuration,
@@ -12,14 +12,20 @@ import { logControllerEvent } from '../emit-effects.ts';
 import type { ControllerState } from '../state.ts';
 import { fenceRetryDelay } from './fence-history.ts';
 
-/** A fence that was given up is not looked at again sooner, unless something changes. */
+/**
+ * Minimum delay before fencing is reconsidered after its retries have been exhausted, unless the cluster state
+ * changes.
+ */
 const GIVEN_UP_MS_MIN = 60_000;
 
 export function noteFenceFailure(state: ControllerState, target: NodeName): void {
   state.transitionRunner.retryPlanned = target;
 }
 
-/** A failed fence is tried again, with growing pauses; one that was given up, when something changes. */
+/**
+ * Schedules the retry of a failed fencing operation with increasing delays. Once retries are exhausted, the next
+ * attempt waits for a change or for the periodic recheck.
+ */
 export function planFenceRetry(state: ControllerState, now: Instant): void {
   const { transitionRunner: deciding, replica } = state;
   const target = deciding.retryPlanned;

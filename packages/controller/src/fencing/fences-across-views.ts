@@ -1,7 +1,9 @@
 /**
- * Fences begun before a new view, against nodes that are members again. One that has not reached a device
- * is withdrawn. While one may still switch a member off, the node that runs it says so in its offer, and
- * nothing is decided until it has ended: a node with a pending fence is not re-admitted.
+ * Handles fencing operations that began before a new view and whose targets are members again.
+ *
+ * An operation that has not reached a device yet is withdrawn. If an operation may still power off a member, its
+ * executor announces that in its offer, and scheduling waits until the operation has finished. A node is therefore
+ * never readmitted while fencing against it is pending.
  */
 import type { NodeName } from '@holdfast/base';
 import type { ClusterCommand, FenceHistoryEntry, ViewOffer } from '../commands.ts';
@@ -24,14 +26,19 @@ import {
 } from '../state.ts';
 import { emitControllerEffect, multicastClusterCommand } from '../emit-effects.ts';
 
-/** Targets that something on its way from here may still switch off: said in the offer. */
+/**
+ * Returns the nodes that a local fencing operation in progress may still power off. They are announced in the offer.
+ */
 export function targetsBeingFenced({ local }: ControllerState): readonly NodeName[] {
   return [...local.jobs]
     .filter(([, { fencingInFlight: isShooting }]) => isShooting)
     .map(([target]) => target);
 }
 
-/** A new view is agreed on; `atMs`: the time all members date it by. */
+/**
+ * Reconciles pending fencing operations with a newly agreed view. `atMs` is the view's timestamp, which is the same
+ * on all members.
+ */
 export function restoreFences(
   state: ControllerState,
   offers: ReadonlyMap<NodeName, Pick<ViewOffer, 'shooting' | 'ended'>>,
@@ -53,8 +60,8 @@ export function restoreFences(
 }
 
 /**
- * The replica that won does not know that a fence of ours has ended: it is said again. Where another member
- * has taken the fence over, our failure is known.
+ * Queues the results of local fencing operations for resending if the winning replica still lists them as pending. A
+ * failure is not resent if another member has taken over the operation, because the failure is then already known.
  */
 function resendFenceEnds(state: ControllerState): void {
   const { local, replica } = state;
@@ -68,7 +75,10 @@ function resendFenceEnds(state: ControllerState): void {
   local.fenceEnds = [...local.fenceEnds, ...again];
 }
 
-/** What nobody runs any more, and what is pointless since its target is here: the same for all. */
+/**
+ * Ends or reassigns fencing operations that have lost their executor or whose target has rejoined. The outcome is the
+ * same on all members.
+ */
 function endPointless(state: ControllerState, fences: readonly FenceHistoryEntry[]): void {
   const { agreedAtMs } = state;
   for (const fence of fences) {
@@ -80,7 +90,7 @@ function endPointless(state: ControllerState, fences: readonly FenceHistoryEntry
   }
 }
 
-/** What a member remembers that the snapshot of this view did not have. */
+/** Merges a member's fencing records that were missing from this view's snapshot. */
 export function onFenceRecords(
   state: ControllerState,
   from: NodeName,
@@ -92,7 +102,10 @@ export function onFenceRecords(
   endPointless(state, merged);
 }
 
-/** Its target is a member again. One that an operator asked for is over only if the target has restarted. */
+/**
+ * Returns true if the fencing operation is obsolete because its target has rejoined. A manually requested operation
+ * is obsolete only if the target has also restarted.
+ */
 function isOver(state: ControllerState, { target, byHand, life }: FenceHistoryEntry): boolean {
   if (!isViewMember(state, target)) return false;
   return !byHand || life !== state.replica.incarnations.get(target);
@@ -105,7 +118,10 @@ function isHeld(
   return held.some((hold) => hold.executor === origin && hold.target === target);
 }
 
-/** Only a fence that an operator asked for is given to another member; others are decided again. */
+/**
+ * Handles a fencing operation whose executor has left. Only a manually requested operation is reassigned; any other
+ * is left for the scheduler to request again.
+ */
 function takeOver(state: ControllerState, fence: FenceHistoryEntry, atMs: number): void {
   const why = `its executor ${fence.origin} has left`;
   const isWanted = fence.byHand && !isOver(state, fence);
@@ -113,7 +129,10 @@ function takeOver(state: ControllerState, fence: FenceHistoryEntry, atMs: number
   endUnproven(state, fence, why, atMs);
 }
 
-/** Own jobs that nobody wants in this view: at members, or unknown to the replica that won. */
+/**
+ * Withdraws local fencing jobs that this view no longer needs, because the target is a member or the winning replica
+ * has no record of the job.
+ */
 function withdrawOwn(state: ControllerState): void {
   const self = localNodeName(state);
   const news = state.local.unsharedFenceRecords.fences.filter((fence) => fence.state === 'pending');
@@ -136,7 +155,10 @@ function endUnproven(
   recordFenceEnds(replica, [id], { state: 'withdrawn', detail, devices: [], endedAtMs: atMs });
 }
 
-/** Without quorum this partition may not fence any more, except where an operator asked for it. */
+/**
+ * Withdraws local fencing jobs after quorum is lost. Without quorum, a partition may fence only at an operator's
+ * request.
+ */
 export function withdrawFencesWithoutQuorum(state: ControllerState): void {
   const own = pendingFences(state.replica).filter(({ origin }) => origin === localNodeName(state));
   for (const target of state.local.jobs.keys()) {
@@ -150,7 +172,7 @@ export function withdrawFencesWithoutQuorum(state: ControllerState): void {
   }
 }
 
-/** The fencer here has got on with a target, or has done with it. */
+/** Handles a report that the local fencer has made progress on a target or has finished with it. */
 export function onFencerProgress(
   state: ControllerState,
   { target, progress }: ControllerInput & { kind: 'fence-progress' },
@@ -175,7 +197,7 @@ export function onFencerProgress(
     multicastClusterCommand(state, { kind: 'fence-released', target });
 }
 
-/** Shown with every fence of the target that the sender runs. */
+/** Records the progress in every pending fencing operation that the sender is executing against the target. */
 export function onFenceProgress(
   state: ControllerState,
   from: NodeName,
@@ -202,7 +224,7 @@ export function onFenceReleased(
     state.transitionRunner.dirty ??= 'no member is being fenced any longer';
 }
 
-/** Members that are held, for those who look. */
+/** Returns the members that a fencing operation in progress may still power off, for status output. */
 export function membersBeingFenced(state: ControllerState): readonly NodeName[] {
   const held = new Set(state.fencesInFlight.map(({ target }) => target));
   const { view } = state;

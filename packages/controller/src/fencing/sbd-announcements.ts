@@ -1,4 +1,6 @@
-/** The shared disks that each node watches, as announced in its offer, and what follows for its resources. */
+/**
+ * Tracks the shared disks that each node watches, as announced in its offer, and the consequences for its resources.
+ */
 import { type NodeName, nodeName } from '@holdfast/base';
 import { type CibStatus, clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
 import {
@@ -15,7 +17,10 @@ import type { ReplicatedState } from '../view/replica.ts';
 
 const NO_DISKS: SbdAnnouncement = { watched: [], named: [] };
 
-/** Older members announce nothing, but they report a watchdog timeout only if they have no disks. */
+/**
+ * Records the SBD announcements in the offers. Members running an older version send none, but they report a watchdog
+ * timeout only if they have no disks.
+ */
 export function recordSbdAnnouncements(
   replica: ReplicatedState,
   offers: ReadonlyMap<NodeName, ViewOffer>,
@@ -27,12 +32,15 @@ export function recordSbdAnnouncements(
   }
 }
 
-/** A node whose daemon has left no longer reads its slot. */
+/** Clears the announcement of a node whose daemon has left, because the node no longer reads its slot. */
 export function withdrawSbdAnnouncement(replica: ReplicatedState, name: NodeName): void {
   replica.sbd.set(name, { ...NO_DISKS, incarnation: replica.incarnations.get(name) ?? '' });
 }
 
-/** Keeps what this member knows of other nodes, because an older member's snapshot has no announcements. */
+/**
+ * Merges the announcements in a snapshot instead of replacing the local ones, because a snapshot from an older
+ * version contains none.
+ */
 export function mergeSbdAnnouncements(
   replica: ReplicatedState,
   snapshot: Readonly<Record<string, ReplicatedSbdAnnouncement>> = {},
@@ -45,7 +53,7 @@ export function mergeSbdAnnouncements(
   }
 }
 
-/** Returns the announcement of the node's last known daemon, or undefined if that made none. */
+/** Returns the announcement of the node's last known daemon, or undefined if that daemon made none. */
 export function sbdAnnouncementOf(
   { replica }: ControllerState,
   name: NodeName,
@@ -55,7 +63,7 @@ export function sbdAnnouncementOf(
   return announced?.incarnation === incarnation ? announced : undefined;
 }
 
-/** The status is read often, and the configuration rarely changes. */
+/** Cache by configuration. The status is read often, but the configuration rarely changes. */
 const sbdConfigs = new WeakMap<object, FencingConfig | undefined>();
 
 function configWithSbd({ store: { configuration } }: ControllerState): FencingConfig | undefined {
@@ -68,7 +76,7 @@ function configWithSbd({ store: { configuration } }: ControllerState): FencingCo
   return sbdConfigs.get(configuration);
 }
 
-/** Returns the nodes, present or absent, that an SBD device is configured for and cannot fence. */
+/** Returns the nodes, present or absent, that cannot be fenced by an SBD device configured for them. */
 export function sbdWatchFindings(state: ControllerState): ReadonlyMap<NodeName, SbdWatchFinding> {
   const findings = new Map<NodeName, SbdWatchFinding>();
   const config = state.replica.sbd.size === 0 ? undefined : configWithSbd(state);
@@ -88,8 +96,8 @@ export function sbdWatchFindings(state: ControllerState): ReadonlyMap<NodeName, 
 }
 
 /**
- * Returns true if every member is unfenceable and no operator has asked to fence the target. Such a
- * partition cannot take anything over, and would only reset a node that still provides the service.
+ * Returns true if every member is unfenceable and no operator has asked to fence the target. Such a partition cannot
+ * take over any resource, so it would only reset a node that still provides the service.
  */
 export function isSbdFencePointless(state: ControllerState, target: NodeName): boolean {
   const { fences, seniority } = state.replica;
@@ -99,7 +107,7 @@ export function isSbdFencePointless(state: ControllerState, target: NodeName): b
   return seniority.every((id) => findings.get(nodeNameOf(state, id))?.isUnfenceable === true);
 }
 
-/** Shows members that cannot be fenced as in standby. Nothing is stored, so no command can undo it. */
+/** Marks unfenceable members as being in standby. The attribute is not stored, so no command can clear it. */
 export function withUnfenceableInStandby(state: ControllerState, status: CibStatus): CibStatus {
   const findings = sbdWatchFindings(state);
   if (findings.size === 0) return status;

@@ -1,10 +1,11 @@
 /**
- * Waiting proves that a lost node was reset only if that node promised to reset when it loses quorum.
+ * Tracks watchdog promises. Waiting confirms that a lost node was reset only if that node had promised to reset
+ * itself on quorum loss.
  *
- * The target decides, by its own watchdog, no-quorum-policy and voting rules, and announces the result in its offer
- * and whenever it changes. A withdrawal is a safe message, so no member can miss it while the target acts on it.
- * The promise of an absent node is subject to the witness rule, because it may have been withdrawn elsewhere.
- * Only a daemon that received a promise from the target attests it, so a node that has restarted holds none.
+ * Each node determines its promise from its own watchdog, no-quorum-policy and voting rules, and announces it in its
+ * offer and whenever it changes. A withdrawal is sent with safe delivery, so no member can miss it once the node acts
+ * on it. The promise of an absent node is subject to the witness rule, because it may have been withdrawn in another
+ * partition. Only a daemon that received the promise directly attests it, so a restarted node attests none.
  */
 import { milliseconds, type NodeId, type NodeName } from '@holdfast/base';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
@@ -17,7 +18,7 @@ import { absentNodeNames, partitionRulesOf } from '../view/votes.ts';
 import type { WatchdogPromise } from '../view/witness-state.ts';
 import { isWitnessed } from '../view/witness.ts';
 
-/** Returns how long to wait for a lost node to be reset, or null if waiting proves nothing. */
+/** Returns how long to wait for a lost node to be reset, or null if waiting cannot confirm a reset. */
 export function lostMemberResetMs(state: ControllerState, target: NodeName): number | null {
   const timeoutMs = state.witness.watchdogs.get(target);
   if (timeoutMs === undefined || !absentNodeNames(state).includes(target)) return null;
@@ -48,8 +49,8 @@ function ownPromise(state: ControllerState): WatchdogPromise {
 }
 
 /**
- * A change takes effect on one member as soon as all have prepared it, although the others may never learn that.
- * Promises therefore end when `no-quorum-policy=ignore` is prepared.
+ * Returns true if a prepared change sets `no-quorum-policy=ignore`. Promises must end at that point, because one
+ * member may commit the change as soon as all have prepared it, and the others may never learn of the commit.
  */
 function isIgnoringPrepared({ store: { prepared } }: ControllerState): boolean {
   if (prepared === undefined) return false;
@@ -63,7 +64,10 @@ export function offerWatchdogPromise(state: ControllerState): WatchdogPromise {
   return state.witness.announced;
 }
 
-/** Takes effect on delivery, because the ring may break before the view is agreed. */
+/**
+ * Records the promise in a member's offer. This happens as soon as the offer is delivered, because the ring may break
+ * before the view is agreed.
+ */
 export function onOfferedPromise(state: ControllerState, from: NodeId, offer: ViewOffer): void {
   const { watchdogs, secondHand } = state.witness;
   const name = nodeNameOf(state, from);
@@ -85,15 +89,16 @@ export function onWatchdogPromise(
 }
 
 /**
- * Keeps the promises of absent nodes that enough members of a newly agreed view attest. The others must be dropped:
- * with last_man_standing, the quorum could otherwise shrink to the members that missed a withdrawal.
+ * Keeps the promise of an absent node only if enough members of a newly agreed view attest it. All other promises
+ * must be dropped. Otherwise, with last_man_standing, the quorum could shrink to the members that missed a
+ * withdrawal.
  */
 export function judgeAbsentPromises(
   state: ControllerState,
   offers: ReadonlyMap<NodeId, ViewOffer>,
 ): void {
   if (hasOlderMembers(state)) return;
-  // Again, because this member may have ignored quorum until it installed the snapshot.
+  // Process the offers again, because this member may have been ignoring quorum until it installed the snapshot.
   for (const [id, offer] of offers) onOfferedPromise(state, id, offer);
   for (const name of absentNodeNames(state)) {
     if (!state.witness.watchdogs.has(name)) state.witness.secondHand.add(name);
@@ -104,12 +109,14 @@ export function judgeAbsentPromises(
   }
 }
 
-/** Absent nodes made their promise under the previous voting rules, and still count by them. */
+/**
+ * Drops the promises of absent nodes. They were made under the previous voting rules, which those nodes still apply.
+ */
 export function dropAbsentPromises(state: ControllerState): void {
   for (const name of absentNodeNames(state)) state.witness.watchdogs.delete(name);
 }
 
-/** Called at the end of every step. */
+/** Updates the watchdog promises. Called at the end of every step. */
 export function trackWatchdogPromises(state: ControllerState): void {
   const { view, witness, config, quorum } = state;
   if (config.watchdogMs === undefined && state.replica.watchdogs.size === 0) return;
@@ -127,7 +134,10 @@ function engageWatchdog(state: ControllerState): void {
   emitControllerEffect(state, { kind: 'engage-watchdog' });
 }
 
-/** Older members announce no promise. They share this node's rules for as long as they are members. */
+/**
+ * Infers the promises of members running an older version, which announce none. While they are members, they use the
+ * same voting rules as this node.
+ */
 function assumeMemberPromises(state: ControllerState): void {
   const { replica, witness } = state;
   for (const [name, timeoutMs] of replica.watchdogs) {
@@ -145,7 +155,10 @@ function announceOwnPromise(state: ControllerState): void {
   multicastClusterCommand(state, { kind: 'watchdog-promise', isGiven: promise === 'given' });
 }
 
-/** A wait counts only if its conditions held throughout: the target stayed away, and this partition kept quorum. */
+/**
+ * Tracks interrupted watchdog waits. A wait is valid only if the target stayed absent and this partition kept quorum
+ * throughout.
+ */
 function trackWatchdogWaits(state: ControllerState): void {
   const { interruptedWaits } = state.witness;
   const { jobs } = state.local;

@@ -1,4 +1,4 @@
-/** Orders of operations and their ends, as they come in the stream: the same on every member. */
+/** Applies operation commands and results in the agreed message order, identically on every member. */
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import { describeOperation, type ResourceGraphAction } from '@holdfast/transition';
@@ -27,7 +27,7 @@ type OperationCommand = ClusterCommand & {
   kind: 'execute' | 'cancel' | 'result' | 'cancelled' | 'operation-refused' | 'operation-lost';
 };
 
-/** A recurring operation that begins later than this holds up nothing else (C2.1.2). */
+/** A recurring operation with a longer start delay than this does not block other actions (C2.1.2). */
 const START_DELAY_AWAITED_MS = 5 * 60_000;
 
 export function applyOperationCommand(
@@ -110,7 +110,10 @@ function applyResult(
   else if (!isGood) noteDcActionFailure(state, ended);
 }
 
-/** `on-fail=ignore`; and nothing waits for a notification to succeed. */
+/**
+ * Returns true if a failure of the action does not affect the transition, which holds for `on-fail=ignore` and for
+ * notifications.
+ */
 function isFailureIgnored({ task, parameters }: ResourceGraphAction): boolean {
   const onFail = parameters['CRM_meta_on_fail'];
   return task === 'notify' || onFail === 'ignore' || onFail === 'nothing';

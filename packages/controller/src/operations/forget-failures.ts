@@ -1,4 +1,6 @@
-/** What operators have forgotten: failures, history, or the failures of one operation (C4.7). */
+/**
+ * Resource cleanup: clears failures, history, or the failures of a single operation at an operator's request (C4.7).
+ */
 import type { NodeName } from '@holdfast/base';
 import type { ResourceHistory } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
@@ -29,7 +31,7 @@ function cleanupCommands(
 ): readonly [CleanupCommand, ...CleanupCommand[]] {
   const { resource = null, node = null } = request;
   const all = { kind: 'cleanup', resource, node } as const;
-  // Older members would forget the others, too: then all do.
+  // Older members would also clear the failures of other operations, so in a mixed cluster all members do.
   const isKnown = state.protocol >= ATTRIBUTES_PROTOCOL;
   const only = operation !== undefined && isKnown ? { operation } : {};
   if (!isOnlyFailed) return [{ ...all, ...only }];
@@ -52,7 +54,7 @@ function cleanupCommands(
   return [{ ...all, ...only, what: 'failures' }, ...failed];
 }
 
-/** The same on every member. */
+/** Applies a cleanup command, identically on every member. */
 export function applyCleanup(
   state: ControllerState,
   command: CleanupCommand,
@@ -76,7 +78,10 @@ export function applyCleanup(
   state.transitionRunner.dirty ??= 'failures were cleared';
 }
 
-/** The history of any other node is the only record of what may be active there, so no cleanup erases it. */
+/**
+ * Returns true if the node is an active member or confirmed off. For any other node, the history is the only record
+ * of the resources that may be active there, so a cleanup must not erase it.
+ */
 function canBeProbed({ replica }: ControllerState, name: NodeName): boolean {
   const node = replica.nodes.get(name);
   return (

@@ -1,8 +1,9 @@
 /**
- * Operations that a former daemon of this node began and did not finish, as history that makes every
- * scheduler stop the resource here before it starts anywhere: a pending start whose parameters are not on
- * record must be repeated, and does not migrate. A failed one would not do, since it obeys `on-fail`, which
- * may say that it counts as a success, or that the node is to be fenced.
+ * Converts operations that a previous daemon on this node left unfinished into history entries.
+ *
+ * The entries must make any scheduler stop the resource here before starting it anywhere. A pending start without
+ * recorded parameters achieves this, because it must be repeated and cannot be migrated. A failed start would not
+ * work, because it is subject to `on-fail`, which may treat it as a success or fence the node.
  */
 import { milliseconds, type NodeName } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
@@ -44,7 +45,10 @@ function entriesOf(
   return [{ ...begun, lastRcChange: Math.floor(last.startedAt / 1000) }, ...left];
 }
 
-/** It may have arrived at the other node, and is to be stopped on both. */
+/**
+ * Returns a history entry for an interrupted migration. The resource may have reached the other node, so it must be
+ * stopped on both.
+ */
 function leftEntry(
   operation: InterruptedOperation,
   node: NodeName,
@@ -85,7 +89,7 @@ function orderOf(
   };
 }
 
-/** Nobody in this view has ordered it (C4.3.2). */
+/** Returns a transition key for an operation that was not ordered in this view (C4.3.2). */
 function keyOf(
   { resource, task }: Pick<DcOrderedOperation, 'resource' | 'task'>,
   incarnation: string,
@@ -94,8 +98,9 @@ function keyOf(
 }
 
 /**
- * What interrupted a promotion may have left nothing that can be demoted. A demote that fails then is no
- * failure of this node, and proves nothing: the promotion stays under way until the stop that follows.
+ * Masks a failed demote that follows an interrupted promotion, which may have left nothing to demote. Such a failure
+ * does not count against this node and does not reveal the resource's state, so the promotion remains pending until
+ * the subsequent stop.
  */
 export function excuseDemoteAsDc(
   entry: HistoryEntry,

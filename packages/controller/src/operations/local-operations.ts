@@ -1,4 +1,7 @@
-/** Operations on this node: ordered in the stream, run by the executor, their results sent to the stream. */
+/**
+ * Operations on the local node. The DC orders them by multicast, the executor runs them, and their results are
+ * multicast.
+ */
 import { transientNodeAttributesOf } from '@holdfast/attributes';
 import { type NodeName, resourceId } from '@holdfast/base';
 import { mayResourceBeActive } from '@holdfast/cib';
@@ -26,7 +29,7 @@ import {
   logControllerEvent,
 } from '../emit-effects.ts';
 
-/** An operation ordered on this node. It is on record as under way before it is begun. */
+/** Starts an operation that the DC ordered on this node. The operation is recorded as pending before it starts. */
 export function startOperationForDc(
   state: ControllerState,
   key: string,
@@ -34,7 +37,7 @@ export function startOperationForDc(
 ): void {
   const { local } = state;
   const isLeaving = state.leavingSince !== undefined;
-  // A node that leaves starts nothing more (C2.4.1).
+  // A node that is shutting down starts no more resources (C2.4.1).
   if (isLeaving && action.task === 'start' && tellRefusal(state, key, action.resource)) return;
   if (action.intervalMs === 0) {
     const known = local.own.history.find(({ resource }) => resource === action.resource);
@@ -46,7 +49,7 @@ export function startOperationForDc(
   emitControllerEffect(state, { kind: 'execute', op: operationOf(state, action, key) });
 }
 
-/** A recurring operation ordered anew replaces the one before it. */
+/** Drops the previous instance of a recurring operation that has been ordered again. */
 function forgetReplaced(state: ControllerState, action: ResourceGraphAction): void {
   for (const [key, other] of state.local.running) {
     if (action.intervalMs === 0 || other.intervalMs !== action.intervalMs) continue;
@@ -72,7 +75,7 @@ function operationOf(state: ControllerState, action: ResourceGraphAction, key: s
   };
 }
 
-/** What this node itself keeps of its resources, and offers in the next view. */
+/** Adds an entry to this node's own resource history, which it offers in the next view. */
 export function fileOwnEntry(
   state: ControllerState,
   action: ResourceGraphAction,
@@ -107,7 +110,7 @@ export function cancelOperationForDc(
   });
 }
 
-/** A result from the executor; for a cancelled operation it confirms the cancel. */
+/** Handles a result from the executor. For a canceled operation, the result confirms the cancellation. */
 export function onExecutorReport(
   state: ControllerState,
   report: ControllerInput & { kind: 'report' },
@@ -146,8 +149,9 @@ export function onExecutorReport(
 }
 
 /**
- * An operation that was ordered, and not begun: the record is what it was before. Its recurring
- * operations were called off for it; without an entry they are ordered anew.
+ * Handles an operation that the executor refused to start, by restoring the resource's previous history. The
+ * resource's recurring operations were canceled for this operation, so their entries are dropped, which makes the
+ * scheduler order them again.
  */
 export function onExecutorRefusal(
   state: ControllerState,
@@ -172,7 +176,10 @@ export function onExecutorRefusal(
   if (isFromEarlierView(state, userData)) tellRefusal(state, userData, resource);
 }
 
-/** False: older members would not understand, and wait for its result. */
+/**
+ * Multicasts the refusal of an operation. Returns false if older members do not support the command and would keep
+ * waiting for a result.
+ */
 function tellRefusal(state: ControllerState, transitionKey: string, resource: string): boolean {
   const history = state.local.own.history.find((each) => each.resource === resource) ?? null;
   const refusal = { kind: 'operation-refused', transitionKey, resource, history } as const;
@@ -181,7 +188,7 @@ function tellRefusal(state: ControllerState, transitionKey: string, resource: st
   return true;
 }
 
-/** A member has not begun what it was ordered: the DC need not wait for it. */
+/** Handles a member's refusal to start an operation, so that the DC stops waiting for it. */
 export function onOperationRefused(
   state: ControllerState,
   from: NodeName,
@@ -193,12 +200,12 @@ export function onOperationRefused(
     state.transitionRunner.dirty ??= `${from} did not start an operation on ${resource}`;
 }
 
-/** An agreed cleanup of this node's own record. */
+/** Applies a delivered cleanup command to this node's own history. */
 export function clearLocalHistory(state: ControllerState, resource: string | null): void {
   const { local } = state;
   const history = dropResourceHistory(local.own.history, resource);
   if (state.leavingSince !== undefined) {
-    // The DC's consent to leave may already be on its way, and must not overtake the new probes.
+    // The DC's shutdown approval may already be in transit, and must not overtake the new probes.
     const dropped = local.own.history.filter((each) => !history.includes(each));
     const earlier = local.erased.filter((old) =>
       dropped.every((each) => each.resource !== old.resource),
@@ -208,7 +215,7 @@ export function clearLocalHistory(state: ControllerState, resource: string | nul
   local.own = { ...local.own, history };
 }
 
-/** Attributes are kept in step with what the stream says of this node. */
+/** Synchronizes the local copy of this node's attributes with the replicated state. */
 export function mirrorAttributes(state: ControllerState): void {
   const agreed = state.replica.nodes.get(localNodeName(state));
   if (agreed !== undefined)

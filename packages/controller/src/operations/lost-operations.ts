@@ -1,4 +1,4 @@
-/** An operation whose node did not say how it ended, in all the time that it had (C6.5.5). */
+/** Handles operations whose node did not report a result in time (C6.5.5). */
 import { epochMs, type Instant, milliseconds, OCF } from '@holdfast/base';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import { isCommandSupported } from '../command-codec.ts';
@@ -6,7 +6,10 @@ import { multicastClusterCommand } from '../emit-effects.ts';
 import { type ControllerState, controllerWallClockMs } from '../state.ts';
 import { finishedHistoryEntry } from './operation-history.ts';
 
-/** Has it written down as failed everywhere. False: older members would not understand. */
+/**
+ * Multicasts a command that records the operation as failed on every member. Returns false if older members do not
+ * support the command.
+ */
 export function tellLostOperation(
   state: ControllerState,
   action: ResourceGraphAction,

@@ -1,6 +1,7 @@
 /**
- * Operation results as history (C4): which entry a result is filed under, what counts as a failure,
- * what a failure adds to the fail count. Pure; every member applies it to the same results.
+ * Converts operation results into history (C4): the entry under which a result is stored, what counts as a failure,
+ * and how a failure affects the fail count. The functions are pure, and every member applies them to the same
+ * results.
  */
 import { type AgentName, OCF, OCF_OPERATION_STATUS } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
@@ -10,14 +11,14 @@ import type { ResourceGraphAction } from '@holdfast/transition';
 
 const PENDING_STATUS = OCF_OPERATION_STATUS.pending;
 
-/** Degraded results count as what they degrade (C6.5.7). */
+/** Maps a degraded exit code to its non-degraded equivalent (C6.5.7). */
 function effectiveRc(rc: number): number {
   if (rc === OCF.degraded) return OCF.ok;
   if (rc === OCF.promotedDegraded) return OCF.promoted;
   return rc;
 }
 
-/** C4.3.3, with degraded results mapped first. */
+/** Returns true if the operation failed (C4.3.3). Degraded exit codes are mapped first. */
 export function isFailedOperation(entry: HistoryEntry): boolean {
   if (entry.opStatus === PENDING_STATUS || entry.opStatus === OCF_OPERATION_STATUS.cancelled)
     return false;
@@ -25,20 +26,23 @@ export function isFailedOperation(entry: HistoryEntry): boolean {
   return effectiveRc(entry.rc) !== entry.targetRc;
 }
 
-/** Not what was expected, so the DC looks again; but nothing has failed. */
+/**
+ * Returns true if a probe unexpectedly found the resource running. This makes the DC reschedule, but it is not a
+ * failure.
+ */
 export function hasProbeFoundResource(entry: HistoryEntry): boolean {
   const isProbe = entry.task === 'monitor' && entry.intervalMs === 0;
   const rc = effectiveRc(entry.rc);
   return isProbe && entry.targetRc === OCF.notRunning && (rc === OCF.ok || rc === OCF.promoted);
 }
 
-/** What history keeps of the operation itself. */
+/** The fields of an operation that are kept in the history. */
 export type DcOrderedOperation = Pick<
   ResourceGraphAction,
   'resource' | 'task' | 'intervalMs' | 'targetRc' | 'opDigest' | 'node' | 'parameters'
 >;
 
-/** The record that an operation is under way: a new DC must know of it (C6.7.1). */
+/** Returns the history entry that marks an operation as pending, so that a new DC knows about it (C6.7.1). */
 export function pendingHistoryEntry(
   action: DcOrderedOperation,
   transitionKey: string,
@@ -62,7 +66,7 @@ type FinishedOperation = {
   readonly result: OperationResult;
   readonly queueMs: number;
   readonly transitionKey: string;
-  /** What was on record before it began. */
+  /** The resource's history before the operation started. */
   readonly before?: ResourceHistory | undefined;
 };
 
@@ -95,8 +99,9 @@ export function finishedHistoryEntry(
 }
 
 /**
- * A reload stands for the start whose parameters it replaces (C4.2), and for the promotion where one came after
- * that: the instance keeps its role. One that was not done tells nothing.
+ * Returns the operation as it should be recorded. A reload is recorded as the start whose parameters it replaces
+ * (C4.2), or as a promote if the instance was promoted, so that the instance keeps its role. A reload that did not
+ * complete is recorded as a monitor.
  */
 function recorded(
   action: DcOrderedOperation,
@@ -113,7 +118,7 @@ function isOnRecordAsPromoted(history: ResourceHistory | undefined): boolean {
   const { resource, ops } = history;
   const last = ops.find(({ id }) => id === `${resource}_last_0`);
   if (last?.task === 'promote') return !isFailedOperation(last);
-  // A monitor may have found it so.
+  // A monitor may have found the instance promoted.
   const seen = ops.filter(({ id }) => id !== `${resource}_last_failure_0`);
   return last?.task !== 'demote' && seen.some(({ rc }) => effectiveRc(rc) === OCF.promoted);
 }
@@ -145,7 +150,7 @@ function blankEntry(
   };
 }
 
-/** C4.4: the ids a result is written under. */
+/** Returns the IDs under which a result is stored (C4.4). */
 function filedUnder(entry: HistoryEntry, resource: string): readonly string[] {
   if (entry.task === 'migrate_to' || entry.task === 'migrate_from') {
     return [`${resource}_${entry.task}_0`];
@@ -155,7 +160,7 @@ function filedUnder(entry: HistoryEntry, resource: string): readonly string[] {
   return entry.intervalMs > 0 ? [failure] : [failure, `${resource}_last_0`];
 }
 
-/** `history` with one more result. The order of entries is the order in which ids first appeared. */
+/** Returns `history` with the result added. Entries stay in the order in which their IDs first appeared. */
 export function addHistoryEntry(
   history: readonly ResourceHistory[],
   resource: string,
@@ -177,7 +182,7 @@ export function addHistoryEntry(
     : history.map((each) => (each === found ? updated : each));
 }
 
-/** A cancelled recurring operation leaves the history (C4.6). */
+/** Removes a canceled recurring operation from the history (C4.6). */
 export function dropRecurringOperation(
   history: readonly ResourceHistory[],
   resource: string,
@@ -199,12 +204,12 @@ export function dropResourceHistory(
     : history.filter((each) => resourceBaseName(each.resource) !== resourceBaseName(resource));
 }
 
-/** `db:1` → `db`. */
+/** Strips the clone instance number, so that `db:1` becomes `db`. */
 export function resourceBaseName(resource: string): string {
   return resource.replace(/:\d+$/, '');
 }
 
-/** C4.8.2: whether a result is counted as a failure of its resource. */
+/** Returns true if the result counts as a failure of its resource (C4.8.2). */
 export function isCountedFailure(entry: HistoryEntry): boolean {
   const isCounted =
     entry.intervalMs > 0 || ['start', 'stop', 'promote', 'demote', 'asyncmon'].includes(entry.task);

@@ -1,7 +1,8 @@
 /**
- * Operations that were ordered in the stream and have not ended, as every member knows them. Over a change of
- * views each member says in its offer which of its own really run: a new DC orders nothing on a resource
- * before these have ended (C6.7.1).
+ * Tracks, on every member, the operations that have been ordered and have not finished.
+ *
+ * At a view change, each member lists in its offer the operations that it is still running. A new DC orders no
+ * conflicting action on a resource until these have finished (C6.7.1).
  */
 import { instantAfter, type Instant, milliseconds, type NodeId } from '@holdfast/base';
 import {
@@ -21,7 +22,7 @@ import {
 } from '../state.ts';
 import { resourceBaseName } from './operation-history.ts';
 
-/** Its order has come in the stream; what is on record of the resource is still as before. */
+/** Registers an operation whose order has been delivered. Must be called before the resource's history is updated. */
 export function beginOperation(
   state: ControllerState,
   transitionKey: string,
@@ -45,7 +46,10 @@ export function beginOperation(
   });
 }
 
-/** What this member runs, for its offer. Notifications change nothing that could be waited for. */
+/**
+ * Returns the operations that this member is running, for its offer. Notifications are omitted because no action
+ * needs to wait for them.
+ */
 export function joinOfferOperations(
   { local, underWay }: ControllerState,
   now: Instant,
@@ -57,7 +61,7 @@ export function joinOfferOperations(
   });
 }
 
-/** A new view: only what its members say they run is under way. */
+/** Rebuilds the operations in progress from the offers of a new view. */
 export function takeOverOperations(
   state: ControllerState,
   offers: ReadonlyMap<NodeId, ViewOffer>,
@@ -78,25 +82,28 @@ export function takeOverOperations(
   }
 }
 
-/** The members of this view were told that it runs, or are being told. */
+/** Returns true if the operation was carried over from an earlier view, or is being announced in this node's offer. */
 export function isFromEarlierView({ view, underWay }: ControllerState, key: string): boolean {
   return view.kind === 'joining' || underWay.get(key)?.isCarried === true;
 }
 
-/** When a node has been silent about an operation for too long. */
+/** Returns the time at which an operation without a result is considered lost. */
 function isLostAt(state: ControllerState, { since, limitMs }: OperationUnderWay): Instant {
   const delayMs = clusterOption(state.store.configuration, 'cluster-delay');
   return instantAfter(since, milliseconds(limitMs + delayMs));
 }
 
-/** Ordered by a DC before this one, or by this one in an earlier view. */
+/** Returns the operations in progress that were ordered in an earlier view, by this or a previous DC. */
 function carriedOperations(state: ControllerState, now: Instant): readonly OperationUnderWay[] {
   return [...state.underWay.values()].filter(
     (operation) => operation.isCarried && isLostAt(state, operation) > now,
   );
 }
 
-/** Until when this action has to wait, at most, for an operation that a former DC ordered. */
+/**
+ * Returns the latest time until which the action must wait for an operation ordered by a previous DC, or undefined if
+ * it need not wait.
+ */
 export function formerDcOperationDeadline(
   state: ControllerState,
   action: GraphAction,
@@ -109,7 +116,10 @@ export function formerDcOperationDeadline(
 
 const PROMOTION: ReadonlySet<string> = new Set(['promote', 'demote']);
 
-/** Instances of a clone do not mind each other, except where one of them is promoted. */
+/**
+ * Returns true if the operation blocks the action. Clone instances on different nodes block each other only if both
+ * are being promoted or demoted.
+ */
 function isInTheWay(operation: OperationUnderWay, action: ResourceGraphAction): boolean {
   if (resourceBaseName(operation.resource) !== resourceBaseName(action.resource)) return false;
   if (operation.node === action.node) return true;
@@ -117,13 +127,15 @@ function isInTheWay(operation: OperationUnderWay, action: ResourceGraphAction): 
   return !isClone || (PROMOTION.has(operation.task) && PROMOTION.has(action.task));
 }
 
-/** Their record as under way still tells what the resource is. */
+/** Operations whose pending history entry still reflects the resource's state. */
 const TELLING: ReadonlySet<string> = new Set(['start', 'monitor', 'migrate_to', 'migrate_from']);
 
 /**
- * The cluster as it is to be decided upon. The record of a stop or a promotion under way hides that the
- * resource still runs, or is not promoted yet, and what depends on it would not wait. So it counts as it was
- * before: the same action is scheduled again, and waits for the one that runs.
+ * Returns the CIB that the scheduler should use.
+ *
+ * A pending stop hides that the resource is still running, and a pending promote hides that it is not promoted yet,
+ * so dependent actions would not wait. The history from before the operation is therefore used. The same action is
+ * then scheduled again and waits for the running one.
  */
 export function dcVisibleCib(state: ControllerState, cib: Cib, now: Instant): Cib {
   return withRecordsBefore(
@@ -132,7 +144,7 @@ export function dcVisibleCib(state: ControllerState, cib: Cib, now: Instant): Ci
   );
 }
 
-/** The cluster as clients see it. */
+/** Returns the CIB as shown to clients, without the pending operations that have `record-pending=false`. */
 export function clientVisibleCib({ underWay }: ControllerState, cib: Cib): Cib {
   return withRecordsBefore(
     cib,
@@ -155,7 +167,7 @@ function withRecordBefore(node: CibNodeState, operation: OperationUnderWay): Cib
   return { ...node, history };
 }
 
-/** What is under way on this node or elsewhere, for screens. */
+/** Returns the operations in progress on all nodes, local ones first, for status output. */
 export function operationsUnderWay(state: ControllerState): readonly OperationUnderWay[] {
   const here = localNodeName(state);
   return [...state.underWay.values()].sort(

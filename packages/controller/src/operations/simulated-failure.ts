@@ -1,4 +1,7 @@
-/** A failure that no agent reported: `crm_resource --fail` has a resource recovered (C4.8.6). */
+/**
+ * Simulated failures. `crm_resource --fail` triggers the recovery of a resource although its agent reported no
+ * failure (C4.8.6).
+ */
 import { epochMs, type Instant, milliseconds, type NodeName, OCF } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
 import type { ClusterCommand } from '../commands.ts';
@@ -11,7 +14,7 @@ import { recordReplicatedResult } from '../view/replica.ts';
 import { mirrorAttributes } from './local-operations.ts';
 import { addHistoryEntry, finishedHistoryEntry } from './operation-history.ts';
 
-/** In the place of the DC's id: nobody has ordered it. */
+/** Placeholder for the DC's ID in the transition key of an operation that no DC ordered. */
 const NOBODY = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx';
 
 export function requestSimulatedFailure(
@@ -37,7 +40,7 @@ export function requestSimulatedFailure(
   else multicastClusterCommand(state, command, id);
 }
 
-/** The same on every member. */
+/** Records a simulated failure, identically on every member. */
 export function applySimulatedFailure(
   state: ControllerState,
   { resource, node, atMs }: ClusterCommand & { kind: 'simulated-failure' },

@@ -1,6 +1,6 @@
 /**
- * Proposals in the order of the stream, each made on what the ones before it have left, and accepted or
- * refused alone. Members that speak the same version of the ring's protocol come to the same end.
+ * Applies proposals in the agreed message order. Each is applied to the result of the previous ones, and is accepted
+ * or rejected individually. Members that use the same ring protocol version produce the same result.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -97,7 +97,10 @@ function applyExactPatch(
   return applied.ok ? applied : fail(describePatchFault(applied.fault));
 }
 
-/** `isVerified`: it was made and verified on this very document. */
+/**
+ * Applies a proposed operation. `isVerified` is true if the operation was created and validated against this exact
+ * document.
+ */
 export function applyProposedOperation(
   root: XmlElement,
   operation: ProposedCibOperation,

@@ -1,21 +1,21 @@
 /**
- * Changes that another partition may win without: a node that is started anew must still know of them. They
- * stand in an attribute of `<cib>`, and are void when a term has begun since.
+ * Tracks changes that would be lost if another partition's configuration won. They must be known after a restart, so
+ * they are stored in an attribute of `<cib>`. The list becomes void when a new term begins.
  */
 import { changedCibObjects, withAttributes, type XmlElement } from '@holdfast/cib';
 
 const CHANGES = 'changes-at-risk';
 
-/** More than that nobody reads. */
+/** Maximum number of IDs to keep. A longer list would be of no use to the operator. */
 export const CHANGES_AT_RISK_MAX = 100;
 
-/** Ids of what was changed since the last term began. */
+/** Returns the IDs of the objects changed since the last term began. */
 export function cibChangesAtRisk({ attributes }: XmlElement, term: number): readonly string[] {
   const [since, ...ids] = (attributes[CHANGES] ?? '').split(' ');
   return since === String(term) ? ids : [];
 }
 
-/** `after` with the ids of what is different in `before`. */
+/** Returns `after` with the IDs of the objects that differ from `before` added to the changes at risk. */
 export function markCibChangesAtRisk(
   before: XmlElement,
   after: XmlElement,

@@ -1,12 +1,13 @@
 /**
- * The configuration on one member: what is in force, what is prepared, what the disk has.
+ * One member's configuration store: the committed CIB, the prepared batch, and the state of the disk.
  *
- *   propose ──write beside, flush──> prepared ──(all members)──> commit: in force and stored ──> rename
- *                                        └──(a member failed, or the view changed)──> discard ──> remove
+ * A proposal is written to a side file and flushed, which makes it prepared. There are then two outcomes:
+ * - If all members have prepared it, it is committed and counts as stored, and the side file is renamed.
+ * - If a member failed or the view changed, it is discarded, and the side file is removed.
  *
- * Whoever starts anew takes what was prepared last (`docs/decisions/0008`): so nobody waits for the rename, and
- * what was refused must be gone from the disk. One batch of proposals at a time for the whole cluster (the agreed
- * stream serialises them), one disk operation at a time on this member.
+ * A restarting daemon loads the most recently prepared file (`docs/decisions/0008`). A commit therefore need not wait
+ * for the rename, but a rejected batch must be removed from the disk. The whole cluster processes one batch at a
+ * time, serialized by the agreed message order, and each member runs one disk operation at a time.
  */
 import { assert, note } from '@holdfast/base';
 import {
@@ -36,7 +37,7 @@ type PreparedBatch = {
   readonly id: string;
   readonly root: XmlElement;
   readonly token: number;
-  /** A daemon that starts would find it: it is stored as soon as it is in force. */
+  /** True if a restarting daemon would load the side file, so that the batch is stored as soon as it is committed. */
   readonly isKept: boolean;
   /** The parsed form of `root`, once it has been needed. */
   configuration?: Configuration;
@@ -49,19 +50,22 @@ export type ReplicatedCibStoreState = {
   prepared: PreparedBatch | undefined;
   readonly jobs: CibDiskJob[];
   lastToken: number;
-  /** True while the first of `jobs` is with the disk. */
+  /** True while the first of `jobs` is in progress. */
   busy: boolean;
-  /** The disk refused what is in force; it must be asked again. */
+  /** True if writing the committed configuration failed and must be retried. */
   isRefused: boolean;
-  /** Ids of what was changed since the last term began: another partition may win without it. */
+  /**
+   * IDs of the objects changed since the last term began. These changes are lost if another partition's configuration
+   * wins.
+   */
   readonly changesAtRisk: Set<string>;
-  /** Files of configurations that lost against others', until the disk has them. */
+  /** File contents of the configurations that lost a conflict, kept until they have been written to disk. */
   replaced: readonly string[];
-  /** The disk is to be told that somebody has looked at them. */
+  /** True if an operator has acknowledged the replaced configurations and this has yet to be recorded on disk. */
   isReplacedSeen: boolean;
 };
 
-/** A store that has read `root` and `term` from disk (or starts from the empty CIB). */
+/** Creates a store from the `root` and `term` read from disk, or from the empty CIB. */
 export function newReplicatedCibStore(root: XmlElement, term: number): ReplicatedCibStoreState {
   const { configuration } = readConfiguration(root);
   return {
@@ -122,17 +126,17 @@ export function stepReplicatedCibStore(
   return effects;
 }
 
-/** The version in force. */
+/** Returns the version of the committed configuration. */
 export function replicatedCibVersion(state: ReplicatedCibStoreState): CibVersion {
   return readCibVersion(state.root);
 }
 
-/** True when everything that is in force is on the disk, under whichever name. */
+/** Returns true if the committed configuration is on disk, either as the CIB or as the side file. */
 export function isCibStored(state: ReplicatedCibStoreState): boolean {
   return !state.isRefused && state.jobs.every(({ kind }) => kind !== 'store');
 }
 
-/** The disk refused what is in force, and nothing is on its way that would replace it. */
+/** Returns true if writing the committed configuration failed and no other write of it is queued. */
 export function needsCibStoreRetry(state: ReplicatedCibStoreState): boolean {
   return state.isRefused && !isUnderWay(state);
 }
@@ -141,10 +145,13 @@ function isUnderWay(state: ReplicatedCibStoreState): boolean {
   return state.jobs.some(({ kind }) => kind === 'commit' || kind === 'store');
 }
 
-/** Beyond it the oldest are forgotten: a disk that takes nothing must not fill the memory. */
+/**
+ * Maximum number of replaced configurations to hold. The oldest are dropped, so that a failing disk cannot exhaust
+ * memory.
+ */
 const REPLACED_MAX = 8;
 
-/** What is in force, as the disk has it. */
+/** Returns the committed configuration in its on-disk format. */
 export function replicatedCibText({ root, term }: ReplicatedCibStoreState): string {
   return encodeCibFile({ root, term });
 }
@@ -170,7 +177,9 @@ function install(
   effects.push({ kind: 'in-force', configuration: state.configuration });
 }
 
-/** Where all are refused, there is nothing to write. */
+/**
+ * Applies a batch of proposals and queues the write of the side file. Nothing is written if all of them are rejected.
+ */
 function propose(
   state: ReplicatedCibStoreState,
   { id, proposals, isKept, branch }: ReplicatedCibStoreInput & { kind: 'propose' },
@@ -196,7 +205,7 @@ function commit(
   state.prepared = undefined;
   state.root = prepared.root;
   state.configuration = prepared.configuration ?? readConfiguration(prepared.root).configuration;
-  // What lost against it goes to the disk before: the file in force there may be its only copy.
+  // Replaced configurations must be saved first, because the current CIB file may be the only copy of one.
   const isOnlyThis = state.replaced.length === 0 && !state.isReplacedSeen;
   if (prepared.isKept && prepared.token === state.lastToken && isOnlyThis) {
     state.lastToken += 1;
@@ -204,13 +213,17 @@ function commit(
     queueCibDiskJob(state, { kind: 'commit', token: state.lastToken, version });
     effects.push({ kind: 'stored', term: state.term, version });
   } else {
-    // Something was stored since, and the side file may be gone or of an older term; or no daemon would look for it.
+    // Write the whole CIB. Either a later write may have removed the side file or advanced the term, or a restarting
+    // daemon would not load the side file.
     queueStore(state);
   }
   effects.push({ kind: 'in-force', configuration: state.configuration });
 }
 
-/** What the disk has begun to write must be removed: the next daemon would take it for what is in force. */
+/**
+ * Discards the prepared batch. If the write has already started, the side file must be removed, or the next daemon
+ * would load it as committed.
+ */
 function discard(
   state: ReplicatedCibStoreState,
   id: string,
@@ -255,12 +268,12 @@ function onDisk(
       state.isRefused = failure !== undefined;
       if (failure === undefined) {
         if (job.kind === 'store') onReplacedStored(state, job);
-        // A commit was told when it came into force.
+        // For a commit, `stored` was already emitted when the batch was committed.
         if ((job.kind === 'store' || wasRefused) && isCibStored(state))
           effects.push({ kind: 'stored', term: state.term, version: replicatedCibVersion(state) });
         return;
       }
-      // It is asked again every second, and has nothing new to say.
+      // The write is retried every second, so log only the first failure.
       if (wasRefused) return;
       effects.push(
         note(
@@ -274,7 +287,7 @@ function onDisk(
   }
 }
 
-/** The disk knows of those that lost, and whether somebody has looked at them. */
+/** Clears the replaced configurations and the acknowledgment that the job has written to disk. */
 function onReplacedStored(
   state: ReplicatedCibStoreState,
   job: CibDiskJob & { readonly kind: 'store' },
@@ -283,7 +296,7 @@ function onReplacedStored(
   if (job.isReplacedSeen) state.isReplacedSeen = false;
 }
 
-/** Writes what is in force as a whole; writes that it makes pointless are dropped from the queue. */
+/** Queues a write of the whole committed configuration, and drops the queued writes that it supersedes. */
 function queueStore(state: ReplicatedCibStoreState): void {
   dropCibDiskJobs(state, ({ kind }) => kind === 'commit' || kind === 'store');
   state.lastToken += 1;

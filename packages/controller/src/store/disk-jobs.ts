@@ -1,4 +1,4 @@
-/** What this member's disk is asked for: one after the other, and each answered before the next begins. */
+/** The queue of this member's disk jobs. Each job completes before the next one starts. */
 import { assert } from '@holdfast/base';
 import type { CibVersion } from '@holdfast/cib';
 import type { ReplicatedCibStoreEffect } from './store-inputs-and-effects.ts';
@@ -24,11 +24,11 @@ export type CibDiskJob =
 
 type CibDiskQueue = {
   readonly jobs: CibDiskJob[];
-  /** True while the first of `jobs` is with the disk. */
+  /** True while the first of `jobs` is in progress. */
   busy: boolean;
 };
 
-/** More would mean that proposals are not serialised. */
+/** Maximum queue length. Exceeding it would mean that proposals are not being serialized. */
 const JOBS_MAX = 64;
 
 export function queueCibDiskJob({ jobs }: CibDiskQueue, job: CibDiskJob): void {
@@ -36,7 +36,7 @@ export function queueCibDiskJob({ jobs }: CibDiskQueue, job: CibDiskJob): void {
   jobs.push(job);
 }
 
-/** Drops jobs that the disk has not begun; false: there was none. */
+/** Drops the matching jobs that have not started. Returns true if any were dropped. */
 export function dropCibDiskJobs(
   { jobs, busy }: CibDiskQueue,
   isPointless: (job: CibDiskJob) => boolean,

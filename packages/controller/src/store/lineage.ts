@@ -1,9 +1,9 @@
 /**
  * The ancestry of a configuration, kept in an attribute of `<cib>` so that it survives restarts.
  *
- * Versions and terms cannot show that one configuration descends from another, because two partitions count both
- * independently. Within one view, however, changes form a single sequence. The lineage therefore lists the views
- * in which changes were made, each with the last version made there.
+ * Versions and terms cannot show that one configuration descends from another, because each partition increments them
+ * independently. Within one view, however, changes form a single sequence. The lineage therefore lists the views in
+ * which changes were made, each with the last version created in it.
  */
 import {
   type CibVersion,
@@ -15,7 +15,7 @@ import {
 } from '@holdfast/cib';
 import { readCibVersionText } from '../configuration/version-text.ts';
 
-/** The format is `TERM BRANCH:VERSION ...`, oldest first. TERM is the last one in which a change was made. */
+/** The format is `TERM BRANCH:VERSION ...`, oldest first. TERM is the last term in which a change was made. */
 const LINEAGE = 'lineage';
 
 /** A configuration older than this many branches is treated as unrelated, so a copy of it is kept. */
@@ -42,7 +42,7 @@ export function extendCibLineage(
   return withAttributes(after, { [LINEAGE]: [term, ...texts].join(' ') });
 }
 
-/** Returns the last term in whose own view a change was made, or 0 if it is unknown. */
+/** Returns the last term that had a change made in the view in which it began, or 0 if unknown. */
 export function termOfLastChange({ attributes }: XmlElement): number {
   return Number.parseInt(attributes[LINEAGE] ?? '', 10) || 0;
 }

@@ -1,17 +1,20 @@
-/** Everything that goes into the CIB store and comes out of it. */
+/** The CIB store's input and effect types. */
 import type { NodeName, Note } from '@holdfast/base';
 import type { CibChange, CibPatch, Configuration, CibVersion, XmlElement } from '@holdfast/cib';
 import type { CibBranch } from './lineage.ts';
 
-/** What is to be done to whatever is in force when its turn comes; everybody does it himself. */
+/** An operation that each member applies to whichever configuration is current when the operation is processed. */
 export type ProposedCibOperation =
-  /** Of `<configuration>`. */
+  /** A change to `<configuration>`. */
   | { readonly kind: 'change'; readonly change: CibChange }
-  /** What waits for a confirmation has it. */
+  /** Confirms the changes that are awaiting confirmation. */
   | { readonly kind: 'confirm' }
-  /** What waits for one until then (wall clock) is undone; what was changed meanwhile has a time of its own. */
+  /**
+   * Rolls back the unconfirmed changes if their deadline is still `untilMs` (wall clock). A later change sets a new
+   * deadline.
+   */
   | { readonly kind: 'undo-unconfirmed'; readonly untilMs: number }
-  /** A permanent one; null removes it. `id`: the node's. */
+  /** Sets a permanent node attribute, or removes it if the value is null. `id` is the node's ID. */
   | {
       readonly kind: 'set-node-attribute';
       readonly node: NodeName;
@@ -21,8 +24,8 @@ export type ProposedCibOperation =
     };
 
 /**
- * One change on its way: proposed in the agreed stream, written by every member beside the CIB in
- * force, and put in force when all of them have it on stable storage.
+ * A proposed change. It is multicast, written by every member to a side file next to the current CIB, and committed
+ * when all members have it on stable storage.
  */
 export type CibProposal = CibPatchProposal | CibOperationProposal;
 
@@ -33,91 +36,117 @@ export type CibOperationProposal = CibProposalOrigin & {
 
 export type CibProposalOrigin = {
   readonly id: string;
-  /** `admin_epoch.epoch` it was made from. Another one in force refuses a patch, and not an operation. */
+  /**
+   * The `admin_epoch.epoch` on which the change is based. If the current version differs, a patch is rejected, but an
+   * operation is still applied.
+   */
   readonly base: string;
-  /** Who asked: shown as `update-user`. */
+  /** The requesting user, shown as `update-user`. */
   readonly user: string;
-  /** The node that was asked, and its date then: the same words on every member. */
+  /** The node that received the request, and its date at that time, so that every member writes the same values. */
   readonly origin: string;
   readonly writtenAt: string;
-  /** Shown as `update-client`; absent with a patch: older members read it, who leave that as it is. */
+  /**
+   * Shown as `update-client`. Omitted from a patch, because older members process patches and leave that attribute
+   * unchanged.
+   */
   readonly client?: string;
-  /** It is undone then (wall clock), unless somebody confirms it before. */
+  /** Wall-clock time at which the change is rolled back unless it has been confirmed. */
   readonly confirmUntilMs?: number;
-  /** The same from when it is in force, for members whose clocks differ. */
+  /** The same deadline relative to the commit, for members whose clocks differ. */
   readonly confirmWithinMs?: number;
-  /** The term in force, where another partition may go on without the change. */
+  /** The current term. Set if another partition may continue without the change. */
   readonly atRiskInTerm?: number;
 };
 
 export type ReplicatedCibStoreInput =
-  /** Another member's CIB wins: replace ours, on disk too. `isOursKept`: it has changes that the other has not. */
+  /**
+   * Replace the local CIB, in memory and on disk, with another member's winning CIB. `isOursKept` keeps a copy of the
+   * local one, because it has changes that the winner lacks.
+   */
   | {
       readonly kind: 'install';
       readonly term: number;
       readonly root: XmlElement;
       readonly isOursKept?: boolean;
     }
-  /** A configuration of another member that lost: it is kept here, too. */
+  /** Keep a local copy of another member's configuration that lost a conflict. */
   | { readonly kind: 'keep-replaced'; readonly text: string }
-  /** Somebody has looked at those that lost. */
+  /** An operator has acknowledged the replaced configurations. */
   | { readonly kind: 'see-replaced' }
-  /** A new term begins: where members disagree later, the highest term wins. */
+  /** A new term begins. In a later conflict between members, the highest term wins. */
   | { readonly kind: 'begin-term'; readonly term: number }
-  /** Those that are prepared together, in the order of the stream; `id` stands for all. */
+  /** Prepare a batch of proposals, given in the agreed message order. `id` identifies the batch. */
   | {
       readonly kind: 'propose';
       readonly id: string;
-      /** The next daemon is to find it: every member has the term on its disk, and removes what is refused. */
+      /**
+       * True if the next daemon should load the side file. This requires that every member has the term on disk and
+       * removes rejected batches.
+       */
       readonly isKept: boolean;
       readonly proposals: readonly CibProposal[];
       /** Undefined in rings with older members, which would not write the same lineage. */
       readonly branch?: CibBranch | undefined;
     }
-  /** All members have prepared the batch: it is in force from here on. */
+  /** All members have prepared the batch, so it is now committed. */
   | { readonly kind: 'commit'; readonly id: string }
   | { readonly kind: 'discard'; readonly id: string }
-  /** Some time has passed since the disk refused: ask it again. */
+  /** The retry delay after a failed write has elapsed. */
   | { readonly kind: 'retry' }
-  /** The disk has finished what `token` asked for; `failure` in the system's own words. */
+  /** The disk job identified by `token` has finished. `failure` is the system's error message, if any. */
   | { readonly kind: 'disk'; readonly token: number; readonly failure: string | undefined };
 
 export type ReplicatedCibStoreEffect =
-  /** Write `text` to the side file and flush it; the CIB in force stays as it is. */
+  /** Write `text` to the side file and flush it. The current CIB file is unchanged. */
   | {
       readonly kind: 'disk-prepare';
       readonly token: number;
       readonly text: string;
-      /** The next daemon takes it for what is in force, if it is newer. */
+      /** If true, the next daemon loads the side file as the committed CIB, provided that it is newer. */
       readonly isKept: boolean;
     }
-  /** Rename the side file over the CIB. It need not be flushed: a node that starts finds either name. */
+  /**
+   * Rename the side file over the CIB. No flush is needed, because a starting node finds the file under either name.
+   */
   | { readonly kind: 'disk-commit'; readonly token: number }
   /** Remove the side file, and flush the directory. */
   | { readonly kind: 'disk-discard'; readonly token: number }
-  /** Replace the CIB on disk at once: another side file, flush, rename, flush the directory. */
+  /**
+   * Replace the CIB on disk atomically: write a separate temporary file, flush it, rename it, and flush the
+   * directory.
+   */
   | {
       readonly kind: 'disk-store';
       readonly token: number;
       readonly text: string;
-      /** Configurations that lost against others': each is first written whole to a file of its own. */
+      /** Configurations that lost a conflict. Each is first written in full to its own file. */
       readonly replaced?: readonly string[];
-      /** Somebody has looked at those, and at all before: they are only history. */
+      /**
+       * True if an operator has acknowledged these and all earlier replaced configurations, which are then kept only
+       * as history.
+       */
       readonly isReplacedSeen?: boolean;
     }
-  /** Not possible on what is in force. Every member says the same. */
+  /** The proposal cannot be applied to the current configuration. Every member reaches the same result. */
   | { readonly kind: 'refused'; readonly id: string; readonly fault: string }
-  /** This member has (or has not) the batch on stable storage. `digest`: of what it has written. */
+  /**
+   * This member has written the batch to stable storage, or has failed to if `fault` is set. `digest` is the checksum
+   * of the written data.
+   */
   | {
       readonly kind: 'prepared';
       readonly id: string;
       readonly fault: string | undefined;
       readonly digest: string;
     }
-  /** What was refused is gone from this member's disk. `fault`: it is not, and may come back with the next daemon. */
+  /**
+   * The rejected batch has been removed from this member's disk. If `fault` is set, the removal failed and the next
+   * daemon may load the batch.
+   */
   | { readonly kind: 'discarded'; readonly id: string; readonly fault: string | undefined }
-  /** The configuration in force has changed. */
+  /** The committed configuration has changed. */
   | { readonly kind: 'in-force'; readonly configuration: Configuration }
-  /** Everything in force is on this member's stable storage. */
+  /** All committed changes are on this member's stable storage. */
   | { readonly kind: 'stored'; readonly term: number; readonly version: CibVersion }
   | Note;

@@ -1,7 +1,9 @@
 /**
- * `commit confirmed`: changes that are undone, unless somebody confirms them in time. What undoes them stands
- * in attributes of `<cib>`: whoever has such a change, on his disk or from another member, can undo it.
- * As in `apply-proposals.ts`, members that speak the same version must come to the same document.
+ * Implements `commit confirmed`: changes that are rolled back unless they are confirmed in time.
+ *
+ * The undo information is stored in attributes of `<cib>`, so any member that has such a change, whether from its
+ * disk or from another member, can roll it back. As in `apply-proposals.ts`, members that use the same protocol
+ * version must produce the same document.
  */
 import {
   applyCibChange,
@@ -15,15 +17,15 @@ import {
   type XmlElement,
 } from '@holdfast/cib';
 
-/** Wall-clock ms. */
+/** Attribute that holds the confirmation deadline, as wall-clock time in milliseconds. */
 const UNTIL = 'confirm-until';
 const COMMITS = 'unconfirmed-commits';
 
 type UnconfirmedCommit = {
   readonly user: string;
-  /** The node that was asked. */
+  /** The node that received the request. */
   readonly origin: string;
-  /** Of `<configuration>`, and the way back. */
+  /** The change to `<configuration>` that reverts the commit. */
   readonly undo: CibChange;
 };
 
@@ -32,18 +34,21 @@ export function withoutUnconfirmedCommits(root: XmlElement): XmlElement {
   return until === undefined && commits === undefined ? root : { ...root, attributes };
 }
 
-/** Until when somebody must confirm what was changed, in ms; undefined: nothing waits for it. */
+/** Returns the confirmation deadline in milliseconds, or undefined if no change is awaiting confirmation. */
 export function unconfirmedUntilMs({ attributes }: XmlElement): number | undefined {
   const until = attributes[UNTIL];
   return until === undefined ? undefined : Number(until);
 }
 
-/** Who made the changes that wait: `root on haone`. */
+/** Returns the authors of the unconfirmed changes, such as `root on haone`. */
 export function unconfirmedCommitters(root: XmlElement): readonly string[] {
   return [...new Set(commitsIn(root).map(({ user, origin }) => `${user} on ${origin}`))];
 }
 
-/** `after` with a mark that leads back to `before`. What waits already waits with it. */
+/**
+ * Returns `after` with the information needed to roll back to `before`. Earlier unconfirmed changes take on the new
+ * deadline.
+ */
 export function markUnconfirmedCommit(
   before: XmlElement,
   after: XmlElement,
@@ -54,7 +59,10 @@ export function markUnconfirmedCommit(
   return withAttributes(after, { [UNTIL]: String(untilMs), [COMMITS]: JSON.stringify(commits) });
 }
 
-/** The configuration before what waits, and ids of what stays because others have changed it since. */
+/**
+ * Rolls back the unconfirmed changes. Returns the resulting CIB and the IDs of the objects that were kept because
+ * they have been changed since.
+ */
 export function undoUnconfirmedCommits(root: XmlElement): {
   readonly root: XmlElement;
   readonly kept: readonly string[];
@@ -74,7 +82,7 @@ function commitsIn({ attributes }: XmlElement): UnconfirmedCommit[] {
   return JSON.parse(attributes[COMMITS] ?? '[]') as UnconfirmedCommit[];
 }
 
-/** The whole change; where others have touched the same since, as much of it as goes. */
+/** Applies the whole change or, if later changes conflict with it, as much of it as possible. */
 function applyPossibleChange(
   before: XmlElement,
   change: CibChange,
@@ -83,7 +91,8 @@ function applyPossibleChange(
   if (whole !== undefined) return { configuration: whole, kept: [] };
   let configuration = before;
   let open = separateObjects(change);
-  // What refers to another object goes before it, and comes after it.
+  // Repeat until no progress is made, because an object must be removed before, and added after, any object that it
+  // references.
   for (let left = Infinity; open.length < left;) {
     left = open.length;
     open = open.filter((part) => {
@@ -103,7 +112,7 @@ function applySoundChange(configuration: XmlElement, change: CibChange): XmlElem
 
 type ObjectChange = { readonly id: string; readonly change: CibChange };
 
-/** One change for each object of each section. */
+/** Splits a change into one change per object in each section. */
 function separateObjects({ children = [], ...rest }: CibChange): readonly ObjectChange[] {
   const parts = children.flatMap((section): readonly ObjectChange[] => {
     if (section.kind !== 'change') return [{ id: section.child, change: { children: [section] } }];

@@ -36,11 +36,12 @@ export function leftActiveWarnings({ replica }: ControllerState): readonly strin
 /**
  * Returns the state of an absent node as the scheduler must see it.
  *
- * The scheduler fences a node that left with active resources as soon as one of them is managed again. That fails
- * if the resource was deleted or renamed, because its successor cannot be probed there, or if a probe never ended.
- * The node is then unclean.
+ * The scheduler fences a node that left with active resources as soon as one of them is managed again. This does not
+ * work if the resource was deleted or renamed, because its successor cannot be probed on that node, or if a probe
+ * never finished. In those cases the node is presented as unclean.
  *
- * A `shutdown` attribute, which an operator can set, must not make a lost node look as if it had left.
+ * The `shutdown` attribute is removed, because an operator can set it and it must not make a lost node look as if it
+ * had left cleanly.
  */
 export function absentNodeForScheduler(
   node: CibNodeState,

@@ -1,4 +1,7 @@
-/** A node that is missing from a new view. `crm explain failover` measures the recovery from its log entry. */
+/**
+ * Records a node that is missing from a new view. `crm explain failover` measures the recovery time from the
+ * resulting log entry.
+ */
 import { type LogFields, type NodeName, OCF } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
 import { logControllerEvent } from '../emit-effects.ts';
@@ -6,7 +9,7 @@ import { resourceBaseName } from '../operations/operation-history.ts';
 import type { ControllerState } from '../state.ts';
 import { markNodeAbsent } from './replica.ts';
 
-/** One that has left, or was absent already, is not lost. */
+/** Marks the node as absent, and logs it as lost unless it left cleanly or was already absent. */
 export function recordAbsentNode(state: ControllerState, name: NodeName): void {
   const node = state.replica.nodes.get(name);
   markNodeAbsent(state.replica, name);
@@ -19,7 +22,10 @@ export function recordAbsentNode(state: ControllerState, name: NodeName): void {
   logControllerEvent(state, 'warning', 'node-lost', { text, node: name, active });
 }
 
-/** Empty for what is stopped, and for fence devices, which serve no client. */
+/**
+ * Returns the resource's name if it is active. Returns an empty list for stopped resources and for fence devices,
+ * which serve no clients.
+ */
 function describeActiveResource({
   resource,
   agent,

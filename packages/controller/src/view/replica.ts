@@ -1,6 +1,6 @@
 /**
- * What every member in step holds in common besides the configuration: who is where, what ran, who
- * was fenced. Changed only by the agreed stream and by views, in the same order everywhere.
+ * The replicated state other than the configuration: membership, operation history and fencing history. It is changed
+ * only by delivered messages and view changes, in the same order on every member.
  */
 import {
   type AttributeSettings,
@@ -37,23 +37,26 @@ import {
 
 export type ReplicatedState = {
   nodes: Map<NodeName, CibNodeState>;
-  /** What holds for attributes of a name on every node. */
+  /** Settings by attribute name. They apply to that attribute on every node. */
   attributes: Map<string, AttributeSettings>;
   tickets: readonly TicketState[];
-  /** Members by how long they have been in the view; the first is the DC. */
+  /** Members ordered by time in the membership, longest first. The first is the DC. */
   seniority: readonly NodeId[];
-  /** The incarnation of each node that was seen last. */
+  /** The last known incarnation of each node. */
   incarnations: Map<NodeName, string>;
-  /** Incarnations proven off while their node was still a member; void once another one is seen. */
+  /**
+   * Incarnations that were confirmed off while their node was still a member. An entry is void once a new incarnation
+   * is seen.
+   */
   fenced: Map<NodeName, string>;
   fences: readonly FenceHistoryEntry[];
-  /** Targets whose fences keep failing. */
+  /** Consecutive fencing failures, by target. */
   attempts: Map<NodeName, ReplicatedFenceFailures>;
-  /** The last known of each way to fence a node, in order of the key. */
+  /** The latest verification record of each fencing path, sorted by key. */
   proofs: readonly ReplicatedFenceProof[];
   /** The timeouts of armed watchdogs in ms, by node. Fencing relies on `WitnessState.watchdogs` instead. */
   watchdogs: Map<NodeName, number>;
-  /** The shared disks that each node watched when it was seen last. */
+  /** The shared disks that each node watched when it was last seen. */
   readonly sbd: Map<NodeName, ReplicatedSbdAnnouncement>;
   /** The ring in which the term began, or 0 if unknown. Only rings with older members use it. */
   termRingSeq: number;
@@ -89,7 +92,7 @@ function update(
   if (before !== undefined) state.nodes.set(name, change(before));
 }
 
-/** A member of the view, with what it says of itself. */
+/** Records a node as a member of the view, with the history and attributes that it reported. */
 export function markMember(
   state: ReplicatedState,
   member: { readonly id: NodeId; readonly name: NodeName; readonly incarnation: string },
@@ -111,16 +114,17 @@ export function markMember(
 }
 
 /**
- * A node that is no longer in the view. It stays unclean until somebody proves it down; its transient
- * attributes go with it (it brings them back itself), so that one that had asked to leave, and was
- * lost before it could, is not taken for one that left.
+ * Records that a node is no longer in the view. The node stays unclean until it is confirmed down.
+ *
+ * Its transient attributes are removed, and the node supplies them again when it rejoins. Otherwise a node that
+ * requested shutdown and was lost before completing it would look as if it had left cleanly.
  */
 export function markNodeAbsent(state: ReplicatedState, name: NodeName): void {
   update(state, name, (before) => ({
     ...before,
     inCluster: false,
     daemonOnline: false,
-    // What was said of it since, such as "terminate", stays.
+    // Keep attributes that were set after the node became absent, such as "terminate".
     ...(before.inCluster === true ? NO_TRANSIENT_ATTRIBUTES : {}),
   }));
 }
@@ -130,7 +134,10 @@ export function markNodeLeaving(state: ReplicatedState, name: NodeName): void {
   update(state, name, (before) => ({ ...before, join: 'down', expected: 'down' }));
 }
 
-/** Proven off: nothing runs there, and what was remembered of it is void (C4.6, C6.8.1). */
+/**
+ * Records that a node is confirmed off. Nothing runs there, so its history and transient attributes are cleared
+ * (C4.6, C6.8.1).
+ */
 export function markNodeDown(
   state: ReplicatedState,
   { id, name }: { readonly id: string; readonly name: NodeName },
@@ -147,7 +154,7 @@ export function markNodeDown(
   });
 }
 
-/** Was this node's last seen incarnation proven off while it was still in the view? */
+/** Returns true if the node's last known incarnation was confirmed off while it was still in the view. */
 export function wasFenced(state: ReplicatedState, name: NodeName): boolean {
   const life = state.incarnations.get(name);
   return life !== undefined && state.fenced.get(name) === life;
@@ -158,7 +165,7 @@ export function isNodeProvenDown(state: ReplicatedState, name: NodeName): boolea
   return isCibNodeDown(state.nodes.get(name));
 }
 
-/** Replaces what is on record of a resource on a node; null: nothing is any more. */
+/** Replaces the history of a resource on a node, or removes it if `record` is null. */
 export function restoreReplicaHistory(
   state: ReplicatedState,
   name: NodeName,
@@ -204,8 +211,8 @@ export function recordReplicatedCancel(
 type ReplicaCleanup = Pick<ClusterCommand & { kind: 'cleanup' }, 'resource' | 'what' | 'operation'>;
 
 /**
- * Forgets failures and history of a resource (null: of all) on a node, so that it is probed anew; or
- * one of the two.
+ * Clears the failures of a resource on a node, its history, or both. Clearing the history causes a new probe. A null
+ * `resource` matches all resources.
  */
 export function cleanUpReplicaResource(
   state: ReplicatedState,

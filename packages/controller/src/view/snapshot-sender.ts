@@ -1,9 +1,10 @@
 /**
- * Chooses the replica that a view continues with. In order: the highest term, a change made in that term, quorum,
- * the highest version, having come from a view rather than from a restart, and the lowest id.
+ * Returns the member whose replica wins in a new view. The criteria are, in order: the highest term, a change made in
+ * that term, quorum, the highest version, coming from a previous view rather than a restart, and the lowest ID.
  *
- * Only a partition that may acknowledge changes begins a term, and all its members store them. The same term can
- * begin twice, if it reached only some members or if a node started alone; the replica with changes then wins.
+ * Only a partition that may acknowledge changes begins a term, and all of its members store those changes. The same
+ * term can begin twice if it reached only some members or if a node started alone. In that case the replica with
+ * changes wins.
  */
 import type { NodeId } from '@holdfast/base';
 import { compareCibVersions } from '@holdfast/cib';

@@ -1,4 +1,4 @@
-/** The snapshot of a replica, which members that are not in step with its sender install. */
+/** Creates and installs replica snapshots. A member installs a snapshot if it is not synchronized with the sender. */
 import { type NodeId, type NodeName, nodeName } from '@holdfast/base';
 import { formatCibVersion } from '@holdfast/cib';
 import type { ReplicaSnapshot } from '../commands.ts';

@@ -1,8 +1,8 @@
 /**
- * A node that may run resources without having met another node since its daemon started.
+ * Detects a node that may run resources without having seen another node since its daemon started.
  *
- * The other nodes may have continued without it, so its configuration and its resources' data may be stale. The
- * node publishes this as a transient attribute, which agents and rules can read, until it meets another node.
+ * The other nodes may have continued without it, so its configuration and its resources' data may be stale. Until it
+ * sees another node, it publishes this state as a transient attribute that agents and rules can read.
  *
  * With fencing, no other partition can run resources while this node is up. A node therefore stays current when it
  * loses quorum, and when the daemon of the last running node is restarted. Without fencing, neither holds.
@@ -14,7 +14,10 @@ import { type ControllerState, hasOtherMembers, localNodeName } from '../state.t
 
 const ATTRIBUTE = 'holdfast-started-alone';
 
-/** Called at the end of every step. The attribute precedes the first operation in the agreed stream. */
+/**
+ * Updates the attribute. Called at the end of every step, so that the attribute is delivered before the first
+ * operation.
+ */
 export function trackStartedAlone(state: ControllerState): void {
   const { view, local } = state;
   if (view.kind !== 'agreed') return;
@@ -41,7 +44,7 @@ function isFencingEnabled({ store }: ControllerState): boolean {
   return clusterOption(store.configuration, 'stonith-enabled');
 }
 
-/** Returns true if no other node can run resources without fencing this one, after its daemon has stopped. */
+/** Returns true if, after this daemon stops, no other node can run resources without first fencing this node. */
 export function isLastRunningNode(state: ControllerState): boolean {
   const { local, witness, config, store } = state;
   return (

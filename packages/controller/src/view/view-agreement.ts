@@ -1,8 +1,9 @@
 /**
- * From a new ring to an agreed view.
- *
- *   regular membership → every member multicasts its `offer` → all offers in: the winner's lineage
- *   holds → if somebody is not in step with it, the winner multicasts its `snapshot` → agreed
+ * The protocol that turns a new ring into an agreed view:
+ * 1. A regular membership is delivered, and every member multicasts its `offer`.
+ * 2. When all offers have arrived, they determine the winning replica.
+ * 3. If any member is not synchronized with it, the winner multicasts its `snapshot`.
+ * 4. The view is agreed.
  */
 import { mergeAttributeSettings, transientNodeAttributesOf } from '@holdfast/attributes';
 import { type Instant, type NodeId } from '@holdfast/base';
@@ -49,7 +50,7 @@ function viewId(ringId: ViewMembership['ringId']): ViewId {
   return `${ringId.representative}.${ringId.seq}`;
 }
 
-/** A new ring. Everything said in the old view and not delivered is void. */
+/** Handles a new ring. Messages that were multicast in the old view but not delivered are discarded. */
 export function onViewMembership(
   state: ControllerState,
   membership: ViewMembership,
@@ -113,13 +114,14 @@ function hostOffer({ sbd, cores }: ControllerState['config']): Pick<ViewOffer, '
   return { ...(sbd && { sbd }), ...(cores === undefined ? {} : { cores }) };
 }
 
-/** Rings in a row that may fail to agree before their names are no longer all remembered. */
+/** Maximum number of consecutive rings without agreement whose IDs are all remembered. */
 const CHAIN_MAX = 32;
 
 /**
- * The view agreed on last, and every ring since that was left before it was agreed on. Only those who
- * went the same way all along have been delivered the same: the view alone does not say it, because
- * what is delivered while a ring breaks may differ between its parts.
+ * Returns the ID of the last agreed view, followed by the ID of every later ring that broke before agreement.
+ *
+ * Only members with the same complete sequence have received the same messages. The view ID alone is not enough,
+ * because the partitions of a breaking ring may deliver different messages.
  */
 function previousOf({ view, previous, config }: ControllerState): string {
   switch (view.kind) {
@@ -135,7 +137,10 @@ function previousOf({ view, previous, config }: ControllerState): string {
   }
 }
 
-/** One member's offer; the last one settles whose lineage holds. */
+/**
+ * Records a member's offer. The last offer determines the winning replica. Returns true if the view can be agreed
+ * without a snapshot.
+ */
 export function onJoinOffer(state: ControllerState, from: NodeId, offer: ViewOffer): boolean {
   const { view } = state;
   if (view.kind !== 'joining') return false;
@@ -148,14 +153,17 @@ export function onJoinOffer(state: ControllerState, from: NodeId, offer: ViewOff
   return false;
 }
 
-/** All came from the same view: extended virtual synchrony has kept their replicas equal. */
+/**
+ * Returns true if all members came from the same view, in which case extended virtual synchrony has kept their
+ * replicas identical.
+ */
 function inStep(offers: readonly ViewOffer[]): boolean {
   const first = offers[0]?.previous ?? '';
   if (offers.length === 1) return true;
   return first !== '' && offers.every(({ previous }) => previous === first);
 }
 
-/** The winner's replica; members that already hold it only take note. */
+/** Handles the winner's snapshot. Members that already have the same replica do not install it. */
 export function onReplicaSnapshot(
   state: ControllerState,
   from: NodeId,
@@ -174,7 +182,10 @@ export function onReplicaSnapshot(
   return true;
 }
 
-/** Everybody is in step: members are admitted with what they said of themselves, others are absent. */
+/**
+ * Completes the view once all members are synchronized. Members are admitted with the state in their offers, and all
+ * other nodes are marked absent. Returns the commands that were deferred until now.
+ */
 export function agreeOnView(
   state: ControllerState,
   now: Instant,
@@ -208,7 +219,10 @@ export function agreeOnView(
   return view.backlog;
 }
 
-/** A daemon that was started anew begins anew, however soon it is back. Members of 0.1.0 do not look. */
+/**
+ * Returns true if the member keeps its seniority. A restarted daemon loses it, however quickly it rejoins. Version
+ * 0.1.0 does not check for restarts.
+ */
 function hasStayed(state: ControllerState, id: NodeId, offer: ViewOffer | undefined): boolean {
   if (offer === undefined || state.protocol < RESTARTS_PROTOCOL) return offer !== undefined;
   return state.replica.incarnations.get(nodeNameOf(state, id)) === offer.incarnation;
@@ -239,7 +253,10 @@ function admitMembers(state: ControllerState, offers: ReadonlyMap<NodeId, ViewOf
   state.local.restored = undefined;
 }
 
-/** What is left of fences from before, dated alike by all; and what only this member remembers. */
+/**
+ * Updates the fencing state for a new view. Earlier fencing operations are reconciled using a timestamp that all
+ * members share, and records known only to this member are multicast.
+ */
 function updateFencingState(state: ControllerState, offers: ReadonlyMap<NodeId, ViewOffer>): void {
   const { local, replica } = state;
   const named = new Map([...offers].map(([id, offer]) => [nodeNameOf(state, id), offer]));
@@ -256,7 +273,7 @@ function updateFencingState(state: ControllerState, offers: ReadonlyMap<NodeId, 
   local.unsharedFenceRecords = { fences: [], proofs: [] };
 }
 
-/** This member has on disk what is in force. */
+/** Multicasts that this member has the committed configuration on disk. */
 function announceStored(state: ControllerState): void {
   multicastClusterCommand(state, {
     kind: 'stored',

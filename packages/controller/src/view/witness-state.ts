@@ -1,4 +1,4 @@
-/** What one daemon knows first-hand about other nodes. It is never copied from a snapshot. */
+/** One daemon's first-hand knowledge of other nodes. It is never copied from a snapshot. */
 import { type Instant, type NodeName, nodeName } from '@holdfast/base';
 
 /** The nodes whose daemon is known to have stopped. */
@@ -7,7 +7,9 @@ export type StoppedNodes = {
   readonly down: readonly NodeName[];
   /** Nodes that left with active resources, and the incarnation that left. */
   readonly left: Readonly<Record<string, string>>;
-  /** For the next daemon of this boot: this node was the last one to run, so its data is current. */
+  /**
+   * True if this node was the last one running, so its data is current. Read by the next daemon within the same boot.
+   */
   readonly wasLast?: boolean;
 };
 
@@ -17,13 +19,13 @@ export type Testimony = StoppedNodes & {
   readonly watchdogs: Readonly<Record<string, number>>;
   /** The sum of the node votes in the sender's corosync.conf. */
   readonly configuredVotes: number;
-  /** A minority may have run resources since the sender last saw all nodes. */
+  /** True if a minority may have run resources since the sender last saw all nodes. */
   readonly allowsMinority: boolean;
 };
 
 /**
- * Whether a node resets when it loses quorum. `pending`: it will, but it has not had quorum since it started.
- * It has started nothing so far, so the promise of its previous daemon remains valid.
+ * Whether a node resets itself when it loses quorum. `pending` means that it will, but has not had quorum since it
+ * started. Such a node has not started any resource yet, so the promise of its previous daemon remains valid.
  */
 export type WatchdogPromise = 'given' | 'pending' | 'refused';
 
@@ -33,18 +35,18 @@ export type WitnessState = {
   /** Nodes whose goodbye was delivered, and which have been in every ring since. */
   readonly departing: Set<NodeName>;
   readonly watchdogs: Map<NodeName, number>;
-  /** Entries of `watchdogs` that other members attested. They count in this view, and are not passed on. */
+  /** Entries of `watchdogs` that only other members attested. They are valid in this view, but are not passed on. */
   readonly secondHand: Set<NodeName>;
   allowsMinority: boolean;
   /** When each node last joined this daemon's ring. */
   readonly joinedAt: Map<NodeName, Instant>;
-  /** Targets of local fence jobs for which the watchdog wait was interrupted and proves nothing. */
+  /** Targets of local fencing jobs whose watchdog wait was interrupted and therefore cannot confirm a reset. */
   readonly interruptedWaits: Set<NodeName>;
   /** This node's own promise, as last announced. */
   announced: WatchdogPromise;
-  /** This node has had quorum, so its watchdog is no longer fed without it. */
+  /** True once this node has had quorum. From then on, its watchdog is fed only while it has quorum. */
   isEngaged: boolean;
-  /** This node is about to leave with active resources and to disarm its watchdog. */
+  /** True if this node is about to leave with active resources and disarm its watchdog. */
   isDisarming: boolean;
 };
 

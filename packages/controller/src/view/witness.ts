@@ -1,10 +1,14 @@
 /**
- * The witness rule: which absent nodes a new view may treat as down (`docs/decisions/0010-witness-rule.md`).
+ * The witness rule, which determines the absent nodes that a new view may treat as down
+ * (`docs/decisions/0010-witness-rule.md`).
  *
- * Invariant: a view treats X as down only if X has run nothing since it was fenced or left. X can run something
- * again only after every member of some ring has sent an offer, and each member removes X from its own list before
- * it does so. A later view therefore cannot find X on the lists of all its members, or of a majority of the votes.
- * Forgetting is always safe: it costs one more fence. Copying a list without this test is never safe.
+ * Invariant: a view treats X as down only if X has run nothing since it was fenced or left. X can run resources again
+ * only after every member of some ring has sent an offer, and each member removes X from its own list before sending
+ * one. A later view therefore cannot find X on the lists of all its members, or of members with a majority of the
+ * votes.
+ *
+ * Dropping a node from the list is always safe, at the cost of one extra fencing operation. Copying a list without
+ * this test is never safe.
  */
 import type { Instant, NodeId, NodeName } from '@holdfast/base';
 import { clusterOption, isCibNodeDaemonStopped } from '@holdfast/cib';
@@ -20,8 +24,8 @@ import type { StoppedNodes, Testimony } from './witness-state.ts';
 type Offers = ReadonlyMap<NodeId, ViewOffer>;
 
 /**
- * Removes the members of a new ring from the lists. It must be called before the offer is sent.
- * A daemon that has said goodbye and is merely still in the ring stays listed: it starts nothing any more.
+ * Removes the members of a new ring from the lists. Must be called before the offer is sent. A daemon that has sent
+ * its goodbye but is still in the ring stays listed, because it will not start any more resources.
  */
 export function forgetRingMembers(
   state: ControllerState,
@@ -42,7 +46,10 @@ export function forgetStoppedNode({ witness }: ControllerState, name: NodeName):
   witness.left.delete(name);
 }
 
-/** Adds a node to this daemon's list. The caller must have proof that is newer than that node's last join. */
+/**
+ * Adds a node to this daemon's list of down nodes. The caller must have a confirmation that is newer than the node's
+ * last join.
+ */
 export function witnessNodeDown({ witness }: ControllerState, name: NodeName): void {
   witness.left.delete(name);
   witness.down.add(name);
@@ -67,7 +74,10 @@ export function testimonyOf(state: ControllerState): Testimony {
   };
 }
 
-/** Remembers that a minority could act, until all nodes have been seen together under stricter rules. */
+/**
+ * Records that a minority may have run resources. The flag stays set until all nodes have been seen together under
+ * stricter rules.
+ */
 export function trackMinorityRules(state: ControllerState): void {
   const { view, witness, config } = state;
   const isComplete = view.kind === 'agreed' && view.members.length >= config.names.size;
@@ -79,7 +89,10 @@ function mayMinorityAct(state: ControllerState): boolean {
   return policy === 'ignore' || partitionRulesOf(state).allowsMinority;
 }
 
-/** Returns true if all members attest it, or members with a majority of the votes if no minority can act. */
+/**
+ * Returns true if `attests` holds for all members or, provided that no minority can act, for members with a majority
+ * of the votes.
+ */
 export function isWitnessed(offers: Offers, attests: (testimony: Testimony) => boolean): boolean {
   const all = [...offers.values()];
   const witnesses = all.filter(({ testimony }) => testimony !== undefined && attests(testimony));
@@ -89,7 +102,7 @@ export function isWitnessed(offers: Offers, attests: (testimony: Testimony) => b
   return all.every(({ testimony }) => 2 * votes > (testimony?.configuredVotes ?? Infinity));
 }
 
-/** Applies the rule to the replica of a newly agreed view. Every member reaches the same result. */
+/** Applies the witness rule to the replica of a newly agreed view. Every member reaches the same result. */
 export function judgeAbsentNodes(state: ControllerState, offers: Offers): void {
   for (const [id, name] of state.config.names) {
     if (offers.has(id)) {

@@ -1,4 +1,4 @@
-/** An IP address as a text of 32 or 128 zeros and ones, and back. */
+/** Converts between an IP address and a string of 32 or 128 binary digits. */
 
 export function addressBits(address: string): string {
   if (!address.includes(':'))

@@ -1,9 +1,9 @@
-/** Ways to switch off a node, and the fence device that each becomes. */
+/** The fencing methods that setup offers, and the fence device that each one configures. */
 import { SECRET_IN_FILE } from '@holdfast/base';
 import { splitWatchdogDisks } from '@holdfast/watchdog';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
-/** As `crm configure primitive ID stonith:AGENT params …` takes it. */
+/** A fence device, as passed to `crm configure primitive ID stonith:AGENT params …`. */
 export type FenceDeviceSetup = {
   readonly id: string;
   readonly agent: string;
@@ -12,24 +12,27 @@ export type FenceDeviceSetup = {
 
 export type FenceKind = {
   readonly help: string;
-  /** `known`: what is known of the device of the node before this one. */
+  /** Returns the setup questions for a node. `known` holds the answers derived from the previous node's device. */
   readonly questions: (node: string, known: SetupAnswers) => readonly SetupQuestion[];
   readonly device: (node: string, answers: SetupAnswers) => FenceDeviceSetup | undefined;
-  /** One device for all nodes: the first of them has made it. */
+  /** Whether one device serves all nodes. If so, the first node creates it. */
   readonly isShared: boolean;
-  /** Cluster options that go with it. */
+  /** The cluster options that this method requires. */
   readonly properties: Readonly<Record<string, string>>;
-  /** The host needs a watchdog for it. */
+  /** Whether this method requires a watchdog on the host. */
   readonly needsWatchdog: boolean;
-  /** Longer than such a device takes: the first node is fenced so much later, and a cut cable costs one node. */
+  /**
+   * The delay before the first node is fenced. It is longer than such a device takes to act, so a cut cable takes
+   * down only one node.
+   */
   readonly delay: string | undefined;
-  /** Its devices can be asked whether they would work. */
+  /** Whether the devices can be queried to verify that they would work. */
   readonly isProvable: boolean;
-  /** What stays unsafe with it. */
+  /** The risk that remains with this method. */
   readonly caveat: string | undefined;
 };
 
-/** Of a device that fences this node alone. */
+/** Returns the ID of the device that fences only this node. */
 export function ownFenceDeviceId(node: string): string {
   return `fence-${node}`;
 }
@@ -38,7 +41,7 @@ const BY_A_PERSON =
   'when a node is lost, its resources are recovered only after you run: crm fence confirm NODE';
 
 function communityQuestion(known: string | undefined): SetupQuestion {
-  // The file is for the device of the node before this one, and no other device can read it.
+  // The secret file belongs to the previous node's device, and no other device can read it.
   const isInFile = known === SECRET_IN_FILE;
   const enter = isInFile ? '' : ` (Enter: ${known === undefined ? 'private' : 'as before'})`;
   return {
@@ -176,7 +179,7 @@ const NONE: FenceKind = {
   caveat: 'without fencing, a cut cable lets both nodes write to the same data',
 };
 
-/** In the order they are offered in. */
+/** The fencing methods, in the order in which they are offered. */
 export const FENCE_KINDS = {
   pdu: PDU,
   ipmi: IPMI,
@@ -196,7 +199,10 @@ export function fenceKindNamed(name: string | undefined): FenceKind | undefined 
     : undefined;
 }
 
-/** What a configured device tells about the next node's: the kind, and what may be the same. */
+/**
+ * Derives default answers for the next node from a configured device: the fencing method, and the settings that may
+ * be the same.
+ */
 export function answersFromFenceDevice(
   agent: string,
   parameters: Readonly<Record<string, string>>,
@@ -212,7 +218,7 @@ export function answersFromFenceDevice(
   } = parameters;
   const address = ip ?? ipaddr;
   const user = username ?? login;
-  // Our agents answer to the names of their executables, too.
+  // Our agents can also be configured under the names of their executables.
   switch (agent.replace(/^fence_(holdfast_)?/, 'fence-')) {
     case 'fence-pdu':
       return {
@@ -237,17 +243,20 @@ export function answersFromFenceDevice(
   }
 }
 
-/** The kind of a configured device; undefined: it is none that a setup makes. */
+/** Returns the fencing method of a configured device, or undefined if setup does not create such devices. */
 export function fenceKindOfAgent(agent: string): FenceKind | undefined {
   return fenceKindNamed(answersFromFenceDevice(agent, {})['fence']);
 }
 
-/** However they were typed: with commas, semicolons or blanks. */
+/** Returns the shared disks, which may be separated by commas, semicolons or spaces. */
 export function sharedFenceDisks(answers: SetupAnswers): readonly string[] {
   return splitWatchdogDisks(answers['fence-disk'] ?? '');
 }
 
-/** The device is one for all nodes, and so are the names of its disks. */
+/**
+ * Returns an error message if the disk list is invalid. All nodes share one device, so they must use the same disk
+ * paths.
+ */
 function faultOfDisks(answer: string, known: string | undefined): string | undefined {
   const disks = splitWatchdogDisks(answer);
   const isUsable = [1, 2, 3].includes(disks.length) && new Set(disks).size === disks.length;
@@ -264,7 +273,7 @@ function faultOfPlugs(answer: string): string | undefined {
     : 'enter an outlet such as 5, or 5,6 for two power supplies';
 }
 
-/** What is still unsafe with this way to fence; undefined: nothing. */
+/** Returns the risk that remains with this fencing method, or undefined if there is none. */
 export function fenceKindCaveat(kind: FenceKind, hasArbitrator: boolean): string | undefined {
   return kind === WATCHDOG && hasArbitrator ? undefined : kind.caveat;
 }

@@ -1,23 +1,26 @@
-/** Which of a host's addresses the ring should run on. */
+/** Chooses which of a host's addresses to use for the ring. */
 import { addressBits } from './address-bits.ts';
 
 export type HostAddress = {
-  /** The interface that has it. */
+  /** The name of the interface. */
   readonly name: string;
   readonly address: string;
-  /** With the length of its network, `192.0.2.1/24`. */
+  /** The address with its prefix length, such as `192.0.2.1/24`. */
   readonly cidr: string;
 };
 
-/** Links that are proposed; more than two networks seldom part for different reasons. */
+/** Maximum number of links to propose. More than two networks rarely fail independently. */
 const LINKS_PROPOSED_MAX = 2;
 
-/** Of containers, virtual machines and tunnels: no other host is behind them. */
+/** Matches the interfaces of containers, virtual machines and tunnels, which do not lead to other hosts. */
 const VIRTUAL =
   /^(lo|docker|br-|virbr|lxcbr|lxdbr|veth|vnet|cni|flannel|cali|podman|tun|tap|wg|zt)/;
 const LINK_LOCAL = /^(fe80:|169\.254\.)/i;
 
-/** One address for each network, of at most two. An interface is one cable, whatever addresses it has. */
+/**
+ * Proposes one address per network, for at most two networks. Each interface counts as one cable, however many
+ * addresses it has.
+ */
 export function proposeRingAddresses(addresses: readonly HostAddress[]): readonly HostAddress[] {
   const usable = addresses.filter(
     ({ name, address }) => !VIRTUAL.test(name) && !LINK_LOCAL.test(address),
@@ -35,7 +38,7 @@ export function proposeRingAddresses(addresses: readonly HostAddress[]): readonl
   return [...networks.values()].slice(0, LINKS_PROPOSED_MAX);
 }
 
-/** For each of another host's addresses the one here in the same network; undefined: there is none. */
+/** For each address of another host, returns the local address in the same network, or undefined if there is none. */
 export function matchRingAddresses(
   theirs: readonly string[],
   ours: readonly HostAddress[],
@@ -48,18 +51,18 @@ export function matchRingAddresses(
   );
 }
 
-/** This network, loopback, link-local, multicast and reserved: no router leads there. */
+/** Matches addresses that are never routed: unspecified, loopback, link-local, multicast and reserved. */
 const NEVER_ROUTED =
   /^(0\.|127\.|169\.254\.|22[4-9]\.|2[3-5]\d\.|0*:|fe[89ab][\da-f]:|ff[\da-f]{2}:)/i;
 
 type ClusterPlacement = {
-  /** Its hosts are below other roots of this machine, and share its addresses. */
+  /** Whether the nodes run under different root directories on this machine and share its addresses. */
   readonly isSameMachine: boolean;
-  /** The nodes may be in different networks, with a router between them. */
+  /** Whether the nodes may be in different networks, with a router between them. */
   readonly isRouted: boolean;
 };
 
-/** Could a member of the cluster that this host joins have this address? */
+/** Returns whether a member of the cluster that this host is joining could have this address. */
 export function isPossibleMemberAddress(
   address: string,
   ours: readonly HostAddress[],
@@ -71,7 +74,7 @@ export function isPossibleMemberAddress(
   return near !== undefined || (isRouted && !NEVER_ROUTED.test(address));
 }
 
-/** However they are written: `2001:db8::1` is `2001:db8:0:0:0:0:0:1`. */
+/** Compares addresses regardless of notation, so `2001:db8::1` equals `2001:db8:0:0:0:0:0:1`. */
 export function isSameAddress(one: string, other: string): boolean {
   return addressBits(one) === addressBits(other);
 }
@@ -80,7 +83,10 @@ function isIpv6({ address }: HostAddress): boolean {
   return address.includes(':');
 }
 
-/** `192.0.2.7/24` is in `192.0.2.0/24`: the first bits, as a text to compare. */
+/**
+ * Returns the network prefix as a comparable bit string. For example, `192.0.2.7/24` and `192.0.2.0/24` give the same
+ * result.
+ */
 function networkOfCidr(cidr: string): string {
   const [address = '', length = '0'] = cidr.split('/');
   return `${addressBits(address).slice(0, Number(length))}/${length}`;

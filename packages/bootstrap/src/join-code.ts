@@ -1,6 +1,6 @@
 /**
- * The code that lets one host join without ssh: where to call, and a secret for that one call. Letters and
- * digits that look alike are taken for each other, and a typing error is noticed before anybody is called.
+ * The code that lets one host join without SSH. It contains the address to connect to and a one-time secret.
+ * Look-alike letters and digits are treated as equal, and a checksum detects typos before any connection is made.
  */
 import { fail, ok, type Result, sha256 } from '@holdfast/base';
 import { addressBits, addressOfBits, bitsOf } from './address-bits.ts';
@@ -11,15 +11,15 @@ export type JoinCode = {
   readonly secret: Uint8Array;
 };
 
-/** 88 bits: with the check, an IPv4 code has eight groups of four letters. */
+/** The secret has 88 bits, so an IPv4 code including its checksum has eight groups of four characters. */
 export const JOIN_SECRET_BYTES = 11;
 
-/** Crockford's letters: no I, L, O and U. */
+/** Crockford's Base32 alphabet, which omits I, L, O and U. */
 const LETTERS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const LETTER_BITS = 5;
 const PORT_BITS = 16;
 const GROUP = 4;
-/** Of a million wrong codes one may pass, and would name another host. */
+/** With 20 checksum bits, about one mistyped code in a million is accepted, and could then name a different host. */
 const CHECK_BITS_MIN = 20;
 
 export function formatJoinCode({ address, port, secret }: JoinCode): string {
@@ -57,7 +57,7 @@ export function parseJoinCode(text: string): Result<JoinCode, string> {
   });
 }
 
-/** Fills the last letters with a checksum of all that is before them. */
+/** Appends a checksum of `content` that fills the last characters of the code. */
 function withCheck(content: string): string {
   const length = Math.ceil((content.length + CHECK_BITS_MIN) / LETTER_BITS) * LETTER_BITS;
   const checksum = bitsOf(Number.parseInt(sha256(content).slice(0, 6), 16), 24);

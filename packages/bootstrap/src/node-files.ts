@@ -1,13 +1,15 @@
-/** The files a new node needs, below its root, and the steps that write them and start it. */
+/**
+ * The files that a new node needs, relative to its root directory, and the steps that write them and start the node.
+ */
 import type { SetupStep } from './steps.ts';
 
 export const CLUSTER_CONF_PATH = 'etc/holdfast/corosync.conf';
 const CLUSTER_KEY_PATH = 'etc/holdfast/authkey';
 export const WATCHDOG_CONF_PATH = 'etc/holdfast/sbd';
 export const CLUSTER_STATE_PATH = 'var/lib/holdfast';
-/** Key, certificate, and the authority of the server, in one text. */
+/** The file that holds the key, the certificate and the server's CA certificate. */
 export const ARBITRATOR_CERTIFICATE_PATH = 'etc/holdfast/qdevice/cluster.pem';
-/** All places where a node may have what it shows to its arbitrator. */
+/** All paths at which a node may store its credentials for the arbitrator. */
 export const ARBITRATOR_CERTIFICATE_PATHS: readonly string[] = [
   ARBITRATOR_CERTIFICATE_PATH,
   ...['ca', 'cert', 'key'].map((name) => `etc/holdfast/qdevice/${name}.pem`),
@@ -16,7 +18,7 @@ export const ARBITRATOR_CERTIFICATE_PATHS: readonly string[] = [
   ),
 ];
 
-/** A cluster of one, whose datagrams are sealed; `crm cluster join` adds to it. */
+/** Returns the corosync.conf of a one-node cluster with encrypted traffic. `crm cluster join` adds further nodes. */
 export function firstNodeConf(
   clusterName: string,
   node: string,
@@ -44,10 +46,10 @@ quorum {
 `;
 }
 
-/** What ends this node when it cannot be trusted any more. */
+/** The watchdog that resets this node when it can no longer be trusted. */
 export type NodeWatchdog = {
   readonly device: string;
-  /** Shared disks through which the others can tell it to end; none, one or three. */
+  /** The shared disks through which other nodes can fence this one: none, one or three. */
   readonly disks: readonly string[];
 };
 
@@ -57,21 +59,21 @@ function watchdogConf({ device, disks }: NodeWatchdog): string {
 }
 
 export type NewNodeInput = {
-  /** `new`: a random one is made; undefined: the cluster has none. */
+  /** The cluster key. `new` generates a random one, and undefined means that the cluster has no key. */
   readonly key: Uint8Array | 'new' | undefined;
-  /** Below the root, where corosync.conf does not take the usual place. */
+  /** The key's path relative to the root directory, if corosync.conf does not use the default. */
   readonly keyPath?: string;
   /** The text of corosync.conf. */
   readonly conf: string;
-  /** Others may not read a corosync.conf that holds the key. */
+  /** The file mode of corosync.conf, which must not be world-readable if it contains the key. */
   readonly confMode?: number;
-  /** Undefined: none is armed. */
+  /** The watchdog to arm, or undefined for none. */
   readonly watchdog: NodeWatchdog | undefined;
-  /** For the arbitrator, at some of `ARBITRATOR_CERTIFICATE_PATHS`. */
+  /** The credentials for the arbitrator. Each path is one of `ARBITRATOR_CERTIFICATE_PATHS`. */
   readonly certificates?: readonly { readonly path: string; readonly content: Uint8Array }[];
 };
 
-/** From a host to a running node, in the order in which it is done. */
+/** Returns the steps that turn a host into a running node, in execution order. */
 export function newNodeSteps(input: NewNodeInput): readonly SetupStep[] {
   const { key, keyPath = CLUSTER_KEY_PATH, conf, confMode = 0o644, watchdog } = input;
   const keyFile = { kind: 'file', path: keyPath, mode: 0o400 } as const;

@@ -1,24 +1,24 @@
-/** Questions of a setup, each with an option that answers it beforehand. */
+/** Setup questions, each of which can be answered in advance with a command-line option. */
 
-/** By the name of the option, without dashes: `fence-address`. */
+/** Answers keyed by option name without leading dashes, such as `fence-address`. */
 export type SetupAnswers = Readonly<Record<string, string>>;
 
 export type SetupQuestion = {
-  /** The option that answers it: `fence-address`. */
+  /** The option that answers the question, such as `fence-address`. */
   readonly option: string;
   readonly text: string;
-  /** Taken where only Enter is pressed, or nobody can be asked. */
+  /** The default answer, used if the user just presses Enter or setup runs non-interactively. */
   readonly proposal?: string | undefined;
-  /** The proposal is the only sensible answer: on a terminal it is not asked either. */
+  /** Whether the default is the only sensible answer. If so, the question is skipped even on a terminal. */
   readonly isSettled?: boolean;
   readonly choices?: readonly { readonly word: string; readonly help: string }[];
-  /** Not shown while it is typed; the option names a file. */
+  /** Whether the answer is hidden while it is typed. The option then takes the name of a file that holds it. */
   readonly isSecret?: boolean;
-  /** What is wrong with an answer; undefined: nothing. */
+  /** Returns an error message if the answer is invalid, or undefined if it is valid. */
   readonly check?: (answer: string) => string | undefined;
 };
 
-/** What is wrong with an answer, in a sentence; undefined: nothing. */
+/** Validates an answer. Returns an error message, or undefined if the answer is valid. */
 export function checkSetupAnswer(question: SetupQuestion, answer: string): string | undefined {
   const { choices, check, option } = question;
   if (answer === '') return `--${option}: a value is required`;
@@ -33,8 +33,8 @@ export function checkSetupAnswer(question: SetupQuestion, answer: string): strin
 }
 
 /**
- * What happens without a terminal: proposals are taken. `missing` are the questions left, all that can be
- * known before they are answered.
+ * Answers the questions non-interactively by accepting their defaults. `missing` lists the remaining questions, as
+ * far as they can be determined without further answers.
  */
 export function answerSetupUnattended(
   questionsFor: (answers: SetupAnswers) => readonly SetupQuestion[],

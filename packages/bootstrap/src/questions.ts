@@ -1,4 +1,7 @@
-/** What has to be known before a host can become a node; what can be seen on the host is not asked. */
+/**
+ * The questions that must be answered before a host can become a node. Anything that can be detected on the host is
+ * not asked.
+ */
 import { FENCE_KIND_NAMES, FENCE_KINDS, fenceKindNamed } from './fence-kinds.ts';
 import {
   type HostAddress,
@@ -8,11 +11,11 @@ import {
 } from './host-network.ts';
 import type { SetupAnswers, SetupQuestion } from './question.ts';
 
-/** The cluster that a host joins, as far as its questions need it. */
+/** The information that the questions need about the cluster being joined. */
 export type ClusterToJoin = {
-  /** Addresses of one member, link by link. */
+  /** The addresses of one member, one per link. */
   readonly addresses: readonly string[];
-  /** What its fence devices tell about the next one. */
+  /** Default answers derived from the cluster's existing fence devices. */
   readonly known: SetupAnswers;
 };
 
@@ -26,10 +29,10 @@ export function firstNodeQuestions(
   return [question, ...fenceQuestions(node, {}, answers), arbitratorQuestion(answers)];
 }
 
-/** The answer for a cluster without one. */
+/** The answer for a cluster without an arbitrator. */
 export const NO_ARBITRATOR = 'none';
 
-/** Asked only where fencing depends on it. */
+/** Returns the arbitrator question, which is asked only if fencing depends on it. */
 function arbitratorQuestion(answers: SetupAnswers): SetupQuestion {
   return {
     option: 'qnetd-hostname',
@@ -82,7 +85,7 @@ function addressQuestion(host: readonly HostAddress[], found: readonly string[])
   };
 }
 
-/** All of 127.0.0.0/8 is here, for nodes that share one machine. */
+/** Returns whether the address is local. All of 127.0.0.0/8 counts as local, for nodes that share one machine. */
 function isOfHost(host: readonly HostAddress[], address: string): boolean {
   return address.startsWith('127.') || host.some((each) => isSameAddress(each.address, address));
 }

@@ -1,20 +1,20 @@
-/** A setup as steps that can be repeated, and taken back in the reverse order. */
+/** Models a setup as steps that can be repeated, and rolled back in reverse order. */
 
 export type SetupStep =
-  /** Paths are below the root. What is there already is kept beside it. */
+  /** Writes a file at a path relative to the root directory. An existing file is kept as a backup next to it. */
   | {
       readonly kind: 'file';
       readonly path: string;
       readonly mode: number;
-      /** Absent: a new random key. */
+      /** The file's content. If absent, a new random key is generated. */
       readonly content?: string | Uint8Array;
     }
-  /** What an earlier cluster left is kept beside it. */
+  /** Creates an empty directory. The data of an earlier cluster is kept as a backup next to it. */
   | { readonly kind: 'empty-folder'; readonly path: string }
   | { readonly kind: 'boot' }
   | { readonly kind: 'start' };
 
-/** A step that was done; `keptAs`: where the file or folder is that was there before. */
+/** A completed step. `keptAs` is the backup path of the file or directory that it replaced. */
 export type CompletedSetupStep = {
   readonly kind: SetupStep['kind'];
   readonly path?: string;
@@ -26,7 +26,7 @@ export type SetupUndo =
   | { readonly kind: 'put-back'; readonly path: string; readonly from: string }
   | { readonly kind: 'stop' | 'no-boot' };
 
-/** What a setup has done so far, kept on the host. It holds no secret. */
+/** The progress of a setup, stored on the host. It contains no secrets. */
 export type SetupRecord = {
   readonly command: 'init' | 'join';
   readonly node: string;
@@ -34,7 +34,7 @@ export type SetupRecord = {
   readonly completed: readonly CompletedSetupStep[];
 };
 
-/** Was this step done by the setup that is being repeated? */
+/** Returns the record of this step if an earlier run of the setup completed it. */
 export function completedSetupStep(
   completed: readonly CompletedSetupStep[],
   step: SetupStep,
@@ -44,14 +44,14 @@ export function completedSetupStep(
 }
 
 /**
- * What takes the completed steps back, the last one first. A daemon whose start was interrupted may run, though
- * the step is not on record.
+ * Returns the actions that roll back the completed steps in reverse order. The daemon is always stopped first,
+ * because it may be running even if an interrupted start step was never recorded.
  */
 export function planSetupUndo(completed: readonly CompletedSetupStep[]): readonly SetupUndo[] {
   return [{ kind: 'stop' }, ...completed.toReversed().flatMap(planSetupStepUndo)];
 }
 
-/** For one step, with the daemon left as it is. */
+/** Returns the actions that roll back one step, without stopping the daemon. */
 export function planSetupStepUndo({
   kind,
   path = '',
@@ -62,7 +62,8 @@ export function planSetupStepUndo({
       return [];
     case 'boot':
       return [{ kind: 'no-boot' }];
-    // What the cluster has stored since may be wanted after all.
+    // Move the directory aside instead of deleting it, because the data that the cluster has stored there may still
+    // be needed.
     case 'empty-folder':
       return [{ kind: 'set-aside', path }, ...putBack(path, keptAs)];
     case 'file':
@@ -78,7 +79,7 @@ export function formatSetupRecord(record: SetupRecord): string {
   return `${JSON.stringify(record, undefined, 2)}\n`;
 }
 
-/** Undefined where it was not written by a setup. */
+/** Parses a setup record. Returns undefined if the text is not a valid record. */
 export function parseSetupRecord(text: string): SetupRecord | undefined {
   try {
     const read = JSON.parse(text) as Partial<SetupRecord> | null;

@@ -3,13 +3,17 @@
 import { constants } from 'node:os';
 import { runCrm } from './run-crm.ts';
 
-/** What `head` leaves unread, as in `crm status live | head`: ended as by SIGPIPE, which Node ignores. */
+/**
+ * False once the reader has closed the pipe, as in `crm status live | head`. Node.js ignores SIGPIPE, so its effect
+ * is emulated here.
+ */
 let hasReader = true;
 process.stdout.on('error', (cause: NodeJS.ErrnoException) => {
   if (!hasReader) return;
   if (cause.code !== 'EPIPE') throw cause;
   hasReader = false;
-  // Who has something to tidy up does so, as after Ctrl-C: the service of "crm ra test" must not live on.
+  // Run any cleanup handlers, as after Ctrl-C. For example, the service started by "crm ra test" must not be left
+  // running.
   if (!process.emit('SIGINT')) process.exit(128 + constants.signals.SIGPIPE);
 });
 

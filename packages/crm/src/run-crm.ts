@@ -48,7 +48,7 @@ async function runCommandLine(args: readonly string[], host: CrmProcess): Promis
     })
     .parse(args, { from: 'user' });
   const given = program.opts<CrmProgramOptions>();
-  // Which cluster and which copy are meant is said in the line that is completed.
+  // The line being completed specifies which cluster and which CIB copy to use.
   const options =
     given.complete === undefined
       ? given
@@ -98,7 +98,7 @@ async function runShell(
   return runShellDialogue(place, setDialogueTerminal);
 }
 
-/** Undefined: a level is opened, or the shell. */
+/** Returns the command to run, or undefined if the arguments open a level or the interactive shell. */
 function singleCommandOf(
   words: readonly string[],
   below: ShellLevel | undefined,
@@ -107,7 +107,7 @@ function singleCommandOf(
   return words.length > 0 && below === undefined ? words : undefined;
 }
 
-/** What `-o` and `-c` say. */
+/** Applies the `-o` and `-c` options. */
 async function prepareShell(
   shell: CrmShell,
   { opt, cib }: CrmProgramOptions,
@@ -115,7 +115,7 @@ async function prepareShell(
   return (await setOptions(shell, opt)) || chooseCib(shell, cib);
 }
 
-/** `-o wait=yes` */
+/** Applies options such as `-o wait=yes`. */
 async function setOptions(shell: CrmShell, pairs: readonly string[] = []): Promise<ShellExitCode> {
   if (pairs.length === 0) return SHELL_EXIT_OK;
   const { setOption } = await import('./levels/options.ts');
@@ -123,7 +123,10 @@ async function setOptions(shell: CrmShell, pairs: readonly string[] = []): Promi
   return codes.find((code) => code !== SHELL_EXIT_OK) ?? SHELL_EXIT_OK;
 }
 
-/** `-c NAME`, or what the environment says: CIB_shadow and CIB_file are those of Pacemaker's commands. */
+/**
+ * Selects the CIB from `-c NAME`, or from CIB_shadow or CIB_file, the environment variables that Pacemaker's tools
+ * use.
+ */
 async function chooseCib(shell: CrmShell, name: string | undefined): Promise<ShellExitCode> {
   if (name !== undefined) return (await import('./levels/cib.ts')).useCibCopy(shell, name);
   if (process.env['CIB_shadow'] !== undefined || process.env['CIB_file'] !== undefined)
@@ -142,7 +145,7 @@ async function completeFromShell(
   return printCompletions(shell, line);
 }
 
-/** In a container the user may have no name. */
+/** Returns the user name, or the UID if the user has no name, as can happen in a container. */
 function userName(): string {
   try {
     return userInfo().username;

@@ -1,7 +1,7 @@
 declare module 'seek-bzip' {
-  /** Takes what comes out, byte after byte; may throw to end it. */
+  /** Receives the output byte by byte. May throw to abort decoding. */
   type Sink = { readonly writeByte: (byte: number) => void };
-  /** Throws where the input is no bzip2. */
+  /** `decode` throws if the input is not valid bzip2 data. */
   const bzip: { readonly decode: (input: Uint8Array, output: Sink) => void };
   export default bzip;
 }

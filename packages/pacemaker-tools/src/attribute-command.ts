@@ -1,4 +1,4 @@
-/** What crm_attribute does, for the commands that are another name of it too (C5.6). */
+/** The implementation of crm_attribute, shared with the commands that are aliases for it (C5.6). */
 import { fail, ok, type Result } from '@holdfast/base';
 import { effectiveOptionItems, type XmlElement } from '@holdfast/cib';
 import {
@@ -26,10 +26,10 @@ import { showCrmAttributes } from './show-attributes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 import { changeToolTransient, toolTransientNames, toolTransientValue } from './transient.ts';
 
-/** What the call is about, as far as its words say it. */
+/** The attributes that a call refers to, as determined from its arguments. */
 type Subject = {
   readonly section: CrmAttributeSection;
-  /** Undefined: any. */
+  /** The attribute name, or undefined for any name. */
   readonly name: string | undefined;
   readonly isWanted: (name: string) => boolean;
 };
@@ -105,7 +105,10 @@ function* query(
   return showCrmAttributes(call, options, subject, found);
 }
 
-/** An option with several names is found under any of them, and shown under the requested one. */
+/**
+ * Returns the matching stored values. An option with several names is found under any of them and shown under the
+ * requested name.
+ */
 function storedValues(
   root: XmlElement,
   place: CrmAttributePlace,
@@ -119,7 +122,10 @@ function storedValues(
   return found.map((pair) => ({ ...pair, name }));
 }
 
-/** The document is made only for the status of a file; a configuration is there already. */
+/**
+ * Returns the XML to search. The full document is built only for the status section of a CIB file, because the
+ * configuration is already available as XML.
+ */
 function rootOf({ root, configuration }: ToolCib, { section }: Subject): XmlElement {
   if (section === 'status' || configuration === undefined) return root;
   return { kind: 'element', name: 'cib', attributes: {}, children: [configuration] };

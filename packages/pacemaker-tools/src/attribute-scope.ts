@@ -1,10 +1,10 @@
-/** What a call of crm_attribute is about: section, node, set and name (C5.6). */
+/** Determines the section, node, set and name that a crm_attribute call refers to (C5.6). */
 import { compilePosixRegex, searchPattern } from '@holdfast/cib';
 import type { ToolCall } from './call.ts';
 import type { CrmAttributeSection } from './nv-places.ts';
 import type { ToolOptions, ToolOptionTable } from './options.ts';
 
-/** Old spellings stand behind the current ones. */
+/** The options of crm_attribute. Legacy spellings are listed after the current ones. */
 export const CRM_ATTRIBUTE_OPTIONS = {
   name: { spelled: '-n --name --attr-name', value: 'NAME', help: 'attribute or option name' },
   pattern: { spelled: '-P --pattern', value: 'REGEX', help: 'select all matching attributes' },
@@ -55,7 +55,7 @@ const SECTIONS: Readonly<Record<string, CrmAttributeSection>> = {
   reboot: 'status',
 };
 
-/** C5.6.2; a string: what is wrong. */
+/** Returns the CIB section that the options select, or an error (C5.6.2). */
 export function crmAttributeSection(
   options: CrmAttributeOptions,
 ): CrmAttributeSection | { readonly fault: string } {
@@ -70,7 +70,7 @@ export function crmAttributeSection(
   return options.has('node') || options.has('utilization') ? 'nodes' : 'crm_config';
 }
 
-/** C5.6.3; undefined: nothing says which resource. */
+/** Returns the name of the promotion score attribute, or undefined if no resource is specified (C5.6.3). */
 export function promotionName(
   { environment }: ToolCall,
   options: CrmAttributeOptions,
@@ -79,7 +79,7 @@ export function promotionName(
   return resource === undefined || resource === '' ? undefined : `master-${resource}`;
 }
 
-/** Undefined: the text is no regular expression. */
+/** Returns a filter for attribute names, or undefined if `pattern` is not a valid regular expression. */
 export function nameFilter(pattern: string): ((name: string) => boolean) | undefined {
   const compiled = compilePosixRegex(pattern);
   return compiled && ((name) => searchPattern(compiled, name) !== undefined);

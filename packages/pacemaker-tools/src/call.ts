@@ -1,4 +1,4 @@
-/** One call of a tool: what comes in, what it may ask for on its way, and what it ends with. */
+/** Types for one invocation of a tool: its input, the requests that it may make, and its result. */
 import type { Result } from '@holdfast/base';
 import type { Cib, XmlElement } from '@holdfast/cib';
 import type { CorosyncConf } from '@holdfast/corosync-conf';
@@ -8,16 +8,19 @@ export type ToolCall = {
   /** The command's name, as in `commands.ts`. */
   readonly program: string;
   readonly words: readonly string[];
-  /** Only what tools need of it: `OCF_*`, `CIB_*`, `CRM_*` and the like, never a resource's parameters. */
+  /**
+   * The environment variables that tools need (`OCF_*`, `CIB_*`, `CRM_*` and similar). Never includes resource
+   * parameters.
+   */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Who called, for the configuration's `update-user`. */
+  /** The calling user, recorded as `update-user` in the configuration. */
   readonly user: string;
-  /** This host: its node in the cluster, and what `uname -n` says. */
+  /** The local cluster node. `host` is its host name as printed by `uname -n`. */
   readonly node: { readonly name: string; readonly id: number };
   readonly host: string;
-  /** Wall clock at the call's beginning. */
+  /** Wall clock time at the start of the call. */
   readonly nowMs: number;
-  /** Of Holdfast. */
+  /** The Holdfast version. */
   readonly version: string;
 };
 
@@ -25,48 +28,51 @@ export type ToolResult = {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** The client is to make the same call again and again. */
+  /** If set, the client repeats the call periodically. */
   readonly repeat?: ToolRepeat;
 };
 
 export type ToolRepeat = {
   readonly everyMs: number;
-  /** In the background, without a terminal. */
+  /** Whether to run in the background, detached from the terminal. */
   readonly isDaemon: boolean;
-  /** Where the client writes its process id; it removes the file when it ends. */
+  /** The file to which the client writes its PID. The client removes it on exit. */
   readonly pidFile: string | undefined;
 };
 
-/** A CIB: what is read from it, and the document, which is made where a tool looks at it. */
+/** A CIB, both parsed and as an XML document. The document is built only if a tool accesses it. */
 export type ToolCib = {
   readonly cib: Cib;
-  /** `<cib>` with its status. */
+  /** The `<cib>` element, including the status. */
   readonly root: XmlElement;
-  /** `<configuration>` alone, which costs nothing. */
+  /** The `<configuration>` element alone, which is available without building the document. */
   readonly configuration: XmlElement | undefined;
 };
 
-/** Only the client opens files, with its caller's rights; a fault is the system's word (`ENOENT`). */
+/**
+ * Requests that are specific to tools. Only the client opens files, with the caller's permissions. File errors are
+ * system error codes such as `ENOENT`.
+ */
 type OwnRequests = {
   'file.read': { params: { path: string }; result: Result<Uint8Array, string> };
   'file.write': {
-    /** `isSecret`: only the owner may read it, and its folder is made where it is missing. */
+    /** If `isSecret` is set, the file is readable only by its owner, and its directory is created if necessary. */
     params: { path: string; content: string | Uint8Array; isSecret?: boolean };
     result: Result<undefined, string>;
   };
-  /** One that is not there is gone already. */
+  /** Removes a file. A missing file is not an error. */
   'file.remove': { params: { path: string }; result: Result<undefined, string> };
-  /** Standard input to its end. */
+  /** Reads standard input until end of file. */
   'input.read': { params: Record<string, never>; result: Uint8Array };
-  /** The cluster's CIB as it is now; see `readToolCib` for one that may be a file. */
+  /** Reads the live CIB. Use `readToolCib` if the CIB may be a file. */
   'cib.read': { params: Record<string, never>; result: Result<ToolCib, RpcFault> };
-  /** The corosync.conf in force. */
+  /** Reads the active corosync.conf. */
   'conf.read': { params: Record<string, never>; result: CorosyncConf };
-  /** Answers later, with the wall clock. */
+  /** Waits, then returns the wall clock time. */
   'time.wait': { params: { ms: number }; result: { nowMs: number } };
 };
 
-/** Whatever the daemon's socket offers, a tool may ask for too, under the same name. */
+/** A tool may also call every method of the daemon's socket, under the same name. */
 type DaemonRequests = {
   readonly [Name in keyof Methods]: {
     params: Methods[Name]['params'];
@@ -84,10 +90,10 @@ export type ToolRequest = {
   };
 }[ToolRequestName];
 
-/** A tool on its way: it hands out requests, and goes on with their results. */
+/** A running tool: a generator that yields requests and is resumed with their results. */
 export type ToolSteps<Value> = Generator<ToolRequest, Value, unknown>;
 
-/** `const status = yield* ask('cluster.status', {})`. */
+/** Makes a request from within a tool, for example `const status = yield* ask('cluster.status', {})`. */
 export function* ask<Name extends ToolRequestName>(
   name: Name,
   params: ToolRequests[Name]['params'],

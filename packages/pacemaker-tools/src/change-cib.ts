@@ -1,4 +1,4 @@
-/** Changes of the configuration: in the cluster, or in the file that `CIB_file` names. */
+/** Applies configuration changes to the cluster or to the file named by `CIB_file`. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   changedCibParts,
@@ -14,12 +14,12 @@ import { toolCibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure } from './tool.ts';
 
-/** How often a change is made anew because somebody else was faster. */
+/** Maximum number of attempts if a change conflicts with a concurrent update. */
 const ATTEMPTS = 10;
 
 /**
- * Makes a change of what was read, and says what came of it; the change may be made several times. It gets
- * a `<cib>`: of the cluster's only the configuration counts.
+ * Reads the CIB, applies `change`, stores the result and returns the outcome. `change` may be called several times.
+ * It receives a `<cib>` element; for the live CIB, only the configuration section is used.
  */
 export function* changeToolCib<Value>(
   call: ToolCall,
@@ -46,8 +46,8 @@ export function* changeToolCib<Value>(
 type CibVersions = { readonly before: XmlElement; readonly after: XmlElement };
 
 /**
- * Sends what is different, so that others may change something else at the same time. A fault where they
- * have changed the same.
+ * Sends only the changed parts, so that other clients can change other parts concurrently. Returns an error if they
+ * changed the same part.
  */
 export function* storeToolCib(
   call: ToolCall,
@@ -67,7 +67,7 @@ export function* storeToolCib(
   return answer.ok ? undefined : refused(call, answer.fault);
 }
 
-/** Puts `root` in the place of the very version that was read; a fault where it is another one now. */
+/** Replaces exactly the CIB version that was read with `root`. Returns an error if the version has changed since. */
 export function* replaceToolCib(
   call: ToolCall,
   { cib }: ToolCib,
@@ -80,7 +80,7 @@ export function* replaceToolCib(
   return answer.ok ? undefined : refused(call, answer.fault);
 }
 
-/** For the history of the configuration. The words of the call may hold secrets. */
+/** Returns the note for the configuration history. The arguments are omitted because they may contain secrets. */
 function changeNote({ user, program }: ToolCall): {
   readonly user: string;
   readonly words: string;

@@ -1,4 +1,4 @@
-/** Operations on the CIB that a call means, as `cibadmin` makes them (C8.2, C8.3). */
+/** Performs `cibadmin` operations on the CIB that a call refers to (C8.2, C8.3). */
 import {
   changeCib,
   type CibFault,
@@ -19,10 +19,10 @@ import { toolCibFileOf, readToolCib } from './cib-source.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
-/** How often an operation is made anew because somebody else changed the configuration meanwhile. */
+/** Maximum number of attempts if an operation conflicts with a concurrent configuration change. */
 const ATTEMPTS = 10;
 
-/** Makes the change and answers as `cibadmin` does: silent where all is well. */
+/** Performs the operation and returns the same result as `cibadmin`, which prints nothing on success. */
 export function* runCibadminOperation(
   call: ToolCall,
   operation: CibOperation,
@@ -41,13 +41,15 @@ export function* runCibadminOperation(
       ? yield* replaceToolCib(call, read.value, changed.value)
       : yield* storeToolCib(call, change);
     if (fault === undefined) return toolSuccess('');
-    // A difference made from another version is its maker's to make again.
+    // A patch made against another version is not retried. The caller must regenerate it.
     const isRepeated = operation.kind !== 'patch' && attempt < ATTEMPTS;
     if (fault.code !== CRM_EXIT.old || !isRepeated) return withCall(operation, fault);
   }
 }
 
-/** A difference that names the version it was made from; DRBD's handlers rely on it (C5.8.7). */
+/**
+ * Returns true for a bump or a patch that names its base version. DRBD's handlers rely on the version check (C5.8.7).
+ */
 function isForOneVersion(operation: CibOperation): boolean {
   if (operation.kind === 'patch') return firstChild(operation.diff, 'version') !== undefined;
   return operation.kind === 'bump';
@@ -55,7 +57,7 @@ function isForOneVersion(operation: CibOperation): boolean {
 
 type Change = { readonly before: XmlElement; readonly after: XmlElement };
 
-/** What the call ends with before anything is sent. */
+/** Returns the result if the call ends before anything is sent, or undefined to proceed. */
 function refusalOf(
   call: ToolCall,
   operation: CibOperation,
@@ -74,7 +76,8 @@ function refusalOf(
       firstChild(after, section) ?? newXmlElement(section),
     );
   if (!isSame('configuration')) return undefined;
-  // A whole CIB that was read before: what nodes have reported since is no change of its sender.
+  // The caller is writing back a whole CIB that it read earlier. Status reported by nodes since then is not a change
+  // by the caller.
   if (operation.kind === 'replace' && operation.data.name === 'cib') return toolSuccess('');
   const words = isSame('status')
     ? 'the attributes of <cib> are managed by the cluster: if two configurations conflict, the one with the higher term wins, regardless of admin_epoch'
@@ -82,7 +85,10 @@ function refusalOf(
   return toolFailure(call, CRM_EXIT.unsupported, words);
 }
 
-/** What was wrong before does not stand in the way; nor does anything where the CIB says so. */
+/**
+ * Returns the errors that the change introduces. Existing errors are ignored, and `validate-with="none"` disables the
+ * check.
+ */
 function newFaults({ before, after }: Change): readonly CibFault[] {
   if (after.attributes['validate-with'] === 'none') return [];
   const known = new Set(verifyConfiguration(before).map(describeCibFault));
@@ -106,7 +112,7 @@ const CODES: Readonly<Record<FaultKind, number>> = {
   'not-a-patch': CRM_EXIT.error,
 };
 
-/** What the originals call the operations, and scripts look for. */
+/** Pacemaker's names for the operations, which scripts search for in the output. */
 const CALLS: Readonly<Record<CibOperation['kind'] | 'query', string>> = {
   query: 'cib_query',
   create: 'cib_create',
@@ -128,7 +134,7 @@ const WORDS: Readonly<Record<number, string>> = {
   [CRM_EXIT.error]: 'Application of update diff failed',
 };
 
-/** `Call cib_create failed: File exists`, and behind it what is wrong. */
+/** Prepends a line such as `Call cib_create failed: File exists` to the error details. */
 function withCall({ kind }: { readonly kind: keyof typeof CALLS }, result: ToolResult): ToolResult {
   const words = WORDS[result.code];
   const first = words === undefined ? '' : `Call ${CALLS[kind]} failed: ${words}\n`;

@@ -1,4 +1,4 @@
-/** The CIB that a call means: the cluster's, or the file that `CIB_file` or `CIB_shadow` names. */
+/** Reads the CIB that a call refers to: the live CIB, or the file named by `CIB_file` or `CIB_shadow`. */
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
 import {
   cibFileOfEnvironment,
@@ -12,12 +12,12 @@ import { ask, type ToolCall, type ToolCib, type ToolResult, type ToolSteps } fro
 import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure } from './tool.ts';
 
-/** Undefined: the tool works on the cluster. */
+/** Returns the path of the CIB file, or undefined if the tool operates on the live cluster. */
 export function toolCibFileOf({ environment }: ToolCall): string | undefined {
   return cibFileOfEnvironment(environment);
 }
 
-/** Where there is none, the fault is what the tool ends with. */
+/** Reads the CIB. On failure, the error is the result with which the tool should exit. */
 export function* readToolCib(call: ToolCall): ToolSteps<Result<ToolCib, ToolResult>> {
   const path = toolCibFileOf(call);
   if (path !== undefined) return yield* readCibFile(call, path);
@@ -34,7 +34,7 @@ function* readCibFile(call: ToolCall, path: string): ToolSteps<Result<ToolCib, T
   if (!text.ok) return fail(toolFailure(call, CRM_EXIT.configuration, `${path}: ${text.fault}`));
   const parsed = parseXml(text.value);
   if (parsed.ok && parsed.value.name === 'cib') {
-    // Read from the whole tree: it may be written again, with every history in it.
+    // Read from the complete tree, because the file may be written back and must keep all operation history.
     const { cib, root } = readCibElement(parsed.value);
     return ok({ cib, root, configuration: firstChild(root, 'configuration') });
   }

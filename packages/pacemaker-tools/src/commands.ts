@@ -1,4 +1,4 @@
-/** Every command there is, under the name it is called by. */
+/** All commands, by the name under which they are invoked. */
 import { crmAttribute } from './commands/crm-attribute.ts';
 import { crmMaster } from './commands/crm-master.ts';
 import { attrdUpdater } from './commands/attrd-updater.ts';

@@ -1,4 +1,4 @@
-/** Exit codes of Pacemaker's command-line tools (C0.4), and the words that stand for them in XML. */
+/** Exit codes of Pacemaker's command-line tools (C0.4) and their descriptions in XML output. */
 import type { RpcFault } from '@holdfast/ipc';
 
 export const CRM_EXIT = {
@@ -83,7 +83,7 @@ const CODES: Readonly<Record<RpcFault['code'], number>> = {
   garbled: CRM_EXIT.protocol,
 };
 
-/** What a tool ends with where the daemon refused. */
+/** Returns the exit code for an error from the daemon. */
 export function toolExitCodeOfFault({ code }: RpcFault): number {
   return CODES[code];
 }

@@ -1,4 +1,4 @@
-/** Fencing by hand: off, reboot, on, and a human's word that a node is off. */
+/** Manual fencing: off, reboot, on, and an administrator's confirmation that a node is off. */
 import { parseDurationLeniently, sameNodeName, nodeName } from '@holdfast/base';
 import { fencePlanFor, readFencingConfig } from '@holdfast/fencing';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
@@ -9,12 +9,12 @@ import { toolFailure, toolSuccess } from './tool.ts';
 type FenceWish = {
   readonly node: string;
   readonly action: 'off' | 'reboot' | 'on';
-  /** Nothing is done where the same was done so short a time ago. */
+  /** The request is skipped if the same action succeeded within this duration. */
   readonly tolerance: string | undefined;
   readonly tag: string | undefined;
 };
 
-/** Silent where the node is proven off (or on again). */
+/** Fences a node. Prints nothing if the node is confirmed off (or on again). */
 export function* stonithAdminFence(call: ToolCall, wish: FenceWish): ToolSteps<ToolResult> {
   const { node, action, tag } = wish;
   if (yield* wasDoneLately(wish)) return toolSuccess('');

@@ -1,4 +1,4 @@
-/** What `stonith_admin` tells of fence devices and their agents. */
+/** The `stonith_admin` queries for fence devices and their agents. */
 import { nodeName } from '@holdfast/base';
 import { newXmlElement } from '@holdfast/cib';
 import { deviceKnowsTarget, fencePlanFor, readFencingConfig } from '@holdfast/fencing';
@@ -8,7 +8,7 @@ import { CRM_EXIT, toolExitCodeOfFault } from './exit-codes.ts';
 import { xmlResult } from './pacemaker-result.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
-/** Every device, or those that can fence `node`. */
+/** Lists all fence devices, or only those that can fence `node`. */
 export function* stonithAdminListDevices(
   call: ToolCall,
   node: string | undefined,
@@ -71,7 +71,7 @@ function unknownDevice(call: ToolCall, id: string): ToolResult {
   return toolFailure(call, CRM_EXIT.noSuch, `unknown fence device ${id}`);
 }
 
-/** Has the members ask the device about a node that it can fence; nothing is switched. */
+/** Has the members query the device for the status of a node that it can fence. Does not switch any power. */
 export function* stonithAdminQueryDevice(call: ToolCall, id: string): ToolSteps<ToolResult> {
   const read = yield* readToolCib(call);
   if (!read.ok) return read.fault;

@@ -1,4 +1,4 @@
-/** What was fenced, and when. */
+/** The `stonith_admin` queries for the fencing history. */
 import { nodeName, sameNodeName } from '@holdfast/base';
 import type { FenceRecord } from '@holdfast/ipc';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from './call.ts';
@@ -6,11 +6,13 @@ import { toolExitCodeOfFault } from './exit-codes.ts';
 import { toolFailure, toolSuccess } from './tool.ts';
 
 type HistoryWish = {
-  /** `*`: all. */
+  /** The target node, or `*` for all nodes. */
   readonly node: string;
-  /** Also what failed or is under way; otherwise the last success of each node. */
+  /**
+   * Whether to include failed and pending operations. Otherwise only each node's last successful operation is shown.
+   */
   readonly isEvery: boolean;
-  /** Only when, in seconds. */
+  /** Whether to print only the timestamps, in seconds since the epoch. */
   readonly isQuiet: boolean;
 };
 
@@ -51,7 +53,7 @@ function lastSuccesses(entries: readonly FenceRecord[]): readonly FenceRecord[] 
 const secondsOf = ({ endedAtMs, startedAtMs }: FenceRecord): number =>
   Math.floor((endedAtMs ?? startedAtMs) / 1000);
 
-/** `2026-11-23 22:24:12Z` */
+/** Formats the time of an entry, for example `2026-11-23 22:24:12Z`. */
 function timeOf(entry: FenceRecord): string {
   return `${new Date(secondsOf(entry) * 1000).toISOString().slice(0, 19).replace('T', ' ')}Z`;
 }

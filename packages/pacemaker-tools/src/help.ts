@@ -1,4 +1,4 @@
-/** The text of --help, made from a tool's options. */
+/** Generates the --help text from a tool's options. */
 import { COMMON_OPTIONS, type Tool } from './tool.ts';
 import type { ToolOption } from './options.ts';
 
@@ -15,7 +15,7 @@ export function toolHelp(program: string, { summary, options }: Tool): string {
   return `${program}: ${summary}\n\nUsage: ${program} [OPTION…]\n\n${lines.join('\n')}\n`;
 }
 
-/** The first short and the first long spelling; the others are old. */
+/** Returns the first short and first long spelling of an option. The others are legacy spellings. */
 function spelling({ spelled, value }: ToolOption): string {
   const words = spelled.split(' ');
   const long = words.find((word) => word.startsWith('--'));

@@ -1,4 +1,4 @@
-/** Which node a call means (C5.4.1), and which the cluster knows. */
+/** Resolves the node that a call refers to (C5.4.1) and looks up nodes in the CIB. */
 import { sameNodeName } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import { toolCibFileOf } from './cib-source.ts';
@@ -6,7 +6,10 @@ import type { ToolCall } from './call.ts';
 
 export type ToolKnownNode = { readonly id: string; readonly name: string };
 
-/** Agents on a remote node or in a container are told for which node they speak. */
+/**
+ * Returns the name of the target node. Agents on a remote node or in a container get the node name from their
+ * environment.
+ */
 export function toolTargetNodeName(call: ToolCall, given: string | undefined): string {
   if (given !== undefined && given !== 'auto' && given !== 'localhost') return given;
   const { environment, node, host } = call;
@@ -16,7 +19,7 @@ export function toolTargetNodeName(call: ToolCall, given: string | undefined): s
   return meta('on_node') ?? (toolCibFileOf(call) === undefined ? node.name : host);
 }
 
-/** Names are compared without case: some agents lower them. */
+/** Finds a node by name. The comparison is case-insensitive because some agents lowercase node names. */
 export function findToolKnownNode(
   { configuration, status }: Cib,
   name: string,

@@ -1,4 +1,4 @@
-/** Where a name-value pair stands in a CIB, section by section, and edits of such pairs. */
+/** Locates and edits name-value pairs in each section of a CIB. */
 import {
   childElements,
   cibElementId,
@@ -16,12 +16,12 @@ import type { ToolKnownNode } from './nodes.ts';
 export type CrmAttributeSection =
   'crm_config' | 'rsc_defaults' | 'op_defaults' | 'nodes' | 'status';
 
-/** The elements down to the parent of the sets, and the set that a new pair goes into. */
+/** The path of elements to the parent of the attribute sets, and the set that receives new pairs. */
 export type CrmAttributePlace = {
   readonly path: readonly { readonly tag: string; readonly attributes: XmlElement['attributes'] }[];
   readonly setTag: string;
   readonly setId: string;
-  /** Only this set counts. */
+  /** Whether the set was specified explicitly, in which case only that set is searched. */
   readonly isSetGiven: boolean;
 };
 
@@ -40,7 +40,7 @@ const step = (
   attributes,
 });
 
-/** C5.1 and C5.6.6. */
+/** Returns the location of the attributes for a section and node (C5.1, C5.6.6). */
 export function crmAttributePlace({ section, node, isUtilization, set }: Where): CrmAttributePlace {
   const id = node?.id ?? '';
   const isSetGiven = set !== undefined;
@@ -104,7 +104,7 @@ export function findCrmAttributePairs(
     .filter(isWanted);
 }
 
-/** Renames the option to `name` in all sets of the place: see `unifyOptionName`. */
+/** Renames the option to `name` in all sets at `place`. See `unifyOptionName`. */
 export function unifyCrmAttributeName(
   root: XmlElement,
   place: CrmAttributePlace,
@@ -122,7 +122,7 @@ function fits(element: XmlElement, attributes: XmlElement['attributes']): boolea
   return Object.entries(attributes).every(([name, value]) => element.attributes[name] === value);
 }
 
-/** `root` with a new pair in the place's set; what is missing on the way is made. */
+/** Returns `root` with a new pair in the set at `place`. Missing elements along the path are created. */
 export function addCrmAttributePair(
   root: XmlElement,
   place: CrmAttributePlace,
@@ -149,7 +149,7 @@ export function addCrmAttributePair(
   return add(root, [...place.path, set]);
 }
 
-/** `root` with these pairs set to `value`, or without them (null). */
+/** Returns `root` with these pairs set to `value`, or with them removed if `value` is null. */
 export function changeCrmAttributePairs(
   root: XmlElement,
   pairs: readonly CrmAttributePair[],

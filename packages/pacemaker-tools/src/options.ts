@@ -1,12 +1,12 @@
-/** Reads a tool's words as the originals do: `-GQ`, `-nNAME`, `--name NAME`, `--name=NAME`. */
+/** Parses a tool's arguments as the original tools do: `-GQ`, `-nNAME`, `--name NAME`, `--name=NAME`. */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 
 export type ToolOption = {
-  /** Current spellings first, then old ones: `-n --name --attr-name`. */
+  /** The option's spellings, current ones first and legacy ones last: `-n --name --attr-name`. */
   readonly spelled: string;
-  /** What follows it: `NAME`; in brackets where it may be missing: `[NAME]`. */
+  /** The placeholder for the option's argument, such as `NAME`, or `[NAME]` if it is optional. */
   readonly value?: string;
-  /** For --help; without it the option is accepted and not shown. */
+  /** The text for --help. An option without it is accepted but hidden. */
   readonly help?: string;
 };
 
@@ -19,20 +19,20 @@ export type GivenOption<Name extends string = string> = {
 
 export type ToolOptions<Name extends string = string> = {
   readonly has: (name: Name) => boolean;
-  /** The last value given; undefined also where the option came without one. */
+  /** Returns the last value given, or undefined if the option is absent or has no value. */
   readonly text: (name: Name) => string | undefined;
-  /** In the order of the command line: where options exclude each other, the last one counts. */
+  /** All options in command-line order. Among mutually exclusive options, the last one wins. */
   readonly given: readonly GivenOption<Name>[];
-  /** The last one given of these. */
+  /** Returns whichever of these options was given last. */
   readonly last: <Some extends Name>(...names: readonly Some[]) => Some | undefined;
-  /** Words that belong to no option. */
+  /** The positional arguments. */
   readonly words: readonly string[];
 };
 
 type Reading = { readonly given: GivenOption[]; readonly words: string[] };
 type Known = ReadonlyMap<string, readonly [name: string, option: ToolOption]>;
 
-/** The fault is what the originals say, after the command's name. */
+/** Parses `argv`. An error has the same text that the original tools print after the command name. */
 export function readToolOptions<Table extends ToolOptionTable>(
   argv: readonly string[],
   table: Table,
@@ -99,7 +99,10 @@ function readLong(
     : undefined;
 }
 
-/** One or more letters behind one dash; the rest of the word is the value of the first that takes one. */
+/**
+ * Parses one or more short options after a single dash. The rest of the argument is the value of the first option
+ * that takes one.
+ */
 function readShort(
   word: string,
   rest: string[],
@@ -123,7 +126,9 @@ function readShort(
   return undefined;
 }
 
-/** A value that may be missing is not taken from the next option. */
+/**
+ * Takes an option's value from the next argument. An optional value is not taken if that argument starts with a dash.
+ */
 function nextValue(kind: string, rest: string[]): string | undefined {
   return isRequired(kind) || rest[0]?.startsWith('-') === false ? rest.shift() : undefined;
 }

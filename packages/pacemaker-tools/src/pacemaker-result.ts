@@ -1,4 +1,4 @@
-/** `--output-as=xml`: the frame that all tools have around their XML. */
+/** The envelope that all tools put around their `--output-as=xml` output. */
 import { formatXml, newXmlElement, type XmlElement } from '@holdfast/cib';
 import type { ToolCall, ToolResult } from './call.ts';
 import { toolExitCodeWords } from './exit-codes.ts';

@@ -1,4 +1,4 @@
-/** From a call to its result: finds the tool, reads its options, and lets it run. */
+/** Executes a call: finds the tool, parses its options and runs it. */
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
 import { toolCibFileOf } from './cib-source.ts';
 import { TOOLS } from './commands.ts';

@@ -1,4 +1,4 @@
-/** Values as crm_attribute prints them (C5.6.5). */
+/** Prints attribute values in the format of crm_attribute (C5.6.5). */
 import { newXmlElement } from '@holdfast/cib';
 import type { CrmAttributeOptions } from './attribute-scope.ts';
 import type { ToolCall, ToolResult } from './call.ts';

@@ -1,23 +1,26 @@
-/** What a file in `commands/` defines, and the options that every tool has. */
+/** The interface that each file in `commands/` implements, and the options common to all tools. */
 import type { ToolCall, ToolResult, ToolSteps } from './call.ts';
 import { CRM_EXIT } from './exit-codes.ts';
 import type { ToolOptions, ToolOptionTable } from './options.ts';
 
 type Definition<Table extends ToolOptionTable> = {
-  /** For --help: one line. */
+  /** A one-line description for --help. */
   readonly summary: string;
   readonly options: Table;
   readonly run: (
     call: ToolCall,
     options: ToolOptions<keyof Table & string>,
   ) => ToolSteps<ToolResult>;
-  /** The caller chooses how long it calculates: always, or with one of these options. */
+  /**
+   * Marks calls whose run time depends on the caller's input: all calls if true, otherwise those with one of these
+   * options.
+   */
   readonly isLong?: true | readonly string[];
-  /** It refuses every call, so that nobody takes silence for success. */
+  /** Whether the tool is unimplemented. It then rejects every call, so that silence is not mistaken for success. */
   readonly isMissing?: boolean;
 };
 
-/** A tool whatever its options are. */
+/** A tool with any option table. */
 export type Tool = Definition<ToolOptionTable>;
 
 export function defineTool<const Table extends ToolOptionTable>(
@@ -26,7 +29,7 @@ export function defineTool<const Table extends ToolOptionTable>(
   return definition;
 }
 
-/** For one that is still to come. */
+/** Defines a placeholder for a tool that is not implemented yet. */
 export function missingTool(summary: string): Tool {
   return { summary, options: {}, run: refuse, isMissing: true };
 }
@@ -35,24 +38,26 @@ function* refuse(call: ToolCall): ToolSteps<ToolResult> {
   return toolFailure(call, CRM_EXIT.unsupported, 'not supported by Holdfast yet');
 }
 
-/** A tool's own table wins where it gives one of these spellings another meaning. */
+/**
+ * Options that every tool accepts. A tool's own table takes precedence if it uses one of these spellings differently.
+ */
 export const COMMON_OPTIONS = {
   help: { spelled: '--help -? -h --help-all', help: 'show this text' },
   version: { spelled: '--version -$', help: 'show the version' },
   verbose: { spelled: '-V --verbose', help: "ignored; see the daemon's log for details" },
 } as const satisfies ToolOptionTable;
 
-/** Success with text, which is complete with its newlines. */
+/** Returns a successful result. `stdout` must include its newlines. */
 export function toolSuccess(stdout: string): ToolResult {
   return { code: CRM_EXIT.ok, stdout, stderr: '' };
 }
 
-/** A failure in one sentence, with the command's name before it as the originals have it. */
+/** Returns a failure with a one-line message, prefixed with the command name as in the original tools. */
 export function toolFailure({ program }: ToolCall, code: number, sentence: string): ToolResult {
   return { code, stdout: '', stderr: `${program}: ${sentence}\n` };
 }
 
-/** The version of Pacemaker whose commands these are; agents compare it (C5.8.9). */
+/** The Pacemaker version that these commands emulate. Agents compare against it (C5.8.9). */
 const PACEMAKER_VERSION = '3.0.2';
 
 export function versionText({ version }: ToolCall): string {

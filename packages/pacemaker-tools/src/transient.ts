@@ -1,4 +1,4 @@
-/** Transient attributes: read from the status, changed through the daemon. */
+/** Reads transient attributes from the status section and changes them through the daemon. */
 import { sameNodeName } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { RpcAttributeUpdate } from '@holdfast/ipc';
@@ -16,7 +16,7 @@ export function* changeToolTransient(
     : toolFailure(call, toolExitCodeOfFault(answer.fault), answer.fault.message);
 }
 
-/** The value that counts: one that waits for its delay, or is private, is not in the status. */
+/** Returns the effective value. Private attributes and values that are still being dampened are not in the status. */
 export function toolTransientValue(
   { status }: Cib,
   node: string,
@@ -27,7 +27,7 @@ export function toolTransientValue(
   return transientAttributes[name] ?? transientUtilization[name];
 }
 
-/** Every name that a node has a value of. */
+/** Returns the names of all transient attributes that are set on any node. */
 export function toolTransientNames({ status }: Cib): readonly string[] {
   const names = status.nodes.flatMap(({ transientAttributes, transientUtilization = {} }) => [
     ...Object.keys(transientAttributes),

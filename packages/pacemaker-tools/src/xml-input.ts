@@ -1,4 +1,4 @@
-/** XML that a call brings along: in a file, in a word, or on standard input. */
+/** Reads the XML input of a call from a file, an argument or standard input. */
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
 import { describeCibReadFault, parseXml, type XmlElement } from '@holdfast/cib';
 import { ask, type ToolResult, type ToolSteps } from './call.ts';
@@ -11,7 +11,7 @@ export const XML_INPUT_OPTIONS = {
   pipe: { spelled: '-p --xml-pipe', help: 'read XML from standard input' },
 } as const;
 
-/** Undefined: the call has none. */
+/** Reads and parses the XML input. Returns undefined if none was specified. */
 export function* readXmlInput(
   options: Pick<ToolOptions<keyof typeof XML_INPUT_OPTIONS>, 'last' | 'text'>,
 ): ToolSteps<Result<XmlElement, ToolResult> | undefined> {
@@ -44,7 +44,7 @@ function parseInput(text: string, source: string): Result<XmlElement, ToolResult
   return fail(unreadable(source, describeCibReadFault({ kind: 'not-xml', ...parsed.fault })));
 }
 
-/** The first sentence is the originals'. */
+/** Returns a parse failure. The first sentence matches Pacemaker's. */
 function unreadable(source: string, why: string): ToolResult {
   const stderr = `Couldn't parse input from ${source}.\n${why}\n`;
   return { code: CRM_EXIT.configuration, stdout: '', stderr };

@@ -1,4 +1,7 @@
-/** Logs in on another host: its key is checked first, as ssh checks it, then ours are shown. */
+/**
+ * Logs in to another host over SSH. The host key is verified first, as ssh does, and then our credentials are
+ * presented.
+ */
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -12,24 +15,27 @@ import { runAsRootOverSsh } from './sudo.ts';
 import type { SshTarget } from './target.ts';
 
 export type SshOptions = {
-  /** `SHA256:…`, from somebody who has seen them on the hosts; they decide alone. */
+  /**
+   * Host key fingerprints (`SHA256:…`) that the user has verified on the hosts. If given, only these keys are
+   * accepted.
+   */
   readonly hostKeys?: readonly string[];
-  /** A private key, instead of those in `~/.ssh`. */
+  /** A private key file to use instead of those in `~/.ssh`. */
   readonly identityFile?: string | undefined;
-  /** Absent: nobody is asked, and what would need an answer is a fault. */
+  /** Interactive prompts. If absent, anything that would require a prompt is an error. */
   readonly questions?: SshQuestions | undefined;
-  /** Another user than root runs its commands with sudo. */
+  /** Whether a user other than root runs the commands with sudo. */
   readonly asRoot?: boolean;
-  /** For reaching the host; what a person takes to answer does not count. */
+  /** Timeout for reaching the host. Time spent at prompts does not count. */
   readonly timeoutMs?: number;
-  /** Default `~/.ssh` of the user who runs this. */
+  /** The SSH directory. Defaults to the current user's `~/.ssh`. */
   readonly sshFolder?: string;
-  /** Default is that of the environment (`SSH_AUTH_SOCK`); an empty text: none. */
+  /** The SSH agent socket. Defaults to `SSH_AUTH_SOCK`. An empty string disables the agent. */
   readonly agentSocket?: string;
 };
 
 const REACH_MS = 10_000;
-/** From the host's first word until we are in, questions included; sshd waits as long. */
+/** Timeout from the host's first response until the login is complete, including prompts. sshd uses the same limit. */
 const LOGIN_MS = 120_000;
 const KEEPALIVE_MS = 5000;
 
@@ -37,7 +43,7 @@ export async function connectOverSsh(
   target: SshTarget,
   options: SshOptions = {},
 ): Promise<Result<SshConnection, string>> {
-  // Loaded where it is needed: it is large, and most commands go nowhere.
+  // Load ssh2 on demand, because it is large and most commands do not use SSH.
   const { default: ssh2 } = await import('ssh2');
   const { questions, identityFile } = options;
   if (identityFile !== undefined && !existsSync(identityFile))
@@ -68,7 +74,7 @@ type Login = {
 function logIn(client: Client, login: Login): Promise<Result<void, string>> {
   const { target, hostKeys, timeoutMs } = login;
   return new Promise((resolve) => {
-    // Why we turned away says more than the error that the library makes of it.
+    // Our reason for rejecting the host is more informative than the library's resulting error.
     let refusal: string | undefined;
     const giveUp = (said: string): void => {
       clearTimeout(late);
@@ -82,7 +88,7 @@ function logIn(client: Client, login: Login): Promise<Result<void, string>> {
       resolve(ok(undefined));
     });
     client.on('error', (cause) => {
-      // An agent that does not work is one way less, and no end.
+      // A failing agent only rules out one authentication method and is not fatal.
       if (cause.level !== 'agent') giveUp(describeFault(cause, login));
     });
     client.on('close', () => {

@@ -1,25 +1,28 @@
-/** Commands and files on a host that let us in. */
+/** Runs commands and accesses files over an authenticated SSH connection. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Client } from 'ssh2';
 import { quoteForShell } from './quote.ts';
 import type { SshTarget } from './target.ts';
 
 export type RemoteCommandOptions = {
-  /** Its standard input. Secrets go here and never onto the command line, which others there can read. */
+  /**
+   * The command's standard input. Pass secrets here, never on the command line, which other users of the host can
+   * read.
+   */
   readonly input?: string | Uint8Array;
   readonly timeoutMs?: number;
-  /** Called with what it prints on either stream, while it runs. */
+  /** Called with the command's stdout and stderr output as it arrives. */
   readonly onOutput?: (text: string) => void;
 };
 
 export type RemoteOutput = {
-  /** -1: a signal ended it. */
+  /** The exit code, or -1 if the command was killed by a signal. */
   readonly code: number;
   readonly stdout: Buffer;
   readonly stderr: string;
 };
 
-/** A fault only where the command could not be run to its end. */
+/** Runs a remote command. Returns an error only if the command could not be run to completion. */
 export type RunRemoteCommand = (
   words: readonly string[],
   options?: RemoteCommandOptions,
@@ -27,9 +30,9 @@ export type RunRemoteCommand = (
 
 type RemoteFiles = {
   readonly run: RunRemoteCommand;
-  /** undefined: there is no such file. */
+  /** Reads a file. Returns undefined if it does not exist. */
   readonly readFile: (path: string) => Promise<Result<Buffer | undefined, string>>;
-  /** Whole or not at all; `mode` is 0600 unless said otherwise. */
+  /** Writes a file atomically. `mode` defaults to 0600. */
   readonly writeFile: (
     path: string,
     content: string | Uint8Array,
@@ -43,12 +46,14 @@ export type SshConnection = RemoteFiles & {
 };
 
 const COMMAND_MS = 60_000;
-/** Of what a command prints; archives of logs are the largest. */
+/** Maximum output size of a command. Log archives are the largest expected output. */
 const OUTPUT_MAX = 256 * 1024 * 1024;
 const NO_FILE = 44;
 
 const READ = `[ -e "$1" ] || exit ${NO_FILE}; exec cat -- "$1"`;
-/** The size is compared: a connection that breaks ends the input early, and that would look whole. */
+/**
+ * The script verifies the size, because a broken connection truncates the input, which would otherwise look complete.
+ */
 const WRITE = `set -e; umask 077; mkdir -p -- "$(dirname -- "$1")"; new=$(mktemp -- "$1.XXXXXX")
 trap 'rm -f -- "$new"' EXIT; cat >"$new"; [ "$(wc -c <"$new")" -eq "$3" ]
 chmod -- "$2" "$new"; sync -- "$new"; mv -f -- "$new" "$1"; trap - EXIT`;
@@ -65,7 +70,7 @@ export function openSshConnection(client: Client, target: SshTarget): SshConnect
   };
 }
 
-/** Files by way of commands: a host needs no sftp for it, and sudo works. */
+/** Implements file access with shell commands, so that the host needs no SFTP and sudo can be used. */
 export function withRemoteFiles(host: string, run: RunRemoteCommand): RemoteFiles {
   return {
     run,
@@ -135,14 +140,14 @@ function runRemoteCommand(
       channel.on('close', () => {
         done(outputOf(heard, host));
       });
-      // A command may end before it has read its input.
+      // A command may exit before it has read all of its input.
       channel.on('error', () => undefined);
       channel.end(typeof input === 'string' ? Buffer.from(input) : input);
     });
   });
 }
 
-/** A client whose connection has ended throws instead of calling back. */
+/** Calls `client.exec`, which throws instead of invoking the callback if the connection has closed. */
 function execOnHost(
   client: Client,
   command: string,

@@ -1,4 +1,7 @@
-/** How to be let in, in the order of ssh: agent, key files, then a password where somebody can type it. */
+/**
+ * Authentication methods, in the order that ssh tries them: agent, key files, then a password if a terminal is
+ * available.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
@@ -7,13 +10,13 @@ import type { SshQuestions } from './questions.ts';
 import type { SshTarget } from './target.ts';
 
 export type SshCredentials = {
-  /** Where the user's keys are, as a rule `~/.ssh`. */
+  /** The directory with the user's keys, usually `~/.ssh`. */
   readonly sshFolder: string;
-  /** Tried instead of the usual files. */
+  /** A key file to try instead of the default ones. */
   readonly identityFile: string | undefined;
   readonly agentSocket: string | undefined;
   readonly questions: SshQuestions | undefined;
-  /** Filled by the login: what was wrong with key files that are there. The other ways are tried all the same. */
+  /** Collects errors for existing key files during the login. The remaining methods are still tried. */
   readonly keyFaults: string[];
   readonly parseKey: (text: Buffer, passphrase?: string) => ParsedKey | ParsedKey[] | Error;
 };
@@ -21,11 +24,11 @@ export type SshCredentials = {
 const KEY_FILES = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 const PASSWORD_TRIES = 3;
 
-/** One way to log in after another; it ends when there is none left. */
+/** Yields one authentication attempt after another until no method is left. */
 export async function* sshLogins(
   target: SshTarget,
   credentials: SshCredentials,
-  /** What the server says it would still take. */
+  /** Returns true if the server still accepts this method. */
   isTaken: (method: string) => boolean,
 ): AsyncGenerator<NextLogin, undefined> {
   const { user: username, host } = target;
@@ -87,7 +90,7 @@ async function readKey(
   }
   const parsed = parseKey(text);
   if (!(parsed instanceof Error)) return firstKey(parsed);
-  // A key under a passphrase belongs to somebody who can type it; without a terminal the next one is tried.
+  // An encrypted key requires a passphrase prompt. Without a terminal, skip to the next key.
   if (!/passphrase|encrypted/i.test(parsed.message) || questions === undefined) return undefined;
   const passphrase = await questions.secret(`Passphrase for ${file}: `);
   if (passphrase === undefined || passphrase === '') return undefined;

@@ -1,4 +1,7 @@
-/** Is that the host we mean? Asked of known_hosts, of the caller, then of a person. */
+/**
+ * Verifies a host key against known_hosts, then against the fingerprints from the caller, and finally by prompting
+ * the user.
+ */
 import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
@@ -17,14 +20,17 @@ import type { SshTarget } from './target.ts';
 export type HostKeyCheck = {
   readonly target: SshTarget;
   readonly sshFolder: string;
-  /** The SHA256 of keys, from who has seen them on the hosts; the target's is among them. */
+  /** SHA256 fingerprints that the user has verified on the hosts. The target's key must be among them. */
   readonly given: readonly string[];
   readonly questions: SshQuestions | undefined;
 };
 
 const SYSTEM_FILE = '/etc/ssh/ssh_known_hosts';
 
-/** Ways to sign, those first whose keys are known here: others could not be compared. */
+/**
+ * Returns the host key algorithms to offer. Those with a known key come first, because other keys could not be
+ * verified.
+ */
 export function preferredHostKeys(check: HostKeyCheck): readonly string[] {
   return preferredSignatures(knownKeyKinds(readKnownHosts(check), nameOf(check)));
 }
@@ -64,7 +70,7 @@ export async function checkHostKey(
   return ok(undefined);
 }
 
-/** `ed25519` of `ssh-ed25519`, `ecdsa` of `ecdsa-sha2-nistp256`. */
+/** Returns the key type as used in file names: `ed25519` for `ssh-ed25519`, `ecdsa` for `ecdsa-sha2-nistp256`. */
 function fileWord(kind: string): string {
   return kind.replace(/^ssh-/, '').replace(/-.*/, '');
 }
@@ -83,7 +89,7 @@ function readKnownHosts({ sshFolder }: HostKeyCheck): readonly KnownHost[] {
   });
 }
 
-/** Where it cannot be written, the next login asks again. */
+/** Adds the key to known_hosts. If the file cannot be written, the next login prompts again. */
 function remember(check: HostKeyCheck, key: Buffer, hosts: readonly KnownHost[]): void {
   try {
     mkdirSync(check.sshFolder, { recursive: true, mode: 0o700 });

@@ -1,12 +1,12 @@
-/** A server's public key as SSH sends it: the name of its kind, then its numbers. */
+/** A server's public key in SSH wire format: the key type name followed by the key data. */
 import { createHash } from 'node:crypto';
 
-/** As `ssh-keygen -l` prints it. */
+/** Returns the fingerprint in the format that `ssh-keygen -l` prints. */
 export function sshFingerprint(key: Uint8Array): string {
   return `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 }
 
-/** `ssh-ed25519`, `ssh-rsa`, …; undefined where it is no key. */
+/** Returns the key type, such as `ssh-ed25519` or `ssh-rsa`, or undefined if the data is not a valid key. */
 export function hostKeyKind(key: Buffer): string | undefined {
   if (key.length < 4) return undefined;
   const length = key.readUInt32BE(0);
@@ -14,7 +14,10 @@ export function hostKeyKind(key: Buffer): string | undefined {
   return kind.length === length && /^[\w@.-]+$/.test(kind) ? kind : undefined;
 }
 
-/** What a server is asked for, best first. An RSA key signs in newer ways than its kind says. */
+/**
+ * The signature algorithms to request for each key type, best first. RSA keys use newer algorithms than their type
+ * name suggests.
+ */
 const SIGNATURES: readonly (readonly [kind: string, signatures: readonly string[]])[] = [
   ['ssh-ed25519', ['ssh-ed25519']],
   ['ecdsa-sha2-nistp256', ['ecdsa-sha2-nistp256']],
@@ -23,7 +26,10 @@ const SIGNATURES: readonly (readonly [kind: string, signatures: readonly string[
   ['ssh-rsa', ['rsa-sha2-512', 'rsa-sha2-256']],
 ];
 
-/** A server with several keys shows the one asked for first: that must be one we can compare. */
+/**
+ * Returns the algorithms with those of known key types first. A server with several keys presents the first one
+ * requested, which must be one that we can verify.
+ */
 export function preferredSignatures(knownKinds: ReadonlySet<string>): readonly string[] {
   const known = SIGNATURES.filter(([kind]) => knownKinds.has(kind));
   const others = SIGNATURES.filter(([kind]) => !knownKinds.has(kind));

@@ -1,4 +1,4 @@
-/** The file known_hosts as OpenSSH writes it (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"). */
+/** Reads and writes OpenSSH's known_hosts file (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"). */
 import { createHmac, randomBytes } from 'node:crypto';
 import { hostKeyKind } from './host-key.ts';
 
@@ -12,7 +12,7 @@ export type KnownHost = {
 
 export type HostKeyVerdict = 'known' | 'unknown' | 'changed' | 'revoked';
 
-/** Lines that cannot be read are left out, as ssh does. */
+/** Parses a known_hosts file. Like ssh, it skips invalid lines. */
 export function parseKnownHosts(text: string): readonly KnownHost[] {
   return text.split('\n').flatMap((line) => {
     const words = line.trim().split(/\s+/);
@@ -26,7 +26,7 @@ export function parseKnownHosts(text: string): readonly KnownHost[] {
   });
 }
 
-/** A host at another port than 22 has a name of its own. */
+/** Returns the host's name in known_hosts, which includes the port if it is not 22. */
 export function knownHostName(host: string, port: number): string {
   return port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`;
 }
@@ -43,7 +43,7 @@ export function compareHostKey(
   return entries.some(({ marker }) => marker === undefined) ? 'changed' : 'unknown';
 }
 
-/** Of which kinds the keys are that this host is known by. */
+/** Returns the types of the keys that are known for this host. */
 export function knownKeyKinds(hosts: readonly KnownHost[], name: string): ReadonlySet<string> {
   const entries = hosts.filter((one) => one.marker === undefined && isNamed(one, name));
   return new Set(entries.map(({ kind }) => kind));
@@ -74,7 +74,10 @@ function hashOf(name: string, salt: Buffer): string {
   return createHmac('sha1', salt).update(name).digest('base64');
 }
 
-/** A line to add. The name is hashed, as Debian's ssh does it, unless the file has open names. */
+/**
+ * Returns a line to append to known_hosts. The name is hashed, as Debian's ssh does, unless the file contains
+ * unhashed names.
+ */
 export function knownHostLine(name: string, key: Buffer, hosts: readonly KnownHost[]): string {
   const isOpen = hosts.some(({ names }) => names.every((one) => !one.startsWith('|')));
   const salt = randomBytes(20);

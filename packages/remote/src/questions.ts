@@ -1,6 +1,6 @@
-/** What only a person can answer. Where there is no terminal there are no questions either. */
+/** Interactive prompts, which are available only if there is a terminal. */
 export type SshQuestions = {
   readonly confirm: (question: string) => Promise<boolean>;
-  /** Asked without showing what is typed; undefined: given up. */
+  /** Prompts without echoing the input. Returns undefined if the user cancels. */
   readonly secret: (prompt: string) => Promise<string | undefined>;
 };

@@ -1,4 +1,4 @@
-/** One command line for the login shell of another host, whatever is in the words. */
+/** Quotes arbitrary arguments into one command line for the login shell of a remote host. */
 export function quoteForShell(words: readonly string[]): string {
   return words
     .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))

@@ -1,4 +1,4 @@
-/** The part of ssh2's client that this room uses; the package has no types of its own. */
+/** Types for the parts of the ssh2 client API that this package uses. ssh2 ships no types of its own. */
 declare module 'ssh2' {
   export type ExecChannel = {
     on(event: 'data', listener: (data: Buffer) => void): ExecChannel;
@@ -45,7 +45,7 @@ declare module 'ssh2' {
       keepaliveCountMax: number;
       hostVerifier: (key: Buffer, answer: (isAccepted: boolean) => void) => void;
       authHandler: (
-        /** null before the first answer: nothing is known yet. */
+        /** Null before the server's first response, when its methods are still unknown. */
         methodsLeft: readonly string[] | null,
         isPartial: boolean | null,
         next: (login: NextLogin | false) => void,

@@ -1,4 +1,7 @@
-/** Where root may not log in, as on a fresh Debian with passwords alone, another user becomes root. */
+/**
+ * Runs remote commands as root through sudo, for hosts on which root cannot log in, such as a fresh Debian with only
+ * password authentication.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import { withRemoteFiles, type RunRemoteCommand, type SshConnection } from './connection.ts';
 import type { SshQuestions } from './questions.ts';
@@ -23,7 +26,7 @@ export async function runAsRootOverSsh(
   for (let tries = 0; questions !== undefined && tries < PASSWORD_TRIES; tries++) {
     const password = await questions.secret(`sudo password for ${user} on ${host}: `);
     if (password === undefined) break;
-    // With -k it always reads the password, which would otherwise reach the command.
+    // With -k, sudo always reads the password. Otherwise the password could end up in the command's input.
     const asked: RunRemoteCommand = (words, { input = '', ...options } = {}) =>
       run(['sudo', '-k', '-S', '-p', '', '--', ...words], {
         ...options,

@@ -1,4 +1,4 @@
-/** Where to log in: `haone`, `anna@haone:2222`, `[2001:db8::1]:2222`. */
+/** Parses an SSH destination such as `haone`, `anna@haone:2222` or `[2001:db8::1]:2222`. */
 import { fail, ok, type Result } from '@holdfast/base';
 
 export type SshTarget = {

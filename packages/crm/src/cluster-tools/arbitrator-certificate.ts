@@ -1,4 +1,4 @@
-/** Gets a cluster its certificate from the arbitrator's host, whichever program the arbitrator is. */
+/** Obtains a cluster's certificate from the arbitrator host, which may run `holdfast arbiter` or corosync-qnetd. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { fail, ok, type Result } from '@holdfast/base';
 import { makeCertificateRequest } from '@holdfast/certificates';
@@ -9,19 +9,25 @@ import type { CrmShell } from '../shell/shell.ts';
 const PATH = 'PATH="$PATH:/usr/sbin:/sbin"';
 const QNETD_DATABASE = '/etc/corosync/qnetd/nssdb';
 
-/** Ends with 0 where corosync-qnetd is set up and `holdfast arbiter` does not run in its place. */
+/** Exits with 0 if corosync-qnetd is set up and `holdfast arbiter` is not running instead of it. */
 const IS_QNETD = `[ ! -S /run/holdfast-arbiter/status.sock ] && [ -f ${QNETD_DATABASE}/qnetd-cacert.crt ]`;
 
 const MAKE = `${PATH}; exec holdfast arbiter certificate "$1"`;
 
-/** The request comes on standard input; the certificate and that of the authority leave in base64, a line each. */
+/**
+ * Reads the signing request from standard input, and prints the certificate and the CA certificate in base64, one per
+ * line.
+ */
 const SIGN = `set -e; ${PATH}
 request=$(mktemp); trap 'rm -f "$request"' EXIT
 base64 -d >"$request"
 corosync-qnetd-certutil -s -c "$request" -n "$1" >&2
 for name in "cluster-$1" qnetd-cacert; do base64 -w 0 "${QNETD_DATABASE}/$name.crt"; echo; done`;
 
-/** Key, certificate and the server's authority in one text; whoever has it speaks for this cluster. */
+/**
+ * Returns the private key, the certificate and the server's CA certificate as one PEM text. Anyone who has it can
+ * impersonate this cluster.
+ */
 export async function fetchArbitratorCertificate(
   shell: CrmShell,
   host: string,

@@ -1,4 +1,7 @@
-/** Checks before a cluster gets an arbitrator: whether its name is free there, and where it runs. */
+/**
+ * Checks that run before an arbitrator is added: whether the cluster's name is unused there, and whether the
+ * arbitrator is well placed.
+ */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -6,7 +9,7 @@ import { type CorosyncConf, isLoopback } from '@holdfast/corosync-conf';
 import { arbitratorPlacementWarnings } from '@holdfast/fencing';
 import { type CrmShell, printShellWarning } from '../shell/shell.ts';
 
-/** Prints the connected nodes of a cluster, whichever program the arbitrator is. */
+/** Prints the connected nodes of a cluster, using either `holdfast arbiter` or corosync-qnetd. */
 const LIST_NODES = `PATH="$PATH:/usr/sbin:/sbin"
 holdfast arbiter status "$1" 2>/dev/null || corosync-qnetd-tool -l -c "$1"`;
 

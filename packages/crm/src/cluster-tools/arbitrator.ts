@@ -1,4 +1,4 @@
-/** `cluster init qdevice`: all nodes ask an arbitrator from then on, or none does. */
+/** Implements `cluster init qdevice`, which configures an arbitrator on all nodes or on none. */
 import { join } from 'node:path';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { ARBITRATOR_CERTIFICATE_PATH } from '@holdfast/bootstrap';
@@ -47,7 +47,7 @@ export async function setUpArbitrator(
   const absence = await absenceOf(shell, hosts.value);
   if (absence !== undefined) return reportShellError(shell, absence);
   const ready = await onClusterHosts(shell, hosts.value, async (access, { isLocal }) => {
-    // A command that was interrupted has left some nodes with the old file, and others with the new one.
+    // An interrupted earlier run may have left some nodes with the old file and others with the new one.
     const becomesSame = (there: string): boolean => {
       const next = setConfArbitrator(there, arbitrator);
       return next.ok && next.value === text.value;
@@ -71,7 +71,10 @@ export async function setUpArbitrator(
   return shared === SHELL_EXIT_OK ? takeOver(shell, arbitrator.host) : shared;
 }
 
-/** If this cluster is connected to an arbitrator, the nodes listed there may be its own. */
+/**
+ * Returns an error if another cluster with this name uses the arbitrator. The check is skipped if this cluster
+ * already has an arbitrator, because the nodes listed there may be its own.
+ */
 async function nameConflictOf(shell: CrmShell, conf: CorosyncConf): Promise<string | undefined> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const device = status.ok ? status.value.quorum.device : null;
@@ -79,7 +82,7 @@ async function nameConflictOf(shell: CrmShell, conf: CorosyncConf): Promise<stri
   return clusterNameConflict(shell, conf, 'rename this cluster first (crm cluster rename NAME)');
 }
 
-/** Of nodes that are down; undefined: all are members. */
+/** Returns an error that names the absent nodes, or undefined if all nodes are members. */
 async function absenceOf(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
@@ -93,7 +96,7 @@ async function absenceOf(
   return `start ${names} first: the other nodes would lose quorum until the arbitrator responds`;
 }
 
-/** Does this host reach the arbitrator of that file, and has it the programs of its heuristics? */
+/** Checks that a host can reach the configured arbitrator and has the programs that the heuristics run. */
 export async function checkHostForArbitrator(
   access: Pick<ClusterHostAccess, 'run'>,
   { quorum }: CorosyncConf,
@@ -117,7 +120,7 @@ export async function checkHostForArbitrator(
   return ok(undefined);
 }
 
-/** For the cluster and arbitrator of that file; undefined: it needs none. */
+/** Fetches the certificate for the configured cluster and arbitrator, or returns undefined if none is needed. */
 export async function certificateForArbitrator(
   shell: CrmShell,
   { quorum, totem }: CorosyncConf,

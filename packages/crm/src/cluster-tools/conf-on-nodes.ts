@@ -1,4 +1,6 @@
-/** corosync.conf on the other nodes: `corosync push` and `pull`, and `cluster rename`, which needs both. */
+/**
+ * Manages corosync.conf on the other nodes: `corosync push`, `corosync pull`, and `cluster rename`, which needs both.
+ */
 import { decodeTextFile, type Result, fail } from '@holdfast/base';
 import { getConfValues, parseCorosyncConf, setConfValue } from '@holdfast/corosync-conf';
 import {
@@ -24,7 +26,7 @@ import {
 } from '../shell/shell.ts';
 import { diffOnCluster, reportHostAnswers } from './everywhere.ts';
 
-/** This node's file to the others, if a daemon would start with it. */
+/** Copies this node's file to the other nodes, provided that a daemon could start with it. */
 export async function pushCorosyncConf(
   shell: CrmShell,
   nodes: readonly string[],
@@ -63,7 +65,7 @@ export async function diffCorosyncConf(
   return diffOnCluster(shell, read.value.path, nodes);
 }
 
-/** Another node's file to this one. */
+/** Copies another node's file to this node. */
 export async function pullCorosyncConf(shell: CrmShell, node: string): Promise<ShellExitCode> {
   const own = await corosyncConfShowCommand(shell);
   if (!own.ok) return reportShellError(shell, own.fault, SHELL_EXIT_NO_INPUT);
@@ -86,7 +88,7 @@ async function readConf(
   return read.value === undefined ? fail(`${path} does not exist`) : decodeTextFile(read.value);
 }
 
-/** Another node's file; a fault where it is not the same as here. */
+/** Returns another node's file, or an error if it differs from the local one and `isAsGood` rejects it. */
 export async function readSameConf(
   access: ClusterHostAccess,
   { path, text: own }: ShellConfText,
@@ -97,7 +99,7 @@ export async function readSameConf(
   return fail(`${path} differs from the local copy; see crm corosync diff`);
 }
 
-/** On all nodes or on none: each must have the same file before. */
+/** Renames the cluster on all nodes or on none. All nodes must have the same file beforehand. */
 export async function renameCluster(shell: CrmShell, name: string): Promise<ShellExitCode> {
   const own = await corosyncConfShowCommand(shell);
   if (!own.ok) return reportShellError(shell, own.fault, SHELL_EXIT_NO_INPUT);

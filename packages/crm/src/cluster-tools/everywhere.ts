@@ -1,4 +1,4 @@
-/** Commands and files on several nodes at once: `cluster run`, `copy`, `diff`. */
+/** Runs commands and handles files on several nodes at once: `cluster run`, `copy` and `diff`. */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fail, ok } from '@holdfast/base';
@@ -19,7 +19,10 @@ import {
 
 const COMMAND_MS_MAX = 10 * 60_000;
 
-/** Every line of a node's answer begins with its name; any failure is one of the whole. */
+/**
+ * Runs a command on the nodes and prefixes each output line with the node's name. Fails if the command fails on any
+ * node.
+ */
 export async function runOnCluster(
   shell: CrmShell,
   command: string,
@@ -49,7 +52,7 @@ function withNames(name: string, text: string): string {
   return text === '' ? '' : lines.map((line) => `${name}: ${line}\n`).join('');
 }
 
-/** A file of this node to the same place on the others, with its rights. */
+/** Copies a local file to the same path on the other nodes, preserving its permissions. */
 export async function copyToCluster(
   shell: CrmShell,
   file: string,
@@ -69,7 +72,7 @@ export async function copyToCluster(
   return reportHostAnswers(shell, answers, `wrote ${path}`);
 }
 
-/** One line for each node. */
+/** Prints one result line per node. */
 export function reportHostAnswers(
   shell: CrmShell,
   answers: readonly ClusterHostAnswer<unknown>[],
@@ -82,7 +85,7 @@ export function reportHostAnswers(
   return answers.every(({ answer }) => answer.ok) ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-/** What other nodes have at the same place; 1 where something differs, as diff(1) answers. */
+/** Compares a local file with the same path on other nodes. Exits with 1 if any differ, like diff(1). */
 export async function diffOnCluster(
   shell: CrmShell,
   file: string,

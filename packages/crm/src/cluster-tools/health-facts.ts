@@ -1,4 +1,4 @@
-/** What a node knows of its own health; sent to the node that was asked, as JSON. */
+/** Collects a node's health data, which is sent as JSON to the node that runs the check. */
 import { createHash } from 'node:crypto';
 import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,20 +15,20 @@ export type NodeHealthFacts = {
   readonly version: string;
   /** Wall-clock time when this was collected. */
   readonly nowMs: number;
-  /** Null: no daemon answers there. */
+  /** Null if the daemon on that node does not respond. */
   readonly daemon: {
     readonly members: readonly string[];
     readonly links: readonly LinkRecord[];
     readonly warnings: readonly string[];
   } | null;
-  /** Checksums, by what they are of: sections of corosync.conf, and the key. */
+  /** Checksums of the corosync.conf sections and of the key, by name. */
   readonly digests: Readonly<Record<string, string>>;
   readonly disks: readonly {
     readonly path: string;
     readonly freeBytes: number;
     readonly freePercent: number;
   }[];
-  /** What systemd starts at boot; null: nobody can tell. */
+  /** The units that systemd starts at boot, or null if unknown. */
   readonly bootUnits: readonly string[] | null;
   readonly hasWatchdog: boolean;
 };
@@ -69,7 +69,7 @@ async function roomIn(path: string): Promise<NodeHealthFacts['disks']> {
   return [{ path, freeBytes: bavail * bsize, freePercent: Math.floor((100 * bavail) / blocks) }];
 }
 
-/** Of the key only so much that two can be told apart. */
+/** Returns the checksums. The key's hash is truncated to just enough to tell two keys apart. */
 async function digestsOf(shell: CrmShell): Promise<Readonly<Record<string, string>>> {
   const own = await readOwnCorosyncConf(shell);
   if (!own.ok) return {};

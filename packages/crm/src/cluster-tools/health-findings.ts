@@ -1,4 +1,4 @@
-/** What is wrong with a cluster that seems well, each with its way out. */
+/** Finds problems in an apparently healthy cluster, and suggests a fix for each. */
 import { fenceKindOfAgent } from '@holdfast/bootstrap';
 import {
   clusterOption,
@@ -13,17 +13,17 @@ import { resourceWarningText } from '../levels/resource-warnings.ts';
 import type { NodeHealthFacts } from './health-facts.ts';
 
 export type HealthFinding = {
-  /** A note is no reason to do anything at once, and none for an exit code. */
+  /** A note requires no immediate action and does not affect the exit code. */
   readonly severity: 'error' | 'warning' | 'note';
-  /** Undefined: the cluster as a whole. */
+  /** Undefined if the finding concerns the whole cluster. */
   readonly node?: string;
-  /** One sentence: what, and the way out. */
+  /** One sentence that states the problem and the fix. */
   readonly text: string;
 };
 
 export type ClusterHealthInput = {
   readonly nodes: readonly NodeHealthFacts[];
-  /** How far each node's clock is from that of the node that was asked, at least, in ms. */
+  /** Lower bound of each node's clock offset from the node that runs the check, in milliseconds. */
   readonly clockOffsetsMs: Readonly<Record<string, number>>;
   readonly fencing: FencingStatus | undefined;
   readonly configuration: Configuration | undefined;
@@ -34,7 +34,7 @@ export type ClusterHealthInput = {
 const CLOCK_MS_MAX = 1000;
 const DISK_PERCENT_MIN = 5;
 const DISK_BYTES_MIN = 100 * 1024 * 1024;
-/** A device that nobody has asked for so long may have got another password since. */
+/** Maximum age of a fencing check in days. A device unused for longer may have had its password changed. */
 const PROOF_DAYS_MAX = 30;
 const DAY_MS = 24 * 60 * 60_000;
 const RIVALS = ['pacemaker.service', 'corosync.service'];
@@ -53,7 +53,7 @@ export function findHealthProblems(input: ClusterHealthInput): readonly HealthFi
   ];
 }
 
-/** What must be the same on all nodes: versions, the sections of corosync.conf, the key. */
+/** Reports differences in versions, corosync.conf sections and keys, which must be the same on all nodes. */
 function differences(nodes: readonly NodeHealthFacts[]): readonly HealthFinding[] {
   const list = (valueOf: (facts: NodeHealthFacts) => string): string =>
     nodes.map((facts) => `${valueOf(facts)} on ${facts.node}`).join(', ');
@@ -102,7 +102,10 @@ function daemonProblems({ node, daemon }: NodeHealthFacts): readonly HealthFindi
   ];
 }
 
-/** Every member has the warnings of all members, so they are reported even if ssh fails. */
+/**
+ * Returns the resource warnings. Every member has the warnings of all members, so they are reported even if ssh
+ * fails.
+ */
 function reportedProblems({ status, nowMs }: ClusterHealthInput): readonly HealthFinding[] {
   const { failingResources = [], resourceWarnings = [], alertFailures = [] } = status ?? {};
   return [
@@ -149,7 +152,7 @@ function bootProblems(
   ];
 }
 
-/** Each node must be one that somebody has lately proven able to switch off. */
+/** Checks that every node has a fencing path that was recently verified. */
 function fencingProblems(
   { targets, paths }: FencingStatus,
   configuration: Configuration | undefined,
@@ -179,7 +182,7 @@ function fencingProblems(
   });
 }
 
-/** Devices that cannot be asked whether they would work: watchdogs, and people. */
+/** Returns the devices that cannot be tested, namely watchdogs and manual fencing. */
 function unprovableDevices(configuration: Configuration | undefined): ReadonlySet<string> {
   const devices = configuration === undefined ? [] : readFencingConfig(configuration).devices;
   return new Set(

@@ -1,4 +1,4 @@
-/** `cluster health`: every node is asked, over ssh, and all answers are held against each other. */
+/** Implements `cluster health`, which queries every node over ssh and compares the responses. */
 import { hostname } from 'node:os';
 import { fail, ok, type Result } from '@holdfast/base';
 import { readConfiguration } from '@holdfast/cib';
@@ -22,7 +22,7 @@ import { findHealthProblems, type HealthFinding } from './health-findings.ts';
 
 type Asked = { readonly facts: NodeHealthFacts; readonly offsetMs: number };
 
-/** `isLocal`: only this node. */
+/** Runs the health check. If `isLocal` is set, only this node is checked. */
 export async function checkClusterHealth(
   shell: CrmShell,
   { isJson, isLocal }: { readonly isJson: boolean; readonly isLocal: boolean },
@@ -65,7 +65,10 @@ export async function checkClusterHealth(
   return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-/** Its clock was read somewhere between our question and its answer: only what is beyond that counts. */
+/**
+ * Queries a node's health data. Its clock was read at some point between the request and the response, so only an
+ * offset outside that interval counts.
+ */
 async function askNode(
   shell: CrmShell,
   access: ClusterHostAccess,

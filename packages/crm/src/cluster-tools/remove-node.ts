@@ -1,4 +1,7 @@
-/** `cluster remove`: a node leaves for good, and takes neither the key nor the configuration with it. */
+/**
+ * Implements `cluster remove`, which removes a node permanently and deletes its copies of the key and the
+ * configuration.
+ */
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import {
@@ -50,9 +53,9 @@ import {
 } from '../shell/shell.ts';
 import { writeConfOnNodes } from './conf-on-nodes.ts';
 
-/** Its services move first. */
+/** Timeout for stopping the node, which includes moving its resources away. */
 const STOP_MS_MAX = 30 * 60_000;
-/** The folder itself may be a mounted volume, which cannot be removed. */
+/** Empties a directory. The directory itself may be a mount point, which cannot be removed. */
 const EMPTY_FOLDER = '[ ! -d "$1" ] || find "$1/" -mindepth 1 -delete';
 
 export async function removeNodeFromCluster(
@@ -99,7 +102,10 @@ export async function removeNodeFromCluster(
   return forgetNode(shell, hosts.value, name);
 }
 
-/** Until all that stay have the new corosync.conf, the vote of the node that goes is expected. */
+/**
+ * Returns a warning for each other node that is absent. The removed node's vote is still expected until all remaining
+ * nodes have the new corosync.conf.
+ */
 async function absentNodes(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
@@ -115,7 +121,10 @@ async function absentNodes(
     );
 }
 
-/** What would be wrong with the rest, and is not now. A pair needs more than three nodes do. */
+/**
+ * Returns the problems that removing the node would introduce. A two-node cluster has stricter requirements than a
+ * larger one.
+ */
 export function describeNodeRemovalRisks(
   cib: XmlElement,
   name: string,
@@ -137,7 +146,10 @@ export function describeNodeRemovalRisks(
   ];
 }
 
-/** The delay that kept a pair apart may have been that of the node that goes. */
+/**
+ * Returns the warnings that removing the node would introduce. For example, the node may have had the only fencing
+ * delay that prevents a fence race.
+ */
 function newNodeRemovalWarnings(
   cib: XmlElement,
   name: string,
@@ -159,7 +171,10 @@ function faultsOf(
     .map(describeCibFault);
 }
 
-/** Its entry, and what speaks of it alone: locations, fencing levels. */
+/**
+ * Returns the CIB without the node's entry and without the location constraints and fencing levels that refer only to
+ * it.
+ */
 export function withoutNode(element: XmlElement, name: string): XmlElement {
   const kept = element.children.filter(
     (child) => child.kind !== 'element' || !isAboutNode(child, name),
@@ -183,7 +198,10 @@ function isAboutNode({ name: tag, attributes }: XmlElement, name: string): boole
   }
 }
 
-/** A node that nobody reaches may go only if it is known to run nothing. */
+/**
+ * Stops the node and deletes its cluster files. An unreachable node may be removed only if it is known to run no
+ * resources.
+ */
 async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<void, string>> {
   const { root } = shell.options;
   const files = await filesOfNode(shell);
@@ -194,7 +212,7 @@ async function stopAndClean(shell: CrmShell, node: ClusterHost): Promise<Result<
     const stop = crmOnHost(['--force', '--root', root, 'cluster', 'stop']);
     const stopped = await access.run(stop, { timeoutMs: STOP_MS_MAX });
     if (!stopped.ok) return stopped;
-    // 102: no daemon answers there. What it ran may go on, unless it has left properly.
+    // Exit code 102 means that no daemon is responding. Its resources may still be running unless it left cleanly.
     if (stopped.value.code === 102 && (await stateOfNode(shell, node.name)) !== 'down')
       return fail('its daemon is not responding, and its resources may still be running');
     if (![0, 102].includes(stopped.value.code)) return fail(stopped.value.stderr.trim());
@@ -235,7 +253,10 @@ async function troubleOf(
   return end.value.code === 0 ? undefined : end.value.stderr.trim();
 }
 
-/** What makes a host a node of this cluster. It may have its files at the other place than this one. */
+/**
+ * Returns the files that make a host a node of this cluster. All standard locations are included, because the node
+ * may use a different one than this host.
+ */
 async function filesOfNode(shell: CrmShell): Promise<Result<readonly string[], string>> {
   const own = await readOwnCorosyncConf(shell);
   if (!own.ok) return own;
@@ -244,9 +265,9 @@ async function filesOfNode(shell: CrmShell): Promise<Result<readonly string[], s
   const { root } = shell.options;
   const confs = [path, ...COROSYNC_CONF_PLACES.map((each) => join(root, each))];
   const keys = confs.map((each) => join(dirname(each), 'authkey'));
-  // Its watchdog may look at the disks of this cluster, and would reset the host without them.
+  // The watchdog may be monitoring this cluster's shared disks, and would reset the host if they disappeared.
   const watchdog = join(root, WATCHDOG_CONF_PATH);
-  // With them it could still speak for this cluster.
+  // With the certificates, the host could still impersonate this cluster.
   const certificates = conf.quorum.device === undefined ? [] : ARBITRATOR_CERTIFICATE_PATHS;
   const secrets = [
     ...(key === undefined ? [] : [key]),
@@ -258,14 +279,14 @@ async function filesOfNode(shell: CrmShell): Promise<Result<readonly string[], s
 async function stateOfNode(shell: CrmShell, name: string): Promise<'member' | 'down' | 'unknown'> {
   const read = await fetchCib(shell);
   if (!read.ok) return 'unknown';
-  // It never was a member.
+  // The node has never been a member.
   if (findCibNodeName(read.value.cib, name) === undefined) return 'down';
   const state = readCibStatus(read.value.cib).nodes.find((node) => sameNodeName(node.name, name));
   if (state?.inCluster === true) return 'member';
   return isCibNodeDown(state) ? 'down' : 'unknown';
 }
 
-/** Out of corosync.conf on every node that stays, then out of the ring, then out of the CIB. */
+/** Removes the node from corosync.conf on all remaining nodes, then from the ring, and then from the CIB. */
 async function forgetNode(
   shell: CrmShell,
   hosts: readonly ClusterHost[],

@@ -1,4 +1,4 @@
-/** `corosync log`: what this node's log has about the ring. */
+/** Implements `corosync log`, which shows the ring-related entries of this node's log. */
 import { join } from 'node:path';
 import { parseDaemonLogLine } from '../host/daemon-log.ts';
 import {
@@ -10,7 +10,7 @@ import {
 
 const LOG = 'var/log/holdfast/holdfast.log';
 const LINES = 100;
-/** Events of the ring, its links, its key and its file, and when the daemon came and went. */
+/** Matches events about the ring, links, key and configuration file, and about daemon start and exit. */
 const RING_EVENTS =
   /^(ring|link|key|interface|address|name-awaited|two-of-one-node|waiting-for|expected-votes|configuration-differs|reload|start|signal|end|frozen)/;
 

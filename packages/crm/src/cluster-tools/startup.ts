@@ -1,4 +1,4 @@
-/** `cluster wait_for_startup`: until this node is a member that may be asked for things. */
+/** Implements `cluster wait_for_startup`, which waits until this node is a member that accepts requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   callDaemonFromShell,
@@ -11,7 +11,7 @@ import {
 
 const ASK_EVERY_MS = 250;
 const SHELL_EXIT_TIMEOUT: ShellExitCode = 124;
-/** What a daemon does before it is part of a cluster. */
+/** Controller states that precede cluster membership. */
 const BEFORE: ReadonlySet<string> = new Set(['joining', 'waiting']);
 
 export async function waitForStartup(shell: CrmShell, limitMs: number): Promise<ShellExitCode> {
@@ -29,7 +29,7 @@ export async function waitForStartup(shell: CrmShell, limitMs: number): Promise<
         SHELL_EXIT_TIMEOUT,
       );
     }
-    // A daemon that was restarted has a new socket.
+    // Reconnect, because a restarted daemon has a new socket.
     if (!answer.ok) closeShell(shell);
     await sleep(ASK_EVERY_MS);
   }

@@ -1,4 +1,4 @@
-/** What may stand where the cursor is: run on the unfinished line, with the tables of the commands. */
+/** Tab completion. Finds the candidates for an unfinished command line by using the command tables. */
 import { splitCommandLine } from '../language/tokens.ts';
 import type { ShellArgument } from '../levels/command-table.ts';
 import type { ShellCommand, ShellLevel } from '../levels/level.ts';
@@ -8,7 +8,7 @@ import { completeObjectWords } from './complete-object.ts';
 import { completionCandidates, type ShellCandidate } from './completion-sources.ts';
 
 export type ShellCompletion = {
-  /** The unfinished word, which the candidates begin with. */
+  /** The partial word, which is a prefix of every candidate. */
   readonly typed: string;
   readonly candidates: readonly ShellCandidate[];
 };
@@ -22,7 +22,7 @@ export async function completeShellLine(
 ): Promise<ShellCompletion> {
   const [, before = '', typed = ''] = /^(.*?)(\S*)$/s.exec(line) ?? [];
   const words = splitCommandLine(before);
-  // Within quotes there is nothing to choose from.
+  // There is no completion inside quotes.
   if (!words.ok) return { typed, candidates: [] };
   const found = await candidatesAfter(shell, level, words.value, typed);
   const fitting = found.filter(({ word }) => word.startsWith(typed));
@@ -102,7 +102,7 @@ async function completeCommand(
   return all.length === 0 && typed === '' ? flags : all;
 }
 
-/** The argument at this place, and those behind it that it may be left out for. */
+/** Returns the argument at this position and, while it is optional, the arguments that follow it. */
 function argumentsAt(table: readonly ShellArgument[], given: number): readonly ShellArgument[] {
   const repeated = table.findIndex(({ isRepeated }) => isRepeated === true);
   const start = repeated === -1 ? given : Math.min(given, repeated);

@@ -1,4 +1,4 @@
-/** Completion within the commands of `configure` that define objects. */
+/** Completion for the `configure` commands that define objects. */
 import { CLUSTER_PROPERTIES, META_ATTRIBUTES, OP_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
 import type { ShellArgumentKind } from '../levels/command-table.ts';
 import { fetchAgentMetadata, resolveAgentType } from '../shell/agents.ts';
@@ -10,7 +10,7 @@ import {
   type ShellCandidate,
 } from './completion-sources.ts';
 
-/** A name in front of `=`, and what may stand behind it. */
+/** The name before `=`, and the values that may follow it. */
 type Pair = { readonly name: string; readonly help: string; readonly values: readonly string[] };
 
 type OptionTable = readonly {
@@ -24,14 +24,14 @@ const OPERATION_PAIRS = pairsOfOptions(OP_ATTRIBUTES);
 const META_PAIRS = pairsOfOptions(META_ATTRIBUTES);
 const PROPERTY_PAIRS = pairsOfOptions(CLUSTER_PROPERTIES);
 
-/** What `=` pairs a command consists of. */
+/** The `name=value` pairs that each of these commands accepts. */
 const PAIRS: Readonly<Record<string, readonly Pair[]>> = {
   property: PROPERTY_PAIRS,
   rsc_defaults: META_PAIRS,
   op_defaults: OPERATION_PAIRS,
 };
 
-/** What the words of other commands are, behind the id; the last kind goes on. */
+/** The argument kinds of the other commands, by position. The last kind repeats. */
 const KINDS: Readonly<Record<string, readonly ShellArgumentKind[]>> = {
   colocation: ['text', 'text', 'resource'],
   order: ['text', 'text', 'resource'],
@@ -42,7 +42,7 @@ const KINDS: Readonly<Record<string, readonly ShellArgumentKind[]>> = {
   node: ['node', 'text'],
 };
 
-/** `words` begins with the command. Undefined: it defines no object. */
+/** Returns the candidates for the command in `words[0]`, or undefined if that command does not define an object. */
 export async function completeObjectWords(
   shell: CrmShell,
   words: readonly string[],
@@ -71,7 +71,7 @@ export async function completeObjectWords(
   }
 }
 
-/** Resources that are not in the line yet: neither the new one itself nor what it has. */
+/** Returns the resources that are not on the line yet, which excludes the new resource and its members. */
 async function membersFor(
   shell: CrmShell,
   given: readonly string[],
@@ -81,13 +81,13 @@ async function membersFor(
   return found.filter(({ word }) => !given.includes(word));
 }
 
-/** `ID RESOURCE SCORE: NODE` */
+/** Returns the kind of the next argument in `ID RESOURCE SCORE: NODE`. */
 function locationKind(given: readonly string[]): ShellArgumentKind {
   if (given.length === 1) return 'resource';
   return given.length > 2 && given.at(-1)?.endsWith(':') === true ? 'node' : 'text';
 }
 
-/** `ID TYPE`, then sections of pairs. */
+/** Completes `ID TYPE`, followed by sections of `name=value` pairs. */
 async function completeResource(
   shell: CrmShell,
   [id, type, ...rest]: readonly string[],
@@ -145,7 +145,7 @@ function valuesOfType(type: string | readonly string[]): readonly string[] {
   return type === 'boolean' ? ['true', 'false'] : [];
 }
 
-/** Names that are not there yet; behind `=` the values. */
+/** Returns the names that have not been used yet or, after `=`, the possible values. */
 function pairCandidates(
   pairs: readonly Pair[],
   given: readonly string[],

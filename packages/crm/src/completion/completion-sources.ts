@@ -1,4 +1,4 @@
-/** What words there are to choose from: ids, nodes, agents and parameters of the live cluster. */
+/** Sources of completion candidates: IDs, nodes, agents and parameters of the live cluster. */
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CLUSTER_PROPERTIES, everyElement, META_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
@@ -13,7 +13,7 @@ import type { CrmShell } from '../shell/shell.ts';
 export type ShellCandidate = {
   readonly word: string;
   readonly help?: string;
-  /** More follows at once, without a blank: `ip=`, `ocf:`, a folder. */
+  /** True if no space should be appended, as after `ip=`, `ocf:` or a directory. */
   readonly isOpen?: boolean;
 };
 
@@ -24,7 +24,7 @@ const OPERATIONS = ['start', 'stop', 'monitor', 'promote', 'demote', 'notify', '
   'validate-all',
 );
 
-/** The configuration as the user sees it: the draft where there is one. Undefined: no daemon answers. */
+/** Returns the draft if there is one, and otherwise the live CIB. Returns undefined if the daemon does not respond. */
 export async function completionCib(shell: CrmShell): Promise<XmlElement | undefined> {
   if (shell.draft !== undefined) return shell.draft.cib;
   const read = await fetchCib(shell);
@@ -32,8 +32,8 @@ export async function completionCib(shell: CrmShell): Promise<XmlElement | undef
 }
 
 /**
- * `typed`: what of the word is there; files and agents are many, and are looked up by it. `given`: the words
- * before it.
+ * Returns the candidates for an argument. `typed` is the partial word, which narrows the lookup of files and agents.
+ * `given` holds the preceding words.
  */
 export async function completionCandidates(
   shell: CrmShell,
@@ -89,7 +89,10 @@ export async function completionCandidates(
   }
 }
 
-/** `given`: the words with the subject; undefined: the subject itself is typed. */
+/**
+ * Returns the candidates for `explain`. `given` holds the words that include the subject, or is undefined if the
+ * subject itself is being completed.
+ */
 async function explainCandidates(
   shell: CrmShell,
   given: readonly string[] | undefined,
@@ -118,7 +121,7 @@ function idOf({ attributes }: XmlElement): string {
   return attributes['id'] ?? '';
 }
 
-/** Ids that people gave: not those of sets and pairs within. */
+/** Returns the user-assigned IDs, excluding those of nested attribute sets and pairs. */
 function configuredIds(cib: XmlElement): readonly string[] {
   const sections = ['constraints', 'tags', 'alerts', 'acls'];
   return [
@@ -128,7 +131,10 @@ function configuredIds(cib: XmlElement): readonly string[] {
   ].filter((id) => id !== '');
 }
 
-/** `ocf:heartbeat:IPaddr2`, class by class; a lone word is also the type of an OCF agent. */
+/**
+ * Completes an agent name such as `ocf:heartbeat:IPaddr2` one component at a time. A word without a colon also
+ * matches OCF agent types.
+ */
 async function agentCandidates(shell: CrmShell, typed: string): Promise<readonly ShellCandidate[]> {
   const [standard = ''] = typed.split(':');
   const isWhole = typed.includes(':');
@@ -176,7 +182,7 @@ async function parametersOfResource(
   return parameters.map(({ name, meaning }) => ({ word: name, help: meaning }));
 }
 
-/** The agent of a resource or template, as `ocf:heartbeat:IPaddr2`. */
+/** Returns the agent of a resource or template, such as `ocf:heartbeat:IPaddr2`. */
 export function agentOfResource(cib: XmlElement, id: string): string | undefined {
   const found = [...everyElement(cib)].find(
     ({ name, attributes }) => /^(primitive|template)$/.test(name) && attributes['id'] === id,

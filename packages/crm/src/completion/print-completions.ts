@@ -1,11 +1,14 @@
-/** `crm --complete LINE`: what bash and zsh offer on Tab, a word on each line with its help behind a tab. */
+/**
+ * Implements `crm --complete LINE` for bash and zsh. Prints one candidate per line, followed by a tab and its help
+ * text.
+ */
 import { loadRootLevel } from '../shell/levels.ts';
 import { createCrmProgram, readProgramOptionsOfLine } from '../shell/program.ts';
 import { SHELL_EXIT_OK, type CrmShell, type ShellExitCode } from '../shell/shell.ts';
 import { completeShellLine } from './complete-line.ts';
 import type { ShellCandidate } from './completion-sources.ts';
 
-/** `line`: what stands behind `crm`. */
+/** Prints the candidates. `line` is the text after `crm`. */
 export async function printCompletions(shell: CrmShell, line: string): Promise<ShellExitCode> {
   const { rest } = readProgramOptionsOfLine(line);
   const { typed, candidates } = await completeShellLine(shell, await loadRootLevel(), rest);

@@ -1,4 +1,4 @@
-/** Where everything lies in a CIB, and how to find it and change it there. */
+/** Functions to locate and modify objects in a CIB. */
 import {
   changeChild,
   childElements,
@@ -11,7 +11,7 @@ import {
 } from '@holdfast/cib';
 import { isCrmResourceElement } from '../language/resource-elements.ts';
 
-/** The section of the configuration that elements of a name belong to. */
+/** Maps each element name to its section of the configuration. */
 const SECTIONS: Readonly<Record<string, string>> = {
   primitive: 'resources',
   template: 'resources',
@@ -33,7 +33,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   acl_user: 'acls',
 };
 
-/** Undefined: no section we know. */
+/** Returns the section for an element name, or undefined if the name is unknown. */
 export function cibSectionOf(name: string): string | undefined {
   return Object.hasOwn(SECTIONS, name) ? SECTIONS[name] : undefined;
 }
@@ -47,12 +47,12 @@ export function cibSectionElements(cib: XmlElement, name: string): readonly XmlE
   return found === undefined ? [] : childElements(found);
 }
 
-/** The entry of a node; undefined: the configuration does not know it. */
+/** Returns the node's entry, or undefined if the node is not in the configuration. */
 export function findNodeElement(cib: XmlElement, name: string): XmlElement | undefined {
   return cibSectionElements(cib, 'nodes').find(({ attributes }) => attributes['uname'] === name);
 }
 
-/** `cib` with one section changed; made where it was missing. */
+/** Returns `cib` with one section changed. A missing section is created. */
 export function changeCibSection(
   cib: XmlElement,
   name: string,
@@ -62,12 +62,12 @@ export function changeCibSection(
   return changeChild(cib, 'configuration', (found) => changeChild(found, name, change));
 }
 
-/** `cib` with the object at the end of a section. */
+/** Returns `cib` with the object appended to a section. */
 export function appendToCibSection(cib: XmlElement, name: string, object: XmlElement): XmlElement {
   return changeCibSection(cib, name, (found) => withChildren(found, [...found.children, object]));
 }
 
-/** Every resource and template, collections before what is inside. */
+/** Returns every resource and template, with each collective resource before its members. */
 export function everyResourceElement(cib: XmlElement): readonly XmlElement[] {
   const found: XmlElement[] = [];
   const add = (resource: XmlElement): void => {
@@ -83,7 +83,7 @@ export function findResourceElement(cib: XmlElement, id: string): XmlElement | u
   return everyResourceElement(cib).find(({ attributes }) => attributes['id'] === id);
 }
 
-/** The collection that holds this resource; undefined at the top. */
+/** Returns the collective resource that contains this resource, or undefined for a top-level resource. */
 export function parentResource(cib: XmlElement, id: string): XmlElement | undefined {
   return everyResourceElement(cib).find((each) =>
     childElements(each).some(
@@ -92,12 +92,12 @@ export function parentResource(cib: XmlElement, id: string): XmlElement | undefi
   );
 }
 
-/** The pairs in the blocks `tag` directly below. */
+/** Returns the nvpairs in the element's direct `tag` children. */
 export function nvpairsOf(element: XmlElement, tag: string): readonly XmlElement[] {
   return childElements(element, tag).flatMap((set) => childElements(set, 'nvpair'));
 }
 
-/** The value of one of them; undefined: it is not said here. */
+/** Returns the value of the named nvpair, or undefined if it is not set on this element. */
 export function nvpairValue(element: XmlElement, tag: string, name: string): string | undefined {
   const pairs = nvpairsOf(element, tag);
   const [pair] = effectiveOptionItems(
@@ -108,14 +108,14 @@ export function nvpairValue(element: XmlElement, tag: string, name: string): str
   return pair?.attributes['value'];
 }
 
-/** All of them, by name. */
+/** Returns the values of all nvpairs, by name. */
 export function nvpairValues(element: XmlElement, tag: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     nvpairsOf(element, tag).map(({ attributes: { name = '', value = '' } }) => [name, value]),
   );
 }
 
-/** Everything a user can name, as it stands in the CIB. */
+/** Returns the CIB elements of all objects that a user can refer to by name. */
 export function everyCrmObject(cib: XmlElement): readonly XmlElement[] {
   const topology = firstChild(configurationOf(cib), 'fencing-topology');
   return [
@@ -132,12 +132,12 @@ export function everyCrmObject(cib: XmlElement): readonly XmlElement[] {
   ];
 }
 
-/** An object by id; a node also by its name. A resource comes before the remote node that it is. */
+/** Finds an object by ID, or a node by ID or name. A resource takes precedence over the remote node that it defines. */
 export function findCrmObject(cib: XmlElement, id: string): XmlElement | undefined {
   return findCrmObjects(cib, id)[0];
 }
 
-/** The objects of this name: a resource and its remote node have the same. */
+/** Returns all objects with this name. A remote node shares its name with its resource. */
 export function findCrmObjects(cib: XmlElement, id: string): readonly XmlElement[] {
   if (id === 'fencing_topology')
     return everyCrmObject(cib).filter(({ name }) => name === 'fencing-topology');
@@ -155,7 +155,7 @@ function isNode({ id, uname }: Readonly<Record<string, string>>, name: string): 
   return id === name || uname === name;
 }
 
-/** Every id that an `id-ref` points to. */
+/** Returns every ID that an `id-ref` refers to. */
 export function idsReferencedInDraft(cib: XmlElement): ReadonlySet<string> {
   return new Set(
     [...everyElement(cib)].flatMap(({ attributes }) => {
@@ -165,7 +165,7 @@ export function idsReferencedInDraft(cib: XmlElement): ReadonlySet<string> {
   );
 }
 
-/** The tree with `old` replaced wherever it stands; removed where `next` is undefined. */
+/** Returns the tree with `old` replaced by `next`, or removed if `next` is undefined. */
 export function replaceXmlElement(
   tree: XmlElement,
   old: XmlElement,
@@ -185,7 +185,7 @@ export function replaceXmlElement(
   return tree;
 }
 
-/** The tree with every element rewritten, children first. */
+/** Returns the tree with `change` applied to every element, children first. */
 export function mapElements(
   tree: XmlElement,
   change: (element: XmlElement) => XmlElement,

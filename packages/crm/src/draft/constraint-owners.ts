@@ -1,6 +1,6 @@
 /**
- * Constraints follow a resource into a group or clone, and out of it: the cluster places and orders a
- * collection as a whole.
+ * Moves constraints along with a resource when it enters or leaves a group or clone, because the cluster places and
+ * orders a collective resource as a whole.
  */
 import { childElements, everyElement, withAttributes, type XmlElement } from '@holdfast/cib';
 import type { ParsedCrmObject } from '../language/parsed.ts';
@@ -15,13 +15,13 @@ import {
 
 type MovedConstraints = {
   readonly cib: XmlElement;
-  /** What was changed, in words. */
+  /** Messages that describe the changes. */
   readonly notes: readonly string[];
 };
 
 const ENDS = ['rsc', 'with-rsc', 'first', 'then'];
 
-/** After `object` was put into `before`: what its new members had is said of it from now on. */
+/** Moves the constraints of newly added members to `object`. `before` is the CIB from before `object` was added. */
 export function moveConstraintsIn(
   before: XmlElement,
   cib: XmlElement,
@@ -29,12 +29,15 @@ export function moveConstraintsIn(
 ): MovedConstraints {
   if (object.kind !== 'resource') return { cib, notes: [] };
   const added = object.members.filter((member) => parentResource(before, member) === undefined);
-  // A script of thousands of resources must not look through all constraints for each.
+  // Return early, so that a script with thousands of resources does not scan all constraints for each one.
   if (added.length === 0) return { cib, notes: [] };
   return moveConstraints(cib, added, object.element.attributes['id'] ?? '');
 }
 
-/** Before `id` goes: its first member has its constraints, and those of a clone that would be empty. */
+/**
+ * Moves the constraints of the collective resource `id` to its first member before `id` is deleted. The constraints
+ * of a clone that would become empty move too.
+ */
 export function moveConstraintsOut(cib: XmlElement, id: string): MovedConstraints {
   const collection = findResourceElement(cib, id);
   const [first] = collection === undefined ? [] : memberIds(collection);
@@ -57,7 +60,7 @@ function moveConstraints(cib: XmlElement, from: readonly string[], to: string): 
   for (const constraint of cibSectionElements(cib, 'constraints')) {
     const moved = mapElements(constraint, (each) => renamed(each, from, to));
     const names = namesIn(moved);
-    // Between two members it stays as it is: nothing comes before itself.
+    // Leave a constraint between two members unchanged, because a resource cannot be constrained against itself.
     if (namesIn(constraint).join() === names.join() || new Set(names).size < names.length) continue;
     next = replaceXmlElement(next, constraint, moved);
     notes.push(`constraint ${constraint.attributes['id'] ?? ''} now applies to ${to}`);
@@ -73,7 +76,7 @@ function renamed(element: XmlElement, from: readonly string[], to: string): XmlE
     : withAttributes(element, Object.fromEntries(changed.map((end) => [end, to])));
 }
 
-/** The resources that a constraint names. */
+/** Returns the resources that a constraint refers to. */
 function namesIn(constraint: XmlElement): readonly string[] {
   const inSets = [...everyElement(constraint)].filter(({ name }) => name === 'resource_ref');
   return [

@@ -1,26 +1,26 @@
-/** What two configurations do not have in common, object by object, as commands. */
+/** Computes the differences between two configurations, object by object, in crm syntax. */
 import { sameXml, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject } from './cib-objects.ts';
 import { crmObjectTexts, selectCrmObjects } from './select.ts';
 
 export type CrmObjectDifference = {
   readonly id: string;
-  /** The command, with secrets masked; null: there is no such object. */
+  /** The command with secrets masked, or null if the object does not exist. */
   readonly before: string | null;
   readonly after: string | null;
-  /** Line by line: what is in both begins with a blank, the rest with `-` or `+`. */
+  /** The diff lines. Unchanged lines start with a space, and the others with `-` or `+`. */
   readonly lines: readonly string[];
 };
 
 type Line = {
-  /** Decides what is the same: a password may have changed. */
+  /** The unmasked text. It is used for comparison, so that a changed password is detected. */
   readonly plain: string;
   readonly shown: string;
 };
 
 type ObjectLines = { readonly shown: string; readonly lines: readonly Line[] };
 
-/** In the order in which `show` has the objects; what is gone comes last. */
+/** Returns the differing objects in the order of `show`, with deleted objects last. */
 export function differingCrmObjects(
   before: XmlElement,
   after: XmlElement,
@@ -31,19 +31,19 @@ export function differingCrmObjects(
   return [...new Set([...now.keys(), ...old.keys()])].flatMap((key) => {
     const [was, is] = [old.get(key), now.get(key)];
     const lines = diffLines(was?.lines ?? [], is?.lines ?? []);
-    // Of a group, a change of its members is theirs.
+    // Skip a group if only its members changed, because they are reported separately.
     if (lines.every((line) => line.startsWith(' '))) return [];
     const id = key.replace(/^\S+ /, '');
     return [{ id, before: was?.shown ?? null, after: is?.shown ?? null, lines }];
   });
 }
 
-/** Empty where nothing differs. */
+/** Returns the diff as text, or an empty string if nothing differs. */
 export function crmDifferenceText(objects: readonly CrmObjectDifference[]): string {
   return objects.flatMap(({ lines }) => lines.map((line) => `${line}\n`)).join('');
 }
 
-/** The objects of `cib` that `other` does not have like this, by kind and id. */
+/** Returns the objects of `cib` that are missing or different in `other`, keyed by kind and ID. */
 function linesOfChanged(
   cib: XmlElement,
   other: XmlElement,
@@ -70,17 +70,17 @@ function keyOf({ name, attributes }: XmlElement): string {
 function linesOf(plain = '', shown = ''): ObjectLines {
   const masked = shown.split('\n');
   const lines = plain.split('\n').map((line, at) => ({
-    // The last line of an object is the same with another one behind it.
+    // Ignore the continuation backslash, so that appending a line does not change the previous one.
     plain: line.replace(/ \\$/, ''),
     shown: masked[at] ?? '',
   }));
   return { shown, lines };
 }
 
-/** Lines with the same place in `before` and `after` are the same. */
+/** Corresponding lines of `before` and `after`. If both are set, the line is unchanged. */
 type Pair = { readonly old: Line | undefined; readonly now: Line | undefined };
 
-/** The longest common part stays, as in any diff. */
+/** Computes a line diff based on the longest common subsequence. */
 function diffLines(before: readonly Line[], after: readonly Line[]): readonly string[] {
   return pairLines(before, after).map(({ old, now }) => {
     if (old === undefined) return `+${now?.shown ?? ''}`;
@@ -105,7 +105,7 @@ function pairLines(before: readonly Line[], after: readonly Line[]): readonly Pa
   return [...pairs, ...gone, ...after.slice(j).map((now) => ({ old: undefined, now }))];
 }
 
-/** How many lines two texts have in common, in order, from these places on. */
+/** Returns a function that gives the length of the longest common subsequence starting at the given line indexes. */
 function commonLengths(
   before: readonly Line[],
   after: readonly Line[],

@@ -1,4 +1,7 @@
-/** Which ids a draft uses. A file of thousands of objects asks for each: they are counted once, and handed on. */
+/**
+ * Tracks the IDs used in a draft. Loading a file of thousands of objects needs them for every object, so they are
+ * collected once and passed from draft to draft.
+ */
 import {
   childElements,
   everyElement,
@@ -11,7 +14,7 @@ import { configurationOf } from './cib-objects.ts';
 
 const idsByDraft = new WeakMap<XmlElement, Set<string>>();
 
-/** Every id in use below `cib`, for generated ones to keep clear of. */
+/** Returns every ID in use in `cib`, so that generated IDs can avoid them. */
 export function idsTakenInDraft(cib: XmlElement): ReadonlySet<string> {
   const known = idsByDraft.get(cib);
   if (known !== undefined) return known;
@@ -25,7 +28,7 @@ export function idsTakenInDraft(cib: XmlElement): ReadonlySet<string> {
   return taken;
 }
 
-/** The ids of `cib` for whoever makes the next draft of it, and keeps them for that one. */
+/** Removes the IDs of `cib` from the cache and returns them, so that the caller can update them for the next draft. */
 export function takeDraftIds(cib: XmlElement): Set<string> {
   idsTakenInDraft(cib);
   const taken = idsByDraft.get(cib) ?? new Set<string>();
@@ -33,12 +36,12 @@ export function takeDraftIds(cib: XmlElement): Set<string> {
   return taken;
 }
 
-/** `taken` are the ids of `next`, all of them. */
+/** Caches `taken` as the complete set of IDs in `next`. */
 export function keepDraftIds(next: XmlElement, taken: Set<string>): void {
   idsByDraft.set(next, taken);
 }
 
-/** The ids of an object and its parts; resources inside it have their own. */
+/** Returns the IDs of an object and its descendants, excluding nested resources. */
 export function idsOfCrmObject(object: XmlElement): readonly string[] {
   const id = uniqueCibId(object);
   const below = object.children.flatMap((child) =>
@@ -47,7 +50,7 @@ export function idsOfCrmObject(object: XmlElement): readonly string[] {
   return id === undefined ? below : [id, ...below];
 }
 
-/** `stem`, or where that is taken `stem-0`, `stem-1`, … */
+/** Returns `stem` or, if that is taken, the first free ID of `stem-0`, `stem-1` and so on. */
 export function freeDraftId(cib: XmlElement, stem: string): string {
   const taken = idsTakenInDraft(cib);
   if (!taken.has(stem)) return stem;
@@ -56,7 +59,10 @@ export function freeDraftId(cib: XmlElement, stem: string): string {
   return `${stem}-${suffix}`;
 }
 
-/** The id of the block `tag` that a value of `owner` joins: one that is there, else one that is free in `cib`. */
+/**
+ * Returns the ID of the `tag` set to which a value of `owner` should be added: an existing set without a rule, or
+ * else a new ID that is free in `cib`.
+ */
 export function attributeSetId(cib: XmlElement, owner: XmlElement, tag: string): string {
   const existing = childElements(owner, tag).find((set) => firstChild(set, 'rule') === undefined);
   const { id = '', uname = id } = owner.attributes;

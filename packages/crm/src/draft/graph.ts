@@ -1,4 +1,7 @@
-/** The configuration as a graph for Graphviz: resources, what holds them, and constraints between them. */
+/**
+ * Renders the configuration as a Graphviz graph of resources, their groups and clones, and the constraints between
+ * them.
+ */
 import { childElements, type XmlElement } from '@holdfast/cib';
 import { abbreviateScore } from '../language/scores.ts';
 import { isCrmResourceElement } from '../language/resource-elements.ts';
@@ -20,7 +23,10 @@ function quote(text: string): string {
   return `"${text.replace(/["\\]/g, '\\$&')}"`;
 }
 
-/** A collection is a frame around what it holds, and a node of its own for constraints to name. */
+/**
+ * Renders a resource. A collective resource becomes a subgraph around its members, plus its own graph node for
+ * constraints to point to.
+ */
 function resourceLines(resource: XmlElement, indent: string): readonly string[] {
   const { id = '', type } = resource.attributes;
   const members = childElements(resource).filter(isCrmResourceElement);

@@ -1,4 +1,4 @@
-/** The output of `show` can be loaded again: a masked value stands for the value that it was made from. */
+/** Restores masked secrets, so that the output of `show` can be loaded again without losing them. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   everyElement,
@@ -14,8 +14,8 @@ import { cibSectionElements, findCrmObject } from './cib-objects.ts';
 const OWNER = /^(primitive|template|group|clone|master|bundle|alert|node)$/;
 
 /**
- * Replaces each masked value by the one in the same object of `cib`. Fails if a mask would overwrite a value that it
- * does not stand for. A mask with no counterpart is kept, for the caller's checks to report.
+ * Replaces each masked value with the real value from the same object in `cib`. Fails if a mask would overwrite a
+ * value that it was not derived from. A mask with no counterpart is kept for the caller's checks to report.
  */
 export function restoreMaskedValues(
   cib: XmlElement,

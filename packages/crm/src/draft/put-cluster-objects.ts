@@ -1,4 +1,4 @@
-/** Nodes, properties, defaults and the fencing topology into the draft: what is there already stays. */
+/** Merges nodes, properties, defaults and the fencing topology into the draft. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   childElements,
@@ -23,7 +23,7 @@ import {
 } from './cib-objects.ts';
 import { attributeSetId, freeDraftId, takeDraftIds } from './draft-ids.ts';
 
-/** A node that is there already keeps what it has; what is named is set. */
+/** Adds a node, or merges the given settings into an existing node and keeps its other settings. */
 export function putCrmNode(cib: XmlElement, object: XmlElement): XmlElement {
   const { uname = '', id, ...rest } = object.attributes;
   const existing = cibSectionElements(cib, 'nodes').find(
@@ -44,7 +44,7 @@ export function putCrmNode(cib: XmlElement, object: XmlElement): XmlElement {
   return replaceXmlElement(cib, existing, assignIds(next, takeDraftIds(cib)));
 }
 
-/** Nothing but names and values: they can join a set that is there. */
+/** Returns true if the set contains only names and values, so that it can be merged into an existing set. */
 function isPlainSet(set: XmlElement): boolean {
   return childElements(set).every(
     ({ name, attributes }) => name === 'nvpair' && attributes['value'] !== undefined,
@@ -60,7 +60,7 @@ function setPairs(owner: XmlElement, set: XmlElement, id: string): XmlElement {
   return next;
 }
 
-/** A block with a rule or references stands for itself; twice it would say the same. */
+/** Adds a set with a rule or references as a separate element, unless an identical one already exists. */
 function addBlock(owner: XmlElement, block: XmlElement): XmlElement {
   const form = shellNormalForm(withAttributes(block, { id: '' }));
   const isThere = childElements(owner, block.name).some(
@@ -77,7 +77,7 @@ function addComments(owner: XmlElement, from: XmlElement): XmlElement {
   return fresh.length === 0 ? owner : withChildren(owner, [...fresh, ...owner.children]);
 }
 
-/** Properties join the set of the same id; a set with a rule is one of its own. */
+/** Merges properties into the set with the same ID. A set with a rule is added separately. */
 export function putPropertySet(
   draft: XmlElement,
   where: 'crm_config' | 'rsc_defaults' | 'op_defaults',
@@ -115,7 +115,7 @@ function withOptionNamesOf(cib: XmlElement, where: string, set: XmlElement): Xml
   );
 }
 
-/** The topology is one object: it is written anew. */
+/** Replaces the whole fencing topology, which is treated as a single object. */
 export function putFencingTopology(
   cib: XmlElement,
   levels: readonly ShellTopologyLevel[],

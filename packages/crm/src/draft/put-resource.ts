@@ -1,4 +1,4 @@
-/** Resources into the draft, with what stands inside them. */
+/** Adds resources and their members to the draft. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   changeChild,
@@ -21,8 +21,8 @@ import {
 import { idsOfCrmObject, idsTakenInDraft, keepDraftIds, takeDraftIds } from './draft-ids.ts';
 
 /**
- * The resource where one of its id stands, else at the end. `members` exist already, leave their places and
- * stand inside from now on; former members that are named no more go to the top.
+ * Replaces the resource with the same ID, or appends the resource if it is new. `members` must already exist and are
+ * moved into it. Former members that are no longer listed move to the top level.
  */
 export function putCrmResource(
   cib: XmlElement,
@@ -60,7 +60,10 @@ export function putCrmResource(
   return ok(next);
 }
 
-/** A file of thousands of new resources must not look through all of them for each. */
+/**
+ * Finds a resource, checking the ID cache first so that a file of thousands of new resources does not cause a full
+ * scan for each.
+ */
 function findKnownResource(cib: XmlElement, id: string): XmlElement | undefined {
   return idsTakenInDraft(cib).has(id) ? findResourceElement(cib, id) : undefined;
 }
@@ -69,7 +72,7 @@ function idOf(object: XmlElement): string {
   return object.attributes['id'] ?? '';
 }
 
-/** The resources that come along inside a raw element, by id. */
+/** Returns the IDs of the resources nested in a raw XML element. */
 function nestedResources(object: XmlElement): ReadonlySet<string> {
   const inside = childElements(object).filter(isCrmResourceElement);
   return new Set(inside.flatMap((each) => [idOf(each), ...nestedResources(each)]));
@@ -113,7 +116,7 @@ function noResource(cib: XmlElement, id: string): string {
   return `there is no resource ${id}.${suggestShellWord(id, everyResourceElement(cib).map(idOf))}`;
 }
 
-/** One more operation of a resource that exists. */
+/** Adds an operation to an existing resource. */
 export function putCrmOperation(
   cib: XmlElement,
   resource: string,

@@ -1,4 +1,4 @@
-/** Parsed objects into the draft: nothing is changed where anything is wrong. */
+/** Adds parsed objects to the draft. On any error, the draft is left unchanged. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, uniqueCibId, withChildren, type XmlElement } from '@holdfast/cib';
 import { assignIds } from '../language/assign-ids.ts';
@@ -17,13 +17,13 @@ import { putCrmNode, putPropertySet, putFencingTopology } from './put-cluster-ob
 import { putCrmOperation, putCrmResource } from './put-resource.ts';
 
 export type PutOptions = {
-  /** Lines of comment that belong to the object. */
+  /** Comment lines attached to the object. */
   readonly comments?: readonly string[];
-  /** Replace what has the same id (load update); otherwise that is refused. */
+  /** If true, an object with the same ID is replaced (`load update`). Otherwise a duplicate ID is rejected. */
   readonly isUpdate?: boolean;
 };
 
-/** `cib` with the object in it; the fault is one sentence. */
+/** Returns `cib` with the object added, or a one-sentence error. */
 export function putCrmObject(
   cib: XmlElement,
   parsed: ParsedCrmObject,
@@ -59,14 +59,17 @@ function withComments(object: XmlElement, comments: readonly string[]): XmlEleme
   return withChildren(object, [...comments.map(crmCommentNode), ...object.children]);
 }
 
-/** What has this id already. */
+/** Returns the existing object with the same ID, if any. */
 function sameNamed(cib: XmlElement, object: XmlElement): XmlElement | undefined {
   const id = uniqueCibId(object);
   if (id === undefined || !idsTakenInDraft(cib).has(id)) return undefined;
   return everyCrmObject(cib).find((each) => uniqueCibId(each) === id);
 }
 
-/** Refused where the id is taken by something else, or by the same thing and this is no update. */
+/**
+ * Returns an error if the ID belongs to a different kind of object, or if the object exists and this is not an
+ * update.
+ */
 function clash(cib: XmlElement, object: XmlElement, isUpdate: boolean): string | undefined {
   const { id = '' } = object.attributes;
   const existing = sameNamed(cib, object);
@@ -100,7 +103,10 @@ function putPlain(
   return ok(next);
 }
 
-/** A raw element, filed by its name; defaults and the topology stand in their sections. */
+/**
+ * Adds a raw XML element to the section that matches its name. Defaults and the fencing topology are given as whole
+ * sections.
+ */
 function putXml(
   cib: XmlElement,
   object: XmlElement,

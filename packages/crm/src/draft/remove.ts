@@ -1,4 +1,4 @@
-/** Taking objects out, and with them what would point at nothing. */
+/** Removes objects together with any references that would be left dangling. */
 import { childElements, withAttributes, withChildren, type XmlElement } from '@holdfast/cib';
 import {
   changeCibSection,
@@ -11,11 +11,14 @@ import { isCrmResourceElement } from '../language/resource-elements.ts';
 
 type Removal = {
   readonly cib: XmlElement;
-  /** What went along with it, in words. */
+  /** Messages that describe what else was removed. */
   readonly notes: readonly string[];
 };
 
-/** `cib` without the object; members of a collection stay, at the top. */
+/**
+ * Returns `cib` without the object, or undefined if it does not exist. Members of a collective resource move to the
+ * top level.
+ */
 export function removeCrmObject(cib: XmlElement, id: string): Removal | undefined {
   const object = findCrmObject(cib, id);
   if (object === undefined) return undefined;
@@ -31,13 +34,16 @@ export function removeCrmObject(cib: XmlElement, id: string): Removal | undefine
   return removeCrmReferences(next, id);
 }
 
-/** What would point at nothing without the object `id`: constraints, tags, levels, empty collections. */
+/**
+ * Removes the references to `id` from constraints, tags and fencing levels, and deletes collective resources that are
+ * left empty.
+ */
 export function removeCrmReferences(cib: XmlElement, id: string): Removal {
   const cleaned = removeReferences(cib, id);
   return removeEmptied(cleaned.cib, cleaned.notes);
 }
 
-/** Collections that lost their last member go too, and what refers to them. */
+/** Deletes the collective resources that have lost their last member, and all references to them. */
 function removeEmptied(cib: XmlElement, notes: readonly string[]): Removal {
   const emptied = everyCrmObject(cib).find(
     (each) =>
@@ -89,7 +95,10 @@ function removeReferences(cib: XmlElement, id: string): Removal {
   return { cib: next, notes };
 }
 
-/** The constraint without the resource: undefined where nothing useful is left, itself where it does not name it. */
+/**
+ * Returns the constraint without the resource, or undefined if nothing meaningful remains. A constraint that does not
+ * refer to the resource is returned unchanged.
+ */
 function withoutReference(constraint: XmlElement, id: string): XmlElement | undefined {
   const { attributes } = constraint;
   if (['rsc', 'with-rsc', 'first', 'then'].some((name) => attributes[name] === id))
@@ -111,7 +120,7 @@ function withoutReference(constraint: XmlElement, id: string): XmlElement | unde
   return withChildren(constraint, [...rest, ...others]);
 }
 
-/** Everything goes; nodes only where asked for. */
+/** Erases the whole configuration. Nodes are erased only if `withNodes` is set. */
 export function eraseDraft(cib: XmlElement, withNodes: boolean): XmlElement {
   let next = cib;
   const names = [

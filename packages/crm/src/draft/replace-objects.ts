@@ -1,4 +1,7 @@
-/** Objects that were handed out as text, and come back changed: what is new, what stays, what is gone. */
+/**
+ * Compares objects that were exported as text with their edited version, to find the added, unchanged and deleted
+ * ones.
+ */
 import { childElements, everyElement, withChildren, type XmlElement } from '@holdfast/cib';
 import { commentsOf, showComment } from '../language/comments.ts';
 import { parsedShellNormalForm, shellNormalForm } from '../language/normal-form.ts';
@@ -10,15 +13,15 @@ type Written = { readonly parsed: ParsedCrmObject; readonly comments: readonly s
 
 type Replacement<Object> = {
   readonly cib: XmlElement;
-  /** What is left to put. */
+  /** The objects that still have to be added. */
   readonly objects: readonly Object[];
-  /** Ids of what is missing among the written: others may refer to it still. */
+  /** IDs of the objects that are missing from the edited text. Other objects may still refer to them. */
   readonly gone: readonly string[];
 };
 
 /**
- * `cib` without what is missing among `written`, ready to take what was changed. What nobody touched keeps all
- * it has.
+ * Returns `cib` without the objects that are missing from `written`, ready to receive the changed objects. Unchanged
+ * objects are preserved exactly.
  */
 export function prepareReplacement<Object extends Written>(
   cib: XmlElement,
@@ -32,7 +35,7 @@ export function prepareReplacement<Object extends Written>(
   for (const old of replaced) {
     const name = nameOfObject(old);
     const now = objects.find(({ parsed }) => nameOfParsed(parsed) === name);
-    // XML has it inside another one, which is compared with all that it holds.
+    // In XML, this resource is nested in another one, which is compared together with its members.
     if (now === undefined && inXml.has(name)) continue;
     const isKept = now !== undefined && isUntouched(old, now);
     if (isKept) objects = objects.filter((each) => each !== now);
@@ -55,7 +58,10 @@ function nameOfParsed(parsed: ParsedCrmObject): string {
   return nameOfObject(isWrapped && inside !== undefined ? inside : parsed.element);
 }
 
-/** XML has resources whole inside others, and not only their names. */
+/**
+ * Returns the names of the resources in an XML object. XML nests whole member resources instead of listing their
+ * names.
+ */
 function resourcesInXml({ parsed }: Written): readonly string[] {
   if (parsed.kind !== 'xml') return [];
   return [...everyElement(parsed.element)].filter(isCrmResourceElement).map(nameOfObject);
@@ -75,7 +81,7 @@ function isUntouched(old: XmlElement, { parsed, comments }: Written): boolean {
   return isSame && comments.map((text) => `#${text}\n`).join('') === before;
 }
 
-/** Resources inside go to the top. The object stays in its place with nothing in it, unless it is gone. */
+/** Moves an object's members to the top level and empties the object in place, or removes it if `isGone` is set. */
 function emptied(cib: XmlElement, name: string, isGone: boolean): XmlElement {
   const object = everyCrmObject(cib).find((each) => nameOfObject(each) === name);
   if (object === undefined) return cib;

@@ -1,4 +1,4 @@
-/** Changes to objects that stay: rename, modgroup, set. */
+/** Modifies existing objects: `rename`, `modgroup` and `set`. */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import {
   childElements,
@@ -23,10 +23,10 @@ import {
 import { idsTakenInDraft } from './draft-ids.ts';
 import { isCrmResourceElement } from '../language/resource-elements.ts';
 
-/** Attributes that hold the id of another object. */
+/** Attributes that hold the ID of another object. */
 const REFERENCES: readonly string[] = ['rsc', 'with-rsc', 'first', 'then', 'template'];
 
-/** The object under a new id, and everything that refers to it with it. */
+/** Renames an object and updates all references to it. */
 export function renameCrmObject(
   cib: XmlElement,
   from: string,
@@ -62,7 +62,7 @@ export function suggestCrmObject(cib: XmlElement, id: string): string {
   return near === undefined ? '' : ` Did you mean ${near}?`;
 }
 
-/** `modgroup g add r [after|before x]`, `modgroup g remove r`. */
+/** Implements `modgroup g add r [after|before x]` and `modgroup g remove r`. */
 export function modifyGroup(cib: XmlElement, words: readonly string[]): Result<XmlElement, string> {
   const [id = '', action = '', member = '', where, anchor = ''] = words;
   const surplus = surplusOfModgroup(words);
@@ -134,7 +134,10 @@ function removeFromGroup(
   );
 }
 
-/** `set id.attr value`, `set id.op.attr value`, `set id.op.interval.attr value`: what is there, changed. */
+/**
+ * Changes an existing value. Implements `set id.attr value`, `set id.op.attr value` and `set id.op.interval.attr
+ * value`.
+ */
 export function setDraftValue(
   draft: XmlElement,
   path: string,

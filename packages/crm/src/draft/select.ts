@@ -1,4 +1,4 @@
-/** What `show` shows: which objects, in which order, as commands or as XML. */
+/** Selects and orders the objects for `show`, and formats them as commands or XML. */
 import {
   childElements,
   everyElement,
@@ -22,7 +22,7 @@ import {
 import { isCrmResourceElement } from '../language/resource-elements.ts';
 import { suggestCrmObject } from './rework.ts';
 
-/** Kinds in the order they are shown; what is needed stands before what needs it. */
+/** Object kinds in display order. Each kind precedes the kinds that depend on it. */
 const ORDER: readonly string[] = [
   'node',
   'template',
@@ -46,7 +46,7 @@ const ORDER: readonly string[] = [
   'acl_user',
 ];
 
-/** What `type:` accepts beside the element's own name. */
+/** Aliases that `type:` accepts in addition to element names. */
 const TYPE_NAMES: Readonly<Record<string, readonly string[]>> = {
   rsc_template: ['template'],
   location: ['rsc_location'],
@@ -66,13 +66,13 @@ type ShowRequest = {
   readonly privateNames?: readonly string[] | undefined;
 };
 
-/** Elements of a lower rank are needed by those of a higher one. */
+/** Returns the element's position in dependency order. Elements of a higher rank depend on those of a lower rank. */
 export function rankOfCrmElement(name: string): number {
   const at = ORDER.indexOf(name);
   return at < 0 ? ORDER.length : at;
 }
 
-/** All objects, in the order they are shown. */
+/** Returns all objects in display order. */
 function sorted(cib: XmlElement): readonly XmlElement[] {
   const rank = (each: XmlElement): number => rankOfCrmElement(each.name);
   const isNamed = (each: XmlElement): boolean =>
@@ -88,7 +88,10 @@ function labelOf(object: XmlElement): string {
   return object.attributes['uname'] ?? object.attributes['id'] ?? '';
 }
 
-/** The chosen objects, from left to right (`type:primitive and web`); all where nothing is said. The fault names what does not exist. */
+/**
+ * Returns the objects that match the selectors, evaluated from left to right (`type:primitive and web`). With no
+ * selectors, returns all objects. Fails if a selector names an object that does not exist.
+ */
 export function selectCrmObjects(
   { before, cib }: ShowRequest,
   words: readonly string[],
@@ -142,7 +145,7 @@ function selected(
 }
 
 function ofType(all: readonly XmlElement[], cib: XmlElement, type: string): readonly XmlElement[] {
-  // Both hold elements of the same name.
+  // Select by section, because both sections contain elements of the same name.
   if (type === 'rsc_defaults' || type === 'op_defaults') return cibSectionElements(cib, type);
   const names = Object.hasOwn(TYPE_NAMES, type) ? TYPE_NAMES[type] : undefined;
   return all.filter(({ name }) => (names ?? [type]).includes(name));
@@ -159,7 +162,7 @@ function tagged(
   return all.filter(({ attributes }) => ids.includes(attributes['id']));
 }
 
-/** The object itself, what holds it, and everything that names it. */
+/** Returns true if the object is `id`, contains it, or refers to it. */
 function isRelated(object: XmlElement, id: string): boolean {
   if (object.name === 'primitive')
     return object.attributes['id'] === id || object.attributes['template'] === id;
@@ -176,7 +179,7 @@ export type CrmObjectsText = {
   readonly isXml: boolean;
 };
 
-/** `[xml] [selection]`: the chosen objects as commands or as XML. */
+/** Formats the objects chosen by `[xml] [selection]` as commands or as XML. */
 export function showSelectedObjects(
   request: ShowRequest,
   words: readonly string[],
@@ -191,14 +194,14 @@ export function showSelectedObjects(
   return ok({ text, objects: objects.value, isXml });
 }
 
-/** Objects as commands, one after another, each ending in a newline. */
+/** Formats the objects as commands, each ending in a newline. */
 export function showCrmObjects(request: ShowRequest, objects: readonly XmlElement[]): string {
   return crmObjectTexts(request, objects)
     .map((text) => `${text}\n`)
     .join('');
 }
 
-/** Each object as a command. */
+/** Returns one command per object. */
 export function crmObjectTexts(
   request: ShowRequest,
   objects: readonly XmlElement[],
@@ -215,7 +218,7 @@ function masked(object: XmlElement, { privateNames }: ShowRequest): XmlElement {
   return privateNames === undefined ? object : maskCibSecrets(object, privateNames);
 }
 
-/** The configuration as XML; with a choice, only the chosen objects (and what holds them). */
+/** Formats the configuration as XML. If `objects` is given, only those objects and their parents are included. */
 function showDraftXml(request: ShowRequest, objects: readonly XmlElement[] | undefined): string {
   const { cib } = request;
   const configuration = configurationOf(cib) ?? cib;
@@ -224,10 +227,10 @@ function showDraftXml(request: ShowRequest, objects: readonly XmlElement[] | und
   return `<?xml version="1.0" ?>\n${formatXml(root)}`;
 }
 
-/** Sections that stand in every configuration, empty or not. */
+/** Sections that every configuration contains, even if they are empty. */
 const CORE = /^(crm_config|nodes|resources|constraints)$/;
 
-/** The configuration with nothing in it but these objects, and what holds them. */
+/** Returns the configuration reduced to the chosen objects and their parents. */
 function keepOnly(configuration: XmlElement, chosen: ReadonlySet<XmlElement>): XmlElement {
   const holds = (each: XmlElement): boolean =>
     chosen.has(each) || childElements(each).filter(isCrmResourceElement).some(holds);

@@ -1,4 +1,4 @@
-/** Why a node that counts as off is not a member, and how it comes back. */
+/** Explains why an offline node is not a member, and how to bring it back. */
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
 import { isLegacyManualConfirmation } from '../host/legacy-text.ts';
@@ -40,10 +40,13 @@ export function isConfirmedByHand(fence: FenceRecord): boolean {
   return fence.isConfirmedByHand ?? isLegacyManualConfirmation(fence);
 }
 
-/** A fence that ends while its target is still a member comes shortly before the loss. */
+/** Fencing that finishes while its target is still a member may precede the detected loss by up to this long. */
 const BEFORE_LOSS_MS = 60_000;
 
-/** The fence that this absence began with. Links tell whether the node has been back since. */
+/**
+ * Returns the fencing operation that began the node's current absence. The link state shows whether the node has
+ * rejoined since.
+ */
 function fenceSinceLoss(facts: ClusterFacts, name: string): FenceRecord | undefined {
   const fence = facts.fences.findLast(
     ({ target, state, action }) => target === name && state === 'done' && action !== 'on',
@@ -55,7 +58,7 @@ function fenceSinceLoss(facts: ClusterFacts, name: string): FenceRecord | undefi
   return endMs >= sinceMs || (wasMember && endMs >= sinceMs - BEFORE_LOSS_MS) ? fence : undefined;
 }
 
-/** What this node sees of its links to absent nodes. */
+/** Describes the state of this node's links to the absent nodes. */
 export function silenceNotes(facts: ClusterFacts, absent: readonly string[]): readonly string[] {
   const local = localLinkFault(facts, absent);
   if (local !== undefined) return [local.reason];
@@ -67,7 +70,10 @@ export function silenceNotes(facts: ClusterFacts, absent: readonly string[]): re
   ];
 }
 
-/** From here a host without power cannot be told from one behind a cut link: there is a way for each. */
+/**
+ * Returns the ways to bring a node back. A powered-off host cannot be distinguished from an unreachable one, so there
+ * is a suggestion for each case.
+ */
 export function returnWays(facts: ClusterFacts, name: string): readonly WayOut[] {
   const local = localLinkFault(facts, [name]);
   if (local !== undefined) return [local.way];

@@ -1,33 +1,33 @@
-/** The form of an answer that does not come from the scheduler, and its lines. */
+/** The structure and formatting of explanations that do not come from the scheduler. */
 import { clockText, momentText } from '../history/text.ts';
 
-/** One way to mend something. */
+/** A suggested fix. */
 export type WayOut = {
-  /** What a person must do or make sure of first; null: nothing. */
+  /** A manual step or check that must come first, or null if there is none. */
   readonly first: string | null;
-  /** What a command that mends nothing by itself is typed for; null: it mends. */
+  /** The purpose of a command that does not fix anything itself, or null if the command is the fix. */
   readonly purpose: string | null;
-  /** Where the command is typed; null: on any member. */
+  /** The node on which to run the command, or null for any member. */
   readonly node: string | null;
-  /** Null: the cluster does the rest by itself. */
+  /** The command to run, or null if the cluster does the rest automatically. */
   readonly command: string | null;
 };
 
 export type Answer = {
   readonly state: string;
-  /** The decisive reason. */
+  /** The main reason. */
   readonly reason: string;
-  /** What else matters, the most important first. */
+  /** Additional notes, most important first. */
   readonly notes: readonly string[];
-  /** Alternatives, the best first. */
+  /** Alternative fixes, best first. */
   readonly ways: readonly WayOut[];
   /** In the place of "Fix", where nothing is broken. */
   readonly waysLabel?: string;
-  /** When this state began; null: unknown. */
+  /** When this state began, or null if unknown. */
   readonly sinceMs: number | null;
 };
 
-/** With what `--all` and `--json` add. */
+/** An explanation with the details that `--all` and `--json` add. */
 export type FullAnswer = Answer & {
   readonly record: readonly string[];
   readonly facts: Readonly<Record<string, unknown>>;
@@ -41,7 +41,7 @@ export function wayOut(given: Partial<WayOut>): WayOut {
   return { first: null, purpose: null, node: null, command: null, ...given };
 }
 
-/** The command ends the text, so that it can be copied as it stands. */
+/** Formats a fix. The command comes last, so that it can be copied as is. */
 export function wayOutText({ first, purpose, node, command }: WayOut): string {
   if (command === null) return first ?? '';
   const steps = [
@@ -57,7 +57,7 @@ function wayOutLines({ ways, waysLabel = 'Fix' }: Answer): readonly string[] {
   return ways.map((way, index) => `${index === 0 ? waysLabel : 'Or'}: ${wayOutText(way)}`);
 }
 
-/** Notes give way where there are more than six lines. */
+/** Formats an explanation in at most six lines, dropping notes if necessary. */
 export function answerLines(answer: Answer): readonly string[] {
   const { state, reason, notes } = answer;
   const ends = wayOutLines(answer).slice(0, WAYS_MAX);
@@ -75,7 +75,7 @@ function indent(line: string): string {
   return `  ${line}`;
 }
 
-/** With the date where it is not today's. */
+/** Formats a time, including the date unless it is today. */
 export function timeText(atMs: number, now: Date): string {
   return new Date(atMs).toDateString() === now.toDateString() ? clockText(atMs) : momentText(atMs);
 }
@@ -84,7 +84,7 @@ export function secondsText(ms: number): string {
   return `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
 }
 
-/** `a, b and c`; of many the first ones. */
+/** Formats names as `a, b and c`. A long list is truncated. */
 export function namesText(names: readonly string[]): string {
   const rest = names.length - NAMES_MAX;
   if (rest > 0) return `${names.slice(0, NAMES_MAX).join(', ')} and ${rest} more`;

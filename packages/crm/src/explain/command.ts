@@ -1,4 +1,4 @@
-/** `crm explain`: finds out what is asked about, and who answers it. */
+/** Implements `crm explain`, which identifies the subject and dispatches to the code that explains it. */
 import type { XmlElement } from '@holdfast/cib';
 import { suggestShellWord } from '../language/cursor.ts';
 import { requireResource } from '../levels/resource-edits.ts';
@@ -60,7 +60,7 @@ export async function runExplainCommand(
     : explainNow(shell, known, input);
 }
 
-/** A node as the configuration spells it, or a resource. */
+/** Returns the node name as spelled in the configuration, or the resource ID, or undefined if neither exists. */
 function findSubject(cib: XmlElement, typed: string): string | undefined {
   return findCibNodeName(cib, typed) ?? (requireResource(cib, typed).ok ? typed : undefined);
 }
@@ -106,7 +106,7 @@ function simulateArguments(subject: string, all: boolean, json: boolean): readon
   return [all ? '--explain-all' : '--explain', subject, ...(json ? ['--format', 'json'] : [])];
 }
 
-/** None for a copy of the configuration, and for whoever may read the CIB alone. */
+/** Returns the live status, or undefined when working on a CIB file or if the user may read only the CIB. */
 async function readLiveStatus(shell: CrmShell): Promise<CrmStatus | undefined> {
   const status = shell.cibFile === undefined ? await readCrmStatus(shell) : undefined;
   return status?.ok === true ? status.value : undefined;

@@ -1,4 +1,4 @@
-/** `crm explain commit`: why the last change of the configuration was refused, on whichever member. */
+/** Implements `crm explain commit`, which explains why the last configuration change on any member was refused. */
 import { formatCibVersion } from '@holdfast/cib';
 import type { RefusalRecord } from '@holdfast/ipc';
 import { momentText } from '../history/text.ts';
@@ -8,7 +8,7 @@ import { diskWayOut, explainDiskTrouble } from './disk.ts';
 import type { ClusterFacts } from './facts.ts';
 import { explainNoQuorum } from './quorum.ts';
 
-/** `refusals`: the newest first. */
+/** Explains the most recent refusal. `refusals` is sorted newest first. */
 export function explainCommit(facts: ClusterFacts, refusals: readonly RefusalRecord[]): FullAnswer {
   const [last] = refusals;
   const record = refusals.flatMap((each) => [
@@ -23,7 +23,7 @@ function describeChange({ words, user, node }: RefusalRecord): string {
   return `${words === '' ? 'a change' : `"${words}"`} by ${user} on ${node}`;
 }
 
-/** What would refuse any change now. */
+/** Returns the condition that would make any change fail right now, if there is one. */
 function currentObstacle(facts: ClusterFacts): Answer | undefined {
   const { cluster, found } = facts;
   if (!cluster.quorum.quorate && found.options.quorumPolicy !== 'ignore')
@@ -70,12 +70,12 @@ function explainRefusal(facts: ClusterFacts, refusal: RefusalRecord): Answer {
   return { ...answer, notes: [...more, ...notes, ...later], ways };
 }
 
-/** `admin_epoch.epoch` */
+/** Returns the `admin_epoch.epoch` part of a version. */
 function configurationOf(version: string): string {
   return version.split('.', 2).join('.');
 }
 
-/** What must change before the change can be repeated. */
+/** Explains what must be fixed before the change can be retried. */
 function explainRepeat(
   facts: ClusterFacts,
   refusal: RefusalRecord,
@@ -96,7 +96,7 @@ function explainRepeat(
     };
   }
   const notes = ['no member currently reports a problem'];
-  // It may have been repeated already.
+  // The change may already have been applied or retried.
   const mayBeMade = isOutdated || (refusal.isOutcomeUnknown ?? isLegacyUnknownOutcome(refusal));
   if (mayBeMade)
     return {
@@ -124,7 +124,7 @@ const FAULTS_OF_THE_CHANGE: Readonly<Record<string, WayOut>> = {
   }),
 };
 
-/** The command itself where it can be typed as it is on record. */
+/** Suggests retrying, with the exact command if the recorded one can be run as is. */
 function repeatWay({ words }: RefusalRecord): WayOut {
   const isWhole = /^(configure|resource|node|maintenance) [\w .:=@%,+/-]+$/.test(words);
   return wayOut(isWhole ? { command: `crm ${words}` } : { first: 'retry the change' });

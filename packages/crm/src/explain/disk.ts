@@ -1,4 +1,4 @@
-/** A member that cannot write its state. */
+/** Explains that a member cannot write to its state directory. */
 import type { DiskTroubleRecord } from '@holdfast/ipc';
 import { type Answer, wayOut, type WayOut } from './answer.ts';
 
@@ -18,7 +18,7 @@ function isDiskFull(trouble: string): boolean {
   return /\b(ENOSPC|EDQUOT)\b/.test(trouble);
 }
 
-/** No command can know what may be deleted: this one shows where to look. */
+/** Suggests a diagnostic command, because only the operator can decide what to delete or repair. */
 export function diskWayOut({ node, trouble, mountPoint }: DiskTroubleRecord): WayOut {
   if (!isDiskFull(trouble)) {
     const purpose = `repair the file system; to see the errors`;

@@ -1,4 +1,4 @@
-/** What the answers about a live cluster are made from. */
+/** The data from which explanations of a live cluster are built. */
 import { epochMs } from '@holdfast/base';
 import type { FenceRecord, QuorumDeviceRecord, RpcStopProgress } from '@holdfast/ipc';
 import { schedule, type Schedule } from '@holdfast/scheduler';
@@ -9,16 +9,16 @@ import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';
 export type Ledger = NonNullable<Schedule['ledger']>;
 
 export type ClusterFacts = CrmStatus & {
-  /** Of this host; undefined: all links are up, or it cannot be told. */
+  /** This host's network interfaces, or undefined if all links are up or the interfaces cannot be read. */
   readonly interfaces: readonly HostInterface[] | undefined;
   readonly arbitrator: QuorumDeviceRecord | null;
-  /** Of the node that was asked. */
+  /** The shutdown progress of the queried node. */
   readonly stopping: RpcStopProgress | undefined;
-  /** The scheduler's reasons, calculated on first use. */
+  /** The scheduler's reasons, computed on first use. */
   readonly ledger: () => Ledger | undefined;
 };
 
-/** What an older daemon does not know, or access rules forbid, is left out. */
+/** Collects the data. Anything that an older daemon does not support or that ACLs forbid is omitted. */
 export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Promise<ClusterFacts> {
   const { cluster, found, now } = status;
   const hasLinkDown = cluster.ring.links.some(({ state }) => state !== 'up');
@@ -40,12 +40,12 @@ export async function readClusterFacts(shell: CrmShell, status: CrmStatus): Prom
   };
 }
 
-/** Fences that were to switch this node off, the oldest first. */
+/** Returns the fencing operations against the node other than "on", oldest first. */
 export function powerCutsOf({ fences }: CrmStatus, node: string): readonly FenceRecord[] {
   return fences.filter(({ target, action }) => target === node && action !== 'on');
 }
 
-/** When the daemon that was asked saw it go. */
+/** Returns the time at which the queried daemon lost the node, or null if unknown. */
 export function lostSinceMs({ cluster }: CrmStatus, node: string): number | null {
   return cluster.lost?.find((each) => each.node === node)?.sinceMs ?? null;
 }

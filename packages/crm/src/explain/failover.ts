@@ -1,4 +1,7 @@
-/** `crm explain failover`: how long the recovery from a lost node took, step by step, as the logs have it. */
+/**
+ * Implements `crm explain failover`, which uses the logs to show how long each step of the recovery from a lost node
+ * took.
+ */
 import { everyResourcePart, primitivesOf } from '@holdfast/status';
 import { type Failover, findFailovers } from '../history/failovers.ts';
 import type { NodeHistory } from '../history/node-history.ts';
@@ -17,18 +20,18 @@ import type { ClusterFacts } from './facts.ts';
 import { explainOpenFence, nodesToFence } from './fence.ts';
 
 export type FailoverQuestion = {
-  /** Undefined: whichever was lost last. */
+  /** The lost node, or undefined for the most recently lost one. */
   readonly node: string | undefined;
   readonly untilMs: number;
-  /** This node's first. */
+  /** The nodes' logs, with the local node's first. */
   readonly histories: readonly NodeHistory[];
-  /** Why some are missing, a sentence each. */
+  /** One sentence for each log that is missing, giving the reason. */
   readonly missing: readonly string[];
 };
 
 type Step = { readonly name: 'noticed' | 'agreed' | 'fenced' | 'started'; readonly ms: number };
 
-/** Members log the same loss within this time, even where their clocks differ a little. */
+/** Members log the same loss within this interval, even if their clocks differ slightly. */
 const SAME_LOSS_MS = 30_000;
 
 export function explainFailover(facts: ClusterFacts, question: FailoverQuestion): FullAnswer {
@@ -56,7 +59,7 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
   }
   const steps = stepsOf(failover);
   const { events, ...rest } = failover;
-  // Reasons of fences are taken from the daemon, which keeps secrets out of them.
+  // Fencing reasons are stripped here and taken from the daemon instead, which removes secrets from them.
   const told = events.map(
     ({ atMs, event, text }) => `${preciseClockText(atMs)}  ${describeEvent(failover, event, text)}`,
   );
@@ -69,7 +72,7 @@ export function explainFailover(facts: ClusterFacts, question: FailoverQuestion)
   };
 }
 
-/** Each of them has an answer of its own. */
+/** Lists the other nodes that were lost at the same time. Each has its own explanation. */
 function describeOtherLosses(
   { node, observer, agreedMs }: Failover,
   { histories }: FailoverQuestion,
@@ -99,7 +102,10 @@ function preciseClockText(atMs: number): string {
   return `${clockText(atMs)}.${String(Math.floor(atMs) % 1000).padStart(3, '0')}`;
 }
 
-/** The last one; of several accounts of it, that of a node that went on, and this node's own before others. */
+/**
+ * Returns the most recent failover. If several nodes logged it, prefers a node that performed the recovery, and then
+ * the local node.
+ */
 function chooseFailover(
   { found }: ClusterFacts,
   { node, untilMs, histories }: FailoverQuestion,
@@ -111,7 +117,7 @@ function chooseFailover(
       .flatMap(primitivesOf)
       .map(({ xmlId }) => xmlId),
   );
-  // What is deleted by now, or hidden by access rules, is left out.
+  // Omit resources that have since been deleted or that ACLs hide.
   const known = new Set(parts.map(({ xmlId }) => xmlId));
   const all = histories
     .flatMap((history) =>
@@ -144,7 +150,10 @@ function hasRecoveryBegun({ fencedMs, resources }: Failover): boolean {
   return fencedMs !== null || resources.some(({ atMs }) => atMs !== null);
 }
 
-/** This node went on after the last loss, and has run ever since: other logs have nothing to add. */
+/**
+ * Returns true if this node performed the last recovery and has been running ever since, so that other logs would add
+ * nothing.
+ */
 export function isOwnLogEnough(facts: ClusterFacts, question: FailoverQuestion): boolean {
   const failover = chooseFailover(facts, question);
   if (failover === undefined || !hasRecoveryBegun(failover)) return false;
@@ -155,7 +164,7 @@ export function isOwnLogEnough(facts: ClusterFacts, question: FailoverQuestion):
   );
 }
 
-/** Nodes that are lost together are logged one after the other. */
+/** Nodes that are lost together are logged within this interval of each other. */
 const SAME_MOMENT_MS = 100;
 
 function stepsOf({
@@ -176,7 +185,7 @@ function stepsOf({
   let fromMs = lastSeenMs;
   for (const [name, atMs] of ends) {
     if (atMs === null) continue;
-    // What needs no fence may have started before it.
+    // A resource that does not require fencing may have started before fencing finished.
     if (fromMs !== null) steps.push({ name, ms: Math.max(0, atMs - fromMs) });
     fromMs = Math.max(fromMs ?? atMs, atMs);
   }

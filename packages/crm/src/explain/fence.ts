@@ -1,4 +1,7 @@
-/** `crm explain fence`: why a node is fenced, by whom, with which device, and why it fails or waits. */
+/**
+ * Implements `crm explain fence`, which shows why a node is fenced, by which member and device, and why fencing is
+ * failing or waiting.
+ */
 import type { FenceRecord, FencingStatus } from '@holdfast/ipc';
 import type { ClusterNode } from '@holdfast/status';
 import { fenceHistoryLine } from '../levels/fence-line.ts';
@@ -15,7 +18,10 @@ import { causeText, explainPastFence, failuresBefore, fenceReasonOf } from './pa
 
 type FenceAttempts = NonNullable<FencingStatus['targets'][number]['attempts']>;
 
-/** Without `name`: a node that is still to be fenced, else the last one that was. `untilMs`: as it was then. */
+/**
+ * Explains the fencing of `name`. Without a name, it picks a node that still needs fencing, or else the most recently
+ * fenced one. `untilMs` restricts the explanation to operations started before that time.
+ */
 export function explainFence(
   facts: ClusterFacts,
   name: string | undefined,
@@ -52,7 +58,7 @@ export function explainFence(
   };
 }
 
-/** Until they are proven off, nothing of theirs is started elsewhere. */
+/** Returns the nodes that must be confirmed off before their resources can be started elsewhere. */
 export function nodesToFence({ found, fences }: ClusterFacts): readonly ClusterNode[] {
   const isPending = (name: string): boolean =>
     fences.some(
@@ -88,7 +94,10 @@ function explainObstacle(
   return pending === undefined ? explainNotBegun(facts, node) : explainPending(facts, pending);
 }
 
-/** Of the fences that have not succeeded yet. */
+/**
+ * Returns the start time of the first attempt in the current series of unsuccessful fencing operations, or null if
+ * there is none.
+ */
 function firstTryMs(facts: ClusterFacts, name: string): number | null {
   const fences = powerCutsOf(facts, name);
   const last = fences.at(-1);
@@ -141,7 +150,7 @@ function explainFailures(
   };
 }
 
-/** Nothing was ordered, or not yet. */
+/** Explains why no fencing operation has been ordered yet. */
 function explainNotBegun(facts: ClusterFacts, { name }: ClusterNode): Obstacle {
   const confirm = confirmWays(facts, name);
   if (facts.ledger()?.explainNode(name)?.fence !== undefined) {
@@ -163,7 +172,7 @@ function explainNotBegun(facts: ClusterFacts, { name }: ClusterNode): Obstacle {
   };
 }
 
-/** A member cannot be confirmed to be off. */
+/** Suggests manual confirmation, except for a current member, which cannot be confirmed off. */
 function confirmWays({ cluster }: ClusterFacts, name: string): readonly WayOut[] {
   if (cluster.ring.members.includes(name)) return [];
   return [wayOut({ first: `make sure that ${name} is off`, command: `crm fence confirm ${name}` })];

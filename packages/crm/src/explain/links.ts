@@ -1,4 +1,4 @@
-/** Why a link is down, as far as this node can see. */
+/** Explains why a link is down, as far as this node can determine. */
 import type { LinkRecord } from '@holdfast/ipc';
 import type { HostInterface } from '../host/interfaces.ts';
 import { type Answer, wayOut, type WayOut } from './answer.ts';
@@ -6,7 +6,7 @@ import type { ClusterFacts } from './facts.ts';
 
 export type LinkFault = { readonly reason: string; readonly way: WayOut };
 
-/** Undefined: the interface with this address is up. */
+/** Returns the problem with the interface that should have this address, or undefined if that interface is up. */
 export function interfaceFault(
   interfaces: readonly HostInterface[],
   address: string,
@@ -29,7 +29,7 @@ export function interfaceFault(
     : { reason: `${subject} has no carrier`, way: wayOut({ first }) };
 }
 
-/** What is wrong on this node's side of its links to `peers`. */
+/** Returns the first problem on the local side of this node's links to `peers`, if any. */
 export function localLinkFault(
   facts: ClusterFacts,
   peers: readonly string[],
@@ -43,7 +43,7 @@ function localFaultOf(
   { interfaces, cluster }: ClusterFacts,
   { state, localAddress = '' }: LinkRecord,
 ): LinkFault | undefined {
-  // The daemon tells whether its address is usable; the host tells why not.
+  // The daemon reports whether its address is usable, and the host's interfaces show why it is not.
   if (state !== 'no-interface' || interfaces === undefined || localAddress === '') return undefined;
   return interfaceFault(interfaces, localAddress, cluster.node);
 }
@@ -55,12 +55,12 @@ export function downLinks(
   return cluster.ring.links.filter(({ node, state }) => state !== 'up' && peers.includes(node));
 }
 
-/** `link 0 (10.0.0.2)` */
+/** Formats a link, such as `link 0 (10.0.0.2)`. */
 export function linkText({ link, address = '' }: LinkRecord): string {
   return address === '' ? `link ${link}` : `link ${link} (${address})`;
 }
 
-/** A link to a member that another link still reaches. */
+/** Explains a failed link to a member that is still reachable over another link. */
 export function explainDownLink(facts: ClusterFacts, link: LinkRecord): Answer {
   const { node, sinceMs = null } = link;
   const local = localFaultOf(facts, link);

@@ -1,4 +1,4 @@
-/** What holds up a resource or a node and is not in the CIB, so that the scheduler's answer cannot have it. */
+/** Finds conditions that block a resource or node but are not in the CIB, so that the scheduler cannot explain them. */
 import { type ClusterNode, everyResourcePart, topAncestorOf } from '@holdfast/status';
 import { explainAbsentNode } from './absent-node.ts';
 import type { Answer } from './answer.ts';
@@ -9,7 +9,10 @@ import { explainDownLink } from './links.ts';
 import { explainNoQuorum } from './quorum.ts';
 import { explainStop, findFailedStops, isStopOf } from './stop.ts';
 
-/** Undefined: the scheduler's answer is the whole truth. A resource goes before a node of the same name. */
+/**
+ * Returns the blocking condition, or undefined if the scheduler's explanation is complete. A resource takes
+ * precedence over a node of the same name.
+ */
 export function findLiveObstacle(facts: ClusterFacts, subject: string): Answer | undefined {
   const { resources, nodes } = facts.found;
   const part = everyResourcePart(resources).find(
@@ -30,7 +33,7 @@ function resourceObstacle(facts: ClusterFacts, id: string): Answer | undefined {
   if (causes.some((cause) => cause.id === 'no-quorum-policy')) {
     const quorum = explainNoQuorum(facts);
     const state = `${id} cannot run here: this partition has no quorum`;
-    // Another obstacle of its own is told by the scheduler.
+    // If the resource is also blocked for another reason, leave the explanation to the scheduler.
     const isOnly = causes.every(
       (cause) => cause.id === 'no-quorum-policy' || cause.kind === 'node',
     );
@@ -50,7 +53,7 @@ function nodeObstacle(facts: ClusterFacts, node: ClusterNode): Answer | undefine
   if (!cluster.quorum.quorate && facts.found.options.quorumPolicy !== 'ignore')
     return explainNoQuorum(facts);
   if (node.isLeaving) return explainStop(facts, node.name);
-  // The scheduler has the more important thing to say of it.
+  // The scheduler's explanation of standby or maintenance is more relevant.
   if (node.isStandby || node.isMaintenance) return undefined;
   const disk = cluster.disks?.find((each) => each.node === node.name);
   if (disk !== undefined) return explainDiskTrouble(disk);

@@ -1,4 +1,7 @@
-/** A daemon that waits for its address has no socket yet: its log and the host tell why. */
+/**
+ * Explains an unreachable daemon from its log and the host's interfaces. A daemon that is waiting for its address has
+ * no socket yet.
+ */
 import type { RpcFault } from '@holdfast/ipc';
 import { logFieldsOf, parseDaemonLogLine } from '../host/daemon-log.ts';
 import { readHostInterfaces } from '../host/interfaces.ts';
@@ -7,7 +10,7 @@ import { type CrmShell, reportShellDaemonFault, type ShellExitCode } from '../sh
 import { answerLines, timeText } from './answer.ts';
 import { interfaceFault } from './links.ts';
 
-/** Reports the fault with its usual exit code, and why the daemon does not answer where that is known. */
+/** Reports the error with its usual exit code, and adds the reason why the daemon is not responding if it is known. */
 export async function reportUnreachedDaemon(
   shell: CrmShell,
   fault: RpcFault,

@@ -1,4 +1,7 @@
-/** A fence that is over: why it was ordered, who carried it out, and what failed before it. */
+/**
+ * Explains a finished fencing operation: why it was ordered, which member executed it, and which attempts failed
+ * before it.
+ */
 import type { FenceRecord } from '@holdfast/ipc';
 import { isLegacyFenceRequest } from '../host/legacy-text.ts';
 import { fencedFailureText } from '../levels/resource-notices.ts';
@@ -31,7 +34,10 @@ export function explainPastFence(facts: ClusterFacts, fence: FenceRecord): Answe
   };
 }
 
-/** A confirmation by hand has no reason of its own. */
+/**
+ * Returns the reason for fencing. A manual confirmation has none of its own, so the reason of the last failed attempt
+ * is used.
+ */
 function causeOf(fence: FenceRecord, failed: readonly FenceRecord[]): string | undefined {
   return (
     fencedFailureText(fence) ??
@@ -66,7 +72,7 @@ function describeExecution(fence: FenceRecord): string {
   return `by ${origin}${device}${after}: ${detail}`;
 }
 
-/** Failed tries belong to the fence after them while they are against the same absence. */
+/** Maximum gap between a failed attempt and the next one for both to count as part of the same node loss. */
 const RETRY_GAP_MS = 60 * 60_000;
 
 export function failuresBefore(
@@ -90,7 +96,7 @@ export function fenceReasonOf(fence: FenceRecord | undefined): string | undefine
   return isRequested ? `fencing was ${fence.reason}` : fence.reason;
 }
 
-/** The scheduler's words, as a clause. */
+/** Converts the scheduler's fencing reason into a clause that follows "because". */
 export function causeText(cause: string | undefined): string {
   if (cause === undefined) return 'of a reason that was not recorded';
   return CAUSES[cause] ?? cause;

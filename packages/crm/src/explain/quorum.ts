@@ -1,4 +1,6 @@
-/** `crm explain quorum`: the votes, whose are missing, and how the partition gets quorum. */
+/**
+ * Implements `crm explain quorum`, which shows the votes, the absent nodes, and how the partition can regain quorum.
+ */
 import { quorumLines } from '../levels/quorum-lines.ts';
 import { returnWays, silenceNotes } from './absent-node.ts';
 import {
@@ -23,7 +25,10 @@ export function explainQuorum(facts: ClusterFacts): FullAnswer {
   };
 }
 
-/** Nodes of corosync.conf: this node has links to all of them. */
+/**
+ * Returns the nodes in corosync.conf that are not members. They are derived from the links, because this node has one
+ * to every configured node.
+ */
 export function absentNodes({ cluster, found }: ClusterFacts): readonly string[] {
   const { links, members } = cluster.ring;
   const configured = found.nodes.filter(({ kind }) => kind === 'member').map(({ name }) => name);
@@ -117,7 +122,7 @@ function quorumWays(
       node: first,
       command: 'crm cluster start',
     });
-  // The arbitrator has chosen the other side, which runs the resources.
+  // Do not suggest forcing quorum if the arbitrator has chosen the other partition, which is running the resources.
   if (facts.arbitrator?.word === 'no' || totalVotes === 0) return [back];
   const alone = wayOut({
     first: `make sure that ${namesText(absent)} ${absent.length === 1 ? 'is' : 'are'} off`,

@@ -1,4 +1,4 @@
-/** `crm explain stop`: why a resource is not stopped, or a node does not leave. */
+/** Implements `crm explain stop`, which shows why a resource has not stopped or a node has not left. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import {
   type ClusterNode,
@@ -17,7 +17,7 @@ export type BlockedStop = Answer & {
   readonly node: ClusterNode;
 };
 
-/** `name`: a resource or a node; without it, whatever is blocked. */
+/** Explains the blocked stops of the resource or node `name`, or all blocked stops if no name is given. */
 export function explainStop(facts: ClusterFacts, name: string | undefined): FullAnswer {
   const stops = findBlockedStops(facts).filter(
     (stop) => name === undefined || isStopOf(stop, name),
@@ -58,7 +58,7 @@ export function isStopOf({ resource, node }: BlockedStop, name: string): boolean
   return false;
 }
 
-/** Stops that have failed first: the others may only wait for them. */
+/** Returns the blocked stops, with failed ones first because the others may only be waiting for them. */
 export function findBlockedStops(facts: ClusterFacts): readonly BlockedStop[] {
   const failed = findFailedStops(facts);
   const active = facts.found.resources
@@ -72,7 +72,7 @@ export function findBlockedStops(facts: ClusterFacts): readonly BlockedStop[] {
   ];
 }
 
-/** Those whose resource may still run there. */
+/** Returns the failed stops whose resource may still be running on that node. */
 export function findFailedStops(facts: ClusterFacts): readonly BlockedStop[] {
   const failures = facts.found.failures.filter(
     ({ entry, resource, node }) => entry.task === 'stop' && resource.active.includes(node),
@@ -112,7 +112,7 @@ function explainFailedStop(
   };
 }
 
-/** A stop that is wanted and has not begun, or not ended. */
+/** Explains a required stop that has not started or has not finished. */
 function explainHeldStop(
   facts: ClusterFacts,
   resource: ClusterResource,
@@ -154,7 +154,7 @@ function explainHeldStop(
   return [{ ...stop, reason, ways }];
 }
 
-/** Why the scheduler leaves it running although it is to stop. */
+/** Returns the reasons why the scheduler leaves the resource running although it should stop. */
 function keepingCauses(
   facts: ClusterFacts,
   resource: ClusterResource,

@@ -1,4 +1,4 @@
-/** `crm explain fence`, `quorum`, `stop`, `commit`, `failover`. */
+/** Implements `crm explain` for the topics `fence`, `quorum`, `stop`, `commit` and `failover`. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import type { RpcFault } from '@holdfast/ipc';
 import { everyResourcePart } from '@holdfast/status';
@@ -60,7 +60,10 @@ export async function explainTopic(
   return SHELL_EXIT_OK;
 }
 
-/** The end of the time that `--at` names. */
+/**
+ * Validates the topic's arguments. Returns the end of the period given by `--at`, or undefined if the option is
+ * absent.
+ */
 function checkTopicWords(
   topic: ExplainTopic,
   { name, at }: ExplainInput,
@@ -79,7 +82,10 @@ function checkTopicWords(
   return span.ok ? ok(span.value.toMs) : span;
 }
 
-/** A node that was taken out of the cluster may still have fences on record. */
+/**
+ * Resolves a node or resource name. Fencing targets are included, because a removed node may still have fencing
+ * history.
+ */
 function resolveName(
   { found, fences }: ClusterFacts,
   topic: ExplainTopic,

@@ -1,4 +1,7 @@
-/** What `crm explain` answers besides resources and nodes. Loaded with every shell: only names and help. */
+/**
+ * The topics that `crm explain` covers besides resources and nodes. Every shell loads this file, so it contains only
+ * names and help texts.
+ */
 
 export const EXPLAIN_TOPICS = ['fence', 'quorum', 'stop', 'commit', 'failover'] as const;
 

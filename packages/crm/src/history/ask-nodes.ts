@@ -1,4 +1,4 @@
-/** The history of all nodes, and single decisions of them: those of others over ssh, as `crm report` does. */
+/** Fetches the history of all nodes, and individual decisions. Other nodes are queried over ssh, as in `crm report`. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { Methods } from '@holdfast/ipc';
 import {
@@ -13,10 +13,13 @@ import { callDaemonFromShell, type CrmShell, printShellWarning } from '../shell/
 import { type ClusterDecision, type ClusterHistory, mergeNodeHistories } from './merge.ts';
 import { type NodeHistory, readNodeHistory } from './node-history.ts';
 
-/** A person waits for it. */
+/** Timeout for a node's response. It is short because a user is waiting. */
 const ANSWER_MS_MAX = 20_000;
 
-/** `isLocal`: only what this node knows. What is missing is said. */
+/**
+ * Returns the merged history of all nodes, or only of this node if `isLocal` is set. Prints a warning for anything
+ * that is missing.
+ */
 export async function readClusterHistory(
   shell: CrmShell,
   window: ReportWindow,
@@ -27,7 +30,10 @@ export async function readClusterHistory(
   return mergeNodeHistories(histories);
 }
 
-/** This node's comes first. `missing`: what could not be read, a sentence each. */
+/**
+ * Returns each node's history, with this node's first. `missing` has one sentence for each part that could not be
+ * read.
+ */
 export async function readNodeHistories(
   shell: CrmShell,
   window: ReportWindow,
@@ -40,7 +46,7 @@ export async function readNodeHistories(
   return { histories, missing: [...histories.flatMap(({ missing }) => missing), ...unasked] };
 }
 
-/** Members alone: nobody waits for a host that is off. */
+/** Queries the other nodes. Only members are queried, to avoid waiting for a host that is off. */
 async function askOtherNodes(
   shell: CrmShell,
   self: string,
@@ -67,7 +73,7 @@ async function askOtherNodes(
   ];
 }
 
-/** Members trust each other: what their `crm` says is taken as it is. */
+/** Runs `crm history` on another node. Members trust each other, so the output is not validated. */
 async function askHistory(
   { options }: CrmShell,
   access: ClusterHostAccess,
@@ -89,7 +95,7 @@ async function askHistory(
 
 export type WholeDecision = Methods['decision.query']['result'];
 
-/** With what it was made from, from the node that made it. */
+/** Fetches a decision and its input CIB from the node that made it. */
 export async function fetchDecision(
   shell: CrmShell,
   { number, node }: Pick<ClusterDecision, 'number' | 'node'>,

@@ -1,23 +1,23 @@
-/** What a decision was made for, and what it caused: its actions, found again in the events after it. */
+/** Relates a decision to the events that led to it, and matches its actions to the events that followed. */
 import { milliseconds, nodeName } from '@holdfast/base';
 import { describeOperation } from '@holdfast/transition';
 import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ClusterDecision, ClusterEvent, ClusterHistory } from './merge.ts';
 
 export type DecisionStory = {
-  /** Since the decision before it was carried out. */
+  /** The events since the previous decision was carried out. */
   readonly before: readonly ClusterEvent[];
   readonly effects: readonly {
-    /** `web start on haone`, `fence hatwo` */
+    /** The action, such as `web start on haone` or `fence hatwo`. */
     readonly action: string;
-    /** Undefined: it has no end on record. */
+    /** The action's result, or undefined if none was recorded. */
     readonly event: ClusterEvent | undefined;
   }[];
-  /** While it was carried out, and not by it. */
+  /** Unrelated events that occurred while the decision was being carried out. */
   readonly meanwhile: readonly ClusterEvent[];
 };
 
-/** What is older has nothing to do with it. */
+/** Events that precede a decision by more than this are considered unrelated to it. */
 const BEFORE_MS_MAX = 10 * 60_000;
 
 export function tellDecision(

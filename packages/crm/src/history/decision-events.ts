@@ -1,4 +1,4 @@
-/** A decision by its name, with the events around it, however old it is. */
+/** Finds a decision by name, regardless of its age, together with the surrounding events. */
 import { ok, type Result } from '@holdfast/base';
 import { parseReportWindow } from '../report/time-window.ts';
 import type { CrmShell } from '../shell/shell.ts';

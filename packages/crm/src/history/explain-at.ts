@@ -1,4 +1,4 @@
-/** `crm explain --at`: the answer from what a decision was made from, then. */
+/** Implements `crm explain --at`, which explains a past decision by using the input CIB stored with it. */
 import { epochMs } from '@holdfast/base';
 import { describeCibReadFault, readCib } from '@holdfast/cib';
 import { simulateWhatIf } from '@holdfast/scheduler';

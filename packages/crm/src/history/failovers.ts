@@ -1,4 +1,4 @@
-/** Failovers as one node has logged them: all times of one come from one clock. */
+/** Extracts failovers from one node's log, so that all times of a failover come from the same clock. */
 import { type DaemonLogLine, logFieldsOf } from '../host/daemon-log.ts';
 import type { NodeHistory } from './node-history.ts';
 
@@ -6,41 +6,44 @@ export type RecoveredResource = {
   readonly resource: string;
   /** `promote` for an instance that was promoted on the lost node. */
   readonly task: 'start' | 'promote';
-  /** Where and when that succeeded; null: it has not. */
+  /** Where and when the task succeeded, or null if it has not. */
   readonly node: string | null;
   readonly atMs: number | null;
 };
 
 export type Failover = {
-  /** The node that was lost, and the one whose log tells it. */
+  /** The lost node. `observer` is the node whose log recorded the failover. */
   readonly node: string;
   readonly observer: string;
-  /** The last token, and when the search for members began; null: the log does not have it. */
+  /** When the last token arrived, and when the search for members began. Null if the log does not contain the time. */
   readonly lastSeenMs: number | null;
   readonly noticedMs: number | null;
-  /** The others have agreed that it is lost. */
+  /** When the remaining nodes agreed that the node was lost. */
   readonly agreedMs: number;
-  /** Proven or confirmed off; null: not yet, or the cluster does without. */
+  /**
+   * When the node was confirmed off, by a device or manually. Null if that has not happened yet or the cluster does
+   * not use fencing.
+   */
   readonly fencedMs: number | null;
   readonly isConfirmedByHand: boolean;
   readonly failedFences: number;
   readonly resources: readonly RecoveredResource[];
-  /** It ran others too, which are left out. */
+  /** True if the node also ran resources that are not listed. */
   readonly hasUnknownResources: boolean;
-  /** It was a member again before it was fenced or anything had moved. */
+  /** When the node rejoined, if it did so before it was fenced or any resource moved. */
   readonly returnedMs: number | null;
-  /** The observer's own daemon ended before anything was fenced or recovered. */
+  /** True if the observer's own daemon exited before any fencing or recovery. */
   readonly isAbandoned: boolean;
   readonly events: readonly DaemonLogLine[];
 };
 
 type ResourceKinds = {
   readonly isKnown: (resource: string) => boolean;
-  /** Of a clone: such an instance does not move, only its promotion does. */
+  /** Returns true for a clone instance. The instance itself does not move; only its promoted role does. */
   readonly isInstance: (resource: string) => boolean;
 };
 
-/** The oldest first. */
+/** Returns the failovers in a node's log, oldest first. */
 export function findFailovers(
   { node: observer, events }: Pick<NodeHistory, 'node' | 'events'>,
   { isKnown, isInstance }: ResourceKinds,
@@ -105,7 +108,7 @@ function readRecovery(
   );
   const fences = absent.filter((line) => line.event.startsWith('fence-') && isAboutNode(line));
   const [tries, proof] = splitAt(fences, (line) => logFieldsOf(line).isOff === true);
-  // Where it came back unfenced, what starts later is no recovery from its loss.
+  // If the node rejoined without being fenced, later starts are not part of the recovery.
   const starts = firstStarts(proof === undefined ? absent : all);
   const found = wanted.map((each) => ({
     ...each,
@@ -129,7 +132,7 @@ function readRecovery(
   };
 }
 
-/** The events before the first that matches, and that one. */
+/** Returns the events before the first match, and the match itself. */
 function splitAt(
   events: readonly DaemonLogLine[],
   matches: (event: DaemonLogLine) => boolean,
@@ -138,7 +141,7 @@ function splitAt(
   return place < 0 ? [events, undefined] : [events.slice(0, place), events[place]];
 }
 
-/** By `RESOURCE TASK`. */
+/** Returns the first successful start or promote of each resource, keyed by `RESOURCE TASK`. */
 function firstStarts(
   events: readonly DaemonLogLine[],
 ): ReadonlyMap<string, { readonly node: string; readonly event: DaemonLogLine }> {

@@ -1,4 +1,4 @@
-/** Which decision somebody means: by its name, or by the time. */
+/** Finds a decision by name or by time. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseMoment, type ReportWindow } from '../report/time-window.ts';
 import type { ClusterDecision } from './merge.ts';
@@ -6,7 +6,7 @@ import { clockText, momentText } from './text.ts';
 
 const NAMES_TOLD = 5;
 
-/** Undefined: the last one. */
+/** Returns the decision with the given name, or the most recent one if `name` is undefined. */
 export function findDecision(
   decisions: readonly ClusterDecision[],
   name: string | undefined,
@@ -32,7 +32,7 @@ export function findDecision(
 const MINUTE_MS = 60_000;
 const SECOND_MS = 1000;
 
-/** `21:02` is a whole minute, `21:02:11` a whole second. */
+/** Parses a time as a period. `21:02` covers a whole minute, and `21:02:11` a whole second. */
 export function parseMomentSpan(at: string, nowMs: number): Result<ReportWindow, string> {
   const from = parseMoment(at, nowMs);
   if (!from.ok) return from;
@@ -41,8 +41,8 @@ export function parseMomentSpan(at: string, nowMs: number): Result<ReportWindow,
 }
 
 /**
- * The one that held at that time. `21:02` is a whole minute: within it, the last one that did something with the
- * subject.
+ * Returns the decision that was in effect at the given time. Within the period (`21:02` covers a whole minute), the
+ * last decision that involved the subject is preferred.
  */
 export function findDecisionAt(
   decisions: readonly ClusterDecision[],

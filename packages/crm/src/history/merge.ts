@@ -1,30 +1,30 @@
 /**
- * What several nodes know of the past, in one order. Their clocks may differ: what all members were told at the same
- * place of the stream is in all logs, and tells by how much.
+ * Merges the histories of several nodes into one sequence. Their clocks may differ, so the offsets are estimated from
+ * replicated events, which appear in every member's log.
  */
 import type { DecisionRecord } from '@holdfast/ipc';
 import { type DaemonLogLine, logFieldsOf } from '../host/daemon-log.ts';
 import { CONFIGURATION_EVENT, type NodeHistory } from './node-history.ts';
 
 export type ClusterEvent = DaemonLogLine & {
-  /** Whose logs have it. */
+  /** The nodes whose logs contain the event. */
   readonly nodes: readonly string[];
 };
 
 export type ClusterDecision = DecisionRecord & {
-  /** `12`, or `12@haone` where another node has a 12, too. */
+  /** The decision's number, such as `12`, or `12@haone` if another node has the same number. */
   readonly name: string;
-  /** Undefined: no log has it. */
+  /** When and how the decision's transition ended, or undefined if no log records it. */
   readonly end: { readonly atMs: number; readonly outcome: string } | undefined;
 };
 
-/** Each with the oldest first. */
+/** Decisions and events, each sorted oldest first. */
 export type ClusterHistory = {
   readonly decisions: readonly ClusterDecision[];
   readonly events: readonly ClusterEvent[];
 };
 
-/** Said in the agreed stream, and so in the log of every member. */
+/** Events that are multicast, and therefore appear in every member's log. */
 const REPLICATED =
   /^(op-done|op-failed|membership|node-lost|goodbye|configuration-changed|fence-(started|taken-over|confirmed|failed|withdrawn|stale))$/;
 
@@ -32,10 +32,10 @@ export function isReplicatedEvent({ event }: Pick<DaemonLogLine, 'event'>): bool
   return REPLICATED.test(event);
 }
 
-/** The same event comes to all members within that time. */
+/** All members log the same event within this interval. */
 const SAME_MS = 2000;
 
-/** The times of the first node hold. */
+/** Merges the histories, adjusting all times to the first node's clock. */
 export function mergeNodeHistories(histories: readonly NodeHistory[]): ClusterHistory {
   let events: readonly ClusterEvent[] = [];
   const decisions: DecisionRecord[] = [];
@@ -65,7 +65,10 @@ function keyOf(line: DaemonLogLine): string {
   return JSON.stringify([line.event, node, members, isOff, resource, task, intervalMs, rc]);
 }
 
-/** By how much the second clock is ahead: the middle of what events say that each of them has once. */
+/**
+ * Returns how far the second clock is ahead, as the median difference over the events that occur exactly once in each
+ * log.
+ */
 function clockDifferenceMs(
   known: readonly DaemonLogLine[],
   others: readonly DaemonLogLine[],
@@ -93,7 +96,10 @@ function singleTimes(events: readonly DaemonLogLine[]): ReadonlyMap<string, numb
   return times;
 }
 
-/** What is there already is told once, with both nodes. Those of one moment keep the order of their log. */
+/**
+ * Merges a node's events into the list. An event that is already present is listed once, with both nodes. Events with
+ * the same timestamp keep their log order.
+ */
 function joinEvents(
   known: readonly ClusterEvent[],
   { node, events }: NodeHistory,
@@ -108,7 +114,7 @@ function joinEvents(
   };
   for (const [place, each] of known.entries()) file(each, place);
   for (const each of events) {
-    // The configuration has the time of the node where it was changed, on all nodes.
+    // On every node, a configuration change carries the timestamp of the node on which it was made.
     const atMs = each.atMs - (each.event === CONFIGURATION_EVENT ? 0 : aheadMs);
     const isSame = (place: number): boolean => {
       const other = joined[place];
@@ -126,7 +132,7 @@ function joinEvents(
   return joined.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** From the log of the node that decided. */
+/** Returns the end of a decision's transition, taken from the log of the node that made the decision. */
 function endOf(
   { node, transition, atMs }: DecisionRecord,
   events: readonly ClusterEvent[],

@@ -1,4 +1,4 @@
-/** What one node knows of the past: its own decisions, and the events in its log. */
+/** One node's history: its own decisions and the events in its log. */
 import { access, constants } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -11,17 +11,17 @@ import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';
 /** Sent between nodes as JSON. */
 export type NodeHistory = {
   readonly node: string;
-  /** All that are kept. */
+  /** All retained decisions. */
   readonly decisions: readonly DecisionRecord[];
-  /** Those within the window, the oldest first. */
+  /** The events within the time window, oldest first. */
   readonly events: readonly DaemonLogLine[];
-  /** What it could not tell, a sentence each. */
+  /** One sentence for each part of the history that could not be read. */
   readonly missing: readonly string[];
 };
 
 const LOG = 'var/log/holdfast/holdfast.log';
 
-/** A change of the configuration, as an event. */
+/** The event code for a configuration change. */
 export const CONFIGURATION_EVENT = 'configuration-changed';
 
 export async function readNodeHistory(shell: CrmShell, window: ReportWindow): Promise<NodeHistory> {
@@ -67,10 +67,10 @@ function missingDecisions(node: string, { code, message }: RpcFault): string {
     : `the decisions of ${node} are missing: ${message}`;
 }
 
-/** What others tell better, or nobody asks about. */
+/** Events that are omitted because they are redundant or of no interest. */
 const UNTOLD =
   /^(configuration|decision|ring|ring-priority|nodes|schedule|recurring-ended|tool|link-mtu)$/;
-/** Others of this severity are steps on the way. */
+/** The info-level events to include. All others are intermediate steps. */
 const TOLD_INFOS: ReadonlySet<string> = new Set(['op-done', 'transition', 'gather', 'move-done']);
 
 function eventOf(line: string): readonly DaemonLogLine[] {
@@ -83,7 +83,7 @@ function changeOf({ version, at, user, node, words }: CibVersionRecord): DaemonL
   const what = words === '' ? '' : `: ${words}`;
   const by = user === '' ? '' : `, by ${user}`;
   return {
-    // To the second, as the CIB has it.
+    // The CIB records this time only to the second.
     atMs: Date.parse(at) || 0,
     node,
     severity: 'notice',

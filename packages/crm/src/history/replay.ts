@@ -1,4 +1,4 @@
-/** `crm history replay`: a decision made again, as if something had not been so. */
+/** Implements `crm history replay`, which recomputes a decision with some of its conditions removed. */
 import { epochMs, fail, ok, type Result } from '@holdfast/base';
 import { parseXml, readCibElement } from '@holdfast/cib';
 import { schedule } from '@holdfast/scheduler';
@@ -6,9 +6,9 @@ import type { WholeDecision } from './ask-nodes.ts';
 import { withoutCause } from './without-cause.ts';
 
 export type DecisionReplay = {
-  /** As it is on record. */
+  /** The recorded actions. */
   readonly was: readonly string[];
-  /** What would have been done. */
+  /** The actions that the replayed decision would take. */
   readonly would: readonly string[];
 };
 

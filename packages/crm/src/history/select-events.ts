@@ -1,17 +1,20 @@
-/** The events that are about some resources or nodes. */
+/** Selects the events that concern particular resources or nodes. */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { requireResource } from '../levels/resource-edits.ts';
 import { fetchCib, findCibNodeName, unknownNodeText } from '../shell/change.ts';
 import type { CrmShell } from '../shell/shell.ts';
 import type { ClusterEvent } from './merge.ts';
 
-/** No names: everything. */
+/** The resources or nodes to select. An empty list of nodes selects all events. */
 export type EventSubjects = {
   readonly kind: 'node' | 'resource';
   readonly names: readonly string[];
 };
 
-/** What was deleted still has a past: a name is wrong only where neither events nor configuration have it. */
+/**
+ * Returns the matching events. Deleted objects still have a history, so a name is an error only if it appears in
+ * neither the events nor the configuration.
+ */
 export async function selectEvents(
   shell: CrmShell,
   events: readonly ClusterEvent[],
@@ -40,7 +43,7 @@ async function unknownNameFault(
   return found.ok ? undefined : found.fault;
 }
 
-/** `db:0` is an instance of `db`. */
+/** Returns true if the event mentions one of the names. An instance such as `db:0` matches `db`. */
 function isAbout({ text }: ClusterEvent, names: readonly string[]): boolean {
   const words = text.split(/[\s(),;]+|:(?=\s|\d|$)/);
   return names.some((name) => words.includes(name));

@@ -1,4 +1,4 @@
-/** `crm history timeline`: on the terminal, or as a page. */
+/** Implements `crm history timeline`, which draws on the terminal or writes an HTML page. */
 import { errorMessage, ok, type Result } from '@holdfast/base';
 import type { ClusterStatus, RpcFault } from '@holdfast/ipc';
 import { type Cluster, everyResourcePart } from '@holdfast/status';
@@ -22,10 +22,10 @@ import { timelineText } from './timeline-text.ts';
 
 type TimelineRequest = {
   readonly window: ReportWindow;
-  /** Nobody has said where it begins: the time before the first event is left out. */
+  /** True if no start time was given. The time before the first event is then omitted. */
   readonly isStartOpen: boolean;
   readonly isLocal: boolean;
-  /** Undefined: it is drawn on the terminal. */
+  /** Path of the HTML file to write, or undefined to draw on the terminal. */
   readonly html: string | undefined;
 };
 
@@ -78,7 +78,7 @@ async function readTimelineSubjects(
   });
 }
 
-/** Instances of a clone have its name. */
+/** Returns the nodes on which each resource is active. Clone instances are combined under one name. */
 function activePlaces({ resources }: Cluster): TimelineSubjects['resources'] {
   const places = new Map<string, readonly string[]>();
   for (const { variant, xmlId, active, agent } of everyResourcePart(resources)) {

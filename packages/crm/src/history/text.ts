@@ -1,4 +1,4 @@
-/** Decisions and events as lines for people. */
+/** Formats decisions and events as human-readable text. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import { statusTimeText } from '@holdfast/status';
 import type { DecisionStory } from './causes.ts';
@@ -9,7 +9,7 @@ import {
   isReplicatedEvent,
 } from './merge.ts';
 
-/** A change of many resources has more: "show" tells all. */
+/** Maximum number of summary lines per decision in a list. `show` prints all of them. */
 const SUMMARY_LINES_MAX = 4;
 const BEFORE_MAX = 12;
 const OTHERS_MAX = 12;
@@ -18,19 +18,19 @@ function twoDigits(number: number): string {
   return String(number).padStart(2, '0');
 }
 
-/** `21:02:11` */
+/** Formats a time of day, such as `21:02:11`. */
 export function clockText(atMs: number): string {
   const at = new Date(atMs);
   return [at.getHours(), at.getMinutes(), at.getSeconds()].map(twoDigits).join(':');
 }
 
-/** `Mon Dec 21 2026` */
+/** Formats a date, such as `Mon Dec 21 2026`. */
 function dayText(atMs: number): string {
   const [day = '', month = '', date = '', , year = ''] = statusTimeText(new Date(atMs)).split(/ +/);
   return `${day} ${month} ${date} ${year}`;
 }
 
-/** A line for the day whenever it is another one. */
+/** Formats the items, inserting a date heading whenever the day changes. */
 function linesByDay<Item extends { readonly atMs: number }>(
   items: readonly Item[],
   linesOf: (item: Item) => readonly string[],
@@ -69,7 +69,7 @@ export function decisionListText(
   return `${[...lines, ...more, help].join('\n')}\n`;
 }
 
-/** Only what an operator has to know: nearly all are complete. */
+/** Returns the outcome only if it is noteworthy, because nearly all transitions complete. */
 function failureText({ end, transition }: ClusterDecision): string {
   if (transition === null) return '; no action could be taken';
   return end === undefined || end.outcome === 'complete' ? '' : `; ${end.outcome}`;
@@ -80,7 +80,7 @@ export function eventListText(events: readonly ClusterEvent[]): string {
   return `${linesByDay(events, (event) => [eventLine(event)]).join('\n')}\n`;
 }
 
-/** What all members know is told without their names. */
+/** Formats an event. Node names are omitted for events that all members log. */
 export function eventLine(event: ClusterEvent): string {
   const { atMs, nodes, severity, text } = event;
   const where = isReplicatedEvent(event) ? '' : `${nodes.join(', ')}: `;
@@ -110,7 +110,7 @@ export function decisionText(
   ].join('\n');
 }
 
-/** As `--at` takes it. */
+/** Formats a date and time in the form that `--at` accepts. */
 export function momentText(atMs: number): string {
   const at = new Date(atMs);
   const date = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map(twoDigits).join('-');

@@ -1,13 +1,16 @@
-/** Close-ups of a timeline: a failover of two seconds cannot be seen in a drawing of twelve hours. */
+/** Builds close-ups of a timeline, because a two-second failover is invisible in a twelve-hour drawing. */
 import type { ReportWindow } from '../report/time-window.ts';
 import type { Timeline, TimelineLane } from './timeline-states.ts';
 
-/** Changes that are further apart belong to different close-ups. */
+/** Changes that are further apart than this belong to different close-ups. */
 const GAP_MS = 15_000;
 const MARGIN_MS_MIN = 1000;
 const DETAILS_MAX = 8;
 
-/** The newest first, each with the lanes that change in it. None that would show as much as the whole. */
+/**
+ * Returns the close-ups, newest first, each with only the lanes that change in it. Those that would cover half of the
+ * timeline or more are omitted.
+ */
 export function timelineDetails(timeline: Timeline): readonly Timeline[] {
   const times = timeline.lanes.flatMap((lane) => changeTimes(lane, timeline)).sort((a, b) => a - b);
   const bursts: { fromMs: number; toMs: number }[] = [];

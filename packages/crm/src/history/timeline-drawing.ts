@@ -1,4 +1,4 @@
-/** A timeline as SVG: a lane for each node, link, fence device and resource. */
+/** Draws a timeline as SVG, with one lane for each node, link, fence device and resource. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import { clockText, momentText } from './text.ts';
 import type { Timeline, TimelineLane, TimelineSpan } from './timeline-states.ts';
@@ -9,11 +9,11 @@ const LANE_HEIGHT = 20;
 const BAR_HEIGHT = 16;
 const HEAD_HEIGHT = 44;
 const TITLE_HEIGHT = 26;
-/** Shorter ones could not be seen. */
+/** Minimum width at which a bar is still visible. */
 const BAR_WIDTH_MIN = 2;
 const LETTER_WIDTH = 7;
 const TICKS_MAX = 10;
-/** Round lengths of time between ticks, in seconds. */
+/** Candidate tick intervals in seconds. */
 const TICK_STEPS_S = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200];
 const DAY_S = 86_400;
 const MARK_RADIUS = 5;
@@ -25,7 +25,7 @@ const TITLES = {
   resource: 'Resources',
 } as const satisfies Readonly<Record<TimelineLane['kind'], string>>;
 
-/** Words for the states that have no node's name. */
+/** Labels for the states that are not node names. */
 const TIMELINE_STATE_NAMES: Readonly<Record<string, string>> = {
   down: 'down',
   off: 'off',
@@ -40,7 +40,7 @@ export function withText(
   return newXmlElement(name, attributes, [{ kind: 'text', text }]);
 }
 
-/** Where a time stands from left to right. */
+/** Maps a time to its x coordinate. */
 type Scale = (atMs: number) => number;
 
 export function timelineDrawing({ fromMs, toMs, lanes, nodes, decisions }: Timeline): XmlElement {
@@ -80,7 +80,7 @@ function vertical(x: number, bottom: number): Readonly<Record<string, string>> {
   return { x1: at, x2: at, y1: String(HEAD_HEIGHT - 8), y2: String(bottom) };
 }
 
-/** One that would run into the one before it is left out. */
+/** Returns the decision labels, omitting any that would overlap the previous one. */
 function decisionLabels(decisions: Timeline['decisions'], xOf: Scale): readonly XmlElement[] {
   let freeFrom = 0;
   return decisions.flatMap(({ atMs, name }) => {
@@ -92,7 +92,7 @@ function decisionLabels(decisions: Timeline['decisions'], xOf: Scale): readonly 
   });
 }
 
-/** At round times of the local clock; with the day where the drawing has several. */
+/** Returns ticks at round local times. The labels include the date if the drawing spans more than a day. */
 function ticks(fromMs: number, toMs: number, xOf: Scale, bottom: number): readonly XmlElement[] {
   const leastS = (toMs - fromMs) / 1000 / TICKS_MAX;
   const stepMs =
@@ -158,7 +158,10 @@ function barElements(span: TimelineSpan, y: number, { xOf, nodes }: Drawn): read
   return isNamed ? [bar, label(x + 4, y + 12, name, 'inside')] : [bar];
 }
 
-/** Blues and purples: green, yellow and red stand for states. Neighbours are far from each other. */
+/**
+ * Returns a node's color. Only blues and purples are used, because green, yellow and red indicate states. Adjacent
+ * nodes get clearly different hues.
+ */
 export function nodeColor(place: number): string {
   const hue = Math.round(190 + ((place * GOLDEN_SHARE + 0.15) % 1) * 140);
   return `hsl(${hue} 50% ${[40, 48, 30][place % 3] ?? 0}%)`;

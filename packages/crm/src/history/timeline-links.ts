@@ -1,4 +1,4 @@
-/** Links between nodes over time, as either end has seen them. */
+/** Builds the timeline lanes for links from the events logged at either end. */
 import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterEvent } from './merge.ts';
@@ -9,12 +9,12 @@ import {
   timelineSpans,
 } from './timeline-states.ts';
 
-/** `link 0 haone - hatwo`: the same from both ends. */
+/** Returns a link name that is the same from both ends, such as `link 0 haone - hatwo`. */
 export function timelineLinkName(link: number, ends: readonly string[]): string {
   return `link ${link} ${[...ends].sort().join(' - ')}`;
 }
 
-/** Those of this node, and of the others those that something has happened to. */
+/** Returns lanes for all of this node's links, and for any other link that has events. */
 export function linkLanes(
   events: readonly ClusterEvent[],
   { nodes, links }: TimelineSubjects,

@@ -1,4 +1,4 @@
-/** Nodes over time: members, lost, proven off. */
+/** Builds the timeline lanes for nodes, which are either members, lost or confirmed off. */
 import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterEvent } from './merge.ts';
@@ -9,7 +9,7 @@ import {
   timelineSpans,
 } from './timeline-states.ts';
 
-/** Two halves notice that they have lost each other within that time. */
+/** Two partitions detect their separation within this interval of each other. */
 const APART_MS = 5000;
 
 export function nodeLanes(
@@ -53,7 +53,7 @@ export function nodeLanes(
   });
 }
 
-/** A node that is proven off stays so, though later memberships are without it. */
+/** Keeps a node that is confirmed off in that state, even though later memberships also list it as absent. */
 function keepOff(changes: readonly TimelineChange[]): readonly TimelineChange[] {
   let isOff = false;
   return changes.filter(({ state }) => {

@@ -1,4 +1,4 @@
-/** A timeline as one page that needs nothing else: a drawing, close-ups of it, and every decision in words. */
+/** Renders a timeline as a self-contained HTML page with a drawing, close-ups and a table of all decisions. */
 import { formatXml, newXmlElement, type XmlElement, type XmlNode } from '@holdfast/cib';
 import { clockText, momentText } from './text.ts';
 import { timelineDetails } from './timeline-details.ts';

@@ -1,4 +1,4 @@
-/** Resources over time: where each runs, and what of it has failed. */
+/** Builds the timeline lanes for resources, showing where each one ran and when it failed. */
 import { logFieldsOf } from '../host/daemon-log.ts';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterEvent } from './merge.ts';
@@ -23,7 +23,7 @@ type Operation = {
 
 type Around = { readonly window: ReportWindow; readonly nodes: readonly TimelineLane[] };
 
-/** Instances that run at the same time have lanes of their own. */
+/** Returns one lane per resource, or one per node for instances that run at the same time. */
 export function resourceLanes(
   events: readonly ClusterEvent[],
   { resources, devices }: TimelineSubjects,
@@ -76,7 +76,7 @@ function readOperation(line: ClusterEvent): readonly Operation[] {
   return [{ atMs, text, resource, task, isRecurring, node, rc, hasFailed }];
 }
 
-/** When it ran on one node. It ends with its node, too. */
+/** Returns the periods in which a resource ran on one node. A period also ends when the node goes down. */
 function placeSpans(
   node: string,
   operations: readonly Operation[],
@@ -96,14 +96,14 @@ function placeSpans(
   return timelineSpans(changes, first, window);
 }
 
-/** Whoever is stopped first has run before. */
+/** If a resource's first operation is one of these, the resource must already have been running. */
 const ENDING: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 function changeBy({ atMs, text, task, node, rc, hasFailed }: Operation): readonly TimelineChange[] {
   if (task === 'stop') return hasFailed ? [] : [{ atMs, state: undefined, text }];
   if (task === 'monitor') {
     const isRunning = rc === 0 || rc === 8;
-    // One that only fails to answer may run all the same.
+    // After any other monitor failure, the resource may still be running.
     return isRunning || rc === 7 ? [{ atMs, state: isRunning ? node : undefined, text }] : [];
   }
   const begins = task === 'start' || task === 'migrate_from';

@@ -1,4 +1,4 @@
-/** What a timeline consists of, and how changes of a state become spans of time. */
+/** The timeline types, and the conversion of state changes into time spans. */
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterDecision } from './merge.ts';
@@ -6,7 +6,7 @@ import type { ClusterDecision } from './merge.ts';
 export type TimelineSpan = {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Of a resource the node where it runs; else `up`, `down`, `off` or `fencing`. */
+  /** For a resource, the node on which it runs. Otherwise `up`, `down`, `off` or `fencing`. */
   readonly state: string;
   readonly text: string;
 };
@@ -16,9 +16,9 @@ export type TimelineMark = { readonly atMs: number; readonly text: string };
 export type TimelineLane = {
   readonly kind: 'node' | 'link' | 'device' | 'resource';
   readonly name: string;
-  /** One after the other; where there is none, nothing is known or nothing runs. */
+  /** Consecutive spans. In a gap, the state is unknown or nothing is running. */
   readonly spans: readonly TimelineSpan[];
-  /** Failures. */
+  /** Markers for failures. */
   readonly marks: readonly TimelineMark[];
 };
 
@@ -28,7 +28,7 @@ export type Timeline = ReportWindow & {
   readonly decisions: readonly ClusterDecision[];
 };
 
-/** The cluster as it is: for lanes on which nothing has happened. */
+/** The current cluster state, used for lanes that have no events. */
 export type TimelineSubjects = {
   readonly nodes: readonly {
     readonly name: string;
@@ -38,18 +38,21 @@ export type TimelineSubjects = {
   readonly resources: readonly { readonly id: string; readonly active: readonly string[] }[];
   readonly fences: readonly FenceRecord[];
   readonly devices: readonly string[];
-  /** Those of this node. */
+  /** The links of this node. */
   readonly links: readonly { readonly name: string; readonly isUp: boolean }[];
 };
 
 export type TimelineChange = {
   readonly atMs: number;
-  /** Undefined: from here on nothing is shown. */
+  /** The new state, or undefined if nothing is shown from this point on. */
   readonly state: string | undefined;
   readonly text: string;
 };
 
-/** `first`: how it was before the first change; undefined: nobody knows. The same state again is none. */
+/**
+ * Converts state changes into spans. `first` is the state before the first change, or undefined if unknown. A change
+ * to the same state is ignored.
+ */
 export function timelineSpans(
   changes: readonly TimelineChange[],
   first: Omit<TimelineChange, 'atMs'> | undefined,

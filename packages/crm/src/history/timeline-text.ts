@@ -1,4 +1,4 @@
-/** A timeline for the terminal: a row for each lane, a letter for each piece of time. */
+/** Draws a timeline for the terminal, with one row per lane and one character per time slice. */
 import { clockText, momentText } from './text.ts';
 import type { Timeline, TimelineLane } from './timeline-states.ts';
 
@@ -36,7 +36,7 @@ export function timelineText(timeline: Timeline, columns = COLUMNS): string {
   ].join('\n');
 }
 
-/** A resource has the letter of its node. */
+/** Returns the character for a state. A resource is drawn with the letter of its node. */
 function signOf(state: string, nodes: readonly string[]): string {
   const place = nodes.indexOf(state);
   return SIGNS[state] ?? (place < 0 ? '?' : LETTERS.charAt(place % LETTERS.length));

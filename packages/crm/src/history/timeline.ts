@@ -1,4 +1,4 @@
-/** What happened as lanes over time: one for each node, link, fence device and resource. */
+/** Builds a timeline with one lane for each node, link, fence device and resource. */
 import type { FenceRecord } from '@holdfast/ipc';
 import type { ReportWindow } from '../report/time-window.ts';
 import type { ClusterHistory } from './merge.ts';
@@ -59,7 +59,10 @@ function deviceLanes(
   });
 }
 
-/** Only a fence that has succeeded lists its devices; the words of another begin with the device at work. */
+/**
+ * Returns true if the fencing operation used the device. Only a successful operation lists its devices. For any
+ * other, the message starts with the name of the device in use.
+ */
 function usedDevice({ devices, detail, progress }: FenceRecord, name: string): boolean {
   return devices.includes(name) || (progress?.words ?? detail).split(/[: ]/, 1)[0] === name;
 }

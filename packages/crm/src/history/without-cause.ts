@@ -1,6 +1,6 @@
 /**
- * A CIB in which one thing is not as it was, named in the words of `crm explain`: `fail-count of web on haone`,
- * `hatwo is offline`, `constraint web-on-haone`.
+ * Removes a cause from a CIB. The cause is given as `crm explain` prints it, such as `fail-count of web on haone`,
+ * `hatwo is offline` or `constraint web-on-haone`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type EpochMs, fail, ok, type Result } from '@holdfast/base';
@@ -12,16 +12,16 @@ type Words = readonly (string | undefined)[];
 type Scope = {
   readonly cib: Cib;
   readonly cluster: () => Cluster;
-  /** The one that the words before have named. */
+  /** The node named earlier in the text. */
   readonly node?: string | undefined;
 };
-/** Undefined: the words are not understood. */
+/** Converts the matched words into removals, or returns undefined if they are not recognized. */
 type Reader = (words: Words, scope: Scope) => readonly CauseRemoval[] | undefined;
 
 // The forms also accept the wording of 0.2.0, which users may have in scripts and notes.
 const UNCLEAN = '(?:must be fenced first|is lost and not (?:confirmed|proven) off)';
 const AWAY = '(?:is offline|is lost|is shutting down|is leaving|has not joined yet)';
-/** Without a node it means every node. */
+/** Matches an optional node. If no node is given, the cause applies to every node. */
 const PLACE = '(?: there| on (@))?';
 
 const constraint: Reader = ([id = '']) => [{ kind: 'constraint', id }];
@@ -31,7 +31,7 @@ function attribute(name: string): Reader {
   return ([named], { node }) => [{ kind: 'node-attribute', node: named ?? node, name }];
 }
 
-/** The first that fits counts; `@` stands for a name. */
+/** The recognized forms. The first match wins, and `@` matches a name. */
 const CAUSES: readonly (readonly [form: string, read: Reader])[] = [
   ['(.+?)(?: \\((?:see crm explain|tried:) [^)]*\\))', inner],
   ['(.+?)(?:, (?:via|by) colocation @)+', inner],
@@ -92,7 +92,7 @@ const PATTERNS = CAUSES.map(
 const EXAMPLES =
   '"fail-count of web on haone", "web failed on haone", "hatwo is offline", "haone is on standby", "target-role of web", "constraint ID" or "no quorum"';
 
-/** Causes with semicolons between them go together. */
+/** Returns the CIB without the given causes, which are separated by semicolons. */
 export function withoutCause(cib: Cib, text: string, now: EpochMs): Result<Cib, string> {
   const scope = { cib, cluster: () => readClusterStatus(cib, now) };
   let changed = cib;
@@ -103,7 +103,7 @@ export function withoutCause(cib: Cib, text: string, now: EpochMs): Result<Cib, 
         `unrecognized cause "${words}"; write it as crm explain prints it, for example ${EXAMPLES}`,
       );
     }
-    // A later cause may be in the way only once the earlier ones are gone.
+    // A later cause may apply only after the earlier ones have been removed.
     if (![cib, changed].some((of) => removals.some((each) => wasSo(of, each)))) {
       return fail(`"${words}" does not apply: the CIB contains no such condition`);
     }
@@ -124,19 +124,19 @@ function inner([text = '']: Words, scope: Scope): readonly CauseRemoval[] | unde
   return readCause(text, scope);
 }
 
-/** The node is there, and what had it fenced is not so. */
+/** Marks the node as present and removes the reason why it was to be fenced. */
 function unclean([node, why = '']: Words, scope: Scope): readonly CauseRemoval[] {
   const reasons = why.startsWith('peer ') ? [] : (readCause(why, { ...scope, node }) ?? []);
   return [{ kind: 'presence', node }, ...reasons];
 }
 
-/** The reason of a fence names no node: all are meant that have it. */
+/** Returns a removal for every node with this fencing reason, because the reason itself names no node. */
 function lostNodes({ nodes }: Cluster, reason: string | undefined): readonly CauseRemoval[] {
   const lost = nodes.filter(({ fenceCause }) => fenceCause?.reason === reason);
   return lost.map(({ name }) => ({ kind: 'presence', node: name }));
 }
 
-/** Of one operation, or of a resource. */
+/** Returns the removal for a failure of a single operation or of a whole resource. */
 function failure(words: string): CauseRemoval {
   const [what = '', node] = words.split(' failed on ');
   return /_[a-z]+_\d+$/.test(what)
@@ -144,7 +144,7 @@ function failure(words: string): CauseRemoval {
     : { kind: 'cleanup', node, of: what };
 }
 
-/** A meta-attribute of a resource, or an attribute of a node. */
+/** Returns the removal for a resource meta-attribute or a node attribute. */
 function option([name = '', value, owner = '']: Words, { cib }: Scope): readonly CauseRemoval[] {
   const isOfNode = metaSetsOf(cib, owner) === undefined || name === 'resource-discovery-enabled';
   return isOfNode
@@ -157,7 +157,7 @@ function metaSetsOf({ configuration }: Cib, owner: string): readonly NvSet[] | u
   return [...everyResource(configuration.resources)].find(({ id }) => id === owner)?.meta;
 }
 
-/** Options that an answer names although nobody has set them. */
+/** Options that an explanation may name even if they are not set explicitly. */
 const DEFAULTS =
   /^(?:clone-max|clone-node-max|replicas|resource-stickiness|collocated|stonith-enabled)$/;
 

@@ -1,7 +1,10 @@
-/** Which units systemd starts at boot. Links below `root` are read and changed, so that no systemd has to run. */
+/**
+ * Queries and changes which units systemd starts at boot. It works on the symlinks under `root`, so systemd need not
+ * be running.
+ */
 import { runHostProgram } from './run-program.ts';
 
-/** Those of `units` that are enabled; none where there is no systemd. */
+/** Returns the `units` that are enabled, or an empty list if systemd is not installed. */
 export async function enabledBootUnits(
   root: string,
   units: readonly string[],
@@ -15,7 +18,7 @@ export async function enabledBootUnits(
   return units.filter((_, index) => states[index]);
 }
 
-/** Undefined, or why it was not done. */
+/** Enables or disables a unit. Returns undefined on success, or an error message. */
 export async function changeBootUnit(
   root: string,
   unit: string,

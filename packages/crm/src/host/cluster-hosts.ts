@@ -1,4 +1,7 @@
-/** The hosts of the cluster as corosync.conf names them: commands and files there, over ssh; here directly. */
+/**
+ * Runs commands and accesses files on the hosts listed in corosync.conf, directly on the local host and over ssh on
+ * the others.
+ */
 import { readFile } from 'node:fs/promises';
 import { errorMessage, fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import { findLocalConfNode, parseCorosyncConf } from '@holdfast/corosync-conf';
@@ -10,20 +13,20 @@ import { runHostProgramWithInput } from './run-program.ts';
 
 export type ClusterHost = {
   readonly name: string;
-  /** Of link 0. */
+  /** The address of link 0. */
   readonly address: string;
   readonly isLocal: boolean;
 };
 
 export type ClusterHostAccess = Pick<SshConnection, 'run' | 'readFile' | 'writeFile' | 'end'>;
 
-/** What became of something on one host; a fault is a sentence. */
+/** The result of an action on one host. An error is a complete message. */
 export type ClusterHostAnswer<Value> = {
   readonly host: ClusterHost;
   readonly answer: Result<Value, string>;
 };
 
-/** All nodes of corosync.conf, or those with these names. */
+/** Returns the named nodes from corosync.conf, or all of them if `names` is empty. */
 export async function findClusterHosts(
   shell: CrmShell,
   names: readonly string[] = [],
@@ -42,7 +45,7 @@ export async function findClusterHosts(
   return selectClusterHosts(hosts, names);
 }
 
-/** Those with these names; all where none is named. */
+/** Returns the named hosts, or all of them if `names` is empty. */
 export function selectClusterHosts(
   hosts: readonly ClusterHost[],
   names: readonly string[],
@@ -66,7 +69,7 @@ export function clusterHostNamed(
     : ok(host);
 }
 
-/** Does the same on all of them at once, and answers in their order. */
+/** Runs `act` on all hosts in parallel and returns the results in host order. */
 export function onClusterHosts<Value>(
   shell: CrmShell,
   hosts: readonly ClusterHost[],
@@ -119,10 +122,13 @@ export const THIS_HOST: ClusterHostAccess = {
   end: () => undefined,
 };
 
-/** Beside crmsh it is called holdfast-crm; sudo and ssh leave /usr/sbin out of PATH. */
+/**
+ * Runs crm, which is named holdfast-crm if crmsh is also installed. PATH is extended because sudo and ssh omit
+ * /usr/sbin.
+ */
 const FIND_CRM = 'PATH="$PATH:/usr/sbin:/sbin"; exec "$(command -v holdfast-crm || echo crm)" "$@"';
 
-/** `crm WORDS…` on another host. */
+/** Returns the command that runs `crm WORDS…` on another host. */
 export function crmOnHost(words: readonly string[]): readonly string[] {
   return ['sh', '-c', FIND_CRM, 'sh', ...words];
 }

@@ -1,9 +1,9 @@
-/** The key that all nodes share: in the file that corosync.conf names, or in corosync.conf itself. */
+/** The key shared by all nodes. It is stored in the file that corosync.conf names, or in corosync.conf itself. */
 import { dirname, join } from 'node:path';
 import { confExternalNeeds, type CorosyncConf } from '@holdfast/corosync-conf';
 import { type KeyFault, readKeyFile, readKeyText } from '@holdfast/datagram-crypto';
 
-/** The file with the key; undefined: nothing is sealed, or corosync.conf holds the key. */
+/** Returns the path of the key file, or undefined if encryption is off or corosync.conf contains the key. */
 export function clusterKeyPath(conf: CorosyncConf): string | undefined {
   const { key } = confExternalNeeds(conf);
   if (key === undefined || key.inline) return undefined;
@@ -11,8 +11,8 @@ export function clusterKeyPath(conf: CorosyncConf): string | undefined {
 }
 
 /**
- * What a daemon would have against the key; undefined: it starts. `confPath`: where its corosync.conf is,
- * or would be.
+ * Returns the error that would make a daemon reject the key, or undefined if the key is usable. `confPath` is the
+ * actual or intended path of corosync.conf.
  */
 export function clusterKeyFault(conf: CorosyncConf, confPath: string): KeyFault | undefined {
   const { key } = confExternalNeeds(conf);
@@ -23,7 +23,7 @@ export function clusterKeyFault(conf: CorosyncConf, confPath: string): KeyFault 
   return read.ok ? undefined : read.fault;
 }
 
-/** Everybody may read corosync.conf, unless it holds the key. */
+/** Returns the file mode for corosync.conf, which is world-readable unless it contains the key. */
 export function corosyncConfMode({ totem }: Pick<CorosyncConf, 'totem'>): number {
   return totem.key === undefined ? 0o644 : 0o600;
 }

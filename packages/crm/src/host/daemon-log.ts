@@ -1,13 +1,13 @@
-/** Lines of `holdfast.log`: one JSON object each. */
+/** Parses `holdfast.log`, which has one JSON object per line. */
 import type { LogFields } from '@holdfast/base';
 import { legacyLogFields } from './legacy-text.ts';
 
 export type DaemonLogLine = {
   readonly atMs: number;
-  /** Whose log it is. */
+  /** The node that wrote the log. */
   readonly node: string;
   readonly severity: string;
-  /** What tools know it by: `fence-confirmed`. */
+  /** The machine-readable event code, such as `fence-confirmed`. */
   readonly event: string;
   readonly text: string;
   /** Read these through `logFieldsOf`: versions up to 0.2.0 neither log nor send them. */
@@ -18,7 +18,7 @@ export function logFieldsOf({ event, text, fields }: DaemonLogLine): LogFields {
   return fields ?? legacyLogFields(event, text);
 }
 
-/** Undefined: it is none, or half of one. */
+/** Parses a log line, or returns undefined if it is incomplete or not a log entry. */
 export function parseDaemonLogLine(line: string): DaemonLogLine | undefined {
   if (line === '') return undefined;
   let read: Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
-/** What the system refuses, in a sentence: a full disk, a file that may not be written. */
+/** Converts operating system errors, such as a full disk or a permission error, into messages. */
 import { fail, type Result } from '@holdfast/base';
 
-/** Undefined: it was not the system, and is a mistake of ours. */
+/** Returns a message for a system error, or undefined for any other exception, which indicates a bug. */
 export function describeHostFault(cause: unknown): string | undefined {
   if (!(cause instanceof Error) || !('syscall' in cause)) return undefined;
   const { code, path } = cause as NodeJS.ErrnoException;
@@ -10,7 +10,7 @@ export function describeHostFault(cause: unknown): string | undefined {
   return cause.message;
 }
 
-/** A fault of the system becomes an answer; a mistake of ours is thrown on. */
+/** Runs `work` and returns a system error as a failed result. Any other exception is rethrown. */
 export async function catchHostFault<Value>(
   work: () => Promise<Result<Value, string>>,
 ): Promise<Result<Value, string>> {

@@ -1,4 +1,4 @@
-/** Network interfaces of this host, including those that are down, which Node does not list. */
+/** Lists this host's network interfaces, including those that are down, which Node.js omits. */
 import { runHostProgram } from './run-program.ts';
 
 export type HostInterface = {
@@ -15,7 +15,7 @@ type IpInterface = {
 
 const TIMEOUT_MS = 2000;
 
-/** Undefined: this host has no `ip`, or one that writes no JSON. */
+/** Returns the interfaces, or undefined if `ip` is missing or does not support JSON output. */
 export async function readHostInterfaces(): Promise<readonly HostInterface[] | undefined> {
   const command = 'PATH="$PATH:/usr/sbin:/sbin" exec ip -json address show';
   return parseHostInterfaces((await runHostProgram('sh', ['-c', command], TIMEOUT_MS)).stdout);

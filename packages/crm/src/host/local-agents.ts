@@ -1,10 +1,10 @@
-/** The agents of this host, asked where no daemon does it. */
+/** Queries this host's agents directly, for use when no daemon is available. */
 import { join } from 'node:path';
 import { installedAgentModule, installedFolder } from '@holdfast/base/installation';
 import type { Methods } from '@holdfast/ipc';
 import { createRunners, type Runners } from '@holdfast/runners';
 
-/** Runs `use` with what can ask and run agents. */
+/** Calls `use` with runners that can query and execute agents. */
 export async function withLocalAgents<Answer>(
   root: string,
   use: (runners: Runners) => Promise<Answer>,
@@ -30,7 +30,7 @@ export async function withLocalAgents<Answer>(
   }
 }
 
-/** For each line of a script the same is asked. */
+/** Cache of agent lists, because every line of a script repeats the same query. */
 const namesKnown = new Map<string, readonly string[]>();
 
 export async function listLocalAgents(

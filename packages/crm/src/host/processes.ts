@@ -1,9 +1,9 @@
-/** What runs on this host, by name; what runs in containers beside it does not count. */
+/** Finds this host's processes by name, ignoring those in containers. */
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 
 export type HostProcess = { readonly pid: number; readonly name: string };
 
-/** Processes that see the file system of `root` as their own, and whose name is in `names`. */
+/** Returns the processes whose root directory is `root` and whose name is in `names`. */
 export function hostProcessesNamed(
   root: string,
   names: ReadonlySet<string>,
@@ -21,12 +21,12 @@ export function hostProcessesNamed(
     });
 }
 
-/** The kernel cuts names after 15 letters. */
+/** Returns a process's name, which the kernel truncates to 15 characters. */
 function nameOf(pid: string): string | undefined {
   try {
     return readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
   } catch {
-    // It has ended meanwhile.
+    // The process has exited in the meantime.
     return undefined;
   }
 }

@@ -1,10 +1,10 @@
-/** A file written whole or not at all: beside it first, flushed, then renamed over it. */
+/** Replaces a file atomically by writing a temporary file next to it, flushing it and renaming it. */
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 export type HostFileRights = {
   readonly mode: number;
-  /** Absent: whoever writes it. */
+  /** Defaults to the user who writes the file. */
   readonly owner?: { readonly uid: number; readonly gid: number };
 };
 
@@ -23,7 +23,7 @@ export async function writeHostFile(
     await file.sync();
   } catch (cause) {
     await rm(fresh, { force: true });
-    // The system does not say which file a full disk has refused.
+    // Add the path, because a disk-full error does not name the file.
     throw cause instanceof Error ? Object.assign(cause, { path }) : cause;
   } finally {
     await file.close();

@@ -1,9 +1,9 @@
-/** Programs of this host: run to their end, with what they print. */
+/** Runs local programs to completion and captures their output. */
 import { execFile } from 'node:child_process';
 import { CIB_FILE_VARIABLES } from '@holdfast/cib';
 
 export type HostProgramOutput = {
-  /** Undefined: there is no such program, or it was ended by a signal. */
+  /** The exit code, or undefined if the program does not exist or was killed by a signal. */
   readonly code: number | undefined;
   readonly stdout: Buffer;
   readonly stderr: string;
@@ -30,13 +30,16 @@ export function runHostProgramWithInput(
       const said = stderr.toString('utf8');
       resolve({ code, stdout, stderr: said === '' && fault !== null ? fault.message : said });
     });
-    // It may end before it has read its input, or never have begun.
+    // Ignore write errors, because the program may exit before reading its input or may never have started.
     child.stdin?.on('error', () => undefined);
     child.stdin?.end(input);
   });
 }
 
-/** They are asked about the cluster, also while this shell works on a copy of its configuration. */
+/**
+ * Returns the environment without the CIB file variables, so that programs query the live cluster even while this
+ * shell works on a copy.
+ */
 function hostEnvironment(): NodeJS.ProcessEnv {
   const variables = Object.entries(process.env);
   return Object.fromEntries(variables.filter(([name]) => !CIB_FILE_VARIABLES.includes(name)));

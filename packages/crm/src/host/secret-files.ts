@@ -1,6 +1,6 @@
 /**
- * Values of parameters in files of their own, on every node: the configuration has `lrm://` in their place.
- * Folders, files and checksums are those of Pacemaker's `cibsecret`.
+ * Stores parameter values in separate files on every node, with `lrm://` as the placeholder in the configuration.
+ * Directories, files and checksums match those of Pacemaker's `cibsecret`.
  */
 import { dirname, join } from 'node:path';
 import { fail, md5, ok, type Result } from '@holdfast/base';
@@ -23,8 +23,9 @@ export function secretPath({ options }: CrmShell, { resource, parameter }: Secre
 }
 
 /**
- * To all nodes or to none: a service would not start where its secret is missing. `isForced`: those that can
- * be reached will do; the others are named. Members get it over the ring; where that cannot be, over ssh.
+ * Writes a secret on all nodes or on none, because a service could not start on a node that lacks its secret. With
+ * `isForced`, the reachable nodes suffice and the others are returned. The secret is sent over the ring, or over ssh
+ * if that fails.
  */
 export async function writeSecretFiles(
   shell: CrmShell,
@@ -72,7 +73,7 @@ async function writeOverSsh(
     const made = await changeFiles(access, ['mkdir', '-p', '-m', '0700', '--', dirname(path)]);
     if (!made.ok) return made;
     const file = await access.writeFile(path, value, FILE_MODE);
-    // Whoever reads the file leaves blanks and line ends behind the value out, and takes the sum of the rest.
+    // Readers strip trailing whitespace from the value before they compute the checksum.
     return file.ok ? access.writeFile(`${path}.sign`, md5(value.trimEnd()), FILE_MODE) : file;
   });
   const failed = faultsOf(written);
@@ -100,7 +101,7 @@ export async function deleteSecretFiles(
   return faultsOf(gone);
 }
 
-/** A command that was run may have failed all the same. */
+/** Runs a command and treats a nonzero exit code as an error. */
 async function changeFiles(
   access: ClusterHostAccess,
   words: readonly string[],
@@ -112,7 +113,7 @@ async function changeFiles(
   return fail(stderr.trim() || `${words.join(' ')} failed with exit code ${code}`);
 }
 
-/** The value on each node; the fault says why it cannot be used there. */
+/** Returns the value on each node, or an error that explains why it is unusable there. */
 export async function readSecretFiles(
   shell: CrmShell,
   place: SecretPlace,

@@ -1,4 +1,4 @@
-/** The daemon as a service of this host: by systemd where it runs, else as a process of its own. */
+/** Manages the daemon on this host, through systemd if it is running, and otherwise as a detached process. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, openSync, closeSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,12 +14,12 @@ const UNIT = 'holdfast.service';
 const LOOK_EVERY_MS = 100;
 const START_MS_MAX = 30_000;
 
-/** systemd looks after the node of the host itself, never after one below another root. */
+/** Returns true if systemd manages the node. It never manages a node under an alternative root. */
 function isSystemdNode(root: string): boolean {
   return root === '/' && existsSync('/run/systemd/system');
 }
 
-/** Whether the daemon is to start at boot; a fault is a sentence. */
+/** Enables or disables starting the daemon at boot. An error is a complete message. */
 export async function setDaemonAtBoot(
   root: string,
   isStarted: boolean,
@@ -30,7 +30,10 @@ export async function setDaemonAtBoot(
   return fault === undefined ? ok(undefined) : fail(`systemctl: ${fault}`);
 }
 
-/** Starts the daemon and waits until it answers. `node`: its name, where its address does not tell it. */
+/**
+ * Starts the daemon and waits until it responds. `node` gives the node name if it cannot be determined from the
+ * address.
+ */
 export async function startDaemonOfHost(
   shell: CrmShell,
   node?: string,
@@ -63,7 +66,10 @@ async function lastWordsOfUnit(stderr: string): Promise<string> {
   return `${UNIT} did not start: ${stdout.trim() || stderr.trim()}`;
 }
 
-/** What it says before its log is open goes into a file. Answers why it has ended, if it has. */
+/**
+ * Starts the daemon as a detached process and saves any output from before its log is opened to a file. Returns a
+ * function that reports why the daemon exited, or undefined while it is running.
+ */
 function launch(root: string, node: string | undefined): () => string | undefined {
   const folder = join(root, 'var/log/holdfast');
   mkdirSync(folder, { recursive: true });
@@ -89,7 +95,10 @@ function launch(root: string, node: string | undefined): () => string | undefine
 
 const END_MS_MAX = 30_000;
 
-/** A daemon that has left its cluster still closes its files: nothing may replace them, or start, before. */
+/**
+ * Waits for the daemon to exit. After leaving the cluster it still has to close its files, so they must not be
+ * replaced, and no new daemon may start, until then.
+ */
 export async function awaitDaemonEnd(shell: CrmShell): Promise<Result<void, string>> {
   const end = monotonicNow() + END_MS_MAX;
   while (monotonicNow() < end) {

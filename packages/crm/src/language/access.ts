@@ -1,4 +1,4 @@
-/** Access lists: role, acl_target, acl_group, and the older user. */
+/** Parses the ACL commands: `role`, `acl_target`, `acl_group` and the legacy `user`. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -62,7 +62,9 @@ function permissionTarget(word: string): Readonly<Record<string, string>> {
   }
 }
 
-/** `meta:web:target-role` and the like, as the XPath they stand for. */
+/**
+ * Expands a shortcut such as `meta:web:target-role` to its XPath, or returns undefined if the word is not a shortcut.
+ */
 export function aclShortcutXpath(word: string): string | undefined {
   const [name = '', a, b] = word.split(':');
   const pair = (attribute: string | undefined): string =>
@@ -113,7 +115,7 @@ export function parseAclTarget(
   return { kind: 'acl', element: newXmlElement(name, { id }, roles) };
 }
 
-/** The old form: roles by `role:`, or permissions of his own. */
+/** Parses the legacy `user` command, which assigns roles with `role:`. */
 export function parseAclUser(place: WordCursor): ParsedCrmObject {
   const id = parseShellId(place, 'a user');
   const children: XmlElement[] = [];

@@ -1,4 +1,4 @@
-/** `alert`: a program to call when something happens, its parameters, and its recipients. */
+/** Parses `alert`, which defines a program to run on cluster events, its parameters and its recipients. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -42,7 +42,10 @@ function takeSelect(place: WordCursor): XmlElement {
   }
 }
 
-/** `attributes {` selects; `attributes name=value` begins a block of values. */
+/**
+ * Distinguishes `attributes {`, which starts a selection, from `attributes name=value`, which starts a block of
+ * values.
+ */
 function isAttributeSelection({ words, at }: WordCursor): boolean {
   return words[at]?.toLowerCase() === 'attributes' && words[at + 1] === '{';
 }
@@ -55,7 +58,7 @@ function takeAttributeNames(place: WordCursor): readonly XmlElement[] {
   return names;
 }
 
-/** Inside braces, blocks belong to the recipient; behind them, to the alert. */
+/** Parses a recipient. Blocks inside its braces belong to the recipient, and blocks after them belong to the alert. */
 function takeRecipient(place: WordCursor): XmlElement {
   const isBraced = acceptKeyword(place, '{');
   const value = nextWord(place, 'a recipient');

@@ -1,6 +1,6 @@
 /**
- * Ids for everything below an object that needs one, spelt as scripts expect them
- * (`web-monitor-10s`, `web-instance_attributes-ip`); where one is taken, `-0`, `-1`, … follows.
+ * Generates the missing IDs within an object, in the form that scripts expect (`web-monitor-10s`,
+ * `web-instance_attributes-ip`). If an ID is taken, a suffix (`-0`, `-1` and so on) is appended.
  */
 import {
   cibElementId,
@@ -10,10 +10,10 @@ import {
   type XmlNode,
 } from '@holdfast/cib';
 
-/** Suffixes tried for one id; more clashes than that are a mistake elsewhere. */
+/** Maximum number of suffixes to try for one ID. More collisions would indicate a bug elsewhere. */
 const SUFFIX_MAX = 100_000;
 
-/** Elements without an id of their own in the schema. */
+/** Elements that have no ID of their own in the schema. */
 const WITHOUT_ID = new Set([
   'docker',
   'podman',
@@ -31,7 +31,7 @@ const WITHOUT_ID = new Set([
   'role_ref',
 ]);
 
-/** Elements that are counted from the first on: `order-0`, `order-1`. */
+/** Elements whose IDs always have a numeric suffix, such as `order-0` and `order-1`. */
 const COUNTED = new Set([
   'resource_set',
   'acl_permission',
@@ -40,7 +40,7 @@ const COUNTED = new Set([
   'storage-mapping',
 ]);
 
-/** `object` with every missing id below it; `taken` grows by what is given out. */
+/** Returns `object` with all missing IDs filled in, and adds the assigned IDs to `taken`. */
 export function assignIds(object: XmlElement, taken: Set<string>): XmlElement {
   reserve(object, taken);
   return withChildren(object, assignBelow(object.children, baseOf(object), taken));
@@ -51,7 +51,7 @@ function baseOf({ name, attributes }: XmlElement): string {
   return name === 'fencing-topology' ? 'fencing' : (attributes['id'] ?? name);
 }
 
-/** Ids given by hand come first: no generated one may take them. */
+/** Reserves the explicit IDs first, so that no generated ID collides with them. */
 function reserve(object: XmlElement, taken: Set<string>): void {
   const id = object.attributes['id'];
   if (id !== undefined && !/_ref$/.test(object.name)) taken.add(id);

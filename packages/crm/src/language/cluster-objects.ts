@@ -1,4 +1,7 @@
-/** What is neither resource nor constraint: properties, defaults, nodes, tags, topology, raw XML. */
+/**
+ * Parses the objects that are neither resources nor constraints: properties, defaults, nodes, tags, the fencing
+ * topology and raw XML.
+ */
 import { childElements, newXmlElement, parseXml } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -23,7 +26,7 @@ export const DEFAULT_PROPERTY_SET_IDS = {
   op_defaults: 'op-options',
 } as const;
 
-/** `property`, `rsc_defaults`, `op_defaults`: all of one shape. */
+/** Parses `property`, `rsc_defaults` and `op_defaults`, which share one syntax. */
 export function parseProperties(
   place: WordCursor,
   section: 'crm_config' | 'rsc_defaults' | 'op_defaults',
@@ -79,7 +82,10 @@ export function parseTag(place: WordCursor): ParsedCrmObject {
   return { kind: 'tag', element: newXmlElement('tag', { id }, objects) };
 }
 
-/** `node: dev1,dev2 dev3 node2: …`: levels in order; devices of one level joined by commas. */
+/**
+ * Parses `node: dev1,dev2 dev3 node2: …`. Levels are listed in order, and the devices of one level are joined by
+ * commas.
+ */
 export function parseTopology(place: WordCursor): ParsedCrmObject {
   const levels: ShellTopologyLevel[] = [];
   let target: ShellTopologyLevel['target'];
@@ -118,7 +124,7 @@ function takeTarget(place: WordCursor): ShellTopologyLevel['target'] {
   return node === undefined ? undefined : { target: node };
 }
 
-/** `xml <element …/>`: filed by its name, ids as given. */
+/** Parses `xml <element …/>`. The element's name determines its section, and its IDs are kept as given. */
 export function parseShellXmlObject(place: WordCursor): ParsedCrmObject {
   const text = place.words.slice(place.at).join(' ');
   place.at = place.words.length;

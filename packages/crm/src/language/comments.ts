@@ -1,15 +1,18 @@
-/** `# …` lines and the comments of an object in the CIB: they belong to the object that follows. */
+/** Converts between `# …` lines and XML comments in the CIB. A comment line belongs to the object that follows it. */
 import { xmlTextOf, withChildren, type XmlElement, type XmlNode } from '@holdfast/cib';
 import { isCrmResourceElement } from './resource-elements.ts';
 
-/** Stands for a hyphen where XML allows none: behind another, and at the end. */
+/** Substitute for a hyphen in the positions where an XML comment forbids one: after another hyphen, and at the end. */
 const HYPHEN = '\u2010';
 
 export function crmCommentNode(line: string): XmlNode {
   return { kind: 'comment', text: xmlTextOf(line).replace(/(?<=-)-|-$/g, HYPHEN) };
 }
 
-/** Each line of it as a line of the script; a backslash at its end would take the next one along. */
+/**
+ * Formats a comment as script lines. Trailing backslashes are removed, because they would continue onto the next
+ * line.
+ */
 export function showComment(text: string): string {
   return text
     .replaceAll(HYPHEN, '-')
@@ -18,7 +21,7 @@ export function showComment(text: string): string {
     .join('');
 }
 
-/** Its own comments, however deep; those of resources inside it are theirs. */
+/** Returns an object's comments at any depth, excluding those of nested resources. */
 export function commentsOf(object: XmlElement): readonly string[] {
   return object.children.flatMap((child) => {
     if (child.kind === 'comment') return [child.text];

@@ -1,4 +1,4 @@
-/** Constraints: location, colocation, order, rsc_ticket, and the resource sets they share. */
+/** Parses the constraints `location`, `colocation`, `order` and `rsc_ticket`, and the resource sets that they share. */
 import { newXmlElement, parseBoolean, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -24,7 +24,7 @@ const ACTIONS: readonly string[] = ['start', 'stop', 'promote', 'demote'];
 const LOSS_POLICIES: readonly string[] = ['stop', 'demote', 'fence', 'freeze'];
 const DISCOVERIES: readonly string[] = ['always', 'never', 'exclusive'];
 
-/** What stands behind the colon of `rsc:X`: the CIB's names for it, alone and in a set. */
+/** The meaning of X in `rsc:X`, named after the CIB attribute that stores it. */
 type Qualifier = 'role' | 'action' | 'none';
 
 type Reference = { readonly id: string; readonly qualifier: string | undefined };
@@ -75,7 +75,7 @@ function takeLocationOptions(place: WordCursor, attributes: Record<string, strin
   }
 }
 
-/** Written as the configuration may have it: true, yes, on, y, 1, or the opposite. */
+/** Validates a boolean in any spelling that the CIB accepts: true, yes, on, y, 1, or their opposites. */
 function mustBeFlag(word: string, what: string): string {
   return parseBoolean(word) === undefined ? mustBe(word, ['true', 'false'], what) : word;
 }
@@ -137,7 +137,10 @@ export function parseOrder(place: WordCursor): ParsedCrmObject {
   return constraint('rsc_order', attributes, []);
 }
 
-/** The word before the colon; an old score stands for Optional (0) or Mandatory (anything else). */
+/**
+ * Returns the ordering kind for the word before the colon. A legacy score means Optional if it is 0, and Mandatory
+ * otherwise.
+ */
 function orderKind(label: string): string {
   const kind = KINDS.find((each) => each.toLowerCase() === label.toLowerCase());
   if (kind !== undefined) return kind;
@@ -176,7 +179,7 @@ function constraint(
   return { kind: 'constraint', element: newXmlElement(name, attributes, sets) };
 }
 
-/** Exactly two resources and nothing said about sets: the plain form. */
+/** Returns the two resources if the constraint has the simple form, with exactly two resources and no set syntax. */
 function asPair(sets: readonly SetDraft[]): readonly [Reference, Reference] | undefined {
   if (
     sets.some(
@@ -196,7 +199,7 @@ function asPair(sets: readonly SetDraft[]): readonly [Reference, Reference] | un
   return all.length === 2 ? [first, second] : undefined;
 }
 
-/** After `{`: sets up to the closing brace. */
+/** Parses the sets that follow `{`, up to the closing brace. */
 function takeBracedSets(place: WordCursor): readonly XmlElement[] {
   const sets = takeSets(place, 'none');
   if (!acceptKeyword(place, '}')) throw new CommandSyntaxError('expected "}" after the resources');
@@ -237,7 +240,7 @@ function takeBracketed(
   return sets;
 }
 
-/** A resource joins the set before it where brackets and qualifier are the same. */
+/** Adds a resource to the preceding set if the brackets and qualifier match, and otherwise starts a new set. */
 function addReference(
   sets: SetDraft[],
   { id, qualifier }: Reference,

@@ -1,7 +1,7 @@
-/** A place in a list of words, and the questions every parser of the language asks there. */
+/** A cursor over a list of words, with the helpers that all parsers of the language use. */
 import { nearestWord } from '@holdfast/base';
 
-/** What a parser throws where the words make no sense; `parseCrmObject` turns it into a fault. */
+/** Thrown by a parser on invalid syntax. `parseCrmObject` converts it into an error result. */
 export class CommandSyntaxError extends Error {}
 
 export type WordCursor = { readonly words: readonly string[]; at: number };
@@ -18,7 +18,7 @@ export function isAtEnd({ words, at }: WordCursor): boolean {
   return at >= words.length;
 }
 
-/** The next word, whatever it is; refused at the end of the line. */
+/** Consumes and returns the next word. Throws at the end of the line. */
 export function nextWord(place: WordCursor, expected: string): string {
   const word = peekWord(place);
   if (word === undefined)
@@ -27,20 +27,20 @@ export function nextWord(place: WordCursor, expected: string): string {
   return word;
 }
 
-/** Is one of these keywords next? Keywords are read in any case. */
+/** Returns true if the next word is one of the keywords, ignoring case. */
 export function isKeywordNext(place: WordCursor, ...keywords: readonly string[]): boolean {
   const word = peekWord(place)?.toLowerCase();
   return word !== undefined && keywords.includes(word);
 }
 
-/** Takes the keyword if it is next. */
+/** Consumes the next word if it is one of the keywords. */
 export function acceptKeyword(place: WordCursor, ...keywords: readonly string[]): boolean {
   if (!isKeywordNext(place, ...keywords)) return false;
   place.at += 1;
   return true;
 }
 
-/** The value behind `key=` if that is next; keys are read in any case. */
+/** If the next word is `key=value`, consumes it and returns the value. Keys are case-insensitive. */
 export function parseShellOption(
   place: WordCursor,
   ...keys: readonly string[]
@@ -53,7 +53,7 @@ export function parseShellOption(
   return word.slice(cut + 1);
 }
 
-/** The text before the colon if the next word ends in one (`100:`, `Mandatory:`). */
+/** If the next word ends in a colon (`100:`, `Mandatory:`), consumes it and returns the text before the colon. */
 export function parseShellLabel(place: WordCursor): string | undefined {
   const word = peekWord(place);
   if (word === undefined || word.length < 2 || !word.endsWith(':')) return undefined;
@@ -61,7 +61,7 @@ export function parseShellLabel(place: WordCursor): string | undefined {
   return word.slice(0, -1);
 }
 
-/** An id as XML and every tool accepts it. */
+/** Consumes an ID that is valid in XML and accepted by all tools. */
 export function parseShellId(place: WordCursor, what: string): string {
   const word = nextWord(place, what);
   if (!isId(word)) throw new CommandSyntaxError(`expected ${what}, found "${word}"`);
@@ -77,7 +77,7 @@ export function mustEnd(place: WordCursor): void {
   if (word !== undefined) throw new CommandSyntaxError(`unexpected "${word}"`);
 }
 
-/** ` Did you mean X?`, or nothing where nothing is near. */
+/** Returns ` Did you mean X?`, or an empty string if no known word is similar. */
 export function suggestShellWord(word: string, known: Iterable<string>): string {
   const near = nearestWord(word, known);
   return near === undefined ? '' : ` Did you mean ${near}?`;

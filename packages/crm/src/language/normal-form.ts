@@ -1,17 +1,17 @@
-/** What an object means, as one text: ids that anybody could generate again are left out. */
+/** Computes a canonical text for an object's meaning, omitting IDs that can be regenerated. */
 import { newXmlElement, parseBoolean, type XmlElement } from '@holdfast/cib';
 import type { ParsedCrmObject } from './parsed.ts';
 import { isCrmResourceElement } from './resource-elements.ts';
 
-/** Elements whose id is a reference, or their whole meaning. */
+/** Elements whose ID is significant, because it is a reference or their only content. */
 const ID_MATTERS = /^(resource_ref|obj_ref|role|role_ref)$/;
 
-/** Two elements of one form mean the same. */
+/** Returns the normal form. Two elements with the same normal form are equivalent. */
 export function shellNormalForm(object: XmlElement): string {
   return write(object, true);
 }
 
-/** The form the object would have that these words make. */
+/** Returns the normal form of the object that a parsed command would create. */
 export function parsedShellNormalForm(parsed: ParsedCrmObject): string | undefined {
   switch (parsed.kind) {
     case 'resource':
@@ -57,14 +57,15 @@ function write(object: XmlElement, isRoot: boolean): string {
     }
     return [{ name: child.name, text: write(child, false) }];
   });
-  // Blocks of one kind keep their order; kinds among each other have none, and levels have an index.
+  // Blocks of the same kind keep their order. The order among different kinds is irrelevant, and fencing levels have
+  // an explicit index.
   const keyOf = ({ name, text }: { name: string; text: string }): string =>
     name === 'fencing-level' ? text : name;
   const sorted = children.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : keyOf(a) > keyOf(b) ? 1 : 0));
   return `<${object.name}${attributes}>${sorted.map(({ text }) => text).join('')}</>`;
 }
 
-/** Values that say the same as leaving the attribute out, by element. */
+/** Default attribute values by element, which are equivalent to omitting the attribute. */
 const UNSAID: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rule: { 'boolean-op': 'and' },
   resource_set: { sequential: 'true', 'require-all': 'true' },

@@ -1,22 +1,22 @@
-/** Characters that word processors and web pages put where a keyboard has plain ones. */
+/** Handles the typographic characters that word processors and web pages substitute for ASCII ones. */
 import { fail, formatCodePoint, ok, type Result } from '@holdfast/base';
 import { findNonXmlCharacter } from '@holdfast/cib';
 
 type Read = { readonly text: string; readonly end: number };
 
-/** Quotes around a whole word or value, on one line: they mean what plain quotes mean. */
+/** Matches typographic quotes around a whole word or value on one line. They are treated like ASCII quotes. */
 const QUOTED = /(?:[“”„‟]([^“”„‟"]*)[“”‟]|[‘’‚‛]([^‘’‚‛']*)[‘’‛])(?=\s|$)/uy;
 const QUOTES = /^[“”„‟‘’‚‛«»]$/;
-/** Nobody sees them, and none has a meaning between the letters of a command. */
+/** Zero-width characters, which have no meaning in a command. */
 const INVISIBLE = /^[\u200b\u2060\ufeff]$/;
 const CONTROL = /^[\p{Cc}\p{Cf}]$/u;
 
-/** Between quotes: without what nobody sees, and with blanks as the keyboard has them. */
+/** Normalizes quoted text by removing zero-width characters and converting non-breaking spaces to ordinary ones. */
 export function plainQuotedText(text: string): string {
   return text.replace(/[\u200b\u2060\ufeff]/g, '').replace(/[\u00a0\u2007\u202f]/g, ' ');
 }
 
-/** The text between typographic quotes that begin at `at`; undefined where there are none. */
+/** Returns the text between the typographic quotes that start at `at`, or undefined if there are none. */
 export function readTypographicQuote(line: string, at: number): Read | undefined {
   if (!QUOTES.test(line.charAt(at)) || !isBeginning(line, at)) return undefined;
   QUOTED.lastIndex = at;
@@ -26,11 +26,12 @@ export function readTypographicQuote(line: string, at: number): Read | undefined
 }
 
 /**
- * A word of a command line: to the system's shell a typographic quote is a letter. Around a word or a value
- * it was meant as a quote; one that is alone has parted what belongs together.
+ * Removes typographic quotes from a command-line argument, which the system shell treats as ordinary characters. A
+ * pair around a word or value was meant as quoting. An unmatched quote is an error, because the shell has split the
+ * intended value.
  */
 export function unquotePastedWord(word: string): Result<string, string> {
-  // Real quotes were around it.
+  // The argument contains whitespace, so it was properly quoted.
   if (/\s/.test(word)) return ok(word);
   for (const at of [0, word.indexOf('=') + 1]) {
     const quoted = readTypographicQuote(word, at);
@@ -42,14 +43,14 @@ export function unquotePastedWord(word: string): Result<string, string> {
   return ok(word);
 }
 
-/** Of a word, or of the value behind its `=`. */
+/** Returns true if `at` is the start of a word, or of the value after its `=`. */
 function isBeginning(line: string, at: number): boolean {
   return at === 0 || /[\s=]/.test(line.charAt(at - 1));
 }
 
 /**
- * What to make of a character outside of quotes that no keyboard writes there: nothing at all, or a refusal
- * that names it. Undefined for any other.
+ * Handles a special character outside quotes, either by skipping it or by returning an error that names it. Returns
+ * undefined for an ordinary character.
  */
 export function findOddCharacter(line: string, at: number): Result<Read, string> | undefined {
   const character = line.charAt(at);
@@ -63,7 +64,10 @@ export function findOddCharacter(line: string, at: number): Result<Read, string>
   );
 }
 
-/** Between quotes all is taken as it is, but for what the configuration cannot hold. */
+/**
+ * Returns an error if quoted text contains a character that XML cannot store. All other characters are taken
+ * literally.
+ */
 export function explainQuotedCharacter(text: string): string | undefined {
   const character = findNonXmlCharacter(text);
   if (character === undefined) return undefined;
@@ -72,7 +76,7 @@ export function explainQuotedCharacter(text: string): string | undefined {
 
 const DASHES = /[‐‑‒–—―−]/;
 
-/** Behind a refusal: the cause, where a dash in the words only looks like the one of the keyboard. */
+/** Returns a hint to append to an error if a word contains a typographic dash instead of an ASCII hyphen. */
 export function explainDash(words: readonly string[]): string {
   const word = words.find((each) => DASHES.test(each));
   const [dash] = DASHES.exec(word ?? '') ?? [];

@@ -1,4 +1,4 @@
-/** One line of the configure language to one object. */
+/** Parses one line of the configure language into an object. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseAclTarget, parseAclRole, parseAclUser } from './access.ts';
 import { parseAlert } from './alerts.ts';
@@ -44,10 +44,10 @@ const PARSERS: Readonly<Record<string, (place: WordCursor) => ParsedCrmObject>> 
   xml: parseShellXmlObject,
 };
 
-/** The words that begin an object, for completion and suggestions. */
+/** The commands that define an object, for completion and suggestions. */
 export const OBJECT_COMMANDS: readonly string[] = Object.keys(PARSERS);
 
-/** Parses one object; the fault is one sentence that names the word it stumbled over. */
+/** Parses one object. An error is a single sentence that names the offending word. */
 export function parseCrmObject(words: readonly string[]): Result<ParsedCrmObject, string> {
   const place = wordCursor(words);
   const command = (words[0] ?? '').toLowerCase();

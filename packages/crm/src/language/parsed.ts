@@ -1,32 +1,32 @@
-/** What one line of the configure language says, before it meets the configuration. */
+/** The result of parsing one line of the configure language, before it is applied to the configuration. */
 import type { XmlElement } from '@holdfast/cib';
 
 export type ParsedCrmObject =
-  /** Anything with an id of its own; generated ids below it are missing still. */
+  /** A resource or template. The IDs of its nested elements have not been generated yet. */
   | {
       readonly kind: 'resource';
       readonly element: XmlElement;
-      /** Resources that exist already and go inside. */
+      /** Existing resources that become its members. */
       readonly members: readonly string[];
     }
   | { readonly kind: 'constraint' | 'tag' | 'alert' | 'acl'; readonly element: XmlElement }
-  /** A node; without id, the one of the node with this name, or the name itself. */
+  /** A node. Its ID defaults to that of the existing node with this name, or else to the name itself. */
   | { readonly kind: 'node'; readonly element: XmlElement }
-  /** Cluster properties or defaults: merged into the set with the same id and no rule. */
+  /** Cluster properties or defaults, to be merged into the set that has the same ID and no rule. */
   | {
       readonly kind: 'set';
       readonly section: 'crm_config' | 'rsc_defaults' | 'op_defaults';
       readonly element: XmlElement;
     }
-  /** The whole topology; levels without a target are for every node. */
+  /** The whole fencing topology. Levels without a target apply to every node. */
   | { readonly kind: 'topology'; readonly levels: readonly ShellTopologyLevel[] }
-  /** An op for a resource that exists. */
+  /** An operation to add to an existing resource. */
   | { readonly kind: 'op'; readonly resource: string; readonly element: XmlElement }
-  /** A raw element, filed by its name. */
+  /** A raw XML element, whose name determines its section. */
   | { readonly kind: 'xml'; readonly element: XmlElement };
 
 export type ShellTopologyLevel = {
-  /** Attributes that name the target; undefined: every node. */
+  /** The attributes that identify the target, or undefined for every node. */
   readonly target: Readonly<Record<string, string>> | undefined;
   readonly index: number;
   readonly devices: string;

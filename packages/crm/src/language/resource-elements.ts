@@ -1,4 +1,4 @@
-/** Which elements of a CIB are resources; templates are none. */
+/** Identifies the CIB elements that are resources. Templates are not included. */
 import type { XmlElement } from '@holdfast/cib';
 
 const RESOURCES = /^(primitive|group|clone|master|bundle)$/;

@@ -1,4 +1,7 @@
-/** Resources: primitive, rsc_template, group, clone, ms, bundle; and `monitor`, which adds an op. */
+/**
+ * Parses the resource commands `primitive`, `rsc_template`, `group`, `clone`, `ms` and `bundle`, and also `monitor`,
+ * which adds an operation.
+ */
 import { newXmlElement, OP_ATTRIBUTES, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -34,7 +37,7 @@ const CLASSES: readonly string[] = [
   'upstart',
   'nagios',
 ];
-/** Agents look for them among the parameters of an operation. */
+/** Names that agents expect among an operation's parameters rather than its attributes. */
 const OF_AGENTS: ReadonlySet<string> = new Set(['depth', 'trace_ra']);
 const OP_NAMES = new Set<string>(OP_ATTRIBUTES.map(({ name }) => name));
 const ENGINES: readonly string[] = ['docker', 'podman', 'rkt'];
@@ -42,7 +45,7 @@ const ENGINES: readonly string[] = ['docker', 'podman', 'rkt'];
 type PrimitiveParts = {
   readonly attributes: Record<string, string>;
   readonly blocks: XmlElement[];
-  /** Operations are one element, where the first of them stood. */
+  /** All operations share one element, which is placed at the position of the first. */
   operations:
     | {
         attributes: Readonly<Record<string, string>>;
@@ -94,7 +97,10 @@ function takePrimitivePart(place: WordCursor, parts: PrimitiveParts): void {
   }
 }
 
-/** `Dummy`, `systemd:nginx`, `ocf:heartbeat:Dummy`. A lone type is an OCF one of provider heartbeat. */
+/**
+ * Parses an agent such as `Dummy`, `systemd:nginx` or `ocf:heartbeat:Dummy`. A bare type means an OCF agent from the
+ * heartbeat provider.
+ */
 function agentAttributes(text: string): Readonly<Record<string, string>> {
   const parts = text.split(':');
   const [first = '', second = '', third = ''] = parts;
@@ -132,7 +138,7 @@ function takeOperationsId(place: WordCursor): Readonly<Record<string, string>> {
   return id === undefined ? {} : { id };
 }
 
-/** The word `op` is taken already: name, attributes, and what goes to the agent only for this op. */
+/** Parses an operation after the keyword `op`: its name, its attributes, and agent parameters specific to it. */
 function takeOp(place: WordCursor): XmlElement {
   const name = nextWord(place, 'the name of the operation');
   if (!isId(name))
@@ -257,7 +263,7 @@ function takeMapped(place: WordCursor, name: string, mapping: string): XmlElemen
   return newXmlElement(name, attributes, mappings);
 }
 
-/** `monitor web:Started 60s:30s`: one more recurring op of a resource that exists. */
+/** Parses `monitor web:Started 60s:30s`, which adds a recurring operation to an existing resource. */
 export function parseMonitor(place: WordCursor): ParsedCrmObject {
   const [resource = '', role, ...more] = nextWord(place, 'a resource').split(':');
   const [interval = '', timeout] = nextWord(place, 'interval[:timeout]').split(':');

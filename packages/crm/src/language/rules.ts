@@ -1,4 +1,4 @@
-/** Rules: `rule [$role=…] [score:] attribute op value and …`, and their dates. */
+/** Parses rules (`rule [$role=…] [score:] attribute op value and …`) and their date expressions. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -30,14 +30,14 @@ const DATE_UNITS: readonly string[] = [
   'moon',
 ];
 
-/** Every `rule` that follows. */
+/** Parses all consecutive `rule` clauses. */
 export function parseShellRules(place: WordCursor): readonly XmlElement[] {
   const rules: XmlElement[] = [];
   while (acceptKeyword(place, 'rule')) rules.push(takeRule(place));
   return rules;
 }
 
-/** One rule; the word `rule` is taken already. Generated ids are missing still. */
+/** Parses one rule after the keyword `rule`. Missing IDs are generated later. */
 function takeRule(place: WordCursor): XmlElement {
   const reference = parseShellOption(place, '$id-ref');
   if (reference !== undefined) return newXmlElement('rule', { 'id-ref': reference });
@@ -97,7 +97,7 @@ function takeTerm(place: WordCursor): XmlElement {
   });
 }
 
-/** The word `date` is taken already. */
+/** Parses a date expression after the keyword `date`. */
 function takeDate(place: WordCursor): XmlElement {
   const word = nextWord(place, 'lt, gt, in or spec').toLowerCase();
   switch (word) {

@@ -1,6 +1,9 @@
-/** Scores and roles as operators type them, as the CIB stores them, and as they are shown again. */
+/** Converts scores and roles between their typed, stored and displayed forms. */
 
-/** `inf`, `infinity`, `-inf`, `+inf`, `100`: as stored; undefined where it is no score. */
+/**
+ * Converts a score such as `inf`, `infinity`, `-inf`, `+inf` or `100` to its stored form, or returns undefined if it
+ * is not a valid score.
+ */
 export function expandScore(word: string): string | undefined {
   const match = /^([+-]?)(inf|infinity|\d{1,9})$/i.exec(word);
   if (match === null) return undefined;
@@ -8,7 +11,7 @@ export function expandScore(word: string): string | undefined {
   return /^\d/.test(magnitude) ? word : `${sign}INFINITY`;
 }
 
-/** `INFINITY` as `inf`, everything else as it is. */
+/** Abbreviates `INFINITY` to `inf`, and leaves other scores unchanged. */
 export function abbreviateScore(score: string): string {
   return score.replace(/INFINITY$/, 'inf');
 }

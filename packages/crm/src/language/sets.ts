@@ -1,4 +1,4 @@
-/** Blocks of name-value pairs: `params a=1 b=2`, with id, score, rule and references. */
+/** Parses blocks of name-value pairs such as `params a=1 b=2`, including their ID, score, rule and references. */
 import { newXmlElement, type XmlElement, type XmlNode } from '@holdfast/cib';
 import {
   type WordCursor,
@@ -13,7 +13,7 @@ import {
 import { parseShellRules } from './rules.ts';
 import { expandScore } from './scores.ts';
 
-/** Words that begin a new block, wherever one may stand. */
+/** Keywords that start a new block wherever a block is allowed. */
 const BLOCK_WORDS: readonly string[] = [
   'params',
   'meta',
@@ -33,7 +33,7 @@ const BLOCK_WORDS: readonly string[] = [
   'primitive',
 ];
 
-/** Which word begins which block, and what the CIB calls it. */
+/** Maps each block keyword to its CIB element name. */
 export const RESOURCE_BLOCKS: Readonly<Record<string, string>> = {
   params: 'instance_attributes',
   meta: 'meta_attributes',
@@ -45,7 +45,7 @@ export const NODE_BLOCKS: Readonly<Record<string, string>> = {
   utilization: 'utilization',
 };
 
-/** Is a block of one of these kinds next? Takes its word and all of it. */
+/** Parses the next block if it is of one of these kinds, and otherwise returns undefined. */
 export function parseShellBlock(
   place: WordCursor,
   blocks: Readonly<Record<string, string>>,
@@ -56,7 +56,7 @@ export function parseShellBlock(
   return parseShellSet(place, tag);
 }
 
-/** The inside of a block: `[$id=…] [score:] {rule} {pair}` or `$id-ref=…`. */
+/** Parses the contents of a block: `[$id=…] [score:] {rule} {pair}` or `$id-ref=…`. */
 export function parseShellSet(place: WordCursor, tag: string, setId?: string): XmlElement {
   const reference = parseShellOption(place, '$id-ref');
   if (reference !== undefined) return newXmlElement(tag, { 'id-ref': reference });
@@ -77,7 +77,7 @@ export function parseShellSet(place: WordCursor, tag: string, setId?: string): X
   return newXmlElement(tag, attributes, children);
 }
 
-/** The next name-value pair; undefined where something else follows. */
+/** Parses the next name-value pair, or returns undefined if something else follows. */
 export function parseShellPair(place: WordCursor): XmlElement | undefined {
   const word = peekWord(place);
   if (word === undefined || isKeywordNext(place, ...BLOCK_WORDS)) return undefined;
@@ -100,14 +100,14 @@ export function parseShellPair(place: WordCursor): XmlElement | undefined {
   return newXmlElement('nvpair', id === undefined ? pair : { id, ...pair });
 }
 
-/** A name without a value (`verbose`): a switch of old agents. */
+/** Parses a name without a value, such as `verbose`, which older agents use as a flag. */
 function takeBareName(place: WordCursor, word: string): XmlElement | undefined {
   if (!/^[A-Za-z][\w-]*$/.test(word)) return undefined;
   place.at += 1;
   return newXmlElement('nvpair', { name: word });
 }
 
-/** Pairs up to the next block, as plain attributes of one element. */
+/** Parses the pairs up to the next block as plain XML attributes of one element. */
 export function parseShellAttributes(place: WordCursor): Readonly<Record<string, string>> {
   const attributes: Record<string, string> = {};
   while (!isAtEnd(place) && !isKeywordNext(place, ...BLOCK_WORDS)) {
@@ -119,7 +119,7 @@ export function parseShellAttributes(place: WordCursor): Readonly<Record<string,
   return attributes;
 }
 
-/** `description=…` if it is next, as attributes. */
+/** Parses an optional `description=…` into XML attributes. */
 export function parseShellDescription(place: WordCursor): Readonly<Record<string, string>> {
   const description = parseShellOption(place, 'description');
   return description === undefined ? {} : { description };

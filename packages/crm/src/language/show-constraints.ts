@@ -1,9 +1,9 @@
-/** Constraints as commands. */
+/** Formats constraints as commands. */
 import { childElements, parseBoolean, type XmlElement } from '@holdfast/cib';
 import { abbreviateScore } from './scores.ts';
 import { showRule, type ShowOptions, quoteWord } from './show-parts.ts';
 
-/** Undefined where the element is no constraint the language knows. */
+/** Formats a constraint, or returns undefined if the element is not a constraint that the language supports. */
 export function showConstraint(
   object: XmlElement,
   options: ShowOptions,

@@ -1,4 +1,4 @@
-/** Resources, nodes, properties, tags and the fencing topology, as commands. */
+/** Formats resources, nodes, properties, tags and the fencing topology as commands. */
 import { childElements, firstChild, type XmlElement } from '@holdfast/cib';
 import { isCrmResourceElement } from './resource-elements.ts';
 import { NODE_BLOCKS, RESOURCE_BLOCKS } from './sets.ts';
@@ -86,7 +86,7 @@ export function showTag(object: XmlElement): readonly string[] {
   return [['tag', object.attributes['id'] ?? '', ...objects].join(' ')];
 }
 
-/** Levels of one target on one line, in order of their index. */
+/** Formats the topology with one line per target, and its levels in index order. */
 export function showTopology(levels: readonly XmlElement[]): readonly string[] {
   const targets = new Map<string, XmlElement[]>();
   for (const level of levels) {

@@ -1,4 +1,4 @@
-/** Bundles, alerts and access lists as commands. */
+/** Formats bundles, alerts and ACLs as commands. */
 import { childElements, type XmlElement } from '@holdfast/cib';
 import { aclShortcutXpath } from './access.ts';
 import { isCrmResourceElement } from './resource-elements.ts';
@@ -109,7 +109,7 @@ function showPermission(permission: XmlElement): string {
   ].join(' ');
 }
 
-/** The short word for an XPath, where there is one. */
+/** Returns the shortcut for an XPath, or undefined if there is none. */
 function shortcutOf(xpath: string): string | undefined {
   const names = [...xpath.matchAll(/'([^']*)'/g)].map((found) => found[1] ?? '');
   const [a = '', b = ''] = names;

@@ -1,21 +1,21 @@
-/** Pieces that every shown object is made of: values, pairs, blocks, rules. */
+/** Formats the parts common to all objects: values, pairs, blocks and rules. */
 import { childElements, type XmlElement } from '@holdfast/cib';
 import { abbreviateScore } from './scores.ts';
 
 export type ShowOptions = {
-  /** Ids that something refers to: those must be spelt out. */
+  /** IDs that are referenced elsewhere and must therefore be shown. */
   readonly referenced: ReadonlySet<string>;
-  /** Which defaults a bare set of meta-attributes is: they look the same. */
+  /** The defaults section that a bare set of meta-attributes belongs to, which the element itself does not reveal. */
   readonly section?: 'rsc_defaults' | 'op_defaults' | undefined;
 };
 
-/** Quoted where the shell would take it apart, and where people expect to see it quoted. */
+/** Quotes a value if the shell would split it, or if it is conventionally shown in quotes. */
 export function quoteValue(value: string): string {
   if (/^[\p{L}\p{N}._-]+$/u.test(value)) return value;
   return `"${value.replace(/[\\"]/g, '\\$&')}"`;
 }
 
-/** A word that stands alone: attributes like `#uname`, dates. Quoted only where it must be. */
+/** Quotes a standalone word, such as `#uname` or a date, only if necessary. */
 export function quoteWord(value: string): string {
   return /^[^\s"'\\]+$/.test(value) ? value : quoteValue(value);
 }
@@ -33,7 +33,7 @@ function showPair(nvpair: XmlElement, { referenced }: ShowOptions): string {
   return referenced.has(id) ? `$${id}:${shown}` : shown;
 }
 
-/** The inside of a block: id where it matters, score, rules, pairs. */
+/** Formats the contents of a block: its ID if referenced, score, rules and pairs. */
 export function showAttributeSet(set: XmlElement, options: ShowOptions): readonly string[] {
   const { id = '', score, 'id-ref': reference } = set.attributes;
   if (reference !== undefined) return [`$id-ref=${reference}`];
@@ -45,7 +45,7 @@ export function showAttributeSet(set: XmlElement, options: ShowOptions): readonl
   ];
 }
 
-/** `meta a=b c=d`, one part of an object for every block of this kind. */
+/** Formats each block of the given kinds as one part of an object, such as `meta a=b c=d`. */
 export function showShellBlocks(
   object: XmlElement,
   kinds: Readonly<Record<string, string>>,

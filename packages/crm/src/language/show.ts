@@ -1,4 +1,4 @@
-/** Objects back to the language: what is shown can be loaded again. */
+/** Formats objects in the configure language, so that the output can be loaded again. */
 import { childElements, formatXml, newXmlElement, type XmlElement } from '@holdfast/cib';
 import { commentsOf, showComment, stripCrmComments } from './comments.ts';
 import { parseCrmObject } from './parse.ts';
@@ -19,8 +19,8 @@ import { joinContinuedLines, splitCommandLine } from './tokens.ts';
 const SEPARATOR = ' \\\n\t';
 
 /**
- * One object as a command, continued over lines. What the language cannot say (nested rules, elements
- * of the future) is shown as raw XML, so that nothing is lost on the way back.
+ * Formats one object as a command with continuation lines. Anything that the language cannot express, such as nested
+ * rules or unknown elements, is shown as raw XML, so that reloading it loses nothing.
  */
 export function showCrmObject(object: XmlElement, options: ShowOptions): string {
   const parts = showParts(object, options);
@@ -32,7 +32,7 @@ export function showCrmObject(object: XmlElement, options: ShowOptions): string 
   return commentsOf(object).map(showComment).join('') + shown;
 }
 
-/** Would the text make the same object again? */
+/** Returns true if parsing the formatted text would produce an equivalent object. */
 function saysTheSame(object: XmlElement, options: ShowOptions): boolean {
   const text = showParts(object, options)?.join(SEPARATOR);
   const [line, ...more] = text === undefined ? [] : joinContinuedLines(text);
@@ -42,7 +42,10 @@ function saysTheSame(object: XmlElement, options: ShowOptions): boolean {
   return parsed.ok && parsedShellNormalForm(parsed.value) === shellNormalForm(object);
 }
 
-/** Defaults stand in the section that says of what: their elements look the same. */
+/**
+ * Formats an object as raw XML. Defaults are wrapped in their section, because resource and operation defaults use
+ * the same element.
+ */
 function showRawXml(object: XmlElement, { section }: ShowOptions): string {
   const isDefaults = object.name === 'meta_attributes' && section !== undefined;
   const whole = isDefaults ? newXmlElement(section, {}, [object]) : object;

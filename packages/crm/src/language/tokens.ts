@@ -1,4 +1,4 @@
-/** Text to lines to words, as a POSIX shell splits them, and as people paste them from elsewhere. */
+/** Splits text into lines and words as a POSIX shell does, and tolerates text pasted from other programs. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   explainQuotedCharacter,
@@ -7,15 +7,15 @@ import {
   readTypographicQuote,
 } from './odd-characters.ts';
 
-/** Longest line accepted, in characters: a whole CIB on one line is a mistake. */
+/** Maximum line length in characters. A longer line, such as a whole CIB, is assumed to be a mistake. */
 const LINE_MAX = 1024 * 1024;
 
-/** A command of a script, and the number of the line it begins in. */
+/** A command in a script, and the number of its first line. */
 type LogicalLine = { readonly text: string; readonly number: number };
 
 type Taken = { readonly text: string; readonly end: number };
 
-/** A backslash at the end of a line joins it to the next, and so does a quote that is still open. */
+/** Splits text into commands. A trailing backslash or an open quote continues a command on the next line. */
 export function joinContinuedLines(text: string): readonly LogicalLine[] {
   const lines = text.split(text.includes('\n') ? /\r?\n/ : '\r');
   const found: LogicalLine[] = [];
@@ -28,7 +28,7 @@ export function joinContinuedLines(text: string): readonly LogicalLine[] {
   return found;
 }
 
-/** Does the last line of a command that is being typed ask for more? */
+/** Returns true if a command that is being typed continues on the next line. */
 export function isCommandContinued(text: string): boolean {
   const lines = text.split('\n');
   if (/^\s*#/.test(lines[0] ?? '')) return readQuotes(lines.at(-1) ?? '', '').isJoined;
@@ -37,10 +37,13 @@ export function isCommandContinued(text: string): boolean {
   return end.quote !== '' || end.isJoined;
 }
 
-/** A backslash that is not itself meant by one before it, and blanks that nobody sees behind it. */
+/** Matches a line continuation: an unescaped backslash, optionally followed by trailing whitespace. */
 const JOINED = /(?<=(?:^|[^\\])(?:\\\\)*)\\[^\S\n]*\n/g;
 
-/** The last line of the command that begins in line `from`. A quote that nobody closes ends with its line. */
+/**
+ * Returns the index of the last line of the command that starts at line `from`. A quote that is never closed ends
+ * with its own line.
+ */
 function endOfCommand(lines: readonly string[], from: number): number {
   if (/^\s*#/.test(lines[from] ?? '')) return endOfComment(lines, from);
   let quote = '';
@@ -54,14 +57,17 @@ function endOfCommand(lines: readonly string[], from: number): number {
   return quote === '' ? lines.length - 1 : opened;
 }
 
-/** Quotes mean nothing in it. One `#` takes out a command of several lines. */
+/**
+ * Returns the index of a comment's last line. Quotes are ignored, but backslashes continue the comment, so one `#`
+ * comments out a multi-line command.
+ */
 function endOfComment(lines: readonly string[], from: number): number {
   let at = from;
   while (at < lines.length - 1 && readQuotes(lines[at] ?? '', '').isJoined) at += 1;
   return at;
 }
 
-/** Where the quotes of a line leave the next one. */
+/** Returns the quoting and continuation state at the end of a line. */
 function readQuotes(
   line: string,
   before: string,
@@ -80,7 +86,7 @@ function readQuotes(
   return { quote, isOpened, isJoined: /(?:^|[^\\])(?:\\\\)*\\\s*$/.test(line) };
 }
 
-/** Splits one line. Quotes keep blanks together; a backslash keeps the next character as it is. */
+/** Splits a line into words. Quotes preserve whitespace, and a backslash escapes the next character. */
 export function splitCommandLine(line: string): Result<readonly string[], string> {
   if (line.length > LINE_MAX) return fail(`the line is longer than ${LINE_MAX} characters`);
   const [, command, element] = /^\s*(xml)\s+(<.*)$/is.exec(line) ?? [];
@@ -88,7 +94,8 @@ export function splitCommandLine(line: string): Result<readonly string[], string
   const words: string[] = [];
   let at = 0;
   while (at < line.length) {
-    // No word begins with a blank: the backslash was to join lines that are one already.
+    // Skip a backslash followed by whitespace at the start of a word. It is left over from continuation lines that
+    // were already joined.
     if (isBlank(line.charAt(at)) || /^\\\s/.test(line.slice(at, at + 2))) {
       at += 1;
       continue;
@@ -102,7 +109,10 @@ export function splitCommandLine(line: string): Result<readonly string[], string
   return ok(words);
 }
 
-/** To JavaScript, a byte-order mark is a blank; to people it is nothing. */
+/**
+ * Returns true for whitespace. JavaScript counts a byte order mark as whitespace, but it is invisible and must not
+ * split a word.
+ */
 function isBlank(character: string): boolean {
   return /\s/.test(character) && character !== '\ufeff';
 }
@@ -119,7 +129,7 @@ function takeWord(line: string, start: number): Result<Taken, string> {
   return ok({ text, end: at });
 }
 
-/** A quoted piece of a word, or one character. */
+/** Consumes a quoted part of a word, or a single character. */
 function takePart(line: string, at: number): Result<Taken, string> {
   const character = line.charAt(at);
   if (character === '"' || character === "'") return takeQuoted(line, at);

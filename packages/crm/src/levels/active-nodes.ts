@@ -1,4 +1,4 @@
-/** Where resources run, read as the scheduler reads it. */
+/** Determines where resources are running, using the scheduler's interpretation of the CIB. */
 import { epochMs } from '@holdfast/base';
 import { readCibElement, type XmlElement } from '@holdfast/cib';
 import {
@@ -19,14 +19,17 @@ export function readClusterFromXml(cib: XmlElement, now: number): Cluster {
   return readClusterStatus(readCibElement(cib).cib, epochMs(now));
 }
 
-/** Nodes this resource (any part of it) runs on, by name. */
+/** Returns the nodes on which any part of the resource is running, sorted by name. */
 export function activeNodesOf({ resources }: Cluster, id: string): readonly ShellActiveNode[] {
   return activeNodesOfParts(
     [...everyResourcePart(resources)].filter((part) => part.id === id || part.xmlId === id),
   );
 }
 
-/** Nodes that any of these, or of what is in them, runs on, in the best role it has there. */
+/**
+ * Returns the nodes on which any of these resources or their members are running, each with the highest role on that
+ * node.
+ */
 export function activeNodesOfParts(parts: readonly ClusterResource[]): readonly ShellActiveNode[] {
   const best = new Map<string, ShellActiveNode>();
   for (const part of everyResourcePart(parts)) {
@@ -46,7 +49,7 @@ function roleOf(part: ClusterResource): ShellActiveNode['role'] {
   return topAncestorOf(part).isPromotable ? 'Unpromoted' : 'Started';
 }
 
-/** Ids of the primitives that run anywhere. */
+/** Returns the IDs of the primitives that are running on any node. */
 export function activePrimitives(cib: XmlElement, now: number): ReadonlySet<string> {
   const parts = [...everyResourcePart(readClusterFromXml(cib, now).resources)];
   const active = parts.filter((part) => part.variant === 'primitive' && part.active.length > 0);

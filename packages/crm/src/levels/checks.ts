@@ -1,4 +1,7 @@
-/** What is checked before a line is taken: names and values, against tables and the agents' metadata. */
+/**
+ * Validates a command before it is accepted, by checking names and values against the option tables and the agents'
+ * metadata.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   childElements,
@@ -34,10 +37,10 @@ import {
   printShellWarning,
 } from '../shell/shell.ts';
 
-/** Properties that the cluster writes itself: they come back when a saved configuration is loaded. */
+/** Properties that the cluster sets itself. They are accepted because they appear in saved configurations. */
 const CLUSTER_WRITTEN =
   /^(have-watchdog|dc-version|cluster-infrastructure|cluster-name|last-lrm-refresh|dc-uuid)$/;
-/** The object, its agent's name made complete; or every reason against it, one sentence each. */
+/** Returns the object with its agent name fully qualified, or all validation errors, one sentence each. */
 export async function checkCrmObject(
   shell: CrmShell,
   cib: XmlElement,
@@ -92,7 +95,10 @@ async function checkResource(
   return verdict({ ...parsed, element: named }, [...faults, ...ofAgent]);
 }
 
-/** In a file where no daemon answers, agents are run to ask them, which takes its time: once, with the commit. */
+/**
+ * Returns true if agent checks are deferred until the commit. When a CIB file is edited without a daemon, agents must
+ * be run locally, which is too slow to do for every command.
+ */
 async function postponesAgents(shell: CrmShell): Promise<boolean> {
   if (shell.cibFile === undefined || shell.client !== undefined) return false;
   const answer = await callDaemonFromShell(shell, 'agent.list', { class: 'ocf' });
@@ -100,7 +106,7 @@ async function postponesAgents(shell: CrmShell): Promise<boolean> {
   return !answer.ok;
 }
 
-/** What the agents of changed resources have against them, where nobody asked them before. */
+/** Runs the deferred agent checks for all changed resources, and returns the errors. */
 export async function checkPostponedAgents(
   shell: CrmShell,
   { before, cib }: Pick<ConfigureDraft, 'before' | 'cib'>,
@@ -114,7 +120,7 @@ export async function checkPostponedAgents(
   return faults.flat();
 }
 
-/** What the agent itself has against it: that there is no such agent, or about its parameters. */
+/** Checks that the resource's agent exists and accepts its parameters. */
 async function checkAgent(
   shell: CrmShell,
   cib: XmlElement,
@@ -149,7 +155,10 @@ function opsOf(element: XmlElement): readonly XmlElement[] {
   return operations === undefined ? [] : childElements(operations, 'op');
 }
 
-/** An unknown meta-attribute is a slip if a known one is near; else somebody's own, and only warned of. */
+/**
+ * Checks a meta-attribute. An unknown name is an error if it resembles a known one. Otherwise it is assumed to be
+ * user-defined and only produces a warning.
+ */
 function checkMeta(shell: CrmShell, id: string, { attributes }: XmlElement): readonly string[] {
   const { name, value = '' } = attributes;
   if (name === undefined) return [];
@@ -178,7 +187,10 @@ function checkOp(op: XmlElement, id: string): readonly string[] {
   });
 }
 
-/** Sets of other names are for agents and people: what stands in them is theirs. */
+/**
+ * Checks properties or defaults. Property sets other than the default one belong to agents or users and are not
+ * checked.
+ */
 function checkProperties(
   section: 'crm_config' | 'rsc_defaults' | 'op_defaults',
   set: XmlElement,
@@ -217,7 +229,10 @@ function checkNamed(
   ];
 }
 
-/** A node nobody has heard of may join one day; one that is nearly the name of a node is a slip. */
+/**
+ * Checks the node in a constraint. An unknown node only produces a warning because it may join later, but a name that
+ * resembles an existing node is treated as a typo.
+ */
 function checkConstraint(
   shell: CrmShell,
   cib: XmlElement,
@@ -232,7 +247,7 @@ function checkConstraint(
   return [];
 }
 
-/** A mask that comes back from a shown configuration is no password. */
+/** Returns an error for each masked value copied from the output of `show`, because the mask is not the real secret. */
 function maskedValues(parsed: ParsedCrmObject): readonly string[] {
   if (parsed.kind === 'topology') return [];
   return [...everyElement(parsed.element)]

@@ -1,13 +1,13 @@
-/** The file that `cib import` means. */
+/** Locates the file for `cib import`. */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import type { CrmShell } from '../shell/shell.ts';
 
-/** Where Pacemaker files what it decides on, as `pe-input-7.bz2`, `pe-warn-8.bz2`. */
+/** The directory in which Pacemaker stores scheduler inputs, such as `pe-input-7.bz2` and `pe-warn-8.bz2`. */
 const INPUTS_FOLDER = 'var/lib/pacemaker/pengine';
 
-/** A path; else an input of Pacemaker's scheduler, by its number or its name. */
+/** Resolves `file` as a path, or else as the number or name of a Pacemaker scheduler input. */
 export async function findCibToImport(
   { options }: CrmShell,
   file: string,

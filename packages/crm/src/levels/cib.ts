@@ -1,4 +1,7 @@
-/** The level `cib`: copies of the configuration, to try changes on before the cluster has them. */
+/**
+ * The `cib` level, which manages copies of the configuration (shadow CIBs) for trying out changes before they reach
+ * the cluster.
+ */
 import { errorMessage } from '@holdfast/base';
 import { changeChild, emptyCib, firstChild, type XmlElement } from '@holdfast/cib';
 import { crmDifferenceText, differingCrmObjects } from '../draft/difference.ts';
@@ -122,7 +125,7 @@ export async function useCibCopy(shell: CrmShell, name: string): Promise<ShellEx
   });
 }
 
-/** Runs `use` with the file of a copy that is there. */
+/** Calls `use` with the path of an existing copy. */
 async function withCopy(
   shell: CrmShell,
   named: string | undefined,
@@ -173,7 +176,7 @@ function goOnWith(shell: CrmShell, path: string): ShellExitCode {
   return SHELL_EXIT_OK;
 }
 
-/** Asks the cluster, whatever is in use. */
+/** Runs `ask` against the live cluster, even if a copy is in use. */
 async function onCluster<Answer>(shell: CrmShell, ask: () => Promise<Answer>): Promise<Answer> {
   const { cibFile } = shell;
   shell.cibFile = undefined;
@@ -190,7 +193,7 @@ async function copyCluster(
   isEmpty: boolean,
 ): Promise<ShellExitCode> {
   const read = await onCluster(shell, () => fetchCib(shell));
-  // Without a cluster there can be an empty one.
+  // An empty copy can be created without a running cluster.
   if (!read.ok && !isEmpty) return reportShellDaemonFault(shell, read.fault);
   const cib = read.ok ? read.value.cib : undefined;
   return writeCopy(shell, path, isEmpty || cib === undefined ? emptyCib() : cib, cib);
@@ -226,7 +229,7 @@ async function showDifference(shell: CrmShell, path: string): Promise<ShellExitC
   return SHELL_EXIT_OK;
 }
 
-/** As `configure` commits what was typed: with the same checks, and on top of what others have changed. */
+/** Commits a copy as `configure` commits a draft, with the same checks and on top of concurrent changes. */
 async function commitCopy(
   shell: CrmShell,
   path: string,
@@ -250,7 +253,8 @@ async function commitCopy(
     const { cib, version } = live.value;
     const before = origin.ok && !replaces ? withConfigurationOf(cib, origin.value) : cib;
     const draft = {
-      // What others have changed since is found by a version that is none.
+      // If the cluster has changed since, use an invalid base version so that the commit detects the concurrent
+      // changes.
       base: sameConfiguration(before, cib) ? version : NO_CIB_VERSION,
       before,
       cib: withConfigurationOf(cib, copy.value),

@@ -1,16 +1,16 @@
-/** A cleanup is over when the cluster has looked again for what was forgotten: what comes next sees its answer. */
+/** Waits for the probes that follow a cleanup, so that the next command sees their results. */
 import { readCibStatus, type XmlElement } from '@holdfast/cib';
 import { awaitCleanupProbes } from '@holdfast/pacemaker-tools';
 import type { CrmShell } from '../shell/shell.ts';
 import { runToolStepsFromShell } from '../shell/tool-steps.ts';
 
 type CleanupExtent = {
-  /** Primitives; undefined: all. */
+  /** The IDs of the primitives, or undefined for all. */
   readonly resources: readonly string[] | undefined;
   readonly node: string | undefined;
 };
 
-/** `cib`: as it was before. */
+/** Waits for the probes. `cib` is the CIB from before the cleanup. */
 export async function waitForCleanupProbes(
   shell: CrmShell,
   cib: XmlElement,

@@ -1,4 +1,4 @@
-/** `cluster admit`: what `cluster join` on another host calls here, over ssh. */
+/** Implements `cluster admit`, which `cluster join` on another host calls over ssh. */
 import { SHELL_EXIT_OK } from '../shell/shell.ts';
 import { defineShellCommand } from './level.ts';
 

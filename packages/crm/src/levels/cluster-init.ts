@@ -1,4 +1,4 @@
-/** `cluster init`: how a host comes to its cluster. */
+/** Defines `cluster init`, which sets up a cluster on this host. */
 import type { ConfArbitrator } from '@holdfast/corosync-conf';
 import { NODE_OPTIONS } from '../node-setup/options.ts';
 import {

@@ -1,4 +1,4 @@
-/** `cluster invite`: a code that lets one host join without ssh. */
+/** Defines `cluster invite`, which issues a code that lets one host join without ssh. */
 import { defineShellCommand } from './level.ts';
 
 export const clusterInviteCommand = defineShellCommand({

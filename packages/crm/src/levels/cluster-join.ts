@@ -1,4 +1,4 @@
-/** `cluster join`: one more node for a cluster that runs. */
+/** Defines `cluster join`, which adds this host to a running cluster. */
 import { NODE_OPTIONS } from '../node-setup/options.ts';
 import { reportShellError, SHELL_EXIT_USAGE } from '../shell/shell.ts';
 import { defineShellCommand } from './level.ts';

@@ -1,4 +1,4 @@
-/** `cluster start`, `stop`, `restart`, `enable`, `disable`: the daemon of this node. */
+/** Defines `cluster start`, `stop`, `restart`, `enable` and `disable`, which control this node's daemon. */
 import { setDaemonAtBoot, startDaemonOfHost, awaitDaemonEnd } from '../host/service.ts';
 import { readSetupRecord } from '../node-setup/setup-record.ts';
 import {
@@ -60,7 +60,7 @@ async function start(shell: CrmShell): Promise<ShellExitCode> {
   return SHELL_EXIT_OK;
 }
 
-/** Stops the node, and tells meanwhile what it waits for. The stop goes on without us. */
+/** Stops the node and reports what it is waiting for. The shutdown continues even if this command is interrupted. */
 async function stop(shell: CrmShell): Promise<ShellExitCode> {
   if (
     shell.io.confirm !== undefined &&

@@ -1,4 +1,4 @@
-/** Commands of `cluster` for all nodes together; their work is loaded when it is asked for. */
+/** The `cluster` commands that act on all nodes. Their implementations are loaded on demand. */
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from './level.ts';
 
 const NODES = { name: 'NODE', kind: 'node', isOptional: true, isRepeated: true } as const;
@@ -70,7 +70,7 @@ export const CLUSTER_TOOL_COMMANDS: readonly ShellCommand[] = [
   }),
 ];
 
-/** Commands of `corosync` for its file on all nodes, and for what the ring had to say. */
+/** The `corosync` commands that manage corosync.conf on all nodes and show the ring's log. */
 export const COROSYNC_TOOL_COMMANDS: readonly ShellCommand[] = [
   defineShellCommand({
     names: 'diff',

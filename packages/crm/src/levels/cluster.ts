@@ -1,4 +1,4 @@
-/** The level `cluster`: membership, votes, coming and leaving. */
+/** The `cluster` level: membership, votes, and starting and stopping nodes. */
 import type { ClusterStatus } from '@holdfast/ipc';
 import {
   callDaemonFromShell,
@@ -55,7 +55,7 @@ function clusterText(status: ClusterStatus): string {
   ]);
 }
 
-/** Which ring this is, and who is in it. */
+/** Returns the status lines for the ring's ID, state and members. */
 export function ringLines({ ring }: ClusterStatus): readonly string[] {
   return [
     `Ring:             ${ring.id} ${ring.state}`,

@@ -1,77 +1,77 @@
-/** The table of the words a command takes, and its usage in one line. */
+/** The table of a command's arguments and options, and its one-line usage. */
 
-/** What a word stands for, which decides how it is checked and what Tab offers. */
+/** The kind of an argument, which determines how it is validated and completed. */
 export type ShellArgumentKind =
   | 'address'
   | 'agent'
-  /** A copy of the configuration, made with `cib new`. */
+  /** A copy of the configuration, created with `cib new`. */
   | 'copy'
   | 'device'
   | 'directory'
-  /** What `explain` is asked about, and the name after a topic. */
+  /** The subject of `explain`. `explain-name` is the name that follows a topic. */
   | 'explain-subject'
   | 'explain-name'
   | 'file'
   | 'host'
   | 'interface'
   | 'node'
-  /** The id of anything in the configuration. */
+  /** The ID of any object in the configuration. */
   | 'object'
-  /** What an agent can do: `start`, `monitor`. */
+  /** An agent action, such as `start` or `monitor`. */
   | 'operation'
-  /** Of the agent of the resource that is named before. */
+  /** A parameter of the resource named earlier on the line. */
   | 'parameter'
   | 'meta-attribute'
   | 'property'
   | 'resource'
   | 'text'
-  /** How long a constraint holds, `10m` or `PT1H`, as it was typed. */
+  /** A constraint lifetime such as `10m` or `PT1H`, kept as typed. */
   | 'lifetime'
   | 'duration'
   | 'score'
-  /** A whole number from 0. */
+  /** A non-negative integer. */
   | 'number'
-  /** A whole number within limits. */
+  /** An integer within a range. */
   | { readonly from: number; readonly to: number }
   /** One of these words. */
   | readonly string[];
 
 export type ShellArgument = {
-  /** In capitals, as usage and help show it: `HOST-KEY` is `hostKey` in the input of `run`. */
+  /** The uppercase name shown in usage and help. `HOST-KEY` becomes `hostKey` in the input of `run`. */
   readonly name: string;
   readonly kind: ShellArgumentKind;
   readonly isOptional?: boolean;
-  /** One or more; with `isOptional` none, too. */
+  /** If true, the argument takes one or more values, or zero or more with `isOptional`. */
   readonly isRepeated?: boolean;
   readonly help?: string;
 };
 
 export type ShellOption = {
-  /** `--host-key` is `hostKey` in the input of `run`. */
+  /** The long name. `--host-key` becomes `hostKey` in the input of `run`. */
   readonly name: `--${string}`;
   readonly short?: `-${string}`;
-  /** Also meant by this word alone, as crmsh has it: `force`. */
+  /** A bare word that also selects the option, as in crmsh, such as `force`. */
   readonly word?: string;
-  /** What follows it; absent: nothing, and the input is true or false. */
+  /** The option's value. If absent, the option is a boolean flag. */
   readonly value?: Pick<ShellArgument, 'name' | 'kind'>;
   /** May be given more than once. */
   readonly isRepeated?: boolean;
   readonly help: string;
 };
 
-/** The words a command takes. */
+/** The arguments and options that a command accepts. */
 export type ShellWordTable = {
   readonly arguments: readonly ShellArgument[];
   readonly options: readonly ShellOption[];
 };
 
-/** More words to choose from than these are told by help. */
+/** Maximum number of choices in the usage line. Longer lists appear only in the help. */
 const CHOICES_SHOWN_MAX = 6;
 
-/** More options than these are told by help, not by the usage line. */
+/** Maximum number of options in the usage line. Longer lists appear only in the help. */
 const OPTIONS_SHOWN_MAX = 4;
 
-/** `ban RESOURCE [NODE] [--force]` */
+/** Returns a usage line, such as `ban RESOURCE [NODE] [--force]`. */
 export function shellCommandUsage(name: string, table: ShellWordTable): string {
   const options =
     table.options.length > OPTIONS_SHOWN_MAX
@@ -88,7 +88,7 @@ function shellArgumentUsage(argument: ShellArgument): string {
   return isOptional ? `[${shown}]` : shown;
 }
 
-/** `--device DEVICE` */
+/** Returns an option's usage, such as `--device DEVICE`. */
 function shellOptionUsage({ name, value }: ShellOption): string {
   if (value === undefined) return name;
   return `${name} ${Array.isArray(value.kind) ? value.kind.join('|') : value.name}`;

@@ -1,4 +1,4 @@
-/** Reads the words behind a command by its table, and says what is wrong with them in one sentence. */
+/** Parses a command's arguments according to its table, and reports any error in one sentence. */
 import { fail, nearestWord, ok, parseDuration, parseScore, type Result } from '@holdfast/base';
 import type {
   ShellArgument,
@@ -7,12 +7,12 @@ import type {
   ShellWordTable,
 } from './command-table.ts';
 
-/** By the names that `run` knows: `hostKey` for `HOST-KEY` and `--host-key`. */
+/** Values keyed by the names that `run` uses, such as `hostKey` for `HOST-KEY` and `--host-key`. */
 type Values = Record<string, unknown>;
 
 /**
- * Options may stand anywhere, and end with `--`. Of several arguments that may be left out, a word
- * goes to the one that names it or whose form it has: `move web 10m` has no node.
+ * Parses the arguments and options. Options may appear anywhere before `--`. If several arguments are optional, a
+ * word is assigned to the one whose choices or format it matches, so `move web 10m` has a lifetime but no node.
  */
 export function readShellWords(
   table: ShellWordTable,
@@ -39,7 +39,7 @@ function inputName(name: string): string {
     .replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** What is left are the arguments. */
+/** Consumes the options and returns the remaining positional arguments. */
 function takeOptions(
   table: ShellWordTable,
   words: readonly string[],
@@ -64,7 +64,9 @@ function takeOptions(
   return ok(rest);
 }
 
-/** `-rfA` is `-r -f -A`, and `-i5` is `-i 5`; a word whose first letter is no option stays as it is. */
+/**
+ * Splits `-rfA` into `-r -f -A`, and `-i5` into `-i 5`. A word whose first letter is not an option is left unchanged.
+ */
 function splitShortOptions(options: readonly ShellOption[], word: string): readonly string[] {
   if (!/^-[^-]./.test(word)) return [word];
   const split: string[] = [];
@@ -79,13 +81,15 @@ function splitShortOptions(options: readonly ShellOption[], word: string): reado
   return split;
 }
 
-/** `--name=value` */
+/** Splits `--name=value`. */
 function splitOption(word: string): { readonly name: string; readonly joined: string | undefined } {
   const [, name = word, joined] = /^(--[^=]+)=(.*)$/s.exec(word) ?? [];
   return { name, joined };
 }
 
-/** A plain word such as `force` is an option only where it cannot be the name of something needed. */
+/**
+ * Finds an option. A bare word such as `force` counts as an option only after all required arguments have been given.
+ */
 function findOption(
   options: readonly ShellOption[],
   typed: string,
@@ -130,7 +134,7 @@ function takeArguments(
   words: readonly string[],
   values: Values,
 ): string | undefined {
-  // What stands behind a repeated argument takes the last words: `save [ID …] FILE`.
+  // Arguments after a repeated argument take the last words, as in `save [ID …] FILE`.
   const repeated = table.findIndex(({ isRepeated }) => isRepeated === true);
   const last = repeated === -1 ? [] : table.slice(repeated + 1);
   const cut = Math.max(0, words.length - last.length);
@@ -165,7 +169,7 @@ function takeInOrder(
 
 type FoundArgument = { readonly argument: ShellArgument; readonly value: unknown };
 
-/** The next argument, or one behind it where those before may be left out and the word fits better. */
+/** Returns the next argument, or a later one if the preceding ones are optional and the word fits it better. */
 function findArgument(open: readonly ShellArgument[], word: string): FoundArgument | undefined {
   const needed = open.findIndex(({ isOptional }) => isOptional !== true);
   const within = needed === -1 ? open : open.slice(0, needed + 1);
@@ -180,12 +184,12 @@ function findArgument(open: readonly ShellArgument[], word: string): FoundArgume
   );
 }
 
-/** Does a word of this kind look like any other? */
+/** Returns true if this kind accepts any word, having no format of its own. */
 function isFreeKind(kind: ShellArgumentKind): boolean {
   return typeof kind === 'string' && !(kind in FORMS);
 }
 
-/** Kinds whose words have a form of their own: how they are read, and what was expected. */
+/** The kinds that have a specific format, each with its parser and a description for error messages. */
 const FORMS: Readonly<
   Record<string, { readonly read: (word: string) => Result<unknown, unknown>; expected: string }>
 > = {
@@ -204,7 +208,7 @@ const FORMS: Readonly<
   },
 };
 
-/** Undefined: the word is none of this kind. */
+/** Parses a word, or returns undefined if it is not valid for this kind. */
 function readWord(kind: ShellArgumentKind, word: string): { readonly value: unknown } | undefined {
   if (typeof kind === 'string') {
     const form = FORMS[kind];

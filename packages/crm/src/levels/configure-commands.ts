@@ -1,4 +1,4 @@
-/** What the commands of `configure` do with the draft. */
+/** Implements the `configure` commands that read or modify the draft. */
 import { type Result } from '@holdfast/base';
 import {
   childElements,
@@ -40,7 +40,7 @@ import { withDraft } from './configure-draft.ts';
 import { rememberObjectPlace } from './object-places.ts';
 import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
-/** One object into the draft; where anything is wrong the draft stays as it was. */
+/** Adds one object to the draft. On any error, the draft is left unchanged. */
 export async function putObjectInDraft(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -68,7 +68,7 @@ export async function putObjectInDraft(
   return SHELL_EXIT_OK;
 }
 
-/** One change of the draft; its fault is reported. */
+/** Applies a change to the draft, and reports its error if it fails. */
 export function changeDraft(
   shell: CrmShell,
   change: (cib: XmlElement) => Result<XmlElement, string>,
@@ -81,7 +81,7 @@ export function changeDraft(
   });
 }
 
-/** `show [xml] [selection]` */
+/** Implements `show [xml] [selection]`. */
 export async function showObjects(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -141,7 +141,7 @@ async function runningResources(
   { before }: ConfigureDraft,
   ids: readonly string[],
 ): Promise<readonly string[]> {
-  // Nothing runs in a copy.
+  // No resources run in a copy of the configuration.
   if (shell.cibFile !== undefined || ids.length === 0) return [];
   const cluster = readClusterFromXml(await withCibStatus(shell, before), shell.io.now());
   return ids.filter((id) => activeNodesOf(cluster, id).length > 0);
@@ -155,7 +155,7 @@ export function showProperty(shell: CrmShell, draft: ConfigureDraft, name: strin
     { setTag, name },
     ({ attributes }) => attributes['name'],
   );
-  // Of several sets, the first in the document need not be the one that takes precedence.
+  // If there are several sets, the first in the document does not necessarily take precedence.
   const merged = [...mergeNvSets(readConfiguration(draft.cib).configuration.properties)];
   const [effective] = effectiveOptionItems(merged, { setTag, name }, ([each]) => each);
   const value =
@@ -180,7 +180,7 @@ export async function eraseConfiguration(
   return changeDraft(shell, (cib) => ({ ok: true, value: eraseDraft(cib, withNodes) }));
 }
 
-/** All forms that Pacemaker has had are read, so that the schema need not change. */
+/** Shows the schema. It never needs to change, because all Pacemaker schema versions can be read. */
 export function showSchema(
   shell: CrmShell,
   draft: ConfigureDraft,

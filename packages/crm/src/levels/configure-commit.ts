@@ -1,4 +1,4 @@
-/** `commit`, and changes that undo themselves unless somebody confirms them. */
+/** Defines `commit` and `confirm`, including changes that are rolled back unless they are confirmed. */
 import { formatDuration, type Milliseconds } from '@holdfast/base';
 import type { RpcFault } from '@holdfast/ipc';
 import { reportShellReceipt } from '../shell/change.ts';
@@ -52,7 +52,7 @@ export const CONFIGURE_COMMIT_COMMANDS: readonly ShellCommand[] = [
 
 async function commitForGood(shell: CrmShell, isForced: boolean): Promise<ShellExitCode> {
   const code = await commitDraft(shell, isForced);
-  // Who may change only a part cannot confirm for others.
+  // A user with partial write access cannot confirm other users' changes.
   const confirmed = code === SHELL_EXIT_OK ? await confirmChanges(shell, ['forbidden']) : code;
   return confirmed === 'nothing-waits' ? SHELL_EXIT_OK : confirmed;
 }
@@ -68,7 +68,7 @@ async function commitForTime(
       'commit confirmed: expected a duration such as 5m, found 0',
       SHELL_EXIT_USAGE,
     );
-  // A fault of usage: the end of a script would make the changes for good.
+  // Report a usage error, because otherwise the end of a script would commit the changes permanently.
   if (shell.cibFile !== undefined)
     return reportShellError(
       shell,
@@ -91,7 +91,7 @@ async function confirmChanges(
   ignored: readonly RpcFault['code'][] = [],
 ): Promise<ShellExitCode | 'nothing-waits'> {
   const answer = await callDaemonFromShell(shell, 'cib.confirm', { user: shell.options.user });
-  // A daemon of before an upgrade, or a file in its place, has nothing that waits.
+  // An older daemon, or a CIB file used instead of a daemon, has no changes awaiting confirmation.
   if (!answer.ok && ['unknown-method', ...ignored].includes(answer.fault.code))
     return 'nothing-waits';
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);

@@ -1,4 +1,7 @@
-/** What `configure` works on: a copy of the configuration, and the version it was read at. */
+/**
+ * The draft that `configure` edits, which is a working copy of the configuration and the version on which it is
+ * based.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   applyCibChange,
@@ -36,10 +39,13 @@ import { checkPostponedAgents } from './checks.ts';
 import { objectPlaceFinder } from './object-places.ts';
 import { confirmDraftEffects } from './configure-simulate.ts';
 
-/** Somebody else changed the same. */
+/** Exit code for a conflict with a concurrent change. */
 const SHELL_EXIT_CONFLICT: ShellExitCode = 103;
 
-/** The draft of this session. While nothing is changed in it, it is read anew: it shows what is in force. */
+/**
+ * Returns this session's draft. While the draft has no changes, it is reloaded so that it reflects the current
+ * configuration.
+ */
 async function currentDraft(shell: CrmShell): Promise<Result<ConfigureDraft, RpcFault>> {
   const { draft } = shell;
   if (draft !== undefined && draft.cib !== draft.before) return ok(draft);
@@ -50,7 +56,7 @@ async function currentDraft(shell: CrmShell): Promise<Result<ConfigureDraft, Rpc
   return ok(shell.draft);
 }
 
-/** Runs `use` with the draft, or reports why there is none. */
+/** Calls `use` with the draft, or reports the error that prevents loading it. */
 export async function withDraft(
   shell: CrmShell,
   use: (draft: ConfigureDraft) => ShellExitCode | Promise<ShellExitCode>,
@@ -63,13 +69,13 @@ function isChanged({ before, cib }: ConfigureDraft): boolean {
   return !sameConfiguration(before, cib);
 }
 
-/** What a person is asked about before the level is left. */
+/** Tracks the pending changes that the user is asked about before leaving the level. */
 export const DRAFT_CHANGES = {
   arePending: ({ draft }: CrmShell): boolean => draft !== undefined && isChanged(draft),
   discard: discardDraft,
   refuseLine: (shell: CrmShell, command: string, line: number): void => {
     if (command !== 'commit') shell.refusedLines.push(line);
-    // One that was made, and did not end well in the cluster, leaves nothing behind.
+    // A commit that was applied but then had problems in the cluster leaves no pending changes.
     else if (DRAFT_CHANGES.arePending(shell)) shell.refusedCommit ??= line;
   },
 };
@@ -83,14 +89,14 @@ export function discardDraft(shell: CrmShell): void {
   shell.objectPlaces = new Map();
 }
 
-/** Leaves `configure`: what is pending is committed. What a script could not commit is gone. */
+/** Leaves `configure` and commits any pending changes. In a script, changes that cannot be committed are discarded. */
 export async function leaveConfigureLevel(shell: CrmShell): Promise<ShellExitCode> {
   const code = await commitDraft(shell, shell.options.isForced);
   if (code === SHELL_EXIT_OK || shell.place !== undefined) discardDraft(shell);
   return code;
 }
 
-/** Sends what was changed. Refused whole where it is wrong or somebody else was faster. */
+/** Commits the draft. The whole change is rejected if it is invalid or conflicts with a concurrent change. */
 export async function commitDraft(
   shell: CrmShell,
   isForced: boolean,
@@ -100,7 +106,7 @@ export async function commitDraft(
   if (draft === undefined || !isChanged(draft)) return SHELL_EXIT_OK;
   const incomplete = refuseIncomplete(shell, isForced || shell.options.keepsGoodLines === true);
   if (incomplete !== undefined) {
-    // A refused "commit" is on record with its own reason.
+    // A refused "commit" has already been recorded with its own reason.
     if (shell.refusedCommit === undefined)
       await recordRefusedCommit(shell, draft, 'invalid', [incomplete]);
     return reportShellError(shell, incomplete);
@@ -125,7 +131,7 @@ export async function commitDraft(
   return commitAfterOthers(shell, draft, confirmWithinMs);
 }
 
-/** Commits another draft than the pending one, which stays with all that belongs to it. */
+/** Commits a different draft, and preserves the pending draft and its associated state. */
 export async function commitBesideDraft(
   shell: CrmShell,
   other: ConfigureDraft,
@@ -143,8 +149,9 @@ export async function commitBesideDraft(
 }
 
 /**
- * A script is not whole without the lines that were refused. What a refused "commit" has left behind is not
- * made by the end of the script, whatever was allowed: "confirmed" would be lost.
+ * Returns an error if a script had rejected lines, because it is incomplete without them. Changes left by a refused
+ * "commit" are never committed at the end of the script, regardless of options, because its "confirmed" timeout would
+ * be lost.
  */
 function refuseIncomplete(shell: CrmShell, isAllowed: boolean): string | undefined {
   const { refusedCommit, refusedLines } = shell;
@@ -159,7 +166,7 @@ function refuseIncomplete(shell: CrmShell, isAllowed: boolean): string | undefin
   return `nothing was committed because ${which} ${lines.join(', ')} failed. Fix the script${others}`;
 }
 
-/** Says what is wrong with the configuration as it would be, and was not before. */
+/** Reports the problems that the draft would introduce into the configuration. */
 export async function verifyDraft(shell: CrmShell, draft: ConfigureDraft): Promise<ShellExitCode> {
   return reportVerifiedDraft(shell, draft, await ownDraftFaults(shell, draft));
 }
@@ -174,7 +181,10 @@ async function ownDraftFaults(
   return cibFaultsWithArbitrator(faults, await hasClusterArbitrator(shell));
 }
 
-/** The same from the daemon, which has verified most of it before: a program that has just been started is slow. */
+/**
+ * Returns the problems that the draft would introduce. The daemon is asked first, because it has already verified
+ * most of the configuration and is faster than a freshly started process.
+ */
 async function newDraftFaults(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -198,7 +208,7 @@ function reportVerifiedDraft(
   const stopping = faults.filter(isStopping);
   reportDraftFaults(shell, draft.cib, [
     ...faults.map((fault) => ({
-      // What has no id of its own is found by what it refers to.
+      // An element without its own ID is located through the object that it refers to.
       ids: [fault.element, fault.value],
       text: describeCibFault(fault),
       isError: isStopping(fault),
@@ -213,7 +223,7 @@ function reportVerifiedDraft(
   return reportShellError(shell, 'nothing was committed');
 }
 
-/** Each with the line of the script that made the object, not with that of the commit. */
+/** Reports each problem at the script line that defined the object, rather than at the line of the commit. */
 function reportDraftFaults(
   shell: CrmShell,
   cib: XmlElement,
@@ -233,12 +243,15 @@ function reportDraftFaults(
   shell.place = place;
 }
 
-/** That nothing would be recovered yet is worth a warning; a step towards the fence device must be possible. */
+/**
+ * Returns true if the problem blocks the commit. A missing fence device is only a warning, so that the user can take
+ * the steps needed to configure one.
+ */
 function isStopping(fault: CibFault): boolean {
   return fault.severity === 'error' && !(fault.element === 'resources' && fault.attribute === '');
 }
 
-/** The CIB has moved on since it was read: our changes are made again on top of what others changed. */
+/** Reapplies the draft's changes on top of concurrent changes, after the CIB has changed since it was read. */
 async function commitAfterOthers(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -262,7 +275,7 @@ async function commitAfterOthers(
   }
 }
 
-/** `cib` with what the draft changes. */
+/** Returns `cib` with the draft's changes applied. */
 function onTopOf(cib: XmlElement, draft: ConfigureDraft): Result<XmlElement, string> {
   const before = cibConfigurationElement(draft.before);
   const ours = cibConfigurationElement(draft.cib);

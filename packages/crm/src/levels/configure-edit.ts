@@ -1,4 +1,7 @@
-/** `edit` and `filter`: objects as a text that an editor or a program changes, and back into the draft. */
+/**
+ * Implements `edit` and `filter`, which export objects as text, let an editor or program change it, and load the
+ * result into the draft.
+ */
 import { type CrmObjectsText, showSelectedObjects } from '../draft/select.ts';
 import {
   type ConfigureDraft,
@@ -12,16 +15,18 @@ import { reportTextFaults } from './configure-files.ts';
 import { type CrmTextFault, takeCrmText } from './configure-text.ts';
 import type { Result } from '@holdfast/base';
 
-/** What an edited text has above a line that was refused; taken out again before it is read. */
+/**
+ * Prefix of the error lines that are inserted above rejected lines. They are removed before the text is parsed again.
+ */
 const MARK = '#!';
 const XML_MARKS = /^<!--! .* -->\n/gm;
 
-/** Secrets are in it as they are: it comes back. */
+/** Returns the selected objects as text. Secrets are not masked, because the text is loaded again. */
 function textOf(draft: ConfigureDraft, words: readonly string[]): Result<CrmObjectsText, string> {
   return showSelectedObjects(draft, words);
 }
 
-/** `filter PROGRAM [xml] [ID …]`: through a program of the user's, as the shell runs it. */
+/** Implements `filter PROGRAM [xml] [ID …]`, which pipes the objects through a shell command. */
 export async function filterDraft(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -39,7 +44,10 @@ export async function filterDraft(
   return SHELL_EXIT_OK;
 }
 
-/** `edit [xml] [ID …]`: what is wrong comes back with the reason above it, until it is right or given up. */
+/**
+ * Implements `edit [xml] [ID …]`. Invalid text is reopened with each error above its line, until it is valid or the
+ * user gives up.
+ */
 export async function editDraft(
   shell: CrmShell,
   draft: ConfigureDraft,

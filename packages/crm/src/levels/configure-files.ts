@@ -1,4 +1,4 @@
-/** `load` and `save`: the configuration from and to files. */
+/** Implements `load` and `save`, which read and write the configuration as files. */
 import { errorMessage } from '@holdfast/base';
 import {
   everyElement,
@@ -24,7 +24,7 @@ import { type CrmTextFault, takeCrmText } from './configure-text.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-places.ts';
 import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
-/** `[xml] update|replace|push FILE`; all of the file or nothing of it. */
+/** Implements `load [xml] update|replace|push FILE`. The file is loaded completely or not at all. */
 export async function loadDraft(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -47,7 +47,7 @@ export async function loadDraft(
   return SHELL_EXIT_OK;
 }
 
-/** Every fault with its line, and what that means for the whole. */
+/** Reports every error with its line number, followed by the overall outcome. */
 export function reportTextFaults(
   shell: CrmShell,
   source: string,
@@ -59,7 +59,7 @@ export function reportTextFaults(
   return reportShellError(shell, `${source}: ${outcome}`);
 }
 
-/** The whole configuration as it is written, also what the language has no word for. */
+/** Replaces the whole configuration with the XML as written, including anything that the language cannot express. */
 function replaceByXml(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -93,12 +93,18 @@ function replaceByXml(
   return SHELL_EXIT_OK;
 }
 
-/** Who may not see secrets has masks in the draft, too: the daemon puts the values back. */
+/**
+ * Returns true if the configuration contains masked secrets. A user who may not read secrets has masks in the draft
+ * too, and the daemon restores the values.
+ */
 function hasMaskedSecrets(configuration: XmlElement): boolean {
   return [...everyElement(configuration)].some(hasMaskedSecret);
 }
 
-/** `[xml] [selection] FILE`; secrets are written as they are (but never to the screen), so that the file can be loaded again. */
+/**
+ * Implements `save [xml] [selection] FILE`. Secrets are written unmasked so that the file can be loaded again, but
+ * they are masked on standard output.
+ */
 export async function saveDraft(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -112,7 +118,7 @@ export async function saveDraft(
   return writeDraftText(shell, path, shown.value.text);
 }
 
-/** `-` is standard output. */
+/** Writes the text to a file, or to standard output if `path` is `-`. */
 export async function writeDraftText(
   shell: CrmShell,
   path: string,

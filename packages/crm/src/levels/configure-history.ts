@@ -1,4 +1,4 @@
-/** Earlier configurations: which there are, what is different in them, and the way back to one. */
+/** Commands that list, compare and restore earlier configurations. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { firstChild, parseXml, replaceChild, type XmlElement } from '@holdfast/cib';
 import type { CibVersionRecord, RpcFault } from '@holdfast/ipc';
@@ -20,10 +20,13 @@ import { confirmVersionEffects } from './configure-simulate.ts';
 import { defineShellCommand, JSON_OPTION, type ShellCommand } from './level.ts';
 import { fetchPrivateNames } from '../shell/private-parameters.ts';
 
-/** More are shown on demand. */
+/** Number of versions to list by default. */
 const VERSIONS_SHOWN = 20;
 
-/** A commit of many commands is longer: "--json" has them all, "diff" what they changed. */
+/**
+ * Default maximum line length. A commit of many commands is truncated; `--json` shows them all, and `diff` shows
+ * their effect.
+ */
 const LINE_MAX = 160;
 
 export const CONFIGURE_HISTORY_COMMANDS: readonly ShellCommand[] = [
@@ -85,7 +88,7 @@ async function showVersions(
   return SHELL_EXIT_OK;
 }
 
-/** `13  Mon Dec 21 13:54:44 2026 by root on haone: crm configure …` */
+/** Formats a version, such as `13  Mon Dec 21 13:54:44 2026 by root on haone: crm configure …`. */
 function versionLine(version: CibVersionRecord, width: number): string {
   const { name, at, user, node, words, isCurrent } = version;
   const who = [at, ...(user === '' ? [] : [`by ${user}`]), ...(node === '' ? [] : [`on ${node}`])];
@@ -128,7 +131,7 @@ async function showDifference(
   return SHELL_EXIT_OK;
 }
 
-/** The draft becomes that version; leaving `configure` commits it. */
+/** Replaces the draft with an earlier version. It is committed when the user leaves `configure`. */
 async function revertDraft(
   shell: CrmShell,
   draft: ConfigureDraft,

@@ -1,4 +1,4 @@
-/** What the cluster would do with the draft. */
+/** Predicts what the cluster would do if the draft were committed. */
 import { epochMs } from '@holdfast/base';
 import {
   changeChild,
@@ -16,17 +16,20 @@ import {
   type ShellExitCode,
 } from '../shell/shell.ts';
 
-/** Decisions that a service in use feels. */
+/** Matches the actions that disrupt a running service. */
 const DISTURBING = /^(stop|move|migrate|restart|recover|demote|fence|re-promote)\b/;
 
-/** `start web (haone)`; the scheduler is loaded only when somebody asks. */
+/** Returns the scheduler's actions, such as `start web (haone)`. The scheduler is loaded on demand. */
 async function decisionsFor(shell: CrmShell, cib: XmlElement): Promise<readonly string[]> {
   const { schedule } = await import('@holdfast/scheduler');
   const { notes } = schedule({ cib: readCibElement(cib).cib, now: epochMs(shell.io.now()) });
   return notes.filter(({ event }) => event === 'decision').map(({ text }) => text);
 }
 
-/** Tells a person what a commit sets going, and asks before it touches what runs. */
+/**
+ * In an interactive session, shows the effects of a commit and asks for confirmation if they would disrupt a running
+ * service.
+ */
 export async function confirmDraftEffects(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -37,7 +40,7 @@ export async function confirmDraftEffects(
   return (await tellDraftEffects(shell, draft)) === 'harmless' || askConfirmation(shell, 'Commit?');
 }
 
-/** Before an earlier version comes back. In a dialogue, its commit tells and asks. */
+/** Confirms the restoration of an earlier version. In an interactive session, the later commit does this instead. */
 export async function confirmVersionEffects(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -45,7 +48,10 @@ export async function confirmVersionEffects(
   return shell.isDialogue || confirmImmediateEffects(shell, draft);
 }
 
-/** Before a change that no commit follows: tells always, and asks where a person is there. */
+/**
+ * Shows the effects of a change that is applied without a separate commit, and asks for confirmation if a user is
+ * present.
+ */
 export async function confirmImmediateEffects(
   shell: CrmShell,
   draft: ConfigureDraft,
@@ -55,7 +61,7 @@ export async function confirmImmediateEffects(
   return askConfirmation(shell, 'Commit?');
 }
 
-/** Says what the cluster will do; `disturbing` is what a service in use feels. */
+/** Prints what the cluster will do, and returns `disturbing` if a running service would be disrupted. */
 async function tellDraftEffects(
   shell: CrmShell,
   { before, cib }: ConfigureDraft,
@@ -69,7 +75,10 @@ async function tellDraftEffects(
   return effects.some((each) => DISTURBING.test(each)) ? 'disturbing' : 'harmless';
 }
 
-/** `simulate [scores]`: the whole reaction to the draft, as `crm simulate` shows it. */
+/**
+ * Implements `simulate [scores]`, which shows the cluster's complete reaction to the draft in the format of `crm
+ * simulate`.
+ */
 export async function simulateDraft(
   shell: CrmShell,
   draft: ConfigureDraft,

@@ -1,4 +1,4 @@
-/** A text of many objects into the draft: a file, the output of a program, what an editor gave back. */
+/** Loads a text with many objects into the draft, whether from a file, a filter program or an editor. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { childElements, parseXml, type XmlElement } from '@holdfast/cib';
 import { configurationOf, findCrmObject } from '../draft/cib-objects.ts';
@@ -14,7 +14,7 @@ import { printShellInfo, printShellWarning, type CrmShell } from '../shell/shell
 import { checkCrmObject } from './checks.ts';
 import { linesOfXmlElements, rememberObjectPlace } from './object-places.ts';
 
-/** One line of the text, or one element of it, with the comments before it. */
+/** One command or XML element of the text, with the comments that precede it. */
 export type CrmTextObject = {
   readonly line: number;
   readonly words: readonly string[];
@@ -24,17 +24,17 @@ export type CrmTextObject = {
 
 export type CrmTextFault = { readonly line: number; readonly text: string };
 
-/** `file`: where people find it, for faults that only the commit shows. */
+/** The text to load. `file` is its source, used to locate errors that are detected only at commit time. */
 type CrmText = {
   readonly text: string;
   readonly file?: string;
-  /** The configuration whose secrets the masks in the text stand for. */
+  /** The configuration from which masked secrets in the text are restored. */
   readonly shownFrom?: XmlElement;
 };
 
 /**
- * `cib` with everything that the text says, or every fault in it. `replaced` are the objects that the text
- * was made from: what is missing in it goes.
+ * Returns `cib` with all objects in the text applied, or all errors in the text. `replaced` lists the objects from
+ * which the text was generated, and those that are missing from the text are deleted.
  */
 export async function takeCrmText(
   shell: CrmShell,
@@ -99,7 +99,10 @@ async function readTextObjects(
   return faults.length === 0 ? ok(objects) : fail(faults);
 }
 
-/** Defaults and the topology are taken with their sections, everything else object by object. */
+/**
+ * Parses an XML configuration. Properties, defaults and the fencing topology are taken as whole sections, and
+ * everything else object by object.
+ */
 function readXmlObjects(text: string): Result<readonly CrmTextObject[], readonly CrmTextFault[]> {
   const read = parseXml(text);
   if (!read.ok) return fail([{ line: read.fault.line, text: read.fault.what }]);
@@ -124,7 +127,7 @@ function readXmlObjects(text: string): Result<readonly CrmTextObject[], readonly
   );
 }
 
-/** What others need comes first, however it was written down. */
+/** Adds the objects in dependency order, regardless of their order in the text. */
 async function putAll(
   shell: CrmShell,
   cib: XmlElement,
@@ -147,7 +150,7 @@ async function putAll(
       isUpdate: true,
     });
     if (put.ok) next = put.value;
-    // What an object refused before would have held is missing now, and no fault of its own.
+    // After an earlier error, a failure here may only be a consequence of the rejected object being missing.
     else if (faults.length === 0) faults.push({ line, text: put.fault });
   }
   return faults.length === 0 ? ok(next) : fail(faults);
@@ -155,6 +158,6 @@ async function putAll(
 
 function rankOf(parsed: ParsedCrmObject): number {
   if (parsed.kind === 'topology') return rankOfCrmElement('fencing-topology');
-  // An operation needs its resource.
+  // An operation must be added after its resource.
   return rankOfCrmElement(parsed.kind === 'op' ? 'tag' : parsed.element.name);
 }

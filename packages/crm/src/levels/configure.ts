@@ -1,4 +1,4 @@
-/** The level `configure`: edits a copy, and commits it as one change. */
+/** The `configure` level, which edits a draft and commits it as a single change. */
 import { OBJECT_COMMANDS } from '../language/parse.ts';
 import { OBJECT_USAGE } from '../language/usage.ts';
 import { modifyGroup, renameCrmObject, setDraftValue } from '../draft/rework.ts';
@@ -42,7 +42,7 @@ const SELECTION = {
   help: 'or a selector: changed, type:T, tag:T, related:ID; combine them with "and" or "or"',
 } as const;
 
-/** What `ptest` of crmsh shows besides is always shown. */
+/** Arguments of `simulate`. The extra output that crmsh's `ptest` makes optional is always shown. */
 const SIMULATION_PARTS = {
   name: 'PART',
   kind: ['scores', 'actions', 'utilization', 'nograph', 'v', 'vv', 'vvv', 'vvvv'],
@@ -51,7 +51,7 @@ const SIMULATION_PARTS = {
   help: 'scores: show the placement scores; the others are accepted for compatibility with crmsh',
 } as const;
 
-/** What is looked at, and nothing changed. */
+/** The read-only commands. */
 const READING: readonly ShellCommand[] = [
   defineFreeShellCommand({
     names: 'show',

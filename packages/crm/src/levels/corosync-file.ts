@@ -1,4 +1,4 @@
-/** corosync.conf on this node: where it is, what is wrong with it, and how it is written. */
+/** Locates, validates and writes this node's corosync.conf. */
 import { join } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import {
@@ -16,7 +16,7 @@ import {
   printShellWarning,
 } from '../shell/shell.ts';
 
-/** The exit codes of sysexits(3) for a file that is not there, and for one that is wrong. */
+/** The sysexits(3) codes for a missing file and for an invalid one. */
 export const SHELL_EXIT_NO_INPUT: ShellExitCode = 66;
 export const SHELL_EXIT_BAD_CONFIGURATION: ShellExitCode = 78;
 
@@ -24,7 +24,7 @@ export const COROSYNC_CONF_PLACES = ['etc/holdfast/corosync.conf', 'etc/corosync
 
 export type ShellConfText = { readonly path: string; readonly text: string };
 
-/** The file the daemon reads: the first of its two places that there is. */
+/** Returns the file that the daemon reads, which is the first of the two standard locations that exists. */
 export async function corosyncConfShowCommand(
   shell: CrmShell,
 ): Promise<Result<ShellConfText, string>> {
@@ -53,13 +53,13 @@ export async function readOwnCorosyncConf(
     : fail(parsed.fault.map(describeConfFault).join(' '));
 }
 
-/** False also where the file cannot be read. */
+/** Returns true if an arbitrator is configured, and false if none is or the file cannot be read. */
 export async function hasClusterArbitrator(shell: CrmShell): Promise<boolean> {
   const own = await readOwnCorosyncConf(shell);
   return own.ok && confArbitratorDevice(own.value.conf.quorum) !== undefined;
 }
 
-/** The configuration, or why a daemon would not start with it, one sentence each. */
+/** Returns the configuration, or the errors that would prevent a daemon from starting, one sentence each. */
 export async function readStartableConf(
   shell: CrmShell,
   { path, text }: ShellConfText,
@@ -79,8 +79,8 @@ export function reportUnstartableConf(shell: CrmShell, faults: readonly string[]
 }
 
 /**
- * Writes `text` over the file, if a daemon would start with it. What it warned of before is not told
- * again. `next`: what is left to do.
+ * Replaces the file with `text`, provided that a daemon could start with it. Only new warnings are printed. `next`
+ * tells the user what to do afterward.
  */
 export async function corosyncConfWriteCommand(
   shell: CrmShell,

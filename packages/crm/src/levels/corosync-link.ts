@@ -1,4 +1,4 @@
-/** `corosync link`: the links of every node, shown and changed in corosync.conf. */
+/** Implements `corosync link`, which shows and changes the nodes' links in corosync.conf. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   addConfLink,
@@ -100,7 +100,7 @@ async function update(
     : reportShellError(shell, updated.fault);
 }
 
-/** One cable less between the nodes: asked first. */
+/** Removes a link. It asks for confirmation first, because this reduces redundancy. */
 async function remove(
   shell: CrmShell,
   file: ShellConfText,
@@ -130,7 +130,7 @@ type LinkWords = {
   readonly options: ReadonlyMap<ConfLinkOption, string>;
 };
 
-/** `NODE=ADDRESS …`, then `options OPTION=VALUE …`. */
+/** Parses `NODE=ADDRESS …`, followed by `options OPTION=VALUE …`. */
 function readWords(words: readonly string[]): Result<LinkWords, string> {
   const at = words.indexOf('options');
   const addresses = pairs(at < 0 ? words : words.slice(0, at));

@@ -1,4 +1,4 @@
-/** `corosync add-node` and `del-node`: who is in the cluster, as corosync.conf has it. */
+/** Implements `corosync add-node` and `del-node`, which change the nodelist in corosync.conf. */
 import { addConfNode, removeConfNode } from '@holdfast/corosync-conf';
 import {
   type ShellExitCode,
@@ -26,7 +26,9 @@ export async function addCorosyncNode(
     : reportShellError(shell, added.fault);
 }
 
-/** A node removed from the file is not heard any more, so the user is asked first. */
+/**
+ * Removes a node from the file. It asks for confirmation first, because the cluster then ignores that node's traffic.
+ */
 export async function removeCorosyncNode(shell: CrmShell, node: string): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);

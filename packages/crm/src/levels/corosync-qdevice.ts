@@ -1,4 +1,4 @@
-/** `corosync status qdevice`: how this node stands with the arbitrator. */
+/** Implements `corosync status qdevice`, which shows this node's connection to the arbitrator and its vote. */
 import type { QuorumDeviceRecord } from '@holdfast/ipc';
 import {
   callDaemonFromShell,

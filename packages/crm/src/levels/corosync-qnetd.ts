@@ -1,4 +1,7 @@
-/** `corosync status qnetd`: what the arbitrator of this cluster says, whichever program it is. */
+/**
+ * Implements `corosync status qnetd`, which shows the status reported by `holdfast arbiter` or corosync-qnetd on the
+ * arbitrator host.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import { getConfValues } from '@holdfast/corosync-conf';
 import type { SshConnection } from '@holdfast/remote';
@@ -10,7 +13,7 @@ import {
 } from '../shell/shell.ts';
 import { corosyncConfShowCommand, SHELL_EXIT_NO_INPUT } from './corosync-file.ts';
 
-/** With the cluster's name, and perhaps `--json`. */
+/** Takes the cluster name and, optionally, `--json` as arguments. */
 const ASK = `if [ -S /run/holdfast-arbiter/status.sock ]; then exec holdfast arbiter status "$@"
 else exec corosync-qnetd-tool -l -v -c "$1"; fi`;
 

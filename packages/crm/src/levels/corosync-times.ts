@@ -1,4 +1,7 @@
-/** Whether the times of a corosync.conf go with this host's watchdog and with the cluster's configuration. */
+/**
+ * Checks that the timeouts in a corosync.conf are consistent with this host's watchdog and the cluster's
+ * configuration.
+ */
 import { join } from 'node:path';
 import { WATCHDOG_CONF_PATH } from '@holdfast/bootstrap';
 import { readConfiguration } from '@holdfast/cib';
@@ -8,7 +11,10 @@ import { readWatchdogSettings } from '@holdfast/watchdog';
 import { fetchCib } from '../shell/change.ts';
 import type { CrmShell } from '../shell/shell.ts';
 
-/** One sentence each; none where no daemon runs, which makes the same check when it starts. */
+/**
+ * Returns one sentence per conflict. Returns none if no daemon is running, because the daemon performs the same check
+ * at startup.
+ */
 export async function corosyncConfTimeConflicts(
   shell: CrmShell,
   conf: CorosyncConf,

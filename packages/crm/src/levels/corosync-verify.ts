@@ -1,4 +1,4 @@
-/** Would a daemon start with this corosync.conf, and what would it count with? */
+/** Checks whether a daemon would start with a corosync.conf, and shows the resulting voting rules. */
 import { join } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import {
@@ -29,7 +29,10 @@ import {
 } from './corosync-file.ts';
 import { corosyncConfTimeConflicts } from './corosync-times.ts';
 
-/** `verify [FILE]`: every fault and doubt with its line; then the rules that would be in force. */
+/**
+ * Implements `verify [FILE]`, which prints every error and warning with its line, followed by the effective voting
+ * rules.
+ */
 export async function corosyncConfVerifyCommand(
   shell: CrmShell,
   file: string | undefined,
@@ -78,7 +81,7 @@ async function textOf(
   }
 }
 
-/** Names that do not resolve here. */
+/** Returns an error for each host name that does not resolve on this host. */
 async function nameFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly string[]> {
   const { names } = confExternalNeeds(conf);
   const faults: string[] = [];
@@ -91,7 +94,10 @@ async function nameFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly
   return faults;
 }
 
-/** What a daemon would have against the key. Any file is taken as if it were this node's own. */
+/**
+ * Returns the errors that a daemon would report for the key. The file is always treated as if it were this node's
+ * own.
+ */
 async function keyFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly string[]> {
   const own = await corosyncConfShowCommand(shell);
   const [usual = ''] = COROSYNC_CONF_PLACES;
@@ -103,7 +109,7 @@ async function keyFaults(shell: CrmShell, conf: CorosyncConf): Promise<readonly 
   return [];
 }
 
-/** What is right elsewhere, and cannot be on this host. */
+/** Returns warnings about settings that are valid in general but wrong for this host. */
 async function doubtsHere(shell: CrmShell, conf: CorosyncConf): Promise<readonly string[]> {
   const names = confExternalNeeds(conf).names.map(({ name }) => name);
   const host = await shell.io.host?.(names);
@@ -116,7 +122,7 @@ function rulesOf(conf: CorosyncConf): readonly string[] {
   return effective?.ok === true ? describeCorosyncQuorumRules(conf.nodes, effective.value) : [];
 }
 
-/** Shows what a reload would change, if a daemon runs here. */
+/** Reports whether a reload would change anything, if a daemon is running on this host. */
 async function compareWithRunning(shell: CrmShell): Promise<void> {
   const answer = await callDaemonFromShell(shell, 'corosync.reload', {
     dry: true,

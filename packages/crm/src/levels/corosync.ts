@@ -1,4 +1,4 @@
-/** The level `corosync`: the ring and its file, corosync.conf. */
+/** The `corosync` level, which manages the ring and corosync.conf. */
 import { getConfValues, setConfValue } from '@holdfast/corosync-conf';
 import type { ConfChangeRecord, LinkRecord } from '@holdfast/ipc';
 import {
@@ -147,7 +147,7 @@ async function showRingStatus(shell: CrmShell, isJson: boolean): Promise<ShellEx
   return SHELL_EXIT_OK;
 }
 
-/** `Link 0 to hatwo:  up, 0.21 ms there and back`. */
+/** Formats a link, such as `Link 0 to hatwo:  up, 0.21 ms round trip`. */
 function linkLine({ link, node, state, rttMs, downs }: LinkRecord): string {
   const head = `Link ${link} to ${node}:`.padEnd(18);
   const trip = rttMs === null || state !== 'up' ? '' : `, ${rttMs.toFixed(2)} ms round trip`;
@@ -183,7 +183,10 @@ async function set(
     : reportShellError(shell, edited.fault);
 }
 
-/** What a daemon would not start with is not written, and can be edited further. */
+/**
+ * Opens the file in an editor. A version with which the daemon would not start is not written, and can be edited
+ * again.
+ */
 async function edit(shell: CrmShell): Promise<ShellExitCode> {
   const read = await corosyncConfShowCommand(shell);
   if (!read.ok) return reportShellError(shell, read.fault, SHELL_EXIT_NO_INPUT);
@@ -216,7 +219,7 @@ async function reload(shell: CrmShell, dry: boolean): Promise<ShellExitCode> {
   return SHELL_EXIT_OK;
 }
 
-/** What is in force now stands before what waits for a restart. */
+/** Lists the changes that take effect immediately, followed by those that need a restart. */
 function changeLines(changes: readonly ConfChangeRecord[]): readonly string[] {
   if (changes.length === 0) return ['No differences from the running configuration.'];
   const said = ({ key, from, to }: ConfChangeRecord): string =>

@@ -1,4 +1,4 @@
-/** `crm fence drill`: proves every way to fence a node, by asking, or in earnest. */
+/** Implements `crm fence drill`, which tests every fencing path of a node with a status query or a real power cycle. */
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -16,7 +16,7 @@ import { isDaemonGone, warnIfLocalNode, resolveNodeName } from './node-fence.ts'
 type DrillRequest = {
   readonly node: string;
   readonly device: string | undefined;
-  /** Cut the power, instead of asking the devices. */
+  /** If true, power-cycle the node instead of only querying the devices. */
   readonly really: boolean;
 };
 
@@ -42,7 +42,7 @@ async function askDevices(shell: CrmShell, { node, device }: DrillRequest): Prom
   return SHELL_EXIT_OK;
 }
 
-/** Each device once, with the node back in the cluster before the next. */
+/** Power-cycles the node once with each device, and waits for it to rejoin before using the next. */
 async function cycle(shell: CrmShell, { node, device }: DrillRequest): Promise<ShellExitCode> {
   const question = `This drill will power ${node} OFF and on again, and its resources will be recovered elsewhere. Continue?`;
   if (!(await askConfirmation(shell, question))) {
@@ -88,7 +88,7 @@ async function devicesOf(
 const LOOKS_MAX = 300;
 const LOOK_EVERY_MS = 2000;
 
-/** Until the node is a member again; ten minutes are enough for any machine to boot. */
+/** Waits until the node is a member again. Ten minutes is enough for any machine to boot. */
 async function waitFor(shell: CrmShell, node: string): Promise<ShellExitCode> {
   printShellInfo(shell, `waiting for ${node} to rejoin before testing the next device`);
   for (let look = 0; look < LOOKS_MAX; look += 1) {

@@ -1,8 +1,8 @@
-/** One fence, as people read it. */
+/** Formats a fencing history entry as human-readable text. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FenceRecord } from '@holdfast/ipc';
 
-/** One sentence: what was done to whom, for whom, how, and how long it took. */
+/** Returns one line with the action, target, executor, result, devices and duration. */
 export function fenceHistoryLine(entry: FenceRecord): string {
   const { action, target, origin, state, detail, devices, startedAtMs, endedAtMs, progress } =
     entry;

@@ -1,4 +1,7 @@
-/** `crm fence race`: for each possible cut, which node fences which, when, and which survives. */
+/**
+ * Implements `crm fence race`, which shows for each possible network split which node fences which, when, and which
+ * one survives.
+ */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FenceCut, FenceRace } from '@holdfast/ipc';
 import {
@@ -10,7 +13,7 @@ import {
   type CrmShell,
 } from '../shell/shell.ts';
 
-/** 0 only where every cut ends with a clear survivor. */
+/** Prints the analysis. Exits with 0 only if every split has a clear survivor. */
 export async function showFenceRace(shell: CrmShell, isJson: boolean): Promise<ShellExitCode> {
   const answer = await callDaemonFromShell(shell, 'fence.race', {});
   if (!answer.ok) return reportShellDaemonFault(shell, answer.fault);

@@ -1,4 +1,7 @@
-/** `crm fence status`: how each node can be fenced, how well that is proven, and what is done now. */
+/**
+ * Implements `crm fence status`, which shows how each node can be fenced, when each path was last tested, and any
+ * fencing in progress.
+ */
 import { formatDuration, milliseconds, ok } from '@holdfast/base';
 import type { FencePath, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import { everyResourceElement } from '../draft/cib-objects.ts';
@@ -91,7 +94,7 @@ function targetLines({ levels, isHeld, budgetMs, node }: Target): readonly strin
   ];
 }
 
-/** `by pdu2 from haone: proven 3 days ago by a drill (status: on, 40 ms)`. */
+/** Formats a fencing path, such as `via pdu2 from haone: verified 3 days ago by a drill (status: on, 40 ms)`. */
 function pathLine({ device, executor, goodAtMs, last }: FencePath, now: number): string {
   const way = `  via ${device} from ${executor}`;
   if (last === null) return `${way}: NEVER TESTED`;

@@ -1,10 +1,10 @@
-/** How sure fencing is, and what it has tried in vain, in sentences. */
+/** Formats summaries of fencing path tests and failed fencing attempts. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FencePath, FencingStatus } from '@holdfast/ipc';
 
 type Target = FencingStatus['targets'][number];
 
-/** Failed fences in a row, and what comes next. */
+/** Describes a target's consecutive fencing failures and what happens next. */
 export function failedFenceLines({ attempts, node }: Target, now: number): readonly string[] {
   if (attempts === null) return [];
   const { failures, reason, nextAtMs } = attempts;
@@ -20,7 +20,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** `3 days ago`: one figure is enough for an age. */
+/** Formats an age using only its largest unit, such as `3 days ago`. */
 export function formatAge(atMs: number, now: number): string {
   const age = Math.max(0, now - atMs);
   const [count, unit] =
@@ -34,7 +34,10 @@ export function formatAge(atMs: number, now: number): string {
   return `${whole} ${unit}${whole === 1 ? '' : 's'} ago`;
 }
 
-/** One sentence on all ways to fence: the oldest proof, or how many have none. Empty without devices. */
+/**
+ * Summarizes all fencing paths in one sentence, with either the oldest successful test or the number of unverified
+ * paths. Returns an empty string if there are no devices.
+ */
 export function fenceProofSentence(paths: readonly FencePath[], now: number): string {
   if (paths.length === 0) return '';
   const never = paths.filter(({ goodAtMs }) => goodAtMs === null).length;

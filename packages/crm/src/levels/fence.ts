@@ -1,4 +1,4 @@
-/** The level `fence`: what was fenced, what can be, drills, and confirming that a node is off. */
+/** The `fence` level: fencing history and status, drills, and manual confirmation that a node is off. */
 import { sameNodeName } from '@holdfast/base';
 import {
   callDaemonFromShell,
@@ -90,7 +90,7 @@ async function history(
   const entries = answer.value.entries.filter(
     ({ target }) => node === undefined || sameNodeName(target, node),
   );
-  // A node that was taken out of the cluster may still have a history.
+  // A node that was removed from the cluster may still have a history.
   const known = entries.length > 0 ? undefined : await resolveNodeName(shell, node);
   if (known?.ok === false) return reportShellDaemonFault(shell, known.fault);
   if (isJson) shell.io.out(`${JSON.stringify(entries, undefined, 2)}\n`);

@@ -1,4 +1,4 @@
-/** Makes a status fit a terminal: columns stand below each other, and long lines go on below their beginning. */
+/** Fits status output to the terminal width by aligning columns and wrapping long lines with a hanging indent. */
 import { wrapHelpText } from '@holdfast/base';
 
 export function fitStatusText(text: string, columns: number): string {
@@ -9,7 +9,7 @@ export function fitStatusText(text: string, columns: number): string {
       table.push(line);
       continue;
     }
-    // The title of a group stands among its members' lines, and is no row itself.
+    // A group's title appears among its members' rows, but is not a table row itself.
     if (table.length > 0 && /^ +\* /.test(line)) {
       table.push(line);
       continue;
@@ -22,7 +22,7 @@ export function fitStatusText(text: string, columns: number): string {
     .join('\n');
 }
 
-/** Lines with tabs as a table; where one of them would be too long, with single blanks instead. */
+/** Aligns tab-separated lines as a table. If any row would be too long, single spaces are used instead. */
 function alignRows(lines: readonly string[], columns: number): readonly string[] {
   const rows = lines.map((line) => line.split(/\t ?/).map((cell) => cell.trimEnd()));
   const widths: number[] = [];

@@ -1,4 +1,4 @@
-/** The level `history`: what the cluster has decided, what led to it, and what it caused. */
+/** The `history` level, which shows the cluster's decisions, their causes and their results. */
 import { errorMessage, type Result } from '@holdfast/base';
 import { fetchDecision, readClusterHistory } from '../history/ask-nodes.ts';
 import { tellDecision } from '../history/causes.ts';
@@ -49,7 +49,7 @@ type HistoryWindowInput = {
   readonly local: boolean;
 };
 
-/** What `limit` has set, for the rest of a session. */
+/** The time window set by `limit` for the rest of the session. */
 const limits = new WeakMap<CrmShell, Pick<HistoryWindowInput, 'from' | 'to'>>();
 
 export const historyShellLevel: ShellLevel = {

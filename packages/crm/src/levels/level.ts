@@ -1,4 +1,4 @@
-/** A level of the shell: its commands, by name, and what words each of them takes. */
+/** Defines a shell level: its commands, and the arguments and options of each. */
 import type { Milliseconds, Score } from '@holdfast/base';
 import {
   reportShellError,
@@ -10,17 +10,17 @@ import { type ShellArgument, shellCommandUsage, type ShellOption } from './comma
 import { readShellWords } from './command-words.ts';
 
 export type ShellCommand = {
-  /** The name first, then the other words it answers to. */
+  /** The command's name, followed by its aliases. */
   readonly names: readonly string[];
   readonly usage: string;
-  /** What it does, in one sentence. */
+  /** A one-sentence description. */
   readonly help: string;
-  /** What else is worth knowing: paragraphs for `help` and the manual. */
+  /** Additional paragraphs for `help` and the manual. */
   readonly details?: string;
-  /** Absent where a command was not made by `defineShellCommand`. */
+  /** Absent if the command was not created by `defineShellCommand`. */
   readonly arguments?: readonly ShellArgument[];
   readonly options?: readonly ShellOption[];
-  /** Least and most arguments; beyond them the usage is shown. */
+  /** The minimum and maximum number of arguments. Any other number prints the usage. */
   readonly arity: readonly [number, number];
   readonly run: (
     shell: CrmShell,
@@ -31,20 +31,20 @@ export type ShellCommand = {
 export type ShellLevel = {
   readonly name: string;
   readonly commands: readonly ShellCommand[];
-  /** The command that `crm LEVEL` alone runs; absent: it opens the level. */
+  /** The command that a bare `crm LEVEL` runs. If absent, the level is entered interactively. */
   readonly overview?: string;
-  /** What happens when the level is left: `configure` commits. */
+  /** Called when the level is left. `configure` uses it to commit. */
   readonly leave?: (shell: CrmShell) => Promise<ShellExitCode>;
-  /** Changes that leaving commits: a person is asked first. */
+  /** Pending changes that are committed when the level is left. An interactive user is asked first. */
   readonly changes?: {
     readonly arePending: (shell: CrmShell) => boolean;
     readonly discard: (shell: CrmShell) => void;
-    /** A line of a script was refused: what is pending is not whole without it. */
+    /** Records that a script line was rejected, which makes the pending changes incomplete. */
     readonly refuseLine: (shell: CrmShell, command: string, line: number) => void;
   };
 };
 
-/** `HOST-KEY` and `--host-key` are `hostKey`. */
+/** Maps `HOST-KEY` and `--host-key` to `hostKey`. */
 type InputName<Name extends string> = Name extends `--${infer Rest}`
   ? CamelCase<Rest>
   : CamelCase<Lowercase<Name>>;
@@ -76,7 +76,7 @@ type OptionInput<Option extends ShellOption> = Option extends {
     : InputWord<Kind> | undefined
   : boolean;
 
-/** What was typed, by name. */
+/** The parsed arguments and options, by name. */
 export type ShellInput<
   Arguments extends readonly ShellArgument[],
   Options extends readonly ShellOption[],
@@ -88,7 +88,7 @@ type ShellCommandDefinition<
   Arguments extends readonly ShellArgument[],
   Options extends readonly ShellOption[],
 > = {
-  /** The name first, then the other words it answers to, with blanks between. */
+  /** The command's name, followed by its aliases, separated by spaces. */
   readonly names: string;
   readonly help: string;
   readonly details?: string;
@@ -100,7 +100,10 @@ type ShellCommandDefinition<
   ) => ShellExitCode | Promise<ShellExitCode>;
 };
 
-/** A command, from the table of its words: usage, help, messages and completion follow from it. */
+/**
+ * Defines a command from its table of arguments and options. Usage, help, error messages and completion are derived
+ * from the table.
+ */
 export function defineShellCommand<
   const Arguments extends readonly ShellArgument[] = readonly [],
   const Options extends readonly ShellOption[] = readonly [],
@@ -132,18 +135,18 @@ export function defineShellCommand<
 }
 
 /**
- * A command whose words are a language of its own, which it reads itself; the table serves help and
+ * Defines a command that has its own syntax and parses its arguments itself. The table is used only for help and
  * completion.
  */
 export function defineFreeShellCommand(definition: {
   readonly names: string;
-  /** What the table cannot say in one line. */
+  /** The usage line, if it cannot be derived from the table. */
   readonly usage?: string;
   readonly help: string;
   readonly details?: string;
   readonly arguments?: readonly ShellArgument[];
   readonly options?: readonly ShellOption[];
-  /** How many words can make sense; fewer and more are answered with the usage. */
+  /** The minimum and maximum number of arguments. Any other number prints the usage. */
   readonly least?: number;
   readonly most?: number;
   readonly run: ShellCommand['run'];
@@ -161,10 +164,10 @@ export function defineFreeShellCommand(definition: {
   };
 }
 
-/** For commands that have an answer for machines; `crm --json` gives it to all of them. */
+/** The option for commands with machine-readable output. `crm --json` sets it for all of them. */
 export const JSON_OPTION = { name: '--json', help: 'print the output as JSON' } as const;
 
-/** `set NAME VALUE`, `show NAME`, `delete NAME`. */
+/** The arguments of `set NAME VALUE`, `show NAME` and `delete NAME`. */
 export const PAIR_ARGUMENTS = [
   { name: 'ACTION', kind: ['set', 'show', 'delete'] },
   { name: 'NAME', kind: 'text' },

@@ -1,4 +1,7 @@
-/** The level `maintenance`: the whole cluster, or one resource, is left alone while somebody works on it. */
+/**
+ * The `maintenance` level, which suspends management of the whole cluster or of one resource while an administrator
+ * works on it.
+ */
 import { setCibClusterProperty } from '@holdfast/cib';
 import { everyResourcePart } from '@holdfast/status';
 import { changeCib, fetchCib } from '../shell/change.ts';

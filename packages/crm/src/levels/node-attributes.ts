@@ -1,7 +1,10 @@
-/** Transient attributes as the daemon knows them, beyond what the CIB shows. */
+/** Queries the daemon for transient attribute values that the CIB does not show. */
 import { callDaemonFromShell, type CrmShell } from '../shell/shell.ts';
 
-/** A value that the cluster does not go by, or not yet; a sentence on it. */
+/**
+ * Returns a message if the daemon has a value that differs from the CIB because it is private or still dampened, and
+ * undefined otherwise.
+ */
 export async function newerAttributeValue(
   shell: CrmShell,
   node: string,
@@ -9,7 +12,7 @@ export async function newerAttributeValue(
   counted: string | undefined,
 ): Promise<string | undefined> {
   const read = await callDaemonFromShell(shell, 'attribute.query', { name });
-  // A daemon of 0.1.0 has none.
+  // A 0.1.0 daemon does not support this query.
   const record = read.ok ? read.value.attributes[0] : undefined;
   const value = record?.values[node];
   if (record === undefined || record.isUtilization || value === counted) return undefined;

@@ -37,7 +37,10 @@ export async function deleteNodeFromShell(shell: CrmShell, called: string): Prom
   });
 }
 
-/** What is forgotten is never fenced, and its services start elsewhere: somebody must know that it is off. */
+/**
+ * Requires confirmation that the node is off, unless it is known to be down. A deleted node is never fenced, and its
+ * resources are started elsewhere.
+ */
 async function confirmOffUnlessDown(shell: CrmShell, name: string): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);

@@ -1,4 +1,4 @@
-/** Fencing a node, and vouching that it is off. */
+/** Implements manual fencing of a node and manual confirmation that it is off. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { clusterOption, readConfiguration } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
@@ -15,7 +15,10 @@ import {
   SHELL_EXIT_UNSAFE,
 } from '../shell/shell.ts';
 
-/** The node named, as the cluster spells it, or the one this shell talks to; unknown ones are refused with a suggestion. */
+/**
+ * Returns the node's name as the cluster spells it, or the name of the connected node if `name` is undefined. An
+ * unknown name is an error with a suggestion.
+ */
 export async function resolveNodeName(
   shell: CrmShell,
   name: string | undefined,
@@ -31,7 +34,7 @@ export async function resolveNodeName(
   return fail({ code: 'unknown-node', message: unknownNodeText(read.value.cib, name) });
 }
 
-/** `undefined`: what the cluster itself would do, reboot or off. */
+/** Fences a node. If `wanted` is undefined, the cluster's `stonith-action` (reboot or off) is used. */
 export async function fenceNodeFromShell(
   shell: CrmShell,
   called: string,
@@ -77,7 +80,7 @@ export async function fenceNodeFromShell(
   return SHELL_EXIT_OK;
 }
 
-/** Says what to expect where the node that answers here is the one to go. */
+/** Warns and returns true if the node to be fenced is the one that this shell is connected to. */
 export async function warnIfLocalNode(shell: CrmShell, name: string): Promise<boolean> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok || status.value.node !== name) return false;
@@ -86,7 +89,7 @@ export async function warnIfLocalNode(shell: CrmShell, name: string): Promise<bo
   return true;
 }
 
-/** The daemon asked went away: of a node that was to be fenced nothing else can be heard. */
+/** Returns true if the connection to the daemon was lost, which is the expected result of fencing its node. */
 export function isDaemonGone({ code }: RpcFault): boolean {
   return code === 'unreachable';
 }

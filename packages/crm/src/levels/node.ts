@@ -1,4 +1,4 @@
-/** The level `node`: standby, maintenance, attributes, fencing, and what nodes there are. */
+/** The `node` level: standby, maintenance, attributes, fencing and node listings. */
 import { fail, ok } from '@holdfast/base';
 import {
   cibConfigurationElement,
@@ -164,7 +164,7 @@ async function setAttribute(
   );
 }
 
-/** Both kinds of standby end, the lasting one and the one until reboot. */
+/** Ends both permanent standby and standby until reboot. */
 async function online(shell: CrmShell, name: string | undefined): Promise<ShellExitCode> {
   const known = await resolveNodeName(shell, name);
   if (!known.ok) return reportShellDaemonFault(shell, known.fault);

@@ -1,4 +1,4 @@
-/** What each command of `configure` that defines an object is for. */
+/** Help texts for the `configure` commands that define objects. */
 export const OBJECT_HELP: Readonly<Record<string, string>> = {
   primitive: 'Define a resource: a single service that is managed by an agent.',
   resource: 'Define a resource (alias for primitive).',

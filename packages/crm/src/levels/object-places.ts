@@ -1,4 +1,7 @@
-/** Which line of a script made an object: some faults show only when all of it is there. */
+/**
+ * Tracks which script line defined each object, because some errors are detected only after the whole script has been
+ * read.
+ */
 import { everyElement, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject } from '../draft/cib-objects.ts';
 import type { ParsedCrmObject } from '../language/parsed.ts';
@@ -12,7 +15,10 @@ export function rememberObjectPlace(
   if (place !== undefined) shell.objectPlaces.set(keyOfParsed(parsed), place);
 }
 
-/** The parser keeps no places, but tags begin in the order of their elements. */
+/**
+ * Returns the line number of each element. The XML parser records no positions, but start tags appear in the same
+ * order as the elements.
+ */
 export function linesOfXmlElements(
   text: string,
   root: XmlElement,
@@ -30,8 +36,8 @@ export function linesOfXmlElements(
 }
 
 /**
- * Answers which line made what has this id, or has it inside; undefined where none of this script did.
- * Nothing is looked at before the first question.
+ * Returns a function that maps an ID to the script line that defined the object with or containing that ID, or to
+ * undefined if this script did not define it. The index is built on the first call.
  */
 export function objectPlaceFinder(
   { objectPlaces }: CrmShell,
@@ -45,13 +51,13 @@ export function objectPlaceFinder(
   };
 }
 
-/** By every id: the object that a line made. What is inside a group comes behind it. */
+/** Maps every ID to the object that contains it. Members follow their group, so they override the group's entries. */
 function ownersById(cib: XmlElement): ReadonlyMap<string, string> {
   const owners = new Map<string, string>();
   const referring = new Map<string, string>();
   for (const object of everyCrmObject(cib)) {
     const key = keyOfElement(object);
-    // What has no id is known by the nearest one around it.
+    // An element without an ID is identified by its nearest ancestor that has one.
     owners.set(object.attributes['id'] ?? object.name, key);
     for (const { attributes } of everyElement(object)) {
       if (attributes['id'] !== undefined) owners.set(attributes['id'], key);
@@ -59,7 +65,7 @@ function ownersById(cib: XmlElement): ReadonlyMap<string, string> {
       if (reference !== undefined) referring.set(reference, key);
     }
   }
-  // A reference that leads nowhere is known by where it leads.
+  // A dangling reference is looked up by the ID that it refers to.
   return new Map([...referring, ...owners]);
 }
 

@@ -1,4 +1,4 @@
-/** `crm options`: how this session behaves. */
+/** Implements `crm options`, which manages the preferences of this session. */
 import { errorMessage } from '@holdfast/base';
 import { suggestShellWord } from '../language/cursor.ts';
 import {
@@ -43,7 +43,7 @@ export const optionsCommand = defineFreeShellCommand({
   run: runOptions,
 });
 
-/** So many words may stand behind each; behind the name of an option, its value. */
+/** Maximum number of arguments for each subcommand. A preference name takes one, its value. */
 const WORDS_MAX: ReadonlyMap<string, number> = new Map([
   ['save', 0],
   ['reset', 0],
@@ -91,7 +91,7 @@ function showAll(shell: CrmShell): ShellExitCode {
   return SHELL_EXIT_OK;
 }
 
-/** `NAME VALUE`; a name alone is shown. */
+/** Sets a preference from `NAME VALUE`, or prints its value if only the name is given. */
 export function setOption(shell: CrmShell, words: readonly string[]): ShellExitCode {
   const [typed = '', value] = words;
   const name = typed.replaceAll('_', '-').replace(/^core\./, '');

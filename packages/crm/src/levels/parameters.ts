@@ -1,4 +1,4 @@
-/** A resource's parameters against what its agent says it takes. */
+/** Validates a resource's parameters against its agent's metadata. */
 import { maskSecretValue } from '@holdfast/base';
 import { childElements, parseBoolean, type XmlElement } from '@holdfast/cib';
 import { nvpairsOf } from '../draft/cib-objects.ts';
@@ -6,22 +6,24 @@ import { suggestShellWord } from '../language/cursor.ts';
 import { FENCING_PARAMETERS, supportsFenceStatus, TRUST_EXIT_CODE } from '@holdfast/fencing';
 import type { ShellAgentMetadata, ShellAgentParameter } from '../shell/agents.ts';
 
-/** Parameters that the cluster reads of every fence device, whatever the agent. */
+/** Parameters that the cluster reads for every fence device, regardless of the agent. */
 const FENCER_PARAMETERS: readonly string[] = FENCING_PARAMETERS.map(({ name }) => name);
 
-/** Parameters that the cluster puts there whatever the agent (`trace_ra`), or reads itself. */
+/** Tracing parameters such as `trace_ra`, which are valid for every agent. */
 const ANYBODYS = /^trace_(ra|dir|file)$/;
-/** What the fencer fills in for each fence. */
+/** Parameters that the fencer supplies for each fencing operation. */
 const FILLED_IN = /^(action|plug|port|nodename)$/;
 
-/** The agent, and how names are compared: fence agents take dashes for underscores. */
+/** The agent and its parameters. Fence agents treat dashes and underscores in names as equivalent. */
 type Known = {
   readonly agent: string;
   readonly isFence: boolean;
   readonly parameters: readonly ShellAgentParameter[];
 };
 
-/** Unknown parameters, values the agent cannot read, and (unless `isPartial`) what it requires. */
+/**
+ * Returns errors for unknown parameters, invalid values and, unless `isPartial` is set, missing required parameters.
+ */
 export function checkResourceParameters(
   resource: XmlElement,
   metadata: ShellAgentMetadata,
@@ -49,7 +51,10 @@ export function checkResourceParameters(
   ];
 }
 
-/** Only a status proves a node off, unless somebody vouches for the agent's exit code. */
+/**
+ * Checks that a fence agent can confirm that a node is off. This requires a status action, unless the user chooses to
+ * trust the agent's exit code.
+ */
 function checkProof(
   { name, actions }: ShellAgentMetadata,
   pairs: readonly XmlElement[],
@@ -87,19 +92,22 @@ function checkParameter(known: Known, name: string, value: string): string | und
   return `${known.agent} has no parameter ${name}.${suggestShellWord(name, all)}`;
 }
 
-/** Undefined where the agent can read the value. Its own default always is such a value. */
+/**
+ * Returns a description of the expected value, or undefined if the value is valid. The agent's own default is always
+ * valid.
+ */
 function expectedParameterValue(
   known: Known,
   parameter: ShellAgentParameter,
   value: string,
 ): string | undefined {
   if (value === (parameter.fallback ?? '') || isMistyped(parameter)) return undefined;
-  // An agent that is careless about one type has usually copied it to all.
+  // If an agent declares one type wrongly, its other types are usually wrong too.
   if (known.parameters.some(isMistyped)) return undefined;
   return expectedOfType(known, parameter, value);
 }
 
-/** Does its default contradict its type? Then the type is a mistake of the agent's author. */
+/** Returns true if the parameter's default contradicts its declared type, which means that the type is wrong. */
 function isMistyped({ type, choices, fallback = '' }: ShellAgentParameter): boolean {
   switch (type) {
     case 'integer':
@@ -128,13 +136,13 @@ function expectedOfType(
 ): string | undefined {
   switch (type) {
     case 'second': {
-      // Fence agents that did not come with this program end at once where a time has a unit.
+      // Fence agents that are not shipped with Holdfast exit immediately if a time has a unit.
       const isOnlySeconds = /^stonith:fence_(?!holdfast_)/.test(agent);
       return isOnlySeconds && !isNumber(value) ? 'a whole number' : undefined;
     }
     case 'integer':
       if (isNumber(value)) return undefined;
-      // Some agents call a time an integer: `dampen=5s` of ocf:pacemaker:ping.
+      // Some agents declare a duration as an integer, such as `dampen=5s` in ocf:pacemaker:ping.
       if (!isDuration(fallback)) return 'a whole number';
       return isDuration(value) ? undefined : `a duration such as ${fallback}`;
     case 'boolean':
@@ -148,7 +156,7 @@ function expectedOfType(
   }
 }
 
-/** Required without a default, and given neither by its name nor by an old one. */
+/** Returns the required parameters that have no default and are not set under their current or any deprecated name. */
 function missing(known: Known, given: readonly string[]): readonly string[] {
   return known.parameters
     .filter(({ isRequired, fallback = '' }) => isRequired && fallback === '')

@@ -1,4 +1,4 @@
-/** The vote count, in the layout of `corosync-quorumtool`. */
+/** Formats the vote count in the layout of `corosync-quorumtool`. */
 import type { ClusterStatus } from '@holdfast/ipc';
 
 export function quorumLines({ quorum }: ClusterStatus): readonly string[] {

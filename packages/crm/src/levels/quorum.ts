@@ -1,4 +1,6 @@
-/** The level `quorum`: the vote count, expected votes, and no longer waiting for missing nodes. */
+/**
+ * The `quorum` level, which shows the vote count, changes the expected votes, and cancels the wait for absent nodes.
+ */
 import {
   callDaemonFromShell,
   SHELL_EXIT_OK,
@@ -48,7 +50,7 @@ export async function showQuorumStatus(shell: CrmShell, isJson: boolean): Promis
   return SHELL_EXIT_OK;
 }
 
-/** Who is vouched for is named: a wrong word here runs a service twice. */
+/** Cancels the wait for absent nodes. The prompt names them, because a wrong confirmation would run a service twice. */
 async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   const before = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);
@@ -68,7 +70,9 @@ async function unblock(shell: CrmShell): Promise<ShellExitCode> {
   return SHELL_EXIT_OK;
 }
 
-/** Fewer is dangerous: two partitions could both have enough. More is not. */
+/**
+ * Changes the expected votes. Lowering them requires confirmation, because two partitions could both become quorate.
+ */
 async function expected(shell: CrmShell, votes: number): Promise<ShellExitCode> {
   const before = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!before.ok) return reportShellDaemonFault(shell, before.fault);

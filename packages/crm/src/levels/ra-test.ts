@@ -1,4 +1,4 @@
-/** `crm ra test`: does an agent keep its contract with the cluster? */
+/** Implements `crm ra test`, which checks that an agent behaves as the cluster requires. */
 import { agentCheckText, agentTestReportText } from '@holdfast/agent-checks';
 import { testAgent } from '@holdfast/agent-tester';
 import {
@@ -13,7 +13,7 @@ import {
 
 export type AgentTestInput = {
   readonly file: string;
-  /** `NAME=VALUE`. */
+  /** The parameters, each as `NAME=VALUE`. */
   readonly pairs: readonly string[];
   readonly isJson: boolean;
 };

@@ -1,4 +1,4 @@
-/** `crm ra validate`: does an agent take these parameters? */
+/** Implements `crm ra validate`, which checks whether an agent accepts the given parameters. */
 import { milliseconds, redactSecrets, resourceId } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
 import { nvpairValues } from '../draft/cib-objects.ts';
@@ -17,10 +17,12 @@ import { checkCrmObject } from './checks.ts';
 import { knownPrivateNames } from '../shell/private-parameters.ts';
 
 const VALIDATE_MS_MAX = 20_000;
-/** Stands for the resource that there is not. */
+/** Placeholder ID for the resource, which does not really exist. */
 const ID = 'validated';
 
-/** By what the agent says of itself; then, where that can be done, by the agent. */
+/**
+ * Validates the parameters against the agent's metadata and then, if possible, with the agent's validate-all action.
+ */
 export async function validateAgentParameters(
   shell: CrmShell,
   agent: string,
@@ -43,7 +45,7 @@ export async function validateAgentParameters(
   return runValidation(shell, element);
 }
 
-/** Only root runs agents as the cluster does. */
+/** Returns true if validate-all can be run. This requires root, because the cluster runs agents as root. */
 async function canValidate(shell: CrmShell, { attributes }: XmlElement): Promise<boolean> {
   const { class: standard = '', provider = '', type = '' } = attributes;
   if (standard !== 'ocf' || process.geteuid?.() !== 0) return false;

@@ -1,4 +1,4 @@
-/** The level `ra`: which agents there are, and their parameters. */
+/** The `ra` level, which lists the available agents and their parameters. */
 import {
   type ShellAgentMetadata,
   fetchAgentMetadata,

@@ -1,4 +1,4 @@
-/** `crm report`; its work is loaded when it is asked for. */
+/** Defines `crm report`. Its implementation is loaded on demand. */
 import { defineShellCommand } from './level.ts';
 
 export const reportCommand = defineShellCommand({

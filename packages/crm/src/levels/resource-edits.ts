@@ -1,4 +1,4 @@
-/** Small edits of one resource: meta-attributes, parameters, and the constraints `move` leaves behind. */
+/** Small edits to a single resource: meta-attributes, parameters, and the constraints that `move` creates. */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 import {
   everyElement,
@@ -40,7 +40,7 @@ export function requireResource(cib: XmlElement, id: string): Result<XmlElement,
   return fail(`there is no resource ${id}. ${hint}`);
 }
 
-/** The resource itself, or the clone it is cloned by: what is said of an instance is said of all. */
+/** Returns the resource, or its clone if it is cloned, because a setting on one instance applies to all of them. */
 function target(cib: XmlElement, id: string): Result<XmlElement, string> {
   const found = requireResource(cib, id);
   if (!found.ok) return found;
@@ -48,7 +48,10 @@ function target(cib: XmlElement, id: string): Result<XmlElement, string> {
   return ok(parent !== undefined && /^(clone|master)$/.test(parent.name) ? parent : found.value);
 }
 
-/** Sets or removes (null) a meta-attribute; `inside`: what stands against it inside goes. */
+/**
+ * Sets a meta-attribute, or removes it if the value is null. If `managesChildren` is set, conflicting settings on the
+ * members are removed.
+ */
 export function setMeta(
   cib: XmlElement,
   id: string,
@@ -68,7 +71,10 @@ export function setMeta(
   return ok(replaceXmlElement(cib, found.value, next));
 }
 
-/** What `restart` says of a resource for a time; it is left behind where the shell was killed meanwhile. */
+/**
+ * Returns the ID of the temporary attribute set that `restart` adds. The set remains if the shell is killed during
+ * the restart.
+ */
 export function restartSetId({ attributes: { id = '' } }: XmlElement): string {
   return `${id}-restart`;
 }
@@ -81,13 +87,13 @@ export function dropRestart(resource: XmlElement): XmlElement {
   return rest.length === resource.children.length ? resource : withChildren(resource, rest);
 }
 
-/** Two options with nearly the same meaning: setting one removes the other. */
+/** Pairs of options with nearly the same meaning. Setting one removes the other. */
 const RIVALS: Readonly<Record<string, string>> = {
   maintenance: 'is-managed',
   'is-managed': 'maintenance',
 };
 
-/** The members without what they say of `name`, however deep. */
+/** Removes the meta-attribute `name` from all members, at any depth. */
 function clearInside(resource: XmlElement, name: string): XmlElement {
   return withChildren(
     resource,
@@ -99,7 +105,7 @@ function clearInside(resource: XmlElement, name: string): XmlElement {
   );
 }
 
-/** Removes a pair, and the block it was alone in. */
+/** Removes a pair, and also its set if that becomes empty. */
 export function dropPair(resource: XmlElement, tag: string, name: string): XmlElement {
   const names = optionNames(tag, name);
   return withChildren(
@@ -115,7 +121,7 @@ export function dropPair(resource: XmlElement, tag: string, name: string): XmlEl
   );
 }
 
-/** `param`, `meta`, `utilization`: set or delete one value of exactly this resource. */
+/** Sets or deletes one value on this resource itself, for `param`, `meta` and `utilization`. */
 export function setResourcePair(
   cib: XmlElement,
   id: string,
@@ -128,21 +134,21 @@ export function setResourcePair(
   return ok(replaceXmlElement(cib, found.value, setNvPair(found.value, tag, setId, pair)));
 }
 
-/** The id constraints name: a member of a clone moves as the clone. */
+/** Returns the ID that constraints should refer to. For a cloned resource, this is the ID of the clone. */
 export function movableResourceId(cib: XmlElement, id: string): string {
   const found = target(cib, id);
   return found.ok ? (found.value.attributes['id'] ?? id) : id;
 }
 
-/** Where a resource is to be, or not to be, and who said so. */
+/** The node that a resource is moved to or banned from, and who requested it. */
 export type ManualMoveTarget = {
   readonly node: string;
-  /** When the constraint ends by itself, ISO 8601 in UTC. */
+  /** When the constraint expires, as an ISO 8601 time in UTC. */
   readonly until: string | undefined;
   readonly manual: ManualMove;
 };
 
-/** It prefers `node` above all; what `move` and `ban` said before about it and this node goes. */
+/** Makes the resource prefer `node`, replacing any earlier move and any ban on that node. */
 export function preferNode(cib: XmlElement, id: string, where: ManualMoveTarget): ShellCibEdit {
   const found = requireResource(cib, id);
   if (!found.ok) return found;
@@ -181,7 +187,9 @@ export function banNode(cib: XmlElement, id: string, where: ManualMoveTarget): S
   );
 }
 
-/** What is said again stays as it is, with the time it was said first. */
+/**
+ * Replaces the constraints `ids` with `next`. An identical existing constraint is kept, with its original timestamp.
+ */
 function replaceConstraints(cib: XmlElement, ids: readonly string[], next: XmlElement): XmlElement {
   const old = cibSectionElements(cib, 'constraints').filter(({ attributes }) =>
     ids.includes(attributes['id'] ?? ''),
@@ -228,7 +236,7 @@ function newConstraint(
   ]);
 }
 
-/** Undoes every `move` and `ban` of this resource (on one node only, where it is given). */
+/** Removes every `move` and `ban` constraint of this resource, or only those for `node` if it is given. */
 export function clearMoves(cib: XmlElement, id: string, node: string | undefined): ShellCibEdit {
   const found = requireResource(cib, id);
   if (!found.ok) return found;
@@ -243,7 +251,7 @@ export function clearMoves(cib: XmlElement, id: string, node: string | undefined
   return ok(removeCibConstraints(cib, ids));
 }
 
-/** A move for a limited time names the node in its rule. */
+/** Returns true if the constraint refers to the node. A move with a lifetime names the node in its rule. */
 function isPreferenceFor(cib: XmlElement, id: string, node: string): boolean {
   const constraint = findCrmObject(cib, id);
   if (constraint === undefined) return false;

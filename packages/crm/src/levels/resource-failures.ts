@@ -1,4 +1,4 @@
-/** The failures of resources: how often they failed and where, and having that forgotten. */
+/** Shows, sets and clears resource failures. */
 import {
   fail,
   formatScore,
@@ -24,7 +24,10 @@ import {
 import { requireResource } from './resource-edits.ts';
 import { readClusterFromXml } from './active-nodes.ts';
 
-/** Where nothing has failed, nothing is looked for anew: services that depend on it would be restarted meanwhile. */
+/**
+ * Cleans up only failed resources. Others are not probed again, because their dependents would be restarted in the
+ * meantime.
+ */
 export function runCleanupCommand(shell: CrmShell, input: CleanupTarget): Promise<ShellExitCode> {
   return forgetHistory(shell, input, true);
 }
@@ -54,7 +57,7 @@ async function forgetHistory(
     const code = await awaitShellReceipt(shell, askCleanup(shell, params, onlyFailed));
     if (code !== SHELL_EXIT_OK) return code;
   }
-  // It brings the scheduler along.
+  // Load this module on demand, because it imports the scheduler.
   const { waitForCleanupProbes } = await import('./cleanup-probes.ts');
   await waitForCleanupProbes(shell, cib, { resources, node });
   return SHELL_EXIT_OK;
@@ -67,16 +70,16 @@ async function askCleanup(
 ): Promise<Result<Receipt, RpcFault>> {
   if (onlyFailed) {
     const answer = await callDaemonFromShell(shell, 'resource.cleanup', { ...params, onlyFailed });
-    // A daemon that was started before an upgrade does not know that, and forgets all.
+    // A daemon from before an upgrade does not support `onlyFailed`, so fall back to a full cleanup.
     if (answer.ok || answer.fault.code !== 'invalid') return answer;
   }
   return callDaemonFromShell(shell, 'resource.cleanup', params);
 }
 
-/** Undefined: all of them. */
+/** The resource and node to clean up. Undefined means all. */
 type CleanupTarget = { readonly resource: string | undefined; readonly node: string | undefined };
 
-/** As the configuration spells it. */
+/** Validates the target, and returns the names as spelled in the configuration. */
 function findCleanupTarget(
   cib: XmlElement,
   { resource, node }: CleanupTarget,
@@ -88,7 +91,7 @@ function findCleanupTarget(
   return name === undefined ? fail(unknownNodeText(cib, node)) : ok({ resource, node: name });
 }
 
-/** A collection is cleaned up primitive by primitive. */
+/** Returns the primitives in a resource. A collective resource is cleaned up one primitive at a time. */
 function primitivesOf(cib: XmlElement, id: string): readonly string[] {
   const resource = findResourceElement(cib, id);
   if (resource === undefined) return [];
@@ -135,7 +138,7 @@ export async function runFailcountCommand(
   }
 }
 
-/** In the words that scripts read from the reference's own tool (C4.8.8). */
+/** Prints the fail count in the format of Pacemaker's own tool, which scripts parse (C4.8.8). */
 function showCount(shell: CrmShell, cib: XmlElement, id: string, name: string): ShellExitCode {
   const cluster = readClusterFromXml(cib, shell.io.now());
   const node = cluster.nodes.find((each) => each.name === name);

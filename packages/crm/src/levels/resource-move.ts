@@ -1,4 +1,4 @@
-/** `resource move`, `ban` and `clear`: constraints that send a resource elsewhere. */
+/** Implements `resource move`, `ban` and `clear`, which manage the constraints that relocate a resource. */
 import { epochMs, parseDuration } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { changeCib, fetchCib, findCibNodeName, unknownNodeText } from '../shell/change.ts';
@@ -86,7 +86,7 @@ async function readMoveRequest(
   const { cib } = read.value;
   const resource = requireResource(cib, input.resource);
   if (!resource.ok) return reportShellError(shell, resource.fault, 105);
-  // A node may be called like a time.
+  // A node name can look like a duration.
   const isNode =
     input.node === undefined && findCibNodeName(cib, input.lifetime ?? '') !== undefined;
   const typed = isNode ? input.lifetime : input.node;
@@ -114,7 +114,7 @@ function refuseBothEnds(shell: CrmShell, lifetime = ''): ShellExitCode {
   return reportShellError(shell, text, SHELL_EXIT_USAGE);
 }
 
-/** Without a node it leaves the one it runs on. */
+/** Moves a resource to a node or, if none is given, off its current node. */
 async function move(shell: CrmShell, input: MoveInput): Promise<ShellExitCode> {
   const request = await readMoveRequest(shell, input);
   if (typeof request === 'number') return request;

@@ -1,6 +1,6 @@
 /**
- * `resource restart`: for a time a resource is to be stopped, by a rule beside its own settings. They stay as
- * they are, and when the time is over the cluster starts it, whatever has become of the shell.
+ * `resource restart`: stops a resource with a time-limited rule and leaves its own settings unchanged. When the rule
+ * expires, the cluster starts the resource again, even if the shell has exited.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicNow, ok, type Result } from '@holdfast/base';
@@ -22,7 +22,7 @@ import { runToolStepsFromShell } from '../shell/tool-steps.ts';
 import { activePrimitives, runningOn } from './active-nodes.ts';
 import { dropRestart, movableResourceId, requireResource, restartSetId } from './resource-edits.ts';
 
-/** How long a restart waits for each half, in ms, and how often it looks. */
+/** Timeout for each of the stop and start phases, and the polling interval, in milliseconds. */
 const RESTART_MS_MAX = 180_000;
 const LOOK_EVERY_MS = 250;
 
@@ -49,7 +49,10 @@ export async function runRestartCommand(
   return SHELL_EXIT_OK;
 }
 
-/** The cluster may still have to start it, as after "crm resource start". Undefined: it does not run. */
+/**
+ * Returns the CIB once the resource is running, or undefined if it is not. Waits for a start that may still be
+ * pending, such as after "crm resource start".
+ */
 async function whenStarted(
   shell: CrmShell,
   cib: XmlElement,
@@ -65,7 +68,10 @@ async function whenStarted(
   return isRunning ? read.value.cib : undefined;
 }
 
-/** `running`: what ran before. It is over when what had to stop with the resource runs again, too. */
+/**
+ * Restarts one resource. `running` holds the primitives that were active beforehand; the restart is complete when
+ * those that stopped with the resource are running again too.
+ */
 async function restartOne(
   shell: CrmShell,
   id: string,
@@ -74,7 +80,7 @@ async function restartOne(
   const isRunning = (cib: XmlElement): boolean => runningOn(cib, id, shell.io.now()).length > 0;
   const interruption = { isOver: false };
   let forget: (() => void) | undefined;
-  // A second Ctrl-C would end the program before the resource is to run again.
+  // Reinstall the handler, or a second Ctrl-C would exit the program before the stop rule is removed.
   const listen = (): void => {
     forget = shell.io.onInterrupt?.(() => {
       interruption.isOver = true;
@@ -135,7 +141,10 @@ async function waitFor(
   return 'late';
 }
 
-/** `until` undefined: its own settings count again. */
+/**
+ * Stops the resource until the given time. If `until` is undefined, removes the stop rule so that the resource's own
+ * settings apply again.
+ */
 function stopUntil(
   cib: XmlElement,
   id: string,
@@ -152,7 +161,7 @@ function stopUntil(
   return ok(replaceXmlElement(cib, resource, next));
 }
 
-/** It counts before all other settings of the resource. */
+/** Returns a meta-attribute set that stops the resource until the given time and overrides all its other settings. */
 function stoppedUntil(set: string, until: Date): XmlElement {
   const end = until.toISOString().replace(/\.\d+/, '');
   const rule = newXmlElement('rule', { id: `${set}-rule`, score: '0', 'boolean-op': 'and' }, [

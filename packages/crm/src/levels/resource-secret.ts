@@ -1,4 +1,4 @@
-/** `crm resource secret`: a parameter's value in files on the nodes, and not in the configuration. */
+/** `crm resource secret`: stores a parameter value in files on the nodes instead of in the configuration. */
 import { SECRET_IN_FILE } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { nvpairValue } from '../draft/cib-objects.ts';
@@ -64,7 +64,10 @@ export async function runSecretCommand(
   }
 }
 
-/** Typed unseen where it is not in the line: that would be kept by other programs' histories. */
+/**
+ * Sets a secret. If no value is given, prompts for it without echo, because a command line may be saved in the
+ * history of other programs.
+ */
 async function setSecret(shell: CrmShell, input: SecretInput): Promise<ShellExitCode> {
   const prompt = `${input.parameter} of ${input.resource}: `;
   const value = input.value ?? (await shell.io.ask?.(prompt, { isSecret: true }));
@@ -82,7 +85,7 @@ function stashSecret(
   now: string | undefined,
 ): ShellExitCode | Promise<ShellExitCode> {
   const { resource, parameter } = input;
-  // An empty file is no secret to an agent's caller, and the resource would not start.
+  // The code that runs the agent treats an empty file as a missing secret, so the resource would not start.
   if (now === undefined || now.trim() === '')
     return reportShellError(shell, `${parameter} is not set for ${resource}`, 105);
   if (now !== SECRET_IN_FILE) return keepSecret(shell, input, now);
@@ -90,7 +93,10 @@ function stashSecret(
   return SHELL_EXIT_OK;
 }
 
-/** The files first: with the configuration alone, the service could not start again. */
+/**
+ * Writes the secret files before changing the configuration. With the new configuration but no files, the service
+ * could not be restarted.
+ */
 async function keepSecret(
   shell: CrmShell,
   { resource, parameter }: SecretPlace,
@@ -117,7 +123,7 @@ async function keepSecret(
   return changeCib(shell, edit);
 }
 
-/** To be asked before a file is written: whoever says no finds everything as it was. */
+/** Asks the user to confirm the effects. Call this before writing any file, so that declining changes nothing. */
 async function confirmSecretEffects(
   shell: CrmShell,
   edit: (cib: XmlElement) => ShellCibEdit,
@@ -132,7 +138,7 @@ async function confirmSecretEffects(
   return reportShellError(shell, 'nothing was changed', SHELL_EXIT_UNSAFE);
 }
 
-/** The value is never shown: who may read it finds it in its file. */
+/** Runs an action on an existing secret. The value is never printed; authorized users can read it from its file. */
 async function useSecret(shell: CrmShell, input: SecretInput): Promise<ShellExitCode> {
   const { action, resource, parameter } = input;
   if (action === 'check') return checkSecret(shell, input);
@@ -150,7 +156,7 @@ async function useSecret(shell: CrmShell, input: SecretInput): Promise<ShellExit
     : forgetSecret(shell, input, own.answer.value);
 }
 
-/** Is it the same on all nodes, and whole? */
+/** Checks that the secret is intact and identical on all nodes. */
 async function checkSecret(shell: CrmShell, place: SecretPlace): Promise<ShellExitCode> {
   const read = await readSecretFiles(shell, place, () => true);
   if (!read.ok) return reportShellError(shell, read.fault);
@@ -167,7 +173,10 @@ async function checkSecret(shell: CrmShell, place: SecretPlace): Promise<ShellEx
   return worst;
 }
 
-/** `value`: back into the configuration; null: gone from there, too. */
+/**
+ * Deletes the secret files. `value` is written back to the configuration; if it is null, the parameter is deleted as
+ * well.
+ */
 async function forgetSecret(
   shell: CrmShell,
   place: SecretPlace,

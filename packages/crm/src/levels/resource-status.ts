@@ -1,4 +1,4 @@
-/** `resource status`: where things run. */
+/** `resource status`: shows where resources are running. */
 import { describeResourceStatus, statusBulletLine } from '@holdfast/status';
 import { cibSectionElements } from '../draft/cib-objects.ts';
 import { fetchCib } from '../shell/change.ts';
@@ -44,7 +44,7 @@ export async function showResourceStatus(
   return SHELL_EXIT_OK;
 }
 
-/** Scripts look for these words, and for `Promoted` at the end. */
+/** Scripts match this wording, including the trailing `Promoted`. */
 function placeLines(id: string, places: readonly ShellActiveNode[]): readonly string[] {
   if (places.length === 0) return [`resource ${id} is NOT running`];
   return places.map(

@@ -1,4 +1,4 @@
-/** What `crm resource` shows of resources beside where they run: constraints, operations, scores. */
+/** The `crm resource` commands that show constraints, operations and scores. */
 import { sameNodeName } from '@holdfast/base';
 import { type HistoryEntry, readCibStatus, type XmlElement } from '@holdfast/cib';
 import { selectCrmObjects, showCrmObjects } from '../draft/select.ts';
@@ -13,7 +13,7 @@ import {
 import { defineShellCommand, type ShellCommand } from './level.ts';
 import { requireResource } from './resource-edits.ts';
 
-/** There is no such resource or node. */
+/** Exit code for an unknown resource or node. */
 const NOT_FOUND: ShellExitCode = 105;
 const RESOURCE = { name: 'RESOURCE', kind: 'resource' } as const;
 
@@ -45,7 +45,7 @@ export const RESOURCE_VIEW_COMMANDS: readonly ShellCommand[] = [
   }),
 ];
 
-/** Runs `use` with the configuration, if the resource is in it. */
+/** Calls `use` with the CIB, or reports an error if the resource does not exist. */
 async function withResourceOf(
   shell: CrmShell,
   id: string | undefined,
@@ -72,7 +72,7 @@ function showOperations(
   chosen: { readonly resource: string | undefined; readonly node: string | undefined },
 ): ShellExitCode {
   const { nodes } = readCibStatus(cib);
-  // Remote nodes are known by their state alone.
+  // Remote nodes appear only in the status section.
   const names = [...cibNodeNames(cib), ...nodes.map(({ name }) => name)];
   const { node: typed = '' } = chosen;
   const wanted = names.find((name) => sameNodeName(name, typed));
@@ -81,7 +81,7 @@ function showOperations(
   for (const { name: node, history } of nodes) {
     if (wanted !== undefined && wanted !== node) continue;
     for (const { resource, ops } of history) {
-      // An instance of a clone is on record as `web:1`.
+      // A clone instance is recorded as `web:1`.
       const id = resource.replace(/:\d+$/, '');
       if (chosen.resource !== undefined && chosen.resource !== id) continue;
       for (const entry of ops)
@@ -91,7 +91,7 @@ function showOperations(
   return SHELL_EXIT_OK;
 }
 
-/** `monitor every 10 s: exit code 0 after 33 ms` */
+/** Returns a description such as `monitor every 10 s: exit code 0 after 33 ms`. */
 function describeOperation({ task, intervalMs, rc, execMs, exitReason }: HistoryEntry): string {
   const every = intervalMs === 0 ? '' : ` every ${intervalMs / 1000} s`;
   const reason = exitReason === '' ? '' : ` (${exitReason})`;

@@ -1,4 +1,4 @@
-/** The level `resource`: start, stop, move, clean up, and where things run. */
+/** The `resource` level: starts, stops, moves and cleans up resources, and shows where they run. */
 import { maskSecretValue, type Result } from '@holdfast/base';
 import { parseBoolean, type XmlElement } from '@holdfast/cib';
 import { nvpairValue } from '../draft/cib-objects.ts';
@@ -196,7 +196,7 @@ function metaCommand(verb: string, name: string, value: string, help: string): S
   });
 }
 
-/** All of them or none: the first unknown resource stops the whole change. */
+/** Sets the meta-attribute on all resources or on none: an unknown resource aborts the whole change. */
 function setAll(
   shell: CrmShell,
   cib: XmlElement,

@@ -1,4 +1,4 @@
-/** The top of the shell: status, verify, explain, options; everything else is a level below. */
+/** The top level of the shell: status, verify, explain and options. All other commands are in sublevels. */
 import { verifyCibBootUnits, describeCibFault, readConfiguration } from '@holdfast/cib';
 import { EXPLAIN_TOPIC_HELP, type ExplainInput } from '../explain/topics.ts';
 import { fetchCib } from '../shell/change.ts';
@@ -90,25 +90,25 @@ export const rootLevel: ShellLevel = {
   ],
 };
 
-/** Loaded only when somebody looks, as the scheduler is. */
+/** Loads the status command on demand, like the scheduler. */
 async function showStatus(shell: CrmShell, input: CrmStatusInput): Promise<ShellExitCode> {
   const { runStatusCommand } = await import('./status.ts');
   return runStatusCommand(shell, input);
 }
 
-/** The scheduler is loaded when it is asked, not before every `crm status`. */
+/** Loads the scheduler on demand, so that `crm status` does not have to load it. */
 async function runSimulate(shell: CrmShell, words: readonly string[]): Promise<ShellExitCode> {
   const { runSimulateCommand: simulate } = await import('./simulate.ts');
   return simulate(shell, words);
 }
 
-/** Errors and warnings have different exit codes: 78 and 0. */
+/** Verifies the configuration. The exit code is 78 if there are errors, and 0 if there are only warnings. */
 async function verifyLive(shell: CrmShell): Promise<ShellExitCode> {
   const read = await fetchCib(shell);
   if (!read.ok) return reportShellDaemonFault(shell, read.fault);
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
-  // An older daemon does not know the question.
+  // An older daemon does not support this request.
   const boot = await callDaemonFromShell(shell, 'agent.boot', {});
   const { configuration } = readConfiguration(read.value.cib);
   const ringAddresses = status.value.ring.addresses;

@@ -1,4 +1,4 @@
-/** The words behind `crm simulate`: which CIB, which time, what is pretended, what is shown. */
+/** Parses the arguments of `crm simulate`: the input CIB, the time, the injected events and the output format. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { parseBoolean } from '@holdfast/cib';
 import {
@@ -12,14 +12,14 @@ const FORMATS = ['summary', 'dot', 'scores', 'graph', 'json'] as const;
 type Format = (typeof FORMATS)[number];
 
 export type ShellSimulateOptions = {
-  /** `-` is standard input; undefined: the live cluster. */
+  /** Input file: `-` for standard input, or undefined for the live cluster. */
   readonly file: string | undefined;
   readonly date: string | undefined;
   readonly format: Format;
   readonly injections: readonly WhatIfInjection[];
   readonly failing: readonly WhatIfOperationResult[];
   readonly explain: string | undefined;
-  /** With every score and action. */
+  /** Whether the explanation includes every score and action. */
   readonly explainsAll: boolean;
   readonly saveInput: string | undefined;
   readonly saveOutput: string | undefined;
@@ -105,7 +105,7 @@ function takeQuorum(draft: Draft, value: string): string | undefined {
   return undefined;
 }
 
-/** `--option value` and `--option=value`; a fault is one sentence. */
+/** Accepts both `--option value` and `--option=value`. An error is returned as a one-sentence message. */
 export function parseShellSimulateOptions(
   words: readonly string[],
 ): Result<ShellSimulateOptions, string> {

@@ -1,4 +1,4 @@
-/** The options of `crm simulate`, for help and completion; simulate-options.ts reads them. */
+/** The options of `crm simulate`, for help and completion. They are parsed in simulate-options.ts. */
 import type { ShellOption } from './command-table.ts';
 
 const NODE = { name: 'NODE', kind: 'node' } as const;

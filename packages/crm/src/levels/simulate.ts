@@ -1,4 +1,4 @@
-/** `crm simulate`: what would be decided for a CIB, and what would be then. */
+/** `crm simulate`: shows the scheduler's decision for a CIB, and the resulting state. */
 import { epochMs, errorMessage } from '@holdfast/base';
 import {
   changeChild,
@@ -35,7 +35,7 @@ import {
 import { parseShellSimulateOptions, type ShellSimulateOptions } from './simulate-options.ts';
 import { verifyCibWithFencing } from '@holdfast/fencing';
 
-/** `liveFields`: what `crm explain --json` knows besides the CIB. */
+/** Runs the simulation. `liveFields` holds the fields of `crm explain --json` that do not come from the CIB. */
 export async function runSimulateCommand(
   shell: CrmShell,
   words: readonly string[],
@@ -80,7 +80,7 @@ async function textOf(
   return text.ok ? text.value : { code: reportShellError(shell, `${file} ${text.fault}`) };
 }
 
-/** What is left out and what is doubtful is said; what is no CIB is refused. */
+/** Parses the CIB and reports ignored and questionable elements. Returns undefined if the text is not a valid CIB. */
 function readWithFaults(shell: CrmShell, text: string, name: string): CibDocument | undefined {
   const read = readCib(text);
   if (!read.ok) {
@@ -95,7 +95,7 @@ function readWithFaults(shell: CrmShell, text: string, name: string): CibDocumen
   return read.value;
 }
 
-/** Nothing is shown when something could not be kept. */
+/** Writes the files requested with `--save-*`. If a write fails, the simulation result is not shown. */
 async function save(
   shell: CrmShell,
   { saveInput, saveOutput, saveDot }: ShellSimulateOptions,
@@ -119,7 +119,7 @@ async function save(
   return SHELL_EXIT_OK;
 }
 
-/** The document as it was read, with what was changed since: nodes that were added, and the status. */
+/** Returns the original document with the simulated changes applied: added nodes and the status. */
 function xmlOf(read: CibDocument, { configuration, status, quorate }: Cib): string {
   let whole = withAttributes(read.root, { 'have-quorum': quorate ? '1' : '0' });
   const known = new Set(read.cib.configuration.nodes);
@@ -148,7 +148,7 @@ function show(
   return SHELL_EXIT_OK;
 }
 
-/** Why a resource or a node is as it is; `isWhole`: with every score and action. */
+/** Explains the state of a resource or node. If `isWhole` is set, includes every score and action. */
 export function showScheduleAnswer(
   shell: CrmShell,
   {

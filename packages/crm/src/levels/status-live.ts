@@ -1,4 +1,4 @@
-/** `crm status live`: drawn again and again; keys change what is shown, as in `crm_mon`. */
+/** `crm status live`: redraws the status periodically. As in `crm_mon`, keys toggle the sections. */
 import { setTimeout } from 'node:timers/promises';
 import { formatDuration, type Milliseconds, milliseconds, type Result } from '@holdfast/base';
 import type { RpcFault } from '@holdfast/ipc';
@@ -10,7 +10,7 @@ type ReadStatus = (view: CrmStatusView) => Promise<Result<string, RpcFault>>;
 
 const ENDING = ['q', 'Q', '\x1b', '\x03', '\x04'];
 
-/** Without a terminal, each state follows the one before it. */
+/** Shows the status repeatedly. Without a terminal, each update is printed below the previous one. */
 export async function watchCrmStatus(
   shell: CrmShell,
   view: CrmStatusView,
@@ -55,7 +55,10 @@ async function drawUntilEnded(
   }
 }
 
-/** A daemon that is away may come back: it is asked anew the next time. */
+/**
+ * Returns the status text, or an error message. After an error the next call reconnects, because the daemon may come
+ * back.
+ */
 async function readOrSay(shell: CrmShell, view: CrmStatusView, read: ReadStatus): Promise<string> {
   const text = await read(view);
   if (text.ok) return text.value;
@@ -75,7 +78,7 @@ function fitScreen(text: string, { rows }: ShellSize, foot: string): readonly st
   return [...lines.slice(0, room), '', `${more}${foot}`];
 }
 
-/** The letters of the options. */
+/** The keys match the short option letters. */
 const SECTION_KEYS = {
   f: 'failcounts',
   A: 'attributes',

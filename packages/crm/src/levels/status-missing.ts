@@ -1,4 +1,4 @@
-/** What a node cannot run, and would have to after a failure: the reference's status is silent about it. */
+/** Reports resources that a node could not take over after a failure. Pacemaker's status does not show this. */
 import { MINUS_INFINITY, OCF } from '@holdfast/base';
 import {
   type Cluster,
@@ -9,7 +9,10 @@ import {
   topAncestorOf,
 } from '@holdfast/status';
 
-/** Probes that have found no agent, or an agent without its software. They are asked again only after a cleanup. */
+/**
+ * Returns a line for each probe that found the agent or its software missing. These probes are repeated only after a
+ * cleanup.
+ */
 export function missingAgentLines(found: Cluster): readonly string[] {
   if (!found.options.isSymmetric) return [];
   const lines = found.resources.flatMap(primitivesOf).flatMap((resource) =>
@@ -26,7 +29,7 @@ export function missingAgentLines(found: Cluster): readonly string[] {
   return [...new Set(lines)];
 }
 
-/** Who keeps a resource away from a node need not install it there. */
+/** Returns true if the resource is banned from the node, in which case it need not be installed there. */
 function isBanned({ cib }: Cluster, resource: ClusterResource, { name }: ClusterNode): boolean {
   const ids = [resource.xmlId, topAncestorOf(resource).xmlId];
   return cib.configuration.constraints.some(

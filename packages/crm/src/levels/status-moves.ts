@@ -1,9 +1,9 @@
-/** What was moved or banned by hand, and since when: it counts until somebody clears it. */
+/** Lists manual moves and bans with their age. They apply until an administrator clears them. */
 import { type LocationConstraint, manualMoveKind, parseRuleDate } from '@holdfast/cib';
 import { type Cluster, statusTimeText } from '@holdfast/status';
 import { formatAge } from './fence-text.ts';
 
-/** A move "until done" that is still there after so long waits for something. */
+/** A move "until done" that still exists after this time is considered stuck. */
 const DONE_MS_MAX = 60_000;
 
 export function manualMoveLines({ cib }: Cluster, now: Date): readonly string[] {
@@ -30,7 +30,7 @@ function doneText({ manual }: LocationConstraint, now: Date): string {
   return ', until done: it is not running there yet, or would move back (resource-stickiness is too low)';
 }
 
-/** With a lifetime, both stand in the rule. */
+/** Returns the node and the expiry time. If the constraint has a lifetime, both are in its rule. */
 function placeAndEnd(
   { node, rules }: LocationConstraint,
   now: Date,

@@ -1,4 +1,4 @@
-/** What is wrong with the cluster, since when, why, and the command that mends it. */
+/** Lists the cluster's problems, each with its start time, its cause and the command that fixes it. */
 import { afterFixText, explainedFailureText } from '@holdfast/scheduler';
 import {
   type Cluster,
@@ -30,7 +30,7 @@ export async function findStatusProblems(
   const ledger = facts.ledger();
   const missing = ledger === undefined ? [] : missingProblems(found, ledger);
   const stops = findFailedStops(facts);
-  // Where there is no quorum, its answer tells of the absent nodes.
+  // Without quorum, the quorum explanation already covers the absent nodes.
   const told = cluster.quorum.quorate ? [] : absentNodes(facts);
   const nodes = found.nodes.filter((node) => isStatusNodeWrong(node) && !told.includes(node.name));
   const failures = found.failures.filter(
@@ -133,7 +133,7 @@ function remedyOf({
   };
 }
 
-/** When the last of it was stopped, or has failed to start; null: it has never run. */
+/** Returns the time of the latest stop or failed start of these primitives, or null if they have never run. */
 function lastStopMs({ cib }: Cluster, ids: ReadonlySet<string>): number | null {
   const times = cib.status.nodes
     .flatMap(({ history }) => history)
@@ -145,7 +145,7 @@ function lastStopMs({ cib }: Cluster, ids: ReadonlySet<string>): number | null {
   return last === 0 ? null : last;
 }
 
-/** One for each resource and node. */
+/** Returns one problem per resource and node. */
 function failureProblems(failures: Cluster['failures']): readonly ResourceProblem[] {
   const latest = [
     ...new Map(failures.map((each) => [`${each.resource.xmlId} ${each.node.name}`, each])).values(),

@@ -1,7 +1,7 @@
-/** The words and options of `crm status`: those of crmsh, and those of `crm_mon`. */
+/** The arguments and options of `crm status`, taken from crmsh and `crm_mon`. */
 import type { ShellInput } from './level.ts';
 
-/** `verbose` and `quiet` change nothing here. */
+/** `verbose` and `quiet` are accepted but have no effect. */
 const STATUS_WORDS = [
   ...(['simple', 'bynode', 'inactive', 'full', 'ops', 'timing', 'failcounts', 'tickets'] as const),
   ...(['noheaders', 'detail', 'brief', 'xml', 'html', 'live', 'verbose', 'quiet'] as const),

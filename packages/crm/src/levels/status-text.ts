@@ -1,4 +1,4 @@
-/** The status as text, in the format that scripts and operators know. */
+/** Formats the status as text, in the layout that scripts and operators know. */
 import type { ClusterStatus, FenceRecord, FencingStatus } from '@holdfast/ipc';
 import {
   type CrmMonFacts,
@@ -40,7 +40,7 @@ export type CrmStatus = {
   readonly now: Date;
 };
 
-/** The whole answer, in the format that was asked for. */
+/** Returns the complete status in the requested format. */
 export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
   const { cluster, found, fences, now } = status;
   if (view.isSimple)
@@ -59,7 +59,7 @@ export function crmStatusText(status: CrmStatus, view: CrmStatusView): string {
 
 const FILE_SUMMARY = ['stack', 'dc', 'times', 'counts'] as const;
 
-/** The status that is written in a file, as `crm_mon` shows it: no daemon is asked. */
+/** Returns the status recorded in a CIB file, as `crm_mon` shows it, without contacting the daemon. */
 export function cibFileStatusText(found: Cluster, now: Date, view: CrmStatusView): string {
   if (view.isSimple)
     return simpleStatusLine(found, found.dc !== undefined, found.options.isQuorate);
@@ -87,7 +87,7 @@ function jsonText({ found, now, ...rest }: Pick<CrmStatus, 'found' | 'now'>): st
   return `${JSON.stringify(shown, undefined, 2)}\n`;
 }
 
-/** What `crm_mon` shows, and what it is silent about. */
+/** Returns the sections of `crm_mon` plus Holdfast's own. */
 function statusSections(
   status: CrmStatus,
   facts: CrmMonFacts,
@@ -133,7 +133,7 @@ const PLACES: ReadonlySet<string> = new Set([
   'Inactive Resources',
 ]);
 
-/** None where it has no lines. */
+/** Returns the section, or an empty list if it has no lines. */
 function section(title: string, lines: readonly string[]): readonly CrmMonTextSection[] {
   return lines.length === 0 ? [] : [{ title, lines }];
 }
@@ -172,7 +172,10 @@ function proofLines({ paths }: FencingStatus, now: Date): readonly string[] {
   return sentence === '' ? [] : [`* ${sentence}`];
 }
 
-/** Failed, and neither tried again nor fenced since: the last failure of each node says enough. */
+/**
+ * Returns true if the operation failed and no later one for the same target has completed. Only the last failure of
+ * each node is shown.
+ */
 function isUnmended(fence: FenceRecord, index: number, fences: readonly FenceRecord[]): boolean {
   const isNewer = ({ target, state }: FenceRecord, at: number): boolean =>
     at > index && target === fence.target && (state === 'done' || state === 'failed');
@@ -221,7 +224,7 @@ function simpleWarnings({
   ];
 }
 
-/** One line for monitoring: what is wrong first, else numbers. */
+/** Returns one line for monitoring: the problems if there are any, otherwise node and resource counts. */
 function simpleStatusLine(
   found: Cluster,
   hasDc: boolean,

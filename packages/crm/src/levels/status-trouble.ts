@@ -1,4 +1,7 @@
-/** Is anything wrong with the cluster? Looked at with every status; why it is, is calculated only where there is. */
+/**
+ * Detects whether the cluster has a problem. This check runs for every status; the causes are computed only if it
+ * finds one.
+ */
 import type { ClusterStatus, FencingStatus } from '@holdfast/ipc';
 import {
   type Cluster,
@@ -9,28 +12,28 @@ import {
 import type { CrmStatusView } from './status-view.ts';
 
 export type StatusProblem = {
-  /** What is wrong, and why: a clause. */
+  /** The problem and its cause, as a clause. */
   readonly text: string;
-  /** Null: nobody knows. */
+  /** Start time of the problem, or null if unknown. */
   readonly sinceMs: number | null;
-  /** The command that mends it; null: there is none, or it is in the text. */
+  /** The command that fixes the problem, or null if there is none or `text` includes it. */
   readonly remedy: string | null;
   /** Shown instead of `remedy` if something must be fixed before that command helps. */
   readonly advice?: string;
-  /** What else is known of it, a clause each. */
+  /** Further details, one clause each. */
   readonly notes?: readonly string[];
-  /** Other ways out. */
+  /** Alternative fixes. */
   readonly alternatives?: readonly string[];
 };
 
-/** What should run and runs nowhere. */
+/** Returns the resources that should be running but are not. */
 export function missingStatusResources(found: Cluster): Cluster['resources'] {
   return found.resources.filter(
     (resource) => !isResourceActive(resource) && resourceStatusTargetRole(resource) !== 'Stopped',
   );
 }
 
-/** One that somebody has put on standby or in maintenance is as it should be. */
+/** Returns true if the node has a problem. Standby or maintenance set by an administrator does not count. */
 export function isStatusNodeWrong({
   kind,
   isOnline,
@@ -62,7 +65,7 @@ export function hasStatusTrouble({
   );
 }
 
-/** Formats that have room for it; those of `crm_mon` are for programs that know it. */
+/** Returns true if the format can include problems. The `crm_mon` formats cannot, because programs parse them. */
 export function showsStatusProblems({ format, isSimple }: CrmStatusView): boolean {
   return !isSimple && format !== 'xml';
 }

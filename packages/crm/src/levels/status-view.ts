@@ -1,4 +1,4 @@
-/** What `crm status` is asked for: in the words of crmsh and with the options of `crm_mon`. */
+/** The view that `crm status` is to show, selected with crmsh keywords and `crm_mon` options. */
 import { assert, type Milliseconds, milliseconds } from '@holdfast/base';
 import {
   type CrmMonSectionChange,
@@ -17,15 +17,15 @@ export type CrmStatusView = {
   readonly format: (typeof FORMATS)[number];
   readonly isSimple: boolean;
   readonly hasHeaders: boolean;
-  /** Undefined: lines are as long as they are. */
+  /** Maximum line width, or undefined for no limit. */
   readonly columns: number | undefined;
-  /** Undefined: it is shown once. */
+  /** Refresh interval, or undefined to show the status once. */
   readonly everyMs: Milliseconds | undefined;
-  /** The parts that `crm_mon` has too. */
+  /** Settings shared with `crm_mon`. */
   readonly monitor: CrmMonView;
 };
 
-/** Undefined: words that nobody understands. */
+/** Returns the requested view, or undefined if the arguments are invalid. */
 export function parseCrmStatusWords(words: readonly string[]): CrmStatusView | undefined {
   const table = { arguments: STATUS_ARGUMENTS, options: STATUS_OPTIONS };
   const input = readShellWords(table, words);
@@ -33,7 +33,7 @@ export function parseCrmStatusWords(words: readonly string[]): CrmStatusView | u
 }
 
 const LIVE_EVERY_MS = milliseconds(5000);
-/** The daemon has more to do than to answer us. */
+/** Minimum refresh interval, which limits the load on the daemon. */
 const LIVE_EVERY_MS_MIN = milliseconds(200);
 
 export function crmStatusView(input: CrmStatusInput): CrmStatusView {
@@ -72,7 +72,7 @@ function liveInterval(wanted: Milliseconds | undefined): Milliseconds | undefine
 
 const FORMATS = ['text', 'xml', 'html', 'json'] as const;
 
-/** Parts that only some ask for, and how they do. */
+/** Optional sections, and the keywords and options that enable them. */
 const SECTION_NAMES: readonly (readonly [
   section: string,
   names: readonly (StatusWord | keyof CrmStatusInput)[],
@@ -85,7 +85,7 @@ const SECTION_NAMES: readonly (readonly [
   ['operations', ['ops', 'timing', 'operations', 'timingDetails']],
 ];
 
-/** Of these `crm status` has more to say than `crm_mon`. */
+/** Sections that `crm status` replaces with its own, more detailed versions. */
 const EXCLUDED: CrmMonSectionChange = {
   kind: 'exclude',
   names: 'stack,dc,times,counts,options,fencing',

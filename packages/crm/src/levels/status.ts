@@ -1,4 +1,4 @@
-/** `crm status`: asks for everything at once, and shows it once or again and again. */
+/** `crm status`: fetches the complete status and shows it once or repeatedly. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { RpcFault } from '@holdfast/ipc';
 import { fetchCib } from '../shell/change.ts';
@@ -46,7 +46,7 @@ async function readStatusText(
   if (!status.ok) return status;
   if (!showsStatusProblems(view) || !hasStatusTrouble(status.value))
     return ok(crmStatusText(status.value, view));
-  // The scheduler is loaded where somebody needs its reasons.
+  // Load the scheduler only when there are problems to explain.
   const { findStatusProblems } = await import('./status-problems.ts');
   const problems = await findStatusProblems(shell, status.value);
   return ok(crmStatusText({ ...status.value, problems }, view));

@@ -1,4 +1,4 @@
-/** What `crm cluster stop` tells while the node stops its services. */
+/** Progress messages of `crm cluster stop` while the node stops its services. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { RpcStopProgress } from '@holdfast/ipc';
 import { wayOutText } from '../explain/answer.ts';
@@ -8,7 +8,7 @@ import { callDaemonFromShell, type CrmShell, printShellInfo } from '../shell/she
 import { readCrmStatus } from './status.ts';
 
 const LOOK_EVERY_MS = 2000;
-/** What has been told is told again after so many looks. */
+/** Number of polls after which a message is repeated. */
 const REPEAT_AFTER = 5;
 
 /** Waits for `stopped`, or for Ctrl-C. */
@@ -21,12 +21,12 @@ export async function watchStopFromShell<Answer>(
   let isOver = false;
   let explainedAt = -REPEAT_AFTER;
   const look = async (): Promise<void> => {
-    // A daemon of an older version does not know the question: then nothing is told.
+    // An older daemon does not support this request; no progress is reported in that case.
     const progress = await callDaemonFromShell(shell, 'cluster.stopping', {});
     looks += 1;
     if (!progress.ok) return;
     const { waitsFor } = progress.value;
-    // The daemon knows only of operations in progress and of failed stops. The rest takes a calculation.
+    // The daemon knows only about operations in progress and failed stops. Other causes require a scheduler run.
     const isIdle = waitsFor.every(({ limitMs }) => limitMs === null);
     const isDue = isIdle && looks - explainedAt >= REPEAT_AFTER;
     if (isDue) explainedAt = looks;
@@ -65,7 +65,7 @@ export async function blockedStopWaits(shell: CrmShell): Promise<RpcStopProgress
     });
 }
 
-/** Each wait when it is new, and then now and again. */
+/** Reports each wait when it first appears, and periodically after that. */
 function tellNews(
   shell: CrmShell,
   { waitsFor, escalatesInMs }: RpcStopProgress,

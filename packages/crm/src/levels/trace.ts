@@ -23,15 +23,18 @@ import { dropPair, requireResource } from './resource-edits.ts';
 
 const DIRECTORY = '/var/lib/heartbeat/trace_ra';
 
-/** Parameters of an operation that `ocf-shellfuncs` looks for. */
+/** Operation parameters that `ocf-shellfuncs` reads. */
 const IS_ON = 'trace_ra';
 const WHERE = 'trace_dir';
 
-/** `interval` undefined: every one that is configured, or else the operation that runs once. */
+/**
+ * An operation to trace. An undefined `interval` matches all configured intervals, or the non-recurring operation if
+ * none is configured.
+ */
 type TracedOperation = { readonly name: string; readonly interval: string | undefined };
 
 export function traceResource(shell: CrmShell, words: readonly string[]): Promise<ShellExitCode> {
-  // Behind the resource and the operation, a path is the directory.
+  // A path after the resource and the operation is the trace directory.
   const at = words.findIndex((word) => word.startsWith('/'));
   const directory = at < 0 ? DIRECTORY : (words[at] ?? DIRECTORY);
   return changeTrace(shell, at < 0 ? words : words.slice(0, at), directory);
@@ -41,7 +44,7 @@ export function untraceResource(shell: CrmShell, words: readonly string[]): Prom
   return changeTrace(shell, words, undefined);
 }
 
-/** `directory` undefined: the trace ends. */
+/** Enables tracing to `directory`, or disables it if `directory` is undefined. */
 async function changeTrace(
   shell: CrmShell,
   [id = '', named, interval]: readonly string[],
@@ -76,12 +79,12 @@ async function changeTrace(
   return code;
 }
 
-/** The probe is the monitor that runs once. */
+/** A probe is a non-recurring monitor operation. */
 function namedOperation(name: string, interval: string | undefined): TracedOperation {
   return name === 'probe' ? { name: 'monitor', interval: '0' } : { name, interval };
 }
 
-/** Whatever is configured, and what every resource has. */
+/** Returns the configured operations and, if `isOn` is set, the implicit ones such as start and stop. */
 function everyOperation(
   cib: XmlElement,
   resource: XmlElement,
@@ -163,7 +166,7 @@ function withTrace(op: XmlElement, directory: string): XmlElement {
   return setNvPair(on, 'instance_attributes', set, { name: WHERE, value: directory });
 }
 
-/** Undefined: it was there for the trace alone. */
+/** Returns the operation without its trace parameters, or undefined if it existed only for tracing. */
 function withoutTrace(op: XmlElement): XmlElement | undefined {
   const bare = dropPair(dropPair(op, 'instance_attributes', IS_ON), 'instance_attributes', WHERE);
   const isOnlyTrace =

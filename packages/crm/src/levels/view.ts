@@ -14,7 +14,7 @@ type NodeView = {
   readonly name: string;
   readonly isOnline: boolean;
   readonly isPending: boolean;
-  /** Gone or failed, and not proven off. */
+  /** Whether the node is absent or failed, and not confirmed off. */
   readonly isUnclean: boolean;
   readonly isStandby: boolean;
   readonly isMaintenance: boolean;
@@ -42,7 +42,7 @@ type FailureView = {
   readonly callId: number;
   readonly reason: string;
   readonly opStatus: number;
-  /** Wall-clock seconds. */
+  /** Wall-clock time in seconds. */
   readonly at: number;
   readonly execMs: number;
   readonly queueMs: number;
@@ -66,7 +66,10 @@ export function statusForJson(cluster: Cluster): View {
   };
 }
 
-/** `DATE by USER via CLIENT on NODE`, as far as the CIB says; empty: it says nothing. */
+/**
+ * Returns `DATE by USER via CLIENT on NODE`, omitting the parts that the CIB lacks, or an empty string if no change
+ * is recorded.
+ */
 export function describeLastChange(cib: Cib): string {
   const { time, user, client, origin } = lastCibChange(cib);
   if (time === '') return '';
@@ -86,7 +89,7 @@ function nodeView(node: ClusterNode): NodeView {
   return { name, isOnline, isPending, isUnclean, isStandby, isMaintenance, attributes };
 }
 
-/** `parts`: all instances of one configured resource. */
+/** Returns the view of one configured resource. `parts` holds all its instances. */
 function resourceView(parts: readonly ClusterResource[]): ResourceView {
   const [first] = parts;
   if (first === undefined) throw new Error('a resource has at least one part');

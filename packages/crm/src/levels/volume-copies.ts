@@ -1,4 +1,4 @@
-/** The copies of replicated disks on all nodes, asked over ssh. */
+/** Queries all nodes over SSH for their copies of replicated disks. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type DrbdCopy, type DrbdHost, readDrbdCopies } from '@holdfast/drbd';
 import { type ClusterHostAccess, findClusterHosts, onClusterHosts } from '../host/cluster-hosts.ts';
@@ -6,7 +6,7 @@ import type { CrmShell } from '../shell/shell.ts';
 
 export type VolumeCopies = {
   readonly copies: readonly DrbdCopy[];
-  /** Nodes that could not be asked, and why; and that nothing was found on the others. */
+  /** An error for each node that could not be queried, plus one if nothing was found on the other nodes. */
   readonly faults: readonly string[];
 };
 
@@ -48,7 +48,7 @@ export async function askVolumeCopies(
   return faults.length === 0 ? fail(nothing) : ok({ copies: [], faults: [...faults, nothing] });
 }
 
-/** Does something on one node. */
+/** Runs `act` on one node. */
 export async function onVolumeNode<Value>(
   shell: CrmShell,
   node: string,

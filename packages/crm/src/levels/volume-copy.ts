@@ -1,4 +1,4 @@
-/** A copy of a disk whose data is about to be dropped: an image beside, on the same node. */
+/** Backs up a disk whose data is about to be discarded to an image file on the same node. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   describeDrbdFailure,
@@ -25,13 +25,16 @@ type Place = {
 };
 
 const SECTOR_BYTES = 512;
-/** Past the cache: DRBD writes to the disk below it without asking the cache. Holes stay holes. */
+/**
+ * Reads with direct I/O, because DRBD writes to the backing disk without going through the page cache. The image is a
+ * sparse file.
+ */
 const COPY = `set -e; umask 077
 dd if="$1" of="$2.part" bs=1M count="$3" iflag=direct,fullblock,count_bytes conv=sparse,fsync status=none || { rm -f "$2.part"; exit 1; }
 [ "$(stat -c %s "$2.part")" -eq "$3" ]
 mv "$2.part" "$2"; sync "$(dirname "$2")"`;
 
-/** The fault says that there is no room, and what helps. */
+/** Plans the image files. If there is not enough free space, returns an error that suggests a fix. */
 export async function planVolumeCopy(
   host: DrbdHost,
   { name, volumes }: DrbdResource,
@@ -40,7 +43,7 @@ export async function planVolumeCopy(
   const time = new Date(nowMs).toISOString().replace(/[-:]|\..*/g, '');
   const files: VolumeCopyPlan['files'][number][] = [];
   for (const { volume, minor, disk } of volumes) {
-    // What DRBD keeps for itself at the end of the disk is not copied.
+    // DRBD's metadata at the end of the disk is not copied.
     const read = await host.run(['cat', `/sys/block/drbd${minor}/size`]);
     const bytes = Number(read.stdout.trim()) * SECTOR_BYTES;
     if (read.code !== 0 || !(bytes > 0))

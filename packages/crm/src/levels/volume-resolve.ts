@@ -1,4 +1,4 @@
-/** `crm volume resolve`: one node's data is kept; the other one's is copied, dropped, and replaced by it. */
+/** `crm volume resolve`: keeps one node's data. The other node's data is backed up, discarded and resynchronized. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -31,7 +31,7 @@ export type ResolveRequest = {
   readonly keep: string;
   readonly isAgreed: boolean;
   readonly keepsCopy: boolean;
-  /** For the copy, on the node whose data is dropped; undefined: where all are. */
+  /** Directory for the backup on the node whose data is discarded, or undefined for the default. */
   readonly folder: string | undefined;
 };
 
@@ -104,7 +104,10 @@ async function carryOut(
   return SHELL_EXIT_OK;
 }
 
-/** It may have been promoted since it was asked: then it has data that nobody has agreed to drop, or copied. */
+/**
+ * Discards the node's data after checking its state again. If the node was promoted since the first query, it may
+ * hold data that was not backed up and that the user has not agreed to discard.
+ */
 async function discardData(
   host: DrbdHost,
   { kept, dropped }: DrbdRecovery,

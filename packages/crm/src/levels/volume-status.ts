@@ -1,4 +1,4 @@
-/** `crm volume status`: the copies of each replicated disk, held against each other. */
+/** `crm volume status`: compares the copies of each replicated disk. */
 import {
   type DrbdCopy,
   type DrbdPairState,
@@ -42,7 +42,7 @@ export async function showVolumeStatus(
   return isWell ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-/** Of more than two copies, the first pair that is not well. */
+/** Returns the state of the copies. With more than two, returns the state of the first pair that is not connected. */
 function judgeCopies(copies: readonly DrbdCopy[]): DrbdPairState {
   const [first] = copies;
   if (first === undefined || copies.length < first.resource.hosts.length)

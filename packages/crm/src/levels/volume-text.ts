@@ -1,4 +1,4 @@
-/** Replicated disks in words: how the copies are, and what each has alone. */
+/** Describes replicated disks as text: the state of each copy and its unreplicated data. */
 import {
   type DrbdAloneTime,
   type DrbdCopy,
@@ -33,7 +33,7 @@ export function describeVolumeState(state: DrbdPairState): string {
   }
 }
 
-/** Several lines, without the name of the resource. */
+/** Returns a multi-line description of the copy, without the resource name. */
 export function describeVolumeCopy(copy: DrbdCopy): string {
   const { node, status, aloneTimes } = copy;
   if (status === undefined) return `  ${node}: down\n`;

@@ -1,4 +1,4 @@
-/** The level `volume`: disks that DRBD replicates, and the end of a split brain. */
+/** The `volume` level: status of DRBD-replicated disks, and split-brain recovery. */
 import { reportShellError, SHELL_EXIT_USAGE } from '../shell/shell.ts';
 import { defineShellCommand, JSON_OPTION, type ShellLevel } from './level.ts';
 

@@ -1,4 +1,4 @@
-/** `crm cluster init --from-pacemaker`, and the way back. */
+/** `crm cluster init --from-pacemaker`, and the rollback to Pacemaker. */
 import { hostname } from 'node:os';
 import { parseXml, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { findLocalConfNode } from '@holdfast/corosync-conf';
@@ -26,7 +26,7 @@ import { checkStartAfterSwitch } from './start-check.ts';
 import { switchToHoldfast } from './switch-over.ts';
 import { compareCibsOfMove, switchBackToPacemaker, writeBackCib } from './way-back.ts';
 
-/** As the kernel knows them: it cuts names after 15 letters. */
+/** Process names as reported by the kernel, which truncates them to 15 characters. */
 const PACEMAKER_DAEMONS: ReadonlySet<string> = new Set([
   'corosync',
   'pacemakerd',
@@ -38,7 +38,10 @@ const PACEMAKER_DAEMONS: ReadonlySet<string> = new Set([
 
 const DAEMON_RUNS = 'Holdfast is running on this host; run crm cluster stop on every node first';
 
-/** What is switched over is the cluster, and nobody should take a copy of its configuration for it. */
+/**
+ * Returns an error if a copy of the configuration is in use. The switch affects the live cluster, which the user must
+ * not confuse with the copy.
+ */
 function obstacleOfCopy({ cibFile }: CrmShell): string | undefined {
   return cibFile === undefined ? undefined : nothingRunsInCibFile(cibFile.path).message;
 }
@@ -48,7 +51,7 @@ async function isHoldfastRunning(shell: CrmShell): Promise<boolean> {
   return answer.ok || answer.fault.code !== 'unreachable';
 }
 
-/** `isDryRun`: only tells what would be. */
+/** Switches this host from Pacemaker to Holdfast. With `isDryRun`, only reports what would change. */
 export async function moveInFromPacemaker(
   shell: CrmShell,
   { isDryRun }: { readonly isDryRun: boolean },
@@ -119,7 +122,10 @@ function tellDifferences(shell: CrmShell, differences: readonly string[]): void 
   for (const each of differences) shell.io.out(`  * ${each}\n`);
 }
 
-/** With the status of a cluster that runs; of a stopped one, as if all its nodes came up. */
+/**
+ * Compares placement using the live status if the cluster is running. If it is stopped, assumes that all nodes come
+ * up.
+ */
 async function placementOf(
   { cib }: PacemakerCluster,
   running: readonly HostProcess[],
@@ -170,7 +176,10 @@ function obstacleOf(
   return `${resources.join(', ')} still running on this host although Pacemaker is stopped: disable maintenance mode and stop Pacemaker again, or stop the resources manually`;
 }
 
-/** `changes`: what becomes of changes that were made under Holdfast; undefined: somebody is asked. */
+/**
+ * Switches this host back to Pacemaker. `changes` selects whether to keep the changes made under Holdfast; if it is
+ * undefined, the user is asked.
+ */
 export async function moveBackToPacemaker(
   shell: CrmShell,
   changes: 'keep' | 'drop' | undefined,
@@ -210,7 +219,7 @@ export async function moveBackToPacemaker(
   return SHELL_EXIT_OK;
 }
 
-/** Undefined: nobody can be asked. */
+/** Returns whether to keep the changes, or undefined if the user cannot be prompted. */
 async function areChangesKept(
   shell: CrmShell,
   changed: readonly string[],

@@ -1,4 +1,4 @@
-/** What Holdfast does otherwise than the Pacemaker before it, as far as it concerns this configuration. */
+/** Lists the differences between Holdfast and Pacemaker that affect this configuration. */
 import {
   clusterOption,
   type Configuration,
@@ -21,7 +21,7 @@ type Concern = {
   readonly what: string;
 };
 
-/** Rows of docs/compatibility.md that `crm verify` does not tell. */
+/** Entries of docs/compatibility.md that `crm verify` does not report. */
 const DIFFERENCES: readonly Concern[] = [
   {
     concerns: (configuration) =>
@@ -54,7 +54,7 @@ function fenceAgentsOf({ resources }: Configuration): readonly string[] {
   );
 }
 
-/** One sentence each: of corosync.conf, of the CIB, and of how things are done. */
+/** Returns one message per difference, covering corosync.conf, the CIB and behavior. */
 export function pacemakerDifferences({ conf, cib }: PacemakerCluster): readonly string[] {
   const { configuration } = readConfiguration(cib);
   return [
@@ -67,7 +67,7 @@ export function pacemakerDifferences({ conf, cib }: PacemakerCluster): readonly 
   ];
 }
 
-/** Nodes that only one of the two files knows. */
+/** Returns a message for each CIB node that is missing from corosync.conf or has a different name there. */
 function mismatchedNodes({ nodes }: Configuration, conf: CorosyncConf): readonly string[] {
   const members = nodes.filter(({ kind }) => kind === 'member');
   const inConf = new Map(conf.nodes.map(({ id, name }) => [String(id), name]));

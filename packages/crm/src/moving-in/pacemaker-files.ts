@@ -1,4 +1,4 @@
-/** The files of a Pacemaker on this host, and what of them a Holdfast takes over. */
+/** Reads Pacemaker's files on this host and extracts the data that Holdfast takes over. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
@@ -25,17 +25,17 @@ export const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
 export const PACEMAKER_SECRETS = 'var/lib/pacemaker/lrm/secrets';
 
 export type PacemakerCluster = {
-  /** What Holdfast gets as corosync.conf: Pacemaker's, with the names of its nodes filled in. */
+  /** Holdfast's corosync.conf: the existing file with the node names filled in. */
   readonly confText: string;
   readonly conf: CorosyncConf;
   readonly cib: XmlElement;
-  /** The key that seals datagrams; undefined where there is none. */
+  /** The key that encrypts and authenticates datagrams, or undefined if there is none. */
   readonly key: Uint8Array | undefined;
   /** Undefined if the cluster does not use SBD. */
   readonly sbd: PacemakerSbdFile | undefined;
 };
 
-/** Everything of a host's Pacemaker, or every reason why it cannot be taken over. */
+/** Returns the host's Pacemaker configuration, or all reasons why it cannot be taken over. */
 export async function readPacemakerCluster(
   root: string,
 ): Promise<Result<PacemakerCluster, readonly string[]>> {
@@ -55,7 +55,7 @@ export async function readPacemakerCluster(
   return fail([...unsupported, ...(conf.ok ? [] : conf.fault), ...(sbd.ok ? [] : [sbd.fault])]);
 }
 
-/** The CIB on the disk, if its signature is right: Pacemaker itself would not start with another one. */
+/** Reads the CIB from disk and verifies its signature, as Pacemaker does at startup. */
 async function readPacemakerCib(root: string): Promise<Result<XmlElement, string>> {
   const path = join(root, PACEMAKER_CIB);
   const [text, signature] = await Promise.all(
@@ -76,8 +76,8 @@ async function readPacemakerCib(root: string): Promise<Result<XmlElement, string
 }
 
 /**
- * A node without a name is called by its address here, and by its host name in Pacemaker: it gets the
- * name that its id has in the CIB.
+ * Converts corosync.conf. Holdfast identifies an unnamed node by its address, whereas Pacemaker uses its host name,
+ * so each unnamed node is given the name that its ID has in the CIB.
  */
 export function takeOverConf(
   text: string,
@@ -89,7 +89,7 @@ export function takeOverConf(
   const names = new Map(
     readConfiguration(cib).configuration.nodes.map(({ id, name }) => [id, name]),
   );
-  // Sections are counted as they stand in the file; the nodes are sorted by their ids.
+  // Sections are indexed in file order, but the parsed nodes are sorted by ID.
   const inFile = [...first.value.nodes].sort((a, b) => a.line - b.line);
   let named = text;
   for (const [index, { id, name, addresses }] of inFile.entries()) {

@@ -1,6 +1,6 @@
 /**
- * Would anything move? Both schedulers get the same CIB. Where nothing runs they are asked what they would
- * start, and where.
+ * Checks whether the switch would move any resource by running both schedulers on the same CIB. For a stopped
+ * cluster, it compares what they would start and where.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,14 +11,14 @@ import { describeWhatIfSimulationFault, simulateWhatIf } from '@holdfast/schedul
 import { runHostProgram } from '../host/run-program.ts';
 
 export type PlacementComparison = {
-  /** What Holdfast would do, one line each: `Start web ( haone )`. */
+  /** Holdfast's planned actions, one per line: `Start web ( haone )`. */
   readonly byHoldfast: readonly string[];
-  /** What Pacemaker would do; undefined where it cannot be asked, and why. */
+  /** Pacemaker's planned actions, or undefined if they could not be obtained; `whyUnknown` then gives the reason. */
   readonly byPacemaker: readonly string[] | undefined;
   readonly whyUnknown: string;
 };
 
-/** `up`: nodes that are taken for online, since a CIB on the disk says of none that it is. */
+/** Runs both schedulers. `up` lists the nodes to treat as online, because a CIB on disk shows none as online. */
 export async function comparePlacement(
   cib: XmlElement,
   up: readonly string[],
@@ -50,7 +50,7 @@ function planOfHoldfast(text: string, up: readonly string[]): readonly string[] 
     : [describeWhatIfSimulationFault(pretended.fault)];
 }
 
-/** The lines below "Transition Summary:", without their columns; both programs write them alike. */
+/** Returns the lines under "Transition Summary:" without column padding. Both programs use the same format. */
 export function transitionSummary(report: string): readonly string[] {
   const [, rest = ''] = report.split(/^Transition Summary:\n/m);
   const [part = ''] = rest.split(/^(?! {2}\* )/m);

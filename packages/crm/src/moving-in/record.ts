@@ -1,19 +1,19 @@
-/** What a move from Pacemaker has changed on this host: enough to take it all back. */
+/** Records what the migration from Pacemaker changed on this host, so that it can be rolled back. */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeHostFile } from '../host/replace-file.ts';
 
-/** Kept beside the state of the daemon. */
+/** Stored in the daemon's state directory. */
 const RECORD = 'var/lib/holdfast/from-pacemaker.json';
 
 export type PacemakerMoveRecord = {
   readonly at: string;
-  /** Files made for Holdfast, below the root, with the SHA-256 of what was written. */
+  /** Files created for Holdfast, relative to the root, with the SHA-256 digest of their content. */
   readonly files: readonly { readonly path: string; readonly sha256: string }[];
-  /** Units that systemd started at boot before. */
+  /** The systemd units that were enabled before the migration. */
   readonly units: readonly string[];
-  /** False while the move is under way: it may be repeated then, and begins anew. */
+  /** False while the migration is in progress. Repeating the command then restarts it from the beginning. */
   readonly isDone: boolean;
 };
 

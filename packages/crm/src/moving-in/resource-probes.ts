@@ -1,4 +1,6 @@
-/** What of the configured resources runs on this host, and whose agents are missing, with no cluster to ask. */
+/**
+ * Finds, without a running cluster, which configured resources are running on this host and which agents are missing.
+ */
 import { formatAgentName, milliseconds, OCF, resourceId, wallClockNow } from '@holdfast/base';
 import { readCibElement, type XmlElement } from '@holdfast/cib';
 import type { Runners } from '@holdfast/runners';
@@ -13,9 +15,9 @@ import {
 import { withLocalAgents } from '../host/local-agents.ts';
 
 export type ResourceProbes = {
-  /** Ids of resources that run here. */
+  /** IDs of the resources running on this host. */
   readonly running: readonly string[];
-  /** One sentence for each agent, or secret of one, that is not there. */
+  /** One message for each missing agent or secret. */
   readonly missing: readonly string[];
 };
 
@@ -28,7 +30,7 @@ const RUNNING: ReadonlySet<number> = new Set([
   OCF.promotedDegraded,
 ]);
 
-/** Asks each agent once, as a cluster does when a node joins. Fence agents are looked for, and not run. */
+/** Probes each resource once, as the cluster does when a node joins. Fence agents are only checked for presence. */
 export function probeConfiguredResources(
   root: string,
   cib: XmlElement,
@@ -56,7 +58,7 @@ async function probe(
   node: string,
 ): Promise<Answer> {
   const agent = part.primitive?.agent;
-  // A remote node is a connection of the cluster's own, and no agent.
+  // A remote node resource is a connection built into the cluster and has no agent.
   if (agent === undefined || usesRemoteAgent(part)) return {};
   const name = formatAgentName(agent);
   const missing = `${part.xmlId}: agent ${name} was not found on this host; install its package`;
@@ -76,7 +78,7 @@ async function probe(
     userData: '',
   });
   if (RUNNING.has(rc)) return { running: part.xmlId };
-  // A value that lrm:// stands for.
+  // A secret referenced by lrm:// is missing.
   if (status === 'no-secrets') return { missing: `${part.xmlId}: ${reason}` };
   return status === 'not-installed' ? { missing } : {};
 }

@@ -6,12 +6,15 @@ import { clusterOption, type Configuration } from '@holdfast/cib';
 import { isSbdFenceDevice, readFencingConfig } from '@holdfast/fencing';
 import { enabledBootUnits } from '../host/boot-units.ts';
 
-/** Debian's place, and that of SUSE and Red Hat. */
+/** The locations on Debian, and on SUSE and Red Hat. */
 const PLACES = ['etc/default/sbd', 'etc/sysconfig/sbd'];
 
 export type PacemakerSbdFile = { readonly path: string; readonly content: Uint8Array };
 
-/** Returns undefined if the cluster does not use SBD: an installed package brings the file anyway. */
+/**
+ * Returns SBD's configuration file, or undefined if the cluster does not use SBD. The file alone does not indicate
+ * use, because the sbd package always installs it.
+ */
 export async function readPacemakerSbdFile(
   root: string,
   configuration: Configuration,

@@ -1,4 +1,4 @@
-/** Lets the daemon itself check the files that a switch would write, in a temporary directory. */
+/** Has the daemon validate the files that a switch would write, staged in a temporary directory. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export async function checkStartAfterSwitch(
   cluster: PacemakerCluster,
   localNode: string | undefined,
 ): Promise<Result<readonly string[], readonly string[]>> {
-  // Below another root the daemon is given its node's name, so it need not be found on this host.
+  // With a non-default root, the daemon is given its node name, so the node need not match this host.
   const node = localNode ?? (root === '/' ? undefined : cluster.conf.nodes[0]?.name);
   const staged = await mkdtemp(join(tmpdir(), 'holdfast-check-'));
   try {
@@ -33,7 +33,7 @@ export async function checkStartAfterSwitch(
         .filter((line) => line !== '')
         .map((line) => line.replace(/^holdfastd: /, ''));
     if (code !== 0) return fail(linesOf(stderr));
-    // The warnings about corosync.conf are among the differences already.
+    // The warnings about corosync.conf are already listed as differences.
     return ok(linesOf(stdout).filter((line) => !line.startsWith(join(root, PACEMAKER_CONF))));
   } finally {
     await rm(staged, { recursive: true, force: true });

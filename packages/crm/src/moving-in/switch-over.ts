@@ -1,6 +1,6 @@
 /**
- * Switches a stopped host from Pacemaker to Holdfast. Pacemaker's own files stay as they are. Every step may
- * be done twice: a move that was interrupted goes on when the command is repeated.
+ * Switches a stopped host from Pacemaker to Holdfast without changing Pacemaker's own files. Every step is
+ * idempotent, so an interrupted migration resumes when the command is repeated.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,14 +19,14 @@ import {
 } from './record.ts';
 
 export const HOLDFAST_UNIT = 'holdfast.service';
-/** In the order in which they are switched off. */
+/** Listed in the order in which they are disabled. */
 const PACEMAKER_UNITS = [
   'pacemaker.service',
   'corosync-qdevice.service',
   'corosync.service',
   'sbd.service',
 ];
-/** Comes with the package: who answers to `crm` and its like. */
+/** Packaged script that selects who provides `crm` and the related commands. */
 const COMMANDS = 'usr/lib/holdfast/commands';
 
 type NewFile = {
@@ -35,7 +35,7 @@ type NewFile = {
   readonly mode: number;
 };
 
-/** What a Holdfast reads when it starts, made from what Pacemaker has. */
+/** Returns the files that Holdfast reads at startup, generated from Pacemaker's. */
 export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] {
   const { confText, conf, cib, key } = cluster;
   const sbd = cluster.sbd?.content;
@@ -51,7 +51,7 @@ export function holdfastFilesFor(cluster: PacemakerCluster): readonly NewFile[] 
   ];
 }
 
-/** What was done, one sentence each; or why nothing was. */
+/** Performs the switch. Returns one message per step, or an error. */
 export async function switchToHoldfast(
   root: string,
   cluster: PacemakerCluster,
@@ -79,7 +79,7 @@ export async function switchToHoldfast(
   await writePacemakerMoveRecord(root, record);
   for (const { path, content, mode } of files)
     await writeHostFile(join(root, path), content, { mode });
-  // Never both at boot, not even for a moment.
+  // The two stacks must never be enabled at boot at the same time, even briefly.
   const disabled = await switchBootUnits(root, units, 'disable');
   const left = await enabledBootUnits(root, units);
   if (left.length > 0)
@@ -110,7 +110,10 @@ export async function switchBootUnits(
   return said;
 }
 
-/** Where Holdfast was installed as a package: `crm` is Holdfast's, or crmsh's again. */
+/**
+ * If Holdfast was installed from a package, points `crm` and the related commands to Holdfast, or back to crmsh and
+ * Pacemaker.
+ */
 export async function switchPacemakerCommands(
   root: string,
   to: 'divert' | 'restore',

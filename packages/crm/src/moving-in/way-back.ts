@@ -1,4 +1,4 @@
-/** The way back to Pacemaker: everything as it was, with or without what was changed meanwhile. */
+/** Rolls a host back to Pacemaker, with or without the configuration changes made since the migration. */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ const HOLDFAST_CIB = `${STATE_FOLDER}/cib.xml`;
 export type CibsOfMove = {
   readonly pacemaker: XmlElement;
   readonly holdfast: XmlElement;
-  /** Ids of what was changed since the move. */
+  /** IDs of the objects changed since the migration. */
   readonly changed: readonly string[];
 };
 
@@ -48,7 +48,7 @@ export async function compareCibsOfMove(root: string): Promise<Result<CibsOfMove
   return ok({ pacemaker: pacemaker.value.root, holdfast: holdfast.value.root, changed });
 }
 
-/** What a daemon would begin with. */
+/** Returns the CIB that the daemon would load at startup. */
 async function readHoldfastCib(root: string): Promise<Result<CibFile, string>> {
   let newest = await readCibAt(join(root, HOLDFAST_CIB));
   for (const name of PREPARED_CIB_FILES) {
@@ -65,7 +65,7 @@ async function readCibAt(path: string): Promise<Result<CibFile, string>> {
   return read.ok ? read : fail(`${path}: ${describeCibFileFault(read.fault)}`);
 }
 
-/** Pacemaker's CIB with the configuration that Holdfast had last: newer than either. */
+/** Returns Pacemaker's CIB with Holdfast's latest configuration and a version higher than both. */
 export function writeBackCib({ pacemaker, holdfast }: CibsOfMove): XmlElement {
   const [old, fresh] = [readCibVersion(pacemaker), readCibVersion(holdfast)];
   const configuration = firstChild(holdfast, 'configuration');
@@ -77,7 +77,10 @@ export function writeBackCib({ pacemaker, holdfast }: CibsOfMove): XmlElement {
   });
 }
 
-/** What was done, one sentence each. `cib`: what Pacemaker is to begin with; undefined: what it had. */
+/**
+ * Performs the rollback and returns one message per step. `cib` is the CIB for Pacemaker to start with; if it is
+ * undefined, Pacemaker keeps its old one.
+ */
 export async function switchBackToPacemaker(
   root: string,
   record: PacemakerMoveRecord,
@@ -96,7 +99,10 @@ export async function switchBackToPacemaker(
   ];
 }
 
-/** With the owner and rights of the file before it, which is kept; the signature last. */
+/**
+ * Backs up the old CIB file and writes the new one with the same owner and permissions. The signature is written
+ * last.
+ */
 async function writePacemakerCib(
   root: string,
   cib: XmlElement,
@@ -112,7 +118,7 @@ async function writePacemakerCib(
   return [`${path} now includes the changes; the previous version is saved as ${kept}`];
 }
 
-/** What was changed by hand since is kept aside. */
+/** Removes the files created by the migration. Files that were edited since are moved aside instead. */
 async function takeFilesAway(
   root: string,
   { files }: PacemakerMoveRecord,
@@ -135,7 +141,7 @@ async function takeFilesAway(
   return said;
 }
 
-/** The record of the move goes with the rest, last of all. */
+/** Moves the state files aside. The migration record is moved last. */
 async function putStateAside(root: string, aside: string): Promise<readonly string[]> {
   const folder = join(root, STATE_FOLDER);
   await mkdir(aside, { recursive: true, mode: 0o700 });

@@ -1,7 +1,9 @@
 /**
- * What a host that joins asks of a member: what the cluster is like, the files it needs, and to be let in. The
- * member changes its own corosync.conf only while the new node is there and waits, and changes it back where
- * the two do not meet.
+ * Handles the requests that a joining host sends to a member: describe the cluster, provide the files, and admit the
+ * host.
+ *
+ * The member changes its own corosync.conf only while the new node is up and waiting. It rolls the change back if the
+ * two nodes do not form a membership.
  */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -30,9 +32,9 @@ import { setupNodeName } from './options.ts';
 export type NewMember = {
   readonly node: string;
   readonly addresses: readonly string[];
-  /** It takes the place of a node that is lost for good. */
+  /** Whether the node replaces one that is permanently lost. */
   readonly isReplacement: boolean;
-  /** It was given its files before, and asks again. */
+  /** Whether this is a retry by a node that has already received its files. */
   readonly isRepeated: boolean;
 };
 
@@ -40,15 +42,21 @@ export type AdmissionRequest =
   | { readonly kind: 'look' }
   | ({ readonly kind: 'prepare' } & NewMember)
   | ({ readonly kind: 'admit' } & NewMember)
-  /** To every other member, before `admit`: the same file must be everywhere. Answered with the old one. */
+  /**
+   * Sent to every other member before `admit`, because all members must have the same file. The response contains the
+   * old file.
+   */
   | TakeConfRequest;
 
 type TakeConfRequest = {
   readonly kind: 'take-conf';
   readonly conf: string;
-  /** After a failed `admit`, to the last one that gets its old file back: the ring follows the files again. */
+  /**
+   * Whether to reload. After a failed `admit`, this is set for the last member whose old file is restored, so that
+   * the ring matches the files again.
+   */
   readonly isReloaded?: boolean;
-  /** Only tells whether it would take the file, and answers with its own. */
+  /** If set, the member only checks whether it would accept the file, and returns its current one. */
   readonly isDry?: boolean;
 };
 
@@ -58,28 +66,28 @@ export type AdmissionAnswers = {
     readonly node: string;
     readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
     readonly members: readonly string[];
-    /** What the fence devices tell about the next one. */
+    /** Setup answers for the new node, derived from the existing fence devices. */
     readonly known: SetupAnswers;
-    /** Every node needs a watchdog; older members do not tell. */
+    /** Whether every node needs a watchdog. Older members omit this field. */
     readonly needsWatchdog?: boolean;
     readonly hasArbitrator?: boolean;
-    /** Wall-clock, in ms since 1970. */
+    /** Wall-clock time in milliseconds since the epoch. */
     readonly now: number;
   };
   readonly prepare: {
     readonly conf: string;
-    /** In base64; empty where there is no file with a key. */
+    /** The key in base64, or an empty string if there is no key file. */
     readonly key: string;
-    /** For the arbitrator, in base64, by their paths below the root; older members do not tell. */
+    /** Arbitrator certificates in base64, keyed by path relative to the root. Older members omit this field. */
     readonly certificates?: Readonly<Record<string, string>>;
   };
   readonly admit: { readonly members: readonly string[] };
   readonly 'take-conf': { readonly conf: string };
 };
 
-/** How long the new node may take until both see each other; the ring itself needs a second or two. */
+/** Timeout for the new node to join the membership. The ring itself needs only a second or two. */
 const MEET_MS = 30_000;
-/** Between two memberships nobody can reload. */
+/** A reload is not possible during a membership change, so it is retried. */
 const RELOAD_TRIES = 20;
 const RELOAD_AGAIN_MS = 500;
 
@@ -139,7 +147,7 @@ async function prepare(
   return ok({ conf: grown, key, certificates });
 }
 
-/** This member's file as it will be with the new node in it. */
+/** Returns this member's corosync.conf together with a version that includes the new node. */
 async function planConf(
   shell: CrmShell,
   newcomer: NewMember,
@@ -172,13 +180,16 @@ async function planConf(
   return ok({ ...own.value, grown });
 }
 
-/** Two machines with one name would both be that node. Another host may have joined while a setup was interrupted. */
+/**
+ * Returns the reason why the host cannot use this node name, or undefined if it can. Two machines with the same name
+ * would both act as that node, and another host may have joined while a setup was interrupted.
+ */
 async function obstacleToPlace(
   shell: CrmShell,
   { name: node, addresses }: CorosyncConf['nodes'][number],
   newcomer: NewMember,
 ): Promise<string | undefined> {
-  // With its files and the old node's addresses the new one is in the ring before it is let in.
+  // A host that already has its files and uses the old node's addresses joins the ring before it is admitted.
   if (newcomer.isRepeated && addresses.join(',') === newcomer.addresses.join(',')) return undefined;
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   const read = await fetchCib(shell);
@@ -204,7 +215,8 @@ async function admit(
   const met = replaced.ok ? await awaitMembers(shell, [newcomer.node], MEET_MS) : replaced;
   if (met.ok) return ok({ members: met.value.ring.members });
   if (grown === text) return met;
-  // While others have the new file the ring refuses to reload: the last of them has it follow.
+  // The ring refuses to reload while other members still have the new file. The last one to be rolled back triggers
+  // the reload.
   const back = await catchHostFault(async () => ok(await replaceConf(shell, path, text)));
   return back.ok
     ? met
@@ -213,7 +225,7 @@ async function admit(
       );
 }
 
-/** Every member reads its file again, and all take it over or none. */
+/** Writes the file and reloads. Every member rereads its file, and either all or none of them apply it. */
 async function replaceConf(
   shell: CrmShell,
   path: string,
@@ -244,13 +256,13 @@ async function takeConf(
   const obstacle = obstacleToConf(own.value, conf);
   if (obstacle !== undefined) return fail(obstacle);
   if (isDry) return ok({ conf: text });
-  // A member whose disk is full has kept its file, and need not write it again.
+  // A member whose disk is full still has its old file, and does not need to rewrite it.
   if (conf !== text) await shell.io.replaceFile(path, conf);
   const reloaded = isReloaded ? await reloadConf(shell) : ok(undefined);
   return reloaded.ok ? ok({ conf: text }) : reloaded;
 }
 
-/** A host that was reached by mistake keeps the file of its own cluster. */
+/** Rejects a file from a different cluster, so that a host contacted by mistake keeps its own. */
 function obstacleToConf({ path, conf: own }: OwnCorosyncConf, text: string): string | undefined {
   const given = parseCorosyncConf(text, path);
   if (!given.ok) return given.fault.map(describeConfFault).join(' ');
@@ -268,7 +280,10 @@ function hasNodesOf({ nodes }: CorosyncConf, other: CorosyncConf): boolean {
   return other.nodes.every(({ name }) => nodes.some((each) => sameNodeName(each.name, name)));
 }
 
-/** What came over the wire: names and addresses are written into a file, and must be nothing else. */
+/**
+ * Parses a request received over the network. Names and addresses are validated strictly, because they are written to
+ * a file.
+ */
 export function parseAdmissionRequest(text: string): Result<AdmissionRequest, string> {
   let read: unknown;
   try {

@@ -1,9 +1,12 @@
-/** The new corosync.conf on every member, then the new node is let in; or the old file everywhere. */
+/**
+ * Installs the new corosync.conf on every member and then admits the new node. On failure, restores the old file
+ * everywhere.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { AdmissionAnswers, NewMember } from './admission.ts';
 import type { AdmittingMember } from './cluster-host.ts';
 
-/** Every member needs the new file: those that `host` is not are reached before anything is begun. */
+/** Connects to all members other than `host` before anything is changed, because each of them needs the new file. */
 export async function reachOtherMembers(
   host: AdmittingMember,
   cluster: AdmissionAnswers['look'],
@@ -36,7 +39,7 @@ export async function admitEverywhere(
   if (admitted.ok) return admitted;
   const faults: string[] = [];
   for (const [index, { member, before }] of changed.entries()) {
-    // The ring may have the new node already, and expect its vote, until all have read the old file.
+    // The ring may already include the new node and expect its vote until all members have reloaded the old file.
     const isReloaded = index === changed.length - 1;
     const back = await member.ask({ kind: 'take-conf', conf: before, isReloaded });
     if (!back.ok) faults.push(back.fault);
@@ -48,7 +51,10 @@ export async function admitEverywhere(
       );
 }
 
-/** `changed` gets each member with the file it had, before it is told to change it: its answer may be lost. */
+/**
+ * Sends the new file to each member. The member and its old file are added to `changed` before the request is sent,
+ * because the response may be lost.
+ */
 async function giveConf(
   others: readonly AdmittingMember[],
   conf: string,

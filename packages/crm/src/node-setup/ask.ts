@@ -1,4 +1,4 @@
-/** Asks what a setup needs to know: on a terminal one question after another, elsewhere not at all. */
+/** Collects the answers that a setup needs. Prompts for them one by one on a terminal, and never prompts otherwise. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   answerSetupUnattended,
@@ -12,7 +12,10 @@ type QuestionsFor = (answers: SetupAnswers) => readonly SetupQuestion[];
 
 const GIVEN_UP = 'nothing was done';
 
-/** `given`: from options. Wrong answers of options are told before anything is asked. */
+/**
+ * Returns the answers to all questions. `given` holds those from command-line options; invalid ones are reported
+ * before any prompt.
+ */
 export async function askSetupQuestions(
   shell: CrmShell,
   questionsFor: QuestionsFor,
@@ -36,7 +39,7 @@ export async function askSetupQuestions(
   }
 }
 
-/** An option that nothing asks for is a misunderstanding: `--fence-plug` beside `--fence manual`. */
+/** Returns an error for each option that no question uses, such as `--fence-plug` with `--fence manual`. */
 function unusedOptions(
   questions: readonly SetupQuestion[],
   given: SetupAnswers,
@@ -63,7 +66,7 @@ function unattended(
   ]);
 }
 
-/** Until the answer is good; undefined: given up. */
+/** Prompts until the answer is valid. Returns undefined if the user cancels. */
 async function askOne(shell: CrmShell, question: SetupQuestion): Promise<string | undefined> {
   const { choices = [], proposal = '', isSecret = false } = question;
   const prompt = promptFor(shell, question);
@@ -78,7 +81,7 @@ async function askOne(shell: CrmShell, question: SetupQuestion): Promise<string 
   }
 }
 
-/** Choices are listed first, and the prompt asks for one of them. */
+/** Prints the choices, if there are any, and returns the prompt. */
 function promptFor(shell: CrmShell, question: SetupQuestion): string {
   const { text, choices = [], proposal, isSecret = false } = question;
   const shown = proposal === undefined || isSecret ? '' : ` [${proposal}]`;

@@ -1,4 +1,4 @@
-/** Carries out the steps of a setup, and writes down what was done. */
+/** Runs the steps of a setup and records each completed step. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename } from 'node:fs/promises';
@@ -17,10 +17,10 @@ import { type CrmShell, printShellWarning } from '../shell/shell.ts';
 import { writeSetupRecord } from './setup-record.ts';
 import { setFileAside, SETUP_STATE_MODE, takeBackSetupStep } from './take-back.ts';
 
-/** As many as `holdfast keygen` makes. */
+/** The same key size as `holdfast keygen`. */
 const KEY_BYTES = 256;
 
-/** Files that a setup would replace, though no setup has written them. */
+/** Returns the files that the setup would replace and that it did not write itself. */
 export function foreignSetupFiles(
   { options: { root } }: CrmShell,
   steps: readonly SetupStep[],
@@ -37,8 +37,8 @@ export function foreignSetupFiles(
 }
 
 /**
- * Each step is on record as soon as it is done; those of a setup that is repeated are not done twice. It may be
- * repeated with other answers: a daemon that has the old files is started anew.
+ * Runs the steps and records each one as soon as it completes, so that a repeated setup does not redo it. If the
+ * setup is repeated with different answers, a daemon that was started with the old files is restarted.
  */
 export async function carryOutSetup(
   shell: CrmShell,
@@ -60,7 +60,10 @@ export async function carryOutSetup(
   return ok(record);
 }
 
-/** A watchdog, for example, that the other way to fence does not need. */
+/**
+ * Rolls back completed steps that are no longer wanted, such as a watchdog that the newly chosen fencing method does
+ * not need.
+ */
 async function takeBackUnwanted(
   shell: CrmShell,
   steps: readonly SetupStep[],
@@ -91,7 +94,10 @@ function isFileAsWanted(
   return content === undefined || readFileSync(place).equals(Buffer.from(content));
 }
 
-/** Written down before a file is changed: the next try knows it, too, that the daemon has the old one. */
+/**
+ * Removes the start step from the record. This is done before a file is changed, so that a later attempt also knows
+ * that the daemon has loaded the old file.
+ */
 async function withoutStart(shell: CrmShell, before: SetupRecord): Promise<SetupRecord> {
   const completed = before.completed.filter(({ kind }) => kind !== 'start');
   if (completed.length === before.completed.length) return before;
@@ -100,7 +106,7 @@ async function withoutStart(shell: CrmShell, before: SetupRecord): Promise<Setup
   return record;
 }
 
-/** Ends the daemon that an interrupted setup has started; it leaves the cluster properly, if it is in one. */
+/** Stops the daemon that an interrupted setup started. If it is in a cluster, it leaves cleanly. */
 export async function stopInterruptedSetup(
   shell: CrmShell,
   begun: SetupRecord,
@@ -109,7 +115,10 @@ export async function stopInterruptedSetup(
   return stopped.ok ? ok(await withoutStart(shell, begun)) : stopped;
 }
 
-/** A step that cannot be put on record would never be taken back: that is done here. */
+/**
+ * Records a completed step. If that fails, the step is rolled back here, because an unrecorded step would never be
+ * rolled back later.
+ */
 async function recordStep(
   shell: CrmShell,
   before: SetupRecord,
@@ -144,7 +153,7 @@ async function carryOutStep(
       return ok({ kind: 'boot' });
     }
     case 'start': {
-      // One that runs and is not on record has read older files.
+      // A running daemon whose start is not recorded has loaded outdated files.
       const stopped =
         before === undefined ? await takeBackSetupStep(shell, { kind: 'stop' }) : ok('');
       if (!stopped.ok) return stopped;
@@ -170,7 +179,7 @@ async function writeSetupFile(
 ): Promise<CompletedSetupStep> {
   const place = join(shell.options.root, path);
   const isThere = existsSync(place);
-  // A key that was made stays: another host may have it.
+  // Keep a key that was already generated, because another host may have a copy.
   if (before !== undefined && content === undefined && isThere) return before;
   const kept = before === undefined && isThere ? { keptAs: await setFileAside(shell, path) } : {};
   try {

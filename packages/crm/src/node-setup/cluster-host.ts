@@ -1,4 +1,4 @@
-/** A member of the cluster to join, as the host that joins talks to it: over ssh. */
+/** The joining host's SSH connection to a member of the cluster. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { connectOverSsh, parseSshTarget, type SshOptions } from '@holdfast/remote';
 import { crmOnHost } from '../host/cluster-hosts.ts';
@@ -12,12 +12,12 @@ type AskAdmittingMember = <Request extends AdmissionRequest>(
 export type AdmittingMember = {
   readonly name: string;
   readonly ask: AskAdmittingMember;
-  /** Reaches another member the same way. */
+  /** Connects to another member by the same method. */
   readonly reachMember: (name: string, address: string) => Promise<Result<AdmittingMember, string>>;
   readonly end: () => void;
 };
 
-/** Meeting takes half a minute at most, and reloading before it ten seconds. */
+/** Allows up to 10 seconds for the reload plus up to 30 seconds for the new node to join. */
 const ANSWER_MS = 60_000;
 const NO_PROGRAM = 127;
 
@@ -25,7 +25,7 @@ export async function reachAdmittingMember(
   shell: CrmShell,
   text: string,
   login: SshOptions,
-  /** Fingerprints of the other members. */
+  /** Host key fingerprints of the other members. */
   otherHostKeys: readonly string[] = [],
 ): Promise<Result<AdmittingMember, string>> {
   const target = parseSshTarget(text);
@@ -38,7 +38,7 @@ export async function reachAdmittingMember(
     name: host,
     end,
     reachMember: async (name, address) => {
-      // People log in by name, and known_hosts has what they typed.
+      // Prefer the name: users log in by name, so that is what known_hosts contains.
       const known = (await shell.io.resolves(name)) ? name : address;
       const place = known.includes(':') ? `[${known}]` : known;
       const there = { ...login, hostKeys: otherHostKeys };
@@ -55,7 +55,7 @@ export async function reachAdmittingMember(
   });
 }
 
-/** `{ok, value}` or `{ok, fault}`, as `crm cluster admit` prints it. */
+/** Parses the `{ok, value}` or `{ok, fault}` response that `crm cluster admit` prints. */
 export function parseAdmissionAnswer<Value>(host: string, text: string): Result<Value, string> {
   try {
     const answer = JSON.parse(text) as Result<Value, string>;

@@ -1,4 +1,4 @@
-/** What the fence devices of the cluster tell about the next node. */
+/** Derives the fencing settings of a new node from the cluster's existing fence devices. */
 import {
   answersFromFenceDevice,
   type FenceKind,
@@ -8,7 +8,10 @@ import {
 import { clusterOption, readConfiguration, type XmlElement } from '@holdfast/cib';
 import { everyResourceElement, nvpairValues } from '../draft/cib-objects.ts';
 
-/** The kind of the first device, and what the others tell about theirs; without any, whether fencing is off. */
+/**
+ * Returns setup answers derived from the fence devices; the first device determines the kind. Without devices, the
+ * answers only indicate whether fencing is disabled.
+ */
 export function configuredFencingAnswers(cib: XmlElement): SetupAnswers {
   const devices = fenceDevices(cib);
   const told = devices.map((device) =>
@@ -22,7 +25,7 @@ export function configuredFencingAnswers(cib: XmlElement): SetupAnswers {
   return Object.assign(isOff ? { fence: 'none' } : {}, ...told.toReversed()) as SetupAnswers;
 }
 
-/** Does a node need a watchdog, so that the others may count it as off? */
+/** Returns true if a node needs a watchdog for the other nodes to consider it off. */
 export function isWatchdogNeeded(cib: XmlElement): boolean {
   const { configuration } = readConfiguration(cib);
   return (
@@ -31,12 +34,12 @@ export function isWatchdogNeeded(cib: XmlElement): boolean {
   );
 }
 
-/** The device that a setup of this kind would make, if it is there under any name. */
+/** Returns the ID of an existing device of this kind, whatever its name, or undefined if there is none. */
 export function configuredFenceDeviceId(cib: XmlElement, kind: FenceKind): string | undefined {
   return fenceDevices(cib).find((device) => kindOfDevice(device) === kind)?.attributes['id'];
 }
 
-/** How much later one of two nodes is to be fenced, so that it can switch the other off with any of the devices. */
+/** Returns the delay for fencing one of two nodes that gives it time to power off its peer with any of the devices. */
 export function neededFenceDelay(cib: XmlElement): string {
   const delays = fenceDevices(cib).map((device) => {
     const kind = kindOfDevice(device);
@@ -45,7 +48,7 @@ export function neededFenceDelay(cib: XmlElement): string {
   return delays.reduce((one, other) => (lengthOf(other) > lengthOf(one) ? other : one), '0s');
 }
 
-/** For a device that no setup makes. */
+/** Delay for a kind of device that the setup does not create. */
 const LONGEST_DELAY = '20s';
 
 function lengthOf(delay: string): number {

@@ -1,6 +1,7 @@
 /**
- * Two nodes that lose sight of each other fence each other at the same moment, and both go down, unless one is
- * fenced later. A setup sees to that; where there are more nodes, the side without quorum fences nobody.
+ * Configures a fencing delay during setup. Two nodes that lose contact fence each other simultaneously and both go
+ * down, unless the fencing of one is delayed. With more nodes this is not a problem, because the partition without
+ * quorum does not fence.
  */
 import { nodeName, ok, parseDuration, type Result } from '@holdfast/base';
 import { type FenceKind, ownFenceDeviceId } from '@holdfast/bootstrap';
@@ -16,11 +17,11 @@ type NewFenceDevice = {
   readonly id: string;
   readonly kind: FenceKind;
   readonly node: string;
-  /** The nodes that were there before, the first of them first. */
+  /** The existing nodes, starting with the cluster's first node. */
   readonly others: readonly string[];
 };
 
-/** The draft, in which the new device is, with the delay that is still missing. */
+/** Returns the draft CIB, which already contains the new device, with the delay added if it is still missing. */
 export function withFenceDelay(
   cib: XmlElement,
   device: NewFenceDevice,
@@ -40,7 +41,7 @@ export function withFenceDelay(
   return third === undefined ? withDelay(cib, id, delay) : ok(cib);
 }
 
-/** A setup has chosen it for devices that are quicker than the new one. */
+/** Increases a delay that an earlier setup chose for devices faster than the new one. */
 function withLongerDelay(cib: XmlElement, node: string, delay: string): Result<XmlElement, string> {
   const changes = everyResourceElement(cib).flatMap((device) => {
     const { id = '', class: standard } = device.attributes;

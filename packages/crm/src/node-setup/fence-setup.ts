@@ -1,4 +1,4 @@
-/** The fence device of a new node: configured, tried from the other nodes, and told as a table. */
+/** Configures the fence device of a new node, tests it from the other nodes, and prints the results as a table. */
 import { formatDuration, milliseconds } from '@holdfast/base';
 import type { FenceDeviceSetup, FenceKind, SetupAnswers } from '@holdfast/bootstrap';
 import type { FencePath } from '@holdfast/ipc';
@@ -22,13 +22,13 @@ export type FenceSetup = {
   readonly kind: FenceKind;
   readonly node: string;
   readonly answers: SetupAnswers;
-  /** The nodes that were there before, the first of them first; none: this one begins a cluster. */
+  /** The existing nodes, starting with the cluster's first node. Empty if this node creates the cluster. */
   readonly others: readonly string[];
 };
 
 /**
- * A device that is there already gets the new values: a setup may be repeated. One for all nodes stays as the first
- * of them has made it.
+ * Creates the fence device, or updates it if it exists, because a setup may be repeated. A device shared by all nodes
+ * is left as the first node configured it.
  */
 export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<ShellExitCode> {
   const { kind, node, answers, others } = setup;
@@ -50,13 +50,13 @@ export function configureFencing(shell: CrmShell, setup: FenceSetup): Promise<Sh
   });
 }
 
-/** As `crm configure` takes them. */
+/** Returns the arguments of the `crm configure` commands that set up fencing. */
 function fencingCommands(
   kind: FenceKind,
   device: FenceDeviceSetup | undefined,
   isFirst: boolean,
 ): readonly (readonly string[])[] {
-  // A joining node without a device must not switch off the fencing of the others.
+  // A joining node without a device must not disable fencing for the other nodes.
   const properties = isFirst || device !== undefined ? kind.properties : {};
   const primitive =
     device === undefined
@@ -71,7 +71,7 @@ function fencingCommands(
   return [
     primitive,
     Object.keys(properties).length === 0 ? [] : ['property', ...assignments(properties)],
-    // What runs stays where it is when the next node comes.
+    // Stickiness keeps running resources in place when another node joins.
     isFirst ? ['rsc_defaults', 'resource-stickiness=100'] : [],
   ].filter((words) => words.length > 0);
 }
@@ -80,7 +80,10 @@ function assignments(values: Readonly<Record<string, string>>): readonly string[
   return Object.entries(values).map(([name, value]) => `${name}=${value}`);
 }
 
-/** Has every member ask the devices about every other one, and shows who can fence whom. Nothing is switched. */
+/**
+ * Has every member query the fence devices about every other member, and prints which node can fence which. No node
+ * is powered off.
+ */
 export async function drillFencing(
   shell: CrmShell,
   nodes: readonly string[],
@@ -107,7 +110,7 @@ export async function drillFencing(
   return unfenced.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-/** What would go wrong with the fencing of this cluster, in sentences. */
+/** Returns a message for each weakness in the cluster's fencing. */
 export async function fencingDangers(shell: CrmShell): Promise<readonly string[]> {
   const read = await fetchCib(shell);
   const race = await callDaemonFromShell(shell, 'fence.race', {});

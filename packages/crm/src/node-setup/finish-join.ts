@@ -1,4 +1,4 @@
-/** What is left to do when a host is in its cluster: a device that fences it, and to say what is still unsafe. */
+/** The last steps after a host has joined: configures its fence device and reports the remaining risks. */
 import { ok, sameNodeName } from '@holdfast/base';
 import {
   type FenceKind,
@@ -19,7 +19,7 @@ import type { AdmissionAnswers } from './admission.ts';
 import { configureFencing, drillFencing, fencingDangers } from './fence-setup.ts';
 import { writeSetupRecord } from './setup-record.ts';
 
-/** Nobody but its own setup writes this file. */
+/** Only a node's own setup writes this file, so on existing nodes it must be copied manually. */
 const WATCHDOG_THERE =
   'copy /etc/holdfast/sbd from this host to each of those nodes, then run crm cluster restart on them';
 
@@ -27,13 +27,16 @@ export type JoinedNode = {
   readonly cluster: AdmissionAnswers['look'];
   readonly node: string;
   readonly answers: SetupAnswers;
-  /** Undefined: it has taken the place of a node that has its device. */
+  /** The kind of fencing, or undefined if the host replaces a node that already has a device. */
   readonly kind: FenceKind | undefined;
   readonly members: readonly string[];
   readonly record: SetupRecord;
 };
 
-/** The fence device of this host, then who can fence whom. Interrupted before it has one, the join is not complete. */
+/**
+ * Configures this host's fence device, then tests the fencing paths. A join that is interrupted before the device is
+ * configured remains incomplete.
+ */
 export async function finishJoin(
   shell: CrmShell,
   { cluster, node, answers, kind, members, record }: JoinedNode,
@@ -53,13 +56,13 @@ export async function finishJoin(
       shell,
       `${node} has no fence device yet, so its resources cannot be recovered if it is lost (crm configure primitive fence-${node} stonith:…)`,
     );
-  // A node that is replaced leaves its device behind.
+  // A replacement node inherits the old node's device.
   const there = fenceKindNamed(cluster.known['fence']);
   const way = kind ?? there;
   const drilled = way?.isProvable === false ? SHELL_EXIT_OK : await drillFencing(shell, members);
   const dangers = [
     ...describeFenceKind(way, cluster, others),
-    // Persons alone need no delays.
+    // Purely manual fencing needs no delays.
     ...([way, there].every((each) => each?.isProvable === false)
       ? []
       : await fencingDangers(shell)),
@@ -77,7 +80,7 @@ To create a first service and check its status:
   return drilled;
 }
 
-/** What is still unsafe with this way to fence. */
+/** Returns the remaining risks of this fencing method. */
 function describeFenceKind(
   way: FenceKind | undefined,
   { needsWatchdog, hasArbitrator = false }: JoinedNode['cluster'],

@@ -1,4 +1,4 @@
-/** The arbitrator of a cluster that begins with one. */
+/** Sets up the arbitrator for a cluster that is created with one. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   ARBITRATOR_CERTIFICATE_PATH,
@@ -21,7 +21,9 @@ export function withArbitratorAnswer(given: SetupAnswers, host: string | undefin
   return host === undefined ? given : { ...given, 'qnetd-hostname': host };
 }
 
-/** The first node's files with it, once it has answered; nothing is written here. */
+/**
+ * Checks that the arbitrator responds, and returns the first node's files with the arbitrator added. Writes nothing.
+ */
 export async function planFirstArbitrator(
   shell: CrmShell,
   { conf, isRepeated }: { readonly conf: string; readonly isRepeated: boolean },

@@ -1,4 +1,4 @@
-/** `crm cluster init`: from a host to a cluster of one. */
+/** `crm cluster init`: turns a host into a one-node cluster. */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { fail, monotonicNow, ok, type Result } from '@holdfast/base';
@@ -153,14 +153,14 @@ function firstNodeName(
 }
 
 type FirstNode = {
-  /** Of the cluster, as it was given. */
+  /** The cluster name, if one was given. */
   readonly name: string | undefined;
   readonly record: SetupRecord | undefined;
   readonly node: string;
   readonly answers: SetupAnswers;
 };
 
-/** A setup that is repeated without the name goes on with the one it had. */
+/** Returns the first node's corosync.conf. A setup that is repeated without a name keeps its earlier one. */
 function confOfFirstNode(
   shell: CrmShell,
   { name: given, record, node, answers }: FirstNode,
@@ -174,7 +174,7 @@ function confOfFirstNode(
     : fail(`--name "${name}" is not valid in corosync.conf; use letters, digits and hyphens`);
 }
 
-/** An arbitrator tells clusters apart by name. */
+/** Returns a random name, because an arbitrator distinguishes clusters by name. */
 function uniqueClusterName(): string {
   return `ha-${randomBytes(4).toString('hex')}`;
 }
@@ -242,7 +242,10 @@ export async function undoClusterInit(shell: CrmShell): Promise<ShellExitCode> {
   return SHELL_EXIT_OK;
 }
 
-/** Others that the cluster counts, though this node does not see them, or is stopped. A join in progress has none yet. */
+/**
+ * Returns the other nodes in corosync.conf, which count even if this node is stopped or cannot see them. Returns none
+ * while a join is incomplete.
+ */
 function absentNodes(shell: CrmShell, record: SetupRecord): readonly string[] {
   if (interruptedSetupRecord(shell) !== undefined) return [];
   const names = clusterConfNodes(shell).map(({ name }) => name);

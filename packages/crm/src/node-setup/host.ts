@@ -1,4 +1,4 @@
-/** What can be seen of this host before it becomes a node. */
+/** Inspects this host before it becomes a node. */
 import { existsSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { fail, ok, type Result } from '@holdfast/base';
@@ -20,17 +20,17 @@ export function hostAddresses(): readonly HostAddress[] {
   );
 }
 
-/** Another cluster manager would answer on the same ports, and start the same services. */
+/** Daemons of another cluster manager, which would use the same ports and start the same services. */
 const OTHERS: ReadonlySet<string> = new Set(['corosync', 'pacemakerd', 'sbd']);
 
-/** What stands in the way of a node here, in a sentence. */
+/** Returns the reason why this host cannot be set up as a node, or undefined if it can. */
 export function checkSetupPreconditions({
   options: { root },
   cibFile,
 }: CrmShell): string | undefined {
-  // The fence device would be configured in the copy alone.
+  // The fence device would be configured only in the copy.
   if (cibFile !== undefined) return nothingRunsInCibFile(cibFile.path).message;
-  // A node below another root is one of several on this machine.
+  // A node with a non-default root is one of several on this machine.
   if (root !== '/') return undefined;
   if (process.getuid?.() !== 0) return 'this command requires root: sudo crm cluster …';
   const [other] = hostProcessesNamed(root, OTHERS);
@@ -39,7 +39,10 @@ export function checkSetupPreconditions({
     : `${other.name} is running on this host (PID ${other.pid}); stop it first: systemctl disable --now ${other.name === 'pacemakerd' ? 'pacemaker' : other.name}`;
 }
 
-/** The watchdog to arm, and the disks it looks at, where this way to fence or another of the cluster needs them. */
+/**
+ * Returns the watchdog to arm and the disks to monitor, or undefined if neither the chosen fencing method nor the
+ * cluster needs a watchdog.
+ */
 export async function findNodeWatchdog(
   { options: { root } }: CrmShell,
   kind: FenceKind | undefined,
@@ -62,20 +65,23 @@ export async function findNodeWatchdog(
   return ok({ device, disks });
 }
 
-/** A node below another root is one of several on this machine, and must not reset it. */
+/**
+ * Returns the watchdog device. A node with a non-default root shares its machine with other nodes and must not reset
+ * it.
+ */
 function watchdogDevice(root: string): string | undefined {
   if (root !== '/') return 'stand-in';
   return ['/dev/watchdog0', '/dev/watchdog'].find((path) => existsSync(path));
 }
 
-/** What lets the ring through a firewall that is on; undefined: none is known to be. */
+/** Returns the command that opens the active firewall for cluster traffic, or undefined if no firewall is detected. */
 export function firewallHint(root: string): string | undefined {
   if (root !== '/') return undefined;
   try {
     if (/^ENABLED=yes/m.test(readFileSync('/etc/ufw/ufw.conf', 'utf8')))
       return 'ufw allow 5405:5406/udp';
   } catch {
-    // There is no ufw.
+    // ufw is not installed.
   }
   return hostProcessesNamed(root, new Set(['firewalld'])).length === 0
     ? undefined

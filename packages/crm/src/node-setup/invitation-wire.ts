@@ -1,10 +1,10 @@
-/** Requests and answers between two hosts that share the secret of an invitation: a line of JSON each. */
+/** The protocol between two hosts that share an invitation secret. Each request and response is one line of JSON. */
 import { connect, type TLSSocket } from 'node:tls';
 import { fail, ok, type Result } from '@holdfast/base';
 import { type AdmittingMember, parseAdmissionAnswer } from './cluster-host.ts';
 import type { TakeJoinCode } from './join-codes.ts';
 
-/** A fresh key for each call: a secret that leaks later opens no recorded one. */
+/** Ephemeral keys provide forward secrecy: a secret that leaks later cannot decrypt a recorded connection. */
 export const INVITATION_TLS = {
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
   minVersion: 'TLSv1.2',
@@ -13,10 +13,10 @@ export const INVITATION_TLS = {
 
 const REACH_MS = 10_000;
 const ANSWER_MS = 60_000;
-/** The longest line is an answer with the key and corosync.conf. */
+/** The longest line is the response that contains the key and corosync.conf. */
 const LINE_MAX = 256 * 1024;
 
-/** Calls `take` for each line, one after another; whoever sends more than a line can have is cut off. */
+/** Calls `take` for each line, sequentially. Closes the connection if a line exceeds the limit. */
 export function readInvitationLines(
   socket: TLSSocket,
   take: (line: string) => Promise<void> | void,
@@ -33,7 +33,7 @@ export function readInvitationLines(
   });
 }
 
-/** A member that waits with `crm cluster invite`; each other one is reached by a code of its own. */
+/** Connects to a member that is running `crm cluster invite`. Each additional member needs its own code. */
 export async function callInvitingHost(
   takeCode: TakeJoinCode,
   ...wanted: Parameters<TakeJoinCode>
@@ -46,7 +46,7 @@ export async function callInvitingHost(
     host: address,
     port,
     pskCallback: () => ({ psk: secret, identity: 'join' }),
-    // The shared secret proves who it is; there is no certificate.
+    // The shared secret authenticates the server; there is no certificate.
     checkServerIdentity: () => undefined,
   });
   const fault = await new Promise<string | undefined>((resolve) => {

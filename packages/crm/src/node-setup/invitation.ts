@@ -1,6 +1,6 @@
 /**
- * Joining without ssh. `crm cluster invite` waits for one call and shows a code with a secret for it; both sides
- * prove that they know it (TLS with a pre-shared key), and nothing of it crosses the network.
+ * Joining without SSH. `crm cluster invite` prints a code that contains a secret and waits for one host to connect.
+ * Both sides prove that they know the secret (TLS with a pre-shared key) without sending it over the network.
  */
 import { randomBytes } from 'node:crypto';
 import { createServer, type TLSSocket } from 'node:tls';
@@ -23,11 +23,11 @@ const OPEN_MS = milliseconds(10 * 60_000);
 const ATTEMPTS_MAX = 5;
 const CALLS_MAX = 8;
 
-/** Until a host has joined, the time is over, or somebody guesses. */
+/** Waits until a host has joined, the code expires, or too many connections have used a wrong code. */
 export async function inviteHost(shell: CrmShell): Promise<ShellExitCode> {
   const status = await callDaemonFromShell(shell, 'cluster.status', {});
   if (!status.ok) return reportShellDaemonFault(shell, status.fault);
-  // The first one is this node's own, on link 0.
+  // The first address is this node's own address on link 0.
   const [address = ''] = status.value.ring.addresses;
   const secret = randomBytes(JOIN_SECRET_BYTES);
   const server = createServer({ ...INVITATION_TLS, pskCallback: () => secret });
@@ -89,8 +89,8 @@ Waiting for that host. Press Ctrl-C to revoke the code.
 }
 
 /**
- * One request after another. Whoever was let in has used the code up: here, or by another member, when this one
- * has the new corosync.conf at the end of the call.
+ * Handles requests sequentially. The code is used up once the host has been admitted: either by this member, or by
+ * another one, in which case this member has the new corosync.conf when the connection closes.
  */
 function answerCalls(shell: CrmShell, socket: TLSSocket, onJoined: () => void): void {
   let hasNewConf = false;
@@ -104,7 +104,7 @@ function answerCalls(shell: CrmShell, socket: TLSSocket, onJoined: () => void): 
     const answer = request.ok ? await answerAdmission(shell, request.value) : request;
     socket.write(`${JSON.stringify(answer)}\n`);
     if (!request.ok || !answer.ok) return;
-    // After a failed join it gets the old one back, which alone says whether to reload.
+    // After a failed join the old file is sent back; only that request has `isReloaded`.
     if (request.value.kind === 'take-conf' && request.value.isDry !== true)
       hasNewConf = request.value.isReloaded === undefined;
     if (request.value.kind !== 'admit') return;

@@ -1,4 +1,4 @@
-/** The codes that `crm cluster join --code` was given: one for each member of the cluster. */
+/** The codes given to `crm cluster join --code`, one for each cluster member. */
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -10,17 +10,17 @@ import {
 import type { CrmShell } from '../shell/shell.ts';
 import { hostAddresses } from './host.ts';
 
-/** The next code; with `name` and `address`, that of this member. */
+/** Returns the next code, or the code of a particular member if `name` and `address` are given. */
 export type TakeJoinCode = (name?: string, address?: string) => Promise<Result<JoinCode, string>>;
 
 /**
- * `-` asks for each code when it is needed, or reads them from standard input, one in a line. A code that names
- * a place where the member cannot be is refused here, before anybody is called.
+ * Opens the source of the codes. With `-`, each code is prompted for when needed, or read from standard input, one
+ * per line. A code with an address that cannot be the member's is rejected before any connection is made.
  */
 export async function openJoinCodes(
   shell: CrmShell,
   given: readonly string[],
-  /** Members may be behind a router: the address of this host was given, and need not be near theirs. */
+  /** True if this host's address was given explicitly. Members may then be behind a router, on a different network. */
   isRouted: boolean,
 ): Promise<TakeJoinCode> {
   const take = await takeGivenCodes(shell, given);

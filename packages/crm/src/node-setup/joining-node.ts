@@ -1,4 +1,4 @@
-/** `crm cluster join`: from a host to one more node of a cluster that runs. */
+/** `crm cluster join`: adds this host to a running cluster. */
 import { hostname } from 'node:os';
 import { fail, monotonicNow, ok, type Result, sameNodeName } from '@holdfast/base';
 import {
@@ -43,12 +43,12 @@ import {
   setupNodeName,
 } from './options.ts';
 
-/** Two clocks that differ by more make logs and failure times useless. */
+/** A larger clock difference makes log timestamps and failure times useless. */
 const CLOCKS_MS_MAX = 5000;
 const MEET_MS_MAX = 15_000;
 
 export type JoinInput = NodeOptionsInput & {
-  /** A node whose place this host takes. */
+  /** The node that this host replaces. */
   readonly replace: string | undefined;
   readonly force: boolean;
 };
@@ -59,12 +59,12 @@ type JoinPlan = {
   readonly cluster: Cluster;
   readonly newcomer: NewMember;
   readonly answers: SetupAnswers;
-  /** Undefined: the node that is replaced has its device. */
+  /** The kind of fencing, or undefined if the replaced node already has a device. */
   readonly kind: FenceKind | undefined;
   readonly begun: SetupRecord;
 };
 
-/** `reach`: opens the way to a member, once nothing on this host is in the way. */
+/** Joins the cluster. `reach` connects to a member, and is called only after the local checks have passed. */
 export async function joinCluster(
   shell: CrmShell,
   input: JoinInput,
@@ -85,7 +85,10 @@ export async function joinCluster(
   }
 }
 
-/** Whoever has begun a cluster here by mistake would take it for the one that he wanted to join. */
+/**
+ * Reports that this node is already in a cluster. A one-node cluster created here is an error, because a user who ran
+ * `init` by mistake would assume that the join succeeded.
+ */
 function reportMembership(shell: CrmShell, { node, cluster, ring }: ClusterStatus): ShellExitCode {
   const isAlone = ring.members.length <= 1 && clusterConfNodes(shell).length <= 1;
   if (isAlone && readSetupRecord(shell)?.command === 'init') {
@@ -169,12 +172,15 @@ async function planJoin(
   });
 }
 
-/** A node that is there already is called as the cluster writes it: HATWO is hatwo. */
+/** Returns the cluster's spelling of an existing node's name, such as hatwo for HATWO. */
 function nodeNameInCluster({ nodes }: Cluster, given: string): string {
   return nodes.find(({ name }) => sameNodeName(name, given))?.name ?? given;
 }
 
-/** A node that is replaced leaves its fence device behind. */
+/**
+ * Returns the setup questions. A replacement node inherits the old node's fence device, so it is asked only for its
+ * address.
+ */
 function questionsFor(
   node: string,
   { node: there, nodes, known }: Cluster,
@@ -201,7 +207,7 @@ async function carryOutJoin(
   if (!resumed.ok) return resumed;
   const files = await host.ask({ kind: 'prepare', ...newcomer });
   if (!files.ok) return files;
-  // A node that is replaced leaves its device behind, but not its watchdog.
+  // A replacement node inherits the fence device, but needs its own watchdog.
   const fencing = { ...cluster.known, ...answers };
   const way = fenceKindNamed(fencing['fence']);
   const watchdog = await findNodeWatchdog(shell, way, fencing, cluster.needsWatchdog);
@@ -217,14 +223,18 @@ async function carryOutJoin(
   shell.io.out(`Setting up ${newcomer.node} …\n`);
   const done = await carryOutSetup(shell, steps.value, resumed.value);
   if (!done.ok) return done;
-  // It waits for the others with the agreed files, and has started nothing. Only now the cluster changes.
+  // This node now has the agreed files and is waiting for the others, with no resources started. Only now is the
+  // cluster changed.
   const admitted = await admitEverywhere(host, others, newcomer, conf);
   if (!admitted.ok) return fail(withFirewallHint(shell, admitted.fault));
   const met = await awaitMembers(shell, admitted.value.members, MEET_MS_MAX);
   return met.ok ? ok({ members: met.value.ring.members, record: done.value }) : met;
 }
 
-/** With another address than before it leaves first: the members would take it for the node that it replaces. */
+/**
+ * Resumes an interrupted join. If the address has changed, the daemon is stopped first; otherwise the members would
+ * mistake it for the node that it replaces.
+ */
 async function resumeJoin(
   shell: CrmShell,
   { node, addresses }: NewMember,
@@ -235,7 +245,7 @@ async function resumeJoin(
   return isMoved && begun.completed.length > 0 ? stopInterruptedSetup(shell, begun) : ok(begun);
 }
 
-/** Hosts that reach each other over ssh, and do not meet, often have a firewall between them. */
+/** Adds a firewall hint. If hosts can connect over SSH but do not form a membership, a firewall is often the cause. */
 function withFirewallHint({ options: { root } }: CrmShell, fault: string): string {
   if (!isMeetingFault(fault)) return fault;
   const hint = firewallHint(root);

@@ -1,4 +1,4 @@
-/** What a member has given to a host that joins, as the steps that make it a node. */
+/** Converts the files that a member sent to a joining host into setup steps. */
 import { join, relative } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -13,7 +13,7 @@ import { clusterKeyPath, corosyncConfMode } from '../host/cluster-key.ts';
 import type { CrmShell } from '../shell/shell.ts';
 import type { AdmissionAnswers } from './admission.ts';
 
-/** The key goes where the corosync.conf of the cluster will have this host look for it. */
+/** Returns the steps. The key is written to the path that the cluster's corosync.conf implies for this host. */
 export function joiningNodeSteps(
   { options: { root } }: Pick<CrmShell, 'options'>,
   { conf, key, certificates = {} }: AdmissionAnswers['prepare'],

@@ -1,4 +1,4 @@
-/** Waits for this node's cluster to be as a setup needs it. */
+/** Waits for the cluster to reach the state that a setup needs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, monotonicNow, type Result } from '@holdfast/base';
 import type { ClusterStatus } from '@holdfast/ipc';
@@ -8,12 +8,12 @@ const LOOK_EVERY_MS = 200;
 
 const NOT_MET = 'did not meet within';
 
-/** Is it the network between the hosts that is to be looked at? */
+/** Returns true if the error is a membership timeout, which points to the network between the hosts. */
 export function isMeetingFault(text: string): boolean {
   return text.includes(NOT_MET);
 }
 
-/** Until the cluster takes changes, with all of `members` in it; a fault is a sentence. */
+/** Waits until the cluster accepts changes and includes all of `members`. Returns an error message on timeout. */
 export async function awaitMembers(
   shell: CrmShell,
   members: readonly string[],

@@ -1,4 +1,4 @@
-/** Options that answer the questions of a setup, the same for `init` and `join`. */
+/** Options that answer the setup questions, shared by `init` and `join`. */
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import type { SetupAnswers } from '@holdfast/bootstrap';
 import {
@@ -64,7 +64,7 @@ export type NodeOptionsInput = {
   readonly passwordFile: string | undefined;
 };
 
-/** What was given, by the names of the questions; the password is read from its file. */
+/** Returns the answers given as options, keyed by question name. The password is read from its file. */
 export async function givenSetupAnswers(
   shell: CrmShell,
   input: NodeOptionsInput,
@@ -93,7 +93,7 @@ export async function givenSetupAnswers(
   }
 }
 
-/** A node is known by this name everywhere, so it must be a telling one. */
+/** Validates a node name. The name identifies the node throughout the cluster, so `localhost` is not allowed. */
 export function setupNodeName(name: string): Result<string, string> {
   return /^[A-Za-z\d][\w.-]*$/.test(name) && !/^localhost\b/.test(name)
     ? ok(name)

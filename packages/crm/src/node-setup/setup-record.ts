@@ -1,4 +1,4 @@
-/** What a setup has done on this host so far, and the cluster that it has begun. */
+/** Records the progress of a setup on this host, and reads the cluster configuration that it wrote. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sameNodeName } from '@holdfast/base';
@@ -15,7 +15,7 @@ import type { CrmShell } from '../shell/shell.ts';
 
 export const SETUP_RECORD_PATH = join(CLUSTER_STATE_PATH, 'bootstrap.json');
 
-/** What a setup on this host has done before, whole or half. */
+/** Returns the record of an earlier setup, complete or not, or undefined if there is none. */
 export function readSetupRecord({ options: { root } }: CrmShell): SetupRecord | undefined {
   try {
     return parseSetupRecord(readFileSync(join(root, SETUP_RECORD_PATH), 'utf8'));
@@ -25,8 +25,8 @@ export function readSetupRecord({ options: { root } }: CrmShell): SetupRecord | 
 }
 
 /**
- * A setup to go on with. One that is complete has made a node, whose files a new setup must not overwrite. So has
- * the setup of a first node that others have joined since, whatever was left to do.
+ * Returns the record of a setup that can be resumed, or undefined. A completed setup has created a node whose files a
+ * new setup must not overwrite. The same applies to an incomplete `init` once other nodes have joined.
  */
 export function interruptedSetupRecord(shell: CrmShell): SetupRecord | undefined {
   const record = readSetupRecord(shell);
@@ -38,7 +38,7 @@ export function clusterConfNodes(shell: CrmShell): CorosyncConf['nodes'] {
   return readSetupConf(shell)?.nodes ?? [];
 }
 
-/** The corosync.conf where a setup puts it; undefined: there is none, or none that can be read. */
+/** Returns the corosync.conf at the path that a setup uses, or undefined if it is missing or unreadable. */
 export function readSetupConf({ options: { root } }: CrmShell): CorosyncConf | undefined {
   const path = join(root, CLUSTER_CONF_PATH);
   try {
@@ -49,7 +49,10 @@ export function readSetupConf({ options: { root } }: CrmShell): CorosyncConf | u
   }
 }
 
-/** The daemon of another setup may run here, with its own key and configuration: it would stay as it is. */
+/**
+ * Returns an error if a different setup was interrupted. Its daemon may still be running, and would keep its own key
+ * and configuration.
+ */
 export function obstacleToSetup(
   record: SetupRecord | undefined,
   { command, node }: Pick<SetupRecord, 'command' | 'node'>,

@@ -1,4 +1,4 @@
-/** Takes back what a setup has done. What was there before comes back, and what is set aside is kept. */
+/** Rolls back a setup. Earlier files are restored, and data that is moved aside is kept. */
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -10,35 +10,35 @@ import { SETUP_RECORD_PATH } from './setup-record.ts';
 
 export const SETUP_STATE_MODE = 0o700;
 
-/** Renames a file or folder; answers its new name, below the root as well. */
+/** Renames a file or directory, and returns its new path relative to the root. */
 export async function setFileAside(
   { options: { root }, io }: CrmShell,
   path: string,
 ): Promise<string> {
   const day = new Date(io.now()).toISOString().replace(/[-:]|\..*/g, '');
   let kept = `${path}.${day}`;
-  // Set up and taken back within a second: what was kept before is not to be lost.
+  // A setup and its rollback may happen within one second; do not overwrite the earlier backup.
   for (let again = 2; existsSync(join(root, kept)); again += 1) kept = `${path}.${day}-${again}`;
   try {
     await rename(join(root, path), join(root, kept));
     return kept;
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'EBUSY')) throw cause;
-    // A volume of its own cannot be renamed where it is mounted: what is on it moves into a folder there.
+    // A mount point cannot be renamed, so its contents are moved into a subdirectory.
     const inside = join(path, basename(kept));
     await moveEntries(join(root, path), join(root, inside));
     return inside;
   }
 }
 
-/** All but what was set aside in the folder before. */
+/** Moves all entries except earlier backups in the directory. */
 async function moveEntries(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true, mode: SETUP_STATE_MODE });
   for (const name of readdirSync(from))
     if (!name.startsWith(`${basename(from)}.`)) await rename(join(from, name), join(to, name));
 }
 
-/** Takes back what the setup on record has done; answers what was done, in sentences. */
+/** Rolls back the recorded setup, and returns one message per step. */
 export async function runSetupUndo(
   shell: CrmShell,
   record: SetupRecord,
@@ -75,7 +75,7 @@ export async function takeBackSetupStep(
       await rm(join(root, undo.path), { force: true });
       return ok(`removed ${join(root, undo.path)}`);
     case 'put-back':
-      // Done already by an undo that was interrupted, or somebody has tidied up.
+      // An interrupted undo has already restored it, or the backup was deleted.
       if (!existsSync(join(root, undo.from)))
         return ok(
           `${join(root, undo.from)} does not exist, so ${join(root, undo.path)} is left unchanged`,

@@ -1,7 +1,10 @@
-/** Completion for bash and zsh. That of `crm` asks `crm --complete`, which knows ids, nodes and agents. */
+/**
+ * Completion scripts for bash and zsh. The script for `crm` calls `crm --complete`, which knows IDs, nodes and
+ * agents.
+ */
 import type { ProgramHelp } from '@holdfast/base';
 
-/** Bash takes `:` and `=` for ends of words: what stands before them in the word is there already. */
+/** Bash treats `:` and `=` as word breaks, so the prefix up to the last of them is stripped from each candidate. */
 const BASH_CRM = `# Completion for crm, by crm itself.
 _crm() {
   local line="\${COMP_LINE:0:COMP_POINT}" word found
@@ -38,7 +41,7 @@ fi
 
 type CompletionScript = { readonly path: string; readonly text: string };
 
-/** Where the shells look for them, below /usr/share. */
+/** Returns the scripts with their installation paths, relative to /usr/share. */
 export function crmCompletionScripts(): readonly CompletionScript[] {
   return [
     { path: 'bash-completion/completions/crm', text: BASH_CRM },
@@ -47,7 +50,7 @@ export function crmCompletionScripts(): readonly CompletionScript[] {
   ];
 }
 
-/** For programs with few words: all of them, wherever one stands. */
+/** Returns scripts for a program with few commands and options. They offer every word at every position. */
 export function programCompletionScripts({ name, rows }: ProgramHelp): readonly CompletionScript[] {
   const words = rows.flatMap(([entry, help]) =>
     entry

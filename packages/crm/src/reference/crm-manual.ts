@@ -1,4 +1,4 @@
-/** The manual page of `crm`, from the tables of all levels. */
+/** Generates the `crm` manual page from the command tables of all levels. */
 import { installedVersion } from '@holdfast/base/installation';
 import type { ShellCommand, ShellLevel } from '../levels/level.ts';
 import { NAVIGATION_HELP, shellArgumentRows, shellOptionRows } from '../shell/help.ts';
@@ -88,7 +88,7 @@ function commandParts({ commands }: ShellLevel): readonly Part[] {
   }));
 }
 
-/** Details, the meaning of each word, other names. */
+/** Returns the command's details, argument and option descriptions, and aliases. */
 function moreLines({
   names: [, ...aliases],
   details,

@@ -1,4 +1,4 @@
-/** Manual pages in the macros of man(7). */
+/** Formats manual pages with the man(7) macros. */
 import type { HelpRow, ProgramHelp } from '@holdfast/base';
 
 type ManualPart =
@@ -15,7 +15,7 @@ export type ManualPage = {
 export function formatManualPage({ name, version, summary, parts }: ManualPage): string {
   return `${[
     `.TH ${name.toUpperCase()} 8 "" "Holdfast ${version}" "Holdfast"`,
-    // Left-aligned and without hyphens: commands are copied from here.
+    // Disable justification and hyphenation, because users copy commands from the page.
     '.ad l',
     '.nh',
     '.SH NAME',
@@ -41,7 +41,7 @@ function entryLine(text: string, index: number): readonly string[] {
   return index === 0 ? [roffText(text)] : ['.IP', roffText(text)];
 }
 
-/** Text as it is: no character of it is a command of roff. */
+/** Escapes text so that roff does not interpret any of its characters. */
 function roffText(text: string): string {
   return text
     .replaceAll('\\', '\\e')
@@ -51,7 +51,7 @@ function roffText(text: string): string {
     .replace(/^[.']/, '\\&$&');
 }
 
-/** Words to type are bold, words in capitals stand for something and are in italics. */
+/** Formats a usage line: literal words in bold, and uppercase placeholders in italics. */
 function roffUsage(usage: string): string {
   const text = usage.replace(/--?[a-z][\w-]*|\b[A-Z][A-Z-]*\b|[a-z][\w-]*/gi, (word) =>
     /^[A-Z][A-Z-]*$/.test(word) ? `\x01${word}\x03` : `\x02${word}\x03`,
@@ -67,7 +67,7 @@ export function manualEntries(rows: readonly HelpRow[]): readonly ManualPart[] {
   return rows.map(([name, text]) => ({ kind: 'entry', name, text }));
 }
 
-/** The page of a program whose whole help fits on it. */
+/** Returns the manual page of a program that is fully described by its help text. */
 export function programManualPage(program: ProgramHelp, version: string): ManualPage {
   const { name, summary, uses, rows } = program;
   return {

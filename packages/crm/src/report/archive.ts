@@ -1,11 +1,11 @@
-/** A folder with everything in it, packed by the host's own tar. */
+/** Packs and unpacks report directories with the host's tar. */
 import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
 import { runHostProgram, runHostProgramWithInput } from '../host/run-program.ts';
 import type { ReportText } from './host-texts.ts';
 
-/** The page that is read first. */
+/** The file to read first. */
 export const REPORT_OVERVIEW_FILE = '0-overview.txt';
 
 export async function writeReportTexts(
@@ -20,7 +20,7 @@ export async function writeReportTexts(
   }
 }
 
-/** What another node has collected, without its overview; cleaned once more with what is known here. */
+/** Unpacks another node's report without its overview, and redacts it again with the secrets known on this node. */
 export async function unpackNodeReport(
   folder: string,
   archive: Uint8Array,
@@ -42,7 +42,7 @@ export async function unpackNodeReport(
   return ok(undefined);
 }
 
-/** `parent/name` into `file`; the overview comes first. */
+/** Packs `parent/name` into `file`, with the overview as the first entry. */
 export async function packReport(
   parent: string,
   name: string,

@@ -1,4 +1,4 @@
-/** What the shell itself can tell about the cluster, command by command. */
+/** Collects the output of the shell's own status commands for a report. */
 import { everyResource, readConfiguration } from '@holdfast/cib';
 import { fetchCib } from '../shell/change.ts';
 import { closeShell, type CrmShell, openShell } from '../shell/shell.ts';
@@ -15,10 +15,10 @@ const COMMANDS: Readonly<Record<string, string>> = {
   'fencing.txt': 'fence status',
   'fences.txt': 'fence history',
 };
-/** Decisions are told for so many resources. */
+/** Maximum number of resources whose placement is explained. */
 const EXPLAINED_MAX = 200;
 
-/** Everything as text; what fails has its message there. */
+/** Returns the output of each command. If a command fails, its error message takes the place of the output. */
 export async function collectClusterTexts(shell: CrmShell): Promise<readonly ReportText[]> {
   const read = await fetchCib(shell);
   if (!read.ok) return [{ name: 'status.txt', text: `${read.fault.message}\n` }];
@@ -32,7 +32,7 @@ export async function collectClusterTexts(shell: CrmShell): Promise<readonly Rep
   return [...texts, { name: 'decisions.txt', text: decisions.join('\n') }];
 }
 
-/** What `crm WORDS…` would print here, without a terminal. */
+/** Returns the output that `crm WORDS…` would print on this node without a terminal. */
 export async function captureShellCommand(
   shell: CrmShell,
   words: readonly string[],

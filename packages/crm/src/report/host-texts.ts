@@ -1,4 +1,4 @@
-/** What a report has of one host: files of the cluster, and what the host's own programs say. */
+/** Collects one host's part of a report: the cluster's files and the output of system tools. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -8,7 +8,7 @@ import { logLinesWithin, type ReportWindow } from './time-window.ts';
 
 export type ReportText = { readonly name: string; readonly text: string };
 
-/** Below the root; keys and secrets are not among them. */
+/** Paths relative to the root. Key and secret files are excluded. */
 const FILES = [
   'etc/holdfast/corosync.conf',
   'etc/corosync/corosync.conf',
@@ -24,10 +24,10 @@ const FILES = [
   'proc/drbd',
 ];
 const LOG_FOLDER = 'var/log/holdfast';
-/** Of one log the newest part; a window may be long, and an archive is to be sent. */
+/** Only the end of each log is included, to keep the archive small enough to send even if the time window is long. */
 const LOG_LETTERS_MAX = 32 * 1024 * 1024;
 
-/** Command lines of processes are left out: some programs take passwords there. */
+/** Process command lines are omitted, because some programs take passwords as arguments. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   'system.txt': [
     'uname -a',
@@ -63,7 +63,7 @@ async function readAt(root: string, path: string): Promise<readonly ReportText[]
   return text === undefined ? [] : [{ name: path, text }];
 }
 
-/** Logs, also those that a rotation has moved away and packed; with `only`, that file alone. */
+/** Reads the daemon's logs, including rotated and compressed ones. If `only` is given, reads just that file. */
 export async function readDaemonLogs(
   root: string,
   window: ReportWindow,
@@ -87,7 +87,7 @@ function unpack(bytes: Buffer): Buffer {
   try {
     return gunzipSync(bytes);
   } catch {
-    // Half a file: the rotation is at work.
+    // The file is incomplete because log rotation is in progress.
     return Buffer.alloc(0);
   }
 }
@@ -102,7 +102,7 @@ async function runAll(name: string, lines: readonly string[]): Promise<ReportTex
   return { name, text: parts.join('\n') };
 }
 
-/** Agents write to the system's log. Where no journal is kept, the end of its file is taken. */
+/** Reads the system log, to which agents write. If there is no journal, reads the end of the syslog file. */
 async function readJournal({ fromMs, toMs }: ReportWindow): Promise<ReportText> {
   const since = `--since=@${Math.floor(fromMs / 1000)}`;
   const until = `--until=@${Math.ceil(toMs / 1000)}`;

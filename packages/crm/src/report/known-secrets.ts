@@ -1,4 +1,4 @@
-/** Every secret that this host knows of the cluster: what it must not give away. */
+/** Collects every cluster secret known on this host, so that reports can redact them. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { secretsInValue } from '@holdfast/base';
@@ -54,7 +54,7 @@ function environmentSecrets(text: string): readonly string[] {
   );
 }
 
-/** What stands behind `lrm://`. */
+/** Returns the secret values that `lrm://` refers to. */
 async function secretFiles(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
   const files = entries.filter((entry) => entry.isFile() && !entry.name.endsWith('.sign'));

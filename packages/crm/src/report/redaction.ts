@@ -1,4 +1,4 @@
-/** Texts without secrets: by the values that are known, and by the names that values stand behind. */
+/** Redacts secrets from text, both by known value and by parameter name. */
 import {
   maskSecretsInText,
   maskSecretValue,
@@ -6,10 +6,12 @@ import {
   SECRET_MASK,
 } from '@holdfast/base';
 
-/** Shorter values are masked behind their names only: everywhere else they would tear holes into words. */
+/**
+ * Shorter values are masked only after their parameter names, because they would also match parts of ordinary words.
+ */
 const LENGTH_MIN = 4;
 
-/** Makes texts fit to be given away. `known`: values that are secrets wherever they stand. */
+/** Returns a function that makes text safe to share. The values in `known` are masked wherever they occur. */
 export function createRedactor(
   known: readonly string[],
   privateNames: readonly string[] = [],
@@ -22,7 +24,7 @@ export function createRedactor(
   return (text) => removeNamedSecrets(redactSecretValues(text, secrets), privateNames);
 }
 
-/** As JSON, XML, an address on the web and base64 have the same value. */
+/** Returns the value as it appears in plain text, JSON, XML, URLs and base64. */
 function spellingsOf(value: string): readonly string[] {
   const xml = value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
   const quoted = xml.replaceAll('"', '&quot;');
@@ -37,7 +39,7 @@ function spellingsOf(value: string): readonly string[] {
   ];
 }
 
-/** The way back from a change that waits for a confirmation: values that are not in force. */
+/** Matches the rollback data of a change that awaits confirmation, which contains values that are no longer active. */
 const UNCONFIRMED = /(\bunconfirmed-commits=")[^"]*/g;
 /** The quotes of an element are escaped when it is inside JSON. */
 const ELEMENT = /<(\w+)\s[^<>]*>/g;

@@ -1,4 +1,4 @@
-/** `crm report`: what somebody needs who is to find out what happened, from all nodes, without secrets. */
+/** `crm report`: collects troubleshooting data from all nodes, with secrets removed. */
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
@@ -29,14 +29,14 @@ import { createRedactor } from './redaction.ts';
 import { parseReportWindow, type ReportWindow } from './time-window.ts';
 
 export type ReportRequest = {
-  /** Where the archive goes; `-` is standard output, undefined a new file in this folder. */
+  /** Archive path: `-` for standard output, or undefined for a new file in the current directory. */
   readonly file: string | undefined;
   readonly from: string | undefined;
   readonly to: string | undefined;
   readonly isSingleNode: boolean;
 };
 
-/** A node may have much to read, and a slow disk. */
+/** Generous timeout, because a node may have large logs and a slow disk. */
 const NODE_MS_MAX = 5 * 60_000;
 
 export async function makeClusterReport(
@@ -62,7 +62,7 @@ export async function makeClusterReport(
       printShellInfo(shell, 'passwords and keys were removed; review the report before sharing it');
     return SHELL_EXIT_OK;
   } finally {
-    // At once: where nobody reads the report, the program ends in the next moment.
+    // Remove synchronously: if the reader has closed the pipe, the program is about to exit.
     rmSync(parent, { recursive: true, force: true });
   }
 }
@@ -71,7 +71,7 @@ function stamp(nowMs: number): string {
   return new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '');
 }
 
-/** Fills the folder; answers what became of the other nodes. */
+/** Fills the report directory, and returns the result for each of the other nodes. */
 async function collect(
   shell: CrmShell,
   folder: string,

@@ -1,4 +1,4 @@
-/** Which hours a report is about. */
+/** The time window that a report covers. */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 
 export type ReportWindow = { readonly fromMs: number; readonly toMs: number };
@@ -6,7 +6,7 @@ export type ReportWindow = { readonly fromMs: number; readonly toMs: number };
 const HOURS_BEFORE = 12;
 const DAY_MS = 86_400_000;
 
-/** `2h` is two hours ago; else a date, with or without a time, of this host. */
+/** Parses `--from` and `--to`. `2h` means two hours ago; dates and times use this host's time zone. */
 export function parseReportWindow(
   from: string | undefined,
   to: string | undefined,
@@ -21,7 +21,10 @@ export function parseReportWindow(
   return ok({ fromMs: begin.value, toMs: end.value });
 }
 
-/** What somebody calls a time: `2h` or `3d` (ago), `21:02` (the last one there was), a date with or without a time. */
+/**
+ * Parses a user-supplied time: `2h` or `3d` (ago), `21:02` (the most recent occurrence), or a date with an optional
+ * time.
+ */
 export function parseMoment(text: string, nowMs: number): Result<number, string> {
   const ago = parseDuration(text);
   if (ago.ok) return ok(nowMs - ago.value);
@@ -29,7 +32,7 @@ export function parseMoment(text: string, nowMs: number): Result<number, string>
   if (days !== undefined) return ok(nowMs - Number(days) * DAY_MS);
   const clock = lastTimeOfDay(text, nowMs);
   if (clock !== undefined) return ok(clock);
-  // A date alone would be read as that of Greenwich.
+  // A date without a time would be parsed as UTC.
   const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d.*))?$/.exec(text) ?? [];
   const at = date === undefined ? NaN : Date.parse(`${date}T${time}`);
   return Number.isNaN(at)
@@ -37,7 +40,7 @@ export function parseMoment(text: string, nowMs: number): Result<number, string>
     : ok(at);
 }
 
-/** `21:02` of today; before that, of yesterday. */
+/** Parses a time such as `21:02` as today, or as yesterday if that would be in the future. */
 function lastTimeOfDay(text: string, nowMs: number): number | undefined {
   const [, hours, minutes, seconds = '0'] =
     /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d(?:\.\d{1,3})?))?$/.exec(text) ?? [];
@@ -48,7 +51,7 @@ function lastTimeOfDay(text: string, nowMs: number): number | undefined {
   return at.getTime();
 }
 
-/** The lines of a JSON log that were written within the window; lines that are none stay. */
+/** Returns the lines of a JSON log that fall within the window. Lines without a timestamp are kept. */
 export function logLinesWithin(text: string, { fromMs, toMs }: ReportWindow): string {
   return text
     .split('\n')

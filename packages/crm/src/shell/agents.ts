@@ -1,4 +1,4 @@
-/** What agents say about themselves, and which agents there are. */
+/** Fetches agent metadata and lists the available agents. */
 import {
   fail,
   type Instant,
@@ -18,15 +18,15 @@ import { callDaemonFromShell, type CrmShell } from './shell.ts';
 export type ShellAgentParameter = {
   readonly name: string;
   readonly isRequired: boolean;
-  /** Names that the agent had for it before, and still understands. */
+  /** Former names of the parameter that the agent still accepts. */
   readonly oldNames: readonly string[];
-  /** `string`, `integer`, `boolean`, `select`, …, as the agent says. */
+  /** The type that the agent declares: `string`, `integer`, `boolean`, `select`, …. */
   readonly type: string;
   readonly fallback: string | undefined;
   readonly meaning: string;
-  /** All that the agent has to say about it. */
+  /** The agent's long description of the parameter. */
   readonly description: string;
-  /** For `select`: what may be chosen. */
+  /** The allowed values of a `select` parameter. */
   readonly choices: readonly string[];
 };
 
@@ -40,12 +40,18 @@ export type ShellAgentMetadata = {
 
 type RememberedMetadata = { readonly metadata: ShellAgentMetadata; readonly until: Instant };
 
-/** Long enough for a large file, and short enough for whoever is changing an agent beside an open shell. */
+/**
+ * Cache lifetime: long enough to load a large file, and short enough for a user who edits an agent while a shell is
+ * open.
+ */
 const REMEMBERED_FOR = milliseconds(10_000);
-/** For each answer the agent runs as a program, and a file may name it for every one of its resources. */
+/** Metadata cache. Each request executes the agent, and a file may use the same agent for all its resources. */
 const rememberedByShell = new WeakMap<CrmShell, Map<string, RememberedMetadata>>();
 
-/** Metadata of `ocf:heartbeat:IPaddr2`; for an agent nobody knows, the fault suggests one that is known. */
+/**
+ * Returns the metadata of an agent such as `ocf:heartbeat:IPaddr2`. For an unknown agent, the error suggests a
+ * similar one.
+ */
 export async function fetchAgentMetadata(
   shell: CrmShell,
   agent: string,
@@ -62,7 +68,10 @@ export async function fetchAgentMetadata(
   return read;
 }
 
-/** No daemon answers, as before the first start: who may run agents asks those of this host himself. */
+/**
+ * Returns true if the shell should query the local agents directly: the daemon is unreachable, as before its first
+ * start, and the user is root.
+ */
 function isForThisHost(answer: Result<unknown, RpcFault>): boolean {
   return !answer.ok && answer.fault.code === 'unreachable' && process.geteuid?.() === 0;
 }
@@ -92,7 +101,7 @@ async function askForMetadata(
   return fail({ code: 'unknown-agent', message });
 }
 
-/** Its file is there, and cannot be used; undefined: nothing is known of such a file. */
+/** Returns the reason why the agent's file is unusable, or undefined if no such file is known. */
 async function whyBroken(shell: CrmShell, agent: string): Promise<string | undefined> {
   const [standard = '', ...rest] = agent.split(':');
   if (standard !== 'ocf' && standard !== 'stonith') return undefined;
@@ -118,7 +127,7 @@ function whyUnknown(agent: string, known: readonly string[]): string {
   return `there is no agent ${agent} on this node. ${hint}`;
 }
 
-/** The same type of another provider; else the nearest name, of the same provider where it has one. */
+/** Returns the same type from another provider, or else the closest name, preferably from the same provider. */
 function nearestAgent(agent: string, known: readonly string[]): string | undefined {
   const typeOf = (name: string): string => name.split(':').at(-1) ?? '';
   const type = typeOf(agent);
@@ -130,7 +139,7 @@ function nearestAgent(agent: string, known: readonly string[]): string | undefin
   return near === undefined ? nearestWord(agent, known) : `${provider}${near}`;
 }
 
-/** Full names of all agents of a class (`ocf:heartbeat:IPaddr2`, `systemd:nginx`). */
+/** Returns the full names of all agents of a class (`ocf:heartbeat:IPaddr2`, `systemd:nginx`). */
 export async function fetchAgentNames(
   shell: CrmShell,
   standard: string,
@@ -148,7 +157,7 @@ export async function fetchAgentNames(
 
 export type BrokenShellAgent = { readonly path: string; readonly reason: string };
 
-/** Files that were to be agents and are none; no trouble where a daemon cannot tell. */
+/** Returns the agent files that could not be loaded, or an empty list if the daemon cannot report them. */
 export async function fetchBrokenAgents(shell: CrmShell): Promise<readonly BrokenShellAgent[]> {
   const answer = await callDaemonFromShell(shell, 'agent.broken', {});
   if (answer.ok) return answer.value.broken;
@@ -157,7 +166,7 @@ export async function fetchBrokenAgents(shell: CrmShell): Promise<readonly Broke
   return withLocalAgents(shell.options.root, ({ brokenAgents }) => brokenAgents());
 }
 
-/** A lone type (`Dummy`) as a full OCF name: of provider heartbeat if it has one, else of any other. */
+/** Expands a bare type (`Dummy`) to a full OCF name, preferring the heartbeat provider. */
 export async function resolveAgentType(shell: CrmShell, type: string): Promise<string> {
   const known = await fetchAgentNames(shell, 'ocf');
   const usual = `ocf:heartbeat:${type}`;
@@ -178,7 +187,7 @@ export function readAgentMetadata(name: string, xml: string): Result<ShellAgentM
   const actions = firstChild(root, 'actions');
   return ok({
     name,
-    // Fence agents have it as an attribute.
+    // Fence agents provide `shortdesc` as an attribute.
     summary: textOf(firstChild(root, 'shortdesc')) || (root.attributes['shortdesc'] ?? ''),
     description: textOf(firstChild(root, 'longdesc')),
     parameters: parameters === undefined ? [] : readParameters(parameters),
@@ -190,8 +199,8 @@ export function readAgentMetadata(name: string, xml: string): Result<ShellAgentM
 }
 
 /**
- * Old names are marked in two ways: fence agents have `deprecated` there and `obsoletes` at the new name;
- * the OCF standard 1.1 has an element inside the old one that names the new one.
+ * Reads the parameters with their old names, which are marked in two ways. Fence agents set `deprecated` on the old
+ * parameter and `obsoletes` on the new one. In OCF 1.1, an element inside the old parameter names the new one.
  */
 function readParameters(parameters: XmlElement): readonly ShellAgentParameter[] {
   const all = childElements(parameters, 'parameter');

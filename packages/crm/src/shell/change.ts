@@ -1,4 +1,7 @@
-/** The only way to change the configuration: read, edit, send what has changed, and say how safe the result is. */
+/**
+ * The single code path for configuration changes: reads the CIB, edits it, sends the difference, and reports whether
+ * the result is durable.
+ */
 import { fail, ok, type Result, sameNodeName } from '@holdfast/base';
 import {
   changeChild,
@@ -29,7 +32,7 @@ import {
 } from './shell.ts';
 import { typedWordsOfChange } from './typed-words.ts';
 
-/** How often a change is made again because another user's came first. */
+/** Maximum number of attempts for a change that conflicts with another user's. */
 export const CIB_CHANGE_ATTEMPTS_MAX = 5;
 
 export type FetchedCib = { readonly cib: XmlElement; readonly version: string };
@@ -51,18 +54,18 @@ function readFetchedCib({
   });
 }
 
-/** The same with an empty status: for whoever changes the configuration. */
+/** Like `fetchCib`, but with an empty status section, for callers that only change the configuration. */
 export async function fetchCibConfiguration(
   shell: CrmShell,
 ): Promise<Result<FetchedCib, RpcFault>> {
   if (shell.cibStore !== undefined) return ok(shell.cibStore.read());
   const answer = await callDaemonFromShell(shell, 'cib.query', { withoutStatus: true });
-  // A daemon that was started before an upgrade does not know that.
+  // A daemon started before an upgrade may not support `withoutStatus`.
   if (!answer.ok) return answer.fault.code === 'invalid' ? fetchCib(shell) : answer;
   return readFetchedCib(answer.value);
 }
 
-/** A draft of the configuration with the status as it is now, for whoever asks what runs. */
+/** Returns the draft configuration with the current status, for callers that need to know what is running. */
 export async function withCibStatus(shell: CrmShell, cib: XmlElement): Promise<XmlElement> {
   const answer = await callDaemonFromShell(shell, 'cib.query', { section: 'status' });
   const parsed = answer.ok ? parseXml(answer.value.xml) : undefined;
@@ -74,12 +77,12 @@ export async function withCibStatus(shell: CrmShell, cib: XmlElement): Promise<X
 
 type CibChangeTexts = Pick<Methods['cib.change']['params'], 'before' | 'after'>;
 
-/** Of the draft that was verified last: it is committed next. */
+/** Cached texts of the most recently verified draft, which is the next one to be committed. */
 let last:
   | { readonly read: XmlElement; readonly cib: XmlElement; readonly texts: CibChangeTexts }
   | undefined;
 
-/** What has changed, as the daemon takes it. */
+/** Returns the changed parts in the form that the daemon expects. */
 function cibChangeTexts(read: XmlElement, cib: XmlElement): CibChangeTexts {
   if (last?.read === read && last.cib === cib) return last.texts;
   const { before, after } = changedCibParts({
@@ -91,7 +94,7 @@ function cibChangeTexts(read: XmlElement, cib: XmlElement): CibChangeTexts {
   return texts;
 }
 
-/** What would be wrong with the cluster's configuration, and is not already. */
+/** Returns the problems that the change would add to the cluster's configuration. */
 export async function verifyCibChange(
   shell: CrmShell,
   edited: EditedCib,
@@ -100,12 +103,12 @@ export async function verifyCibChange(
   const texts = cibChangeTexts(edited.before, edited.after);
   const answer = await callDaemonFromShell(shell, 'cib.verify', texts);
   if (answer.ok) return ok(answer.value.faults);
-  // Of a name that XML cannot hold the daemon knows only a place in the text that was sent.
+  // For a name that XML cannot represent, the daemon can report only a position in the text, so check locally.
   const unwritable = verifyXmlText(edited.after);
   return unwritable.length > 0 ? ok(unwritable) : answer;
 }
 
-/** Sends what has changed since `read`. What others have changed meanwhile stays. */
+/** Sends the changes made since `read`. Concurrent changes by other users are preserved. */
 export async function sendCibChange(
   shell: CrmShell,
   read: FetchedCib,
@@ -118,12 +121,12 @@ export async function sendCibChange(
     return shell.cibStore.change({ before: read.cib, after: cib }, about);
   const texts = cibChangeTexts(read.cib, cib);
   const answer = await callDaemonFromShell(shell, 'cib.change', { ...texts, ...about });
-  // A daemon that was started before an upgrade knows whole documents alone.
+  // A daemon started before an upgrade may accept only complete documents.
   const isKnown = answer.ok || answer.fault.code !== 'unknown-method';
   return isKnown ? answer : replaceCib(shell, read.version, cib, limit);
 }
 
-/** Sends a whole configuration, made from version `base`. */
+/** Sends a complete configuration that is based on version `base`. */
 function replaceCib(
   shell: CrmShell,
   base: string,
@@ -139,8 +142,8 @@ function replaceCib(
 }
 
 /**
- * Reads, edits and sends; the edit's fault is one sentence. An edit that changes nothing is done.
- * `agrees` may ask a person first.
+ * Reads the configuration, applies `edit` and sends the result. `edit` returns an error as a one-sentence message,
+ * and an edit that changes nothing succeeds. `agrees` may ask the user for confirmation first.
  */
 export async function changeCib(
   shell: CrmShell,
@@ -167,10 +170,10 @@ export function sameConfiguration(a: XmlElement, b: XmlElement): boolean {
   return sameXml(cibConfigurationElement(a), cibConfigurationElement(b));
 }
 
-/** Silent where all is well; a change that could still be lost is never acknowledged silently. */
+/** Prints the receipt's warnings, if any. A change that could still be lost always produces a warning. */
 export function reportShellReceipt(shell: CrmShell, receipt: Receipt): ShellExitCode {
   for (const each of receipt.warnings) printShellWarning(shell, each);
-  // A cleanup or a transient attribute is stored nowhere, and there is nothing to lose.
+  // Cleanups and transient attributes are not stored on disk, so durability does not apply.
   if (!receipt.durable && receipt.storedOn.length > 0) {
     printShellWarning(
       shell,
@@ -190,19 +193,19 @@ export async function awaitShellReceipt(
     : reportShellDaemonFault(shell, answer.fault);
 }
 
-/** What is said of a node that the configuration does not know. */
+/** Returns the error message for a node that is not in the configuration. */
 export function unknownNodeText(cib: XmlElement, name: string): string {
   const names = cibNodeNames(cib);
   const hint = suggestShellWord(name, names) || ` Known nodes: ${names.join(', ')}.`;
   return `there is no node ${name}.${names.length === 0 ? '' : hint}`;
 }
 
-/** A node as the configuration spells it, whatever the case that was typed. */
+/** Returns a node's name as spelled in the configuration, matching case-insensitively. */
 export function findCibNodeName(cib: XmlElement, typed: string): string | undefined {
   return cibNodeNames(cib).find((each) => sameNodeName(each, typed));
 }
 
-/** The nodes the configuration knows, by name. */
+/** Returns the names of the configured nodes. */
 export function cibNodeNames(cib: XmlElement): readonly string[] {
   const nodes = firstChild(firstChild(cib, 'configuration'), 'nodes');
   if (nodes === undefined) return [];

@@ -1,6 +1,6 @@
 /**
- * Copies of the configuration to try changes on, where `crm_shadow` keeps its own. Beside each lies what it was
- * copied from: whoever commits it brings over what was changed in it, and nothing else.
+ * Shadow copies of the configuration for trying out changes, stored in the same directory as those of `crm_shadow`.
+ * The original is saved next to each copy, so that a commit applies only the changes made in the copy.
  */
 import { readdir, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -19,16 +19,19 @@ import { writeHostFile } from '../host/replace-file.ts';
 import { openCibFile, readCibFile } from './cib-file.ts';
 import type { CrmShell, ShellCibFile } from './shell.ts';
 
-/** A version that no configuration has: what was made from it is merged, and replaces nothing. */
+/** A version that no configuration has. A draft based on it is merged instead of replacing the configuration. */
 export const NO_CIB_VERSION = 'none';
 
-/** Only the owner may read it: it holds passwords. */
+/** Readable only by the owner, because a copy contains passwords. */
 const FILE_MODE = 0o600;
 const PREFIX = 'shadow.';
-/** `cib use live` goes back to the cluster. */
+/** `cib use live` switches back to the live cluster. */
 export const LIVE_CIB = 'live';
 
-/** That of Pacemaker's commands: other users than root and hacluster have their copies at home. */
+/**
+ * Returns the directory that Pacemaker's tools use. Users other than root and hacluster keep their copies in their
+ * home directory.
+ */
 function copiesFolder({ options }: CrmShell): string {
   const { CIB_shadow_dir: chosen = '' } = process.env;
   if (chosen !== '') return chosen;
@@ -36,19 +39,19 @@ function copiesFolder({ options }: CrmShell): string {
   return isAdministrator ? join(options.root, SHADOW_CIB_FOLDER) : join(homedir(), '.cib');
 }
 
-/** What `CIB_shadow` or `CIB_file` names; undefined: the cluster's own configuration is meant. */
+/** Returns the file selected by `CIB_shadow` or `CIB_file`, or undefined for the live configuration. */
 export function cibFileOfShell(shell: CrmShell): ShellCibFile | undefined {
   const path = cibFileOfEnvironment(process.env, copiesFolder(shell));
   return path === undefined ? undefined : openCibFile(shell, path);
 }
 
-/** Goes on with the CIB in a file; undefined: with that of the cluster. */
+/** Switches to the CIB in the given file, or to the live CIB if `path` is undefined. */
 export function chooseCibFile(shell: CrmShell, path: string | undefined): void {
   shell.cibFile = path === undefined ? undefined : openCibFile(shell, path);
   expireDraftBase(shell);
 }
 
-/** Another configuration may have the version that the draft was read at. */
+/** Invalidates the draft's base version, because a different configuration may have the same version number. */
 export function expireDraftBase({ draft }: CrmShell): void {
   if (draft !== undefined) draft.base = NO_CIB_VERSION;
 }
@@ -61,7 +64,7 @@ export function cibCopyPath(shell: CrmShell, name: string): Result<string, strin
   );
 }
 
-/** The name of a copy; any other file is called by its own. */
+/** Returns the name of a copy, or the file name of any other file. */
 export function cibFileName(path: string): string {
   const name = basename(path);
   return name.startsWith(PREFIX) ? name.slice(PREFIX.length) : name;
@@ -75,20 +78,21 @@ export async function cibCopyNames(shell: CrmShell): Promise<readonly string[]> 
     .sort();
 }
 
-/** `origin`: what the cluster had; absent where the copy comes from elsewhere. */
+/** Writes a copy. `origin` is the live CIB that it was made from, or undefined if it has another source. */
 export async function writeCibCopy(
   path: string,
   cib: XmlElement,
   origin: XmlElement | undefined,
 ): Promise<void> {
-  // An old copy beside a new origin would look as if somebody had taken back in it what others changed since.
+  // Remove the origin first. An old copy paired with a new origin would appear to revert the changes that others made
+  // in between.
   await rm(shadowCibOriginPath(path), { force: true });
   await writeHostFile(path, formatXml(cib), { mode: FILE_MODE });
   if (origin !== undefined)
     await writeHostFile(shadowCibOriginPath(path), formatXml(origin), { mode: FILE_MODE });
 }
 
-/** What the cluster had when the copy was made. */
+/** Returns the live CIB as it was when the copy was made. */
 export function readCibCopyOrigin(
   shell: CrmShell,
   path: string,

@@ -1,4 +1,4 @@
-/** A CIB in a file answers in place of the daemon: for `crm -c NAME`, `cib use`, `CIB_shadow` and `CIB_file`. */
+/** Serves requests from a CIB file instead of the daemon, for `crm -c NAME`, `cib use`, `CIB_shadow` and `CIB_file`. */
 import { errorMessage, fail, nodeName, ok, type Result } from '@holdfast/base';
 import {
   changeChild,
@@ -33,7 +33,7 @@ export function openCibFile(shell: CrmShell, path: string): ShellCibFile {
 }
 
 function refuse(method: string, path: string): Result<never, RpcFault> {
-  // As an older daemon says: the shell sends the whole configuration then.
+  // Respond like an older daemon, so that the shell falls back to sending the whole configuration.
   if (method.startsWith('cib.'))
     return fail({
       code: 'unknown-method',
@@ -42,7 +42,7 @@ function refuse(method: string, path: string): Result<never, RpcFault> {
   return fail(nothingRunsInCibFile(path));
 }
 
-/** Commands that need the running cluster are refused with this while a file is worked on. */
+/** Returns the error for a command that needs the live cluster while a CIB file is in use. */
 export function nothingRunsInCibFile(path: string): RpcFault {
   return {
     code: 'unsupported',
@@ -129,7 +129,7 @@ async function setAttributeInCibFile(
   );
 }
 
-/** As one more version. */
+/** Writes the CIB with an incremented epoch. */
 async function writeCibFile(
   shell: CrmShell,
   path: string,

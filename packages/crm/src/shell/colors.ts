@@ -1,4 +1,4 @@
-/** Errors and warnings that are seen in a long output. */
+/** Colors errors and warnings so that they stand out in long output. */
 const RESET = '\x1b[0m';
 const COLORS: Readonly<Record<string, string>> = {
   ERROR: '\x1b[31m',
@@ -12,7 +12,7 @@ export function colorShellMessage(text: string): string {
   );
 }
 
-/** `wish` is that of `crm -D`. Nobody wants colors in a file or a pipe. */
+/** Returns true if messages should be colored. `wish` is the value of `crm -D`. Files and pipes never get colors. */
 export function wantsShellColors(
   wish: string | undefined,
   isTerminal: boolean,

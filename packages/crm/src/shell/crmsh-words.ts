@@ -1,6 +1,6 @@
-/** Words of crmsh that this shell does not have, and what does the same. */
+/** Suggests alternatives for crmsh commands that this shell does not have. */
 
-/** By the word, with its level in front of it where others may have such a word, too. */
+/** Keyed by command name, prefixed with the level if other levels may have a command of that name. */
 const INSTEAD: ReadonlyMap<string, string> = new Map([
   ['cibstatus', 'use "crm simulate" with --node-fail NODE, --op-fail, --quorum or similar options'],
   ['script', 'use a plain file with "crm configure load update FILE"'],
@@ -38,7 +38,7 @@ const INSTEAD: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Undefined: crmsh has no such word either. */
+/** Returns a message that suggests an alternative, or undefined if the word is not a known crmsh command. */
 export function insteadOfCrmshWord(level: string, word: string): string | undefined {
   const instead = INSTEAD.get(`${level} ${word}`) ?? INSTEAD.get(word);
   return instead === undefined

@@ -1,7 +1,7 @@
 /**
- * Commands of `configure` inside the daemon, which has the configuration at hand and its code warm: a program of
- * its own takes longer to start than most of them take. Only those are run that ask no person, start no program
- * and look at nothing but the configuration.
+ * Runs `configure` commands inside the daemon, which already has the configuration in memory and the code loaded.
+ * Starting a separate process takes longer than most of these commands. A command qualifies only if it never prompts,
+ * starts no program and reads nothing but the configuration.
  */
 import { fail, type Result } from '@holdfast/base';
 import type { Client } from '@holdfast/ipc';
@@ -26,20 +26,20 @@ const COMMANDS: ReadonlySet<string> = new Set([
   ...['load', 'show', 'get_property', 'set', 'modgroup', 'rename'],
 ]);
 
-/** Longer files are read by a program of its own: the daemon has other work. */
+/** Larger files are left to a separate shell process, to keep the daemon responsive. */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Who has typed it, and what the daemon does for him. */
+/** The calling user, and the services that the daemon provides on that user's behalf. */
 export type CrmConfigureCaller = {
   readonly user: string;
   readonly root: string;
   readonly environment: Readonly<Record<string, string>>;
   readonly client: Client;
   readonly store: ShellCibStore;
-  /** With the caller's rights; `-` is his standard input. */
+  /** Reads a file with the caller's permissions; `-` is the caller's standard input. */
   readonly readBytes: (path: string) => Promise<Result<Uint8Array, string>>;
   readonly letOthersWork: () => Promise<void>;
-  /** He has given up, or was ended: what he typed may be half of what he meant. */
+  /** Returns true if the caller has disconnected or was killed, in which case its input may be incomplete. */
   readonly isGone: () => boolean;
   readonly now: () => number;
 };
@@ -50,7 +50,10 @@ export type CrmConfigureResult = {
   readonly stderr: string;
 };
 
-/** `words`: those behind `crm`. Undefined: nothing was done, and a shell of its own is to do it. */
+/**
+ * Runs a command; `words` are the arguments of `crm`. Returns undefined if nothing was done and a separate shell
+ * process must run the command.
+ */
 export async function runCrmConfigure(
   words: readonly string[],
   caller: CrmConfigureCaller,
@@ -81,7 +84,7 @@ export async function runCrmConfigure(
     const bytes = await caller.readBytes(path);
     return bytes.ok ? Buffer.from(bytes.value).toString() : '';
   });
-  // Somebody may wait for hours.
+  // With `wait` enabled, the command could take hours.
   if (shell.waits) return undefined;
   const code = await runAndCommit(shell, () =>
     runShellCommand(shell, { level: configureLevel.name, command }, rest),
@@ -89,7 +92,10 @@ export async function runCrmConfigure(
   return files.areUnread ? undefined : { code, ...said };
 }
 
-/** Ended with Ctrl-C, a shell of its own would change nothing either. */
+/**
+ * Returns a store that refuses changes once the caller is gone. A separate shell process interrupted with Ctrl-C
+ * would not change anything either.
+ */
 function storeWhileThere({ store, isGone }: CrmConfigureCaller): ShellCibStore {
   const message = 'the client has disconnected; nothing was changed';
   return {
@@ -113,7 +119,7 @@ function ioOf(
   said: { stdout: string; stderr: string },
   files: { areUnread: boolean },
 ): ShellIo {
-  // The terminal's name is sent where messages go to one.
+  // The client sends TERM only if its messages go to a terminal.
   const isColored = wantsShellColors(undefined, environment['TERM'] !== undefined, environment);
   const notHere = (): never => {
     throw new Error('this operation requires a separate shell process');
@@ -129,10 +135,10 @@ function ioOf(
     confirm: undefined,
     readFile: async (path) => {
       const bytes = await readBytes(path);
-      // Standard input can be read once: a shell that came after would find it empty.
+      // Standard input can be read only once, so it cannot be left to a separate shell process.
       const isTaken = bytes.ok && (path === '-' || bytes.value.length <= FILE_BYTES_MAX);
       if (!isTaken) {
-        // Nothing was changed without it: the shell reads it, or says what is wrong with it.
+        // Nothing has been changed yet. A separate shell process will read the file or report the error.
         files.areUnread = true;
         throw new Error('the file must be read by a separate shell process');
       }

@@ -1,4 +1,4 @@
-/** The dialogue: a prompt that says where we are, until `quit` or Ctrl-D. */
+/** The interactive shell: shows a prompt with the current level and runs commands until `quit` or Ctrl-D. */
 import { setTimeout } from 'node:timers/promises';
 import { completeShellLine } from '../completion/complete-line.ts';
 import { cibFileName, LIVE_CIB } from './cib-copies.ts';
@@ -18,7 +18,7 @@ import { ShellTerminal } from './terminal.ts';
 /** How long the first prompt waits for the daemon. */
 const PROMPT_MS_MAX = 1000;
 
-/** `open` makes the terminal known to whoever has questions meanwhile. */
+/** Runs the interactive shell. `open` registers the terminal with the code that prompts during commands. */
 export async function runShellDialogue(
   place: ShellSession,
   open: (terminal: ShellTerminal) => void,
@@ -57,7 +57,7 @@ export async function runShellDialogue(
   return last;
 }
 
-/** A daemon that does not answer at once is not waited for: its node's name comes with a later prompt. */
+/** Fetches the node name for the prompt. If the daemon is slow to respond, the name appears in a later prompt. */
 async function nodeForPrompt(shell: CrmShell): Promise<{ readonly name: string | undefined }> {
   const node: { name: string | undefined } = { name: undefined };
   const asked = callDaemonFromShell(shell, 'cluster.status', {}).then((status) => {
@@ -67,7 +67,10 @@ async function nodeForPrompt(shell: CrmShell): Promise<{ readonly name: string |
   return node;
 }
 
-/** A command that waits may want to know itself. Of any other the connection is cut, so that it ends. */
+/**
+ * Passes Ctrl-C to the running command if it has a handler. Otherwise closes the connection, which aborts the
+ * command.
+ */
 function interruptCommand(shell: CrmShell): void {
   if (process.emit('SIGINT')) return;
   printShellInfo(shell, 'interrupted; the daemon may still complete the request');

@@ -1,13 +1,13 @@
-/** Fence agents of the old cluster-glue, which guides still name: which agent does the same today. */
+/** Maps the obsolete cluster-glue fence agents, which many guides still mention, to their current equivalents. */
 type GlueSuccessor = {
   readonly agent: string;
-  /** What its parameters are called now. */
+  /** Maps old parameter names to new ones. */
   readonly renamed?: Readonly<Record<string, string>>;
 };
 
 const HOST_LIST = { hostlist: 'pcmk_host_list' };
 
-/** `ipaddr`, `login`, `passwd` and `password` are understood as they are. */
+/** `ipaddr`, `login`, `passwd` and `password` are accepted unchanged. */
 const SUCCESSORS: Readonly<Record<string, GlueSuccessor>> = {
   apcmaster: { agent: 'fence_apc' },
   apcmastersnmp: { agent: 'fence_apc_snmp', renamed: { port: 'ipport' } },
@@ -46,7 +46,7 @@ const SUCCESSORS: Readonly<Record<string, GlueSuccessor>> = {
   'external/vcenter': { agent: 'fence_vmware_soap' },
 };
 
-/** What to take in its place, in a sentence; undefined for agents that are none of cluster-glue's. */
+/** Returns a message that suggests a replacement, or undefined if the agent is not a cluster-glue plugin. */
 export function explainGlueAgent(agent: string): string | undefined {
   const type = agent.replace(/^stonith:/, '');
   const successor =

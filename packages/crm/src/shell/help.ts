@@ -1,10 +1,10 @@
-/** What `help` says: about the shell, about a level, about a command. */
+/** The output of `help` for the shell, a level or a command. */
 import { formatHelpRows, type HelpRow, wrapHelpText } from '@holdfast/base';
 import type { ShellArgument, ShellOption } from '../levels/command-table.ts';
 import type { ShellCommand, ShellLevel } from '../levels/level.ts';
 import { SHELL_LEVELS } from './levels.ts';
 
-/** Known at every level. */
+/** Commands available at every level. */
 export const NAVIGATION_HELP: readonly HelpRow[] = [
   ['help [LEVEL] [COMMAND]', 'Show help.'],
   ['ls', 'Lists the commands and sublevels of this level.'],
@@ -13,7 +13,7 @@ export const NAVIGATION_HELP: readonly HelpRow[] = [
   ['quit, exit, bye', 'Leaves the shell.'],
 ];
 
-/** All commands of a level, a line each; above them all levels where it is the root. */
+/** Lists the commands of a level, one per line. For the root level, also lists all levels. */
 export function describeShellLevel(level: ShellLevel, isRoot: boolean): string {
   const levels = Object.entries(SHELL_LEVELS).map(([name, { help }]) => [name, help] as const);
   const about = SHELL_LEVELS[level.name]?.help;
@@ -32,7 +32,7 @@ export function describeShellLevel(level: ShellLevel, isRoot: boolean): string {
   ].join('\n');
 }
 
-/** Usage, purpose, details, and the meaning of each word. `place` is the name of the level, if any. */
+/** Returns a command's usage, purpose, details, arguments and options. `place` is the name of its level, if any. */
 export function describeShellCommand(command: ShellCommand, place: string): string {
   const { names, usage, help, details, options = [] } = command;
   const [, ...aliases] = names;
@@ -48,12 +48,12 @@ export function describeShellCommand(command: ShellCommand, place: string): stri
   ].join('\n');
 }
 
-/** Arguments that have something to say for themselves. */
+/** Returns a row for each argument that has a help text. */
 export function shellArgumentRows(table: readonly ShellArgument[]): readonly HelpRow[] {
   return table.flatMap(({ name, help }) => (help === undefined ? [] : [[name, help] as const]));
 }
 
-/** `-d, --device DEVICE` */
+/** Returns a row for each option, labeled like `-d, --device DEVICE`. */
 export function shellOptionRows(options: readonly ShellOption[]): readonly HelpRow[] {
   return options.map(({ name, short, word, value, help }) => {
     const names = [short, name, word].filter((each) => each !== undefined).join(', ');

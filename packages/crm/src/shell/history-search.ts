@@ -1,4 +1,4 @@
-/** Ctrl-R: earlier commands that have what is typed, from the newest to the oldest. */
+/** Ctrl-R: searches the command history for the typed text, from newest to oldest. */
 
 export type TerminalKey = {
   readonly name?: string;
@@ -7,29 +7,32 @@ export type TerminalKey = {
   readonly meta?: boolean;
 };
 
-/** What the line is to be while somebody searches. */
+/** The state of the input line during a search. */
 type HistorySearchLine = {
-  /** In front of the line; undefined: the search is over, and the usual prompt comes back. */
+  /** The search prompt, or undefined if the search has ended and the normal prompt returns. */
   readonly prompt: string | undefined;
-  /** Undefined: it stays as it is. */
+  /** The new text of the line, or undefined to leave it unchanged. */
   readonly text: string | undefined;
 };
 
 export class HistorySearch {
-  /** Commands, the newest first. */
+  /** The command history, newest first. */
   readonly #commands: readonly string[];
-  /** What is looked for; undefined: nobody searches. */
+  /** The search text, or undefined if no search is in progress. */
   #wanted: string | undefined;
   #found = 0;
   #text = '';
-  /** The line before, which Ctrl-G brings back. */
+  /** The line before the search began, which Ctrl-G restores. */
   #before = '';
 
   constructor(commands: readonly string[]) {
     this.#commands = commands;
   }
 
-  /** A key on its way to the line, which has `line` now. Undefined: it is none of the search's. */
+  /**
+   * Handles a key before it reaches the input line, whose current text is `line`. Returns undefined if the search
+   * does not handle the key.
+   */
   press(key: TerminalKey, line: string): HistorySearchLine | undefined {
     if (key.ctrl === true && key.name === 'r') return this.#older(line);
     if (this.#wanted === undefined) return undefined;
@@ -37,7 +40,7 @@ export class HistorySearch {
     if (key.name === 'backspace') return this.#look(this.#wanted.slice(0, -1), 0);
     const isCharacter =
       key.ctrl !== true && key.meta !== true && /^[^\x00-\x1f\x7f]$/u.test(key.sequence ?? '');
-    // Enter runs what was found, and other keys edit it.
+    // Enter runs the match, and other keys edit it.
     return isCharacter
       ? this.#look(this.#wanted + (key.sequence ?? ''), this.#found)
       : this.#end(undefined);
@@ -55,7 +58,7 @@ export class HistorySearch {
     const at = this.#commands.findIndex((each, index) => index >= from && each.includes(wanted));
     if (at >= 0) this.#found = at;
     if (wanted === '') return { prompt: '(search: ) ', text: '' };
-    // What was found last stays in the line.
+    // If nothing matches, the previous match stays in the line.
     return at < 0
       ? { prompt: `(not found: ${wanted}) `, text: this.#text }
       : { prompt: `(search: ${wanted}) `, text: (this.#text = this.#commands[at] ?? '') };

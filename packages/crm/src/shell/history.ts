@@ -1,17 +1,19 @@
-/** What was typed, kept in `~/.cache/crm/history` for the next shell; commands with secrets are not. */
+/**
+ * The command history, saved in `~/.cache/crm/history` between sessions. Commands that contain secrets are not saved.
+ */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isSecretName, maskSecretsInText } from '@holdfast/base';
 
-/** Only the owner may read it. */
+/** Readable only by the owner. */
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 const COMMANDS_MAX = 1000;
 
 export class ShellHistory {
   readonly sizeMax: number = COMMANDS_MAX;
-  /** The newest first. */
+  /** The commands, newest first. */
   readonly lines: string[];
   readonly #path: string;
 
@@ -30,12 +32,15 @@ export class ShellHistory {
       mkdirSync(dirname(this.#path), { recursive: true, mode: FOLDER_MODE });
       appendFileSync(this.#path, `${text}\n`, { mode: FILE_MODE });
     } catch {
-      // A home that cannot be written to is no reason to refuse a command.
+      // An unwritable home directory must not make the command fail.
     }
   }
 }
 
-/** `passwd=…`, a webhook, the ring's key: rather one command too few. The ring's token is no secret. */
+/**
+ * Detects `passwd=…`, webhook URLs and the ring key, erring on the side of not saving a command. `totem.token` is not
+ * a secret.
+ */
 function mayHoldSecret(text: string): boolean {
   if (/:\/\/\S*[/@]\S|\btotem\.key\b/.test(text)) return true;
   if (/:\/\/\S*[@/]/.test(text) && maskSecretsInText(text) !== text) return true;

@@ -1,10 +1,10 @@
-/** Which levels the shell has. Each is loaded when somebody goes there: `crm status` must not wait for the rest. */
+/** The levels of the shell. Each is loaded on demand, so that `crm status` does not have to load the others. */
 import type { ShellCommand, ShellLevel } from '../levels/level.ts';
 
 type ShellLevelEntry = {
-  /** Short words that scripts use for it. */
+  /** Abbreviations that scripts use. */
   readonly aliases?: readonly string[];
-  /** What it is for, in one sentence. */
+  /** A one-sentence description. */
   readonly help: string;
   readonly load: () => Promise<ShellLevel>;
 };
@@ -70,7 +70,7 @@ export async function loadRootLevel(): Promise<ShellLevel> {
   return (await import('../levels/root.ts')).rootLevel;
 }
 
-/** The level of this name, or undefined. */
+/** Returns the level with this name, alias or unique prefix, or undefined if there is none. */
 export async function loadShellLevel(word: string): Promise<ShellLevel | undefined> {
   const byAlias = Object.keys(SHELL_LEVELS).find((name) =>
     SHELL_LEVELS[name]?.aliases?.includes(word),
@@ -79,14 +79,17 @@ export async function loadShellLevel(word: string): Promise<ShellLevel | undefin
   return name === undefined ? undefined : SHELL_LEVELS[name]?.load();
 }
 
-/** By one of its names, or the beginning that only one of them has. */
+/** Finds a command by name, alias or unique prefix. */
 export function findShellCommand(level: ShellLevel, word: string): ShellCommand | undefined {
   const known = level.commands.flatMap(({ names }) => names);
   const name = uniquePrefix(word.toLowerCase(), known);
   return level.commands.find(({ names }) => name !== undefined && names.includes(name));
 }
 
-/** The one known word that begins so; never a guess between two. */
+/**
+ * Returns the exact match or the only known word with this prefix, or undefined if there is none or the prefix is
+ * ambiguous.
+ */
 function uniquePrefix(word: string, known: readonly string[]): string | undefined {
   if (known.includes(word)) return word;
   const [only, ...more] = word.length < 2 ? [] : known.filter((each) => each.startsWith(word));

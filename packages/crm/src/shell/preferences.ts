@@ -1,4 +1,7 @@
-/** What a user prefers: `options` changes it for the session, and crm.conf keeps it, where crmsh has it, too. */
+/**
+ * User preferences. `options` changes them for the session, and they are saved in crm.conf, in the same location as
+ * crmsh uses.
+ */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -6,7 +9,7 @@ import type { CrmShell } from './shell.ts';
 
 export type ShellPreference = {
   readonly name: string;
-  /** Absent: any text. */
+  /** The allowed values. If absent, any text is allowed. */
   readonly choices?: readonly string[];
   readonly fallback: string;
   readonly help: string;
@@ -34,7 +37,7 @@ export const SHELL_PREFERENCES: readonly ShellPreference[] = [
   },
 ];
 
-/** Of crmsh; whoever sets them meant something that is always so here, or for one run: `-D plain`. */
+/** crmsh preferences that do not apply here. Their behavior is either fixed or selected per run, as with `-D plain`. */
 export const FORMER_PREFERENCES: readonly string[] = [
   'add-quotes',
   'check-frequency',
@@ -54,7 +57,7 @@ export function shellPreference(
   return preferences.get(name) ?? fallback;
 }
 
-/** False: the value is none of its choices. */
+/** Sets a preference. Returns false if the value is not one of its choices. */
 export function setShellPreference(
   shell: CrmShell,
   { name, choices }: ShellPreference,
@@ -96,13 +99,16 @@ function hostFile(root: string): string {
   return join(root, 'etc/crm/crm.conf');
 }
 
-/** The host's, then the user's. */
+/** Loads the host's preferences, then the user's. */
 export function loadShellPreferences(shell: CrmShell): void {
   for (const path of [hostFile(shell.options.root), userFile()])
     choosePreferences(shell, readConf(path), SHELL_PREFERENCES);
 }
 
-/** The same for a user whose files somebody else reads. The editor is left out: it is for this whole process. */
+/**
+ * Loads the preferences of a remote caller, whose files are read through `readText`. The editor is skipped, because
+ * setting it would affect the whole process.
+ */
 export async function loadPreferencesOfCaller(
   shell: CrmShell,
   environment: Readonly<Record<string, string>>,
@@ -126,7 +132,7 @@ function choosePreferences(
   }
 }
 
-/** Keeps what was chosen for later sessions; whatever else is in the file stays. The answer is its path. */
+/** Saves the preferences for later sessions, preserving the rest of the file. Returns the file's path. */
 export function saveShellPreferences({ preferences }: CrmShell): string {
   const path = userFile();
   const values = new Map([...preferences].map(([name, value]) => [keyOf(name), value]));
@@ -161,7 +167,7 @@ function readCoreValues(text: string): ReadonlyMap<string, string> {
   return values;
 }
 
-/** The text with these values at the beginning of its section `[core]`, old ones taken out. */
+/** Returns the text with these values at the start of its `[core]` section, replacing the old ones. */
 export function replaceCoreValues(text: string, values: ReadonlyMap<string, string>): string {
   const fresh = [...values].map(([key, value]) => `${key} = ${value}`);
   const kept: string[] = [];

@@ -12,9 +12,9 @@ function cacheOf(shell: CrmShell): Map<string, readonly string[]> {
 }
 
 type Lookup = {
-  /** Run this host's agents if no daemon responds. */
+  /** Whether to run this host's agents if the daemon does not respond. */
   readonly mayRunLocally?: boolean;
-  /** Look only at the agents that have a parameter for which this is true. */
+  /** Restricts the lookup to agents that have a parameter for which this returns true. */
   readonly isRelevant?: (name: string) => boolean;
 };
 

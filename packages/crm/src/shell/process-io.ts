@@ -27,7 +27,7 @@ export type CrmProcess = {
   readonly exitAfter: (delayMs: number) => void;
 };
 
-/** Only the owner may read what `save` writes: it holds passwords. */
+/** Files written by `save` contain passwords, so only the owner may read them. */
 const FILE_MODE = 0o600;
 
 export function openProcessIo(
@@ -72,7 +72,10 @@ export function openProcessIo(
   };
 }
 
-/** Without a terminal only what needs no answer lets us in: a known host, an agent or a plain key file. */
+/**
+ * Connects over SSH. Without a terminal, login must work without prompts: a known host, and an SSH agent or an
+ * unencrypted key file.
+ */
 async function connect(host: string, isAttended: boolean): Promise<Result<SshConnection, string>> {
   const { connectOverSsh, parseSshTarget } = await import('@holdfast/remote');
   const target = parseSshTarget(host);
@@ -81,7 +84,7 @@ async function connect(host: string, isAttended: boolean): Promise<Result<SshCon
   return connectOverSsh(target.value, { asRoot: true, questions });
 }
 
-/** Several hosts may want to know something at once; a person is asked one thing after the other. */
+/** Serializes prompts, because connections to several hosts may need input at the same time. */
 let lastQuestion: Promise<unknown> = Promise.resolve();
 function inTurn<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
   const answer = lastQuestion.then(ask);
@@ -93,7 +96,7 @@ const SSH_QUESTIONS: SshQuestions = {
   secret: (prompt) => inTurn(() => ask(prompt, { isSecret: true })),
 };
 
-/** The terminal is the editor's meanwhile. */
+/** Runs the editor, releasing the terminal to it first. */
 async function editInTerminal(text: string, suffix: string): Promise<Result<string, string>> {
   terminal?.release();
   return (await import('./programs.ts')).editText(text, suffix);
@@ -112,7 +115,7 @@ async function viewHost(names: readonly string[]): Promise<CorosyncConfHostView>
   return { hostname: hostname(), addresses, resolved: new Map(found) };
 }
 
-/** A file that is there, with the mode it has. */
+/** Replaces an existing file and preserves its mode. */
 async function replaceFile(path: string, text: string): Promise<void> {
   const { mode } = await stat(path);
   const { writeHostFile } = await import('../host/replace-file.ts');

@@ -1,4 +1,4 @@
-/** The options of `crm` itself, which stand before the command. */
+/** The global options of `crm`, which precede the command. */
 import { installedVersion } from '@holdfast/base/installation';
 import { Command, Option } from 'commander';
 
@@ -13,7 +13,7 @@ export type CrmProgramOptions = {
   readonly wait?: boolean;
   readonly opt?: readonly string[];
   readonly display?: string;
-  /** An unfinished line, for the completion of bash and zsh. */
+  /** A partial command line, for bash and zsh completion. */
   readonly complete?: string;
 };
 
@@ -45,7 +45,7 @@ export function createCrmProgram(): Command {
     .helpCommand(false);
 }
 
-/** The options in front of the command of an unfinished line, which are whole words by now, and the rest. */
+/** Splits a partial command line into the completed global options and the rest. */
 export function readProgramOptionsOfLine(line: string): {
   readonly options: CrmProgramOptions;
   readonly rest: string;

@@ -1,4 +1,4 @@
-/** Programs of the user's that a text goes through: an editor, a filter. */
+/** Passes text through the user's external programs: an editor or a filter. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
 import { fail, ok, type Result } from '@holdfast/base';
 
-/** What `command`, a line for the shell, makes of `input`. */
+/** Pipes `input` through the shell command `command` and returns its output. */
 export async function filterText(command: string, input: string): Promise<Result<string, string>> {
   const child = spawn('/bin/sh', ['-c', command], { stdio: ['pipe', 'pipe', 'inherit'] });
-  // A program that needs no input may end before it has read all.
+  // The program may exit before it has read all its input.
   child.stdin.on('error', () => undefined);
   child.stdin.end(input);
   const [output] = await Promise.all([readAll(child.stdout), once(child, 'close')]);
@@ -26,7 +26,7 @@ function howItEnded(child: {
     : `was terminated by ${child.signalCode}`;
 }
 
-/** The user's editor for `text`, in a file that nobody else can read. */
+/** Opens `text` in the user's editor, using a temporary file that only the user can read. */
 export async function editText(text: string, suffix: string): Promise<Result<string, string>> {
   const editor = process.env['VISUAL'] ?? process.env['EDITOR'] ?? 'vi';
   const directory = await mkdtemp(join(tmpdir(), 'crm-edit-'));

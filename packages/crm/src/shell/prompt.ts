@@ -1,16 +1,16 @@
-/** A line from whoever sits at the terminal; a secret one is not shown. */
+/** Prompts for a line on the terminal. Secret input is not echoed. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 
 export type TerminalQuestion = { readonly isSecret: boolean };
 
-/** Undefined: the end of input, or Ctrl-C. */
+/** Returns the line, or undefined on end of input or Ctrl-C. */
 export async function askOnTerminal(
   prompt: string,
   { isSecret }: TerminalQuestion,
 ): Promise<string | undefined> {
   process.stderr.write(prompt);
-  // readline shows what is typed on its output; a secret is shown to nobody.
+  // readline echoes input to its output stream, so that stream is discarded for secrets.
   const nowhere = new Writable({
     write: (_chunk, _encoding, done) => {
       done();

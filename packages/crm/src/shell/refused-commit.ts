@@ -1,14 +1,17 @@
-/** A commit that the shell refuses never reaches the daemon: it is told, for `crm explain commit`. */
+/**
+ * Reports commits that the shell itself rejects to the daemon, which would otherwise never see them, for `crm explain
+ * commit`.
+ */
 import { redactSecretValues } from '@holdfast/base';
 import { cibSecretValues } from '@holdfast/cib';
 import { fetchPrivateNames } from './private-parameters.ts';
 import { callDaemonFromShell, type ConfigureDraft, type CrmShell } from './shell.ts';
 import { typedWordsOfChange } from './typed-words.ts';
 
-/** More than the daemon keeps. */
+/** This limit is higher than the number of reasons that the daemon keeps. */
 const REASONS_MAX = 16;
 
-/** A daemon that does not take it, being older or for access rules, changes nothing for the user. */
+/** Reports a rejected commit. Errors, such as from an older daemon or an ACL denial, are ignored. */
 export async function recordRefusedCommit(
   shell: CrmShell,
   { cib }: ConfigureDraft,

@@ -1,9 +1,9 @@
-/** One command of a level, whoever has found it. */
+/** Runs a command of a level once the caller has looked it up. */
 import type { ShellCommand } from '../levels/level.ts';
 import { type CrmShell, reportShellError, SHELL_EXIT_USAGE, type ShellExitCode } from './shell.ts';
 import { describeTypedCommand, rememberDraftCommand } from './typed-words.ts';
 
-/** `level`: its name; empty at the root. */
+/** Checks the argument count and runs the command. `level` is the level's name, or empty at the root. */
 export async function runShellCommand(
   shell: CrmShell,
   { level, command }: { readonly level: string; readonly command: ShellCommand },

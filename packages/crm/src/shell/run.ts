@@ -1,4 +1,4 @@
-/** Lines to commands: levels, navigation, help, and what counts as a failure. */
+/** Dispatches input lines to commands, and handles levels, navigation, help and exit codes. */
 import { explainOddCharacter } from '@holdfast/base';
 import { suggestShellWord } from '../language/cursor.ts';
 import { unquotePastedWord } from '../language/odd-characters.ts';
@@ -35,7 +35,7 @@ export async function openShellSession(shell: CrmShell): Promise<ShellSession> {
   return { shell, root: level, level, isOver: false };
 }
 
-/** One command from the command line. Changes are committed when it is over. */
+/** Runs one command from the command line, and commits its changes when it finishes. */
 export async function runSingleCommand(
   place: ShellSession,
   words: readonly string[],
@@ -53,7 +53,7 @@ export async function runSingleCommand(
   });
 }
 
-/** With `crm -w`, what a command changes is waited for, and it fails where the cluster fails with it. */
+/** With `crm -w`, waits until the cluster has applied the command's changes, and fails if applying them fails. */
 async function settled(shell: CrmShell, run: () => Promise<ShellExitCode>): Promise<ShellExitCode> {
   if (!shell.waits) return run();
   const { failuresOnRecord, waitForIdleCluster } = await import('./wait.ts');
@@ -69,7 +69,10 @@ async function settled(shell: CrmShell, run: () => Promise<ShellExitCode>): Prom
   return code === SHELL_EXIT_OK ? end : code;
 }
 
-/** A script: any failure makes the whole a failure, and `configure` commits nothing with a line missing. */
+/**
+ * Runs a script. The script fails if any line fails, and `configure` commits nothing if one of its lines was
+ * rejected.
+ */
 export async function runCrmScript(
   place: ShellSession,
   text: string,
@@ -99,7 +102,10 @@ export async function runCrmScript(
   return left === SHELL_EXIT_OK ? worst : SHELL_EXIT_FAILED;
 }
 
-/** `cib new`, `cib use`, `cib import`: without the copy, the next lines would change the cluster itself. */
+/**
+ * Returns true for commands such as `cib new`, `cib use` and `cib import`. If one of them fails, the following lines
+ * would change the live cluster instead of the copy.
+ */
 async function isCibChoice(level: ShellLevel, line: string): Promise<boolean> {
   const [first = '', ...rest] = line.trim().split(/\s+/);
   const isInside = level.name === 'cib';
@@ -109,7 +115,7 @@ async function isCibChoice(level: ShellLevel, line: string): Promise<boolean> {
   return !/^(list|diff|commit|reset|delete)$/.test(command);
 }
 
-/** `sh` is `show`. */
+/** Expands an abbreviated command name, such as `sh` to `show`. */
 function wholeCommandName(level: ShellLevel, line: string): string {
   const [word = ''] = line.trim().split(/\s+/);
   return findShellCommand(level, word)?.names[0] ?? word;
@@ -152,7 +158,10 @@ async function runWords(place: ShellSession, words: readonly string[]): Promise<
   );
 }
 
-/** As crmsh has it: `cib new trial` within `configure`, so that the next commit goes to the copy. */
+/**
+ * Runs a `cib` or `ra` command from within `configure`, as crmsh allows. After `cib new trial`, for example, the next
+ * commit goes to the copy.
+ */
 async function runBesideConfigure(
   place: ShellSession,
   name: string,
@@ -170,7 +179,7 @@ async function runBesideConfigure(
   return code;
 }
 
-/** Where a word is a command that is unknown here. */
+/** Returns a hint if the unknown command is a level or a command of the root level. */
 function whereElse(place: ShellSession, word: string): string {
   if (place.level === place.root) return '';
   if (word in SHELL_LEVELS) return ` Use "cd ${word}" to go to that level.`;
@@ -178,7 +187,7 @@ function whereElse(place: ShellSession, word: string): string {
   return isAbove ? ' It is a command of the parent level ("up").' : '';
 }
 
-/** `crm resource start x` runs one command below and comes back; `resource` alone stays there. */
+/** `crm resource start x` runs one command in the sublevel and returns; `resource` alone enters the level. */
 async function enter(
   place: ShellSession,
   below: ShellLevel,
@@ -186,7 +195,7 @@ async function enter(
 ): Promise<ShellExitCode> {
   place.level = below;
   if (rest.length === 0) return SHELL_EXIT_OK;
-  // `crm history --json`
+  // Options without a command apply to the level's overview, as in `crm history --json`.
   const [first = ''] = rest;
   const isOverview = below.overview !== undefined && /^-/.test(first) && !NAVIGATION.has(first);
   const words = isOverview ? [below.overview, ...rest] : rest;
@@ -195,7 +204,7 @@ async function enter(
   return code === SHELL_EXIT_OK ? left : code;
 }
 
-/** Leaves the level for the one above; changes of `configure` are committed here. */
+/** Returns to the root level. Changes made in `configure` are committed here. */
 async function leave(place: ShellSession): Promise<ShellExitCode> {
   const { level } = place;
   place.level = place.root;
@@ -203,8 +212,8 @@ async function leave(place: ShellSession): Promise<ShellExitCode> {
 }
 
 /**
- * Leaves as a person does. What is not committed is asked about, and where it cannot be committed the
- * person stays, with the changes.
+ * Leaves the level interactively. The user is asked about uncommitted changes, and stays in the level with them if
+ * the commit fails.
  */
 export async function leaveShellLevel(place: ShellSession): Promise<ShellExitCode> {
   const { level, shell } = place;
@@ -226,14 +235,14 @@ const LEVEL = { name: 'LEVEL', kind: 'text', isOptional: true } as const;
 const COMMAND = { ...LEVEL, name: 'COMMAND' } as const;
 const NOTHING: readonly ShellArgument[] = [];
 
-/** Words that are known at every level, and what may stand behind them. */
+/** Commands available at every level, with their arguments. */
 const NAVIGATION: ReadonlyMap<string, readonly ShellArgument[]> = new Map([
   ...['up', 'end', '..', 'ls', 'quit', 'exit', 'bye'].map((word) => [word, NOTHING] as const),
   ['cd', [LEVEL]],
   ...['help', '?', '--help', '-h'].map((word) => [word, [LEVEL, COMMAND]] as const),
 ]);
 
-/** Undefined: that is a command of the level, if anything. */
+/** Runs a navigation command, or returns undefined if the word is not one. */
 async function navigate(
   place: ShellSession,
   word: string,
@@ -271,7 +280,7 @@ async function navigate(
   }
 }
 
-/** `cd resource`, `cd ..`, `cd ../node`, `cd /`. All levels lie below the root. */
+/** Handles `cd resource`, `cd ..`, `cd ../node` and `cd /`. All levels are direct children of the root. */
 async function changeLevel(place: ShellSession, path: string): Promise<ShellExitCode> {
   const names = path.split('/').filter((name) => !['', '.', '..'].includes(name));
   const [name] = names;
@@ -303,7 +312,7 @@ async function runCommand(
   return runShellCommand(shell, { level: level === root ? '' : level.name, command }, words);
 }
 
-/** `help`, `help COMMAND`, `help LEVEL`, `help LEVEL COMMAND`. */
+/** Handles `help`, `help COMMAND`, `help LEVEL` and `help LEVEL COMMAND`. */
 async function help(place: ShellSession, [topic, name]: readonly string[]): Promise<ShellExitCode> {
   const { shell, level, root } = place;
   const say = (text: string): ShellExitCode => {

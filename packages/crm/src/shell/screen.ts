@@ -1,23 +1,23 @@
-/** The whole terminal for one command: it draws, and hears single keys. */
+/** Full-screen terminal mode for a command that draws the screen and reads single keys. */
 
 export type ShellSize = { readonly columns: number; readonly rows: number };
 
 export type ShellScreen = {
-  /** In the place of what was there; what does not fit is left out. */
+  /** Replaces the screen content. Anything that does not fit is cut off. */
   readonly draw: (lines: readonly string[]) => void;
-  /** The next key, or undefined after that time. Another size of the terminal is the key `resize`. */
+  /** Returns the next key, or undefined on timeout. A change of the terminal size is reported as the key `resize`. */
   readonly key: (timeoutMs: number) => Promise<string | undefined>;
   readonly close: () => void;
 };
 
-/** The other screen, without a cursor; behind it the shell's output stays as it was. */
+/** Switches to the alternate screen and hides the cursor, which preserves the shell's earlier output. */
 const OPEN = '\x1b[?1049h\x1b[?25l';
 const CLOSE = '\x1b[?25h\x1b[?1049l';
 const TOP = '\x1b[H';
 const CLEAR_LINE = '\x1b[K';
 const CLEAR_REST = '\x1b[J';
 
-/** Where a terminal does not tell: some consoles and recorders say 0. */
+/** Fallback size, because some consoles and session recorders report 0. */
 const USUAL: ShellSize = { columns: 80, rows: 24 };
 
 export function terminalSize(): ShellSize {

@@ -1,4 +1,4 @@
-/** One run of the shell: its input and output, its options, and what it remembers between lines. */
+/** The state of one shell session: its input and output, its options, and the data kept between lines. */
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
 import {
   connectAsUser,
@@ -14,11 +14,11 @@ import type { CorosyncConfHostView } from '@holdfast/corosync-conf';
 import type { SshConnection } from '@holdfast/remote';
 import type { ShellScreen, ShellSize } from './screen.ts';
 
-/** How long the daemon may take to answer, in ms; a change waits for every member's disk. */
+/** Response timeout in milliseconds. A change waits for every member to write it to disk. */
 const ANSWER_MS_MAX = 30_000;
-/** Fencing waits for a device, perhaps for several, one after another. */
+/** Fencing may have to wait for several devices in sequence. */
 const FENCE_MS_MAX = 10 * 60_000;
-/** A node that leaves waits for as long as its services take to stop; the shell tells meanwhile for what. */
+/** A departing node waits for its services to stop, however long that takes. The shell reports progress meanwhile. */
 const STOP_MS_MAX = 24 * 60 * 60_000;
 const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number>([
   ['fence.request', FENCE_MS_MAX],
@@ -27,18 +27,21 @@ const SLOW_METHODS: ReadonlyMap<MethodName, number> = new Map<MethodName, number
   ['cluster.stop', STOP_MS_MAX],
 ]);
 
-/** Methods that change nothing; `crm -w` waits for what others bring about. */
+/** Read-only methods. `crm -w` waits for the effects of all other methods. */
 const READING_METHODS =
   /\.(query|verify|version|status|history|race|list|metadata|boot|stopping|device|refusals|log|test)$|^explain$/;
 
 export type ShellIo = {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** To standard output, as they are. */
+  /** Writes raw bytes to standard output. */
   readonly outBytes: (bytes: Uint8Array) => void;
-  /** Asks a human; undefined where there is none to ask. */
+  /** Asks the user a yes/no question. Undefined if the session is not interactive. */
   readonly confirm: ((question: string) => Promise<boolean>) | undefined;
-  /** Asks a human for a line, a secret one unseen; undefined: given up. Absent where there is none to ask. */
+  /**
+   * Prompts for a line, without echo if it is secret, and returns undefined if the user cancels. Absent if the
+   * session is not interactive.
+   */
   readonly ask?: (
     prompt: string,
     how: { readonly isSecret: boolean },
@@ -46,29 +49,34 @@ export type ShellIo = {
   readonly readFile: (path: string) => Promise<string>;
   /** `-` is standard input. */
   readonly readBytes: (path: string) => Promise<Uint8Array>;
-  /** Written for the owner only: it may hold secrets. */
+  /** Writes a file that only the owner can read, because it may contain secrets. */
   readonly writeFile: (path: string, text: string) => Promise<void>;
-  /** Runs a line of the system's shell on a text; absent where no programs can be run. */
+  /** Pipes text through a shell command. Absent if programs cannot be run. */
   readonly filter?: (command: string, text: string) => Promise<Result<string, string>>;
-  /** Lets a person change a text; absent where nobody can. */
+  /** Opens text in the user's editor. Absent if editing is not possible. */
   readonly edit?: (text: string, suffix: string) => Promise<Result<string, string>>;
-  /** Puts `text` in the place of a file that is there: whole or not at all, with its old rights. */
+  /** Atomically replaces an existing file with `text`, preserving its permissions. */
   readonly replaceFile: (path: string, text: string) => Promise<void>;
-  /** Does a host name lead to an address here? */
+  /** Returns true if the host name resolves on this host. */
   readonly resolves: (name: string) => Promise<boolean>;
-  /** This host, and what it makes of these names; absent where nobody can tell. */
+  /**
+   * Returns this host's name and addresses, and resolves the given names. Absent if this information is unavailable.
+   */
   readonly host?: (names: readonly string[]) => Promise<CorosyncConfHostView>;
-  /** Logs in on another host, as root; absent: there is no way to. */
+  /** Logs in to another host as root. Absent if remote login is not possible. */
   readonly connect?: (host: string) => Promise<Result<SshConnection, string>>;
-  /** Calls `run` when the user presses Ctrl-C, until the answer is called; absent: Ctrl-C ends the program. */
+  /**
+   * Calls `run` when the user presses Ctrl-C, and returns a function that removes the handler. If absent, Ctrl-C
+   * exits the program.
+   */
   readonly onInterrupt?: (run: () => void) => () => void;
-  /** Of the terminal that output goes to; absent where it goes elsewhere. */
+  /** Returns the size of the output terminal. Absent if output does not go to a terminal. */
   readonly size?: () => ShellSize;
-  /** The terminal for a command that draws; absent without a person in front of it. */
+  /** Opens the terminal in full-screen mode. Absent if the session is not interactive. */
   readonly openScreen?: () => ShellScreen;
-  /** Awaited again and again by work that may take long, where others need the same thread. */
+  /** Yields to other tasks on the same thread. Long-running work awaits it periodically. */
   readonly letOthersWork?: () => Promise<void>;
-  /** Wall-clock, in ms since 1970. */
+  /** Returns the wall-clock time in milliseconds since the epoch. */
   readonly now: () => number;
 };
 
@@ -78,14 +86,14 @@ type ShellOptions = {
   readonly user: string;
   readonly isForced: boolean;
   readonly isJson: boolean;
-  /** Of a script with bad lines in `configure`, are the good ones committed? */
+  /** Whether to commit the valid `configure` lines of a script that also has invalid ones. */
   readonly keepsGoodLines?: boolean;
 };
 
-/** A CIB in a file, which answers in place of the daemon. */
+/** A CIB file that serves requests instead of the daemon. */
 export type ShellCibFile = {
   readonly path: string;
-  /** Undefined: that is no question to a configuration, and the daemon answers it. */
+  /** Handles a request, or returns undefined if it does not concern the configuration and must go to the daemon. */
   readonly call: (
     method: MethodName,
     params: unknown,
@@ -93,13 +101,13 @@ export type ShellCibFile = {
   ) => Promise<Result<unknown, RpcFault> | undefined>;
 };
 
-/** A document before and after somebody has worked on it. */
+/** A CIB before and after an edit. */
 export type EditedCib = { readonly before: XmlElement; readonly after: XmlElement };
 
-/** The cluster's CIB as the daemon has it in memory, for a shell that runs inside it. */
+/** Direct access to the daemon's in-memory CIB, for a shell that runs inside the daemon. */
 export type ShellCibStore = {
   readonly read: () => { readonly cib: XmlElement; readonly version: string };
-  /** What would be wrong with it, and is not already. */
+  /** Returns the problems that the edit would introduce. */
   readonly verify: (edited: EditedCib) => Promise<Result<readonly CibFault[], RpcFault>>;
   readonly change: (
     edited: EditedCib,
@@ -107,9 +115,9 @@ export type ShellCibStore = {
   ) => Promise<Result<Receipt, RpcFault>>;
 };
 
-/** A configuration being changed: what it was read as, and what it is to be. */
+/** A configuration being edited: the original and the edited version. */
 export type ConfigureDraft = {
-  /** The version it was read at. */
+  /** The version of the original. */
   base: string;
   before: XmlElement;
   cib: XmlElement;
@@ -119,41 +127,44 @@ export type CrmShell = {
   readonly io: ShellIo;
   readonly options: ShellOptions;
   client: Client | undefined;
-  /** While a connection is being made. */
+  /** The connection attempt in progress, if any. */
   connecting: Promise<Result<Client, RpcFault>> | undefined;
-  /** What `configure` has not committed yet. */
+  /** The uncommitted changes of `configure`. */
   draft: ConfigureDraft | undefined;
-  /** The command that runs, for the history of the configuration. */
+  /** The current command, for the configuration history. */
   typed: string;
-  /** Those that made the draft what it is. */
+  /** The commands that produced the draft. */
   draftCommands: string[];
-  /** Comment lines that wait for the object they belong to. */
+  /** Comment lines to attach to the next object. */
   comments: string[];
-  /** Runs one command in another shell, for commands that need the answers of others; a session sets it. */
+  /** Runs one command in another shell, for commands that need the output of other commands. Set by the session. */
   runCommandIn: ((shell: CrmShell, words: readonly string[]) => Promise<ShellExitCode>) | undefined;
-  /** Where the line stands that is run, for messages: `line 3`; undefined for what is typed. */
+  /** The script position for messages, such as `line 3`, or undefined for typed commands. */
   place: string | undefined;
-  /** Lines of a script that `configure` refused: what they belong to is not committed without them. */
+  /** Script lines that `configure` rejected. The draft is not committed while there are any. */
   refusedLines: number[];
-  /** The line of a script whose "commit" was refused: what it left behind is not committed later. */
+  /** The script line whose "commit" was rejected. The changes left over from it are not committed later. */
   refusedCommit: number | undefined;
-  /** The line of the script that made an object, by the object's id. */
+  /** The script line that created each object, by object ID. */
   objectPlaces: Map<string, string>;
-  /** `options manage-children`: does a change of a collection reach what is inside? */
+  /** `options manage-children`: whether changing a group or clone also changes its members. */
   managesChildren: boolean;
-  /** Is a command over only when the cluster has carried it out? */
+  /** Whether commands wait until the cluster has applied their changes. */
   waits: boolean;
-  /** What `options` and crm.conf have chosen, by name. */
+  /** The preferences set by `options` and crm.conf, by name. */
   readonly preferences: Map<string, string>;
-  /** The file that is worked on in place of the cluster's CIB: a copy (`cib use`), or what `CIB_file` names. */
+  /** The file used instead of the live CIB: a copy (`cib use`), or the file in `CIB_file`. */
   cibFile: ShellCibFile | undefined;
-  /** Undefined: this is a program of its own, and asks the daemon for texts. */
+  /** Undefined if the shell is a separate process, which fetches the CIB from the daemon as text. */
   cibStore: ShellCibStore | undefined;
-  /** Resources were taken whose agents nobody has asked yet. */
+  /** Whether resources were accepted without checking them against their agents' metadata. */
   hasUncheckedAgents: boolean;
-  /** Awaited before the daemon is asked for a change. */
+  /** Awaited before a change request is sent to the daemon. */
   beforeChange: (() => Promise<void>) | undefined;
-  /** Somebody types, and is asked before changes are committed; a script is not to wait for an answer. */
+  /**
+   * Whether the session is interactive, so that the user is asked before changes are committed. A script must never
+   * wait for an answer.
+   */
   isDialogue: boolean;
 };
 
@@ -196,7 +207,7 @@ export function closeShell(shell: CrmShell): void {
   shell.client = undefined;
 }
 
-/** Asks the daemon; connects first where nobody did yet. */
+/** Sends a request to the daemon, connecting first if necessary. */
 export async function callDaemonFromShell<Name extends MethodName>(
   shell: CrmShell,
   method: Name,
@@ -208,10 +219,10 @@ export async function callDaemonFromShell<Name extends MethodName>(
     if (answer !== undefined) return answer as Result<Methods[Name]['result'], RpcFault>;
   }
   if (!isReading) await shell.beforeChange?.();
-  // The daemon was started again since.
+  // The daemon has restarted since the last request.
   if (shell.client?.isLost() === true) closeShell(shell);
   if (shell.client === undefined) {
-    // Who asks several things at once gets one connection: another one would stay open for ever.
+    // Concurrent requests share one connection attempt; a second connection would never be closed.
     shell.connecting ??= connectToDaemon(shell).finally(() => {
       shell.connecting = undefined;
     });
@@ -252,7 +263,7 @@ export function printShellInfo(shell: CrmShell, text: string): void {
   shell.io.err(`INFO: ${text}\n`);
 }
 
-/** A fault of the daemon, with all it has to say, and the exit code scripts know it by. */
+/** Prints a daemon error with its details, and returns the corresponding exit code. */
 export function reportShellDaemonFault(shell: CrmShell, fault: RpcFault): ShellExitCode {
   shell.io.err(`ERROR: ${placeOf(shell)}${fault.message}\n`);
   for (const detail of fault.details ?? []) shell.io.err(`ERROR:   ${detail}\n`);
@@ -277,7 +288,7 @@ const EXIT_CODES: Readonly<Record<RpcFault['code'], ShellExitCode>> = {
   garbled: 76,
 };
 
-/** The text of a file; where it cannot be read that is reported, and undefined is returned. */
+/** Returns the text of a file. If the file cannot be read, reports the error and returns undefined. */
 export async function readShellFile(shell: CrmShell, path: string): Promise<string | undefined> {
   try {
     return await shell.io.readFile(path);
@@ -288,13 +299,16 @@ export async function readShellFile(shell: CrmShell, path: string): Promise<stri
   }
 }
 
-/** Does a human agree? `--force` agrees beforehand; with neither the answer is no. */
+/** Asks the user for confirmation. Returns true with `--force`, and otherwise false if the user cannot be prompted. */
 export async function askConfirmation(shell: CrmShell, question: string): Promise<boolean> {
   if (shell.options.isForced) return true;
   return shell.io.confirm === undefined ? false : shell.io.confirm(question);
 }
 
-/** Which of these words a human chooses, by its beginning; undefined: given up, or nobody is there. */
+/**
+ * Asks the user to pick one of the choices, which may be abbreviated. Returns undefined if the user cancels or cannot
+ * be prompted.
+ */
 export async function askShellChoice<const Choice extends string>(
   shell: CrmShell,
   question: string,

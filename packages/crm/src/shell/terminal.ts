@@ -1,4 +1,4 @@
-/** What a person types: commands with completion and history, Ctrl-C and Ctrl-D. */
+/** Terminal input for the interactive shell: commands with completion and history, Ctrl-C and Ctrl-D. */
 import { createInterface, type Interface } from 'node:readline';
 import type { ShellCompletion } from '../completion/complete-line.ts';
 import type { ShellCandidate } from '../completion/completion-sources.ts';
@@ -6,30 +6,30 @@ import { isCommandContinued, joinContinuedLines } from '../language/tokens.ts';
 import { HistorySearch, type TerminalKey } from './history-search.ts';
 import type { ShellHistory } from './history.ts';
 
-/** `interrupted`: Ctrl-C; `ended`: Ctrl-D, or the terminal is gone. */
+/** `interrupted` means Ctrl-C; `ended` means Ctrl-D, or that the terminal was closed. */
 type TerminalInput =
   { readonly kind: 'line'; readonly text: string } | { readonly kind: 'interrupted' | 'ended' };
 
 type TerminalUse = {
   readonly history: ShellHistory;
   readonly complete: (line: string) => Promise<ShellCompletion>;
-  /** Ctrl-C while a command runs. */
+  /** Called when the user presses Ctrl-C while a command is running. */
   readonly interrupt: () => void;
 };
 
-/** Terminals that know it mark what is pasted, so that a Tab in it asks for no completion. */
+/** Enables bracketed paste mode, so that a Tab in pasted text does not trigger completion. */
 const PASTE_MARKS_ON = '\x1b[?2004h';
 const PASTE_MARKS_OFF = '\x1b[?2004l';
 const CONTINUED = '> ';
 
 export class ShellTerminal {
   readonly #use: TerminalUse;
-  /** Absent after Ctrl-D and during a question, until something is read again. */
+  /** The line editor. Undefined after Ctrl-D and during a prompt, until the next read. */
   #dialogue: Interface | undefined;
-  /** Lines that came while nobody read: the rest of a pasted block. */
+  /** Lines that arrived while no read was pending, such as the rest of a pasted block. */
   #waiting: string[] = [];
   #receive: ((input: TerminalInput) => void) | undefined;
-  /** What was typed of a command that goes on in the next line. */
+  /** The lines typed so far of a multi-line command. */
   #begun = '';
   #isPasting = false;
   #prompt = '';
@@ -45,7 +45,7 @@ export class ShellTerminal {
     });
   }
 
-  /** The next command, whole: a backslash at the end of a line and an open quote continue it. */
+  /** Reads the next complete command. A trailing backslash or an open quote continues it on the next line. */
   async readCommand(prompt: string): Promise<TerminalInput> {
     this.#begun = '';
     for (;;) {
@@ -65,12 +65,12 @@ export class ShellTerminal {
     }
   }
 
-  /** Leaves the keyboard to somebody else: to a question, or to the shell below. */
+  /** Releases the keyboard to a prompt or to the parent shell. */
   release(): void {
     this.#dialogue?.close();
   }
 
-  /** Nothing more is read, and the process may end. */
+  /** Stops reading and allows the process to exit. */
   end(): void {
     this.release();
     process.stdin.unref();
@@ -88,7 +88,7 @@ export class ShellTerminal {
     });
   }
 
-  /** Comes before the line editor has its turn with the key, and changes the line after it. */
+  /** Sees each key before the line editor does, and updates the line after the editor has handled it. */
   #searchHistory(key: TerminalKey): void {
     const dialogue = this.#dialogue;
     if (dialogue === undefined || this.#receive === undefined) return;
@@ -115,7 +115,7 @@ export class ShellTerminal {
       historySize: history.sizeMax,
       completer: (line: string, done: (error: null, found: [string[], string]) => void) => {
         const nothing = (): [string[], string] => [[], line];
-        // Whatever goes wrong, the changes that are not committed are worth more than a word.
+        // A failed completion must not crash the shell and lose uncommitted changes.
         void this.#complete(line)
           .catch(nothing)
           .then((found) => {
@@ -123,7 +123,7 @@ export class ShellTerminal {
           });
       },
     });
-    // The editor keeps lines, the history commands.
+    // The line editor would record single lines, but the history stores whole commands.
     dialogue.on('history', (lines) => {
       lines.shift();
     });
@@ -149,7 +149,7 @@ export class ShellTerminal {
     receive?.(input);
   }
 
-  /** What was typed is dropped. A command that runs is told. */
+  /** Discards the typed input, and interrupts the running command, if any. */
   #interrupt(dialogue: Interface): void {
     this.#waiting = [];
     dialogue.write(null, { ctrl: true, name: 'e' });
@@ -171,8 +171,8 @@ export class ShellTerminal {
 }
 
 /**
- * What the line editor inserts, or lists on a second Tab: with their help where nothing more can be
- * inserted.
+ * Returns the candidates that the line editor inserts, or lists on a second Tab. They include their help text if no
+ * further characters can be inserted.
  */
 export function listCandidates(
   candidates: readonly ShellCandidate[],

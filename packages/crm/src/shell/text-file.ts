@@ -1,12 +1,12 @@
-/** The bytes of a file as text, packed or not. */
+/** Decodes a file as text, decompressing it if necessary. */
 import { gunzipSync } from 'node:zlib';
 import bzip from 'seek-bzip';
 import { decodeTextFile, errorMessage, fail, type Result } from '@holdfast/base';
 
-/** More than any CIB has, in bytes: a small file may pretend to be endless. */
+/** Maximum decompressed size in bytes. It exceeds any real CIB and guards against decompression bombs. */
 const UNPACKED_MAX = 256 * 1024 * 1024;
 
-/** gzip and bzip2 are known by how they begin. */
+/** Returns the text. gzip and bzip2 data are detected by their magic bytes. */
 export function decompressText(bytes: Uint8Array): Result<string, string> {
   let unpacked: Uint8Array;
   try {

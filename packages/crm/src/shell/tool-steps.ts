@@ -1,4 +1,4 @@
-/** Waits that the shell shares with Pacemaker's commands: they look at the cluster, and rest in between. */
+/** Runs the polling loops that the shell shares with the Pacemaker-compatible tools. */
 import { setTimeout } from 'node:timers/promises';
 import { ok } from '@holdfast/base';
 import { firstChild, readCibElement } from '@holdfast/cib';
@@ -15,7 +15,7 @@ export async function runToolStepsFromShell<Value>(
   return step.value;
 }
 
-/** They ask for the time, the state of the cluster and its CIB, and for nothing else. */
+/** Serves one request. These loops only sleep and query the cluster status and the CIB. */
 async function answerRequest(shell: CrmShell, request: ToolRequest): Promise<unknown> {
   if (request.name === 'time.wait') {
     await setTimeout(request.params.ms);

@@ -1,16 +1,18 @@
-/** What was typed, for the history of the configuration, which others read: without secrets. */
+/**
+ * Records typed commands for the configuration history. Secrets are masked, because other users can read the history.
+ */
 import { isSecretName, maskSecretsInText, redactSecretValues, SECRET_MASK } from '@holdfast/base';
 import { cibSecretValues, everyElement, type XmlElement } from '@holdfast/cib';
 import { fetchPrivateNames } from './private-parameters.ts';
 import type { CrmShell } from './shell.ts';
 
-/** Programs and XML may hold anything. */
+/** Commands whose arguments (XML or a shell command) may contain anything, and are omitted. */
 const OPAQUE = /^(xml|filter)$/;
 
 export function describeTypedCommand(level: string, words: readonly string[]): string {
   const [name = '', ...rest] = words;
   const shown = OPAQUE.test(name) ? ['…'] : rest.map(maskTypedWord);
-  // `resource secret RESOURCE set PARAMETER VALUE`: a secret, whatever the parameter is called.
+  // In `resource secret RESOURCE set PARAMETER VALUE`, the value is secret whatever the parameter's name.
   if (level === 'resource' && name === 'secret') shown.fill(SECRET_MASK, 3);
   return [level, name, ...shown.map(quoteBlanks)].filter((word) => word !== '').join(' ');
 }
@@ -19,7 +21,7 @@ function quoteBlanks(word: string): string {
   return /\s/.test(word) ? `'${word}'` : word;
 }
 
-/** `passwd=x`, `set passwd x`, and addresses, which may be those of webhooks. */
+/** Masks `passwd=x`, `set passwd x`, and URLs, which may be webhooks. */
 function maskTypedWord(word: string, at: number, words: readonly string[]): string {
   const [, name] = /^([^=]+)=/.exec(word) ?? [];
   if (name !== undefined && isSecretName(name)) return `${name}=${SECRET_MASK}`;
@@ -27,7 +29,7 @@ function maskTypedWord(word: string, at: number, words: readonly string[]): stri
   return isValue || word.includes('://') ? SECRET_MASK : maskSecretsInText(word);
 }
 
-/** To be called after each command: those that changed the draft tell what a commit is about. */
+/** Records the current command if it changed the draft, to describe the commit later. Call this after each command. */
 export function rememberDraftCommand(shell: CrmShell, before: unknown): void {
   const { draft } = shell;
   if (draft !== undefined && draft.cib !== draft.before && draft.cib !== before)

@@ -1,4 +1,4 @@
-/** `crm -w`: a command is over when the cluster has done what it was told; what failed is said. */
+/** `crm -w`: waits until the cluster has applied a command's changes, and reports any failures. */
 import { awaitIdleCluster } from '@holdfast/pacemaker-tools';
 import { describeFailedOperationStatus } from '@holdfast/status';
 import { readClusterFromXml } from '../levels/active-nodes.ts';
@@ -12,7 +12,10 @@ import {
 } from './shell.ts';
 import { runToolStepsFromShell } from './tool-steps.ts';
 
-/** `known`: failures from before the command; those that have come since are reported. */
+/**
+ * Waits until the cluster is idle and reports new failures. `known` holds the failures that existed before the
+ * command.
+ */
 export async function waitForIdleCluster(
   shell: CrmShell,
   known: ReadonlySet<string>,
@@ -24,7 +27,7 @@ export async function waitForIdleCluster(
   return failures.length === 0 ? SHELL_EXIT_OK : SHELL_EXIT_FAILED;
 }
 
-/** One sentence for each, with its time. */
+/** Returns one message for each recorded failure, including its time. */
 export async function failuresOnRecord(shell: CrmShell): Promise<ReadonlySet<string>> {
   const read = await fetchCib(shell);
   if (!read.ok) return new Set();

@@ -60,7 +60,10 @@ function refused(call: ToolCall, fault: RpcFault): ToolResult {
   return toolFailure(call, toolExitCodeOfFault(fault), fault.message);
 }
 
-/** As the cluster spells it; only a name that somebody gave is looked for. */
+/**
+ * Returns the target node's name as the cluster spells it. The CIB is consulted only for a node other than the local
+ * one.
+ */
 function* nodeOf(call: ToolCall, options: Options): ToolSteps<Result<string, ToolResult>> {
   const target = toolTargetNodeName(call, options.text('node'));
   if (target === call.node.name) return ok(target);
@@ -72,7 +75,7 @@ function* nodeOf(call: ToolCall, options: Options): ToolSteps<Result<string, Too
     : ok(node.name);
 }
 
-/** One line for each node (C5.7.2). */
+/** Prints one line per node (C5.7.2). */
 function* query(
   call: ToolCall,
   options: Options,

@@ -1,4 +1,4 @@
-/** `cibadmin`: the CIB, queried and changed in XML (C8.3). */
+/** `cibadmin`: queries and changes the CIB as XML (C8.3). */
 import {
   cibDigest,
   cibFileDigest,
@@ -69,7 +69,7 @@ type Options = ToolOptions<keyof typeof OPTIONS>;
 const CHANGES = ['create', 'modify', 'replace', 'delete', 'deleteAll', 'patch'] as const;
 const OTHERS = ['query', 'erase', 'bump', 'upgrade', 'empty', 'digest', 'versionedDigest'] as const;
 
-/** Those that need XML or a place. */
+/** Commands that require XML input or a scope. */
 type Change = (typeof CHANGES)[number];
 type Command = Change | (typeof OTHERS)[number];
 
@@ -148,7 +148,7 @@ function* query(call: ToolCall, options: Options): ToolSteps<ToolResult> {
   return toolSuccess(formatXml(found.value));
 }
 
-/** The label goes to standard error, so that the digest stands alone. */
+/** Prints a digest. The label goes to standard error, so that standard output contains only the digest. */
 function* digest(
   call: ToolCall,
   options: Options,
@@ -181,7 +181,7 @@ function* change(call: ToolCall, options: Options, command: Change): ToolSteps<T
   return yield* runCibadminOperation(call, operation);
 }
 
-/** Undefined: it needs XML, and there is none. */
+/** Returns the operation for a command, or undefined if it requires XML and none was given. */
 function operationOf(
   command: Change,
   options: Options,

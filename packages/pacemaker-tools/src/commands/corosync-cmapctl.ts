@@ -1,4 +1,7 @@
-/** `corosync-cmapctl`: corosync.conf and the members as keys, for those who read them (`fence_scsi`). */
+/**
+ * `corosync-cmapctl`: presents corosync.conf and the membership as cmap keys for programs that read them, such as
+ * `fence_scsi`.
+ */
 import type { ConfNode, CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { ask } from '../call.ts';
@@ -49,7 +52,7 @@ export const corosyncCmapctl = defineTool({
 
 type Keys = readonly (readonly [key: string, value: Value])[];
 
-/** What the file says; of its defaults only those that everybody needs. */
+/** Returns the keys for the settings in the file. Of the defaults, only the commonly needed ones are included. */
 function confKeys({ totem, nodes, quorum }: CorosyncConf, self: number): Keys {
   const flag = (key: string, isSet: boolean): Keys => [[key, ['u8', Number(isSet)]]];
   const text = (key: string, value: string | undefined): Keys =>

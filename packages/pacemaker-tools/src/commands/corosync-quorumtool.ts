@@ -1,4 +1,4 @@
-/** `corosync-quorumtool`: votes and members, for those who read them (Galera, people). */
+/** `corosync-quorumtool`: shows votes and members to administrators and to programs such as Galera. */
 import type { ConfNode, CorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';

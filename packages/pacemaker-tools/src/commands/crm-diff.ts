@@ -1,4 +1,4 @@
-/** `crm_diff`: the difference of two CIBs, written or applied (C5.8.10, C8.4). */
+/** `crm_diff`: creates or applies a patch between two CIBs (C5.8.10, C8.4). */
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
 import {
   applyCibDiff,

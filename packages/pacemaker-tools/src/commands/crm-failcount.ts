@@ -1,4 +1,4 @@
-/** `crm_failcount`: how often a resource has failed on a node (C4.8.8). */
+/** `crm_failcount`: the fail count of a resource on a node (C4.8.8). */
 import { formatScore, parseDurationLeniently, score } from '@holdfast/base';
 import { type Cib, parseCibScore } from '@holdfast/cib';
 import { ask, type ToolCall } from '../call.ts';
@@ -65,13 +65,13 @@ function operationOf(options: ToolOptions<keyof typeof OPTIONS>): Operation {
   return { operation, intervalMs: parseDurationLeniently(options.text('interval')) ?? 0 };
 }
 
-/** `#monitor_10000`; empty: of all operations. */
+/** Returns the operation suffix, such as `#monitor_10000`, or an empty string for all operations. */
 function operationKey(options: ToolOptions<keyof typeof OPTIONS>): string {
   const { operation, intervalMs = 0 } = operationOf(options);
   return operation === undefined ? '' : `#${operation}_${intervalMs}`;
 }
 
-/** The sum over all operations, where `name` has none. */
+/** Returns the fail count. If `name` does not specify an operation, returns the sum over all operations. */
 function failures(cib: Cib, node: string, name: string): string {
   const isMeant = (each: string): boolean => each === name || each.startsWith(`${name}#`);
   const counts = toolTransientNames(cib)

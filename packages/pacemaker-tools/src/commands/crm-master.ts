@@ -1,4 +1,7 @@
-/** `crm_master`: the old name of `crm_attribute --promotion`; lasting unless it says `-l reboot` (C5.6.8). */
+/**
+ * `crm_master`: the legacy name of `crm_attribute --promotion`. The score is permanent unless `-l reboot` is given
+ * (C5.6.8).
+ */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
 import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
 import { defineTool } from '../tool.ts';

@@ -1,4 +1,4 @@
-/** `crm_mon`: the cluster's state once, or again and again (C5.8.5). */
+/** `crm_mon`: shows the cluster status once or periodically (C5.8.5). */
 import { epochMs } from '@holdfast/base';
 import { formatXml, newXmlElement, parseDurationLeniently } from '@holdfast/cib';
 import { readClusterStatus } from '@holdfast/status';
@@ -120,7 +120,7 @@ function wrongUse(call: ToolCall, options: Options): ToolResult | undefined {
   return undefined;
 }
 
-/** Undefined: standard output. */
+/** Returns the output file, or undefined for standard output. */
 function fileOf(options: Options): string | undefined {
   const file = options.text('asHtml') ?? options.text('file');
   return file === '-' ? undefined : file;
@@ -132,7 +132,10 @@ function* save(call: ToolCall, path: string, shown: ToolResult): ToolSteps<ToolR
   return toolFailure(call, CRM_EXIT.ioError, `could not write ${path}: ${answer.fault}`);
 }
 
-/** Refused, so that nobody takes what is missing for an answer. */
+/**
+ * Unsupported options. They are rejected rather than ignored, so that the output is not mistaken for the requested
+ * result.
+ */
 const MISSING = ['node', 'resource', 'agent', 'recipient', 'watchFencing', 'cgi'] as const;
 
 const FORMATS: ReadonlySet<string> = new Set(['console', 'text', 'xml', 'html']);
@@ -143,7 +146,7 @@ function formatOf(options: Options): string {
   return last === 'asHtml' ? 'html' : (options.text('format') ?? 'console');
 }
 
-/** In the order of the command line. */
+/** Returns the section changes in command-line order. */
 function sectionChanges(options: Options): readonly CrmMonSectionChange[] {
   return options.given.flatMap(({ name, value = '' }): readonly CrmMonSectionChange[] => {
     if (name === 'include' || name === 'exclude') return [{ kind: name, names: value }];
@@ -207,7 +210,7 @@ function written(
   }
 }
 
-/** The newest form that has `<crm_mon>` as its root. */
+/** The latest version of the format whose root element is `<crm_mon>`. */
 const XML_VERSION = '2.1.5';
 
 function daemonLine({ live, now }: CrmMonFacts): string {
@@ -219,7 +222,10 @@ function intervalMs(options: Options): number {
   return parseDurationLeniently(options.text('interval')) ?? 5000;
 }
 
-/** It goes on until somebody stops it; a file has only one state. */
+/**
+ * Returns how to repeat the display until it is interrupted, or undefined to show it once. A CIB file has only one
+ * state and is not refreshed.
+ */
 function repeatOf(call: ToolCall, options: Options, format: string): ToolRepeat | undefined {
   const isDaemon = options.has('daemonize');
   const isOnce =

@@ -1,4 +1,4 @@
-/** `crm_node`: who this node is, and who is with it (C5.8.1). */
+/** `crm_node`: shows the local node's identity and the cluster membership (C5.8.1). */
 import type { Cib } from '@holdfast/cib';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
@@ -52,7 +52,7 @@ export const crmNode = defineTool({
   },
 });
 
-/** Those that need to know the cluster. */
+/** Commands that need the CIB. */
 type Command = 'list' | 'partition' | 'quorum' | 'nameForId' | 'remove';
 
 function* answer(
@@ -94,7 +94,7 @@ function listText(cib: Cib): string {
   return lines.join('');
 }
 
-/** Members and their votes come from corosync.conf; a node that is not there is forgotten already. */
+/** Handles `--remove`. Nodes and their votes are defined by corosync.conf, so an unknown node needs no removal. */
 function removeNode(call: ToolCall, options: Options, cib: Cib): ToolResult {
   const name = options.text('remove') ?? '';
   if (!options.has('force'))

@@ -1,4 +1,4 @@
-/** `crm_resource`: resources shown, changed and moved (C5.8.2, C5.8.3). */
+/** `crm_resource`: shows, changes and moves resources (C5.8.2, C5.8.3). */
 import { CRM_EXIT } from '../exit-codes.ts';
 import {
   crmResourceListAgents,
@@ -134,7 +134,7 @@ const VERBS: Readonly<Record<keyof typeof VERB_OPTIONS, CrmResourceVerb>> = {
 const VALIDATE =
   'use "crm ra validate AGENT NAME=VALUE …" to validate parameters without a resource';
 
-/** Refused with what does the same, so that nobody takes silence for success. */
+/** Unsupported options. Each is rejected with an alternative, so that an ignored option is not mistaken for success. */
 const MISSING = {
   digests: {
     spelled: '--digests',

@@ -1,4 +1,4 @@
-/** `crm_shadow`: copies of the configuration to try changes on, which `crm cib` knows as well. */
+/** `crm_shadow`: manages shadow copies of the configuration for trying out changes. `crm cib` uses the same copies. */
 import { decodeTextFile, fail, ok, type Result } from '@holdfast/base';
 import {
   changeChild,
@@ -67,7 +67,7 @@ type Change = keyof typeof CHANGES;
 const queryNames = Object.keys(QUERIES) as Query[];
 const changeNames = Object.keys(CHANGES) as Change[];
 
-/** A copy by its name, and the call as it would be without one. */
+/** A shadow copy. `live` is the same call without `CIB_shadow`. */
 type Shadow = { readonly name: string; readonly path: string; readonly live: ToolCall };
 
 export const crmShadow = defineTool({
@@ -174,7 +174,10 @@ function* readCopy(call: ToolCall, path: string): ToolSteps<Result<XmlElement, T
   return fail(toolFailure(call, CRM_EXIT.configuration, `${path} is not a valid CIB`));
 }
 
-/** `origin`: what its changes are found by when it is committed; undefined: all of it is one. */
+/**
+ * Writes a shadow copy. `origin` is the baseline against which its changes are determined at commit. If it is
+ * undefined, the whole copy counts as changed.
+ */
 function* writeCopy(
   call: ToolCall,
   path: string,
@@ -182,7 +185,7 @@ function* writeCopy(
   origin: XmlElement | undefined,
 ): ToolSteps<ToolResult | undefined> {
   const originPath = shadowCibOriginPath(path);
-  // Beside another copy, the old one would make changes of what nobody has changed.
+  // Remove the old baseline first. Compared with the new copy, it would show changes that were never made.
   let written = yield* ask('file.remove', { path: originPath });
   const write = (to: string, root: XmlElement): ReturnType<typeof ask<'file.write'>> =>
     ask('file.write', { path: to, content: formatXml(root), isSecret: true });
@@ -220,7 +223,7 @@ function* deleteCopy(call: ToolCall, { name, path }: Shadow): ToolSteps<ToolResu
   return toolSuccess(isInUse ? 'To return to the live cluster, type\n  unset CIB_shadow\n' : '');
 }
 
-/** What was changed in the copy, and nothing else: what others have changed in the cluster stays. */
+/** Commits only the changes made in the shadow copy, so that concurrent changes in the cluster are preserved. */
 function* commitCopy(call: ToolCall, shadow: Shadow, copy: XmlElement): ToolSteps<ToolResult> {
   const { live, path } = shadow;
   const origin = yield* readCopy(call, shadowCibOriginPath(path));

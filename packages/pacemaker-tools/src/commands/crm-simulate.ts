@@ -1,4 +1,4 @@
-/** `crm_simulate`: what the cluster would do now, as text (B8). */
+/** `crm_simulate`: prints the actions that the cluster would take now (B8). */
 import { epochMs } from '@holdfast/base';
 import {
   describeWhatIfSimulationFault,
@@ -69,7 +69,7 @@ function shownParts(pretended: WhatIfResult, options: Options): string {
   return options.has('run') || options.has('scores') ? `${status}${scores}${planned}` : status;
 }
 
-/** Before the title, and from it on. */
+/** Splits `text` into the part before `title` and the rest. */
 function cut(text: string, title: string): readonly [string, string] {
   const at = text.indexOf(title);
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at)];

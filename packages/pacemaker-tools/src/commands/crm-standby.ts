@@ -1,4 +1,4 @@
-/** `crm_standby`: the attribute `standby` of a node (C5.6.9). */
+/** `crm_standby`: queries and changes a node's `standby` attribute (C5.6.9). */
 import { runCrmAttributeCommand } from '../attribute-command.ts';
 import { CRM_ATTRIBUTE_OPTIONS } from '../attribute-scope.ts';
 import { CRM_EXIT } from '../exit-codes.ts';

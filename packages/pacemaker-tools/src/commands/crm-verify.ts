@@ -1,4 +1,4 @@
-/** `crm_verify`: everything wrong with a configuration (C5.8.10). */
+/** `crm_verify`: reports all problems in a configuration (C5.8.10). */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type CibFault, describeCibFault, formatXml, type XmlElement } from '@holdfast/cib';
 import { cibFaultsWithArbitrator, verifyCibWithFencing } from '@holdfast/fencing';
@@ -60,7 +60,7 @@ function* readChecked(call: ToolCall, options: Options): ToolSteps<Result<XmlEle
   return fail(toolFailure(call, CRM_EXIT.protocol, words));
 }
 
-/** Only errors make it fail: a warning may be what was meant. */
+/** Reports the problems. Only errors cause a failure, because a configuration with warnings may be intentional. */
 function report(call: ToolCall, options: Options, faults: readonly CibFault[]): ToolResult {
   const errors = faults.filter(({ severity }) => severity === 'error');
   const code = errors.length === 0 ? CRM_EXIT.ok : CRM_EXIT.configuration;

@@ -1,4 +1,4 @@
-/** `crmadmin`: which node decides, and whether a node's controller answers (C5.8.4). */
+/** `crmadmin`: shows which node is the DC and whether a node's controller responds (C5.8.4). */
 import type { Cib } from '@holdfast/cib';
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { readToolCib } from '../cib-source.ts';
@@ -71,7 +71,7 @@ const STATES: Readonly<Record<string, string>> = {
   waiting: 'S_PENDING',
 };
 
-/** DRBD's handlers want the line to end in `: ok`. */
+/** Shows the state of a node's controller. DRBD's handlers expect the line to end in `: ok`. */
 function* controllerStatus(call: ToolCall, options: Options, cib: Cib): ToolSteps<ToolResult> {
   const name = options.text('status') ?? '';
   const node = findToolKnownNode(cib, name);

@@ -1,4 +1,4 @@
-/** `pacemakerd`: agents ask it for the version (C5.8.9); nothing here starts a daemon. */
+/** `pacemakerd`: reports the version to agents that query it (C5.8.9). It never starts a daemon. */
 import { CRM_EXIT } from '../exit-codes.ts';
 import { defineTool, toolFailure, toolSuccess, versionText } from '../tool.ts';
 

@@ -1,4 +1,4 @@
-/** `stonith_admin`: fence devices, fencing by hand, and what was fenced (C5.8.8). */
+/** `stonith_admin`: fence devices, manual fencing and the fencing history (C5.8.8). */
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
 import { CRM_EXIT } from '../exit-codes.ts';
 import { stonithAdminConfirm, stonithAdminFence } from '../fence-commands.ts';
@@ -91,7 +91,7 @@ const QUESTIONS = [
   'last',
   'confirm',
 ] as const;
-/** Pacemaker has them for a fencer without a cluster. */
+/** Options that Pacemaker provides for running its fencer without a cluster. */
 const DEFINITIONS = [
   'register',
   'deregister',

@@ -1,4 +1,4 @@
-/** Node attributes as a status shows them: those that agents and people set. */
+/** Selects the node attributes for status output: those set by agents and administrators. */
 import {
   type Cluster,
   type ClusterNode,
@@ -9,7 +9,7 @@ import {
 type ShownAttribute = {
   readonly name: string;
   readonly value: string;
-  /** Of a ping resource: the value where every host answers. */
+  /** For a ping resource's attribute, the value when all hosts respond. */
   readonly expected: number | undefined;
 };
 
@@ -18,10 +18,10 @@ type NodeAttributes = {
   readonly attributes: readonly ShownAttribute[];
 };
 
-/** What the cluster keeps for itself is shown as a state, or not at all. */
+/** Attributes that are internal to the cluster. They are shown as node state or not at all. */
 const OWN = /^(#|fail-count-|last-failure-|(shutdown|terminate|standby|maintenance)$)/;
 
-/** Of the nodes that are online and have any. */
+/** Returns the attributes to show for each online node that has any. */
 export function crmMonShownAttributes(cluster: Cluster): readonly NodeAttributes[] {
   return cluster.nodes
     .filter(({ isOnline }) => isOnline)

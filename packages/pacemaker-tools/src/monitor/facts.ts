@@ -1,4 +1,4 @@
-/** What a status is made of, and the values that text and XML have in common. */
+/** The input data for status output, and the values shared by the text and XML formats. */
 import type { Cib } from '@holdfast/cib';
 import type { FenceRecord } from '@holdfast/ipc';
 import type { Cluster, ClusterNode } from '@holdfast/status';
@@ -7,11 +7,14 @@ import type { CrmMonShownSections } from './sections.ts';
 export type CrmMonFacts = {
   readonly cluster: Cluster;
   readonly now: Date;
-  /** Undefined: a file, and nobody to ask about more. */
+  /** Data from the live cluster, or undefined if the CIB was read from a file. */
   readonly live: { readonly version: string; readonly fences: readonly FenceRecord[] } | undefined;
 };
 
-/** Of the running cluster, which alone knows its DC: a file names that in `dc-uuid`. */
+/**
+ * Builds the status data for the live cluster. The DC is supplied by the daemon, whereas a CIB file names it in
+ * `dc-uuid`.
+ */
 export function liveCrmMonFacts(
   cluster: Cluster,
   now: Date,
@@ -29,15 +32,15 @@ export function liveCrmMonFacts(
 export type CrmMonView = CrmMonShownSections & {
   readonly isInactiveShown: boolean;
   readonly isByNode: boolean;
-  /** Operations with their times and results. */
+  /** Whether to show operation times and results. */
   readonly hasTimes: boolean;
-  /** Ids of nodes, a line for each instance. */
+  /** Whether to show node IDs and one line per instance. */
   readonly isDetailed: boolean;
   /** Primitives are counted by agent and node. */
   readonly isBrief: boolean;
 };
 
-/** A cluster property as it is written; Pacemaker keeps its own facts there. */
+/** Returns the raw value of a cluster property. Pacemaker also stores its own metadata in these properties. */
 function property({ configuration }: Cib, name: string): string | undefined {
   for (const { pairs } of configuration.properties) {
     const pair = pairs.find((each) => each.name === name);
@@ -55,7 +58,7 @@ export function crmMonDcVersion({ cluster, live }: CrmMonFacts): string | undefi
   return live?.version ?? property(cluster.cib, 'dc-version');
 }
 
-/** Nodes with different features: an upgrade is under way. */
+/** Returns true if the nodes have different feature sets, which indicates an upgrade in progress. */
 export function crmMonHasMixedVersions({ nodes }: Cluster): boolean {
   const versions = nodes
     .filter(({ kind, isOnline }) => kind === 'member' && isOnline)
@@ -65,7 +68,7 @@ export function crmMonHasMixedVersions({ nodes }: Cluster): boolean {
 
 const FEATURE_SET = '#feature-set';
 
-/** Undefined where nobody says: on a node that is away, or no member. */
+/** Returns a node's feature set, or undefined if the node is offline or not a full cluster member. */
 export function crmMonFeatureSet(
   { cluster, live }: CrmMonFacts,
   { kind, isOnline, attributes }: ClusterNode,

@@ -1,4 +1,4 @@
-/** Which fences a status tells of, newest first. */
+/** Selects the fencing events for status output, newest first. */
 import type { FenceRecord } from '@holdfast/ipc';
 import { statusTimeText } from '@holdfast/status';
 import type { CrmMonSection } from './sections.ts';

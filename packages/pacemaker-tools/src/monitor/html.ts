@@ -1,10 +1,10 @@
-/** The status as a page: the sections of the text as lists. */
+/** Renders the status as an HTML page, with the sections of the text format as lists. */
 import type { CrmMonTextSection } from './text.ts';
 
 export type CrmMonPageOptions = {
   readonly title: string;
   readonly stylesheet: string | undefined;
-  /** Loaded again by the browser. */
+  /** The interval at which the browser reloads the page. */
   readonly refreshSeconds: number | undefined;
 };
 
@@ -44,7 +44,7 @@ function sectionLines({ title, lines }: CrmMonTextSection): readonly string[] {
   return [`<h2>${escaped(title)}</h2>`, ...listLines(lines, 0)];
 }
 
-/** Lines that stand deeper than the one before them are a list inside it. */
+/** Converts lines to an HTML list. Lines indented further than the preceding line form a nested list. */
 function listLines(lines: readonly string[], depth: number): readonly string[] {
   const items: string[] = [];
   for (let at = 0; at < lines.length;) {

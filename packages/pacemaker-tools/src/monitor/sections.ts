@@ -1,4 +1,4 @@
-/** Which parts of a status are shown: `--include`, `--exclude`, and what each format begins with. */
+/** Determines the status sections to show, from each format's defaults and from `--include` and `--exclude`. */
 import { fail, ok, type Result } from '@holdfast/base';
 
 const SUMMARY = ['stack', 'dc', 'times', 'counts', 'options', 'maint-mode'] as const;
@@ -19,13 +19,13 @@ export type CrmMonSection = (typeof SECTIONS)[number];
 
 export type CrmMonShownSections = {
   readonly shown: ReadonlySet<CrmMonSection>;
-  /** Only bans whose constraint's id begins so. */
+  /** Only bans whose constraint ID starts with this prefix are shown. */
   readonly banPrefix: string;
 };
 
 export type CrmMonSectionChange = {
   readonly kind: 'include' | 'exclude';
-  /** Separated by commas. */
+  /** Comma-separated section names. */
   readonly names: string;
 };
 
@@ -42,7 +42,7 @@ const IN_TEXT: readonly CrmMonSection[] = [
   'fencing-pending',
 ];
 
-/** The fault names what may be said. */
+/** Returns the sections to show, or an error that lists the valid section names. */
 export function crmMonShownSections(
   isXml: boolean,
   changes: readonly CrmMonSectionChange[],
@@ -62,7 +62,7 @@ export function crmMonShownSections(
   return ok({ shown, banPrefix });
 }
 
-/** Undefined: there is no such section. */
+/** Applies one change to the set of sections. Returns undefined if the section name is invalid. */
 function changed(
   shown: ReadonlySet<CrmMonSection>,
   kind: CrmMonSectionChange['kind'],

@@ -1,4 +1,4 @@
-/** One line for monitoring, as Nagios reads it. */
+/** Formats the status as one line for monitoring systems such as Nagios. */
 import { type Cluster, countInstances } from '@holdfast/status';
 import { crmMonPlural } from './text.ts';
 

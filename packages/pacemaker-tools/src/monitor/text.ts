@@ -1,4 +1,4 @@
-/** The status as text: titles with lists below them, which HTML has too. */
+/** Renders the status as text sections, each with a title and a list. The HTML format uses the same sections. */
 import { lastCibChange } from '@holdfast/cib';
 import { placementBans } from '@holdfast/scheduler';
 import {
@@ -32,9 +32,9 @@ import { crmMonFenceEvents, crmMonFenceLine } from './fences.ts';
 import type { CrmMonSection } from './sections.ts';
 
 export type CrmMonTextSection = {
-  /** Empty: lines that stand for themselves. */
+  /** The section title, or an empty string for standalone lines. */
   readonly title: string;
-  /** With a star before each, and two blanks for each level inside. */
+  /** The list items, each starting with an asterisk and indented by two spaces per nesting level. */
   readonly lines: readonly string[];
 };
 
@@ -47,10 +47,10 @@ export function crmMonText(sections: readonly CrmMonTextSection[]): string {
     .join('\n');
 }
 
-/** These stand also where there is nothing below them. */
+/** Sections that are shown even if they are empty. */
 const ALWAYS = ['Operations', 'Migration Summary'];
 
-/** Those that have nothing to say are left out. */
+/** Returns the status sections. Empty sections are omitted unless they are listed in `ALWAYS`. */
 export function crmMonTextSections(
   facts: CrmMonFacts,
   view: CrmMonView,
@@ -175,7 +175,7 @@ function placeSections(
   return [...list, { title, lines: (lines.length === 0 ? none : lines).map(statusBulletLine) }];
 }
 
-/** What does not run as a whole. */
+/** Returns the section for resources that are not fully active. */
 function inactiveSection(cluster: Cluster, options: StatusDescriptionOptions): CrmMonTextSection {
   const resources = cluster.resources.filter(
     (resource) => !resource.isRemoved && !primitivesOf(resource).every(isSeenActive),

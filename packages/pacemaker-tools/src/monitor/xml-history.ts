@@ -1,4 +1,4 @@
-/** What ran, what failed, and who was fenced, as XML. */
+/** Renders the operation history, failures and fencing history as XML. */
 import { newXmlElement, type HistoryEntry, type XmlElement } from '@holdfast/cib';
 import {
   type Cluster,
@@ -13,7 +13,7 @@ import type { CrmMonFacts } from './facts.ts';
 import { crmMonFenceEvents } from './fences.ts';
 import type { CrmMonSection } from './sections.ts';
 
-/** Each node's operations, or only its fail counts. */
+/** Returns each node's operation history, or only its fail counts. */
 export function crmMonHistoryElements(
   cluster: Cluster,
   hasOperations: boolean,
@@ -82,12 +82,12 @@ export function crmMonFailureElements({ failures }: Cluster): readonly XmlElemen
     });
 }
 
-/** `2026-11-23 22:17:30Z`. */
+/** Formats a time, for example `2026-11-23 22:17:30Z`. */
 export function crmMonTimeText(date: Date): string {
   return date.toISOString().replace('T', ' ').replace(/\.\d+/, '');
 }
 
-/** The fencing history; a CIB from a file has none. */
+/** Returns the fencing history, which is empty for a CIB file. */
 export function crmMonFenceElements(
   { live }: CrmMonFacts,
   shown: ReadonlySet<CrmMonSection>,

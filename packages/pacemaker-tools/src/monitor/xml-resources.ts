@@ -1,4 +1,4 @@
-/** Resources as XML: each primitive with its state, inside what contains it. */
+/** Renders resources as XML: each primitive with its state, nested in its group, clone or bundle. */
 import { newXmlElement, type XmlElement } from '@holdfast/cib';
 import {
   resourceStatusAgent,
@@ -27,12 +27,12 @@ export function crmMonResourceElements(
     .map((resource) => resourceElement(resource, choice));
 }
 
-/** Below each node. */
+/** Returns the resource elements that are listed under a node. */
 export function crmMonNodeResourceElements(node: ClusterNode): readonly XmlElement[] {
   return shownStatusResourcesOn(node).map(primitiveElement);
 }
 
-/** Also what is left of instances that are too many. */
+/** Returns the elements for a collection's children, including leftover surplus instances. */
 function partElements({ children }: ClusterResource, choice: Choice): readonly XmlElement[] {
   return children
     .filter((part) => choice.isInactiveShown || isResourceActive(part))
@@ -69,7 +69,7 @@ function resourceElement(resource: ClusterResource, choice: Choice): XmlElement 
   }
 }
 
-/** A clone is asked for what its primitive is asked for. */
+/** Returns a clone's primitive, whose target role also applies to the clone. */
 function onlyPrimitive({ children: [first] }: ClusterResource): ClusterResource | undefined {
   return first?.variant === 'primitive' ? first : undefined;
 }

@@ -1,4 +1,7 @@
-/** The status as XML; agents read it with grep, so order of attributes and one tag a line matter (C5.8.5). */
+/**
+ * Renders the status as XML. Agents parse it with grep, so the attribute order and the one-tag-per-line layout must
+ * be preserved (C5.8.5).
+ */
 import {
   lastCibChange,
   newXmlElement,
@@ -33,7 +36,7 @@ import { crmMonNodeResourceElements, crmMonResourceElements } from './xml-resour
 import { xmlResult } from '../pacemaker-result.ts';
 import type { CrmMonSection } from './sections.ts';
 
-/** As `crm_mon --output-as=xml` prints it; `request`: the words it was asked with. */
+/** Returns the document that `crm_mon --output-as=xml` prints. `request` is the command line to record in it. */
 export function crmMonXmlDocument(facts: CrmMonFacts, view: CrmMonView, request: string): string {
   const call = { program: request, words: [] };
   return xmlResult(call, crmMonXmlElements(facts, view)).stdout;
@@ -75,7 +78,7 @@ function statusElements(facts: CrmMonFacts, view: CrmMonView): readonly XmlEleme
   ];
 }
 
-/** Nothing where it would be empty. */
+/** Wraps `children` in an element, or returns nothing if there are no children. */
 function list(tag: string, children: readonly XmlElement[]): readonly XmlElement[] {
   return children.length === 0 ? [] : [newXmlElement(tag, {}, children)];
 }

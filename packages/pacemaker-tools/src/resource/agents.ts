@@ -1,4 +1,4 @@
-/** Which agents this node has, and what they say of themselves. */
+/** Lists the agents installed on this node and shows their metadata. */
 import { ask, type ToolCall, type ToolResult, type ToolSteps } from '../call.ts';
 import { CRM_EXIT, toolExitCodeOfFault } from '../exit-codes.ts';
 import { toolSuccess } from '../tool.ts';
@@ -17,7 +17,7 @@ export const crmResourceListProviders: CrmResourceVerb = function* ({ call }, ag
   );
 };
 
-/** `ocf`, `ocf:heartbeat`, `stonith`. */
+/** Lists the agents of a class or provider, such as `ocf`, `ocf:heartbeat` or `stonith`. */
 export const crmResourceListAgents: CrmResourceVerb = function* ({ call }, wanted = '') {
   const [standard = '', provider] = wanted.split(':');
   const question = { class: standard, ...(provider === undefined ? {} : { provider }) };

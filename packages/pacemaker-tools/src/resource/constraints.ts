@@ -1,4 +1,4 @@
-/** `--constraints` and `--stack`: where a resource may be, and with which others. */
+/** `--constraints` and `--stack`: show a resource's location and colocation constraints. */
 import { formatScore } from '@holdfast/base';
 import type { ColocationConstraint, Configuration } from '@holdfast/cib';
 import type { ToolResult, ToolSteps } from '../call.ts';
@@ -17,7 +17,7 @@ function* showConstraints(resourceCall: CrmResourceCall, isDeep: boolean): ToolS
   if (!found.ok) return found.fault;
   const { read, instances, name } = found.value;
   let resource = instances[0];
-  // What is said of a member is said of the collection that it moves with.
+  // For a member of a collection, show the constraints of the outermost collection, since they move together.
   while (resource?.parent !== undefined) resource = resource.parent;
   const id = resource?.xmlId ?? name;
   const tree = { ...read.cib, isDeep };
@@ -31,7 +31,7 @@ function* showConstraints(resourceCall: CrmResourceCall, isDeep: boolean): ToolS
 
 type Tree = { readonly configuration: Configuration; readonly isDeep: boolean };
 
-/** The last one first, as in the original. */
+/** Lists the location constraints in reverse order, as Pacemaker does. */
 function locationLines({ configuration }: Tree, id: string): readonly string[] {
   const lines = configuration.constraints.flatMap((each): string[] => {
     if (each.kind !== 'location' || each.node === undefined || each.score === undefined) return [];
@@ -42,7 +42,10 @@ function locationLines({ configuration }: Tree, id: string): readonly string[] {
   return lines.length === 0 ? [] : ['Locations:', ...lines.reverse()];
 }
 
-/** On which side of the colocation the others stand; `above`: those that are shown around them. */
+/**
+ * A branch of the colocation tree. `side` is the role of the partners in the colocation, and `above` lists the
+ * ancestors in the tree.
+ */
 type Branch = {
   readonly id: string;
   readonly side: 'dependent' | 'primary';
@@ -67,7 +70,7 @@ function colocationLines(tree: Tree, { id, side, above }: Branch): readonly stri
   return lines.length === 0 ? [] : [title, ...lines];
 }
 
-/** A list below an item: its titles have a bullet, too. */
+/** Indents a nested list and adds a bullet to its titles. */
 function listed(lines: readonly string[]): readonly string[] {
   return lines.map((line) => (line.startsWith(' ') ? `    ${line}` : `    * ${line}`));
 }

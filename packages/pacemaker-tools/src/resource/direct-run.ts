@@ -1,4 +1,4 @@
-/** `--force-start` and its like: the agent is called on this node, whatever the cluster does (C5.8.3). */
+/** `--force-start` and related options, which run the agent on this node regardless of the cluster's state (C5.8.3). */
 import { formatAgentName } from '@holdfast/base';
 import { historyExitCodeText } from '@holdfast/status';
 import type { RpcResourceRunEnd } from '@holdfast/ipc';
@@ -9,10 +9,10 @@ import { toolFailure } from '../tool.ts';
 import { type CrmResourceInstances, readCrmResourceInstances } from './read.ts';
 import { type CrmResourceCall, crmResourceFailure, type CrmResourceVerb } from './verb.ts';
 
-/** These may harm data where the resource runs elsewhere as well. */
+/** Operations that can corrupt data if the resource is also running elsewhere. */
 const RISKY: ReadonlySet<string> = new Set(['start', 'promote']);
 
-/** `name`: as the option calls it, `force-check`. */
+/** Returns the handler for one of these options. `name` is the option name, such as `force-check`. */
 export function crmResourceDirectRun(name: string, task: string): CrmResourceVerb {
   return function* (resourceCall, level) {
     const { call } = resourceCall;
@@ -36,7 +36,7 @@ export function crmResourceDirectRun(name: string, task: string): CrmResourceVer
   };
 }
 
-/** An agent is called for a primitive, and not where it may do harm. */
+/** Returns an error if the resource is not a primitive or if running the agent would be unsafe. */
 function refusalOf(
   { call, options }: CrmResourceCall,
   task: string,

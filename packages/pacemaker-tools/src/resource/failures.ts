@@ -1,4 +1,4 @@
-/** Failures that are forgotten, and one that is made up (C4.7, C4.8.6). */
+/** Clears failures and injects a simulated failure (C4.7, C4.8.6). */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import { type ClusterNode, everyResourcePart } from '@holdfast/status';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
@@ -14,14 +14,14 @@ import {
   type CrmResourceVerb,
 } from './verb.ts';
 
-/** Where nothing has failed, nothing is looked for anew. */
+/** `--cleanup`: clears failures. Resources that have not failed are not probed again. */
 export const crmResourceCleanup: CrmResourceVerb = function* (resourceCall) {
   const operation = operationOf(resourceCall);
   if (!operation.ok) return operation.fault;
   return yield* forget(resourceCall, { ...operation.value, onlyFailed: true });
 };
 
-/** The whole history, so that it is looked for everywhere. */
+/** `--refresh`: clears the entire history, so that the resource is probed on every node. */
 export const crmResourceRefresh: CrmResourceVerb = function* (resourceCall) {
   const { call, options } = resourceCall;
   if (options.has('operation'))
@@ -123,7 +123,7 @@ function repliesText(count: number): string {
   return `Waiting for ${replies} from the controller\n${lines.map((end) => `... got reply${end}\n`).join('')}`;
 }
 
-/** `--fail`: it is recovered as if a monitor had failed. */
+/** `--fail`: recovers the resource as if a monitor operation had failed. */
 export const crmResourceFail: CrmResourceVerb = function* (resourceCall) {
   const { call } = resourceCall;
   if (toolCibFileOf(call) !== undefined)

@@ -1,4 +1,4 @@
-/** Until the cluster has nothing left to do. */
+/** Waits until the cluster is idle. */
 import { epochMs, ok, type Result } from '@holdfast/base';
 import { clusterOption } from '@holdfast/cib';
 import type { ClusterStatus, RpcFault } from '@holdfast/ipc';
@@ -6,18 +6,26 @@ import { schedule } from '@holdfast/scheduler';
 import { ask, type ToolSteps } from '../call.ts';
 
 const LOOK_EVERY_MS = 500;
-/** So often in a row it must be idle: between two transitions it is for a moment. */
+/** Number of consecutive polls that must find the cluster idle, because it is briefly idle between two transitions. */
 const IDLE_LOOKS = 2;
-/** A daemon that was just started finds the others within seconds; one without its network waits for ever. */
+/**
+ * Number of polls to allow in the `waiting` state. A newly started daemon finds its peers within seconds, but one
+ * without a network would wait forever.
+ */
 const WAITING_LOOKS = 10;
-/** A decision costs more than a look. */
+/** The scheduler is run only once in this many polls, because it is more expensive than a poll. */
 const DECIDE_EVERY_LOOKS = 4;
-/** The DC has given up what is still to be done: a fence that has failed too often, for example. */
+/**
+ * After this much idle time, the DC is assumed to have given up on the remaining actions, such as fencing that has
+ * failed too often.
+ */
 const GIVEN_UP_MS = 15_000;
 
 /**
- * Only the DC knows that it is about to decide. On another node the scheduler is asked whether anything is left to
- * do. `late`: it was not idle by then (wall clock).
+ * Waits until the cluster is idle. Returns `late` if it is not idle by the wall clock time `untilMs`.
+ *
+ * Only the DC knows whether a scheduler run is imminent. On other nodes, this function runs the scheduler to check
+ * whether any actions remain.
  */
 export function* awaitIdleCluster(
   fromMs: number,
@@ -41,7 +49,7 @@ export function* awaitIdleCluster(
 
 const BUSY: ReadonlySet<string> = new Set(['joining', 'scheduling', 'transition']);
 
-/** Known without the scheduler. */
+/** Returns true if the cluster is known to be idle without running the scheduler. */
 function isSettled({ controller, node, dc }: ClusterStatus, idle: number): boolean {
   return controller === 'waiting' ? idle >= WAITING_LOOKS : node === dc && idle >= IDLE_LOOKS;
 }
@@ -52,7 +60,10 @@ function isForScheduler({ controller }: ClusterStatus, idle: number): boolean {
   );
 }
 
-/** `quietMs`: for so long nothing has happened. */
+/**
+ * Returns true if the scheduler still has actions to perform. `quietMs` is the time for which the cluster has been
+ * idle.
+ */
 function* isAnythingLeft(nowMs: number, quietMs: number): ToolSteps<Result<boolean, RpcFault>> {
   const read = yield* ask('cib.read', {});
   if (!read.ok) return read;

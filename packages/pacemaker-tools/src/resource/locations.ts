@@ -1,4 +1,4 @@
-/** `--move`, `--ban` and `--clear`: constraints that operators leave behind (C5.8.3). */
+/** `--move`, `--ban` and `--clear`, which create and remove the `cli-*` location constraints (C5.8.3). */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import {
   changeChild,
@@ -24,7 +24,7 @@ type Wish = {
   readonly resource: string;
   readonly node: string;
   readonly role: 'Started' | 'Promoted';
-  /** Holds until then, as the constraint says it. */
+  /** The expiration time as written in the constraint, or undefined if it does not expire. */
   readonly until: string | undefined;
 };
 
@@ -143,7 +143,7 @@ function isExpired(constraint: XmlElement, nowMs: number): boolean {
   return dates.some(({ attributes: { end = '' } }) => Date.parse(end) < nowMs);
 }
 
-/** What the call ends with, where the change was refused. */
+/** Changes the constraints section. Returns the failure result if the change was rejected, otherwise undefined. */
 function* changeConstraints(
   call: ToolCall,
   change: (constraints: readonly XmlElement[]) => readonly XmlElement[],
@@ -173,7 +173,7 @@ function namedNode(
   return node === undefined ? fail(crmResourceNotFound(call, 'Node', name)) : ok(node.name);
 }
 
-/** Where it runs; only its promoted instances, where it has some. */
+/** Returns the nodes on which the resource is running. If it has promoted instances, only those count. */
 function placesOf(
   { instances }: CrmResourceInstances,
   options: CrmResourceOptions,
@@ -219,7 +219,7 @@ function expiry(
   return fail(toolFailure({ nowMs, ...call }, CRM_EXIT.usage, words));
 }
 
-/** `2026-11-23 22:17:30Z`. */
+/** Formats a time, for example `2026-11-23 22:17:30Z`. */
 function isoTime(date: Date): string {
   return date.toISOString().replace('T', ' ').replace(/\.\d+/, '');
 }

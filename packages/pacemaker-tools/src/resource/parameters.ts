@@ -1,4 +1,4 @@
-/** Parameters, meta-attributes and utilization of a resource: shown, set and deleted. */
+/** Shows, sets and deletes a resource's parameters, meta-attributes and utilization attributes. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   childElements,
@@ -32,7 +32,10 @@ function setTagOf(options: CrmResourceOptions): string {
   return last === 'utilization' ? 'utilization' : 'instance_attributes';
 }
 
-/** As it counts where the resource runs; what is missing is told beside the output, which stays empty. */
+/**
+ * Prints the effective value on the node where the resource runs. A missing value is reported on standard error, and
+ * standard output stays empty.
+ */
 export const crmResourceGetParameter: CrmResourceVerb = function* (resourceCall, wanted = '') {
   const found = yield* readCrmResourceInstances(resourceCall);
   if (!found.ok) return found.fault;
@@ -86,7 +89,7 @@ function* changeOne({ call, options }: CrmResourceCall, pair: Pair): ToolSteps<T
   return changed.ok ? toolSuccess(changed.value) : changed.fault;
 }
 
-/** Pairs of a resource: all of a kind, or only those in the set, or with the id, that is given. */
+/** Selects a resource's name-value pairs: all of one kind, or only those with the given set ID or pair ID. */
 type PairChoice = {
   readonly tag: string;
   readonly setId?: string | undefined;
@@ -95,11 +98,11 @@ type PairChoice = {
 
 type PairPlace = PairChoice & {
   readonly id: string;
-  /** Of an instance: its clone is changed. */
+  /** If true and the resource is cloned, the clone is changed instead. */
   readonly isForAll: boolean;
 };
 
-/** What is said about it; a value of null deletes the pair. */
+/** Sets a pair, or deletes it if the value is null. Returns the message to print. */
 export function* changeCrmResourcePair(
   call: ToolCall,
   { id, isForAll, ...choice }: PairPlace,
@@ -119,7 +122,7 @@ export function* changeCrmResourcePair(
   });
 }
 
-/** A pair that is missing where the ids say is made there. */
+/** Sets or deletes a pair. If no pair matches the given IDs, one is created with those IDs. */
 function setPair(resource: XmlElement, { tag, setId, pairId }: PairChoice, pair: Pair): XmlElement {
   const usualId = `${resource.attributes['id'] ?? ''}-${tag}`;
   if (setId === undefined && pairId === undefined) return setNvPair(resource, tag, usualId, pair);
@@ -141,7 +144,7 @@ function setPair(resource: XmlElement, { tag, setId, pairId }: PairChoice, pair:
     : addCrmAttributePair(resource, place, { id: pairId, name, value });
 }
 
-/** As it is written, whatever defaults say. */
+/** Returns a meta-attribute as configured on the resource, ignoring defaults, or null if it is not set. */
 export function crmResourceMetaValue(root: XmlElement, id: string, name: string): string | null {
   const resource = withinClone(findCrmResourcePath(root, id) ?? []).at(-1);
   const pair =
@@ -149,7 +152,7 @@ export function crmResourceMetaValue(root: XmlElement, id: string, name: string)
   return pair?.value ?? null;
 }
 
-/** What is said of an instance is said of its clone. */
+/** Returns the path to the enclosing clone if the resource is cloned, otherwise the path unchanged. */
 function withinClone(path: readonly XmlElement[]): readonly XmlElement[] {
   const parent = path.at(-2);
   return parent !== undefined && /^(clone|master)$/.test(parent.name) ? path.slice(0, -1) : path;
@@ -188,7 +191,7 @@ function findPair(
   return undefined;
 }
 
-/** Parts in which nothing changed stay the same objects. */
+/** Replaces one element in a tree. Unchanged subtrees keep their object identity. */
 function replaceElement(tree: XmlElement, old: XmlElement, next: XmlElement): XmlElement {
   if (tree === old) return next;
   const children = tree.children.map((child) =>

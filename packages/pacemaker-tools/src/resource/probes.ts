@@ -1,4 +1,4 @@
-/** After a cleanup the cluster probes what was forgotten: waits until it has. */
+/** Waits for the probes that the cluster runs after a cleanup. */
 import { epochMs, ok, type Result } from '@holdfast/base';
 import { type Cib, type CibNodeState, clusterOption } from '@holdfast/cib';
 import type { RpcFault } from '@holdfast/ipc';
@@ -6,26 +6,27 @@ import { schedule } from '@holdfast/scheduler';
 import { ask, type ToolSteps } from '../call.ts';
 
 const LOOK_EVERY_MS = 200;
-/** A decision costs more than a look. */
+/** The scheduler is run less often than the CIB is polled, because it is more expensive. */
 const DECIDE_EVERY_MS = 5000;
-/** An agent that hangs is not waited for any longer. */
+/** Maximum time to wait, in case an agent hangs. */
 const WAIT_MS_MAX = 60_000;
 
 type ResourceCleanup = {
   /** The status before the cleanup. */
   readonly before: readonly CibNodeState[];
-  /** Primitives; undefined: all. */
+  /** The primitives that were cleaned up, or undefined for all. */
   readonly resources: readonly string[] | undefined;
-  /** Undefined: all. */
+  /** The node that was cleaned up, or undefined for all. */
   readonly node: string | undefined;
-  /** Wall clock. */
+  /** The wall clock time. */
   readonly nowMs: number;
 };
 
 /**
- * Ends when what was forgotten has a new result, with the number of such results. Only the DC knows
- * whether it is about to probe, and an idle node may not have heard of it: so the scheduler is asked
- * what is still to be probed. Nothing is, for example, on a node that is offline.
+ * Waits until every cleared resource has a new probe result, and returns the number of such results.
+ *
+ * Only the DC knows whether a probe is imminent, and an idle node may not have heard about it yet. This function
+ * therefore runs the scheduler to find the outstanding probes. For example, there are none on an offline node.
  */
 export function* awaitCleanupProbes(cleanup: ResourceCleanup): ToolSteps<Result<number, RpcFault>> {
   const before = cleanedRecords(cleanup);
@@ -39,7 +40,7 @@ export function* awaitCleanupProbes(cleanup: ResourceCleanup): ToolSteps<Result<
     const open = forgotten.filter(({ state }) => state !== 'probed');
     if (open.length > 0 && waitedMs % DECIDE_EVERY_MS === 0) probes = probesToCome(cib, nowMs);
     const isAwaited = open.some(({ key, state }) => state === 'pending' || probes.has(key));
-    // Nothing is probed before that is over.
+    // No probe runs before `transition-delay` has passed.
     const delayMs = clusterOption(cib.configuration, 'transition-delay');
     if (!isAwaited || waitedMs >= WAIT_MS_MAX + delayMs) return ok(forgotten.length - open.length);
     ({ nowMs } = yield* ask('time.wait', { ms: LOOK_EVERY_MS }));
@@ -62,7 +63,7 @@ type ForgottenRecord = {
   readonly state: 'missing' | 'pending' | 'probed';
 };
 
-/** One for each record that is gone or new. */
+/** Returns one entry for each history record that was removed or replaced. */
 function forgottenRecords(
   before: readonly CibNodeState[],
   now: readonly CibNodeState[],

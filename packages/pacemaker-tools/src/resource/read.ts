@@ -1,4 +1,4 @@
-/** Reads the cluster for a verb of crm_resource, and the resource that it is about. */
+/** Reads the cluster state and the target resource for a crm_resource command. */
 import { epochMs, fail, ok, type Result } from '@holdfast/base';
 import { type Cluster, type ClusterResource, readClusterStatus } from '@holdfast/status';
 import type { ToolCib, ToolResult, ToolSteps } from '../call.ts';
@@ -19,19 +19,19 @@ export function* readCrmResourceCluster({
 }
 
 export type CrmResourceInstances = CrmResourceCluster & {
-  /** As the call has it. */
+  /** The resource name as given on the command line. */
   readonly name: string;
-  /** At least one. */
+  /** The matching instances. Never empty. */
   readonly instances: readonly ClusterResource[];
 };
 
 export type CrmResourceChoice = CrmResourceCluster & {
-  /** Undefined: all of them are meant. */
+  /** The resource name, or undefined for all resources. */
   readonly name: string | undefined;
   readonly instances: readonly ClusterResource[];
 };
 
-/** For verbs that need no resource. */
+/** Reads the cluster state for commands in which the resource is optional. */
 export function* readCrmResourceChoice(
   resourceCall: CrmResourceCall,
 ): ToolSteps<Result<CrmResourceChoice, ToolResult>> {

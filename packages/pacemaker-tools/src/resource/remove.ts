@@ -1,4 +1,4 @@
-/** `--delete`: a resource is taken out of the configuration; one that runs is stopped. */
+/** `--delete`: removes a resource from the configuration. The cluster stops it if it is running. */
 import { ok, fail } from '@holdfast/base';
 import { withChildren, type XmlElement } from '@holdfast/cib';
 import { changeToolCib } from '../change-cib.ts';

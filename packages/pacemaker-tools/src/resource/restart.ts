@@ -1,4 +1,4 @@
-/** `--restart`: a resource is stopped with all that depends on it, and started again. */
+/** `--restart`: stops a resource and everything that depends on it, then starts it again. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { isResourceActive } from '@holdfast/status';
 import { ask, type ToolResult, type ToolSteps } from '../call.ts';
@@ -37,7 +37,8 @@ export const crmResourceRestart: CrmResourceVerb = function* (resourceCall) {
     stopping = yield* changeCrmResourcePair(call, place, { name: NAME, value: 'Stopped' });
     stopped = stopping.ok ? yield* waitUntil(resourceCall, untilMs, false) : stopping;
   } finally {
-    // Whatever came of the stop, and also where the caller has gone: the cluster may run it again.
+    // Always restore the target role, even if the stop failed or the client disconnected, so that the cluster can run
+    // the resource again.
     starting = yield* changeCrmResourcePair(call, place, { name: NAME, value: before });
   }
   if (!stopping.ok) return stopping.fault;

@@ -1,4 +1,4 @@
-/** Where resources run, and what is known of them. */
+/** The crm_resource commands that show where resources run and their status. */
 import { formatXml, type HistoryEntry, newXmlElement } from '@holdfast/cib';
 import {
   statusBulletLine,
@@ -29,7 +29,7 @@ const SHOWS_PENDING = { showsPending: true };
 
 type Place = { readonly node: string; readonly isPromoted: boolean };
 
-/** The last instance first, as the original has it. */
+/** Returns the nodes of the instances, last instance first, as Pacemaker does. */
 function placesOf(instances: readonly ClusterResource[]): readonly Place[] {
   return instances
     .flatMap(primitivesOf)
@@ -72,7 +72,7 @@ export const crmResourceList: CrmResourceVerb = function* (resourceCall) {
   );
 };
 
-/** Every instance by its own id. */
+/** Lists the ID of every primitive instance. */
 export const crmResourceListRaw: CrmResourceVerb = function* (resourceCall) {
   const found = yield* readCrmResourceCluster(resourceCall);
   if (!found.ok) return found.fault;
@@ -96,7 +96,7 @@ export const crmResourceQueryXml: CrmResourceVerb = function* (resourceCall) {
   return toolSuccess(`${lines.join('\n')}\nResource XML:\n${formatXml(element)}`);
 };
 
-/** Of resources that are active where the operation ran. */
+/** Lists the operations of resources that are active on the node where the operation ran. */
 export const crmResourceListOperations: CrmResourceVerb = function* (resourceCall) {
   return yield* showOperations(resourceCall, true);
 };
@@ -148,7 +148,7 @@ function operationLine(resource: ClusterResource, node: ClusterNode, entry: Hist
   return `${state}: ${operationKey} (${facts.join(', ')}): ${operationStatusText(entry)}\n`;
 }
 
-/** Whether each runs, and what the configuration has against it. */
+/** Shows whether each resource is running and which settings prevent it from running. */
 export const crmResourceWhy: CrmResourceVerb = function* (resourceCall) {
   const found = yield* readCrmResourceChoice(resourceCall);
   if (!found.ok) return found.fault;

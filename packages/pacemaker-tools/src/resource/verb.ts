@@ -1,4 +1,4 @@
-/** What the verbs of crm_resource have in common: a call, its options, and how one ends. */
+/** Shared code for the crm_resource commands: the call, its options and error results. */
 import { childElements, type XmlElement } from '@holdfast/cib';
 import { type Cluster, type ClusterResource, everyResourcePart } from '@holdfast/status';
 import type { ToolCall, ToolResult, ToolSteps } from '../call.ts';
@@ -48,13 +48,13 @@ export type CrmResourceCall = {
   readonly options: CrmResourceOptions;
 };
 
-/** The value of the verb's own option, where it takes one. */
+/** A crm_resource command. `value` is the argument of the command's own option, if it takes one. */
 export type CrmResourceVerb = (
   resourceCall: CrmResourceCall,
   value: string | undefined,
 ) => ToolSteps<ToolResult>;
 
-/** As the originals end: a sentence, and what the exit code means. */
+/** Returns a failure in Pacemaker's format: the message, followed by a description of the exit code. */
 export function crmResourceFailure(call: ToolCall, code: number, sentence: string): ToolResult {
   const { stderr } = toolFailure(call, code, sentence);
   return {
@@ -72,7 +72,7 @@ export function crmResourceNotFound(
   return crmResourceFailure(call, CRM_EXIT.noSuch, `${what} '${name}' not found`);
 }
 
-/** One instance (`web:0`), or all of a configured resource. */
+/** Returns one instance (`web:0`) or all instances of a configured resource. */
 export function findCrmResourceInstances(
   cluster: Cluster,
   name: string,
@@ -84,7 +84,10 @@ export function findCrmResourceInstances(
 
 const RESOURCES = new Set(['primitive', 'group', 'clone', 'master', 'bundle']);
 
-/** In the configuration: the resource, and the elements around it, outermost first. */
+/**
+ * Returns the resource's configuration element preceded by its ancestors, outermost first, or undefined if it is not
+ * found.
+ */
 export function findCrmResourcePath(
   root: XmlElement,
   name: string,

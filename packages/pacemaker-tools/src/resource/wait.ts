@@ -1,4 +1,4 @@
-/** `--wait`: until the cluster has nothing left to do. */
+/** `--wait`: waits until the cluster is idle. */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import type { ToolCall, ToolResult } from '../call.ts';
 import { toolCibFileOf } from '../cib-source.ts';

@@ -1,4 +1,4 @@
-/** Adds an address to an interface, and keeps the other hosts of the network informed. */
+/** Adds an IP address to an interface and announces it to the other hosts on the network. */
 import { isIPv6 } from 'node:net';
 import {
   describeFailedCommand,
@@ -24,11 +24,11 @@ import { type AddressPlace, copiesOfResource, findNodeClaim } from './ownership.
 import { type AddressRecord, readRecord, storeRecord } from './record.ts';
 
 export type AddressSettings = AddressPlace & {
-  /** How long to ask whether another host has it; 0 disables the check. */
+  /** Duration of the check for a duplicate address; 0 disables the check. */
   readonly conflictMs: number;
   readonly announceEveryMs: number;
   readonly watchesLink: boolean;
-  /** An IPv6 address may be chosen as the source of outgoing connections. */
+  /** Whether an IPv6 address may be chosen as the source of outgoing connections. */
   readonly isSource: boolean;
 };
 
@@ -40,13 +40,16 @@ type Found = {
   readonly copies: readonly HostAddress[];
 };
 
-/** The kernel takes a second to find out whether another host has an IPv6 address. */
+/** Maximum wait for IPv6 duplicate address detection, which takes the kernel about a second. */
 const TENTATIVE_MS_MAX = 4000;
 const TENTATIVE_POLL_MS = 100;
 
 const DOWN: readonly (string | undefined)[] = ['down', 'lowerlayerdown', 'notpresent'];
 
-/** The record also serves as proof that the address is not a node's own, which saves monitors the lookup. */
+/**
+ * Finds the resource's address on this node. If a record exists, the address is known not to be a node's own, so
+ * monitors skip that lookup.
+ */
 async function findResource(context: Context, settings: AddressSettings): Promise<Found> {
   const network = await readHostNetwork(context);
   const stored = await readRecord(context, settings.ip);
@@ -110,7 +113,7 @@ async function addAddress(
 ): Promise<Outcome> {
   const { ip, nic } = settings;
   const isUsable = present !== undefined && !present.hasConflict;
-  // The kernel does not repeat duplicate address detection for an address that it has.
+  // The kernel does not repeat duplicate address detection for an address that is already configured.
   if (present !== undefined && !isUsable) await removeAddress(context, present);
   const check = await checkForConflict(context, network, { ip, nic }, settings.conflictMs);
   if (check.kind === 'conflict' && !isUsable) return failed(inUse(ip, check.host));
@@ -128,7 +131,8 @@ export async function stopAddress(context: Context, settings: AddressSettings): 
   const { copies, record } = await findResource(context, settings);
   const faults = [];
   for (const copy of copies) faults.push(await removeAddress(context, copy));
-  // The kernel decides, not the exit code: the address may have vanished meanwhile, or been added again.
+  // Check the kernel's state instead of the exit code, because the address may have been removed or added again in
+  // the meantime.
   const [left] =
     copies.length === 0
       ? []
@@ -186,7 +190,8 @@ async function setAddress(
   { ip, isSource }: AddressSettings,
   { nic, prefix }: Pick<HostAddress, 'nic' | 'prefix'>,
 ): Promise<string | undefined> {
-  // A deprecated address is not chosen as a source. Connections from it would break when it moves.
+  // The kernel does not choose a deprecated address as a source. Outgoing connections from the address would break
+  // when it moves.
   const lifetime = isIPv6(ip) && !isSource ? ['preferred_lft', '0'] : [];
   const ran = await run(['ip', 'address', 'replace', `${ip}/${prefix}`, 'dev', nic, ...lifetime]);
   return ran.code === 0
@@ -216,7 +221,7 @@ async function removeAddress(
   { run }: Context,
   { ip, nic, prefix, peer }: Pick<HostAddress, 'ip' | 'nic' | 'prefix' | 'peer'>,
 ): Promise<string | undefined> {
-  // The kernel would remove the other addresses of the subnet together with the first one.
+  // Without `promote_secondaries`, removing the primary address also removes the other addresses in the subnet.
   const keepOthers = 'echo 1 > "/proc/sys/net/ipv4/conf/$0/promote_secondaries"';
   if (!isIPv6(ip) && prefix < 32) await run(['sh', '-c', keepOthers, nic]);
   const address = peer === undefined ? [`${ip}/${prefix}`] : [ip, 'peer', `${peer}/${prefix}`];
@@ -224,7 +229,10 @@ async function removeAddress(
   return removed.code === 0 ? undefined : describeFailedCommand(removed);
 }
 
-/** A link that was cut elsewhere is not noticed here, so the announcement is also repeated periodically. */
+/**
+ * Returns whether the address must be announced again. A link failure elsewhere in the network cannot be detected
+ * here, so the announcement is also repeated periodically.
+ */
 async function isAnnouncementDue(
   context: Context,
   { announceEveryMs }: AddressSettings,
@@ -236,7 +244,9 @@ async function isAnnouncementDue(
   return announceEveryMs > 0 && context.monotonicNow() - record.announcedAtMs >= announceEveryMs;
 }
 
-/** Returns the warnings, which make every monitor try again. */
+/**
+ * Announces the address and returns any warnings. Every monitor retries the announcement until there are no warnings.
+ */
 async function announce(
   context: Context,
   network: HostNetwork,

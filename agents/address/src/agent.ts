@@ -1,4 +1,4 @@
-/** A service address that is on one node at a time. */
+/** The resource agent for a floating IP address, which is active on one node at a time. */
 import { isIP, isIPv4 } from 'node:net';
 import {
   type Context,
@@ -98,7 +98,7 @@ export const agent = defineAgent({
       interval: '10s',
       run: (context) => withAddress(context, monitorAddress),
     },
-    // The next monitor goes by the new values.
+    // The next monitor uses the new values.
     'reload-agent': { timeout: '5s', run: () => success },
     'validate-all': {
       timeout: '5s',
@@ -115,7 +115,7 @@ function withAddress(
   const ip = rest.ip.includes('%') ? rest.ip : canonicalAddress(rest.ip);
   const fault = findAddressFault(ip);
   if (fault !== undefined) {
-    // Such an address was never added, and a failed stop would get the node fenced.
+    // An invalid address was never added, and a failed stop would get the node fenced.
     if (context.task === 'stop') return success;
     return context.isProbe ? notRunning(fault) : failed(fault, OCF.notConfigured);
   }

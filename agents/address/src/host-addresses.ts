@@ -1,4 +1,4 @@
-/** The interfaces and addresses of this node, as `ip` reports them. */
+/** Reads this node's interfaces and addresses with `ip`. */
 import { BlockList, isIPv6, SocketAddress } from 'node:net';
 import { describeFailedCommand, type TimedAgentContext } from '@holdfast/agent';
 
@@ -14,9 +14,9 @@ export type HostAddress = {
   readonly isTentative: boolean;
   /** Duplicate address detection has found another host. */
   readonly hasConflict: boolean;
-  /** It has a limited lifetime, so it comes from DHCP or SLAAC. */
+  /** The address has a limited lifetime, which means that it was assigned by DHCP or SLAAC. */
   readonly isDynamic: boolean;
-  /** The kernel avoids it as the source of new connections. */
+  /** The kernel avoids using the address as the source of new connections. */
   readonly isDeprecated: boolean;
 };
 
@@ -52,7 +52,10 @@ type LinkJson = {
 
 type RouteJson = { readonly dev?: string; readonly gateway?: string; readonly type?: string };
 
-/** Rejects if `ip` fails, because an unknown address must not count as absent. */
+/**
+ * Returns this node's interfaces and addresses. Rejects if `ip` fails, because an address in an unknown state must
+ * not be treated as absent.
+ */
 export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
   const ran = await run(['ip', '-json', 'address', 'show']);
   if (ran.code !== 0)
@@ -84,7 +87,7 @@ export async function readHostNetwork({ run }: Runner): Promise<HostNetwork> {
   };
 }
 
-/** Returns the one spelling of an address, so that addresses can be compared as text. */
+/** Returns the canonical form of an address, so that addresses can be compared as strings. */
 export function canonicalAddress(ip: string): string {
   return isIPv6(ip) ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip;
 }
@@ -97,7 +100,10 @@ export function hostPrefix(ip: string): number {
   return isIPv6(ip) ? 128 : 32;
 }
 
-/** Returns the node's other addresses whose subnet contains `ip`. Of nested subnets, the smallest counts. */
+/**
+ * Returns the node's other addresses whose subnet contains `ip`. If subnets are nested, only the longest prefix
+ * matches.
+ */
 export function addressesInSubnetOf(
   { addresses }: HostNetwork,
   ip: string,

@@ -1,6 +1,6 @@
 /**
- * Asks and tells the other hosts of a network who has an address. Node has no such sockets; Perl, which
- * every Debian has, needs no module but its own for them.
+ * Detects duplicate addresses and announces addresses with ARP and IPv6 neighbor advertisements. Node.js has no raw
+ * sockets, so this module uses Perl, which is installed on every Debian system and needs only a core module for them.
  */
 import { describeFailedCommand, type Ran, type TimedAgentContext } from '@holdfast/agent';
 import { findInterface, type HostNetwork } from './host-addresses.ts';
@@ -15,7 +15,10 @@ type NeighbourPlace = {
   readonly nic: string;
 };
 
-/** Numbers are Linux's: families and types of sockets, options, and the types of ARP and ICMPv6. */
+/**
+ * Code shared by both Perl scripts. The numbers are Linux constants for socket families, types and options, and the
+ * ARP and ICMPv6 message types.
+ */
 const SHARED = `
 use Socket 'inet_pton';
 my ($ip, $index, $mac, $count, $ms, @local) = @ARGV;
@@ -28,7 +31,10 @@ sub link_socket {
 }
 `;
 
-/** Ends with 3, and prints the other host's hardware address, where the address is in use. */
+/**
+ * Perl script that sends ARP probes. If the address is in use, it prints the other host's hardware address and exits
+ * with code 3.
+ */
 const PROBE = `${SHARED}
 link_socket();
 for (1 .. $count) {
@@ -67,7 +73,7 @@ const ANNOUNCEMENTS = 3;
 const ANNOUNCE_MS = 60;
 const CONFLICT = 3;
 
-/** Asks whether another host has an IPv4 address. For IPv6, the kernel does that. */
+/** Checks whether another host uses an IPv4 address. For IPv6, the kernel performs this check. */
 export async function checkForConflict(
   context: TimedAgentContext,
   network: HostNetwork,
@@ -86,7 +92,7 @@ export async function checkForConflict(
     : { kind: 'unknown', reason: describeFailedCommand(ran) };
 }
 
-/** Updates the neighbor caches of the other hosts. Returns the reason if that fails. */
+/** Updates the neighbor caches of the other hosts. Returns an error message, or undefined on success. */
 export async function announceAddress(
   context: TimedAgentContext,
   network: HostNetwork,

@@ -1,8 +1,8 @@
 /**
- * Decides which copies of an address are the resource.
+ * Determines which copies of an address belong to the resource.
  *
- * A probe must find an address that an administrator has added by hand, so "the agent added it" is no criterion.
- * But a stop that removed one of the node's own addresses would cut the node off and get it fenced.
+ * A probe must find an address that an administrator added manually, so ownership cannot depend on whether the agent
+ * added it. However, a stop that removed one of the node's own addresses would disconnect the node and get it fenced.
  */
 import { isIP } from 'node:net';
 import type { TimedAgentContext } from '@holdfast/agent';
@@ -18,15 +18,18 @@ type Runner = Pick<TimedAgentContext, 'run'>;
 
 export type AddressPlace = {
   readonly ip: string;
-  /** Undefined: the interface that is in its subnet. */
+  /** The interface name. If undefined, the interface in the address's subnet is used. */
   readonly nic: string | undefined;
-  /** Undefined: the address alone, without a route to its subnet. */
+  /** The prefix length. If undefined, the address is added as a host address, without a route to its subnet. */
   readonly prefix: number | undefined;
 };
 
 const LOOKUP_MS = 2000;
 
-/** `recordedNic` is where an earlier action found the resource. */
+/**
+ * Returns the copies of the address that belong to the resource. `recordedNic` is the interface on which an earlier
+ * action found it.
+ */
 export function copiesOfResource(
   network: HostNetwork,
   { ip, nic }: AddressPlace,
@@ -42,7 +45,10 @@ export function copiesOfResource(
   });
 }
 
-/** Returns why the address belongs to a node instead of a service, or undefined if nothing shows that. */
+/**
+ * Returns a message that explains why the address belongs to a node instead of a service, or undefined if there is no
+ * such evidence.
+ */
 export async function findNodeClaim(
   context: Runner,
   network: HostNetwork,
@@ -54,7 +60,8 @@ export async function findNodeClaim(
   const leased = copies.find(({ isDynamic }) => isDynamic);
   if (leased !== undefined)
     return `${ip} was assigned to ${leased.nic} by DHCP or SLAAC; choose an unused address`;
-  // With these parameters the agent could not add the address to a node that lacked it.
+  // Without `nic` and `cidr_netmask`, the agent can add the address only if the node has another address in the
+  // subnet.
   const needsSubnet = nic === undefined && prefix === undefined;
   const only = copies.find((each) => each.prefix < hostPrefix(ip) || each.peer !== undefined);
   if (only === undefined || !needsSubnet || addressesInSubnetOf(network, ip).length > 0)

@@ -1,4 +1,4 @@
-/** What the agent remembers between actions. The address works without it, so errors are only logged. */
+/** Stores the agent's state between actions. The address works without this record, so errors are only logged. */
 import { errorMessage, type TimedAgentContext, type Warning } from '@holdfast/agent';
 
 type Context = TimedAgentContext & { readonly resource: string };
@@ -31,7 +31,7 @@ export async function readRecord(context: Context, ip: string): Promise<AddressR
   }
 }
 
-/** Removes the record if `record` is undefined. */
+/** Writes the record, or removes it if `record` is undefined. */
 export async function storeRecord(
   context: Context,
   record: AddressRecord | undefined,

@@ -1,10 +1,10 @@
-/** What happened, from the variables that every alert program is given. */
+/** Reads an alert event from the environment variables that are passed to every alert program. */
 type Variables = Readonly<Record<string, string | undefined>>;
 
 export type AlertProgramEvent = {
-  /** One sentence without its full stop. */
+  /** A one-sentence summary without a final period. */
   readonly summary: string;
-  /** Every variable by its name without the beginning: `kind`, `node`, `desc` … */
+  /** All variables, keyed by name without the `CRM_alert_` prefix, such as `kind`, `node` and `desc`. */
   readonly facts: Readonly<Record<string, string>>;
 };
 

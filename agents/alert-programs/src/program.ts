@@ -1,4 +1,4 @@
-/** Runs what tells of an event; a failure is one sentence on stderr, which the daemon logs. */
+/** Runs an alert program. A failure is printed as one line on stderr, which the daemon logs. */
 import { readAlertProgramEvent, type AlertProgramEvent } from './event.ts';
 
 export type AlertProgramInput = {
@@ -7,7 +7,10 @@ export type AlertProgramInput = {
   readonly parameters: Readonly<Record<string, string | undefined>>;
 };
 
-/** Well below the usual timeout of an alert, so that a reason is given before the program is killed. */
+/**
+ * Response timeout. It is well below the usual alert timeout, so that the program can report an error before it is
+ * killed.
+ */
 export const ALERT_ANSWER_MS_MAX = 20_000;
 
 export async function runAlertProgram(
@@ -24,7 +27,7 @@ export async function runAlertProgram(
   }
 }
 
-/** `fetch` says only that it failed, and why in here. */
+/** Returns the root cause of an error. `fetch` throws a generic error and puts the reason in `cause`. */
 function causeOf(error: Error): Error {
   return error.cause instanceof Error ? causeOf(error.cause) : error;
 }

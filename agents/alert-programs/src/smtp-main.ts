@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * Sends a message for each event to the address that is the recipient. Parameters: `smtp_server` (localhost),
+ * Sends an email for each event to the alert's recipient. Parameters: `smtp_server` (default: localhost),
  * `smtp_port`, `smtp_user`, `smtp_password`, `email_sender`.
  */
 import { hostname } from 'node:os';
@@ -23,7 +23,7 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
     port,
     secure: port === TLS_FROM_THE_START,
     ignoreTLS: isLocal,
-    // A password is given to a server that is known only.
+    // Send a password only to a server that is local or has a verified certificate.
     ...(user === undefined
       ? { tls: { rejectUnauthorized: false } }
       : { auth: { user, pass }, requireTLS: !isLocal }),

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Posts each event as JSON to the address that is the recipient; `text` is the sentence that chat servers show.
- * Parameter: `webhook_token`, sent as a bearer token.
+ * Posts each event as JSON to the alert's recipient URL. The `text` field holds the summary that chat servers
+ * display. The `webhook_token` parameter is sent as a bearer token.
  */
 import { type AlertProgramInput, ALERT_ANSWER_MS_MAX, runAlertProgram } from './program.ts';
 
@@ -18,10 +18,10 @@ await runAlertProgram(async ({ event, recipient, parameters }: AlertProgramInput
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
     },
     body: JSON.stringify({ text: event.summary, ...event.facts, recipient: undefined }),
-    // What is led elsewhere would arrive without its content.
+    // Do not follow redirects, because the redirected request would lose its body.
     redirect: 'manual',
     signal: AbortSignal.timeout(ALERT_ANSWER_MS_MAX),
   });
-  // Its path may be a secret.
+  // Report only the host, because the URL's path may be a secret.
   if (!answer.ok) throw new Error(`${new URL(recipient).host} returned HTTP ${answer.status}`);
 });

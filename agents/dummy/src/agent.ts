@@ -1,4 +1,4 @@
-/** A resource that is only a file saying that it runs: for trials, examples and tests. */
+/** A dummy resource agent for experiments, examples and tests. It only maintains a state file. */
 import {
   type Context,
   defineAgent,

@@ -1,4 +1,4 @@
-/** Fencing at the console of a rack PDU, over SSH. */
+/** Fence agent that controls a rack PDU through its SSH console. */
 import {
   type DeviceAnswer,
   defineFenceAgent,
@@ -97,7 +97,10 @@ export const agent = defineFenceAgent({
   },
 });
 
-/** By number, or by the name the console shows. An outlet that is not shown is an error, never off. */
+/**
+ * Finds an outlet by number or name. An outlet that the console does not list is an error and is never treated as
+ * off.
+ */
 async function find(
   console: ConsoleSession,
   plug: string,
@@ -113,7 +116,7 @@ async function find(
   return fits.length === 1 ? ok(row) : fail(`${fits.length} outlets on the console match ${plug}`);
 }
 
-/** Stays logged in until the outlet has switched, so that the node just fenced cannot log in next. */
+/** Stays logged in until the outlet has switched, so that the node being fenced cannot log in next. */
 async function settle(
   context: Asked,
   console: ConsoleSession,
@@ -127,7 +130,10 @@ async function settle(
   }
 }
 
-/** One login, freed again whatever happens; while somebody else has it, tried again. */
+/**
+ * Runs `act` in a console session, which is always closed afterward. Retries the login while the console is busy or
+ * does not respond.
+ */
 async function inside<Value>(
   context: Asked,
   act: (console: ConsoleSession) => Promise<DeviceAnswer<Value>>,

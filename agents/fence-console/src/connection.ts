@@ -1,4 +1,4 @@
-/** One login at a console over SSH: text in, text out, and in which way it failed where it did. */
+/** An SSH connection to a console. Sends and receives text, and classifies login failures. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { sshFingerprint } from '@holdfast/remote';
 import type { Channel, Client } from 'ssh2';
@@ -8,17 +8,17 @@ export type ConsoleLogin = {
   readonly port: number;
   readonly username: string;
   readonly password: string | undefined;
-  /** A private key, in OpenSSH's or PEM form. */
+  /** A private key in OpenSSH or PEM format. */
   readonly key: string | undefined;
-  /** `SHA256:…` as ssh-keygen prints it; undefined: any host key is taken. */
+  /** The host key fingerprint as printed by ssh-keygen (`SHA256:…`). If undefined, any host key is accepted. */
   readonly hostKey: string | undefined;
-  /** Also ciphers and exchanges that are weak, for consoles that know no others. */
+  /** Whether to allow weak ciphers and key exchanges, for consoles that support no others. */
   readonly isLegacy: boolean;
-  /** For connecting and being let in. */
+  /** Timeout for connecting and logging in. */
   readonly timeoutMs: number;
 };
 
-/** Why nobody was let in. Only `busy` and `no-answer` are worth another try. */
+/** The reason why a login failed. Only `busy` and `no-answer` are worth retrying. */
 export type LoginFault = {
   readonly kind: 'denied' | 'busy' | 'no-answer' | 'stranger';
   readonly said: string;
@@ -26,14 +26,14 @@ export type LoginFault = {
 
 export type ConsoleConnection = {
   readonly send: (text: string) => void;
-  /** Everything up to and with the first place where `pattern` fits; a fault where it never does. */
+  /** Returns the output up to and including the first match of `pattern`, or an error if no match arrives. */
   readonly until: (pattern: RegExp, timeoutMs: number) => Promise<Result<string, string>>;
-  /** Forgets what was said and not read. */
+  /** Discards unread output. */
   readonly clear: () => void;
   readonly end: () => void;
 };
 
-/** What a console may say before anybody reads it. */
+/** Maximum amount of unread console output to buffer. */
 const TEXT_MAX = 256 * 1024;
 const TURNED_AWAY = /logged in|in use|one at a time|busy/i;
 
@@ -44,9 +44,9 @@ const LEGACY = {
   hmac: { append: ['hmac-sha1', 'hmac-md5'] },
 } as const;
 
-/** Logs in and opens the console. `end` must be called on what is answered. */
+/** Logs in and opens the console. The caller must call `end` on the returned connection. */
 export async function logIn(login: ConsoleLogin): Promise<Result<ConsoleConnection, LoginFault>> {
-  // Loaded where it is needed: it is large, and most clusters have no console.
+  // Import ssh2 lazily, because it is large and most clusters do not use a console.
   const { default: ssh2 } = await import('ssh2');
   return new Promise((resolve) => {
     const client = new ssh2.Client();
@@ -81,7 +81,8 @@ function connect(client: Client, login: ConsoleLogin, verify: (key: Buffer) => b
     username: login.username,
     ...(login.password === undefined ? {} : { password: login.password }),
     ...(login.key === undefined ? {} : { privateKey: login.key }),
-    // Asked for only by consoles that do not take a password as such; a second try could lock us out.
+    // Only consoles without plain password authentication need keyboard-interactive login, and a second attempt could
+    // lock the account.
     tryKeyboard: false,
     readyTimeout: login.timeoutMs,
     hostVerifier: verify,
@@ -158,7 +159,7 @@ function talkOver(client: Client, channel: Channel): ConsoleConnection {
   };
 }
 
-/** What stands before a connection that the console ended. */
+/** The error returned if the console reports that it is in use and then closes the connection. */
 export const CONSOLE_BUSY = 'busy';
 
 function overFault(text: string): string {

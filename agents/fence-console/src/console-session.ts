@@ -1,29 +1,35 @@
-/** The two consoles of APC's PDUs: a command line, and menus whose entries are found by their text. */
+/**
+ * Drives the two kinds of APC PDU console: a command line, and a menu interface whose entries are located by their
+ * labels.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { DeviceAnswer, PowerState } from '@holdfast/agent';
 import type { ConsoleConnection } from './connection.ts';
 
-/** `switching`: the console marks an order that is still to be carried out; neither on nor off. */
+/**
+ * An outlet as listed by the console. `switching` means that a command is pending, so the outlet counts as neither on
+ * nor off.
+ */
 export type ConsoleOutletRow = {
   readonly outlet: number;
   readonly name: string;
   readonly power: PowerState | 'switching';
 };
 
-/** What can be done once one is in. */
+/** The operations available after login. */
 export type ConsoleSession = {
   readonly rows: () => Promise<DeviceAnswer<readonly ConsoleOutletRow[]>>;
   readonly order: (outlet: number, wanted: PowerState) => Promise<DeviceAnswer<void>>;
-  /** Frees the one place there is. */
+  /** Logs out, which frees the console's only session. */
   readonly leave: () => Promise<void>;
 };
 
 const ENTER = '\r';
 const ESCAPE = '\x1b';
-/** Enough to come out of any depth of menus. */
+/** Enough Escape key presses to leave the most deeply nested menu. */
 const ESCAPES_MAX = 8;
 
-/** The console's first words tell which of the two it is. */
+/** Detects the kind of console from its first screen and returns a session for it. */
 export async function detectConsole(
   talk: ConsoleConnection,
   timeoutMs: number,
@@ -37,7 +43,7 @@ export async function detectConsole(
 function commandLine(talk: ConsoleConnection, timeoutMs: number): ConsoleSession {
   const ask = async (line: string): Promise<DeviceAnswer<string>> => {
     talk.send(line + ENTER);
-    // The echo of the question first: what stands before it answers an older one.
+    // Match the echo of the command first, because any output before it belongs to an earlier command.
     const echo = line.replace(/[^\w ]/g, '\\$&');
     const said = await talk.until(new RegExp(`${echo}[^]*\\n\\s*(?:apc)?> ?$`, 'i'), timeoutMs);
     if (!said.ok) return said;
@@ -64,7 +70,7 @@ function commandLine(talk: ConsoleConnection, timeoutMs: number): ConsoleSession
 function menus(talk: ConsoleConnection, timeoutMs: number, firstScreen: string): ConsoleSession {
   let screen = firstScreen;
   const press = async (keys: string): Promise<DeviceAnswer<void>> => {
-    // A number means something only on the screen it is pressed on: no older one may be taken for it.
+    // Menu numbers are specific to a screen, so discard old output that could be mistaken for the current screen.
     talk.clear();
     talk.send(keys);
     const said = await talk.until(/\n> ?$|cancel ?: ?$|to continue\.{3} ?$/i, timeoutMs);
@@ -120,14 +126,14 @@ function menus(talk: ConsoleConnection, timeoutMs: number, firstScreen: string):
 
 const OUTLET_ROW = /^\s*(\d+)- +(.*\S) +(ON|OFF)(\*?)\s*$/gim;
 
-/** A screen that one came to, and the ways on from it. */
+/** Access to the current screen and to menu navigation. */
 type Walker = {
   readonly toTop: () => Promise<DeviceAnswer<void>>;
   readonly choose: (label: RegExp) => Promise<DeviceAnswer<void>>;
   readonly seen: () => string;
 };
 
-/** Newer firmware puts one more menu between. */
+/** Navigates to the outlet list. Newer firmware has an additional menu level. */
 async function walkToOutlets({ toTop, choose, seen }: Walker): Promise<DeviceAnswer<void>> {
   const there = await walk([
     toTop,

@@ -1,4 +1,4 @@
-/** The part of ssh2's client that this agent uses; the package has no types of its own. */
+/** Type declarations for the part of the ssh2 client that this agent uses. The package has no types of its own. */
 declare module 'ssh2' {
   export type Channel = {
     on(event: 'data', listener: (data: Buffer) => void): void;

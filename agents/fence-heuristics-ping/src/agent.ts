@@ -1,6 +1,7 @@
 /**
- * Switches nothing. It stands before a power device in a fencing level, and succeeds only where this node
- * reaches the network, so that of two halves the one without uplink does not fence the other.
+ * A heuristic fence agent that does not switch power. It precedes a power device in a fencing level and succeeds only
+ * if this node can reach the network. After a split, the partition without an uplink therefore cannot fence the
+ * other.
  */
 import {
   type DeviceAnswer,
@@ -44,7 +45,7 @@ const PARAMETERS = {
 
 type Asked = FenceContext<typeof PARAMETERS>;
 
-/** What one performance has asked for: there is no device that could remember it. */
+/** The power state requested during each invocation. It is kept here because there is no device to query. */
 const wishes = new WeakMap<Asked, PowerState>();
 
 export const agent = defineFenceAgent({
@@ -98,7 +99,7 @@ async function ping(context: Asked, target: string): Promise<DeviceAnswer<void>>
     ],
     {
       timeoutMs: ping_count * ping_interval + ping_timeout + 5000,
-      // Its words are read, and it speaks the language of the host.
+      // The output is parsed, so it must not depend on the host's locale.
       env: { LC_ALL: 'C' },
     },
   );

@@ -1,4 +1,4 @@
-/** Fencing by a BMC over IPMI 2.0 (RMCP+). */
+/** Fence agent that controls a BMC over IPMI 2.0 (RMCP+). */
 import { type DeviceAnswer, defineFenceAgent, type FenceContext } from '@holdfast/agent';
 import { fail, ok, type Result } from '@holdfast/base';
 import {
@@ -16,7 +16,7 @@ import { IPMI_PARAMETERS } from './parameters.ts';
 
 type Asked = FenceContext<typeof IPMI_PARAMETERS>;
 
-/** `auto`: the strongest first; nothing weaker than 3 is tried unasked. */
+/** Cipher suites for `cipher=auto`, strongest first. Suites weaker than 3 must be configured explicitly. */
 const SUITES_AUTO: readonly number[] = [17, 3];
 
 export const agent = defineFenceAgent({
@@ -63,15 +63,19 @@ const UNDECIDED: readonly number[] = [
 ];
 
 /**
- * An order whose answer was lost may have been carried out, and some BMCs refuse to switch to where
- * the power already is. The question that follows decides both.
+ * Returns whether an error leaves the outcome of a power command unknown. A command whose response was lost may have
+ * been executed, and some BMCs reject a command if the power is already in the requested state. The status query that
+ * follows resolves both cases.
  */
 function isUndecided(fault: IpmiFault): boolean {
   if (fault.kind === 'command-refused') return UNDECIDED.includes(fault.completion);
   return fault.kind === 'no-answer' && fault.step === 'command';
 }
 
-/** One session for one question: a BMC has few, and a broken one spoils nothing. */
+/**
+ * Runs `work` in a new IPMI session. Each request gets its own session, because a BMC supports only a few and a
+ * broken session must not affect later requests.
+ */
 async function ask<Value>(
   context: Asked,
   work: (session: IpmiSession) => Promise<Result<Value, IpmiFault>>,
@@ -104,7 +108,7 @@ async function readSecrets(context: Asked): Promise<DeviceAnswer<Secrets>> {
     return fail('kg and hexadecimal_kg are both set; set only one of them');
   const group = digits === undefined ? utf8(kg) : bytesOf(digits);
   if (script === undefined) return ok({ password: context.parameters.password ?? '', kg: group });
-  // Its output is the password: whatever goes wrong, none of it is repeated.
+  // The script's output is the password, so it must never appear in an error message.
   const { code, stdout, failure } = await context.run([script]);
   if (code !== 0)
     return fail(`password_script ${script} failed: ${failure ?? `exit code ${code ?? 'unknown'}`}`);

@@ -1,4 +1,4 @@
-/** The agent's parameters, with the names that fence agents for IPMI use. */
+/** The agent's parameters, named as in other IPMI fence agents. */
 
 export const IPMI_PARAMETERS = {
   ip: {

@@ -1,6 +1,6 @@
 /**
- * Fencing by a person, for clusters without power switches. It switches and proves nothing: a lost node counts
- * as running until somebody says `crm fence confirm NODE`.
+ * Manual fencing for clusters without power switches. The agent neither switches power nor confirms anything. A lost
+ * node is assumed to be running until an administrator runs `crm fence confirm NODE`.
  */
 import { type DeviceAnswer, defineFenceAgent } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';

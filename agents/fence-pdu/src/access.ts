@@ -1,4 +1,4 @@
-/** The parameters for the PDU's address and the login, with the names that fence agents use. */
+/** The PDU's address and login parameters, named as in other fence agents. */
 import { fail, ok, type Milliseconds, type Result } from '@holdfast/base';
 import snmp, { type User } from 'net-snmp';
 import type { SnmpTarget, SnmpCredentials } from './snmp.ts';
@@ -102,7 +102,7 @@ const AUTH = {
 } as const;
 const PRIV = { AES: 'aes', 'AES-256': 'aes256b', 'AES-256-Reeder': 'aes256r' } as const;
 
-/** SNMP wants passwords of at least eight characters (RFC 3414 §11.2). */
+/** SNMPv3 requires passwords of at least eight characters (RFC 3414 §11.2). */
 const PASSWORD_MIN = 8;
 
 export function snmpTargetOf(values: AccessValues): Result<SnmpTarget, string> {

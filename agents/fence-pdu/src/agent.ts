@@ -1,4 +1,4 @@
-/** Fencing by a rack PDU over SNMP. */
+/** Fence agent that controls a rack PDU over SNMP. */
 import {
   type DeviceAnswer,
   defineFenceAgent,
@@ -62,7 +62,7 @@ const PARAMETERS = {
 
 type Asked = FenceContext<typeof PARAMETERS>;
 
-/** The device as it was found out for one performance. */
+/** The device as detected for one invocation of the agent. */
 type Device = { readonly access: SnmpTarget; readonly family: PduFamily };
 
 export const agent = defineFenceAgent({
@@ -121,7 +121,10 @@ async function list(context: Asked): Promise<DeviceAnswer<readonly Outlet[]>> {
   );
 }
 
-/** A row's place as a plug: `2`, or `1:2` and `1:2:3` where there are several units or banks. */
+/**
+ * Converts the index of a table row to an outlet. Its plug is `2`, or `1:2` or `1:2:3` if there are several units or
+ * banks.
+ */
 function outletOf(family: PduFamily, row: string, name = ''): Outlet {
   const numbers = row.split('.').map(Number);
   const [first = 0, second = 0] = numbers;
@@ -132,7 +135,7 @@ function outletOf(family: PduFamily, row: string, name = ''): Outlet {
   return { plug: plugOf(family, { unit: first, bank, outlet: numbers.at(-1) ?? 0 }), name };
 }
 
-/** What is meant without being said is left out. */
+/** Formats an outlet position as a plug, omitting the unit and bank if both are the defaults. */
 function plugOf(family: PduFamily, { unit, bank, outlet }: OutletPosition): string {
   if (unit === family.unit && bank === FIRST_BANK) return String(outlet);
   return (hasBanks(family) ? [unit, bank, outlet] : [unit, outlet]).join(':');
@@ -144,7 +147,10 @@ function hasBanks({ state }: PduFamily): boolean {
 
 type Located = { readonly device: Device; readonly place: OutletPosition };
 
-/** Outlets go by number, behind those of unit and bank, or by the name the PDU knows them under. */
+/**
+ * Resolves a plug, which is either an outlet number, optionally prefixed with unit and bank, or the outlet's name on
+ * the PDU.
+ */
 async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Located>> {
   const device = await deviceOf(context);
   if (!device.ok) return device;
@@ -165,11 +171,14 @@ async function locate(context: Asked, plug: string): Promise<DeviceAnswer<Locate
   return locate(context, outlet.plug);
 }
 
-/** Undefined where the plug is no number, or has more of them than the family. */
+/**
+ * Parses a numeric plug. Returns undefined if the plug is not numeric or has more components than the family
+ * supports.
+ */
 function placeOf(family: PduFamily, plug: string): OutletPosition | undefined {
   const numbered =
     /^(?:(\d{1,4}):)?(?:(\d{1,4}):)?([1-9]\d{0,3})$/.exec(plug) ??
-    // As the object ids, and other agents, have it; in a map of hosts it reads better, too.
+    // Also accept dots, as in OIDs and other agents. They are easier to read in a host map.
     /^(\d{1,4})\.(\d{1,4})\.([1-9]\d{0,3})$/.exec(plug);
   if (numbered === null) return undefined;
   const [, unit, bank, outlet] = numbered;
@@ -183,7 +192,7 @@ function placeOf(family: PduFamily, plug: string): OutletPosition | undefined {
 
 const known = new WeakMap<Asked, Device>();
 
-/** Asks the device what it is, once for one performance. */
+/** Detects the device's family. The result is cached for one invocation of the agent. */
 async function deviceOf(context: Asked): Promise<DeviceAnswer<Device>> {
   const before = known.get(context);
   if (before !== undefined) return ok(before);

@@ -1,8 +1,10 @@
 /**
- * What is known of each family of PDUs: how it names itself, which objects say whether its outlets have
- * power, and which ones switch them. In an object id `{n}` is the outlet, `{n-1}` and `{n+1}` its
- * neighbours, `{u}` the unit and `{b}` the bank in it (a branch, an infeed, an input cord): what stands
- * before the colons of a plug like `2:5`, or `1:2:5`.
+ * The supported PDU families: how each identifies itself, which OIDs report the power state of its outlets, and which
+ * OIDs switch them.
+ *
+ * In an OID template, `{n}` is the outlet number, `{n-1}` and `{n+1}` are that number minus and plus one, `{u}` is
+ * the unit, and `{b}` is the bank within the unit (a branch, infeed or input cord). Unit and bank are the leading
+ * components of a plug such as `2:5` or `1:2:5`.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 
@@ -19,20 +21,20 @@ type Order = { readonly oid: string; readonly value: number };
 
 export type PduFamily = {
   readonly name: string;
-  /** How devices of the family begin the answer to "what are you" (sysObjectID). */
+  /** The sysObjectID prefixes that identify devices of this family. */
   readonly calls: readonly string[];
   readonly state: {
     readonly oid: string;
     readonly on: number;
     readonly off: number;
-    /** Values that say: still switching. Neither on nor off. */
+    /** Values that mean the outlet is still switching, and so is neither on nor off. */
     readonly switching?: readonly number[];
   };
   readonly on: Order;
   readonly off: Order;
-  /** The column of the outlets' names, without the outlet; undefined where none is known. */
+  /** OID of the column of outlet names, without the outlet index, or undefined if none is known. */
   readonly names?: string;
-  /** The unit meant by a plug that names none. */
+  /** The default unit, used if a plug does not specify one. */
   readonly unit: number;
 };
 
@@ -113,7 +115,7 @@ export const PDU_FAMILIES = [
   {
     name: 'emerson',
     calls: [EMERSON],
-    // 3: off, and on again after a delay.
+    // State 3 means that the outlet is off and will switch on again after a delay.
     state: { oid: `${EMERSON}.3.8.50.20.1.95.{u}.{b}.{n}`, on: 2, off: 1, switching: [3] },
     on: { oid: `${EMERSON}.3.8.50.20.1.100.{u}.{b}.{n}`, value: 1 },
     off: { oid: `${EMERSON}.3.8.50.20.1.100.{u}.{b}.{n}`, value: 0 },
@@ -165,7 +167,7 @@ export const PDU_FAMILIES = [
   },
 ] as const satisfies readonly PduFamily[];
 
-/** Words of the parameter `family` that are no family of the table. */
+/** Values of the `family` parameter that do not name an entry of the table. */
 export const AUTO_FAMILY = 'auto';
 export const GENERIC_FAMILY = 'generic';
 
@@ -175,7 +177,7 @@ export const FAMILY_WORDS = [
   ...PDU_FAMILIES.map(({ name }) => name),
 ] as const;
 
-/** By the longest beginning that fits. */
+/** Returns the family with the longest prefix that matches `sysObjectId`. */
 export function familyCalled(sysObjectId: string): Result<PduFamily, string> {
   const fits = PDU_FAMILIES.flatMap((family: PduFamily) =>
     family.calls
@@ -189,17 +191,17 @@ export function familyCalled(sysObjectId: string): Result<PduFamily, string> {
   );
 }
 
-/** Where an outlet is: numbers from 1 on, as a rule. */
+/** The position of an outlet. Numbering usually starts at 1. */
 export type OutletPosition = {
   readonly unit: number;
   readonly bank: number;
   readonly outlet: number;
 };
 
-/** The bank meant by a plug that names none. */
+/** The default bank, used if a plug does not specify one. */
 export const FIRST_BANK = 1;
 
-/** Fills in the outlet. A template without `{n}` gets it at its end. */
+/** Substitutes an outlet position into an OID template. If the template has no `{n}`, the outlet number is appended. */
 export function oidOf(template: string, { unit, bank, outlet }: OutletPosition): string {
   const whole = /\{n/.test(template) ? template : `${template}.{n}`;
   return whole
@@ -211,7 +213,7 @@ export function oidOf(template: string, { unit, bank, outlet }: OutletPosition):
     .replace(/^\./, '');
 }
 
-/** What all outlets' ids of a template begin with. */
+/** Returns the prefix that the OIDs of all outlets share for a template. */
 export function outletOidPrefix(template: string): string {
   const at = template.indexOf('.{');
   return (at === -1 ? template : template.slice(0, at)).replace(/^\./, '');

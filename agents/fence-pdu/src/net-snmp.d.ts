@@ -1,4 +1,4 @@
-/** The part of net-snmp that this agent uses; the package has no types of its own. */
+/** Type declarations for the part of net-snmp that this agent uses. The package has no types of its own. */
 declare module 'net-snmp' {
   export type Varbind = { oid: string; type: number; value?: unknown };
   type Answer = (error: Error | null, varbinds?: Varbind[]) => void;

@@ -1,7 +1,7 @@
 /**
- * A guard before net-snmp's session: that package accepts an unauthenticated answer to an authenticated
- * question, so anybody who can send a datagram could say "off". What comes from another port, or answers a
- * sealed question unsealed, is dropped here (RFC 3414 §3.2).
+ * Filters datagrams before they reach a net-snmp session. That package accepts an unauthenticated response to an
+ * authenticated request, so anyone who can send a datagram could forge an "off" state. This socket drops datagrams
+ * that come from another port or have a lower security level than the request (RFC 3414 §3.2).
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 
@@ -10,7 +10,7 @@ const INTEGER = 0x02;
 const OCTETS = 0x04;
 const REPORT = 0xa8;
 
-/** The level an answer must have: how many of authentication (1) and privacy (2). */
+/** The security level that a response must have, as a bit mask of authentication (1) and privacy (2). */
 export type SnmpSecurityLevel = 0 | 1 | 3;
 
 export function protectedSnmpSocket(
@@ -29,7 +29,10 @@ export function protectedSnmpSocket(
   return Object.assign(socket, { emit: guarded });
 }
 
-/** Reports may come unsealed: they tell why a question was not taken, and never carry an answer. */
+/**
+ * Returns whether a message has the required security level. Reports are exempt, because they only explain why a
+ * request was rejected and never carry a result.
+ */
 export function isAsProtected(data: Buffer, level: SnmpSecurityLevel): boolean {
   if (level === 0) return true;
   try {
@@ -41,7 +44,8 @@ export function isAsProtected(data: Buffer, level: SnmpSecurityLevel): boolean {
     const flags = inside(data, size.to, OCTETS);
     const had = (data[flags.from] ?? 0) & 3;
     if ((had & level) === level) return true;
-    // An unsealed message is: header, security parameters, scoped PDU (engine, context, PDU).
+    // An unencrypted message consists of the header, the security parameters and the scoped PDU (engine, context,
+    // PDU).
     const security = inside(data, header.to, OCTETS);
     const scoped = inside(data, security.to, SEQUENCE);
     const engine = inside(data, scoped.from, OCTETS);
@@ -54,7 +58,7 @@ export function isAsProtected(data: Buffer, level: SnmpSecurityLevel): boolean {
 
 type Span = { readonly from: number; readonly to: number };
 
-/** The content of the element at `at`; throws where there is none of that kind. */
+/** Returns the span of the content of the BER element at `at`. Throws if there is no element with the given tag. */
 function inside(data: Buffer, at: number, tag: number): Span {
   if (data[at] !== tag) throw new Error(`expected tag ${tag} at offset ${at}`);
   const first = data[at + 1] ?? 0;

@@ -1,10 +1,10 @@
-/** Questions to an SNMP device, each with one answer or one sentence saying why there is none. */
+/** Sends SNMP requests to a device. Each returns one value or an error message. */
 import type { DeviceAnswer } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
 import snmp, { type Options, type Session, type User, type Varbind } from 'net-snmp';
 import { protectedSnmpSocket, type SnmpSecurityLevel } from './protected-socket.ts';
 
-/** Who asks: by a community, or as a user of version 3. */
+/** SNMP credentials: a community, or an SNMPv3 user. */
 export type SnmpCredentials =
   | { readonly version: '1' | '2c'; readonly community: string }
   | { readonly version: '3'; readonly user: User; readonly level: SnmpSecurityLevel };
@@ -13,16 +13,16 @@ export type SnmpTarget = {
   readonly ip: string;
   readonly udpPort: number;
   readonly credentials: SnmpCredentials;
-  /** For one try. */
+  /** Timeout for each attempt. */
   readonly timeoutMs: number;
   readonly retries: number;
 };
 
-/** What an outlet column may hold; more is no rack PDU. */
+/** Maximum number of rows to read from an outlet column. No rack PDU has more. */
 const ROWS_MAX = 1024;
 const ROWS_AT_ONCE = 20;
 
-/** The integer at `oid`. An object that is not there, or holds something else, is a fault. */
+/** Returns the integer at `oid`, or an error if the object does not exist or has another type. */
 export function getInteger(access: SnmpTarget, oid: string): Promise<DeviceAnswer<number>> {
   return ask(access, (session, done) => {
     session.get([oid], (error, varbinds) => {
@@ -31,7 +31,7 @@ export function getInteger(access: SnmpTarget, oid: string): Promise<DeviceAnswe
   });
 }
 
-/** The object id at `oid`, as sysObjectID is one. */
+/** Returns the value of an object of type OID, such as sysObjectID. */
 export function getOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<string>> {
   return ask(access, (session, done) => {
     session.get([oid], (error, varbinds) => {
@@ -44,7 +44,7 @@ export function getOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<st
   });
 }
 
-/** Which object comes after `oid`: what a device has under it, if anything. */
+/** Returns the OID that follows `oid`, which shows whether the device has any objects in that subtree. */
 export function nextOid(access: SnmpTarget, oid: string): Promise<DeviceAnswer<string>> {
   return ask(access, (session, done) => {
     session.getNext([oid], (error, varbinds) => {
@@ -74,7 +74,7 @@ export function setInteger(
   });
 }
 
-/** The texts under `column`, by the last number of their object id. */
+/** Returns the values in `column` as strings, keyed by the OID suffix after the column. */
 export function getColumn(
   access: SnmpTarget,
   column: string,
@@ -104,7 +104,7 @@ function integerOf(varbind: Varbind | undefined, oid: string): DeviceAnswer<numb
   return ok(varbind.value);
 }
 
-/** One session for one question: nothing is shared, so nothing can be mixed up. */
+/** Runs one request in its own session, so that responses cannot be mixed up. */
 function ask<Value>(
   access: SnmpTarget,
   question: (session: Session, done: (answer: DeviceAnswer<Value>) => void) => void,
@@ -139,7 +139,7 @@ function open({ ip, udpPort, credentials, timeoutMs, retries }: SnmpTarget): Ses
 
 const VERSIONS = { '1': snmp.Version1, '2c': snmp.Version2c, '3': snmp.Version3 };
 
-/** What devices say of those they do not let in, in our words; a wrong privacy key is met with silence. */
+/** Maps the access errors that devices report to our messages. A wrong privacy key gets no response at all. */
 const DENIALS: readonly (readonly [RegExp, string])[] = [
   [/wrong digest|does not match digest/i, 'login denied: wrong password or snmp_auth_prot'],
   [/unknown user/i, 'login denied: unknown user'],

@@ -1,4 +1,4 @@
-/** The actions of an SBD fence agent, whatever its parameters are called. */
+/** The actions of an SBD fence agent, independent of its parameter names. */
 import { hostname } from 'node:os';
 import type { DeviceAnswer, FenceActions, FenceContext, PowerState } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
@@ -12,7 +12,7 @@ import {
 
 type Settings = {
   readonly devices: string;
-  /** Replaces both `reset` and `off`. */
+  /** If set, the message to send instead of both `reset` and `off`. */
   readonly message: SbdMessage | undefined;
 };
 
@@ -41,7 +41,8 @@ export function sbdFenceActions<Specs>(
   };
   return {
     set: (context, plug, wanted) => send(context, plug, wanted === 'off' ? 'off' : 'clear'),
-    // After msgwait the node has read the message or was reset; a status might find it started again.
+    // After msgwait, the node has read the message or has been reset. A status check is not used, because the node
+    // may already have restarted.
     reboot: (context, plug) => send(context, plug, 'reset'),
     status: (context, plug) => onDisks(context, (disks) => status(disks, plug)),
     list: (context) => onDisks(context, list),
@@ -49,7 +50,10 @@ export function sbdFenceActions<Specs>(
   };
 }
 
-/** A node clears its slot when it starts again; until then it is down. */
+/**
+ * Reports a node as off if a majority of the disks hold a fencing message for it. A node clears its slot when it
+ * restarts.
+ */
 async function status(disks: readonly string[], plug: string): Promise<DeviceAnswer<PowerState>> {
   const found = await readNodeSlots(disks, plug);
   if (!found.ok) return found;
@@ -57,7 +61,7 @@ async function status(disks: readonly string[], plug: string): Promise<DeviceAns
   return ok(deadly.length * 2 > disks.length ? 'off' : 'on');
 }
 
-/** Lists the slots of the first disk that can be read. */
+/** Lists the slots of the first readable disk. */
 async function list(
   disks: readonly string[],
 ): Promise<DeviceAnswer<readonly { plug: string; name: string }[]>> {
@@ -72,7 +76,10 @@ async function list(
   return fail(errors.join('; '));
 }
 
-/** Succeeds if a message could be written: to one disk of one, both of two, or two of three. */
+/**
+ * Succeeds if a majority of the disks are accessible, as required for writing a message: one of one, two of two, or
+ * two of three.
+ */
 async function monitor(disks: readonly string[]): Promise<DeviceAnswer<void>> {
   if (disks.length > DISKS_MAX || new Set(disks).size < disks.length)
     return fail(`${disks.length} disks are configured; expected one, two or three distinct disks`);

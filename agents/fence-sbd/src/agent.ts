@@ -1,6 +1,6 @@
 /**
- * Fences a node through shared disks: it writes a word into the node's slot, and says "off" when msgwait
- * is over. By then the node has read the word, or its own watchdog has ended it because it could not.
+ * Fences a node through shared disks. The agent writes a message to the node's slot and reports the node as off after
+ * msgwait. By then the node has either read the message or, if it could not, been reset by its own watchdog.
  */
 import { defineFenceAgent } from '@holdfast/agent';
 import { sbdFenceActions } from './actions.ts';
@@ -46,7 +46,7 @@ const EXTERNAL_PARAMETERS = {
   },
 } as const;
 
-/** The same agent under the name and with the parameters of the cluster-glue plugin. */
+/** The same agent with the name and parameters of the cluster-glue plugin. */
 export const externalAgent = defineFenceAgent({
   name: 'external/sbd',
   version: '1.0.0',

@@ -1,6 +1,6 @@
 /**
- * Fencing by asking the node to switch itself off, over the host's own ssh. For test clusters only: a
- * node that hangs does not answer, and a node that does not answer is not proven off by that.
+ * Fence agent that tells a node to power itself off, using the host's `ssh` client. It is for test clusters only,
+ * because a hung node does not respond, and a missing response does not confirm that a node is off.
  */
 import { type DeviceAnswer, defineFenceAgent, type FenceContext } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';
@@ -30,7 +30,7 @@ const PARAMETERS = {
 
 type Asked = FenceContext<typeof PARAMETERS>;
 
-/** Less than a machine takes to start. */
+/** How long an accepted power-off command stays valid. This is less than the time a machine takes to boot. */
 const ORDER_COUNTS_MS = 60_000;
 
 const WARNING =
@@ -52,7 +52,7 @@ export const agent = defineFenceAgent({
         await keepOrder(context, plug, { takenAt: context.monotonicNow(), wasSilent: false });
         return ok(undefined);
       }
-      // A second "off" finds the node gone that took the first one.
+      // A repeated "off" succeeds if the node accepted the first one and is already down.
       const order = told.kind === 'silent' ? await orderOf(context, plug) : undefined;
       return order === undefined ? fail(told.said) : ok(undefined);
     },
@@ -61,7 +61,8 @@ export const agent = defineFenceAgent({
       if (asked.kind === 'not-asked') return fail(asked.said);
       const order = await orderOf(context, plug);
       if (asked.kind !== 'silent') {
-        // Until it has been silent it is on its way down; afterwards it is back, and took no order since.
+        // A node that has not yet stopped responding is still shutting down. If it had stopped, it has restarted and
+        // the recorded command no longer applies.
         if (order?.wasSilent !== false) await context.files.remove(recordOf(context, plug));
         return ok('on');
       }
@@ -77,18 +78,21 @@ export const agent = defineFenceAgent({
 });
 
 type Heard = {
-  /** `not-asked`: no question has left this node, so that silence would mean nothing. */
+  /** `not-asked` means that no request left this node, so the lack of a response proves nothing. */
   readonly kind: 'done' | 'alive' | 'silent' | 'not-asked';
   readonly said: string;
 };
 
 const SSH_FAILED = 255;
-/** No connection was accepted. One that was shows that the node is up, even if nothing came of it. */
+/**
+ * Matches errors for which the host never accepted a connection. An accepted connection shows that the node is up,
+ * even if it fails later.
+ */
 const SILENT =
   /connect(?: to .*| failed)?: (?:connection timed out|operation timed out|no route to host|host is down)/i;
 const NOT_ASKED = /could not resolve|network is unreachable|network is down/i;
 
-/** A host that denies a login, refuses a connection or resets it is up. */
+/** Classifies the result of `ssh`. A host that denies a login, or refuses or resets a connection, is up. */
 function heardFrom(code: number | undefined, stderr: string): Heard['kind'] {
   if (code === 0) return 'done';
   if (code !== SSH_FAILED || /refused/i.test(stderr)) return 'alive';
@@ -116,12 +120,15 @@ async function ssh(context: Asked, plug: string, command: string): Promise<Heard
     { timeoutMs: login_timeout + 5000, env: { LC_ALL: 'C' } },
   );
   const said = `${host}: ${ran.failure ?? ran.stderr.trim().split('\n').at(-1) ?? ''}`;
-  // An ssh that did not start, or did not end in time, says nothing about the host.
+  // If ssh failed to start or timed out, the state of the host is unknown.
   if (ran.failure !== undefined) return { kind: 'not-asked', said };
   return { kind: heardFrom(ran.code, ran.stderr), said };
 }
 
-/** `takenAt` on this machine's monotonic clock, which a step of the wall clock does not make younger. */
+/**
+ * A power-off command that the node accepted. `takenAt` uses the local monotonic clock, so that a wall clock step
+ * cannot make the command appear more recent.
+ */
 type Order = { readonly takenAt: number; readonly wasSilent: boolean };
 
 async function keepOrder(context: Asked, plug: string, order: Order): Promise<void> {
@@ -129,7 +136,10 @@ async function keepOrder(context: Asked, plug: string, order: Order): Promise<vo
   await context.files.write(recordOf(context, plug), words);
 }
 
-/** An order counts for a while only: a node that came back since and is silent now took none. */
+/**
+ * Returns the recorded power-off command, or undefined if there is none or it has expired. Commands expire because
+ * the node may have restarted and then become unreachable for another reason.
+ */
 async function orderOf(context: Asked, plug: string): Promise<Order | undefined> {
   const text = await context.files.read(recordOf(context, plug));
   const written = /^([\d.]+) (silent|answering)\s*$/.exec(text ?? '');

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The agent as a fence executable: parameters on stdin. */
+/** Entry point that runs the fence agent, which reads its parameters from stdin. */
 import { runFenceAgent } from '@holdfast/agent/process';
 import { agent } from './agent.ts';
 

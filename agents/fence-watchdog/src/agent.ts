@@ -1,6 +1,6 @@
 /**
- * Marks nodes that their own watchdog fences. The cluster knows this agent by its name and waits for
- * stonith-watchdog-timeout instead; there is no device to ask.
+ * Marks nodes that are fenced by their own watchdog. There is no device to control. The cluster recognizes this agent
+ * by name and waits for stonith-watchdog-timeout instead.
  */
 import { defineFenceAgent } from '@holdfast/agent';
 import { fail, ok } from '@holdfast/base';

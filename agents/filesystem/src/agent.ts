@@ -1,4 +1,4 @@
-/** A filesystem that is mounted on one node at a time. */
+/** Resource agent for a filesystem that is mounted on one node at a time. */
 import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { monitorFilesystem } from './monitor.ts';
 import { readMountRecord } from './mount-record.ts';

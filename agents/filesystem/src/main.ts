@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The agent as an OCF executable. */
+/** Runs the agent as an OCF executable. */
 import { runAgent } from '@holdfast/agent/process';
 import { agent } from './agent.ts';
 

@@ -1,4 +1,7 @@
-/** Finds the resource's mount at its directory, whoever mounted it and even if it is covered. */
+/**
+ * Finds the resource's mount at its mount point, even if it was mounted outside the cluster or is hidden by another
+ * mount.
+ */
 import { posix } from 'node:path';
 import { findDisk, isMountOf } from './devices.ts';
 import {

@@ -1,4 +1,4 @@
-/** Kine: the etcd interface of Kubernetes, in front of a database. */
+/** Resource agent for Kine, which provides the etcd API for Kubernetes on top of a database. */
 import { type Context, defineAgent, failed, OCF, type Outcome, success } from '@holdfast/agent';
 import { type KineSettings, monitorKine, startKine, stopKine } from './kine.ts';
 import { findKineOption, type KineTlsFiles } from './tls.ts';
@@ -104,7 +104,7 @@ export const agent = defineAgent({
       operations: [{ interval: '30s', depth: 10 }],
       run: (context) => withKine(context, monitorKine),
     },
-    // The next monitor or stop goes by the new values.
+    // The next monitor or stop uses the new values.
     'reload-agent': { timeout: '5s', run: () => success },
     'validate-all': {
       timeout: '5s',
@@ -188,13 +188,13 @@ function kineCommand(parameters: Asked['parameters']): readonly string[] {
     ...Object.entries(files).flatMap(([option, path]) =>
       path === undefined ? [] : `--${option}=${path}`,
     ),
-    // Else it takes port 8080 of all addresses, and two on one node are in each other's way.
+    // By default, Kine binds port 8080 on all addresses, so two instances on one node would conflict.
     ...(options.includes('--metrics-bind-address') ? [] : ['--metrics-bind-address=0']),
     ...options.split(/\s+/).filter((word) => word !== ''),
   ];
 }
 
-/** The shell becomes Kine: it stays one process. */
+/** Redirects the command's output to `logFile`. The shell uses `exec`, so Kine remains a single process. */
 function withLogFile(command: readonly string[], logFile: string | undefined): readonly string[] {
   if (logFile === undefined) return command;
   return ['sh', '-c', 'exec "$@" >>"$0" 2>&1', logFile, ...command];

@@ -1,4 +1,4 @@
-/** One question to an etcd server: its API is gRPC, which is HTTP/2 with a length before each message. */
+/** Sends a single request to an etcd server. The etcd API is gRPC, which is HTTP/2 with length-prefixed messages. */
 import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectSocket, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -6,27 +6,27 @@ import { errorMessage } from '@holdfast/agent';
 
 export type EtcdAnswer =
   | { readonly kind: 'answered'; readonly message: Buffer }
-  /** The server is there, and does not do it, or not in time. */
+  /** The server is reachable, but rejected the request or timed out. */
   | { readonly kind: 'refused'; readonly reason: string }
-  /** Nothing speaks gRPC there. */
+  /** No gRPC server responds at the address. */
   | { readonly kind: 'silent'; readonly reason: string };
 
 /** The client's certificate and key in PEM format, if it has any. */
 export type EtcdTls = { readonly cert?: string; readonly key?: string };
 
 export type EtcdCall = {
-  /** `HOST:PORT` or `unix://PATH`, as Kine's option `--listen-address` has it. */
+  /** `HOST:PORT` or `unix://PATH`, as in Kine's `--listen-address` option. */
   readonly address: string;
-  /** `KV/Range` */
+  /** The gRPC method, such as `KV/Range`. */
   readonly method: string;
   readonly message: Buffer;
   readonly limitMs: number;
   readonly tls?: EtcdTls | undefined;
 };
 
-/** Whether it is compressed, and its length. */
+/** Size of a gRPC frame header, which holds the compression flag and the message length. */
 const FRAME_HEAD_BYTES = 5;
-/** Where a server listens on all addresses, it is asked on this host. */
+/** Matches wildcard addresses. A server that listens on all addresses is contacted on localhost. */
 const ANY_HOST = /^(?:|0\.0\.0\.0|\[::\])$/;
 
 export function callEtcd(call: EtcdCall): Promise<EtcdAnswer> {
@@ -52,7 +52,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
       end({ kind: isThere ? 'refused' : 'silent', reason });
     };
     const timer = setTimeout(giveUp, limitMs, `no response within ${limitMs / 1000} s`);
-    // A process that hangs has a socket, too; but the first words are the server's own.
+    // The kernel accepts connections even for a hung process, but only a live server sends its HTTP/2 settings.
     session.once('remoteSettings', () => {
       isThere = true;
     });
@@ -66,7 +66,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
       te: 'trailers',
     });
     const chunks: Buffer[] = [];
-    // A server that refuses at once has no trailers, but says it in its headers.
+    // A server that rejects a request immediately sends the status in the headers instead of the trailers.
     let ending: IncomingHttpHeaders = {};
     stream.on('response', (headers) => {
       ending = headers;
@@ -75,7 +75,7 @@ function sendCall({ address, method, message, limitMs, tls }: EtcdCall): Promise
       ending = { ...ending, ...headers };
     });
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-    // Where there is no connection, the stream's error only wraps the reason.
+    // If the connection failed, the stream's error only wraps the actual cause.
     stream.on('error', ({ message, cause }: Error) => {
       giveUp(cause instanceof Error ? cause.message : message);
     });
@@ -95,8 +95,8 @@ export function frameEtcdMessage(message: Buffer): Buffer {
 }
 
 /**
- * The server's certificate is not verified. The server is this node's own process, the call carries no secret, and
- * the certificate need not name the local address.
+ * Connects to the server without verifying its certificate. The server is a process on this node, the request carries
+ * no secret, and the certificate need not name the local address.
  */
 function connectTo(address: string, tls: EtcdTls | undefined): Socket {
   const target = socketTarget(address);
@@ -123,7 +123,7 @@ function refusalOf(headers: IncomingHttpHeaders): string | undefined {
   return typeof said === 'string' ? decodeMessage(said) : `gRPC status ${String(status)}`;
 }
 
-/** It is percent-encoded; a server that does that wrongly is still quoted. */
+/** Decodes a percent-encoded gRPC error message. Returns the text unchanged if the encoding is invalid. */
 function decodeMessage(text: string): string {
   try {
     return decodeURIComponent(text);

@@ -1,4 +1,4 @@
-/** Runs Kine, and tells whether Kubernetes can use it. */
+/** Runs Kine and checks whether Kubernetes can use it. */
 import {
   failed,
   findServiceProcess,
@@ -18,9 +18,9 @@ import { databaseCheckFile, type KineExposure, kineWarnings } from './warnings.t
 
 export type KineSettings = KineExposure & {
   readonly process: ServiceProcess;
-  /** If it is set, Kine's output goes there instead of the resource's log. */
+  /** If set, Kine's output goes to this file instead of the resource's log. */
   readonly logFile: string | undefined;
-  /** For how long a monitor puts up with a database that does not answer. */
+  /** How long a monitor tolerates an unresponsive database. */
   readonly databaseTimeoutMs: number;
 };
 
@@ -30,18 +30,21 @@ type Asked = TimedAgentContext & {
   readonly meta: Readonly<Record<string, string>>;
 };
 
-/** A read of the key `health`, as `etcdctl endpoint health` and the API server of Kubernetes do it. */
+/** A request to read the key `health`, as sent by `etcdctl endpoint health` and the Kubernetes API server. */
 const HEALTH_REQUEST = Buffer.from('\x0a\x06health');
 const HEALTH_LIMIT_MS = 5000;
 const START_POLL_MS = 100;
-/** A start that gives up before it is killed can say why. */
+/** Fraction of the timeout that a start may use. By giving up before it is killed, it can report the reason. */
 const START_SHARE = 0.9;
 const START_LIMIT_MS = 60_000;
-/** Kine ends where its database does not take its first words: it fails over, or two make their tables at once. */
+/**
+ * How long a start keeps restarting Kine. Kine exits if its first database queries fail, as happens during a database
+ * failover or when two instances create their tables at the same time.
+ */
 const RESTARTS_MS = 10_000;
 const RESTART_PAUSE_MS = 500;
 
-/** Succeeds when keys can be read. */
+/** Starts Kine. Succeeds once keys can be read. */
 export async function startKine(world: Asked, settings: KineSettings): Promise<Outcome> {
   await world.files.remove(failingSinceFile(world));
   const tls = await readMonitorTls(world, settings.tls);
@@ -61,7 +64,10 @@ export async function startKine(world: Asked, settings: KineSettings): Promise<O
   }
 }
 
-/** A wrapper script or an older Kine may ignore the option that requires client certificates. */
+/**
+ * Verifies that Kine requires client certificates if it is configured to. A wrapper script or an older Kine may
+ * ignore that option.
+ */
 async function checkStarted(world: Asked, settings: KineSettings): Promise<Outcome> {
   const anonymous =
     settings.tls?.clientCa === undefined
@@ -88,7 +94,7 @@ async function startOnce(
   for (;;) {
     const leftMs = Math.max(START_POLL_MS, until - world.monotonicNow());
     const health = await readHealthKey(settings, tls, Math.min(HEALTH_LIMIT_MS, leftMs));
-    // The process is checked first: the answer may come from another server that has the port.
+    // Check the process before trusting the response, which may come from another server on the same port.
     const running = await monitorServiceProcess(world, process);
     if (running.code !== OCF.ok)
       return failed(
@@ -114,7 +120,7 @@ export async function stopKine(world: Asked, { process }: KineSettings): Promise
   return stopped;
 }
 
-/** `checkLevel` 10 reads a key. */
+/** Checks that Kine is running. With a `checkLevel` of 10 or more, it also reads a key. */
 export async function monitorKine(world: Asked, settings: KineSettings): Promise<Outcome> {
   const running = await monitorServiceProcess(world, settings.process);
   if (running.code !== OCF.ok) return running;
@@ -143,7 +149,10 @@ async function checkHealth(world: Asked, settings: KineSettings): Promise<Outcom
   }
 }
 
-/** A database that fails over is away for a while, and Kine is not to blame: another start would not help. */
+/**
+ * Reports failed reads as a warning until `databaseTimeoutMs` has passed. A database is unavailable for a while
+ * during a failover, and restarting Kine would not help.
+ */
 async function waitForDatabase(
   world: Asked,
   { databaseTimeoutMs }: KineSettings,
@@ -167,7 +176,7 @@ function readHealthKey(
   return callEtcd({ address: listenAddress, method: 'KV/Range', message, limitMs, tls });
 }
 
-/** Since when no key can be read. */
+/** Returns the path of the file that records when reads started to fail. */
 function failingSinceFile({ stateFolder, resource }: Asked): string {
   return `${stateFolder}/kine-${resource}.failing`;
 }

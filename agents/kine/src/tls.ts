@@ -1,4 +1,4 @@
-/** TLS between Kine and its clients, of which the monitor is one. */
+/** TLS between Kine and its clients, including the monitor. */
 import { X509Certificate } from 'node:crypto';
 import {
   errorMessage,
@@ -13,7 +13,7 @@ import type { EtcdTls } from './etcd-call.ts';
 export type KineTlsFiles = {
   readonly serverCert: string;
   readonly serverKey: string | undefined;
-  /** If it is set, clients need a certificate from this authority. */
+  /** If set, clients must present a certificate from this authority. */
   readonly clientCa: string | undefined;
   readonly monitorCert: string | undefined;
   readonly monitorKey: string | undefined;
@@ -31,7 +31,7 @@ export function findKineOption(command: readonly string[], name: string): string
   return values.at(-1);
 }
 
-/** Returns how the monitor connects. Without a certificate of its own, it presents the server's. */
+/** Returns the monitor's TLS settings. If the monitor has no certificate of its own, it presents the server's. */
 export async function readMonitorTls(
   { files }: TimedAgentContext,
   tls: KineTlsFiles | undefined,

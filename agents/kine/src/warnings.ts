@@ -1,4 +1,4 @@
-/** Settings with which Kine runs, but exposes or can lose the data of Kubernetes. */
+/** Warns about settings that let Kine run, but that expose or can lose Kubernetes data. */
 import { errorMessage, type TimedAgentContext, type Warning } from '@holdfast/agent';
 import { certificateWarnings, type KineTlsFiles } from './tls.ts';
 
@@ -41,7 +41,10 @@ export function databaseCheckFile({ stateFolder, resource }: Context): string {
   return `${stateFolder}/kine-${resource}.database`;
 }
 
-/** Returns the result of the last query that succeeded. It is empty if nothing is wrong, or nothing is known. */
+/**
+ * Returns the problem found by the last successful query, or an empty string if there is none or no query has
+ * succeeded.
+ */
 async function findDatabaseProblem(
   context: Context,
   { endpoint, process }: KineExposure,

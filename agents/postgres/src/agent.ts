@@ -1,4 +1,4 @@
-/** PostgreSQL with streaming replication: one primary, and standbys that can take its place. */
+/** Resource agent for PostgreSQL with streaming replication: one primary, and standbys that can take over from it. */
 import { type Context, defineAgent, type Outcome, success, withWarnings } from '@holdfast/agent';
 import { validatePostgres } from './checks.ts';
 import { demotePostgres, notifyPostgres, startPostgres, stopPostgres } from './instance.ts';
@@ -148,7 +148,7 @@ export const agent = defineAgent({
       timeout: '1min',
       run: (context) => withWorld(context, notifyPostgres),
     },
-    // The next action goes by the new values.
+    // The next action uses the new parameter values.
     'reload-agent': { timeout: '5s', run: () => success },
     'validate-all': { timeout: '20s', run: (context) => withWorld(context, validatePostgres) },
   },

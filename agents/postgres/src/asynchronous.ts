@@ -1,6 +1,7 @@
 /**
- * Without synchronous replication commits wait for nobody. The primary then has on record which standbys are close
- * behind it, and only these may take its place: a standby that has not followed for hours lacks hours.
+ * Tracks replication lag under asynchronous replication, in which commits do not wait for any standby. The primary
+ * records which standbys are within the lag limits, and only those may be promoted. Otherwise, promoting a standby
+ * that has been disconnected for hours would lose hours of commits.
  */
 import type { PostgresDataState, PostgresDataStates } from './election.ts';
 import type { SynchronousFacts } from './synchronous.ts';
@@ -11,10 +12,11 @@ export type PostgresLagFacts = Omit<SynchronousFacts, 'required'> & {
   readonly overdue: readonly string[];
 };
 
-/** What is to be put on record, by node. */
+/** Returns the data state changes to record, keyed by node. */
 export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataStates {
   const { self, standbys, states, nodes, maxLagBytes, overdue } = facts;
-  // After a split the cluster goes by the record of one side, and this primary was on the other.
+  // After a split brain, the cluster keeps the data states recorded by one partition. This primary was in the other
+  // partition, so it must not change them.
   if (states.get(self) !== 'complete') return new Map();
   const changes = new Map<string, PostgresDataState>();
   const isMember = (node: string): boolean => nodes.get(node) === 'member';
@@ -23,7 +25,8 @@ export function changedPostgresLagStates(facts: PostgresLagFacts): PostgresDataS
     if (node === self) continue;
     const before = states.get(node);
     const lagBytes = streaming.find((each) => each.node === node)?.lagBytes ?? Infinity;
-    // One that goes back and forth around the limit would change the configuration each time.
+    // Apply hysteresis. Otherwise a standby whose lag fluctuates around the limit would cause a configuration change
+    // each time it crosses the limit.
     const limit = before === 'complete' ? maxLagBytes : maxLagBytes / 2;
     const state = lagBytes <= limit && !overdue.includes(node) ? 'complete' : 'outdated';
     if (state !== before) changes.set(node, state);

@@ -118,7 +118,10 @@ export async function readPostgresNodes(
   return new Map([...nodes].map(([name, state]) => [name, state === 'unclean' ? 'down' : state]));
 }
 
-/** Newer versions write since when a node is there, where older ones write `true`. */
+/**
+ * Derives a node's state from its `node_state` attributes. Newer versions store the time at which the node joined;
+ * older versions store `true`.
+ */
 export function nodeStateOf(state: Readonly<Record<string, string>>): PostgresNodeState {
   const isThere = (value = 'false'): boolean => value !== 'false' && value !== '0';
   const { in_ccm: inCluster, crmd, expected } = state;

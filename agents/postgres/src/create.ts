@@ -1,11 +1,14 @@
-/** A new database, made once in the life of a cluster. */
+/** Creates the initial database. This happens only once in the lifetime of a cluster. */
 import { fail, ok, type Result } from '@holdfast/agent';
 import { type PostgresSettings, quoteShellWord, shellLine } from './world.ts';
 
-/** A standby that was away for a while finds what it lacks. */
+/** Initial server settings. `wal_keep_size` retains WAL so that a standby can catch up after an outage. */
 const SETTINGS = ["listen_addresses = '*'", 'wal_keep_size = 512MB'];
 
-/** It stands in its place only when it is whole. */
+/**
+ * Returns the shell commands that create the database. The data directory is built under a temporary name and moved
+ * into place only when it is complete.
+ */
 export function createPostgresLines(settings: PostgresSettings): Result<readonly string[], string> {
   const { data, binaries, user, password } = settings;
   if (password === undefined)

@@ -1,11 +1,13 @@
-/** Which node's data may become the primary's, and which is the best for it. */
+/** Determines which nodes are eligible for promotion, and which of them has the best data. */
 import type { PostgresReport } from './report.ts';
 import { isNewerWalPosition, type WalPosition } from './wal.ts';
 
 /**
- * Kept in the cluster's configuration, for each node. `complete`: every commit that a client was told of is
- * there; without synchronous replication, all but the newest. `outdated`: others went on without it. Nothing: it
- * never had a database, or none was ever promoted.
+ * The state of a node's data, stored per node in the cluster configuration.
+ *
+ * - `complete`: the node has every acknowledged commit (with asynchronous replication, all but the most recent ones).
+ * - `outdated`: the other nodes continued without this node.
+ * - No value: the node has never had a database, or no node has ever been promoted.
  */
 export type PostgresDataState = 'complete' | 'outdated';
 
@@ -17,12 +19,12 @@ export function isPromotablePostgresNode(node: string, states: PostgresDataState
   return ![...states.values()].includes('complete');
 }
 
-/** What each instance tells the others, in an attribute that ends with its node. */
+/** The role that each instance publishes to the others in a transient node attribute. */
 export type PostgresRole =
   | { readonly kind: 'primary'; readonly timeline: number }
-  /** A standby tells its position only while it follows nobody. */
+  /** A standby publishes its WAL position only while it is not following a primary. */
   | { readonly kind: 'standby'; readonly position: WalPosition | undefined }
-  /** It has no database yet, or makes a new copy. */
+  /** The instance has no database yet, or is taking a new copy. */
   | { readonly kind: 'empty' };
 
 /** `unclean`: absent and not confirmed off, so that it may yet be promoted. */
@@ -39,7 +41,10 @@ export type PostgresView = {
   readonly reports: ReadonlyMap<string, PostgresReport>;
 };
 
-/** The node to follow; of two that both took the role, the one promoted last. */
+/**
+ * Returns the primary to follow, or undefined if no other node is a primary. If there are two, returns the one that
+ * was promoted last.
+ */
 export function findPostgresPrimary(
   roles: ReadonlyMap<string, PostgresRole>,
   self: string,
@@ -63,7 +68,7 @@ export function hasPromotablePostgresServer(
 }
 
 export const POSTGRES_PRIMARY_SCORE = 1000;
-/** Another partition has had a primary too, and it was promoted later. */
+/** Score of a primary if another partition also has a primary that was promoted later. */
 const OLDER_PRIMARY_SCORE = 500;
 const STANDBY_SCORE = 100;
 const BEHIND_COSTS = 10;
@@ -75,7 +80,7 @@ export type PostgresCandidate = {
   readonly states: PostgresDataStates;
 };
 
-/** Undefined: it must not be promoted. */
+/** Returns the candidate's promotion score, or undefined if it must not be promoted. */
 export function postgresPromotionScore(candidate: PostgresCandidate): number | undefined {
   const { self, role, others, states } = candidate;
   if (role.kind === 'empty') return undefined;
@@ -90,7 +95,7 @@ export function postgresPromotionScore(candidate: PostgresCandidate): number | u
   return Math.max(1, STANDBY_SCORE - newer * BEHIND_COSTS);
 }
 
-/** Standbys that could be promoted instead, and have more. */
+/** Returns the other promotable standbys whose WAL position is ahead of the candidate's. */
 export function newerPostgresStandbys({
   self,
   role,

@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net';
 
 export type HbaLogin = {
-  /** `replication` stands for a physical replication connection. */
+  /** The value `replication` denotes a physical replication connection. */
   readonly database: string;
   readonly user: string;
   readonly address: string;

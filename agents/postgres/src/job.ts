@@ -1,6 +1,6 @@
 /**
- * Work that may last for hours, such as copying a database. It goes on by itself, so that the cluster can act
- * meanwhile: no transition waits for it, and monitors tell how it goes.
+ * Background jobs that may take hours, such as copying a database. A job runs detached so that the cluster can
+ * continue to act. No transition waits for it, and monitor operations report its status.
  */
 import { postgresEnvironment, type PostgresWorld } from './world.ts';
 
@@ -14,7 +14,7 @@ export type PostgresJob =
 
 const SERVER_FILE_MS = 300;
 
-/** $1: the user; $2: the script; $3: what it says; $4: how it ended. */
+/** Arguments: $1 is the user, $2 the script, $3 the output file, and $4 the exit code file. */
 const RUN_JOB = 'runuser -u "$1" -- sh -e -c "$2" >"$3" 2>&1; echo $? >"$4"';
 
 type Files = { readonly state: string; readonly log: string; readonly end: string };
@@ -24,14 +24,14 @@ function jobFiles({ stateFolder, resource }: PostgresWorld): Files {
   return { state: `${path}.job`, log: `${path}.log`, end: `${path}.end` };
 }
 
-/** Undefined: there is none, or it has ended well. */
+/** Returns the state of the job, or undefined if there is no job or it has succeeded. */
 export async function readPostgresJob(world: PostgresWorld): Promise<PostgresJob | undefined> {
   const { state, log, end } = jobFiles(world);
   const text = (await world.files.read(state))?.trim();
   if (text === undefined) return undefined;
   if (text === 'waiting' || text === 'deferred') return { kind: text };
   const isAlive = await isJobAlive(world, text);
-  // The shell makes the file before it writes into it.
+  // The file may be empty, because the shell creates it before writing the exit code.
   const code = (await world.files.read(end))?.trim() ?? '';
   if (code === '0') return undefined;
   if (code === '' && isAlive) return { kind: 'running', pid: Number.parseInt(text, 10) };
@@ -51,11 +51,11 @@ export async function startPostgresJob(
 ): Promise<string | undefined> {
   await endPostgresJob(world);
   const { state, log, end } = jobFiles(world);
-  // The shell of the job makes files, and no folder for them.
+  // Writing the log file creates its directory, which the job's shell would not do.
   await world.files.write(log, '');
   const { user } = world.settings;
   const script = lines.join('\n');
-  // A process group of its own, so that all of it can be ended.
+  // Run the job in its own process group so that all its processes can be killed together.
   const launched = await world.launch(
     ['setsid', 'sh', '-c', RUN_JOB, 'postgres-job', user, script, log, end],
     { directory: '/', env: postgresEnvironment(world.settings) },
@@ -79,7 +79,7 @@ export async function endPostgresJob(world: PostgresWorld): Promise<void> {
   const job = await readPostgresJob(world);
   if (job?.kind === 'running') {
     await world.processes.signal(-job.pid, 'SIGKILL');
-    // A server that it has just started is found by its file, which may take a moment.
+    // A server that the job has just started is detected by its PID file, which may take a moment to appear.
     await world.sleep(SERVER_FILE_MS);
   }
   for (const path of [state, log, end]) await world.files.remove(path);

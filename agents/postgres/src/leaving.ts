@@ -1,11 +1,12 @@
 /**
- * Standbys that are about to be stopped. Commits cease to wait for them before, and no monitor may have them wait
- * again: each of these changes stands in the configuration, and would put the stop off.
+ * Tracks standbys that are about to be stopped. Commits stop waiting for such a standby before the stop, and a
+ * monitor operation must not make it synchronous again. Each of these changes is written to the cluster configuration
+ * and would delay the stop.
  */
 import type { CloneInstance } from '@holdfast/agent';
 import type { PostgresWorld } from './world.ts';
 
-/** Where the stop does not come about after all. */
+/** Time after which the mark expires, in case the stop never happens. */
 const LEAVING_MS = 60_000;
 
 function leavingFile({ stateFolder, resource }: PostgresWorld): string {

@@ -1,4 +1,4 @@
-/** From the parameters to how this node's server is set up. */
+/** Derives the settings of the local server from the resource parameters. */
 import { existsSync, readdirSync } from 'node:fs';
 import type { TimedAgentContext } from '@holdfast/agent';
 import { MEGABYTE, type PostgresSettings } from './world.ts';
@@ -63,7 +63,7 @@ export function postgresBinariesOf(version: string): string {
   return !existsSync(debian) && existsSync(rpm) ? rpm : debian;
 }
 
-/** `haone:192.0.2.1 hatwo:2001:db8::2`: only the first colon parts. */
+/** Parses a list such as `haone:192.0.2.1 hatwo:2001:db8::2`. Only the first colon of each entry is a separator. */
 export function readPostgresAddresses(text: string): ReadonlyMap<string, string> {
   const pairs = text.split(/\s+/).filter((word) => word !== '');
   return new Map(

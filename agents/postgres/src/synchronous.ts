@@ -1,21 +1,24 @@
 /**
- * Which standbys the commits wait for. A standby that commits do not wait for is on record as outdated before
- * the first of them is acknowledged without it, and as complete only after it has caught up and they wait.
+ * Decides which standbys are synchronous, that is, which standbys commits wait for.
+ *
+ * A standby is recorded as outdated before the first commit is acknowledged without it. It is recorded as complete
+ * only after it has caught up and commits wait for it. Otherwise a standby that lacks acknowledged commits could be
+ * promoted.
  */
 import type { PostgresDataStates, PostgresNodeState } from './election.ts';
 
 export type PostgresStandby = {
   readonly node: string;
   readonly isStreaming: boolean;
-  /** The server counts it among those that commits wait for. */
+  /** Whether the primary treats this standby as synchronous, so that commits wait for it. */
   readonly isSynchronous: boolean;
-  /** What it has not yet written to its disk. */
+  /** Bytes of WAL that the standby has not yet flushed to disk. */
   readonly lagBytes: number;
 };
 
 export type SynchronousFacts = {
   readonly self: string;
-  /** Those in `synchronous_standby_names`. */
+  /** The standbys listed in `synchronous_standby_names`. */
   readonly required: readonly string[];
   readonly standbys: readonly PostgresStandby[];
   readonly states: PostgresDataStates;
@@ -23,33 +26,38 @@ export type SynchronousFacts = {
 };
 
 export type SynchronousStep =
-  /** Put on record that these miss commits, and only then wait for no others than `required`. */
+  /** Record `nodes` as outdated, and only then reduce the synchronous standbys to `required`. */
   | {
       readonly kind: 'go-on-without';
       readonly nodes: readonly string[];
       readonly required: readonly string[];
     }
-  /** Commits are to wait for these from now on. */
+  /** Make commits wait for the standbys in `required` from now on. */
   | { readonly kind: 'wait-for'; readonly required: readonly string[] }
-  /** Commits wait for it: put on record that it has them all, as soon as that is so. */
+  /** Commits already wait for `node`. Record it as complete as soon as it has all commits. */
   | { readonly kind: 'complete'; readonly node: string }
-  /** Commits wait until the cluster has proven that these are down. */
+  /** Commits are blocked until the cluster has confirmed that `nodes` are down. */
   | { readonly kind: 'blocked'; readonly nodes: readonly string[] };
 
-/** Commits would have to wait for a standby that is further behind. */
+/**
+ * Lag limit in bytes for making a standby synchronous. With more lag, commits would stall while the standby catches
+ * up.
+ */
 const LAG_MAX = 16 * 1024 * 1024;
 
-/** Undefined: all is as it should be. */
+/** Returns the next step, or undefined if no change is needed. */
 export function nextSynchronousStep(facts: SynchronousFacts): SynchronousStep | undefined {
   const { self, required, states, nodes } = facts;
-  // After a split the cluster goes by the record of one side, and this primary was on the other.
+  // After a split brain, the cluster keeps the data states recorded by one partition. This primary was in the other
+  // partition, so it must not change them.
   if (states.get(self) !== 'complete') return undefined;
   const present = facts.standbys.filter(
     ({ node, isStreaming }) => isStreaming && nodes.get(node) === 'member',
   );
   const isPresent = (node: string): boolean => present.some((each) => each.node === node);
   const counted = [...states].filter(([, state]) => state === 'complete').map(([node]) => node);
-  // Somebody may have put a node on record by hand: nobody else may believe it.
+  // An administrator may have marked a node as complete manually. If commits do not wait for that node, treat it as
+  // lost so that other nodes do not trust the mark.
   const lost = [...new Set([...required.filter((node) => !isPresent(node)), ...counted])].filter(
     (node) => node !== self && !(required.includes(node) && isPresent(node)),
   );
@@ -71,7 +79,10 @@ export function nextSynchronousStep(facts: SynchronousFacts): SynchronousStep | 
   return fresh && { kind: 'complete', node: fresh.node };
 }
 
-/** All of them, not the first that answers: any may be promoted. */
+/**
+ * Returns the value for `synchronous_standby_names`. Commits wait for all listed standbys, not just the first to
+ * respond, because any of them may be promoted.
+ */
 export function synchronousStandbyNames(required: readonly string[]): string {
   if (required.length === 0) return '';
   const names = required.map((node) => `"${node.replaceAll('"', '""')}"`);

@@ -1,12 +1,15 @@
 /**
- * Places in PostgreSQL's write-ahead log (WAL). A promotion begins a new timeline; two servers whose
- * timelines parted have both gone on by themselves.
+ * Positions in PostgreSQL's write-ahead log (WAL). Each promotion starts a new timeline. If the timelines of two
+ * servers have diverged, each server has continued independently of the other.
  */
 
-/** `location` as `0/3000148` says it: bytes since the database was made. */
+/**
+ * A position in the WAL. `location` is the LSN (written as `0/3000148`), a byte offset counted from the creation of
+ * the database.
+ */
 export type WalPosition = { readonly timeline: number; readonly location: bigint };
 
-/** A server's way through its timelines, the first one first; only the last has no end. */
+/** A server's timeline history, oldest timeline first. Only the last entry has no `end`. */
 export type WalHistory = readonly {
   readonly timeline: number;
   readonly end: bigint | undefined;
@@ -25,14 +28,15 @@ export function formatWalLocation(location: bigint): string {
 }
 
 /**
- * The timeline counts first: whoever was promoted last went on from the others. A server whose position is
- * newer than a fork has written, or taken over, what the other way does not have.
+ * Returns true if `a` is newer than `b`. Timelines are compared first, because the server that was promoted last
+ * continued from the earlier timelines. A server whose position is newer than a fork point has written or received
+ * WAL that the other branch does not have.
  */
 export function isNewerWalPosition(a: WalPosition, b: WalPosition): boolean {
   return a.timeline === b.timeline ? a.location > b.location : a.timeline > b.timeline;
 }
 
-/** From `pg_wal/00000003.history`, which the first timeline lacks. */
+/** Parses a timeline history file such as `pg_wal/00000003.history`. The first timeline has no such file. */
 export function readWalHistory(timeline: number, text: string | undefined): WalHistory {
   const parents = [...(text ?? '').matchAll(/^\s*(\d+)\s+([0-9a-f]+\/[0-9a-f]+)/gim)];
   return [
@@ -44,7 +48,7 @@ export function readWalHistory(timeline: number, text: string | undefined): WalH
   ];
 }
 
-/** Where two ways part; undefined where one is the other. */
+/** Returns the position at which two histories diverge, or undefined if they are identical. */
 export function findWalFork(own: WalHistory, other: WalHistory): WalPosition | undefined {
   let last: WalPosition = { timeline: own[0]?.timeline ?? 1, location: 0n };
   for (const [index, { timeline, end }] of own.entries()) {
@@ -67,7 +71,7 @@ export type WalRange = {
   readonly to: bigint | undefined;
 };
 
-/** What a server has written since the fork, timeline after timeline. */
+/** Returns the WAL ranges that a server has written since the fork point, in timeline order. */
 export function walRangesSince(own: WalHistory, fork: WalPosition): readonly WalRange[] {
   let from = fork.location;
   const ranges: WalRange[] = [];
@@ -79,7 +83,7 @@ export function walRangesSince(own: WalHistory, fork: WalPosition): readonly Wal
   return ranges;
 }
 
-/** The file in `pg_wal` that holds a position. */
+/** Returns the name of the segment file in `pg_wal` that contains the position. */
 export function walSegmentName({ timeline, location }: WalPosition, segmentBytes: number): string {
   const number = location / BigInt(segmentBytes);
   const perFile = 0x100000000n / BigInt(segmentBytes);
@@ -89,12 +93,12 @@ export function walSegmentName({ timeline, location }: WalPosition, segmentBytes
 
 const SEGMENT = /^[0-9A-F]{24}$/;
 
-/** Names of segments among those of a folder, the oldest first. */
+/** Returns the WAL segment names in a directory listing, oldest first. */
 export function walSegmentsIn(names: readonly string[]): readonly string[] {
   return names.filter((name) => SEGMENT.test(name)).sort();
 }
 
-/** The newest timeline that a server has written or received. */
+/** Returns the newest timeline that a server has written or received, or undefined if it has no WAL segments. */
 export function newestWalTimeline(names: readonly string[]): number | undefined {
   const last = walSegmentsIn(names).at(-1);
   return last === undefined ? undefined : Number.parseInt(last.slice(0, 8), 16);

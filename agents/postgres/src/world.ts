@@ -12,19 +12,19 @@ import {
 
 export type PostgresSettings = {
   readonly data: string;
-  /** The folder of `postgres`, `pg_ctl` and the others. */
+  /** The directory that contains `postgres`, `pg_ctl` and the other PostgreSQL programs. */
   readonly binaries: string;
   readonly hasDefaultBinaries: boolean;
   readonly configFile: string | undefined;
   readonly logFile: string;
   readonly port: number;
-  /** Runs the server, and is its superuser. */
+  /** The system user that runs the server. This is also the name of the database superuser. */
   readonly user: string;
   readonly password: string | undefined;
-  /** Where another node's server is reached, if not by its name. */
+  /** Server addresses by node name. A node without an entry is reached by its name. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly isSynchronous: boolean;
-  /** Where commits do not wait: a standby that lacks more is not promoted. */
+  /** With asynchronous replication, a standby that lags by more than this is not promoted. */
   readonly maxLagBytes: number;
   readonly maxLagMs: number;
   /** How long commits wait for a synchronous standby that makes no progress. */
@@ -50,7 +50,7 @@ export type PostgresWorld = TimedAgentContext & {
   readonly warn: (code: string, message: string) => void;
 };
 
-/** Environment of everything that may have to log in at another node's server. */
+/** Returns the environment for commands that may need to log in to another node's server. */
 export function postgresEnvironment({
   password,
 }: PostgresSettings): Readonly<Record<string, string>> {
@@ -69,7 +69,7 @@ export function runAsPostgres(
   });
 }
 
-/** What it printed; rejects where it failed. */
+/** Runs a command as the PostgreSQL user and returns its standard output. Rejects if the command fails. */
 export async function askAsPostgres(
   world: PostgresWorld,
   command: readonly string[],
@@ -80,7 +80,7 @@ export async function askAsPostgres(
   throw new Error(`${command[0] ?? ''} failed: ${describeFailedCommand(ran)}`);
 }
 
-/** For a script: one word, whatever is in it. */
+/** Quotes a string so that the shell treats it as a single literal word. */
 export function quoteShellWord(word: string): string {
   return /^[\w./:=,@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,7 +1,7 @@
-/** Splits a command line into words as a shell would, without being one. */
+/** Splits a command line into words using shell quoting rules, without running a shell. */
 import { fail, ok, type Result } from '@holdfast/base';
 
-/** One piece of a word: single quotes, double quotes, an escaped character, or plain text. */
+/** Matches one part of a word: a single-quoted string, a double-quoted string, an escaped character, or plain text. */
 const PIECE = /'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\]+)/y;
 
 export function splitServiceWords(text: string): Result<readonly string[], string> {
@@ -18,7 +18,10 @@ export function splitServiceWords(text: string): Result<readonly string[], strin
   return ok(words);
 }
 
-/** The word that begins at `at`, and where it ends: at a blank, at the end, or where it makes no sense. */
+/**
+ * Returns the word that starts at `at`, and its end offset. A word ends at whitespace, at the end of the text, or at
+ * a syntax error.
+ */
 function wordAt(text: string, at: number): { readonly word: string; readonly end: number } {
   let word = '';
   let end = at;

@@ -1,4 +1,4 @@
-/** A disk that DRBD replicates between nodes, and that is used on one of them. */
+/** Resource agent for a disk that DRBD replicates between nodes and that is used on one node at a time. */
 import {
   defineAgent,
   failed,
@@ -40,7 +40,7 @@ export const agent = defineAgent({
     demote: { timeout: '90s', run: (context) => withKnownResource(context, demoteCopy) },
     notify: {
       timeout: '20s',
-      // The other copies have changed, and with them what this one is worth.
+      // The other copies have changed, so this copy's promotion score may change too.
       run: (context) =>
         context.notification?.type === 'post' ? withKnownResource(context, rateCopy) : success,
     },
@@ -62,7 +62,7 @@ export const agent = defineAgent({
   },
 });
 
-/** To DRBD's commands, this name means every resource of the host. */
+/** Returns whether the resource name is `all`, which DRBD commands interpret as every resource on the host. */
 function isAll({ parameters }: VolumeContext): boolean {
   return parameters.drbd_resource === 'all';
 }
@@ -87,7 +87,9 @@ async function withResource(context: VolumeContext, act: Act): Promise<Outcome> 
   return act(context, resource);
 }
 
-/** For a resource that may be running. If drbd.conf cannot be read, the kernel is asked by name. */
+/**
+ * Runs `act` on a resource that may be running. If drbd.conf cannot be read, the kernel is queried by resource name.
+ */
 async function withKnownResource(context: VolumeContext, act: Act): Promise<Outcome> {
   const configured = await withResource(context, act);
   if (configured.code !== OCF.notInstalled) return configured;

@@ -1,4 +1,4 @@
-/** The copy on this node: brought up, watched, rated for a promotion, and taken down. */
+/** Starts, monitors and stops the copy on this node, and computes its promotion score. */
 import {
   errorMessage,
   failed,
@@ -15,9 +15,12 @@ import { releaseCopy } from './role.ts';
 import { isConsistentOnly, pacer, readStatusAfter } from './wait.ts';
 import { volumeWarnings } from './warnings.ts';
 
-/** How long a start waits for the peer: what it says may be what allows a promotion. */
+/** How long a start waits for the peer, whose state may be what allows a promotion. */
 const CONNECT_MS = 10_000;
-/** Without this wait, the score would be removed just when the promotion needs it. */
+/**
+ * How long to wait for a transient `Consistent` state to pass. Without this wait, the score would be removed just
+ * when the promotion needs it.
+ */
 const CONSISTENT_MS = 2000;
 
 export async function startCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
@@ -63,7 +66,7 @@ export async function monitorCopy(
   await noteAloneTime(context, resource, status);
   await rate(context, resource, status);
   const warnings = volumeWarnings(context, resource, status);
-  // A primary goes on with the disk of its peer until that one is promoted.
+  // A primary that has lost its disk keeps using the peer's disk until the peer is promoted.
   if (status.role === 'Primary') return withWarnings(promoted, warnings);
   const lost = describeLostDisk(status);
   return lost === undefined ? withWarnings(success, warnings) : failed(lost);
@@ -87,7 +90,7 @@ export async function stopCopy(context: VolumeContext, resource: DrbdResource): 
       return failed(`${resource.name} is still up, although drbdsetup down succeeded`);
     await noteAloneTime(context, resource, undefined);
   } else {
-    // DRBD 8.4 lists no resource that has no device yet, as after a start that failed halfway.
+    // DRBD 8.4 does not list a resource that has no device yet, for example after a partially failed start.
     await context.run(['drbdsetup', 'down', resource.name]);
   }
   await tellScore(context, undefined);
@@ -104,7 +107,10 @@ async function rate(
   await tellScore(context, score.ok ? score.value : undefined);
 }
 
-/** No disk is taken from a service, and no node fenced, because this cannot be told: a promotion looks again. */
+/**
+ * Sets or removes the promotion score. A failure is only logged, because it must not take the disk from a service or
+ * get the node fenced. A promotion checks the state again.
+ */
 async function tellScore(
   { promotionScore, log }: VolumeContext,
   score: number | undefined,

@@ -1,4 +1,4 @@
-/** DRBD on this node, as the agent asks and commands it. */
+/** Queries and controls DRBD on this node. */
 import { errorMessage } from '@holdfast/agent';
 import {
   describeDrbdFailure,
@@ -11,7 +11,10 @@ import {
 } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';
 
-/** Undefined: it is down. Rejects where DRBD does not say it: nobody may take that for down. */
+/**
+ * Returns the status of the local copy, or undefined if it is down. Rejects if the status cannot be read, because
+ * that must not be mistaken for down.
+ */
 export async function readCopyStatus(
   context: VolumeContext,
   resource: DrbdResource,
@@ -21,7 +24,7 @@ export async function readCopyStatus(
   return status.value;
 }
 
-/** Answers with why it has failed. */
+/** Runs a `drbdadm` command. Returns an error message, or undefined on success. */
 export async function runDrbdadm(
   context: VolumeContext,
   command: 'up' | 'adjust' | 'primary',
@@ -33,8 +36,8 @@ export async function runDrbdadm(
 }
 
 /**
- * The kernel knows what it runs, also while drbd.conf cannot be read, and a node that cannot stop is fenced. Answers
- * with why it has failed.
+ * Runs a `drbdsetup` command. Returns an error message, or undefined on success. Unlike `drbdadm`, it works even if
+ * drbd.conf is unreadable, which matters because a node that cannot stop a resource is fenced.
  */
 export async function runDrbdsetup(
   context: VolumeContext,
@@ -57,7 +60,10 @@ export async function runDrbdsetup(
   return undefined;
 }
 
-/** For `crm volume status`. No service is stopped because this cannot be written down. */
+/**
+ * Records how long this copy has run without its peer, for `crm volume status`. A write error is only logged, because
+ * it must not stop a service.
+ */
 export async function noteAloneTime(
   context: VolumeContext,
   { name }: DrbdResource,

@@ -1,6 +1,7 @@
 /**
- * What drbd.conf said of a resource when it could last be read. One wrong letter in any of its files makes all of
- * them unreadable, and a disk that is in use must not be taken for one that this node does not have.
+ * Caches a resource's configuration from the last successful read of drbd.conf. A single typo in any DRBD
+ * configuration file makes all of them unreadable, and a disk that is in use must not be mistaken for one that this
+ * node does not have.
  */
 import { errorMessage } from '@holdfast/agent';
 import type { DrbdResource } from '@holdfast/drbd';
@@ -33,7 +34,7 @@ export async function readKnownResource(context: VolumeContext): Promise<DrbdRes
       Array.isArray(known.volumes);
     return isValid ? (known as DrbdResource) : undefined;
   } catch {
-    // The file is only a cache. Without it, the kernel is asked by name.
+    // The file is only a cache. Without it, the kernel is queried by resource name.
     return undefined;
   }
 }

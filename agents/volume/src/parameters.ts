@@ -1,8 +1,8 @@
-/** What an operator sets, and what an action therefore knows. */
+/** The agent's parameters and the context type of its actions. */
 import type { Context } from '@holdfast/agent';
 
 export const VOLUME_PARAMETERS = {
-  // The name that DRBD's own handlers look for in the configuration.
+  // DRBD's own handlers look for this parameter name in the cluster configuration.
   drbd_resource: {
     type: 'string',
     required: true,

@@ -1,13 +1,15 @@
-/** Promotes the copy on this node where nothing is lost by it, and demotes it. */
+/** Promotes the local copy if that loses no data, and demotes it. */
 import { failed, notRunning, type Outcome, success } from '@holdfast/agent';
 import { type DrbdResource, type DrbdStatus, scoreDrbdPromotion } from '@holdfast/drbd';
 import { noteAloneTime, readCopyStatus, runDrbdadm, runDrbdsetup } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';
 import { isConsistentOnly, pacer, readStatusAfter } from './wait.ts';
 
-/** A peer that has just died counts as a primary until DRBD has noticed. */
+/**
+ * How long to retry a promotion. A peer that has just failed still counts as primary until DRBD detects the failure.
+ */
 const PROMOTE_MS = 60_000;
-/** Whoever has just been stopped may hold the device open for a moment. */
+/** How long to retry a demotion. A service that has just been stopped may briefly keep the device open. */
 const DEMOTE_MS = 30_000;
 
 export async function promoteCopy(
@@ -21,7 +23,7 @@ export async function promoteCopy(
     const status = await readStatusAfter(context, resource, isConsistentOnly, pause);
     if (status === undefined) return notRunning(`${resource.name} is not up`);
     if (status.role === 'Primary') return success;
-    // What the cluster has decided by may be some seconds old.
+    // Check again, because the score on which the cluster based its decision may be several seconds old.
     const score = scoreDrbdPromotion(status, { isGuarded, allowsDataLoss });
     if (!score.ok) {
       await context.promotionScore.remove();
@@ -38,7 +40,7 @@ export async function promoteCopy(
 
 export async function demoteCopy(context: VolumeContext, resource: DrbdResource): Promise<Outcome> {
   const status = await readCopyStatus(context, resource);
-  // What is down is no primary. The cluster asks it after a start that has failed.
+  // A resource that is down needs no demotion. The cluster requests one after a failed start.
   const failure =
     status?.role === 'Primary' ? await releaseCopy(context, resource, status) : undefined;
   if (failure !== undefined) return failed(failure);
@@ -46,13 +48,13 @@ export async function demoteCopy(context: VolumeContext, resource: DrbdResource)
   return success;
 }
 
-/** Answers with why it is still a primary. */
+/** Makes the copy secondary. Returns the reason why it is still primary, or undefined on success. */
 export async function releaseCopy(
   context: VolumeContext,
   resource: DrbdResource,
   status: DrbdStatus,
 ): Promise<string | undefined> {
-  // It may have been alone until now.
+  // The copy may have been running without its peer until now.
   await noteAloneTime(context, resource, status);
   const pause = pacer(context, DEMOTE_MS);
   for (;;) {

@@ -1,4 +1,4 @@
-/** Waits for DRBD's transient states, within the operation's timeout. */
+/** Waits for DRBD to leave transient states, within the operation's timeout. */
 import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
 import { readCopyStatus } from './drbdadm.ts';
 import type { VolumeContext } from './parameters.ts';

@@ -1,4 +1,4 @@
-/** What an operator should know about a volume that is running. */
+/** Warnings for the operator about a running volume. */
 import type { Warning } from '@holdfast/agent';
 import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
 import type { VolumeContext } from './parameters.ts';

@@ -1,4 +1,4 @@
-/** The calls of an agent, as a cluster makes them. */
+/** Builds agent calls the way a cluster makes them. */
 import { milliseconds } from '@holdfast/base';
 import type { AgentTestFacts } from './facts.ts';
 import { hasTestedAction, testedActionTimeout } from './metadata.ts';
@@ -8,7 +8,7 @@ type CallOptions = Partial<
   Pick<AgentTestCall, 'resource' | 'meta' | 'checkLevel' | 'parameters' | 'timeoutMs' | 'place'>
 >;
 
-/** The metadata must come quickly: shells ask for it while somebody types. */
+/** Timeout for `meta-data`. It must be fast, because shells request it while the user is typing. */
 const METADATA_TIMEOUT = milliseconds(20_000);
 
 export function agentTestCall(
@@ -42,7 +42,10 @@ function commonMeta({ subject }: AgentTestFacts, action: string): Readonly<Recor
   return { name: action, on_node: subject.node, on_node_uuid: '1', simulated_peers: 'true' };
 }
 
-/** Only clones are promoted and notified. An agent that knows `notify` may run as something else, too. */
+/**
+ * Returns the clone meta-attributes for a call. Only clones are promoted and notified, but an agent that supports
+ * `notify` may also run outside a clone.
+ */
 function cloneMeta(
   { subject, metadata }: AgentTestFacts,
   action: string,
@@ -64,13 +67,13 @@ function cloneMeta(
 export type TestedEvent = {
   readonly type: 'pre' | 'post';
   readonly operation: 'start' | 'stop' | 'promote' | 'demote';
-  /** Where it happens: 0 is this node, then come the peers. */
+  /** The affected instance: 0 is this node, and the peers follow. */
   readonly instance: number;
-  /** Which instance was promoted before; undefined: none. */
+  /** The instance that was promoted before the event, or undefined if none was. */
   readonly promoted?: number;
 };
 
-/** What a clone's instance is told of another one: everybody runs, and one thing changes. */
+/** Returns the notification meta-attributes for an event in which one instance changes while all others are running. */
 export function notificationMeta(
   { resource, node, peers }: AgentTestSubject,
   { type, operation, instance, promoted }: TestedEvent,

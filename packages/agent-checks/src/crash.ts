@@ -1,9 +1,9 @@
-/** An agent that ends with an error of its language before it looks at what is asked of it. */
+/** Diagnoses an agent that crashes with an interpreter error before it handles the action. */
 
-/** How Node and Python tell of one. */
+/** Matches the crash output of Node.js and Python. */
 const CRASH = /^(?:Node\.js v\d|Traceback )/m;
 const ERROR_LINE = /^((?:\w+\.)*\w*(?:Error|Exception)\b[^:\n]*: .+)$/m;
-/** In a stack, and before a syntax error, which has none. */
+/** Matches source locations in a stack trace, or before a syntax error, which has no trace. */
 const PLACES = /\bfile:\/\/(\S+?):(\d+)(?::\d+)?\)?$/gm;
 
 const WAYS: readonly (readonly [RegExp, (name: string) => string])[] = [
@@ -16,7 +16,7 @@ const WAYS: readonly (readonly [RegExp, (name: string) => string])[] = [
   [/No module named '([^']+)'/, (name) => `install the Python module ${name}`],
 ];
 
-/** The error, where it is in the agent's file, and the way out; undefined: it has not ended so. */
+/** Returns the error, its location in the agent's file and a suggested fix, or undefined if the agent did not crash. */
 export function describeAgentCrash(stderr: string, file: string): string | undefined {
   const said = CRASH.test(stderr) ? ERROR_LINE.exec(stderr)?.[1] : undefined;
   if (said === undefined) return undefined;

@@ -1,9 +1,9 @@
-/** How a call of the agent ended: in words, and what is wrong whatever was asked. */
+/** Describes how an agent call ended, and finds problems that apply to any action. */
 import { formatDuration, OCF, ocfExitCodeText } from '@holdfast/base';
 import { type CheckFindings, checkAdvice, checkFault, NO_FINDINGS } from './findings.ts';
 import type { AgentTestCall, AgentTestCallEnd } from './protocol.ts';
 
-/** What a shell ends with that could not run a command. */
+/** Hints for the exit codes of a shell that could not run a command. */
 const SHELL_HINTS: ReadonlyMap<number, string> = new Map([
   [126, '; a command that it runs is not executable'],
   [127, '; a command that it runs was not found in the PATH that the cluster gives to agents'],
@@ -17,11 +17,14 @@ const TOO_LONG: Readonly<Record<string, string>> = {
     'set a timeout on its requests to the service and kill the service if it does not respond',
 };
 
-/** Beyond this part of its timeout an action is called slow. */
+/** An action that takes more than this fraction of its timeout is reported as slow. */
 const SLOW_PART = 0.5;
 
 const REASON = 'ocf-exit-reason:';
-/** No reasons: where there is no syslog, agents log to stderr; and metadata is XML. */
+/**
+ * Matches lines that are not error messages: log output, which agents send to stderr if there is no syslog, and
+ * metadata XML.
+ */
 const OTHER_LINE = /\b(?:INFO|DEBUG): |^\s*</;
 const SAID_MAX = 200;
 
@@ -29,7 +32,7 @@ export function exitCodeOfCall({ how }: AgentTestCallEnd): number | undefined {
   return how.kind === 'exited' ? how.code : undefined;
 }
 
-/** `ended with 1 (error): no such file`. */
+/** Describes how a call ended, for example `exited with 1 (error), saying "no such file"`. */
 export function describeCallEnd(end: AgentTestCallEnd | undefined): string {
   if (end?.how.kind !== 'exited') return 'did not exit normally';
   const { code } = end.how;
@@ -37,13 +40,13 @@ export function describeCallEnd(end: AgentTestCallEnd | undefined): string {
   return `exited with ${code} (${ocfExitCodeText(code) ?? 'unknown'})${said === '' ? '' : `, saying "${said}"`}`;
 }
 
-/** All that it gives as reasons. */
+/** Returns all exit reasons that the agent printed. */
 export function agentReasons({ stderr }: AgentTestCallEnd): readonly string[] {
   const lines = stderr.split('\n').filter((line) => line.startsWith(REASON));
   return lines.map((line) => line.slice(REASON.length).trim());
 }
 
-/** Its reason for people, else the last line of what it printed. */
+/** Returns the agent's exit reason or, if there is none, the last line of its output. */
 export function agentWords({ stdout, stderr }: AgentTestCallEnd): string {
   const at = stderr.lastIndexOf(REASON);
   const text = at < 0 ? stderr || stdout : stderr.slice(at + REASON.length);
@@ -52,7 +55,7 @@ export function agentWords({ stdout, stderr }: AgentTestCallEnd): string {
   return words.length > SAID_MAX ? `${words.slice(0, SAID_MAX)}…` : words;
 }
 
-/** What no call may do. */
+/** Returns the problems of a call that apply to any action, such as a timeout or an invalid exit code. */
 export function findCallFaults(call: AgentTestCall, end: AgentTestCallEnd): CheckFindings {
   const { action, timeoutMs } = call;
   const limit = formatDuration(timeoutMs);
@@ -87,7 +90,7 @@ export function findCallFaults(call: AgentTestCall, end: AgentTestCallEnd): Chec
   }
 }
 
-/** What a shell complains of while it runs the agent, with the way out. */
+/** Errors that a shell reports while running the agent, each with a suggested fix. */
 const SCRIPT_ERRORS: readonly (readonly [RegExp, string])[] = [
   [
     /unexpected operator|too many arguments|(?:unary|binary) operator expected/,
@@ -104,7 +107,7 @@ const SCRIPT_ERRORS: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Errors in the agent's own text, which an exit code of 0 or 7 may hide. */
+/** Returns the shell errors in the agent's script, which an exit code of 0 or 7 may hide. */
 export function findScriptErrors({ stderr }: AgentTestCallEnd): readonly string[] {
   return [...stderr.matchAll(/^(\S+): (?:line )?(\d+): (.+)$/gm)].flatMap(
     ([, file = '', line = '', said = '']) => {

@@ -1,4 +1,4 @@
-/** What is known of the agent and its resource while they are tested, and the shape of a check. */
+/** The known state of the agent and its resource during a test, and the definition of a check. */
 import type { CheckFindings } from './findings.ts';
 import type { AgentMetadata } from './metadata.ts';
 import type {
@@ -10,31 +10,34 @@ import type {
   AgentTrial,
 } from './protocol.ts';
 
-/** Of the first resource; `unknown` after an action that failed, `migrated` also where it has only tried. */
+/**
+ * The state of the first resource. It is `unknown` after a failed action, and `migrated` even if the migration was
+ * only attempted.
+ */
 export type TestedRole = 'stopped' | 'started' | 'promoted' | 'killed' | 'migrated' | 'unknown';
 
 export type AgentTestFacts = {
   readonly subject: AgentTestSubject;
-  /** Undefined: not read yet, or unreadable. */
+  /** Undefined if the metadata has not been read yet or is unreadable. */
   metadata: AgentMetadata | undefined;
-  /** How `meta-data` ended, where it failed. */
+  /** How `meta-data` ended, if it failed. */
   metadataFailure: string | undefined;
   role: TestedRole;
-  /** Started by the first resource, as last seen. */
+  /** The processes of the first resource, as last observed. */
   processes: readonly AgentTestProcess[];
-  /** False: the service was started, and no lasting process of it was found. */
+  /** False if the service was started but no long-running process was found. */
   hasProcess: boolean;
-  /** Seen right after the first start; it may have ended since. */
+  /** The process seen right after the first start. It may have exited since. */
   firstProcess: AgentTestProcess | undefined;
-  /** False: a start has failed, and there is no use in another one. */
+  /** False once a start has failed, because another attempt would be pointless. */
   canStart: boolean;
-  /** Runs on the same node; `same`: the agent cannot tell the two apart. */
+  /** The state of a second resource on the same node. `same` means that the agent cannot tell the two apart. */
   second: 'untried' | 'same' | 'stopped' | 'ran';
   /** Whether a check has failed. */
   hasFault: boolean;
   /** The trials that apply to this agent. */
   trials: readonly AgentTrial[];
-  /** Why nothing more is tried. */
+  /** The reason why the remaining checks are skipped. */
   obstacle: string | undefined;
 };
 
@@ -43,24 +46,24 @@ export type AgentCheckRun = {
   /** Exit codes, in the order of the calls. */
   readonly codes: readonly number[];
   readonly observed: AgentTestObservation;
-  /** Before this step. */
+  /** The processes of the first resource before this step. */
   readonly processesBefore: readonly AgentTestProcess[];
 };
 
 export type AgentCheck = {
   readonly name: string;
   readonly title: string;
-  /** It only prepares the next check, or is one of many: it is reported where something is wrong. */
+  /** Report the check only if it finds something. Used for preparatory steps and for checks that are one of many. */
   readonly isQuiet?: true;
-  /** It may well take most of its timeout, as where it waits for what hangs. */
+  /** The check may take most of its timeout, for example because it waits for a hung service. */
   readonly mayBeSlow?: true;
-  /** Which role the first resource must have; absent: any. */
+  /** The role that the first resource must have. If absent, any role is accepted. */
   readonly needs?: TestedRole;
-  /** Another check, by name: what is wrong there would be told a second time here. */
+  /** The name of another check. If that check failed, this one is omitted because it would report the same problem. */
   readonly impliedBy?: string;
-  /** False: it is about something that this agent does not claim to do. */
+  /** Returns false if the check concerns a feature that this agent does not claim to support. */
   readonly appliesTo?: (facts: AgentTestFacts) => boolean;
-  /** Why it cannot be done here; undefined: it can. */
+  /** Returns the reason why the check cannot run here, or undefined if it can. */
   readonly skip?: (facts: AgentTestFacts) => string | undefined;
   readonly act: (
     facts: AgentTestFacts,
@@ -68,15 +71,15 @@ export type AgentCheck = {
     AgentTestEffect,
     { readonly kind: 'call' | 'signal' | 'end-all-processes' | 'power-cut' | 'wait' | 'trial' }
   >;
-  /** Not asked where a call did not come to an end of its own. It may correct the facts. */
+  /** Evaluates the result and may update `facts`. Not called if a call failed to exit normally. */
   readonly judge?: (run: AgentCheckRun, facts: AgentTestFacts) => CheckFindings;
-  /** What is to be assumed then. */
+  /** Updates `facts` if a call failed to exit normally. */
   readonly unanswered?: (facts: AgentTestFacts) => void;
-  /** The role that follows, where the first call has ended with 0. */
+  /** The resulting role if the first call exits with 0. */
   readonly leaves?: TestedRole;
 };
 
-/** Gives the functions in a table their types. */
+/** Returns `checks` unchanged. This provides contextual types for the functions in a table of checks. */
 export function defineAgentChecks(checks: readonly AgentCheck[]): readonly AgentCheck[] {
   return checks;
 }

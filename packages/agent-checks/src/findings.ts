@@ -1,14 +1,14 @@
-/** What a check has found. */
+/** The findings of a check. */
 export type CheckFindings = {
   readonly faults: readonly string[];
   readonly advice: readonly string[];
-  /** Why the answer tells nothing of the agent; absent: it does. */
+  /** If set, the reason why the result is inconclusive. */
   readonly undecided?: string;
 };
 
 export const NO_FINDINGS: CheckFindings = { faults: [], advice: [] };
 
-/** The agent has looked at the host or at its parameters, and cannot work with them. */
+/** The result for an agent that reports that it cannot work on this host or with these parameters. */
 export const NOT_USABLE_HERE: CheckFindings = {
   ...NO_FINDINGS,
   undecided: 'the agent does not work on this host or with these parameters',

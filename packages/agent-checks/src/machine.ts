@@ -1,9 +1,9 @@
 /**
- * Tries an agent, one check after the other, and says what each answer means.
+ * State machine that tests an agent by running one check after another and evaluating each result.
  *
- *   begin ──> call, signal ──done──> judge ──> next check … ──> report
+ * begin ──> call, signal ──done──> judge ──> next check … ──> report
  *
- * The machine decides; a driver runs the agent, and tells what it sees on the host afterwards.
+ * The state machine makes the decisions. A driver runs the agent and then reports what it observes on the host.
  */
 import { assert, type Instant, milliseconds, OCF } from '@holdfast/base';
 import { CHECKS_OF_CLONES } from './checks/clone.ts';
@@ -30,9 +30,9 @@ import type {
 export type AgentTestState = {
   readonly facts: AgentTestFacts;
   readonly checks: readonly AgentCheck[];
-  /** The check that is under way. */
+  /** Index of the check in progress. */
   at: number;
-  /** What it has asked for. */
+  /** The effect that the current check requested. */
   acting: ReturnType<AgentCheck['act']> | undefined;
   readonly results: AgentCheckResult[];
   begunAt: Instant | undefined;
@@ -83,7 +83,7 @@ export function stepAgentTest(
   return effects;
 }
 
-/** Those that cannot be done are passed over, and told. */
+/** Starts the next check. Checks that cannot run are skipped and reported as such. */
 function beginNext(state: AgentTestState, now: Instant): AgentTestEffect[] {
   const effects: AgentTestEffect[] = [];
   for (;;) {
@@ -97,7 +97,7 @@ function beginNext(state: AgentTestState, now: Instant): AgentTestEffect[] {
       return [...effects, state.acting];
     }
     const told = tell(state, check, 'skipped', { ...NO_FINDINGS, reason });
-    // What follows from a fault or an obstacle is counted in the end.
+    // Checks that are skipped because of an earlier failure or an obstacle are only counted in the summary.
     if (reason === check.skip?.(state.facts)) effects.push(...told);
   }
 }
@@ -156,7 +156,7 @@ function noteNoAnswer(facts: AgentTestFacts, { unanswered }: AgentCheck, { ends 
     facts.obstacle = 'the agent cannot be started';
 }
 
-/** Where one of several calls at once is wrong, one sentence will do. */
+/** Returns the findings that apply to any action. If several concurrent calls fail, only the first is reported. */
 function generalFindings(
   { mayBeSlow }: AgentCheck,
   acting: ReturnType<AgentCheck['act']>,
@@ -178,7 +178,10 @@ function generalFindings(
   return { faults: all.faults.slice(0, 1), advice: [...slow, ...unanswered] };
 }
 
-/** One fault shows in many checks, and is told once; times and process ids differ each time. */
+/**
+ * Removes findings that were already reported, since one problem can appear in many checks. Digits are ignored,
+ * because times and PIDs vary.
+ */
 function withoutKnown({ results }: AgentTestState, found: CheckFindings): CheckFindings {
   const plain = (text: string): string => text.replace(/\d+/g, '');
   const told = results.flatMap(({ faults, advice }) => [...faults, ...advice]);

@@ -1,10 +1,10 @@
-/** What is wrong with an agent's metadata, each in a sentence that says what to write. */
+/** Finds errors in an agent's metadata. Each message includes the fix. */
 import { parseDuration } from '@holdfast/base';
 import type { CheckFindings } from './findings.ts';
 import { type AgentMetadata, type AgentMetadataParameter, hasTestedAction } from './metadata.ts';
 import type { AgentTestSubject } from './protocol.ts';
 
-/** Every agent has them. */
+/** The actions that every agent must have, with suggested attributes. */
 const REQUIRED_ACTIONS: Readonly<Record<string, string>> = {
   start: 'timeout="20s"',
   stop: 'timeout="20s"',
@@ -12,7 +12,7 @@ const REQUIRED_ACTIONS: Readonly<Record<string, string>> = {
   'meta-data': 'timeout="5s"',
 };
 
-/** One makes no sense without the other. */
+/** Pairs of actions in which the first requires the second. */
 const PAIRS: readonly (readonly [string, string])[] = [
   ['promote', 'demote'],
   ['demote', 'promote'],
@@ -55,7 +55,7 @@ function actionFaults(metadata: AgentMetadata): readonly string[] {
 function timeoutFaults({ actions }: AgentMetadata): readonly string[] {
   const found = actions.flatMap(({ name, timeout }) => {
     if (timeout === undefined) {
-      // Who only asks for the metadata has a limit of his own.
+      // Callers of `meta-data` apply their own timeout.
       if (name === 'meta-data') return [];
       return [
         `the action ${name} has no timeout in the metadata: add timeout="20s", or as long as it needs`,
@@ -121,7 +121,10 @@ function repeatedParameters({ parameters }: AgentMetadata): readonly string[] {
   );
 }
 
-/** The shell refuses a parameter that the metadata does not have: nobody could set it. */
+/**
+ * Finds parameters that the script reads but the metadata does not declare. The `crm` shell rejects such parameters,
+ * so they cannot be set.
+ */
 function undescribedParameters(
   { parameters }: AgentMetadata,
   { script = '' }: AgentTestSubject,
@@ -134,7 +137,7 @@ function undescribedParameters(
     [...new Set(read)]
       .filter((name) => !known.has(name) && !isForeign.test(name))
       .filter((name) => !isOwnVariable(name, code))
-      // Authors keep the defaults in variables of this form.
+      // By convention, variables of this form hold default values.
       .filter((name) => !/_default$/.test(name))
       .map((name) =>
         WORDS_OF_CLUSTER.test(name)
@@ -147,7 +150,7 @@ function undescribedParameters(
 const WORDS_OF_CLUSTER =
   /^(?:migrate_(?:source|target)|notify_\w+|clone|clone_max|on_node|interval)$/;
 
-/** The agent gives it a value that does not come from outside. */
+/** Returns whether the script assigns the variable itself, without using a value from the environment. */
 function isOwnVariable(name: string, code: string): boolean {
   const variable = `OCF_RESKEY_${name}`;
   const assigned = [...code.matchAll(new RegExp(`\\b${variable}=([^;\\n]*)`, 'g'))];

@@ -1,4 +1,4 @@
-/** An agent's metadata: what the checks need of it. */
+/** Parses the parts of an agent's metadata that the checks need. */
 import {
   fail,
   milliseconds,
@@ -11,7 +11,7 @@ import { childElements, firstChild, parseXml, type XmlElement } from '@holdfast/
 
 export type AgentMetadataAction = {
   readonly name: string;
-  /** As written. */
+  /** The timeout as written in the metadata. */
   readonly timeout: string | undefined;
   readonly depth: string | undefined;
 };
@@ -24,7 +24,7 @@ export type AgentMetadataParameter = {
   readonly isUnique: boolean;
   readonly isReloadable: boolean;
   readonly isDescribed: boolean;
-  /** It only stands for another one. */
+  /** Whether the parameter is only an alias of another one. */
   readonly isOldName: boolean;
 };
 
@@ -34,12 +34,12 @@ export type AgentMetadata = {
   readonly parameters: readonly AgentMetadataParameter[];
 };
 
-/** Of what stands where it should not. */
+/** Maximum number of characters of unexpected output to quote. */
 const WORDS_MAX = 60;
 
 const BARE_AMPERSAND = /&(?!#?\w+;)/;
 
-/** What an operation gets that nobody has given a timeout. */
+/** The default timeout of an operation. */
 const TIMEOUT_DEFAULT = milliseconds(20_000);
 
 export function readTestedMetadata(text: string): Result<AgentMetadata, string> {
@@ -104,7 +104,9 @@ export function hasTestedAction(metadata: AgentMetadata | undefined, name: strin
   return metadata?.actions.some((action) => action.name === name) === true;
 }
 
-/** The longest that the metadata advises for an action; where it advises none, the cluster's own. */
+/**
+ * Returns the longest timeout that the metadata recommends for an action, or the cluster's default if there is none.
+ */
 export function testedActionTimeout(
   metadata: AgentMetadata | undefined,
   name: string,

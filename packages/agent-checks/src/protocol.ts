@@ -1,20 +1,20 @@
-/** What passes between the machine and whoever runs the agent. */
+/** The inputs and effects exchanged between the state machine and the driver that runs the agent. */
 import type { Milliseconds } from '@holdfast/base';
 
-/** Two resources of one agent, to see whether they leave each other alone. */
+/** The test uses two resources of the same agent to check that they do not interfere with each other. */
 export type TestedResource = 'first' | 'second';
 
 export type AgentTestCall = {
   readonly action: string;
   readonly resource: TestedResource;
   readonly timeoutMs: Milliseconds;
-  /** What the cluster says of the operation, without `CRM_meta_`. */
+  /** The operation's meta-attributes, without the `CRM_meta_` prefix. */
   readonly meta: Readonly<Record<string, string>>;
-  /** `OCF_CHECK_LEVEL`; undefined: not set. */
+  /** The value of `OCF_CHECK_LEVEL`, or undefined to leave it unset. */
   readonly checkLevel: string | undefined;
-  /** `none`: the agent is only asked who it is. A name: all but that one. */
+  /** The parameters to pass: all given ones, none (for `meta-data`), or all except the named one. */
   readonly parameters: 'given' | 'none' | { readonly without: string };
-  /** `usual`: as the cluster does it, in a folder for each resource and without a home. */
+  /** The environment of the call. `usual` matches the cluster: a working directory for each resource, and no `HOME`. */
   readonly place: 'usual' | 'other-folder' | 'with-home';
 };
 
@@ -29,12 +29,12 @@ export type AgentTestCallEnd = {
   readonly stderr: string;
 };
 
-/** A process that the agent has started, and that outlives the call. */
+/** A process that the agent started and that outlives the call. */
 export type AgentTestProcess = {
   readonly pid: number;
   readonly parent: number;
   readonly command: string;
-  /** It writes to where the agent's call wrote, and nobody reads that any more. */
+  /** Whether the process inherited the output of the agent call, which is no longer read. */
   readonly hasCallOutput: boolean;
 };
 
@@ -71,30 +71,30 @@ export type AgentTrialResult = {
   readonly harmed?: readonly string[];
 };
 
-/** What is found on the host, and in the stand-in cluster, after a step. */
+/** The state of the host and the simulated cluster after a step. */
 export type AgentTestObservation = {
   readonly processes: Readonly<Record<TestedResource, readonly AgentTestProcess[]>>;
-  /** Of the first resource on this node. */
+  /** The promotion score of the first resource on this node. */
   readonly promotionScore: string | undefined;
-  /** Commands that the agent has called, and the stand-in cluster cannot answer. */
+  /** Commands that the agent called and the simulated cluster could not handle. */
   readonly unanswered: readonly string[];
-  /** More programs want to work than the host has processors: what takes long says little of the agent. */
+  /** Whether the load exceeds the number of CPUs, in which case a slow action says little about the agent. */
   readonly isHostBusy: boolean;
   /** Set after a trial. */
   readonly trial?: AgentTrialResult;
 };
 
 export type AgentTestEffect =
-  /** All of them at the same time. */
+  /** Runs all calls concurrently. */
   | { readonly kind: 'call'; readonly calls: readonly AgentTestCall[] }
-  /** To every process of the first resource; SIGSTOP only to those that no other of them has started. */
+  /** Signals every process of the first resource. SIGSTOP goes only to its top-level processes. */
   | { readonly kind: 'signal'; readonly signal: 'SIGKILL' | 'SIGSTOP' }
   | { readonly kind: 'end-all-processes' }
-  /** The first resource loses its processes and what lies below /run. Their numbers go to other processes. */
+  /** Kills the first resource's processes, removes its files under /run, and gives its PIDs to other processes. */
   | { readonly kind: 'power-cut' }
   | { readonly kind: 'wait'; readonly forMs: Milliseconds }
   | AgentTrialRequest
-  /** One check is over. */
+  /** Reports a finished check. */
   | { readonly kind: 'tell'; readonly check: AgentCheckResult }
   | { readonly kind: 'report'; readonly report: AgentTestReport };
 
@@ -102,46 +102,46 @@ export type AgentTestInput =
   | { readonly kind: 'begin' }
   | {
       readonly kind: 'done';
-      /** In the order of the calls; none after anything else. */
+      /** The results in the order of the calls. Empty after any other effect. */
       readonly ends: readonly AgentTestCallEnd[];
       readonly observed: AgentTestObservation;
     };
 
-/** The agent under test, as far as it is known before it runs. */
+/** The information about the agent under test that is available before it runs. */
 export type AgentTestSubject = {
-  /** As whoever tests it has written it. */
+  /** The path or agent name as the user entered it. */
   readonly file: string;
-  /** The name that the cluster will know it by; undefined: the agent itself says it. */
+  /** The agent type that the cluster will use, or undefined if the agent defines its own name. */
   readonly type: string | undefined;
-  /** The id of the first resource. */
+  /** The ID of the first resource. */
   readonly resource: string;
-  /** Its text, where it is a script. */
+  /** The agent's source code, if it is a script. */
   readonly script: string | undefined;
   readonly parameters: Readonly<Record<string, string>>;
-  /** This host, as a node of the stand-in cluster, and the others there. */
+  /** This host's node name in the simulated cluster. `peers` lists the other nodes. */
   readonly node: string;
   readonly peers: readonly string[];
 };
 
 export type AgentCheckResult = {
-  /** For machines: `stop-stopped`. */
+  /** Machine-readable name, such as `stop-stopped`. */
   readonly name: string;
-  /** For people: `stop of what is stopped`. */
+  /** Human-readable title, such as `stop of a stopped resource`. */
   readonly title: string;
   readonly outcome: 'passed' | 'failed' | 'skipped';
-  /** What to change, one sentence for each fault. */
+  /** One message for each problem found, including the fix. */
   readonly faults: readonly string[];
-  /** What works, and could be better. */
+  /** Suggestions for behavior that works but could be improved. */
   readonly advice: readonly string[];
-  /** Why it was not done. */
+  /** The reason why the check was skipped. */
   readonly reason: string | undefined;
 };
 
 export type AgentTestReport = {
   readonly file: string;
-  /** `incomplete`: nothing wrong was found, but the agent does not run on this host. */
+  /** `incomplete` means that no problem was found, but the agent does not run on this host. */
   readonly outcome: 'passed' | 'failed' | 'incomplete';
-  /** Why the rest was not tried. */
+  /** The reason why the remaining checks were skipped. */
   readonly obstacle: string | undefined;
   readonly checks: readonly AgentCheckResult[];
   readonly tookMs: Milliseconds;

@@ -1,4 +1,4 @@
-/** The report for people. */
+/** Formats the human-readable test report. */
 import { formatDuration } from '@holdfast/base';
 import type { AgentCheckResult, AgentTestReport } from './protocol.ts';
 
@@ -9,7 +9,7 @@ const WORDS: Readonly<Record<AgentCheckResult['outcome'], string>> = {
 };
 const WIDTH = 7;
 
-/** One check, as it ends; what could not be tried is counted in the end. */
+/** Formats the result of a finished check. Checks that could not run are counted in the summary. */
 export function agentCheckText(check: AgentCheckResult): string {
   const { outcome, title, faults, advice } = check;
   const indent = ' '.repeat(WIDTH);
@@ -23,7 +23,7 @@ export function agentCheckText(check: AgentCheckResult): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** The last lines. */
+/** Formats the summary at the end of the report. */
 export function agentTestReportText({
   checks,
   outcome,

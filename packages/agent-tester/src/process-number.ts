@@ -1,9 +1,13 @@
-/** After a boot, a number from an old pid file may belong to any process. */
+/**
+ * Starts a process with a given PID, to simulate that any process may reuse the PID in a stale PID file after a
+ * reboot.
+ */
 import { spawn } from 'node:child_process';
 
 /**
- * clone3 with set_tid, which Node cannot call. Setting `ns_last_pid` instead would give the number to whichever
- * program forks first, and an agent that trusts its pid file would kill that one. The child ends with stdin.
+ * Perl script that calls clone3 with `set_tid`, which Node.js cannot do. Setting `ns_last_pid` instead would give the
+ * PID to whichever program forks first, and an agent that trusts its PID file would kill that program. The child
+ * exits when its stdin closes.
  */
 const CLONE = `
 my $number = pack 'i', shift;
@@ -16,7 +20,10 @@ wait;`;
 
 export type NumberedProcess = { readonly end: () => void };
 
-/** Starts one that only waits. Undefined: the number is taken, or cannot be chosen (it takes root and perl). */
+/**
+ * Starts an idle process with the given PID. Returns undefined if the PID is in use or cannot be chosen, which
+ * requires root and Perl.
+ */
 export function startProcessNumbered(pid: number): Promise<NumberedProcess | undefined> {
   return new Promise((resolve) => {
     const parent = spawn('perl', ['-e', CLONE, String(pid)], {
@@ -27,7 +34,7 @@ export function startProcessNumbered(pid: number): Promise<NumberedProcess | und
       parent.on(event, () => {
         resolve(undefined);
       });
-    // One that could not be started may have no pipes.
+    // A process that failed to spawn may have no pipes.
     if (parent.pid === undefined) return;
     parent.stdout.once('data', () => {
       resolve({ end: () => parent.stdin.destroy() });

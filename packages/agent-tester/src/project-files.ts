@@ -1,7 +1,7 @@
-/** What `crm ra new` writes: an agent that runs a process, and what belongs around it. */
+/** The files that `crm ra new` creates: an agent that runs a process, and its project files. */
 import { installedAgentTypes } from '@holdfast/base/installation';
 
-/** Texts by file name. */
+/** Returns the file contents, keyed by file name. */
 export function agentProjectFiles(name: string): Readonly<Record<string, string>> {
   return {
     'agent.ts': AGENT.replaceAll('NAME', name),
@@ -20,7 +20,7 @@ export function agentProjectFiles(name: string): Readonly<Record<string, string>
           strict: true,
           skipLibCheck: true,
         },
-        // The library comes with Holdfast: there is nothing to install for it.
+        // The library ships with Holdfast and does not need to be installed.
         paths: lastingAgentTypes(),
       },
       files: ['agent.ts'],
@@ -29,7 +29,10 @@ export function agentProjectFiles(name: string): Readonly<Record<string, string>
   };
 }
 
-/** The Debian package has a folder for each version, which goes with it, and a link to the newest. */
+/**
+ * Returns type paths that survive upgrades. The Debian package installs each version in its own directory, which is
+ * removed with that version, and provides a link to the newest.
+ */
 function lastingAgentTypes(): Readonly<Record<string, readonly string[]>> {
   const types = Object.entries(installedAgentTypes()).map(([name, paths]) => [
     name,
@@ -52,7 +55,7 @@ function readme(name: string): string {
 `;
 }
 
-/** `NAME` stands for the agent's. */
+/** The template of the agent. `NAME` is replaced with the agent's name. */
 const AGENT = `#!/usr/bin/env node
 /** ocf:local:NAME runs a program. */
 import {

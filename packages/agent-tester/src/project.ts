@@ -1,4 +1,4 @@
-/** Makes the folder of a new agent. */
+/** Creates the project directory for a new agent. */
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { errorMessage, fail, ok, type Result } from '@holdfast/base';
@@ -6,7 +6,10 @@ import { agentProjectFiles } from './project-files.ts';
 
 const NAME = /^[A-Za-z][\w-]*$/;
 
-/** Writes into a folder of that name, which must be new or empty; answers with the names of the files. */
+/**
+ * Writes the project to a directory called `name`, which must be new or empty. Returns the directory and the file
+ * names.
+ */
 export function createAgentProject(
   name: string,
   parent = '.',

@@ -1,4 +1,4 @@
-/** Which agent is meant, and how it is started. */
+/** Locates the agent under test and determines how to run it. */
 import {
   accessSync,
   chmodSync,
@@ -18,20 +18,26 @@ import { isTypeScriptFile, whyNoTypeScript } from '@holdfast/runners';
 export type TestedAgent = {
   readonly path: string;
   readonly agent: AgentName;
-  /** A module says itself what it is called. */
+  /** Whether the agent is a module, which defines its own name. */
   readonly isModule: boolean;
-  /** Its text, where it is a script. */
+  /** The agent's source code, if it is a script. */
   readonly script: string | undefined;
 };
 
 const OCF_FOLDERS = ['/usr/lib/ocf/resource.d', installedFolder('agents/ocf')];
 const MODULE = /\.m?[jt]s$/;
-/** A plugin of the daemon, executable or not; any other script may do its work in its own way. */
+/**
+ * A script that imports the library is a daemon plugin, even if it is executable. Other scripts may be standalone
+ * programs.
+ */
 const USES_LIBRARY = /['"]@holdfast\/agent['"]/;
-/** Beyond it nobody has written a script by hand. */
+/** Larger files are assumed not to be handwritten scripts. */
 const SCRIPT_BYTES_MAX = 4 * 1024 * 1024;
 
-/** `file`: a path, or the name of an installed agent, `ocf:heartbeat:Dummy`. `folder` is for what starts a module. */
+/**
+ * Locates an agent. `file` is a path or the name of an installed agent, such as `ocf:heartbeat:Dummy`. `folder` is
+ * the directory for a module's wrapper script.
+ */
 export function findTestedAgent(file: string, folder: string): Result<TestedAgent, string> {
   const path = file.startsWith('ocf:') ? installedAgent(file) : resolve(file);
   if (path === undefined)
@@ -53,7 +59,7 @@ export function findTestedAgent(file: string, folder: string): Result<TestedAgen
   return ok({ path, agent, isModule: false, script: isScript ? text : undefined });
 }
 
-/** `Dummy` and `heartbeat:Dummy` are how other commands know an agent. */
+/** Suggests the full name for short forms that other commands accept, such as `Dummy` and `heartbeat:Dummy`. */
 function installedHint(file: string): string {
   const [type = '', provider = 'heartbeat'] = file.split(':').reverse();
   if (!/^[\w-]+$/.test(type) || installedAgent(`ocf:${provider}:${type}`) === undefined) return '';
@@ -75,7 +81,7 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** An executable of one line, which runs the module in a process of its own. */
+/** Creates a one-line wrapper script that runs the module in its own process. */
 function moduleAgent(path: string, folder: string): Result<TestedAgent, string> {
   const fault = whyNoTypeScript(path);
   if (fault !== undefined) return fail(fault);

@@ -1,4 +1,4 @@
-/** Carries out what the checks ask for: runs the agent, signals its processes, and looks. */
+/** The driver for the checks. It runs the agent, signals its processes and observes the host. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, hostname, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,31 +27,34 @@ import { createTrialRunner, type TrialRunner } from './trials.ts';
 import { VirtualCluster } from './virtual-cluster.ts';
 
 export type AgentTestOptions = {
-  /** A path, or the name of an installed agent, `ocf:heartbeat:Dummy`. */
+  /** A path or the name of an installed agent, such as `ocf:heartbeat:Dummy`. */
   readonly file: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly onCheck: (check: AgentCheckResult) => void;
-  /** Ends the test early; whatever the agent has started is ended too. */
+  /** Aborts the test and terminates all processes that the agent started. */
   readonly signal?: AbortSignal;
 };
 
-/** Names that no name server knows: some agents call their peers. */
+/** Peer names that never resolve, because some agents contact their peers. */
 const PEERS = ['peer1.invalid', 'peer2.invalid'];
 
-/** How long a process may still be seen that has its end before it. */
+/** How long a process that is about to exit may remain visible. */
 const SETTLE_MS = 50;
 
-/** An agent that waits for its dead service is not to be blamed for the host. */
+/**
+ * Maximum wait for init to reap dead processes. An agent that waits for its dead service must not be blamed for a
+ * slow init.
+ */
 const COLLECTION_MS_MAX = milliseconds(10_000);
 
-/** In bytes: what Linux has room for. */
+/** The maximum length of a Unix socket path on Linux, in bytes. */
 const SOCKET_PATH_MAX = 107;
 
 function toolSocketUnder(root: string): string {
   return join(root, 'run/holdfast/tools.sock');
 }
 
-/** Everything the test leaves behind lies in one folder, and goes with it. */
+/** Tests an agent. All of the test's files are kept in one temporary directory, which is removed afterward. */
 export async function testAgent(
   options: AgentTestOptions,
 ): Promise<Result<AgentTestReport, string>> {
@@ -73,7 +76,7 @@ async function testFound(
   root: string,
   options: AgentTestOptions,
 ): Promise<Result<AgentTestReport, string>> {
-  // Agents keep files outside of our folder too, named after the resource.
+  // Use a unique resource name, because agents also create files named after the resource outside the test directory.
   const resource = `ra-test-${root.slice(-6)}`;
   const node = hostname();
   const cluster = new VirtualCluster({ nodes: [node, ...PEERS], resource });
@@ -122,9 +125,9 @@ type TestWorld = {
   readonly unanswered: Set<string>;
   readonly options: AgentTestOptions;
   readonly runTrial: TrialRunner;
-  /** Processes with the numbers of those that a power cut has ended. */
+  /** Unrelated processes that reuse the PIDs of those killed by a simulated power cut. */
   readonly strangers: NumberedProcess[];
-  /** Of every process that the agent had running at the end of a step. */
+  /** The PIDs of all processes that the agent had running at the end of any step. */
   readonly pids: Set<number>;
 };
 
@@ -209,7 +212,7 @@ async function observe(world: TestWorld): Promise<AgentTestObservation> {
   };
 }
 
-/** What is about to end, such as a process that was just killed, is not counted. */
+/** Returns the resource's processes, excluding those that are about to exit, such as one that was just killed. */
 async function lastingProcesses(
   world: TestWorld,
   which: TestedResource,
@@ -223,7 +226,10 @@ async function lastingProcesses(
   return found.filter(({ pid }) => left.has(pid));
 }
 
-/** To `kill -0` a dead process is there until init has collected it, which takes some seconds on some hosts. */
+/**
+ * Waits until dead processes have been reaped. `kill -0` succeeds for a zombie, and on some hosts init takes several
+ * seconds to reap it.
+ */
 async function awaitCollection({ pids }: TestWorld): Promise<void> {
   const end = instantAfter(monotonicNow(), COLLECTION_MS_MAX);
   for (const pid of pids) {

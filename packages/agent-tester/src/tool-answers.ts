@@ -1,4 +1,4 @@
-/** Answers crm_attribute, crm_node and the like, which the agent calls, from the virtual cluster. */
+/** Serves the agent's calls to `crm_attribute`, `crm_node` and similar tools from the virtual cluster. */
 import { hostname } from 'node:os';
 import { errorMessage, ok, wallClockNow } from '@holdfast/base';
 import { installedVersion } from '@holdfast/base/installation';
@@ -14,9 +14,9 @@ import type { VirtualCluster } from './virtual-cluster.ts';
 export type VirtualToolsOptions = {
   readonly path: string;
   readonly cluster: VirtualCluster;
-  /** This host's name in it. */
+  /** This host's node name in the virtual cluster. */
   readonly node: string;
-  /** The agent has asked for something that a virtual cluster cannot say. */
+  /** Called when the agent makes a request that a virtual cluster cannot handle. */
   readonly onUnanswered: (program: string) => void;
 };
 
@@ -59,7 +59,7 @@ async function runCall(
 
 const UNANSWERED = 'this request needs a real cluster, which crm ra test does not provide';
 
-/** Undefined: only a real cluster can say it. */
+/** Returns the response to a request, or undefined if only a real cluster can handle it. */
 function answerRequest(
   cluster: VirtualCluster,
   client: ToolSocketClient,

@@ -1,4 +1,4 @@
-/** A cluster that exists only for the agent under test: this host, its peers, their attributes. */
+/** A simulated cluster for the agent under test, consisting of this host, its peers and their attributes. */
 import {
   attributeChangeFor,
   attributeRecords,
@@ -27,7 +27,7 @@ import type { Methods, RpcAttributeUpdate, RpcFault } from '@holdfast/ipc';
 import type { ToolCib } from '@holdfast/pacemaker-tools';
 
 export type VirtualClusterOptions = {
-  /** This host first. */
+  /** The node names, starting with this host. */
   readonly nodes: readonly string[];
   readonly resource: string;
 };
@@ -51,7 +51,7 @@ export class VirtualCluster {
     };
   }
 
-  /** Whether it was set until the next reboot, or for good. */
+  /** Returns the resource's promotion score on this node, whether the attribute is transient or permanent. */
   promotionScore(): string | undefined {
     const [node = ''] = this.#options.nodes;
     const name = `master-${this.#options.resource}`;
@@ -103,7 +103,7 @@ export class VirtualCluster {
       ...{ isPrivate: rest.isPrivate, isUtilization: rest.isUtilization },
       name: name === undefined ? { pattern } : { exact: name },
       node: node === undefined ? undefined : nodeName(node),
-      // Nobody waits for a delay here: the newest value counts.
+      // Dampening is not simulated, so the newest value applies immediately.
       delay: delayMs === undefined ? undefined : { ms: 0, isForNewNames: delaysNewOnly },
     });
     if (!change.ok) return fail({ code: 'invalid', message: change.fault });

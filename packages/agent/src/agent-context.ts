@@ -1,14 +1,14 @@
-/** What an action can use from outside. The runner gives it, to a plugin and to an executable alike. */
+/** The interface through which an action accesses the host. The runner provides it to both plugins and executables. */
 import type { Result, LogSeverity } from '@holdfast/base';
 
 export type RunOptions = {
   readonly directory?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** In ms; the command is killed then. Without one, the operation's own timeout is the limit. */
+  /** Timeout in milliseconds, after which the command is killed. By default only the operation's timeout applies. */
   readonly timeoutMs?: number;
 };
 
-/** A command that ended. `failure` says why it could not be started or was not let finish. */
+/** The result of a command. `failure` explains why it could not be started or was killed. */
 export type Ran = {
   readonly code: number | undefined;
   readonly stdout: string;
@@ -16,7 +16,7 @@ export type Ran = {
   readonly failure: string | undefined;
 };
 
-/** Why a command failed, in a few words: the last line that it said, or how it ended. */
+/** Returns a short reason for a command's failure: the last line of its output, or how it ended. */
 export function describeFailedCommand({ code, stdout, stderr, failure }: Ran): string {
   const said = (stderr.trim() || stdout.trim()).split('\n').at(-1) ?? '';
   return failure ?? (said === '' ? `exit code ${code ?? '?'}` : said);
@@ -29,19 +29,22 @@ export type LaunchOptions = {
   readonly gid?: number;
 };
 
-/** One process as the kernel sees it. `startTime` in clock ticks since boot: with the pid, never reused. */
+/**
+ * A process as reported by the kernel. `startTime` is in clock ticks since boot. Together with the PID, it identifies
+ * the process uniquely.
+ */
 export type ProcessInfo = {
   readonly pid: number;
   readonly startTime: string;
-  /** Dead, but not yet collected by its parent. */
+  /** Whether the process has exited but has not yet been reaped by its parent. */
   readonly isZombie: boolean;
 };
 
 /** Read-only access to the operating system. A path that cannot be read gives undefined or an empty list. */
 export type HostSystem = {
-  /** The process that runs the agent. */
+  /** The PID of the process that runs the agent. */
   readonly pid: number;
-  /** These three are synchronous: use them only for /proc and /sys. */
+  /** `read`, `list` and `readLink` are synchronous. Use them only for /proc and /sys. */
   readonly read: (path: string) => string | undefined;
   readonly list: (path: string) => readonly string[];
   readonly readLink: (path: string) => string | undefined;
@@ -50,41 +53,47 @@ export type HostSystem = {
 };
 
 export type AgentContext = {
-  /** Runs a command to its end. No shell: the words are the arguments. */
+  /** Runs a command and waits for it to exit. The arguments are passed directly, without a shell. */
   readonly run: (command: readonly string[], options?: RunOptions) => Promise<Ran>;
-  /** Starts a process that outlives the operation; answers with its pid. */
+  /** Starts a process that outlives the operation, and returns its PID. */
   readonly launch: (
     command: readonly string[],
     options?: LaunchOptions,
   ) => Promise<Result<number, string>>;
   readonly files: {
-    /** Undefined where there is no such file; rejects on any other trouble. */
+    /** Returns the file's contents, or undefined if it does not exist. Rejects on any other error. */
     readonly read: (path: string) => Promise<string | undefined>;
-    /** Whole or not at all; makes the folders above it. */
+    /** Writes the file atomically and creates its parent directories. */
     readonly write: (path: string, text: string) => Promise<void>;
-    /** No complaint where there is nothing to remove. */
+    /** Removes the file. Succeeds if it does not exist. */
     readonly remove: (path: string) => Promise<void>;
   };
   readonly processes: {
-    /** Undefined where there is no such process. */
+    /** Returns information about a process, or undefined if it does not exist. */
     readonly info: (pid: number) => Promise<ProcessInfo | undefined>;
-    /** False where there is no such process any more; rejects where it is not ours to signal. */
+    /** Sends a signal. Returns false if the process no longer exists, and rejects if permission is denied. */
     readonly signal: (pid: number, signal: string) => Promise<boolean>;
   };
-  /** Absent in a test host and in a hand-made context. */
+  /** Absent in a test host and in a manually constructed context. */
   readonly system?: HostSystem;
   readonly sleep: (ms: number) => Promise<void>;
-  /** Wall clock, ms since 1970. It may be set at any moment: for lengths of time there is `monotonicNow`. */
+  /**
+   * Returns the wall clock time in milliseconds since 1970. The clock can be stepped at any time, so use
+   * `monotonicNow` to measure durations.
+   */
   readonly now: () => number;
   /**
-   * Ms since this machine was started, suspended or not; the same for all processes on it. Agents always
-   * find it in their context; only a world made by hand may lack it.
+   * Returns the milliseconds since boot, including time spent suspended. All processes on the host share this clock.
+   * It is always present in an agent's context; only a manually constructed context may lack it.
    */
   readonly monotonicNow?: () => number;
-  /** Aborted when the operation is cancelled: for `fetch`, and whatever else of Node waits. As with `monotonicNow`. */
+  /**
+   * Aborted when the operation is canceled. Pass it to `fetch` and other Node.js APIs that wait. Like `monotonicNow`,
+   * it is always present in an agent's context.
+   */
   readonly signal?: AbortSignal;
   readonly log: (severity: LogSeverity, text: string) => void;
-  /** Where run-time state may be kept; it is empty after a boot. */
+  /** The directory for runtime state. It is empty after a boot. */
   readonly stateFolder: string;
   /** The directory from which `crm resource log` reads. Outside a Holdfast daemon it may be absent. */
   readonly logDirectory?: string;
@@ -95,13 +104,16 @@ export type AgentContext = {
   readonly watchProcess?: (pid: number) => void;
 };
 
-/** A world as actions get it. */
+/** The context that actions receive, which always has a monotonic clock and an abort signal. */
 export type TimedAgentContext = AgentContext & {
   readonly monotonicNow: () => number;
   readonly signal: AbortSignal;
 };
 
-/** One that was made without a monotonic clock has only one clock; one without a signal is never cancelled. */
+/**
+ * Fills in the optional parts of a context. The monotonic clock defaults to the wall clock, and the default signal is
+ * never aborted.
+ */
 export function withMonotonicClock(world: AgentContext): TimedAgentContext {
   return {
     ...world,

@@ -1,4 +1,4 @@
-/** What a runner asks of an agent, and its parameters as the agent's author sees them. */
+/** A runner's request to an agent, and the conversion of its parameters to the form that actions receive. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { convertAgentParameters, type Given, validAgentParameters } from './check.ts';
 import { describeParameterFault, type ParameterSpecs, type ParametersOf } from './parameters.ts';
@@ -6,7 +6,7 @@ import { describeParameterFault, type ParameterSpecs, type ParametersOf } from '
 export type Asked = {
   readonly task: string;
   readonly resource: string;
-  /** Flat: instance attributes and `CRM_meta_*`. */
+  /** The instance attributes and `CRM_meta_*` attributes in one flat map. */
   readonly parameters: Given;
 };
 
@@ -17,7 +17,10 @@ type Readable<Specs> = {
 
 const META = 'CRM_meta_';
 
-/** Converted parameters and the cluster's own words; the fault is one sentence naming all that is wrong. */
+/**
+ * Returns the converted parameters and the meta-attributes, or a single error message that lists all invalid
+ * parameters.
+ */
 export function readAgentActionParameters<Specs extends ParameterSpecs>(
   specs: Specs,
   given: Given,
@@ -31,6 +34,6 @@ export function readAgentActionParameters<Specs extends ParameterSpecs>(
   for (const [name, value] of Object.entries(given)) {
     if (name.startsWith(META)) meta[name.slice(META.length)] = value;
   }
-  // The schema has just proven that the values have the types the description gives them.
+  // The cast is safe because the values were just validated against their specifications.
   return ok({ parameters: converted.value as ParametersOf<Specs>, meta });
 }

@@ -1,4 +1,4 @@
-/** A resource agent, as its author defines it and as a runner performs it. */
+/** Defines a resource agent and runs its actions on behalf of a runner. */
 import { errorMessage, OCF } from '@holdfast/base';
 import { readAgentActionParameters, type Asked } from './agent-request.ts';
 import type { Parametrised } from './check.ts';
@@ -15,13 +15,13 @@ import { failed, type Outcome, success } from './outcome.ts';
 import type { ParameterSpecs, ParametersOf } from './parameters.ts';
 import { type TimedAgentContext, withMonotonicClock, type AgentContext } from './agent-context.ts';
 
-/** What an action gets: its parameters, checked and typed, what the cluster says, and the world. */
+/** The argument of an action: validated and typed parameters, information from the cluster, and access to the host. */
 export type Context<Specs> = TimedAgentContext &
   OperationFacts & {
     readonly resource: string;
     readonly task: string;
     readonly parameters: ParametersOf<Specs>;
-    /** What the cluster says of the operation, without `CRM_meta_`: `timeout`, `interval`, `on_node`, … */
+    /** The operation's meta-attributes without the `CRM_meta_` prefix, such as `timeout`, `interval` and `on_node`. */
     readonly meta: Readonly<Record<string, string>>;
     readonly attributes: NodeAttributes;
     readonly promotionScore: PromotionScore;
@@ -36,11 +36,14 @@ export type AdvisedOperation = {
 };
 
 export type Action<Specs> = {
-  /** Advised, as operators write it: `20s`. */
+  /** The recommended timeout, such as `20s`. */
   readonly timeout: string;
   readonly interval?: string;
   readonly role?: string;
-  /** More to advise for the same action: a monitor for each role, or one that looks deeper. */
+  /**
+   * Additional recommended operations for this action, such as a monitor for each role or one with a higher check
+   * level.
+   */
   readonly operations?: readonly AdvisedOperation[];
   /**
    * Runs the action even if parameters are invalid, for a `stop` that does not need them. An invalid value is
@@ -60,9 +63,9 @@ export type Actions<Specs> = {
       | 'promote'
       | 'demote'
       | 'notify'
-      /** Takes over changed parameters. */
+      /** Applies changed parameters. */
       | 'reload-agent'
-      /** Makes the service read its own configuration again. */
+      /** Makes the service reload its own configuration. */
       | 'reload'
       | 'migrate_to'
       | 'migrate_from'
@@ -71,7 +74,7 @@ export type Actions<Specs> = {
 };
 
 export type AgentDefinition<Specs extends ParameterSpecs> = {
-  /** The type: what stands last in `ocf:holdfast:dummy`. */
+  /** The agent type, which is the last part of a name such as `ocf:holdfast:dummy`. */
   readonly name: string;
   readonly provider: string;
   readonly version: string;
@@ -87,14 +90,17 @@ export type Agent = Parametrised &
   Facts & {
     readonly kind: 'resource';
     readonly provider: string;
-    /** What keeps a cluster from running it, a sentence each; absent where it was defined with an older library. */
+    /**
+     * One message for each error that prevents a cluster from running the agent. Absent if the agent was defined with
+     * an older version of this library.
+     */
     readonly definitionFaults?: readonly string[];
     readonly metadata: () => string;
-    /** Never rejects: what an action throws is its failure. */
+    /** Runs an action. Never rejects; an exception from the action is returned as a failure. */
     readonly perform: (asked: Asked, world: AgentContext) => Promise<Performed>;
   };
 
-/** Names in a resource's environment that are the cluster's, not the agent's. */
+/** Prefixes of parameter names that belong to the cluster instead of the agent. */
 const FOREIGN = ['CRM_meta_', 'crm_feature_set', 'OCF_', 'pcmk_'];
 
 export function defineAgent<const Specs extends ParameterSpecs>(

@@ -1,4 +1,4 @@
-/** Checks what is given to an agent against what it says of itself, and converts it. */
+/** Validates an agent's parameter values against their specifications and converts them. */
 import { fail, nearestWord, ok, parseDuration, type Result } from '@holdfast/base';
 import type {
   ParameterFault,
@@ -9,10 +9,10 @@ import type {
 
 export type Given = Readonly<Record<string, string>>;
 
-/** What can be checked: every agent, and everything else that describes its parameters. */
+/** Anything that declares parameters and can therefore be validated, including every agent. */
 export type Parametrised = {
   readonly parameters: ParameterSpecs;
-  /** Names that belong to somebody else and are none of the agent's business: `pcmk_`. */
+  /** Prefixes of parameter names that the agent ignores because they belong to another component, such as `pcmk_`. */
   readonly foreignPrefixes: readonly string[];
 };
 
@@ -32,8 +32,8 @@ const BOOLEAN_WORDS: Readonly<Record<string, boolean>> = {
 };
 
 /**
- * Everything wrong with `given`, unknown names included: for those who configure. An agent that runs
- * is forgiving about names it does not know, since the cluster adds its own.
+ * Returns all errors in `given`, including unknown names, for use at configuration time. At run time an agent ignores
+ * unknown names, because the cluster adds its own.
  */
 export function checkParameters(agent: Parametrised, given: Given): readonly ParameterFault[] {
   const faults: ParameterFault[] = [];
@@ -48,7 +48,7 @@ export function checkParameters(agent: Parametrised, given: Given): readonly Par
   return checked.ok ? faults : [...faults, ...checked.fault];
 }
 
-/** Checked and converted values, with defaults; names the agent does not know are left out. */
+/** Validates and converts the values and applies defaults. Unknown names are omitted. */
 export function convertAgentParameters(specs: ParameterSpecs, given: Given): Checked {
   const words = canonical(specs, given);
   const values: Record<string, ParameterValue> = {};
@@ -67,7 +67,7 @@ export function convertAgentParameters(specs: ParameterSpecs, given: Given): Che
   return ok(values);
 }
 
-/** Converts each parameter by itself. An invalid one gets its default, or is empty if it is a required string. */
+/** Converts each parameter independently. An invalid one gets its default, or is empty if it is a required string. */
 export function validAgentParameters(
   specs: ParameterSpecs,
   given: Given,
@@ -82,7 +82,7 @@ export function validAgentParameters(
   return values;
 }
 
-/** Every accepted name, mapped to the one the agent uses. */
+/** Maps every accepted name, including aliases, to its canonical name. */
 function aliasesOf(specs: ParameterSpecs): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
   for (const name of Object.keys(specs)) names.set(name, name);
@@ -92,7 +92,10 @@ function aliasesOf(specs: ParameterSpecs): ReadonlyMap<string, string> {
   return names;
 }
 
-/** Under their own names; a value given under an alias counts where none has the name itself. Empty is absent. */
+/**
+ * Returns the values keyed by canonical name. An alias applies only if the canonical name is not set. An empty value
+ * counts as unset.
+ */
 function canonical(specs: ParameterSpecs, given: Given): ReadonlyMap<string, string> {
   const words = new Map<string, string>();
   for (const [name, spec] of Object.entries(specs)) {
@@ -105,7 +108,10 @@ function canonical(specs: ParameterSpecs, given: Given): ReadonlyMap<string, str
   return words;
 }
 
-/** A word as the value it stands for; one that stands for none stays a word, which `isAgentParameterValue` refuses. */
+/**
+ * Converts a string to the parameter's type. An invalid string is returned unchanged, so that `isAgentParameterValue`
+ * rejects it.
+ */
 function read(spec: ParameterSpec, word: string): ParameterValue {
   switch (spec.type) {
     case 'integer':
@@ -163,7 +169,7 @@ export function isAgentParameterValue(spec: ParameterSpec, value: ParameterValue
   }
 }
 
-/** What would have been right, in words. */
+/** Describes the values that a parameter accepts, for use in error messages. */
 export function expectedAgentParameterValue(spec: ParameterSpec): string {
   switch (spec.type) {
     case 'string':
@@ -181,7 +187,7 @@ export function expectedAgentParameterValue(spec: ParameterSpec): string {
     case 'duration':
       return 'expected a duration, such as 20s or 1500ms';
     default:
-      // Of an author whom no compiler has checked.
+      // Reachable only if the definition was not type-checked.
       return 'its type in the definition must be string, integer, boolean or duration';
   }
 }

@@ -1,12 +1,12 @@
 /**
- * What is wrong with an agent's definition, in sentences that say what to write. The compiler tells it to authors who
- * write TypeScript; those who write JavaScript would hear of it when the cluster calls what is not there.
+ * Finds errors in an agent's definition. Each message includes the fix. TypeScript authors get these errors from the
+ * compiler, but JavaScript authors would otherwise notice them only when the cluster calls something that is missing.
  */
 import { errorMessage, nearestWord, parseDuration } from '@holdfast/base';
 import { expectedAgentParameterValue, isAgentParameterValue } from './check.ts';
 import type { ParameterSpec } from './parameters.ts';
 
-/** What came from an author whom no compiler has checked. */
+/** A definition that may not have been type-checked. */
 type Written = Readonly<Record<string, unknown>>;
 
 const DESCRIPTIONS = ['name', 'version', 'shortdesc', 'longdesc'];
@@ -18,13 +18,13 @@ const ACTIONS = [
   ...['promote', 'demote', 'notify', 'reload-agent', 'reload', 'migrate_to', 'migrate_from'],
   'validate-all',
 ];
-/** The cluster calls the second after the first. */
+/** Pairs of actions that must be defined together, because the cluster calls the second after the first. */
 const PAIRS: readonly (readonly [string, string])[] = [
   ['promote', 'demote'],
   ['migrate_to', 'migrate_from'],
 ];
 
-/** Nothing can be defined without these two. */
+/** Throws unless the definition has both `parameters` and `actions`. */
 function requireTables(definition: Written): void {
   for (const name of ['parameters', 'actions']) {
     const value = definition[name];
@@ -66,7 +66,7 @@ function descriptionFaults(definition: Written, names: readonly string[]): reado
     .map((name) => `the agent has no ${name}: add ${name}: '…'`);
 }
 
-/** A misspelt action is told once, and not as a missing one too. */
+/** Returns the errors in action names. A misspelled action is reported once, and not also as missing. */
 function actionNameFaults(names: readonly string[]): readonly string[] {
   const missing = ACTIONS.filter((name) => !names.includes(name));
   const misspelt = new Map<string, string>();
@@ -121,12 +121,12 @@ function parameterFaults(definition: Written): readonly string[] {
       typeof shortdesc === 'string'
         ? []
         : [`the parameter ${name} has no description: add shortdesc: '…'`];
-    // Its type is one of the four.
+    // The cast is safe because the type was checked above.
     return [...unexplained, ...valueFaults(name, spec as ParameterSpec)];
   });
 }
 
-/** Values that no resource could have. */
+/** Returns an error if a parameter's pattern or default is invalid. */
 function valueFaults(name: string, spec: ParameterSpec): readonly string[] {
   const initial = spec.default;
   try {

@@ -1,4 +1,4 @@
-/** An agent's page for its users, in Markdown, from the same definition as its metadata. */
+/** Generates an agent's user documentation in Markdown from the same definition as its metadata. */
 import type { Agent } from './agent.ts';
 import { type ActionFacts, parameterDescription } from './metadata.ts';
 import type { ParameterSpec } from './parameters.ts';
@@ -50,7 +50,7 @@ function cell(text: string): string {
   return text.replaceAll('|', String.raw`\|`).replaceAll('\n', ' ');
 }
 
-/** As for `crm configure`, with every required parameter and advised operation. */
+/** Returns an example in `crm configure` syntax, with every required parameter and recommended operation. */
 function example({ name, provider, parameters, actions }: Agent): readonly string[] {
   const required = Object.entries(parameters).filter(([, spec]) => spec.required === true);
   const words = required.map(([each]) => `${each}=…`).join(' ');

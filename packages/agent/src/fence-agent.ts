@@ -1,4 +1,7 @@
-/** A fence agent, as its author defines it. The author asks and switches; the proof is made here. */
+/**
+ * Defines a fence agent. The author implements querying and switching the device, and this module confirms the
+ * result.
+ */
 import { errorMessage } from '@holdfast/base';
 import { readAgentActionParameters } from './agent-request.ts';
 import type { Given, Parametrised } from './check.ts';
@@ -19,7 +22,7 @@ export type FenceContext<Specs> = TimedAgentContext & { readonly parameters: Par
 export type Outlet = { readonly plug: string; readonly name: string };
 
 export type FenceActions<Specs> = {
-  /** Tells the device to switch; whether it did is asked by `status`. */
+  /** Tells the device to switch. The result is confirmed separately with `status`. */
   readonly set: (
     context: FenceContext<Specs>,
     plug: string,
@@ -30,43 +33,49 @@ export type FenceActions<Specs> = {
     plug: string,
   ) => Promise<DeviceAnswer<PowerState>>;
   /**
-   * Restarts the plug with one command whose success proves that what ran there has ended. Without it
-   * a reboot is off, proven by `status`, and on.
+   * Restarts the plug with a single command whose success proves that everything running on the node has stopped. If
+   * this is absent, a reboot switches off, confirms with `status`, and switches on.
    */
   readonly reboot?: (context: FenceContext<Specs>, plug: string) => Promise<DeviceAnswer<void>>;
   readonly list?: (context: FenceContext<Specs>) => Promise<DeviceAnswer<readonly Outlet[]>>;
-  /** Whether the device can be reached and would obey. */
+  /** Checks that the device is reachable and would accept commands. */
   readonly monitor: (context: FenceContext<Specs>) => Promise<DeviceAnswer<void>>;
 };
 
 export type FenceAgentDefinition<Specs extends ParameterSpecs> = {
-  /** What stands behind `stonith:`. */
+  /** The agent type, which follows `stonith:`. */
   readonly name: string;
   readonly version: string;
   readonly shortdesc: string;
   readonly longdesc: string;
   readonly parameters: Specs;
   readonly actions: FenceActions<Specs>;
-  /** It switches one machine and has no outlets, as a BMC: no plug is asked for. Default false. */
+  /**
+   * Whether the device controls a single machine and has no outlets, like a BMC. If so, no plug is required. Defaults
+   * to false.
+   */
   readonly isSingle?: boolean;
-  /** A fenced node must be let in again by an `on` before it may work. */
+  /** If set, a fenced node must be unfenced with an `on` action before it may run resources. */
   readonly unfencing?: { readonly isAutomatic: boolean; readonly onTarget: boolean };
 };
 
-/** As fence agents exit: 0 done or on, 2 off (status only), 1 everything else. */
+/**
+ * The result of a fence action, with the standard exit codes: 0 for success or on, 2 for off (`status` only), and 1
+ * otherwise.
+ */
 export type FenceOutcome = { readonly code: number; readonly output: string };
 
 export type FenceAgent = Parametrised &
   Facts & {
     readonly kind: 'fence';
-    /** As a resource agent's. */
+    /** Errors in the definition, as in `Agent.definitionFaults`. */
     readonly definitionFaults?: readonly string[];
     readonly metadata: () => string;
-    /** `given` as it came in: `action`, `plug` and all the rest. Never rejects. */
+    /** Runs an action. `given` holds the raw input, including `action` and `plug`. Never rejects. */
     readonly perform: (given: Given, world: AgentContext) => Promise<FenceOutcome>;
   };
 
-/** What every power fence agent understands, beside its own parameters. */
+/** The parameters that every power fence agent accepts in addition to its own. */
 const STANDARD = {
   action: {
     type: 'string',
@@ -109,7 +118,7 @@ const WITHOUT_PLUG: ParameterSpecs = Object.fromEntries(
   Object.entries(STANDARD).filter(([name]) => name !== 'plug'),
 );
 
-/** What an agent without outlets calls its only one. */
+/** The plug name used by an agent without outlets. */
 const MACHINE = 'the machine';
 
 const SUCCESS = 0;
@@ -175,7 +184,7 @@ function actionFacts<Specs extends ParameterSpecs>(
   return [on, ...names.map((name) => ({ name }))];
 }
 
-/** `power-wait` is `power_wait`: both are written. */
+/** Replaces hyphens in parameter names with underscores, so that both `power-wait` and `power_wait` are accepted. */
 function withUnderscores(given: Given): Given {
   return Object.fromEntries(
     Object.entries(given).map(([name, value]) => [name.replaceAll('-', '_'), value]),
@@ -277,7 +286,7 @@ async function restart(
   return done('Success: rebooted');
 }
 
-/** Off only where every outlet is: one of two supplies keeps a machine alive. */
+/** Reports off only if every outlet is off, because one of two power supplies is enough to keep a machine running. */
 async function status(device: PowerSwitch): Promise<FenceOutcome> {
   let isOn = false;
   for (const plug of device.plugs) {

@@ -1,6 +1,6 @@
 /**
- * The agents' context on Node: the parts of Node come in as arguments (this package imports none), so that
- * executables and the runner's worker build the same context from the same code.
+ * Builds the agent context on Node.js. The Node.js APIs are passed in instead of imported, so that executables and
+ * the runner's worker build the same context from the same code.
  */
 import { fail, ok, type Result, type LogSeverity } from '@holdfast/base';
 import type {
@@ -12,10 +12,13 @@ import type {
   AgentContext,
 } from './agent-context.ts';
 
-/** What a command may say; the rest is read and dropped. */
+/** Maximum amount of command output to keep. The rest is read and discarded. */
 const OUTPUT_MAX = 1024 * 1024;
 
-/** How long after a command's end its pipes may stay open: a child of it that holds them is not waited for. */
+/**
+ * How long to wait for a command's pipes to close after it exits. A child that keeps them open does not delay the
+ * result further.
+ */
 const PIPES_MS = 50;
 
 type Stream = {
@@ -39,13 +42,13 @@ type SpawnOptions = {
   readonly cwd?: string | undefined;
   readonly env: NodeJS.ProcessEnv;
   readonly stdio: 'ignore' | ['ignore', 'pipe', 'pipe'];
-  /** Never: what an agent starts stays in the node's process group. */
+  /** Always false, so that processes started by an agent stay in the node's process group. */
   readonly detached: false;
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
 };
 
-/** The parts of Node that agents need. */
+/** The Node.js APIs that agents need. */
 export type Host = {
   readonly spawn: (command: string, args: string[], options: SpawnOptions) => Child;
   readonly fs: {
@@ -64,11 +67,11 @@ export type Host = {
 };
 
 export type AgentContextOptions = {
-  /** The environment of every process started: it carries the operation's mark. */
+  /** The environment of every started process, which includes the operation's tag. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stateFolder: string;
   readonly log: (severity: LogSeverity, text: string) => void;
-  /** The operation is cancelled: its commands are killed, and nothing waits for them or sleeps any more. */
+  /** Aborted when the operation is canceled. Its commands are then killed, and all waits and sleeps end immediately. */
   readonly signal?: AbortSignal;
 };
 
@@ -126,7 +129,7 @@ function run(
       child.stderr?.destroy();
       resolve({ code, stdout: stdout(), stderr: stderr(), failure });
     };
-    // Even one that hangs in the kernel holds nobody up.
+    // Resolve without waiting for the exit, so that even a command that hangs in the kernel blocks nothing.
     const cancel = (): void => {
       failure = `${program} was killed because its operation was canceled`;
       child.kill('SIGKILL');
@@ -209,7 +212,7 @@ async function write(host: Host, path: string, text: string): Promise<void> {
 async function info(host: Host, pid: number): Promise<ProcessInfo | undefined> {
   const stat = await unlessMissing(host.fs.readFile(`/proc/${pid}/stat`, 'utf8'));
   if (stat === undefined) return undefined;
-  // The name in parentheses may hold anything; what counts begins after the last one.
+  // The command name in parentheses may contain any character, so parse from the last closing parenthesis.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state = ''] = fields;
   return { pid, startTime: fields[19] ?? '', isZombie: state === 'Z' || state === 'X' };
@@ -229,7 +232,7 @@ async function unlessMissing(reading: Promise<string>): Promise<string | undefin
   try {
     return await reading;
   } catch (cause) {
-    // A process that ends while its entry in /proc is read answers ESRCH.
+    // Reading from /proc fails with ESRCH if the process exits during the read.
     if (isErrno(cause, 'ENOENT') || isErrno(cause, 'ESRCH')) return undefined;
     throw cause;
   }

@@ -76,6 +76,6 @@ export type {
   TimedAgentContext,
   AgentContext,
 } from './agent-context.ts';
-// Names of 0.1.0, for agents written against them.
+// Names from version 0.1.0, kept for agents that use them.
 export { type AgentContextOptions as WorldOptions, hostAgentContext as hostWorld } from './host.ts';
 export type { AgentContext as World } from './agent-context.ts';

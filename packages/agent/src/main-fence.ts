@@ -1,10 +1,10 @@
-/** A fence agent as an executable: `name=value` lines on stdin, or long options. */
+/** Runs a fence agent as an executable, which takes `name=value` lines on stdin or long options. */
 import type { Given } from './check.ts';
 import type { FenceAgent } from './fence-agent.ts';
 import { type Host, hostAgentContext } from './host.ts';
 import type { Shell } from './main-ocf.ts';
 
-/** Short options every fence agent has. */
+/** The short options that every fence agent supports. */
 const SHORT: Readonly<Record<string, string>> = {
   '-o': 'action',
   '-n': 'plug',
@@ -16,7 +16,10 @@ const SHORT: Readonly<Record<string, string>> = {
   '-d': 'snmp_version',
 };
 
-/** Answers with the exit code. Arguments count where there are any; else everything is on stdin. */
+/**
+ * Runs the agent and returns its exit code. Parameters come from the command line if there are arguments, and
+ * otherwise from stdin.
+ */
 export async function fenceMain(
   agent: FenceAgent,
   host: Host,
@@ -37,7 +40,10 @@ export async function fenceMain(
   return code;
 }
 
-/** Blank lines and `#` are skipped, the last value of a name wins, nothing is quoted. */
+/**
+ * Parses `name=value` lines. Blank lines and `#` comments are skipped, the last value of a name wins, and there is no
+ * quoting.
+ */
 export function readFenceInput(text: string): Given {
   const given: Record<string, string> = {};
   for (const line of text.split('\n')) {

@@ -1,4 +1,7 @@
-/** A resource agent as an executable: the task is its argument, the parameters its environment. */
+/**
+ * Runs a resource agent as an executable, which takes the action as its argument and the parameters from its
+ * environment.
+ */
 import type { Agent, Performed } from './agent.ts';
 import { type Host, hostAgentContext } from './host.ts';
 import { OCF } from '@holdfast/base';
@@ -19,8 +22,8 @@ const CHECK_LEVEL = 'OCF_CHECK_LEVEL';
 const STATE_FOLDER = '/run/resource-agents';
 
 /**
- * Answers with the exit code; the reason goes to stderr behind `ocf-exit-reason:`. Beside OCF's own tasks
- * there is `documentation`: a page in Markdown.
+ * Runs the agent and returns its exit code. The exit reason is written to stderr after `ocf-exit-reason:`. In
+ * addition to the OCF actions, `documentation` prints a Markdown page.
  */
 export async function ocfMain(agent: Agent, host: Host, shell: Shell): Promise<number> {
   const [task = ''] = shell.argv;
@@ -67,7 +70,7 @@ function parametersIn(env: Shell['env']): Readonly<Record<string, string>> {
   for (const [name, value] of Object.entries(env)) {
     if (value === undefined) continue;
     if (name.startsWith(PREFIX)) parameters[name.slice(PREFIX.length)] = value;
-    // The only parameter that comes without the prefix (C1.3.3).
+    // This is the only parameter that is passed without the prefix (C1.3.3).
     else if (name === CHECK_LEVEL) parameters[name] = value;
   }
   return parameters;

@@ -1,9 +1,9 @@
-/** An agent's metadata as XML: OCF resource-agent and fence-agent, from one description. */
+/** Generates XML metadata for OCF resource agents and for fence agents from the same description. */
 import type { ParameterSpec, ParameterSpecs } from './parameters.ts';
 
 export type ActionFacts = {
   readonly name: string;
-  /** As written in the definition: `20s`. Undefined: the action takes no time to speak of. */
+  /** The timeout as written in the definition, such as `20s`, or undefined if the action takes negligible time. */
   readonly timeout?: string | undefined;
   readonly interval?: string | undefined;
   readonly role?: string | undefined;
@@ -21,7 +21,7 @@ export type Facts = {
   readonly actions: readonly ActionFacts[];
 };
 
-/** OCF resource agent API 1.1. */
+/** Returns metadata in the format of the OCF resource agent API 1.1. */
 export function resourceAgentMetadata(facts: Facts): string {
   return document(facts, [
     `<resource-agent name="${attribute(facts.name)}" version="${attribute(facts.version)}">`,
@@ -32,7 +32,7 @@ export function resourceAgentMetadata(facts: Facts): string {
   ]);
 }
 
-/** As fence agents describe themselves: options on the command line beside parameters on stdin. */
+/** Returns metadata in the fence agent format, which lists command-line options along with the stdin parameters. */
 export function fenceAgentMetadata(facts: Facts): string {
   return document(facts, [
     `<resource-agent name="${attribute(facts.name)}" shortdesc="${attribute(facts.shortdesc)}">`,
@@ -82,7 +82,10 @@ function uniqueMarks(name: string, { unique, uniqueGroup }: ParameterSpec): stri
   return unique === true ? ` unique="1" unique-group="${attribute(name)}"` : '';
 }
 
-/** The standard has no place for ranges and units: they are said in words. */
+/**
+ * Returns a parameter's description with its range and unit appended, because the OCF standard has no fields for
+ * them.
+ */
 export function parameterDescription(spec: ParameterSpec): string {
   const description = spec.longdesc ?? spec.shortdesc;
   if (spec.type !== 'integer') return description;

@@ -1,20 +1,29 @@
-/** Node attributes and promotion scores, through the commands that every cluster manager gives its agents. */
+/** Accesses node attributes and promotion scores through the commands that every cluster manager provides to agents. */
 import { describeFailedCommand, type Ran, type TimedAgentContext } from './agent-context.ts';
 
 export type NodeAttributeOptions = {
-  /** Another node than this one. */
+  /** The node to access. Defaults to the local node. */
   readonly node?: string;
-  /** `reboot`, the default: until the node leaves the cluster. `forever`: it stands in the configuration. */
+  /**
+   * With `reboot` (the default), the attribute lasts until the node leaves the cluster. With `forever`, it is stored
+   * in the configuration.
+   */
   readonly lifetime?: 'reboot' | 'forever';
-  /** For other agents alone: its changes are no reason for the cluster to decide anew. It ends with the node. */
+  /**
+   * Whether the attribute is private, meaning for agents only. Changes to it do not trigger the scheduler, and it is
+   * removed when the node leaves.
+   */
   readonly isPrivate?: boolean;
 };
 
-/** Each rejects where no cluster answers; the action then fails with that reason. */
+/**
+ * Access to node attributes. Each method rejects if the cluster does not respond, and the action then fails with that
+ * reason.
+ */
 export type NodeAttributes = {
-  /** Undefined: that node has none. */
+  /** Returns the value, or undefined if the node has no such attribute. */
   readonly get: (name: string, options?: NodeAttributeOptions) => Promise<string | undefined>;
-  /** Values that last until the next reboot, by node. */
+  /** Returns the values of a transient attribute, keyed by node. */
   readonly getAll: (name: string) => Promise<ReadonlyMap<string, string>>;
   readonly set: (
     name: string,
@@ -24,7 +33,10 @@ export type NodeAttributes = {
   readonly remove: (name: string, options?: NodeAttributeOptions) => Promise<void>;
 };
 
-/** Where the instance with the highest score runs, it is promoted; without a score it never is. */
+/**
+ * Access to promotion scores. The instance with the highest score is promoted, and an instance without a score never
+ * is.
+ */
 export type PromotionScore = {
   readonly get: (node?: string) => Promise<number | undefined>;
   readonly set: (score: number, node?: string) => Promise<void>;
@@ -36,7 +48,7 @@ type Caller = {
   readonly resource: string;
 };
 
-/** What `crm_attribute` answers where there is no such attribute; the second is that of old versions. */
+/** Exit codes of `crm_attribute` for a missing attribute. Old versions use the second. */
 const NO_SUCH: readonly (number | undefined)[] = [105, 6];
 
 const INFINITE_SCORE = 1_000_000;
@@ -66,8 +78,9 @@ export function agentNodeAttributes(caller: Caller): NodeAttributes {
 }
 
 /**
- * Returns true if this node may run resources although it has met no other node since its daemon started, for example
- * after `crm quorum unblock`. Its data may then be stale. Always false under Pacemaker and Holdfast 0.2.0 or older.
+ * Returns true if this node may run resources although it has seen no other node since its daemon started, for
+ * example after `crm quorum unblock`. Its data may then be stale. Always false under Pacemaker and Holdfast 0.2.0 or
+ * older.
  */
 export async function hasNodeStartedAlone(attributes: NodeAttributes): Promise<boolean> {
   return (await attributes.get('holdfast-started-alone')) === 'true';
@@ -95,7 +108,10 @@ function updaterWords(name: string, { node }: NodeAttributeOptions): readonly st
   return ['--name', name, ...nodeWords(node)];
 }
 
-/** Without one the command finds it in its environment, also in a container. */
+/**
+ * Returns the `--node` option, if any. Without it, the command takes the node from its environment, even in a
+ * container.
+ */
 function nodeWords(node: string | undefined): readonly string[] {
   return node === undefined ? [] : ['--node', node];
 }
@@ -109,12 +125,12 @@ async function query(caller: Caller, words: readonly string[]): Promise<string |
   return value === '' || value === '(null)' ? undefined : value;
 }
 
-/** The attribute is, and not the node. */
+/** Returns true if the command failed because the attribute is missing, as opposed to the node. */
 function isMissing({ code, stderr }: Ran): boolean {
   return NO_SUCH.includes(code) && !stderr.includes('Could not map name');
 }
 
-/** From the daemon that keeps them, private ones too. */
+/** Queries the attribute daemon, which also holds private attributes. */
 async function queryUpdater(
   caller: Caller,
   name: string,
@@ -122,7 +138,7 @@ async function queryUpdater(
 ): Promise<ReadonlyMap<string, string>> {
   const command = ['attrd_updater', '--query', ...words, '--name', name];
   const { code, stdout, stderr, failure } = await caller.run(command);
-  // A name that no node has is an error to it, as is a cluster that does not answer.
+  // `attrd_updater` fails both if no node has the attribute and if the cluster does not respond.
   const isUnknown = code !== undefined && /does not exist|No such/i.test(stderr);
   if (code !== 0 && !isUnknown) throw refused(command, { code, stdout, stderr, failure });
   const lines = stdout.matchAll(/host="([^"]*)" value="(.*)"$/gm);

@@ -3,7 +3,7 @@
 const MARGIN_SHARE = 0.2;
 const MARGIN_MAX_MS = 5000;
 
-/** Returns the operation's timeout less a margin, in ms, or Infinity if the caller gave no timeout. */
+/** Returns the operation's timeout minus a margin, in milliseconds, or Infinity if the caller gave no timeout. */
 export function operationBudgetMs(context: {
   readonly meta?: Readonly<Record<string, string>>;
 }): number {

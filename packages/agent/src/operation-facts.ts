@@ -1,20 +1,23 @@
-/** What the cluster says of an operation, read from its `CRM_meta_*` words (C1.3.4). */
+/** Reads the cluster's information about an operation from its `CRM_meta_*` attributes (C1.3.4). */
 
-/** One instance of a clone, `db:0`, and the node it is about. */
+/** A clone instance, such as `db:0`, and its node. */
 export type CloneInstance = { readonly instance: string; readonly node: string };
 
-/** Only a clone with `notify=true` is told this: with its notifications, and with its own actions. */
+/**
+ * The instances of a clone. Only clones with `notify=true` receive this, both in notifications and in their own
+ * actions.
+ */
 export type CloneInstances = {
-  /** Before the transition. */
+  /** The instances by state before the transition. */
   readonly active: readonly CloneInstance[];
   readonly promoted: readonly CloneInstance[];
   readonly unpromoted: readonly CloneInstance[];
-  /** What the transition does. */
+  /** The instances that the transition starts, stops, promotes and demotes. */
   readonly start: readonly CloneInstance[];
   readonly stop: readonly CloneInstance[];
   readonly promote: readonly CloneInstance[];
   readonly demote: readonly CloneInstance[];
-  /** Nodes that may run one. */
+  /** The nodes that may run an instance. */
   readonly nodes: readonly string[];
 };
 
@@ -23,20 +26,20 @@ export type AgentNotification = {
   readonly operation: 'start' | 'stop' | 'promote' | 'demote';
 };
 
-/** From where to where a resource moves without a stop. */
+/** The source and target nodes of a live migration. */
 export type AgentMigration = { readonly source: string; readonly target: string };
 
 export type OperationFacts = {
-  /** This node's name in the cluster; undefined where no cluster asks. */
+  /** This node's name in the cluster, or undefined if the agent is run outside a cluster. */
   readonly node: string | undefined;
-  /** The cluster looks whether the resource runs here; it did not start it. */
+  /** Whether this is a probe, which checks if the resource is running here without the cluster having started it. */
   readonly isProbe: boolean;
-  /** 0: what costs next to nothing. 10 and 20 are for deeper looks, as configured for that monitor. */
+  /** The check level configured for the monitor. Level 0 is the cheapest check; 10 and 20 are more thorough. */
   readonly checkLevel: number;
-  /** With `notify`: what is about to happen, or has happened. */
+  /** For `notify`, the event that is about to happen or has happened. */
   readonly notification: AgentNotification | undefined;
   readonly instances: CloneInstances | undefined;
-  /** With `migrate_to` and `migrate_from`. */
+  /** Set for `migrate_to` and `migrate_from`. */
   readonly migration: AgentMigration | undefined;
 };
 
@@ -69,7 +72,7 @@ function readInstances(meta: Words): CloneInstances {
     const instances = wordsOf(meta[`notify_${name}_resource`]);
     return instances.map((instance, index) => ({ instance, node: nodes[index] ?? '' }));
   };
-  /** Cluster managers before Pacemaker 2.1 know the old word alone. */
+  /** Falls back to the old role name, which is the only one that Pacemaker before 2.1 uses. */
   const renamed = (name: string, old: string): readonly CloneInstance[] =>
     list(meta[`notify_${name}_uname`] === undefined ? old : name);
   return {

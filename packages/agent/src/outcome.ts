@@ -1,7 +1,7 @@
 /** The result of an action: an OCF exit code, the reason for a failure, and any warnings. */
 import { OCF } from '@holdfast/base';
 
-/** A problem of a resource that is still running, such as a replica that is not connected. */
+/** A problem with a resource that is still running, such as a disconnected replica. */
 export type Warning = {
   /** A stable identifier, such as `not-replicating`. The warning's age counts from when its code first appeared. */
   readonly code: string;
@@ -22,7 +22,10 @@ export type Outcome = {
 export const success: Outcome = { code: OCF.ok, reason: '' };
 export const promoted: Outcome = { code: OCF.promoted, reason: '' };
 
-/** Cleanly stopped: a success of stop, the answer of a probe, a failure of a recurring monitor. */
+/**
+ * Returns the outcome for a cleanly stopped resource. It is expected after a stop and normal for a probe, but is a
+ * failure for a recurring monitor.
+ */
 export function notRunning(reason = ''): Outcome {
   return { code: OCF.notRunning, reason };
 }

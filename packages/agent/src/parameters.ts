@@ -1,4 +1,4 @@
-/** An agent's parameters: one description serves validation, types, metadata and suggestions. */
+/** Parameter specifications for agents. A single specification provides validation, types, metadata and suggestions. */
 import type { Milliseconds } from '@holdfast/base';
 
 type Described = {
@@ -9,11 +9,11 @@ type Described = {
   readonly unique?: boolean;
   /** No two resources of this agent may share the values of all parameters of one group. */
   readonly uniqueGroup?: string;
-  /** A change is taken over by `reload-agent`, without a restart. */
+  /** Whether `reload-agent` can apply a change without a restart. */
   readonly reloadable?: boolean;
-  /** A secret: masked wherever it could be printed. */
+  /** Whether the value is a secret, which is masked wherever it could be printed. */
   readonly isPrivate?: boolean;
-  /** Older names for the same thing, still understood. */
+  /** Older names of the parameter that are still accepted. */
   readonly aliases?: readonly string[];
 };
 
@@ -30,11 +30,11 @@ export type ParameterSpec = Described &
         readonly default?: number;
         readonly minimum?: number;
         readonly maximum?: number;
-        /** What it counts: `MiB`, `seconds`. */
+        /** The unit, such as `MiB` or `seconds`. */
         readonly unit?: string;
       }
     | { readonly type: 'boolean'; readonly default?: boolean }
-    /** As operators write it: `20`, `1500ms`, `2min`. */
+    /** A duration such as `20`, `1500ms` or `2min`. */
     | { readonly type: 'duration'; readonly default?: string }
   );
 
@@ -56,7 +56,7 @@ type IsAlwaysThere<Spec> = Spec extends { readonly required: true }
     ? true
     : false;
 
-/** The values an action sees: checked, converted, defaults filled in. */
+/** The parameter values that an action receives, validated, converted and with defaults applied. */
 export type ParametersOf<Specs> = {
   readonly [Name in keyof Specs]: IsAlwaysThere<Specs[Name]> extends true
     ? ValueOf<Specs[Name]>

@@ -1,15 +1,18 @@
-/** Switching with proof: only the device's own "off" counts, not that it took the command. */
+/**
+ * Switches power and confirms the result. Only the state that the device reports counts, not that it accepted the
+ * command.
+ */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { TimedAgentContext } from './agent-context.ts';
 
 export type PowerState = 'on' | 'off';
 
-/** What a device was asked and could not, or did not, answer: never to be taken for "off". */
+/** A device's response, or an error if it could not or did not respond. An error must never be treated as "off". */
 export type DeviceAnswer<Value> = Result<Value, string>;
 
 export type PowerSwitch = {
   readonly plugs: readonly string[];
-  /** What a plug is called in a sentence. */
+  /** Returns the name of a plug for use in messages. */
   readonly nameOf: (plug: string) => string;
   readonly set: (plug: string, wanted: PowerState) => Promise<DeviceAnswer<void>>;
   readonly status: (plug: string) => Promise<DeviceAnswer<PowerState>>;
@@ -19,11 +22,11 @@ export type PowerSwitch = {
   readonly world: TimedAgentContext;
 };
 
-/** The first question comes soon, since most outlets switch at once; then ever more slowly. */
+/** The initial polling interval. It is short because most outlets switch immediately, and it grows with each poll. */
 const POLL_FIRST_MS = 20;
 const POLL_MAX_MS = 1000;
 
-/** All outlets are switched before any is asked: a machine with two supplies is off when both are. */
+/** Switches all outlets off and then confirms each one. A machine with two power supplies is off only when both are. */
 export function provePowerOff(device: PowerSwitch): Promise<DeviceAnswer<void>> {
   return prove(device, 'off');
 }

@@ -1,4 +1,4 @@
-/** Reads processes and their relations from /proc. */
+/** Reads processes and their relationships from /proc. */
 import type { HostSystem, ProcessInfo } from './agent-context.ts';
 
 export type ProcessId = Pick<ProcessInfo, 'pid' | 'startTime'>;
@@ -7,7 +7,7 @@ export type ProcessEntry = ProcessId & {
   readonly name: string;
   readonly parent: number;
   readonly session: number;
-  /** Running, or waiting for a disk. */
+  /** Whether the process is running or waiting for disk I/O. */
   readonly isBusy: boolean;
   readonly cpuTicks: number;
 };
@@ -16,7 +16,9 @@ export type ProcessTable = ReadonlyMap<number, ProcessEntry>;
 
 const KERNEL_THREAD_FLAG = 0x200000;
 
-/** Returns all living user processes. Throws if /proc is unreadable, because an empty table would mean "stopped". */
+/**
+ * Returns all live user-space processes. Throws if /proc is unreadable, because an empty table would mean "stopped".
+ */
 export function readProcessTable(system: HostSystem): ProcessTable {
   const table = new Map<number, ProcessEntry>();
   for (const name of system.list('/proc')) {
@@ -61,7 +63,7 @@ export function processLineage(table: ProcessTable, pid: number): readonly numbe
   return line;
 }
 
-/** Returns the initial environment. It is empty if it is unreadable, and programs can overwrite it. */
+/** Returns the initial environment of a process, or an empty map if it is unreadable. Programs can overwrite it. */
 export function readProcessEnvironment(
   system: HostSystem,
   pid: number,

@@ -1,4 +1,4 @@
-/** `@holdfast/agent/process`: runs an agent in a process of its own, from its `main.ts`. */
+/** `@holdfast/agent/process` runs an agent as a standalone process, from its `main.ts`. */
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -33,24 +33,24 @@ export const processHost: Host = {
   monotonicNow,
 };
 
-/** The agent as an OCF executable; resolves to its exit code. */
+/** Runs the agent as an OCF executable and returns its exit code. */
 export function runAgent(agent: Agent): Promise<number> {
   return ocfMain(agent, processHost, processShell());
 }
 
 /**
- * The last line of a file that is both: an OCF executable where it is started, and a plugin where a
- * daemon imports it. `url` is the file's own `import.meta.url`.
+ * Runs the agent if its file is the main program. Call this on the last line of a file that serves both as an OCF
+ * executable and as a plugin that the daemon imports. `url` is the file's own `import.meta.url`.
  */
 export async function runAgentIfMain(url: string, agent: Agent): Promise<void> {
   const [, program] = process.argv;
   if (!isMainThread || program === undefined) return;
-  // Where an agent lies is often a link to it.
+  // Compare real paths, because agents are often installed as symbolic links.
   const isMain = realpathSync(program) === realpathSync(fileURLToPath(url));
   if (isMain) process.exitCode = await runAgent(agent);
 }
 
-/** The agent as a fence executable, parameters on stdin; resolves to its exit code. */
+/** Runs the agent as a fence executable, with parameters on stdin, and returns its exit code. */
 export function runFenceAgent(agent: FenceAgent): Promise<number> {
   return fenceMain(agent, processHost, { ...processShell(), stdin: () => text(process.stdin) });
 }

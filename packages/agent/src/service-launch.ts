@@ -83,11 +83,11 @@ export async function resumeServiceOutput(
     'warning',
     'the keeper process of the service has exited; starting another to log its output',
   );
-  // Without the operation's mark, it survives a timeout of this monitor.
+  // Clear the operation's tag, so that the keeper survives a timeout of this monitor.
   await launchKeeper(context, service, settingsOf({ resume }), { HOLDFAST_OP: '' });
 }
 
-/** The command is passed in the environment, so that `pgrep -f` finds only the service. */
+/** Launches a keeper. The service's command is passed in the environment, so that `pgrep -f` finds only the service. */
 async function launchKeeper(
   context: ServiceLookupContext,
   service: ServiceLookup,
@@ -132,7 +132,10 @@ async function launchDirectly(
   return fail(`${command[0] ?? ''} could not be started: ${launched.fault}`);
 }
 
-/** A child of the agent's own cgroup, so that the service stays in the daemon's systemd unit. */
+/**
+ * Returns the service's cgroup directory. It is a child of the agent's own cgroup, so that the service stays in the
+ * daemon's systemd unit.
+ */
 function cgroupDirectory(system: HostSystem, mark: string): string | undefined {
   const own = readProcessCgroup(system, system.pid);
   const mounts = system.read('/proc/self/mountinfo') ?? '';

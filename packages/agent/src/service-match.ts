@@ -1,4 +1,4 @@
-/** Recognizes an instance of a service that no agent started: by its command, or by its own PID file. */
+/** Recognizes an instance of a service that was not started by an agent, using its command line or its own PID file. */
 import type { HostSystem } from './agent-context.ts';
 import {
   type ProcessEntry,
@@ -19,10 +19,13 @@ const SCRIPT_BYTES_MAX = 4 * 1024 * 1024;
 /** Unrelated scripts and containers run these to stay alive, so they identify no service. */
 const PLACEHOLDER_COMMANDS = ['sleep infinity', 'sleep inf', 'tail -f /dev/null'];
 const MS_PER_TICK = 10;
-/** The boot time has a resolution of a second, and the clock may have been adjusted since. */
+/**
+ * Tolerance for comparing a process's start time with its PID file's modification time. The boot time has a
+ * resolution of one second, and the clock may have been adjusted since.
+ */
 const PID_FILE_TOLERANCE_MS = 5000;
 
-/** Whether the process runs the configured command, as the configured user or root, in this container. */
+/** Returns whether the process runs the configured command, as the configured user or root, in this container. */
 export async function runsServiceCommand(search: Search, { pid }: ProcessEntry): Promise<boolean> {
   const { system, service } = search;
   const [program, ...expected] = service.command ?? [];
@@ -38,7 +41,10 @@ export async function runsServiceCommand(search: Search, { pid }: ProcessEntry):
   return isProgram && (await hasServiceSettings(search, pid)) && (await isInScope(search, pid));
 }
 
-/** Whether a PID that the program wrote is still that program, and not a later process with the same PID. */
+/**
+ * Returns whether the PID that the program wrote still belongs to that program, and has not been reused by a later
+ * process.
+ */
 export async function ownsServicePidFile(search: Search, entry: ProcessEntry): Promise<boolean> {
   const { system, service } = search;
   const [program] = service.command ?? [];
@@ -64,7 +70,10 @@ function findProgramArgument(
   return expected.every((each, at) => each === actual[programAt + 1 + at]) ? programAt : -1;
 }
 
-/** Whether the command or its start script names the process. The kernel keeps 15 characters of a name. */
+/**
+ * Returns whether the process name appears in the command or its start script. The kernel truncates process names to
+ * 15 characters.
+ */
 async function mentionsProgram(search: Search, program: string, name: string): Promise<boolean> {
   const script = (await readScript(search, await resolveProgram(search, program))).replace(
     /^.*/,
@@ -74,7 +83,7 @@ async function mentionsProgram(search: Search, program: string, name: string): P
   return words.some((word) => word !== '' && word.slice(0, 15) === name);
 }
 
-/** Returns an empty string unless the file is a script of a plausible size. */
+/** Returns the script's text, or an empty string if the file is not a script of a plausible size. */
 async function readScript({ context, system }: Search, path: string | undefined): Promise<string> {
   if (path === undefined || ((await system.stat(path))?.size ?? Infinity) > SCRIPT_BYTES_MAX)
     return '';
@@ -82,7 +91,10 @@ async function readScript({ context, system }: Search, path: string | undefined)
   return text.startsWith('#!') ? text : '';
 }
 
-/** sshd and nginx replace their arguments with a title such as `sshd: /usr/sbin/sshd -D [listener]`. */
+/**
+ * Returns whether the process title contains the command. sshd and nginx replace their arguments with a title such as
+ * `sshd: /usr/sbin/sshd -D [listener]`.
+ */
 function hasCommandInTitle([title = '']: readonly string[], command: readonly string[]): boolean {
   if (!title.includes(': ')) return false;
   const end = title.replace(/ \[listener\].*$/, '').trimEnd();
@@ -90,12 +102,15 @@ function hasCommandInTitle([title = '']: readonly string[], command: readonly st
 }
 
 async function runsExecutable(search: Search, pid: number, program: string): Promise<boolean> {
-  // A package upgrade replaces the file of a running program.
+  // A package upgrade may have replaced the executable of the running program.
   const executable = search.system.readLink(`/proc/${pid}/exe`)?.replace(/ \(deleted\)$/, '');
   return executable !== undefined && executable === (await resolveProgram(search, program));
 }
 
-/** `start` is the interpreter, its options and the script. An editor or pager with that file does not match. */
+/**
+ * Returns whether the process is an interpreter that runs the script. `start` holds the interpreter, its options and
+ * the script. An editor or pager that has the script open does not match.
+ */
 async function runsScript(
   search: Search,
   pid: number,
@@ -118,7 +133,10 @@ async function runsScript(
   return named.map(family).includes(family(baseName(start[0] ?? '')));
 }
 
-/** The same command in another directory, or with other values of the configured variables, is another service. */
+/**
+ * Returns whether the process matches the configured directory and environment variables. The same command with
+ * different settings is a different service.
+ */
 async function hasServiceSettings({ system, service }: Search, pid: number): Promise<boolean> {
   const environment = readProcessEnvironment(system, pid);
   const differs = Object.entries(service.env ?? {}).some(

@@ -1,6 +1,6 @@
 /**
- * Finds all processes of a service. Each method misses some, so the result is their union: recorded PIDs,
- * the cgroup, the environment mark, the session, the command line, and the descendants of all those.
+ * Finds all processes of a service. No single method finds them all, so the result is the union of several: recorded
+ * PIDs, the cgroup, the environment mark, the session, the command line, and the descendants of all of these.
  */
 import type { HostSystem } from './agent-context.ts';
 import {
@@ -28,7 +28,7 @@ import type { ServiceRecord } from './service-record.ts';
 export type ServiceMember = ProcessId & { readonly name?: string };
 
 export type ServiceMembers = {
-  /** Oldest first, without the keepers. */
+  /** The service's processes, oldest first, excluding the keepers. */
   readonly members: readonly ServiceMember[];
   readonly keepers: readonly ProcessId[];
   /** A member that was recognized by its command or by the program's own PID file. */
@@ -46,7 +46,7 @@ type Scan = {
   readonly mark: string;
 };
 
-/** What a process's own marks show. `other` is another resource or node. */
+/** The owner of a process according to its own marks. `other` means another resource or node. */
 type Owner = 'service' | 'keeper' | 'other' | 'none';
 
 const OPERATION_MARK = 'HOLDFAST_OP';
@@ -76,7 +76,7 @@ export async function findServiceMembers(
   const matches = await findMatches(scan, unclaimed);
   for (const { pid } of matches) owners.set(pid, 'service');
   const isOurs = (pid: number): boolean => ['service', 'keeper'].includes(owners.get(pid) ?? '');
-  // Once the session is empty its ID can be reused, so it counts only while a known member is in it.
+  // The ID of an empty session can be reused, so trust it only while a known member is in the session.
   const inSession = candidates.filter(({ session }) => session === record.session);
   if (inSession.some(({ pid }) => isOurs(pid)))
     for (const { pid } of inSession) owners.set(pid, 'service');
@@ -103,7 +103,7 @@ export async function isProcessAlive(
   return found !== undefined && !found.isZombie && found.startTime === id.startTime;
 }
 
-/** Whether a program wrote the PID file, and a process has that PID. */
+/** Returns whether the program wrote the PID file itself and a live process has that PID. */
 export async function namesLivingProcess(
   { processes }: ServiceLookupContext,
   { barePid }: ServiceRecord,
@@ -135,7 +135,10 @@ function ownerOf(scan: Scan, entry: ProcessEntry): Owner {
   return ownerByOperation(scan, entry, environment);
 }
 
-/** A service that release 0.2.0 started has no marks of its own, but has the variables of its start operation. */
+/**
+ * Determines the owner from the operation's environment variables. A service started by release 0.2.0 has no marks of
+ * its own, but has inherited the variables of its start operation.
+ */
 function ownerByOperation(
   scan: Scan,
   entry: ProcessEntry,
@@ -169,7 +172,7 @@ function isFromStartOperation(
   return readProcessEnvironment(system, written.pid).get(OPERATION_MARK) === operation;
 }
 
-/** Whether neither the process nor an ancestor belongs to another resource. */
+/** Returns true if neither the process nor any ancestor belongs to another resource. */
 function isUnclaimed(
   table: ProcessTable,
   owners: ReadonlyMap<number, Owner>,

@@ -14,15 +14,15 @@ export type ServiceProcess = {
   readonly stopSignal?: string;
   /** Time between the stop signal and SIGKILL. It is shortened to fit the operation's timeout. */
   readonly stopTimeoutMs: number;
-  /** Whether a process that runs the same command, but was started by hand, is the service. Default: true. */
+  /** Whether a manually started process with the same command counts as the service. Default: true. */
   readonly matchesCommand?: boolean;
   /** Set if the resource has no other processes, so that all orphans of its operations belong to the service. */
   readonly isWholeResource?: boolean;
-  /** Default: true, if the host allows a cgroup to be created. */
+  /** Whether to run the service in its own cgroup, if the host allows creating one. Default: true. */
   readonly usesCgroup?: boolean;
 };
 
-/** What an action's context has in addition to a hand-made one. */
+/** The fields that an action's context has but a manually constructed one may lack. */
 type OperationDetails = {
   readonly resource?: string;
   readonly task?: string;
@@ -31,12 +31,15 @@ type OperationDetails = {
 
 export type ServiceContext = TimedAgentContext & OperationDetails;
 
-/** The least that is needed to look for a service. */
+/** The minimal context needed to find a service. */
 export type ServiceLookupContext = Pick<ServiceContext, 'files' | 'processes'> &
   Partial<ServiceContext>;
 export type ServiceLookup = Pick<ServiceProcess, 'pidFile'> & Partial<ServiceProcess>;
 
-/** Environment variables whose value is the service's mark: in its processes, and in its keeper. */
+/**
+ * Environment variables that hold the service's mark. The first is set in the service's processes, the second in its
+ * keeper.
+ */
 export const SERVICE_MARK = 'HOLDFAST_SERVICE';
 export const KEEPER_MARK = 'HOLDFAST_SERVICE_KEEPER';
 
@@ -53,7 +56,10 @@ export function serviceMark(context: ServiceLookupContext, { pidFile }: ServiceL
   return uniqueName(pidFile, [context.stateFolder, ...namespaces].join('\0'));
 }
 
-/** `keeper` is written by the keeper. `members` lists the processes of a service that has no keeper. */
+/**
+ * Returns the path of a state file. The keeper writes the `keeper` file. The `members` file lists the processes of a
+ * service that has no keeper.
+ */
 export function serviceStateFile(
   { stateFolder = '' }: ServiceLookupContext,
   { pidFile }: ServiceLookup,
@@ -71,7 +77,7 @@ export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-/** A readable prefix and a 64-bit FNV-1a hash. */
+/** Returns a name made of a readable prefix and a 64-bit FNV-1a hash. */
 function uniqueName(pidFile: string, scope: string): string {
   let hash = 0xcbf29ce484222325n;
   for (const character of `${pidFile}\0${scope}`) {

@@ -1,4 +1,4 @@
-/** What is recorded about a service: its PID file, the state file of its keeper, and its known processes. */
+/** Reads the recorded state of a service: its PID file, its keeper's state file, and its known processes. */
 import { parseProcessId, type ProcessId } from './process-table.ts';
 import {
   type ServiceLookup,
@@ -14,17 +14,17 @@ export type KeeperRecord = {
   /** The inode of the output pipe. */
   readonly pipe: string | undefined;
   readonly cgroup: string | undefined;
-  /** Why the program could not be executed. */
+  /** The reason why the program could not be executed. */
   readonly error: string | undefined;
-  /** The wait(2) status of the main process, and the last output before it ended. */
+  /** The wait(2) status of the main process. `output` holds the last output before it exited. */
   readonly status: number | undefined;
   readonly output: string;
 };
 
 export type ServiceRecord = KeeperRecord & {
-  /** The PID file, if an agent wrote it. Release 0.2.0 wrote nothing else. */
+  /** The process in the PID file, if an agent wrote the file. Release 0.2.0 recorded nothing else. */
   readonly written: ProcessId | undefined;
-  /** The PID file, if the program wrote it. */
+  /** The PID in the PID file, if the program wrote the file. */
   readonly barePid: number | undefined;
   /** The PID file contains something else, so its path is probably a mistake. */
   readonly isPidFileForeign: boolean;
@@ -73,7 +73,7 @@ export function describeServiceEnd({ status, output }: KeeperRecord): string | u
   return lines.length === 0 ? `${how} and no output` : `${how}: ${summarize(lines)}`;
 }
 
-/** Returns the last lines. A stack trace would hide its own message, so that is kept and the frames are not. */
+/** Summarizes the last lines of output. Stack frames are dropped, because they would push out the error message. */
 function summarize(lines: readonly string[]): string {
   const messages = lines.filter((line) => !/^(at \S.*[\d)]( \{)?|[{}^~]+)$/.test(line));
   const last = (messages.length > 0 ? messages : lines).slice(-OUTPUT_LINES_MAX);

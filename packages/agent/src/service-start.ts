@@ -16,7 +16,9 @@ import { describeServiceEnd, readServiceRecord } from './service-record.ts';
 import { readServiceState } from './service-state.ts';
 import { stopServiceProcess } from './service-stop.ts';
 
-/** A start succeeds after this many samples in a row in which the service used no CPU, or at the limit. */
+/**
+ * A start succeeds once the service has used no CPU for `IDLE_SAMPLES` consecutive samples, or after `SETTLE_MAX_MS`.
+ */
 const SAMPLE_MS = 20;
 const IDLE_SAMPLES = 4;
 const SETTLE_MAX_MS = 2000;
@@ -25,7 +27,10 @@ const KEEPER_POLL_MS = 5;
 const KEEPER_WAIT_MS = 60_000;
 const SAMPLED_PROCESSES_MAX = 64;
 
-/** Also succeeds if the service is already running. What is left of a failed instance is stopped first. */
+/**
+ * Starts the service, or succeeds immediately if it is already running. Any remaining processes of a failed instance
+ * are stopped first.
+ */
 export async function startServiceProcess(
   context: ServiceContext,
   service: ServiceProcess,
@@ -88,7 +93,7 @@ async function watchProcess(
   return failed(`${service.command[0] ?? ''} exited immediately${hasForked ? advice : ''}`);
 }
 
-/** A PID file that the program has written itself is left as it is. */
+/** Writes the PID file, unless the program has written it itself. */
 async function writePidFile(
   context: ServiceContext,
   service: ServiceProcess,
@@ -113,7 +118,10 @@ async function writePidFile(
   }
 }
 
-/** An interpreter can take a second to reach a port that is in use, while a small program is idle at once. */
+/**
+ * Waits until the service is idle. A fixed delay would not do, because an interpreter can take a second to find that
+ * its port is in use, whereas a small program is idle immediately.
+ */
 async function waitUntilIdle(context: ServiceContext, root: ProcessId): Promise<void> {
   const { system } = context;
   const until = context.monotonicNow() + Math.min(SETTLE_MAX_MS, operationBudgetMs(context) / 4);

@@ -1,4 +1,4 @@
-/** Decides whether a service is running, has failed with processes left, or is stopped. */
+/** Determines whether a service is running, has failed and left processes behind, or is stopped. */
 import type { ProcessInfo } from './agent-context.ts';
 import { failed, notRunning, type Outcome, success } from './outcome.ts';
 import { formatProcessId, type ProcessId } from './process-table.ts';
@@ -26,8 +26,8 @@ const KEEPER_POLL_MS = 10;
 const KEEPER_POLLS_MAX = 300;
 
 /**
- * The result for a monitor: success while the main process runs, "not running" if no process is left, and
- * "failed" otherwise. The reason has the exit code or signal and the last lines of output.
+ * Returns the result for a monitor: success if the main process is running, "not running" if no process is left, and
+ * "failed" otherwise. The reason includes the exit code or signal and the last lines of output.
  */
 export async function monitorServiceProcess(
   context: ServiceLookupContext,
@@ -39,8 +39,8 @@ export async function monitorServiceProcess(
 }
 
 /**
- * Returns the main process, or undefined if no process is left. If only other processes are left, it returns
- * the oldest; in a monitor it throws instead, so that the monitor fails.
+ * Returns the main process, or undefined if no process is left. If only other processes are left, this returns the
+ * oldest one, except in a monitor, where it throws so that the monitor fails.
  */
 export async function findServiceProcess(
   context: ServiceLookupContext,
@@ -79,7 +79,10 @@ export async function readServiceState(
   };
 }
 
-/** `keptMain` is set if both the keeper and the main process run. That common case needs no scan of /proc. */
+/**
+ * Reads the record once the keeper has brought it up to date. `keptMain` is set if both the keeper and the main
+ * process are running. That common case needs no scan of /proc.
+ */
 async function readSettledRecord(
   context: ServiceLookupContext,
   service: ServiceLookup,
@@ -121,7 +124,10 @@ async function followSuccessor(
   await files.write(pidFile, formatProcessId(main)).catch(() => undefined);
 }
 
-/** Without a keeper, children that lose their parent can only be found if they were recorded before. */
+/**
+ * Records the service's processes and resumes logging if the keeper has died. Without a keeper, orphaned children can
+ * be found only if they were recorded earlier.
+ */
 async function compensateForKeeper(
   context: ServiceLookupContext,
   service: ServiceLookup,

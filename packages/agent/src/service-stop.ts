@@ -25,11 +25,11 @@ const POLL_MAX_MS = 200;
 
 /** A process that survives SIGKILL this long is blocked in the kernel. */
 const KILL_WAIT_MS = 5000;
-/** A keeper exits by itself when it has no child left. */
+/** How long to wait for a keeper, which exits by itself once it has no children left. */
 const KEEPER_WAIT_MS = 500;
 const FREEZE_ROUNDS_MAX = 50;
 
-/** Also succeeds if the service was not running. */
+/** Stops all processes of the service. Also succeeds if the service was not running. */
 export async function stopServiceProcess(
   context: ServiceContext,
   service: ServiceProcess,
@@ -58,7 +58,10 @@ export async function stopServiceProcess(
   return success;
 }
 
-/** Remembers each process that it has found, because a child loses its ancestry when its parent exits. */
+/**
+ * Returns a function that finds the service's processes. It remembers those already found, because a child can no
+ * longer be traced to the service after its parent exits.
+ */
 function memberFinder(
   context: ServiceContext,
   service: ServiceProcess,
@@ -73,8 +76,8 @@ function memberFinder(
 }
 
 /**
- * Signals all processes, because a start script does not forward signals. Processes that they start while
- * shutting down are signalled only after the earlier ones have exited. Returns what is left.
+ * Signals all processes, because a start script does not forward signals. Processes that they start while shutting
+ * down are signaled only after the earlier ones have exited. Returns the remaining processes.
  */
 async function terminate(
   context: ServiceContext,
@@ -94,7 +97,7 @@ async function terminate(
   return found;
 }
 
-/** Stops the processes before it kills them, so that none can fork in between. */
+/** Kills the processes, suspending them with SIGSTOP first so that none can fork in the meantime. */
 async function kill(
   context: ServiceContext,
   find: Find,
@@ -128,7 +131,7 @@ async function signalAll(
 ): Promise<void> {
   for (const each of processes) {
     if (!(await isProcessAlive(context, each))) continue;
-    // A process that this user may not signal remains, and the stop then fails with its name.
+    // A process that this user may not signal keeps running, and the stop then fails and reports it.
     await context.processes.signal(each.pid, signal).catch(() => false);
   }
 }
@@ -149,7 +152,10 @@ async function waitForExit(
   }
 }
 
-/** The service is stopped by now, so a file that cannot be removed must not get the node fenced. */
+/**
+ * Removes the service's state files. The service is already stopped, so a failure is only logged and does not get the
+ * node fenced.
+ */
 async function removeRecords(
   context: ServiceContext,
   service: ServiceProcess,

@@ -1,29 +1,34 @@
 /**
- * `@holdfast/agent/test-host`: a host that is made up, for tests of an agent. Its time passes only by sleeping,
- * its files are in memory, its commands are the test's, and node attributes work as in a cluster.
+ * `@holdfast/agent/test-host` provides a fake host for testing agents. Its clock advances only during sleeps, its
+ * files are in memory, the test handles its commands, and node attributes work as in a cluster.
  */
 import { fail, type LogSeverity, ok } from '@holdfast/base';
 import type { ProcessInfo, Ran, TimedAgentContext } from './agent-context.ts';
 
-/** What a command answers, where it is not `{ code: 0, stdout: '', stderr: '' }`; text: what it prints. */
+/**
+ * The result of a fake command, as overrides of `{ code: 0, stdout: '', stderr: '' }`. A string is used as `stdout`.
+ */
 export type TestHostAnswer = Partial<Ran> | string | undefined;
 
 export type AgentTestHostOptions = {
-  /** Called for every command; undefined: it does nothing, and succeeds. */
+  /** Called for every command. If it is absent or returns undefined, the command succeeds without doing anything. */
   readonly run?: (command: readonly string[], host: AgentTestHost) => TestHostAnswer;
-  /** Its name in the cluster; default `haone`. */
+  /** The host's node name. Defaults to `haone`. */
   readonly node?: string;
 };
 
 export type AgentTestHost = TimedAgentContext & {
   readonly node: string;
   readonly fileTexts: Map<string, string>;
-  /** What was run, in order, its words joined by blanks; node attributes are not among it. */
+  /**
+   * The commands that were run, in order, each with its arguments joined by spaces. Node attribute commands are not
+   * included.
+   */
   readonly commands: string[];
   readonly logged: { readonly severity: LogSeverity; readonly text: string }[];
-  /** `launch` adds to them, a signal but 0 ends one. */
+  /** The running processes. `launch` adds one, and any signal except 0 removes it. */
   readonly running: Map<number, ProcessInfo>;
-  /** By name and node, as `attributes` sets them; a promotion score is `master-RESOURCE`. */
+  /** The values set through `attributes`, keyed by name and node. A promotion score is named `master-RESOURCE`. */
   readonly nodeAttributes: Map<string, Map<string, string>>;
 };
 
@@ -93,7 +98,7 @@ function ranOf(answer: TestHostAnswer): Ran {
   return { code: 0, stdout: '', stderr: '', failure: undefined, ...given };
 }
 
-/** As `attrd_updater` prints them. */
+/** Formats attributes as `attrd_updater` prints them. */
 function attributeLines(
   name: string,
   values: ReadonlyMap<string, string>,
@@ -105,7 +110,7 @@ function attributeLines(
     .join('');
 }
 
-/** The commands behind a context's `attributes` and `promotionScore`. */
+/** Simulates the commands that a context's `attributes` and `promotionScore` run. */
 function attributeCommand(
   [program = '', ...words]: readonly string[],
   ownNode: string,

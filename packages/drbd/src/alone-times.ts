@@ -1,28 +1,30 @@
-/** When a copy was primary without its peer: what was written then is on no other disk. */
+/** Tracks the periods in which a copy was primary without its peer. Data written then exists on no other disk. */
 import { type DrbdStatus, isDrbdConnected } from './status.ts';
 
-/** ISO times; `to` is when it was last seen so. */
+/** A period with ISO 8601 timestamps. `to` is the last time that the copy was seen in this state. */
 export type DrbdAloneTime = {
   readonly from: string;
   readonly to: string;
-  /** It was seen otherwise since. */
+  /** Whether the copy has since been seen in another state. */
   readonly isOver: boolean;
 };
 
 const TIMES_MAX = 20;
 
 /**
- * What is kept about volumes, and of their data before it is dropped. Not in the cluster's own folder: that one is
- * deleted when the node leaves for good.
+ * Directory for volume records and for backups of discarded data. It is separate from the state directory, which is
+ * deleted when the node is removed permanently.
  */
 export const DRBD_RECORDS_FOLDER = '/var/lib/holdfast-volumes';
 
-/** The agent writes it, the shell reads it. */
+/** Returns the path of the record, which the agent writes and the shell reads. */
 export function drbdAloneTimesPath(resource: string): string {
   return `${DRBD_RECORDS_FOLDER}/${resource}.json`;
 }
 
-/** The same list where there is nothing to write down. It begins anew once all copies are equal. */
+/**
+ * Returns the updated list, or the same array if nothing has changed. The list is reset once all copies are in sync.
+ */
 export function noteDrbdAloneTime(
   times: readonly DrbdAloneTime[],
   status: DrbdStatus | undefined,
@@ -45,7 +47,7 @@ function isReplicated(status: DrbdStatus): boolean {
   );
 }
 
-/** A file that is damaged counts as none: nothing is decided by these times. */
+/** Parses the record. A damaged file is treated as empty, because no decision depends on these times. */
 export function parseDrbdAloneTimes(text: string | undefined): readonly DrbdAloneTime[] {
   try {
     const told: unknown = JSON.parse(text ?? '[]');

@@ -1,4 +1,4 @@
-/** Asks a host about its DRBD, through whatever runs commands there. */
+/** Queries DRBD on a host through an abstract command runner. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { drbdAloneTimesPath, parseDrbdAloneTimes } from './alone-times.ts';
 import {
@@ -14,7 +14,7 @@ import { parseDrbdSetupStatus } from './setup-status.ts';
 import type { DrbdStatus } from './status.ts';
 
 export type DrbdCommandEnd = {
-  /** Undefined: it could not be started, or was ended. */
+  /** The exit code, or undefined if the command could not be started or was killed. */
   readonly code: number | undefined;
   readonly stdout: string;
   readonly stderr: string;
@@ -28,7 +28,7 @@ export type DrbdHost = {
 const PROC = '/proc/drbd';
 const ALL = ['drbdadm', 'dump', 'all'];
 
-/** One of them, or all. */
+/** Returns the named resource, or all resources by default. */
 export async function readDrbdResources(
   host: DrbdHost,
   name = 'all',
@@ -48,7 +48,7 @@ export async function readDrbdResources(
   return ok(resources.map((resource) => ({ ...resource, commonFault })));
 }
 
-/** Asks only for the facts that this configuration depends on. */
+/** Queries only the facts that this configuration depends on. */
 async function readHostFacts(host: DrbdHost, dump: string): Promise<DrbdHostFacts> {
   const proc = dump.includes('fence-peer') ? await host.run(['cat', PROC]) : undefined;
   const [, major] = /^version: (\d+)\./m.exec(proc?.stdout ?? '') ?? [];
@@ -61,14 +61,14 @@ async function readHostFacts(host: DrbdHost, dump: string): Promise<DrbdHostFact
   return { addresses, version: major === undefined ? undefined : Number(major) };
 }
 
-/** Undefined: it is not up. */
+/** Returns the resource's status, or undefined if it is not up. */
 export async function readDrbdStatus(
   host: DrbdHost,
   resource: DrbdResource,
 ): Promise<Result<DrbdStatus | undefined, string>> {
   const command = ['drbdsetup', 'status', '--json'];
   const told = await host.run(command);
-  // DRBD 8.4 does not know the question.
+  // DRBD 8.4 does not support this command.
   if (told.code === 0 && told.stdout.trimStart().startsWith('[')) {
     try {
       return ok(parseDrbdSetupStatus(told.stdout, resource));
@@ -101,7 +101,7 @@ async function readProcStatus(
   return isUnknown ? fail(describeDrbdFailure(command, shown)) : ok(parseProcDrbd(proc, resource));
 }
 
-/** All that a host knows of its copies. */
+/** Returns the state of all DRBD copies on a host. */
 export async function readDrbdCopies(
   host: DrbdHost,
   node: string,
@@ -121,7 +121,7 @@ export async function readDrbdCopies(
   return ok(copies);
 }
 
-/** In the order of the volumes. */
+/** Returns the generation identifiers in volume order. */
 async function readGenerations(
   host: DrbdHost,
   { name, volumes, hosts, host: own }: DrbdResource,
@@ -133,16 +133,19 @@ async function readGenerations(
       const { code, stdout } = await host.run(['drbdadm', 'get-gi', `${target}/${volume}`]);
       return code === 0 ? parseDrbdGenerations(stdout) : [];
     };
-    // DRBD 9 has a line for each peer, also for one without a disk.
+    // DRBD 9 prints a line for each peer, including diskless ones.
     let lines = await ask(name);
     if (lines.length > 1 && peers.length === 1) lines = await ask(`${name}:${peers.join('')}`);
-    // Which is whose is of no use with more than two copies.
+    // With more than two copies, the per-peer lines are of no use and are skipped.
     if (lines.length === 1) found.push(...lines);
   }
   return found;
 }
 
-/** Why a command failed. `drbdadm` ends with the exit code of what it has called; the reason stands before it. */
+/**
+ * Describes why a command failed. The last line from `drbdadm` only gives the exit code of the program that it
+ * called; the reason comes before that.
+ */
 export function describeDrbdFailure(
   command: readonly string[],
   { code, stdout, stderr, failure }: DrbdCommandEnd,
@@ -152,7 +155,7 @@ export function describeDrbdFailure(
   // drbdadm calls modinfo first and continues if that fails, so its error would hide the real one.
   const own = messages.filter((line) => !line.startsWith('modinfo: '));
   const said = own.length > 0 ? own : messages;
-  // What was expected instead follows on a line of its own.
+  // The message may continue on the next line with what was expected, so drop its trailing comma.
   const reason = said.find((line) => /fail|error/i.test(line))?.replace(/,$/, '') ?? said.at(-1);
   return `${command.join(' ')} failed: ${failure ?? reason ?? `exit code ${code ?? '?'}`}`;
 }

@@ -1,30 +1,30 @@
-/** What drbd.conf says of a resource, from `drbdadm dump`, which has checked it and filled in what is shared. */
+/** Parses a resource's settings from `drbdadm dump`, which has validated drbd.conf and expanded the shared settings. */
 import { findOption, readStatements, type Statement } from './dump.ts';
 import { assessDrbdSafety, type DrbdSafety } from './safety.ts';
 
 export type DrbdConfVolume = {
   readonly volume: number;
   readonly minor: number;
-  /** The disk below DRBD. */
+  /** The backing disk. */
   readonly disk: string;
 };
 
 export type DrbdResource = {
   readonly name: string;
-  /** Those with a copy: not one that has no disk, and counts for DRBD 9's quorum alone. */
+  /** The hosts that have a copy. Diskless hosts that count only for DRBD 9 quorum are excluded. */
   readonly hosts: readonly string[];
-  /** The one whose volumes these are. */
+  /** The host to which `volumes` applies. */
   readonly host: string;
   readonly volumes: readonly DrbdConfVolume[];
   /**
-   * A primary that loses its peer acknowledges nothing until the peer cannot be promoted any more. Otherwise a
-   * peer that is promoted later may lack what was acknowledged meanwhile.
+   * Whether a primary that loses its peer acknowledges no writes until the peer can no longer be promoted. Otherwise,
+   * a peer that is promoted later may lack writes that were acknowledged in the meantime.
    */
   readonly isGuarded: boolean;
-  /** The DRBD 9 node ids of `hosts`. Absent, like `safety`, in what version 0.2.0 has cached. */
+  /** The DRBD 9 node IDs of `hosts`. Like `safety`, absent from data cached by version 0.2.0. */
   readonly nodeIds?: readonly number[];
   readonly safety?: DrbdSafety;
-  /** Why the common section is not included. drbdadm omits it while any resource's local address is missing. */
+  /** The reason why the common section is missing. drbdadm omits it while any resource's local address is missing. */
   readonly commonFault?: string;
 };
 
@@ -62,7 +62,7 @@ export function parseDrbdConf(
       resource: block,
       common,
       hostCount: sections.length,
-      // drbdadm prints node ids only for DRBD 9.
+      // drbdadm prints node IDs only for DRBD 9.
       version: version ?? (nodeIds.length > 0 ? 9 : undefined),
     });
     const isGuarded = safety.risks.length === 0;
@@ -80,7 +80,10 @@ export function parseDrbdConf(
   });
 }
 
-/** `floating ipv4 192.0.2.1:7788` or `floating ipv6 [fd00::1]:7788`, in the form that `ip` prints. */
+/**
+ * Returns the address of `floating ipv4 192.0.2.1:7788` or `floating ipv6 [fd00::1]:7788` in the form that `ip`
+ * prints.
+ */
 function floatingAddress(words: readonly string[]): string {
   const address = (words.at(-1) ?? '').replace(/:\d+$/, '');
   const url = `http://${address}`;
@@ -97,7 +100,10 @@ export function parseKernelVolumes(text: string, name: string): readonly DrbdCon
   return volumesOf(resource?.block.find(({ words }) => words[0] === '_this_host')?.block ?? []);
 }
 
-/** Device and disk may stand for the resource or for the host, within `volume` or for the only one. */
+/**
+ * Returns the volumes. `device` and `disk` may be set per resource or per host, either inside a `volume` section or
+ * directly if there is only one volume.
+ */
 function volumesOf(statements: readonly Statement[]): readonly DrbdConfVolume[] {
   const parts = new Map<number, readonly Statement[]>();
   for (const statement of statements) {
@@ -115,7 +121,7 @@ function volumesOf(statements: readonly Statement[]): readonly DrbdConfVolume[] 
   });
 }
 
-/** `/dev/drbd0 minor 0`, `minor 0` or `/dev/drbd0`. */
+/** Returns the minor number from `/dev/drbd0 minor 0`, `minor 0` or `/dev/drbd0`. */
 function minorOf(device: readonly string[]): number | undefined {
   const [, digits] = /(?:minor |\/drbd)(\d+)$/.exec(device.join(' ')) ?? [];
   return digits === undefined ? undefined : Number(digits);

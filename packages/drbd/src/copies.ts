@@ -1,4 +1,4 @@
-/** The two copies of a disk held against each other, and what may be done when both were written to alone. */
+/** Compares the two copies of a disk, and plans the recovery from a split brain. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { DrbdAloneTime } from './alone-times.ts';
 import type { DrbdResource } from './conf.ts';
@@ -8,7 +8,7 @@ import { type DrbdStatus, isDrbdConnected } from './status.ts';
 export type DrbdCopy = {
   readonly node: string;
   readonly resource: DrbdResource;
-  /** Undefined: it is not up. */
+  /** Undefined if the resource is not up. */
   readonly status: DrbdStatus | undefined;
   readonly generations: readonly DrbdGenerations[];
   readonly aloneTimes: readonly DrbdAloneTime[];
@@ -16,7 +16,7 @@ export type DrbdCopy = {
 
 export type DrbdPairState =
   | { readonly kind: 'connected' | 'equal' | 'diverged' | 'unrelated' | 'unknown' }
-  /** Nothing is lost when the other one takes over its data. */
+  /** The other copy can resynchronize from `node` without losing data. */
   | { readonly kind: 'ahead'; readonly node: string };
 
 export function judgeDrbdPair(one: DrbdCopy, other: DrbdCopy): DrbdPairState {
@@ -28,7 +28,7 @@ export function judgeDrbdPair(one: DrbdCopy, other: DrbdCopy): DrbdPairState {
   return { kind: relation ?? 'unknown' };
 }
 
-/** What was written there and may be nowhere else. */
+/** Returns the number of bytes written to this copy that may not exist on any other. */
 export function drbdUnsyncedBytes({ status }: DrbdCopy): number {
   const peers = status?.peers.map(({ volumes }) =>
     volumes.reduce((sum, { outOfSyncBytes }) => sum + outOfSyncBytes, 0),
@@ -38,11 +38,14 @@ export function drbdUnsyncedBytes({ status }: DrbdCopy): number {
 
 export type DrbdRecovery = {
   readonly kept: DrbdCopy;
-  /** Its data since the split is dropped. */
+  /** The copy whose changes since the split are discarded. */
   readonly dropped: DrbdCopy;
 };
 
-/** Ends a split brain: the data of `keep` stays. The fault says why not, and what helps. */
+/**
+ * Plans a split-brain recovery that keeps the data of `keep`. If that is not possible, returns an error with the
+ * reason and a fix.
+ */
 export function planDrbdRecovery(
   copies: readonly DrbdCopy[],
   keep: string,
@@ -88,11 +91,11 @@ function describeNoSplit(name: string, state: DrbdPairState): string {
   }
 }
 
-/** Below it a full disk is near. */
+/** Minimum free space to leave, so that the disk does not come close to filling up. */
 const FREE_PERCENT_MIN = 5;
 const FREE_BYTES_MIN = 100 * 1024 * 1024;
 
-/** Whether a file system takes a copy of so many bytes and stays usable for everybody else. */
+/** Returns true if the file system can store a copy of this size and still leave enough space for other users. */
 export function hasRoomForDrbdCopy(
   copyBytes: number,
   disk: { readonly freeBytes: number; readonly totalBytes: number },

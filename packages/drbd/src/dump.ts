@@ -1,4 +1,4 @@
-/** The syntax of `drbdadm dump`: statements, each with its words and an optional block. */
+/** Parses the syntax of `drbdadm dump`: statements that consist of words and an optional block. */
 
 export type Statement = { readonly words: readonly string[]; readonly block: readonly Statement[] };
 

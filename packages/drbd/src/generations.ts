@@ -1,24 +1,25 @@
 /**
- * Generations of data: DRBD begins a new one when a primary is alone, and keeps the one from which it tracks changes,
- * and two older ones. Held against each other, they say which of two copies has what the other one lacks.
+ * DRBD data generations. DRBD starts a new generation when a primary loses its peer, and also keeps the generation
+ * from which it tracks changes and two older ones. Comparing them shows which of two copies has data that the other
+ * lacks.
  */
 
-/** Hexadecimal, without the lowest bit, which says only whether it was a primary. */
+/** Generation UUIDs in hexadecimal. The lowest bit, which only marks the primary role, is cleared. */
 export type DrbdGenerations = {
   readonly current: string;
-  /** Changes since then are tracked; empty while nothing is tracked. */
+  /** The generation since which changes are tracked, or empty if none are tracked. */
   readonly base: string;
   readonly older: readonly string[];
 };
 
-/** `ahead`: the first copy has all that the second one has, and more. */
+/** `ahead` means that the first copy has all the data of the second, plus newer changes. */
 export type DrbdRelation = 'equal' | 'ahead' | 'behind' | 'diverged' | 'unrelated';
 
 const UUIDS = /^([\dA-F]{16}):([\dA-F]{16}):([\dA-F]{16}):([\dA-F]{16})\b/gim;
-/** A disk that was made and never written to. */
+/** The UUIDs of a newly created disk that has never been written to. */
 const NO_DATA: ReadonlySet<string> = new Set(['', '0000000000000004']);
 
-/** From `drbdadm get-gi`: one line for each volume. */
+/** Parses the output of `drbdadm get-gi`, which has one line per volume. */
 export function parseDrbdGenerations(text: string): readonly DrbdGenerations[] {
   return [...text.matchAll(UUIDS)].map(([, ...words]) => {
     const [current = '', base = '', ...older] = words.map(generationOf);
@@ -32,7 +33,7 @@ function generationOf(word: string): string {
   return /^0+$/.test(uuid) ? '' : uuid;
 }
 
-/** Of all volumes together: each that differs must differ in the same direction. */
+/** Compares all volumes. The copies count as diverged unless all differing volumes differ in the same direction. */
 export function compareDrbdGenerations(
   one: readonly DrbdGenerations[],
   other: readonly DrbdGenerations[],

@@ -1,4 +1,4 @@
-/** The status of a resource as DRBD 8.4 tells it in /proc/drbd, by the minor numbers of its devices. */
+/** Parses a resource's status from DRBD 8.4's /proc/drbd, which lists devices by minor number. */
 import type { DrbdResource } from './conf.ts';
 import { type DrbdConnection, type DrbdStatus, readDrbdConnection } from './status.ts';
 
@@ -13,10 +13,10 @@ type Minor = {
 };
 
 const STATES = /^ *(\d+): cs:(\S+) ro:([^/\s]+)\/(\S+) ds:([^/\s]+)\/(\S+)/;
-/** The worst of several counts for all. */
+/** Ordered from worst to best. The worst state of any volume applies to the whole resource. */
 const CONNECTIONS: readonly DrbdConnection[] = ['StandAlone', 'Connecting', 'Connected'];
 
-/** Undefined: it is not up. */
+/** Returns the resource's status, or undefined if it is not up. */
 export function parseProcDrbd(
   text: string,
   { volumes, hosts, host }: DrbdResource,
@@ -56,7 +56,7 @@ export function parseProcDrbd(
   };
 }
 
-/** Without those that are there and `Unconfigured`. */
+/** Returns the state of each minor, except those listed as `Unconfigured`. */
 function readMinors(text: string): ReadonlyMap<number, Minor> {
   const minors = new Map<number, Minor>();
   for (const part of text.split(/^(?= *\d+: cs:)/m)) {

@@ -1,25 +1,25 @@
-/** Whether a copy may become the primary, and how good it would be: in doubt it may not. */
+/** Decides whether a copy may be promoted, and with what score. If in doubt, it may not. */
 import { fail, ok, type Result } from '@holdfast/base';
 import { type DrbdPeerStatus, type DrbdStatus, isDrbdConnected } from './status.ts';
 
-/** The newest data, for certain. */
+/** The copy is known to have the newest data. */
 const SCORE_KNOWN = 10_000;
 /**
  * A disconnected primary whose I/O is suspended, as it is while the fence-peer handler runs. It stays ahead of its
  * peer: a demotion would hang on the suspended device and get the node fenced.
  */
 const SCORE_SUSPENDED = 5000;
-/** As new as that of the peer that is gone; one that knows its peer goes first. */
+/** The copy is as current as its absent peer. A copy that knows its peer's state is preferred. */
 const SCORE_ALONE = 1000;
 
 export type DrbdPromotionTerms = {
-  /** As in `DrbdResource`. */
+  /** See `DrbdResource.isGuarded`. */
   readonly isGuarded: boolean;
-  /** Somebody has decided that a service is worth more than the last writes. */
+  /** Whether the administrator prefers availability to preserving the latest writes. */
   readonly allowsDataLoss: boolean;
 };
 
-/** The fault says why it must not be promoted, as the end of a sentence. */
+/** Returns the promotion score, or a clause that explains why the copy must not be promoted. */
 export function scoreDrbdPromotion(
   status: DrbdStatus,
   terms: DrbdPromotionTerms,
@@ -48,7 +48,7 @@ function describeUnusable({ volumes, lacksQuorum, suspended }: DrbdStatus): stri
   return volumes.length === 0 ? 'it has no local disk' : undefined;
 }
 
-/** What is known to be older, or to have no disk, has nothing that is not here. */
+/** Disk states in which a peer is known to be older or diskless, and so cannot have data that this copy lacks. */
 const OLDER: ReadonlySet<string> = new Set(['Outdated', 'Inconsistent', 'Failed', 'Diskless']);
 
 function mayBeNewer({ connection, volumes }: DrbdPeerStatus): boolean {

@@ -86,7 +86,10 @@ function fencingRisks(option: Lookup, { hostCount, version }: DrbdSettings): rea
   return handlerMismatch(option, 'fence-peer', version);
 }
 
-/** The scripts for DRBD 8.4 and for DRBD 9 have no effect under the other version. */
+/**
+ * Reports a handler script that does not match the DRBD version. The scripts for DRBD 8.4 and 9 have no effect under
+ * the other version.
+ */
 function handlerMismatch(
   option: Lookup,
   handler: string,

@@ -1,4 +1,4 @@
-/** The status of a resource as DRBD 9 tells it: `drbdsetup status --json`. */
+/** Parses a resource's status from DRBD 9's `drbdsetup status --json`. */
 import type { DrbdResource } from './conf.ts';
 import {
   type DrbdPeerStatus,
@@ -7,7 +7,7 @@ import {
   readDrbdConnection,
 } from './status.ts';
 
-/** What is not said is taken for what allows the least. */
+/** The JSON output. Missing fields default to the most restrictive value. */
 type Told = {
   readonly name?: string;
   readonly role?: string;
@@ -40,13 +40,13 @@ type ToldPeer = {
   }[];
 };
 
-/** A host with a copy to which there is not even an attempt at a connection. */
+/** Placeholder for a host that has a copy, but to which DRBD is not even trying to connect. */
 const MISSING: DrbdPeerStatus = {
   ...{ name: 'its peer', connection: 'StandAlone', role: 'Unknown' },
   volumes: [],
 };
 
-/** Undefined: it is not up. Throws where the text is no JSON. */
+/** Returns the resource's status, or undefined if it is not up. Throws if the text is not valid JSON. */
 export function parseDrbdSetupStatus(
   text: string,
   resource: Pick<DrbdResource, 'name' | 'hosts' | 'nodeIds'>,

@@ -1,4 +1,4 @@
-/** How one copy of a replicated disk is, in the words of DRBD 9; what DRBD 8.4 says is put into them. */
+/** The status of one copy of a replicated disk, in DRBD 9 terms. DRBD 8.4 states are mapped to them. */
 
 export type DrbdConnection = 'Connected' | 'Connecting' | 'StandAlone';
 
@@ -7,16 +7,16 @@ export type DrbdVolumeStatus = {
   readonly minor?: number;
   /** `UpToDate`, `Outdated`, `Inconsistent`, `Consistent`, `Diskless`, … */
   readonly disk: string;
-  /** Diskless on purpose: it uses the disks of others. */
+  /** Whether the node is intentionally diskless and uses its peers' disks. */
   readonly isClient: boolean;
 };
 
 export type DrbdPeerVolume = {
   readonly volume: number;
-  /** `DUnknown` without a connection, unless it was known to be older before. */
+  /** `DUnknown` while disconnected, unless the peer was already known to be outdated. */
   readonly disk: string;
   readonly isClient: boolean;
-  /** What was written here and may not be there. */
+  /** Bytes written locally that the peer may not have. */
   readonly outOfSyncBytes: number;
 };
 
@@ -41,7 +41,7 @@ export type DrbdStatus = {
 
 const CONNECTED: ReadonlySet<string> = new Set([
   'Connected',
-  // DRBD 8.4 has one word for the connection and what happens on it.
+  // DRBD 8.4 uses a single state for both the connection and replication.
   ...['StartingSyncS', 'StartingSyncT', 'WFBitMapS', 'WFBitMapT', 'WFSyncUUID'],
   ...['SyncSource', 'SyncTarget', 'PausedSyncS', 'PausedSyncT', 'VerifyS', 'VerifyT'],
   ...['Ahead', 'Behind'],
@@ -51,7 +51,7 @@ const CONNECTING: ReadonlySet<string> = new Set([
   ...['Timeout', 'BrokenPipe', 'NetworkFailure', 'ProtocolError', 'TearDown'],
 ]);
 
-/** A word that nobody knows is taken for the state in which the least is allowed. */
+/** Maps a connection state. Unknown states map to the most restrictive one. */
 export function readDrbdConnection(word: string): DrbdConnection {
   if (CONNECTED.has(word)) return 'Connected';
   return CONNECTING.has(word) ? 'Connecting' : 'StandAlone';

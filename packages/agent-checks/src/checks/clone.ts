@@ -1,4 +1,4 @@
-/** Instances of a clone: what they are told of each other, and promotion. */
+/** Checks for clone instances: notifications and promotion. */
 import { OCF } from '@holdfast/base';
 import { agentTestCall, callAgent, notificationMeta, type TestedEvent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
@@ -10,7 +10,7 @@ import { END_LEFT, FREEZE, judgeMonitorAfterCrash, KILL, START_AGAIN } from './r
 import { hasAction, stillRuns } from './started.ts';
 import { checkUnchanged } from './unchanged.ts';
 
-/** This node is 0. */
+/** The start of the local instance, which is instance 0. */
 const OWN_START: TestedEvent = { type: 'post', operation: 'start', instance: 0 };
 /** A peer joins, is promoted, is demoted, and leaves. */
 const EVENTS_OF_PEERS: readonly TestedEvent[] = [
@@ -24,7 +24,7 @@ const EVENTS_OF_PEERS: readonly TestedEvent[] = [
   { type: 'post', operation: 'stop', instance: 1 },
 ];
 
-/** Quiet: it only prepares what follows. */
+/** A quiet step that only prepares for the following checks. */
 export const PROMOTE_AGAIN: AgentCheck = {
   name: 'promote-again',
   title: 'promote after a demote',
@@ -37,7 +37,7 @@ export const PROMOTE_AGAIN: AgentCheck = {
 
 export const CHECKS_OF_CLONES = defineAgentChecks([
   notifyCheck(OWN_START),
-  // Who does not take the first takes none, perhaps after a long time.
+  // An agent that fails the first notification will fail the others too, possibly after a long wait each.
   ...EVENTS_OF_PEERS.map((event) => ({
     ...notifyCheck(event),
     impliedBy: notifyCheck(OWN_START).name,
@@ -182,7 +182,8 @@ export const CHECKS_OF_CLONES = defineAgentChecks([
   { ...PROMOTE_AGAIN, appliesTo: isPromotableProcess },
   { ...FREEZE, needs: 'promoted' },
   {
-    // Whether it succeeds or fails: the cluster waits for it before it promotes another node.
+    // The demote may succeed or fail, but it must finish, because the cluster waits for it before promoting another
+    // node.
     name: 'demote-frozen',
     title: 'demote of a hung service',
     mayBeSlow: true,
@@ -215,7 +216,10 @@ function notifyCheck(event: TestedEvent): AgentCheck {
   };
 }
 
-/** Actions are told the same as notifications, without a type. */
+/**
+ * Returns the meta-attributes for a local promote or demote. Actions receive the same attributes as notifications,
+ * except `notify_type` and `notify_operation`.
+ */
 function ownEvent(
   { subject }: AgentTestFacts,
   operation: 'promote' | 'demote',

@@ -1,4 +1,4 @@
-/** Stops that have something to do: of a healthy service, of a crashed one, and of one that hangs. */
+/** Checks that stop an active service, whether it is healthy, crashed or hung. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
@@ -27,7 +27,7 @@ export const CHECKS_OF_STOP = defineAgentChecks([
     isQuiet: true,
     needs: 'stopped',
     act: (facts) => callAgent(facts, 'stop'),
-    // What the first has left running was told there.
+    // Processes left behind by the first stop were already reported by that check.
     judge: ({ codes: [code], ends: [end] }) => {
       if (code === OCF.ok) return NO_FINDINGS;
       return checkFault(

@@ -1,4 +1,4 @@
-/** Moves without a stop, as far as one host can tell: away to a peer, and back from there. */
+/** Checks live migration to a peer and back, as far as that is possible on a single host. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
@@ -67,7 +67,7 @@ export const CHECKS_OF_MIGRATION = defineAgentChecks([
   },
 ]);
 
-/** Actions of a move name both ends of it. */
+/** Returns the meta-attributes that name the source and target of a migration. */
 function migrationMeta(
   { subject }: AgentTestFacts,
   way: 'away' | 'here',
@@ -77,7 +77,7 @@ function migrationMeta(
   return { migrate_source: source, migrate_target: target };
 }
 
-/** It may well fail: there is nobody at the other end. */
+/** Returns the judge for a migration action. Most failures yield only advice, because the peer does not exist. */
 function judgeMigration(action: string): NonNullable<AgentCheck['judge']> {
   return ({ codes: [code], ends: [end] }) => {
     if (code === OCF.ok) return NO_FINDINGS;

@@ -1,4 +1,4 @@
-/** A second resource of the same agent on the same node: neither may take the other for itself. */
+/** Checks that the agent does not confuse two of its resources on the same node. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
@@ -19,7 +19,7 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
       facts.second = code === OCF.notRunning ? 'stopped' : 'same';
       const isDistinguished = facts.metadata?.parameters.some(({ isUnique }) => isUnique) === true;
       if (facts.second === 'stopped' || isDistinguished) return NO_FINDINGS;
-      // Both have the same values: what the agent manages may well be the same thing.
+      // Both resources have the same parameter values, so they may well refer to the same service.
       if (Object.keys(facts.subject.parameters).length > 0)
         return checkAdvice(
           'this agent treats two resources with the same parameters as one: mark the parameter that distinguishes them with unique="1" to prevent such a configuration',
@@ -53,7 +53,8 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
     name: 'second-stopped',
     title: 'monitor after a second resource was stopped',
     needs: 'started',
-    // Where two do not run side by side, such as on one port, nothing was tried.
+    // This check does not apply if the two resources cannot run at the same time, for example because they use the
+    // same port.
     appliesTo: ({ second }) => second === 'ran',
     act: (facts) => callAgent(facts, 'monitor'),
     judge: ({ codes: [code] }, facts) => {
@@ -66,7 +67,10 @@ export const CHECKS_OF_NEIGHBOURS = defineAgentChecks([
   },
 ]);
 
-/** With the same values they are the same thing, and whoever configures them is told so. */
+/**
+ * Returns whether a unique parameter is set. Two resources with the same value are then the same service, and a user
+ * who configures both is warned.
+ */
 function sharesUnique({ metadata, subject }: AgentTestFacts): boolean {
   return (metadata?.parameters ?? []).some(
     ({ name, isUnique }) => isUnique && subject.parameters[name] !== undefined,

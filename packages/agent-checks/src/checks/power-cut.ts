@@ -1,4 +1,7 @@
-/** A node that comes back after a power cut: what is on its disk must not speak for what runs. */
+/**
+ * Checks for a node that restarts after a power cut. Stale files on disk must not be taken as evidence that the
+ * service is running.
+ */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';

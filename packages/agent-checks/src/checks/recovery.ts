@@ -1,4 +1,4 @@
-/** Steps between the checks, which give the next one what it needs; reported only where they fail. */
+/** Steps between checks that set up the state for the next check. They are reported only if they fail. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
@@ -21,7 +21,7 @@ export const END_LEFT: AgentCheck = {
   act: () => ({ kind: 'end-all-processes' }),
 };
 
-/** Whatever the last check has left: the next one begins with nothing. */
+/** Cleans up after the previous check, so that the next one starts with nothing running. */
 export const STOP_LEFT: readonly AgentCheck[] = [STOP, END_LEFT];
 
 export const START_AGAIN: AgentCheck = {
@@ -34,7 +34,7 @@ export const START_AGAIN: AgentCheck = {
   act: (facts) => callAgent(facts, 'start'),
 };
 
-/** After a crash, or a fault that has left nobody knows what, while the resource is to go on. */
+/** Restarts the resource after a crash, or after a failure that left its state unknown. */
 export const RECOVER: readonly AgentCheck[] = [
   { ...STOP, appliesTo: ({ role }) => role === 'unknown' || role === 'killed' },
   { ...END_LEFT, needs: 'stopped' },
@@ -51,7 +51,7 @@ export const KILL: AgentCheck = {
   act: () => ({ kind: 'signal', signal: 'SIGKILL' }),
 };
 
-/** Its first process; what that has started goes on. */
+/** Suspends the service's top-level process. Its children keep running. */
 export const FREEZE: AgentCheck = {
   name: 'freeze',
   title: 'suspension of the service process',
@@ -61,7 +61,10 @@ export const FREEZE: AgentCheck = {
   act: () => ({ kind: 'signal', signal: 'SIGSTOP' }),
 };
 
-/** 7, 1 and 9 all say that it does not run as it should. */
+/**
+ * Judges a monitor after a crash. Exit codes 7, 1 and 9 are all acceptable, because each reports that the service is
+ * not running properly.
+ */
 export function judgeMonitorAfterCrash({
   codes: [code = OCF.error],
   ends: [end],

@@ -1,4 +1,4 @@
-/** What a running service must bear, and what is asked of it meanwhile. */
+/** Checks the actions that the cluster calls while the service is running. */
 import { OCF } from '@holdfast/base';
 import { agentTestCall, callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
@@ -9,10 +9,10 @@ import type { AgentTestCall } from '../protocol.ts';
 import { hasAction, RECURRING } from './started.ts';
 import { checkUnchanged } from './unchanged.ts';
 
-/** Monitors at the same time: one for each check level of a busy configuration. */
+/** Number of concurrent monitors, one for each check level of a busy configuration. */
 const MONITORS_AT_ONCE = 4;
 
-/** Where else an agent is called from. */
+/** Other environments from which an agent may be called. */
 const PLACES: readonly {
   readonly place: AgentTestCall['place'];
   readonly what: string;
@@ -125,7 +125,7 @@ export const CHECKS_WHILE_RUNNING = defineAgentChecks([
   ...['reload-agent', 'reload'].flatMap(reloadChecks),
 ]);
 
-/** 0 is the ordinary monitor. */
+/** Returns the nonzero check levels in the metadata. Level 0 is the ordinary monitor. */
 function deepLevels(
   actions: NonNullable<AgentTestFacts['metadata']>['actions'] = [],
 ): readonly string[] {
@@ -142,7 +142,7 @@ function requiredParameters({ metadata, subject }: AgentTestFacts): readonly str
     .filter((name) => subject.parameters[name] !== undefined);
 }
 
-/** It takes over new parameters while the service runs. */
+/** Returns the checks for a reload action, which applies new parameters while the service keeps running. */
 function reloadChecks(action: string): readonly AgentCheck[] {
   return checkUnchanged('started', {
     name: action,

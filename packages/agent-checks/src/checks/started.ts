@@ -1,4 +1,4 @@
-/** A start, what it leaves behind, and a second one. */
+/** Checks a start, the processes that it leaves running, and a second start. */
 import { milliseconds, OCF } from '@holdfast/base';
 import { agentTestCall, callAgent } from '../calls.ts';
 import { agentWords, describeCallEnd } from '../ends.ts';
@@ -17,10 +17,10 @@ import {
 } from '../findings.ts';
 import { hasTestedAction } from '../metadata.ts';
 
-/** What the cluster says of a monitor that is no probe. */
+/** The meta-attributes of a recurring monitor, as opposed to a probe. */
 export const RECURRING = { interval: String(milliseconds(10_000)) };
 
-/** A start may leave helpers behind that end by themselves, such as one that announces an address. */
+/** How long to wait for short-lived helpers of a start to exit, such as one that announces an address. */
 const HELPERS_MS_MAX = milliseconds(2000);
 
 export const CHECKS_OF_START = defineAgentChecks([
@@ -53,7 +53,7 @@ export const CHECKS_OF_START = defineAgentChecks([
     name: 'monitor-started',
     title: 'monitor right after the start',
     needs: 'started',
-    // As a probe, and as it recurs.
+    // Run it both as a probe and as a recurring monitor.
     act: (facts) => ({
       kind: 'call',
       calls: [{}, { meta: RECURRING }].map((each) => agentTestCall(facts, 'monitor', each)),
@@ -93,7 +93,7 @@ export function hasAction(action: string): NonNullable<AgentCheck['appliesTo']> 
   return ({ metadata }) => hasTestedAction(metadata, action);
 }
 
-/** A judge of monitors: the service has not been touched. */
+/** Returns a judge that expects a monitor to find the service still running. */
 export function stillRuns(what: string): NonNullable<AgentCheck['judge']> {
   return ({ codes: [code], ends: [end] }) => {
     if (code === OCF.ok) return NO_FINDINGS;
@@ -172,7 +172,7 @@ function judgeLastingProcesses({ observed }: AgentCheckRun, facts: AgentTestFact
   );
 }
 
-/** It was found right after the start, and nobody has touched it since. */
+/** Judges a recurring monitor. The service was running right after the start and has not been touched since. */
 function judgeRecurringMonitor(run: AgentCheckRun, facts: AgentTestFacts): CheckFindings {
   const { firstProcess, hasProcess } = facts;
   if (run.codes[0] === OCF.ok) return NO_FINDINGS;
@@ -199,11 +199,11 @@ function judgeSecondStart(
     code === OCF.ok ? NO_FINDINGS : checkFault(`${how}: exit with 0 and leave the service alone`);
   const now = observed.processes.first;
   const isOld = (pid: number): boolean => processesBefore.some((each) => each.pid === pid);
-  // A service may start workers of its own at any time.
+  // Ignore children of existing processes, because a service may start workers at any time.
   const fresh = now.find(({ pid, parent }) => !isOld(pid) && !isOld(parent));
   if (processesBefore.length === 0 || fresh === undefined) return answer;
   const isRestart = !now.some(({ pid }) => isOld(pid));
-  // The agent knows one of the two at most.
+  // The agent tracks at most one of the two copies.
   if (!isRestart) facts.role = 'unknown';
   const what = isRestart ? 'restarted the service' : 'started a second copy of the service';
   return joinFindings(

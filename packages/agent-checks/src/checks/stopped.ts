@@ -1,4 +1,4 @@
-/** Before anything was started: metadata, a probe, and a stop that has nothing to do. */
+/** Checks that run before the first start: metadata, a probe, and a stop of a stopped resource. */
 import { nearestWord, OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeAgentCrash } from '../crash.ts';
@@ -9,10 +9,10 @@ import { findMetadataFaults } from '../metadata-faults.ts';
 import { type AgentMetadata, readTestedMetadata } from '../metadata.ts';
 import type { AgentTestCallEnd, AgentTestSubject } from '../protocol.ts';
 
-/** A name that no agent knows. */
+/** An action name that no agent implements. */
 const NO_ACTION = 'no-such-action';
 
-/** The agent has looked at the host or at its parameters, and cannot work with them. */
+/** Exit codes that mean the agent cannot work on this host or with these parameters. */
 const UNUSABLE: ReadonlySet<number> = new Set([
   ...[OCF.badArgument, OCF.noPrivilege, OCF.notInstalled, OCF.notConfigured],
 ]);
@@ -71,7 +71,7 @@ function judgeMetadata(
 }
 
 function judgeNoMetadata(end: AgentTestCallEnd | undefined, facts: AgentTestFacts): CheckFindings {
-  // A module is asked by a program of ours, which fails only where it cannot be loaded.
+  // A module's metadata is printed by our own wrapper, which fails only if the module cannot be loaded.
   const isModule = facts.subject.type === undefined;
   if (end !== undefined && isModule && exitCodeOfCall(end) === OCF.notConfigured) {
     facts.obstacle = 'a cluster would not run this agent';
@@ -88,7 +88,9 @@ function judgeNoMetadata(end: AgentTestCallEnd | undefined, facts: AgentTestFact
   );
 }
 
-/** Who tests it has forgotten or misspelt some; undefined: all is well. */
+/**
+ * Returns a message if the user omitted a required parameter or misspelled one, or undefined if neither is the case.
+ */
 function whyOtherParameters(
   { parameters }: AgentMetadata,
   { parameters: given }: AgentTestSubject,
@@ -109,7 +111,7 @@ function whyOtherParameters(
   return `the agent requires parameters; add them after its name: ${missing.join(' ')}`;
 }
 
-/** What runs already may be in use: nothing more is done to it. */
+/** Judges the initial probe. A service that is already running may be in use, so the test does not touch it. */
 function judgeProbe(
   { codes: [code = OCF.error], ends: [end], observed }: AgentCheckRun,
   facts: AgentTestFacts,

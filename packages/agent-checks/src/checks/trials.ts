@@ -1,4 +1,7 @@
-/** The three rules: a stop leaves nothing, a probe finds the resource whoever started it, and bystanders survive. */
+/**
+ * Checks three rules: a stop leaves nothing behind, a probe detects the resource regardless of who started it, and
+ * unrelated processes survive.
+ */
 import { OCF } from '@holdfast/base';
 import { agentTestCall } from '../calls.ts';
 import { describeCallEnd, exitCodeOfCall } from '../ends.ts';

@@ -1,11 +1,11 @@
-/** Actions that must leave a running service as it is. */
+/** Checks for actions that must leave a running service unchanged. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeCallEnd } from '../ends.ts';
 import type { AgentCheck, AgentCheckRun } from '../facts.ts';
 import { checkFault, NO_FINDINGS } from '../findings.ts';
 
-/** The check itself, and a monitor after it, which is reported only where something has changed. */
+/** Returns the check, followed by a monitor that is reported only if the service has changed. */
 export function checkUnchanged(
   role: 'started' | 'promoted',
   check: AgentCheck,
@@ -40,7 +40,10 @@ export function checkUnchanged(
   return [itself, monitor];
 }
 
-/** Some services start and end workers of their own at any time: one that stays is enough. */
+/**
+ * Returns true if none of the earlier processes remain. One survivor is enough, because some services start and stop
+ * workers at any time.
+ */
 function hasEndedService({ observed, processesBefore }: AgentCheckRun): boolean {
   const left = new Set(observed.processes.first.map(({ pid }) => pid));
   return processesBefore.length > 0 && !processesBefore.some(({ pid }) => left.has(pid));

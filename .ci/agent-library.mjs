@@ -1,5 +1,5 @@
-// The files of `@holdfast/agent` for those who have no checkout: what it uses of the room `base` lies in a folder beside
-// them, so that it needs no other package.
+// Builds `@holdfast/agent` for use outside a checkout. The `base` package is copied into a subdirectory, so that the
+// library has no dependencies.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -22,7 +22,7 @@ export function writeAgentTypes(report = () => {}) {
   utimesSync(entryPoint, new Date(), new Date());
 }
 
-/** `files`: a pattern of names among the compiled files and their types. */
+/** Copies the library to `to`. `files` matches the names of the compiled files and type declarations to copy. */
 export function copyAgentLibrary(to, files = /\.(js|d\.ts)$/) {
   copyRoom('agent', to, './base/index.js', files);
   copyRoom('base', join(to, 'base'), './index.js', files);

@@ -1,6 +1,9 @@
-// `npm run bench:start`: what the bundle saves. Bundled and compiled programs start in turn on one machine;
-// medians, and the ratio of both. Files are counted with strace, where that is installed. Then the processor time
-// of `crm status` beside that of `node -e 0`: `-- --check` ends with 1 where it is more than promised.
+// `npm run bench:start`: measures the startup time that bundling saves. Runs the bundled and the compiled programs
+// alternately on one machine, and prints the medians and their ratio. Counts opened files with strace, if it is
+// installed.
+//
+// Also compares the CPU time of `crm status` with that of `node -e 0`. With `-- --check`, exits with 1 if the
+// difference exceeds the target.
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -12,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const STARTS = 9;
 const COMMANDS = 21;
-/** So much more processor time than Node itself the bundled `crm status` may take. */
+/** Maximum CPU time that the bundled `crm status` may use beyond that of Node.js itself. */
 const STATUS_CPU_MS_MAX = 60;
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
 const bundle = join(folder, 'bundle');
@@ -37,7 +40,7 @@ function command(program, words) {
   return performance.now() - startedAt;
 }
 
-/** Of all programs that this one has run, in ms. */
+/** Returns the total CPU time of all child processes that have exited, in milliseconds. */
 function childrenCpuMs() {
   const stat = readFileSync('/proc/self/stat', 'latin1');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -52,7 +55,10 @@ function cpuMs(program, args) {
   return childrenCpuMs() - before;
 }
 
-/** Mean, since one run is counted in steps of 10 ms; both in turn. */
+/**
+ * Runs both commands alternately and returns their mean CPU times, because a single run has a resolution of only 10
+ * ms.
+ */
 function statusCpuMs() {
   let [plain, status] = [0, 0];
   for (let i = 0; i < COMMANDS; i += 1) {
@@ -66,7 +72,7 @@ function filesOpened(program, words) {
   const trace = join(folder, 'trace');
   const args = ['-f', '-e', 'trace=openat', '-o', trace, process.execPath, program];
   if (spawnSync('strace', [...args, '--root', root, ...words]).status !== 0) return NaN;
-  // A call that another thread interrupted ends in a line of its own, without the path.
+  // If another thread interrupts a call, strace prints its result on a separate line, without the path.
   return (readFileSync(trace, 'utf8').match(/openat.* = \d+$/gm) ?? []).length;
 }
 
@@ -81,7 +87,7 @@ function answers() {
   });
 }
 
-/** The daemon, and how long it took until somebody could ask it. */
+/** Starts the daemon. Returns the process and the time until its socket accepted connections. */
 async function startDaemon(program) {
   const startedAt = performance.now();
   const args = [program, '--root', root, '--node', 'one', '--quiet'];
@@ -101,7 +107,7 @@ async function end(daemon) {
 
 const median = (list) => list.toSorted((a, b) => a - b)[Math.floor(list.length / 2)];
 
-/** `measure` for both layouts in turn, so that a busy moment hits both. */
+/** Prints one row of results. Runs `measure` for the two layouts alternately, so that load spikes affect both. */
 async function row(name, unit, times, measure) {
   const found = { bundled: [], compiled: [] };
   for (let i = 0; i < times; i += 1)

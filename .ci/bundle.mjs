@@ -1,7 +1,10 @@
-// `npm run bundle`: the product as a folder `build` that needs Node alone. Each program and thread is a file
-// in `lib`, with a source map beside it; `sbin` has the programs that people and systemd start, `bin` the
-// commands that agents call, `agents` the agents as executables. packages/base/src/installation.ts finds
-// the files there. `-- --to DIR` makes it elsewhere, `--version` names the build other than the packages.
+// `npm run bundle`: builds the product into the directory `build`, which requires only Node.js.
+//
+// `lib` contains one file and source map for each program and thread, `sbin` the programs that users and systemd
+// start, `bin` the commands that agents call, and `agents` the agent executables. packages/base/src/installation.ts
+// locates these files at run time.
+//
+// `-- --to DIR` selects another output directory. `--version` overrides the version of the packages.
 import {
   chmodSync,
   cpSync,
@@ -26,7 +29,7 @@ const { values: options } = parseArgs({
   options: { to: { type: 'string' }, version: { type: 'string' } },
 });
 const TARGET = resolve(options.to ?? join(ROOT, 'build'));
-/** Made beside it, so that a daemon never starts from half a bundle. */
+/** The bundle is built here and then renamed, so that a daemon never starts from an incomplete bundle. */
 const FRESH = `${TARGET}.new`;
 
 const {
@@ -38,13 +41,13 @@ const agents = readdirSync(join(ROOT, 'agents')).filter((name) =>
   existsSync(join(ROOT, 'agents', name, 'src/agent.ts')),
 );
 
-/** The socket's schemas as code; see packages/ipc/src/validators.ts. */
+/** Bundles the precompiled validators for the socket's schemas; see packages/ipc/src/validators.ts. */
 const writtenValidators = {
   name: 'written-validators',
   setup({ onLoad }) {
     onLoad({ filter: /packages\/ipc\/src\/validators\.ts$/ }, () => ({
       resolveDir: join(ROOT, 'packages/ipc/dist/validators'),
-      // A shell reads answers alone, and gets no more.
+      // The shell validates only responses, so it does not load the other validators.
       contents: `
         export const paramsValidator = (method) => require('./params.cjs')[method];
         export const resultValidator = (method) => require('./result.cjs')[method];
@@ -53,11 +56,11 @@ const writtenValidators = {
   },
 };
 
-/** What libraries in CommonJS take for granted. */
+/** Defines the globals that CommonJS libraries expect. */
 const FOR_LIBRARIES = `import { createRequire as requireFor } from 'node:module';
 const require = requireFor(import.meta.url), __dirname = import.meta.dirname;`;
 
-/** Compiled places of a checkout, as sources: `packages/crm/dist/main.js`. */
+/** Maps a compiled path in the checkout, such as `packages/crm/dist/main.js`, to its source file. */
 const sourceOf = (place) => place.replace('/dist/', '/src/').replace(/\.js$/, '.ts');
 
 /** Files that went into the bundle. */
@@ -77,7 +80,7 @@ async function bundle(programs, splitting) {
     target: 'node20.19',
     conditions: ['@holdfast/source'],
     sourcemap: true,
-    // Native parts of ssh2, which does without them.
+    // Optional native modules of ssh2.
     external: ['cpu-features', '*.node'],
     define: { HOLDFAST_BUNDLE_VERSION: JSON.stringify(version) },
     banner: { js: FOR_LIBRARIES },
@@ -88,7 +91,7 @@ async function bundle(programs, splitting) {
   for (const path of Object.keys(metafile.inputs)) sources.add(path);
 }
 
-/** What people, systemd and other managers start. Node 22 keeps its compiled code in `cache`. */
+/** Writes the entry script that users, systemd and other managers start. Node.js 22 caches compiled code in `cache`. */
 function writeStart(program) {
   const file = `'./${program}-program.js'`;
   const choice =
@@ -104,7 +107,10 @@ await import(${choice});
   writeFileSync(join(FRESH, 'lib', `${program}.js`), text, { mode: 0o755 });
 }
 
-/** Node alone takes longer to start than the daemon to say it. What it does not answer is the shell's. */
+/**
+ * Fast path for `crm status`: the daemon responds in less time than Node.js takes to start. Requests that the daemon
+ * does not handle fall through to the full shell.
+ */
 const ASK_DAEMON_FOR_STATUS = [
   '# The daemon says it sooner than Node starts, unless somebody wants another socket or time zone.',
   'if [ "$1" = status ] && [ -z "$HOLDFAST_SOCKET$TZ" ]; then',
@@ -114,7 +120,7 @@ const ASK_DAEMON_FOR_STATUS = [
   'fi',
 ];
 
-/** The same for changes of the configuration. What it does not do, it has not begun (exit code 93). */
+/** Fast path for configuration changes. Exit code 93 means that the command was not handled and nothing was changed. */
 const ASK_DAEMON_TO_CONFIGURE = [
   'case "$1 $2" in configure\\ [a-z]* | "-F configure" | "--force configure")',
   '  if [ -z "$HOLDFAST_SOCKET$CIB_file$CIB_shadow" ] && [ -x /usr/bin/perl ]; then',
@@ -124,7 +130,10 @@ const ASK_DAEMON_TO_CONFIGURE = [
   'esac',
 ];
 
-/** `place` starts a program of `lib`, wherever the folder is and whatever link leads there. */
+/**
+ * Writes a launcher at `place` for a program in `lib`. The launcher works in any installation directory and through
+ * symbolic links.
+ */
 function writeLauncher(place, program) {
   const path = join(FRESH, place);
   mkdirSync(dirname(path), { recursive: true });
@@ -148,7 +157,7 @@ const agentPrograms = Object.fromEntries(
 const agentModules = Object.fromEntries(
   agents.map((name) => [`agent-${name}`, `agents/${name}/dist/index.js`]),
 );
-/** What `agents/alerts` starts by the same names; the rest of that folder is copied. */
+/** The programs behind the launchers of the same names in `agents/alerts`. The rest of that directory is copied. */
 const alertPrograms = {
   'alert-smtp': 'agents/alert-programs/dist/smtp-main.js',
   'alert-webhook': 'agents/alert-programs/dist/webhook-main.js',
@@ -157,12 +166,12 @@ const { 'plugin-thread': pluginThread, ...threads } = INSTALLED_PROGRAMS;
 
 rmSync(FRESH, { recursive: true, force: true });
 mkdirSync(join(FRESH, 'lib'), { recursive: true });
-// The first file: whatever is changed from now on is newer than the bundle (.ci/start.sh).
+// Written first, so that any source changed during the build is newer than the bundle (see .ci/start.sh).
 const manifest = { name: 'holdfast', version, type: 'module', engines: { node: '>=20.19' } };
 writeFileSync(join(FRESH, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 await writeValidators();
 await Promise.all([
-  // Loaded whole: one file each.
+  // These programs load all of their code at startup, so each is a single file.
   bundle(
     {
       'holdfastd-program': 'packages/daemon/dist/main.js',
@@ -178,9 +187,9 @@ await Promise.all([
     ),
     true,
   ),
-  // A level of the shell is loaded when somebody goes there.
+  // Each level of the shell is loaded on first use.
   bundle({ 'crm-program': 'packages/crm/dist/main.js' }, true),
-  // They share the libraries of their devices.
+  // These programs share the device libraries.
   bundle(
     {
       'lab-program': 'packages/lab/dist/lab-main.js',
@@ -209,7 +218,7 @@ for (const program of Object.keys(alertPrograms))
   writeLauncher(`agents/alerts/${program.replace('-', '_')}`, program);
 if (existsSync(join(ROOT, 'libexec')))
   cpSync(join(ROOT, 'libexec'), join(FRESH, 'bin'), { recursive: true, verbatimSymlinks: true });
-// For the editors and compilers of agents' authors.
+// Type declarations for the editors and compilers of agent authors.
 writeAgentTypes();
 copyAgentLibrary(join(FRESH, 'agents/types'), /\.d\.ts$/);
 writeFileSync(join(FRESH, 'licenses.txt'), licensesOf(sources, ROOT));

@@ -15,7 +15,7 @@ const directory = mkdtempSync(join(tmpdir(), 'holdfast-gate-'));
 const print = (text) => process.stdout.write(`${text}\n`);
 const steps = [];
 
-/** These run beside the system tests, which mostly wait for timers, and yield the CPU to them. */
+/** Runs static checks at low priority, in parallel with the system tests, which mostly wait for timers. */
 async function runStaticChecks(scripts) {
   for (const script of scripts) {
     const log = join(directory, `${script}.log`);
@@ -74,7 +74,7 @@ for (const { file, name, reason } of forbiddenSkips)
 print(`\nSteps, ${formatSeconds(process.uptime() * 1000)} in all:`);
 for (const step of steps) print(describeStep(step));
 
-// A failed step counts by itself unless a failed test explains it.
+// A failed step counts as a failure only if no failed test accounts for it.
 const hasFailedTests = results.some(({ failed }) => failed > 0);
 const failedSteps = hasFailedTests ? 0 : steps.filter(({ isPassed }) => !isPassed).length;
 process.exitCode = printTotals(results, failedSteps + forbiddenSkips.length) ? 0 : 1;

@@ -1,11 +1,11 @@
-// The licenses of the libraries that are part of a bundle.
+// Collects the licenses of the libraries included in a bundle.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** `node_modules/NAME` or `…/node_modules/@SCOPE/NAME`, from the path of one of its files. */
+/** Extracts `node_modules/NAME` or `…/node_modules/@SCOPE/NAME` from the path of a library file. */
 const LIBRARY = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 
-/** `sources`: paths of the files that were bundled, below `root`. */
+/** Returns the license texts. `sources` lists the bundled files, relative to `root`. */
 export function licensesOf(sources, root) {
   const folders = new Set([...sources].flatMap((path) => LIBRARY.exec(path)?.[0] ?? []));
   return [...folders]

@@ -25,7 +25,9 @@ const paf = () => pacemaker() || missing({ packages: ['resource-agents-paf'] });
 const debootstrap = () =>
   peers() || (!existsSync('/usr/sbin/debootstrap') && 'needs Debian packages: debootstrap');
 
-/** An npm script with its arguments, and what it needs. A new random seed is used every night. */
+/**
+ * A new random seed is used every night. Each step below is an npm script with its arguments, and its prerequisites.
+ */
 const seed = Math.floor(Date.now() / 86_400_000);
 const STEPS = [
   ['sim -- --seeds 2000', nothing],

@@ -1,5 +1,5 @@
-// `npm run package:deb`: the Debian packages holdfast and holdfast-runtime, in `dist`. Needs dpkg-deb alone.
-// The same sources make the same files: times are those of the last commit, or of SOURCE_DATE_EPOCH.
+// `npm run package:deb`: builds the Debian packages holdfast and holdfast-runtime in `dist`. Requires only dpkg-deb.
+// The build is reproducible: timestamps come from SOURCE_DATE_EPOCH or the last commit.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -50,12 +50,12 @@ const { values: options } = parseArgs({
 const target = resolve(options.to);
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 const version = options.version ?? JSON.parse(read('packages/base/package.json')).version;
-/** Debian sorts `1.0.0~rc.1` before `1.0.0`, and takes a dash for the beginning of its own revision. */
+/** Debian sorts `1.0.0~rc.1` before `1.0.0`, and treats a hyphen as the start of the Debian revision. */
 const debianVersion = `${version.replaceAll('-', '~')}-1`;
 const epoch = process.env.SOURCE_DATE_EPOCH ?? run('git', ['log', '-1', '--format=%ct']);
 const maintainer = `${process.env.DEBFULLNAME ?? 'Holdfast maintainers'} <${process.env.DEBEMAIL ?? 'maintainers@holdfast.example'}>`;
 
-/** Writes `text` to `path`, with its folders. */
+/** Writes `text` to `path`, creating parent directories as needed. */
 function put(path, text, mode = 0o644) {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
@@ -70,7 +70,7 @@ const template = (name, words = {}) =>
 
 const digest = (kind, path) => createHash(kind).update(readFileSync(path)).digest('hex');
 
-/** Every file below `folder`, without links, sorted. */
+/** Returns the sorted paths of all regular files under `folder`. */
 const filesBelow = (folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -89,7 +89,7 @@ function putChangelog(folder, name, packageVersion) {
   put(join(place, 'changelog.Debian.gz'), gzipSync(text, { level: 9 }));
 }
 
-/** `folder` has the files of a package; its control files are added, and the package is made. */
+/** Adds the control files to the package tree in `folder`, and builds the package. */
 function makePackage(folder, name, words) {
   putChangelog(folder, name, words.VERSION);
   put(join(folder, 'usr/share/lintian/overrides', name), template(`${name}.lintian-overrides`));
@@ -112,13 +112,13 @@ function makePackage(folder, name, words) {
   mkdirSync(target, { recursive: true });
   const made = join(target, `${name}_${words.VERSION}_${words.ARCHITECTURE}.deb`);
   const env = { ...process.env, SOURCE_DATE_EPOCH: epoch };
-  // The program's launchers and links have the modes of a package, whatever this shell's umask is.
+  // Normalize the file modes, so that the package does not depend on the current umask.
   run('chmod', ['-R', 'u+rwX,go+rX,go-w', folder]);
   run('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', folder, made], { env });
   process.stdout.write(`${made}\n`);
 }
 
-/** The same content has the same name, and another content another one: see packaging/debian/folders. */
+/** Returns a directory name derived from the version and a hash of the content; see packaging/debian/folders. */
 function folderName(bundle) {
   const content = filesBelow(bundle).map(
     (path) => path.slice(bundle.length) + digest('sha256', path),
@@ -127,7 +127,10 @@ function folderName(bundle) {
   return `${version}-${hash.slice(0, 8)}`;
 }
 
-/** From the tables of the commands. The package crmsh has files of the name crm: `commands` makes links. */
+/**
+ * Generates manual pages and completion scripts from the command tables. Files named crm would conflict with the
+ * crmsh package, so the `commands` script creates them as links.
+ */
 function putReference(folder) {
   const share = join(folder, 'usr/share');
   const pages = join(share, 'man/man8');
@@ -148,13 +151,13 @@ function makeHoldfast(folder) {
     const isCache = (path) => path === join(ROOT, 'build/cache');
     cpSync(join(ROOT, 'build'), bundle, {
       recursive: true,
-      // Else links lead into this checkout.
+      // Otherwise the copied links would point into this checkout.
       verbatimSymlinks: true,
       filter: (path) => !isCache(path),
     });
   } else run(process.execPath, ['.ci/bundle.mjs', '--to', bundle, '--version', version]);
   const name = folderName(bundle);
-  // `current` is made when the package is configured: see packaging/debian/folders.
+  // `current` is created when the package is configured; see packaging/debian/folders.
   symlinkSync('current/bin', join(lib, 'bin'));
   for (const script of ['folders', 'commands', 'after-stop'])
     put(join(lib, script), template(script), 0o755);

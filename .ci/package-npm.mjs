@@ -1,5 +1,5 @@
-// `npm run package:npm`: two npm packages in `dist`. `holdfast` is the bundle; `@holdfast/agent` is the room of that
-// name, with what it uses of the room `base` inside, so that it needs no other package.
+// `npm run package:npm`: builds two npm packages in `dist`. `holdfast` contains the bundle. `@holdfast/agent`
+// contains the agent library and a copy of `base`, so that it has no dependencies.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ function packAgent(folder) {
   const room = join(ROOT, 'packages/agent');
   const manifest = JSON.parse(readFileSync(join(room, 'package.json'), 'utf8'));
   for (const key of ['private', 'dependencies', 'imports']) delete manifest[key];
-  // The sources stay in the checkout.
+  // The sources are not published.
   for (const entrance of Object.values(manifest.exports)) delete entrance['@holdfast/source'];
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   copyAgentLibrary(join(folder, 'dist'));

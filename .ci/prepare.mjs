@@ -1,5 +1,5 @@
-// npm runs this before it packs the package `holdfast`, and when somebody installs it from a git address: makes the
-// bundle, unless it is newer than all sources.
+// Builds the bundle, unless it is newer than all sources. npm runs this script before packing `holdfast`, and when
+// the package is installed from a Git URL.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -9,7 +9,7 @@ import { compile } from './build.mjs';
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const bundle = join(ROOT, 'build/package.json');
 
-/** What else the bundle is made from. */
+/** Other inputs of the bundle. */
 const OTHERS = [
   'agents/alerts',
   'agents/ocf',
@@ -22,7 +22,7 @@ const OTHERS = [
 ];
 
 function isNewerThanSources(time) {
-  // A room's package.json has the version.
+  // Each package.json is an input because it contains the version.
   const rooms = ['packages', 'agents'].flatMap((folder) =>
     readdirSync(join(ROOT, folder)).flatMap((name) => [
       join(folder, name, 'src'),

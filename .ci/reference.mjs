@@ -1,5 +1,6 @@
-// `npm run reference -- --man DIR --completion DIR`: what the packages carry beside the programs, from the same
-// tables as `--help`. `--man` takes the folder for the pages of section 8, `--completion` what is /usr/share there.
+// `npm run reference -- --man DIR --completion DIR`: generates the manual pages and completion scripts for the
+// packages, from the same tables as `--help`. `--man` takes the directory for section 8 pages, and `--completion` the
+// directory that will be installed as /usr/share.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';

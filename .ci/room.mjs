@@ -1,5 +1,5 @@
-// Everything that has to hold after a change in one room: `npm run room -- NAME` builds it and whatever
-// imports it, runs their tests (the room's own first), and lints the room.
+// `npm run room -- NAME`: checks a change to one package. Builds the package and its dependents, lints the package,
+// and runs its tests followed by those of its dependents.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const [name, ...more] = process.argv.slice(2);
 
-/** Folders by the names of their packages, with what each imports. */
+/** Maps each package name to its directory and dependencies. */
 const packages = new Map(
   ['packages', 'agents'].flatMap((floor) =>
     readdirSync(join(ROOT, floor))

@@ -1,6 +1,8 @@
-// Holds what the rooms say of themselves against what they import: packages/rooms.json, the dependencies
-// in package.json, and the references in tsconfig.json. `--write` corrects them; without it, a difference
-// is listed and fails. A permission that no import uses is a difference too.
+// Checks the declared dependencies of each package against its actual imports. This covers packages/rooms.json, the
+// dependencies in package.json, and the references in tsconfig.json.
+//
+// `--write` corrects the files; without it, differences are listed and the check fails. An allowed import that is not
+// used also counts as a difference.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +16,7 @@ const differences = [];
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 const json = (path) => JSON.parse(read(path));
 
-/** Folders by the names of their packages. */
+/** Maps each package name to its directory. */
 const folders = new Map(
   ['packages', 'agents'].flatMap((floor) =>
     readdirSync(join(ROOT, floor))
@@ -24,7 +26,10 @@ const folders = new Map(
   ),
 );
 
-/** What the sources below a folder import from other rooms: `@holdfast/cib`, `@holdfast/lab/test/bench.js`. */
+/**
+ * Returns the workspace imports of the sources under `folder`, such as `@holdfast/cib` or
+ * `@holdfast/lab/test/bench.js`.
+ */
 function importsBelow(folder) {
   const found = new Set();
   for (const name of readdirSync(join(ROOT, folder), { recursive: true })) {
@@ -46,7 +51,7 @@ function folderOf(specifier) {
 
 const unique = (list) => [...new Set(list)].sort();
 
-/** The TypeScript projects that a project needs built before it. */
+/** Returns the TypeScript projects that must be built before `project`. */
 function references(project, specifiers) {
   const needed = specifiers.map((specifier) => {
     const isTest = specifier.split('/')[2] === 'test';

@@ -1,4 +1,4 @@
-// The Node of the package holdfast-runtime: as its npm package has it, checked, and kept for the next time.
+// Downloads the Node.js binary for holdfast-runtime from its npm package, verifies the checksum, and caches it.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -8,7 +8,10 @@ import { fileURLToPath } from 'node:url';
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const CACHE = join(ROOT, 'node_modules/.cache/holdfast-runtime');
 
-/** `architecture`: Debian's name of it. The folder has `bin/node` and `LICENSE`. */
+/**
+ * Returns the version and a directory that contains `bin/node` and `LICENSE`. `architecture` is a Debian architecture
+ * name.
+ */
 export function fetchRuntime(architecture) {
   const { version, packages } = JSON.parse(
     readFileSync(join(ROOT, 'packaging/runtime.json'), 'utf8'),

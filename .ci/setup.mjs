@@ -51,7 +51,7 @@ if (!isInstalled || statSync(installed).mtimeMs < statSync(lock).mtimeMs) {
   // `npm ci` would delete and reinstall everything; `npm install` applies only the difference.
   const command = isInstalled ? ['install', '--no-save'] : ['ci'];
   report(`installing packages (npm ${command.join(' ')})`);
-  // Without this cache file, npm inspects the packages that are really there.
+  // Without this cache file, npm inspects the packages that are actually installed.
   rmSync(installed, { force: true });
   await npm([...command, '--no-audit', '--no-fund', '--ignore-scripts']);
 }

@@ -1,5 +1,5 @@
-// The last step of the build: the schemas of the daemon's socket as code, beside the compiled packages/ipc,
-// so that nothing that starts has to compile them. Writes only where a schema is newer.
+// The last build step: compiles the schemas of the daemon's socket into validator code next to the compiled
+// packages/ipc, so that no program has to compile them at startup. Writes the files only if a schema is newer.
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -20,7 +20,7 @@ const changedAt = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);
 export async function writeValidators() {
   const sources = SOURCES.map((name) => changedAt(join(BUILT, name)));
   if (USES.every((use) => changedAt(fileOf(use)) > Math.max(...sources))) return;
-  // The linter brings another version of ajv.
+  // Resolve ajv from packages/ipc, because the linter depends on a different version.
   const loadForRoom = createRequire(join(BUILT, 'index.js'));
   const { Ajv } = loadForRoom('ajv');
   const { default: codeOf } = loadForRoom('ajv/dist/standalone');

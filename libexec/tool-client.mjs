@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The same as tool-client, for hosts without Perl.
+// Equivalent of tool-client for hosts without Perl.
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { createConnection } from 'node:net';
@@ -20,7 +20,7 @@ function message(kind, content) {
   return Buffer.concat([head, bytes]);
 }
 
-/** What a file operation comes to, as the daemon is told. */
+/** Runs a file operation and returns the message that reports its result or error to the daemon. */
 function attempt(operation) {
   try {
     return message('D', operation() ?? '');
@@ -29,7 +29,10 @@ function attempt(operation) {
   }
 }
 
-/** Where the first is not this user's to open: his own, or the one that only reads. */
+/**
+ * Connects to the daemon. If the user may not open the main socket, falls back to the user's own socket and then to
+ * the read-only socket.
+ */
 function connected(names = ['tools.sock', `tools-${process.geteuid()}.sock`, 'tools-read.sock']) {
   const path = `${folder}/${names[0]}`;
   return new Promise((resolve, reject) => {
@@ -69,7 +72,7 @@ function save(bytes, mode = 0o666) {
   writeFileSync(bytes.toString('utf8', 0, end), bytes.subarray(end + 1), { mode });
 }
 
-/** Only the owner may read it, and its folder may be missing. */
+/** Writes a file that only its owner can read, creating the directory if necessary. */
 function saveSecret(bytes) {
   const path = bytes.toString('utf8', 0, bytes.indexOf(0));
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
@@ -100,7 +103,8 @@ async function call() {
     else if (kind === 'U') socket.write(attempt(() => rmSync(bytes.toString(), { force: true })));
     else if (kind === 'L') repeat = bytes.toString().split('\0');
     else if (kind === 'X') return { code: Number(bytes), repeat };
-    // From a newer daemon: an upper-case message is a request, any other is ignored.
+    // An unknown message type comes from a newer daemon. Uppercase types are requests and need a response; all others
+    // are ignored.
     else if (/[A-Z]/.test(kind))
       socket.write(message('F', 'this client does not support the request'));
   }

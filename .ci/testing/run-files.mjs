@@ -8,9 +8,9 @@ import { countAssertions, END_OF_FILE } from './tap-output.mjs';
 const WORKER = join(ROOT, '.ci/testing/worker.mjs');
 const END_LINE = new RegExp(`^ *# ${END_OF_FILE} (\\d+)$`);
 
-/** A file that takes longer hangs. These limits leave room for a heavily loaded host. */
+/** A file that takes longer is considered hung. These limits allow for a heavily loaded host. */
 const FILE_MS_MAX = { unit: 600_000, system: 600_000, nightly: 3_600_000 };
-/** After its last file a worker has only to run its teardown and to exit. */
+/** After its last file, a worker only has to run its teardown and exit. */
 const EXIT_MS_MAX = 60_000;
 /** A process that a test left behind may hold the pipes open after the worker has exited. */
 const PIPES_MS_MAX = 2000;
@@ -98,8 +98,7 @@ async function runWorker(files, environment, onResult) {
   for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', onLine);
   const isCleanExit = await exitOf(child);
   clearTimeout(timer);
-  // A failure in any file sets the exit code, which says something about the last file only if
-  // no earlier one has failed.
+  // A failure in any file sets the exit code, so the code reflects the last file only if no earlier file has failed.
   const hasEnded = last !== undefined && child.signalCode === null;
   onResult(evaluate(last ?? endFile(0), hasEnded && (isCleanExit || hasCountedFailure(lines))));
   return done;
@@ -120,7 +119,7 @@ function startWorker(files, environment) {
   const timeoutSeconds = String(FILE_MS_MAX[files[0].suite] / 1000);
   const child = spawn(program, args, {
     cwd: ROOT,
-    // A process group of its own, so that whatever a test leaves behind can be killed with it.
+    // Use a separate process group, so that processes left behind by a test can be killed with the worker.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...environment, TAP: '1', FORCE_COLOR: '0', TAP_TIMEOUT: timeoutSeconds },
@@ -153,7 +152,7 @@ function killGroup(child) {
   }
 }
 
-/** A file also fails if it did not run to its end, or if it asserted nothing. */
+/** Builds the result for a file. A file also fails if it did not run to completion or made no assertions. */
 function evaluate({ file, lines, wallMs, cpuMs }, isComplete) {
   const isEmpty = (counts) => counts.passed + counts.failed + counts.skipped.length === 0;
   const counts = countAssertions(lines.join('\n'));

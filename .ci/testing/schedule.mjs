@@ -37,7 +37,7 @@ export async function runTests(files, onResult) {
   }
 }
 
-/** Keeps the user's own cluster and preferences away from the tests. */
+/** Returns an environment that isolates the tests from the user's own cluster and preferences. */
 function cleanEnvironment(configDirectory) {
   const kept = Object.entries(process.env).filter(
     ([name]) => !/^(CIB_|OCF_|PCMK_|HOLDFAST_(ROOT|SOCKET)$|EDITOR$|VISUAL$)/.test(name),
@@ -67,7 +67,7 @@ function singleFileJob(file) {
   return { files: [file], seconds, load: Math.max(SYSTEM_LOAD_MIN, cpuSeconds / seconds) };
 }
 
-/** Starts the longest job that fits, until their load, in cores, reaches `capacity`. */
+/** Runs the jobs, always starting the longest one that keeps the total load, in cores, within `capacity`. */
 async function runJobs(jobs, capacity, run) {
   const waiting = jobs.toSorted((a, b) => b.seconds - a.seconds);
   const active = new Map();
@@ -86,7 +86,7 @@ async function runJobs(jobs, capacity, run) {
   }
 }
 
-/** Stores the durations of these results, and forgets those of files that no longer exist. */
+/** Stores the durations of these results, and removes those of files that no longer exist. */
 export function recordDurations(results, allFiles) {
   const seconds = (ms) => Math.round(ms / 100) / 10;
   const measured = results.map(({ file, wallMs, cpuMs }) => [

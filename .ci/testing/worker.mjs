@@ -13,7 +13,7 @@ const { default: t } = await import('tap');
 /** The runner limits each file. A limit on the root test would apply to all files together. */
 t.setTimeout(0);
 
-/** Includes the child processes that have exited. The kernel counts in ticks of 10 ms. */
+/** Returns the CPU time of this process and its exited children. The kernel counts in ticks of 10 ms. */
 function cpuMs() {
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -1,4 +1,7 @@
-/** A measured cluster, ours or Corosync's: runs a measurement and returns what every node saw. */
+/**
+ * The common interface of a benchmarked Holdfast or Corosync cluster, which runs a measurement and returns each
+ * node's results.
+ */
 import type { BenchmarkRun, BenchmarkRunResult } from './orders.ts';
 
 type Product = 'holdfast' | 'corosync';
@@ -6,11 +9,11 @@ type Product = 'holdfast' | 'corosync';
 export type BenchmarkClusterChoice = {
   readonly nodes: number;
   readonly isSealed: boolean;
-  /** `knet`, or `udpu`; of no meaning to ours. */
+  /** The Corosync transport. Holdfast ignores it. */
   readonly transport: 'knet' | 'udpu';
 };
 
-/** What is known of the nodes besides. */
+/** The token rotation rate and related ring statistics. */
 export type BenchmarkTokenRotations = {
   readonly perSecond: number;
   readonly retransmitted: number;
@@ -19,20 +22,20 @@ export type BenchmarkTokenRotations = {
 
 export type BenchmarkCluster = {
   readonly product: Product;
-  /** From the first process started to the last node in one membership of all, in ms. */
+  /** Milliseconds from the start of the first process until all nodes are in one membership. */
   readonly formedMs: number;
-  /** Each node does its order; what each saw. */
+  /** Runs one command on each node and returns each node's result. */
   readonly run: (orders: readonly BenchmarkRun[]) => Promise<readonly BenchmarkRunResult[]>;
-  /** Token rotations a second over `forMs`; undefined where the product does not tell. */
+  /** Measures the token rotations per second over `forMs`. Returns undefined if the product does not report them. */
   readonly rotations: (forMs: number) => Promise<BenchmarkTokenRotations | undefined>;
-  /** Proportional set size of all its processes together, in kB. */
+  /** Returns the total proportional set size of the cluster's processes, in kB. */
   readonly memoryKb: () => number;
-  /** What is worth telling of how it runs. */
+  /** Returns the warnings that the nodes reported. */
   readonly remarks: () => readonly string[];
   readonly close: () => Promise<void>;
 };
 
-/** The order for every node of a cluster of `count`. */
+/** Returns the run command for each of `count` nodes. */
 export function benchmarkCommandsFor(
   count: number,
   run: Omit<BenchmarkRun, 'kind' | 'role'>,

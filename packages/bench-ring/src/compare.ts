@@ -1,4 +1,7 @@
-/** Ours beside Corosync's, in one run on one kind of network, turn by turn, so that a busy host is fair to both. */
+/**
+ * Compares Holdfast with Corosync in one run on the same kind of network. The two take turns, so that host load
+ * affects both equally.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BenchmarkCluster } from './cluster.ts';
 import { type CorosyncCpgClient, startBenchmarkedCorosync } from './corosync.ts';
@@ -23,7 +26,7 @@ export const BENCH_MESSAGE_SIZES = [64, 512, 1400, 8000, 64_000];
 const NODES = 2;
 
 export type BenchmarkEffort = {
-  /** Turns of each, of which the median counts. */
+  /** The number of rounds for each product. The median is reported. */
   readonly turns: number;
   readonly forMs: number;
 };
@@ -36,9 +39,11 @@ export type CorosyncComparison = {
 };
 
 /**
- * Two nodes in namespaces, plain or sealed: latency when idle, throughput of one sender at every size.
- * Which processors a process's threads share stays the same until it ends, and makes a third of the
- * latency: so latency is measured over several starts of both.
+ * Measures idle latency and single-sender throughput at every message size, for two nodes in namespaces, with or
+ * without encryption.
+ *
+ * The placement of a process's threads on CPUs stays the same until it exits and accounts for a third of the latency,
+ * so latency is measured over several starts of both products.
  */
 export async function compareWithCorosync(
   isSealed: boolean,
@@ -66,7 +71,7 @@ export async function compareWithCorosync(
 
 const LIVES = 3;
 
-/** Both side by side, each on a network of its own, until `use` has done with them. */
+/** Runs both clusters, each on its own network, until `use` finishes. */
 async function withPair<Result>(
   isSealed: boolean,
   client: CorosyncCpgClient,
@@ -87,7 +92,10 @@ async function withPair<Result>(
   }
 }
 
-/** Both run once for nothing: code is compiled, priorities are given, buffers have grown. */
+/**
+ * Warms up both clusters with a discarded run, so that code is compiled, priorities are assigned and buffers have
+ * grown.
+ */
 async function warm(
   { ours, theirs }: OursAndTheirs<BenchmarkCluster>,
   { forMs }: BenchmarkEffort,
@@ -103,8 +111,8 @@ type Where = 'sender' | 'receiver';
 type Latencies = OursAndTheirs<Record<Where, LatencyQuantiles>[]>;
 
 /**
- * How fast a sleeping processor wakes changes on a shared host by the second, and is most of a latency:
- * short turns meet the same host on both sides, long ones do not.
+ * The length of a latency round relative to a normal one. Latency is dominated by CPU wakeup time, which changes from
+ * second to second on a shared host. Only short rounds give both products the same conditions.
  */
 const SHORT = 0.5;
 
@@ -135,7 +143,9 @@ function latenciesOf({ ours, theirs }: Latencies, isSealed: boolean): Comparison
   );
 }
 
-/** Where a ratio is close to what is promised, so many times the turns are taken, and all of them count. */
+/**
+ * If a ratio is close to its target, up to this many times the usual number of rounds are run, and all of them count.
+ */
 const CLOSE_TURNS_MORE = 3;
 
 async function throughput(

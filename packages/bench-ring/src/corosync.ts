@@ -1,4 +1,6 @@
-/** The same measured through Corosync, where it is installed: real daemons in namespaces, and a small client in C. */
+/**
+ * Runs the same benchmark against Corosync if it is installed, using real daemons in namespaces and a small C client.
+ */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +25,7 @@ const FORM_MS_MAX = 60_000;
 
 export type CorosyncCpgClient = { readonly path: string; readonly remove: () => void };
 
-/** The version installed here, or why nothing is compared. */
+/** Returns the installed Corosync version, or the reason why no comparison is possible. */
 export function findCorosync(): { readonly version: string } | { readonly missing: string } {
   if (!existsSync(DAEMON)) return { missing: 'corosync is not installed (npm run setup:peers)' };
   if (!existsSync('/usr/include/corosync/cpg.h'))
@@ -61,7 +63,10 @@ function confText(
   return `totem {\n  version: 2\n  cluster_name: bench\n  transport: ${transport}\n  token: 1000\n${sealing}}\nnodelist {\n${nodes.join('')}}\nlogging {\n  to_syslog: no\n  to_stderr: no\n}\nsystem {\n  move_to_root_cgroup: no\n}\n`;
 }
 
-/** A mount namespace with its own /run, /dev/shm and state: two daemons on one host would meet there. */
+/**
+ * Returns the shell command that starts Corosync with private /run, /dev/shm and state directories. Two daemons on
+ * one host would otherwise conflict there.
+ */
 function setUp(conf: string): string {
   const fresh = ['/run', '/dev/shm', '/var/lib/corosync', '/var/log/corosync'];
   const mounts = fresh
@@ -70,7 +75,7 @@ function setUp(conf: string): string {
   return `${mounts} && COROSYNC_MAIN_CONFIG_FILE=${conf} exec setpriv --pdeathsig KILL ${DAEMON} -f -c ${conf}`;
 }
 
-/** A daemon and its client. */
+/** A Corosync daemon and its client. */
 class Node {
   readonly daemon: ChildProcess;
   client: ChildProcess | undefined;
@@ -115,7 +120,7 @@ class Node {
   }
 }
 
-/** Starts the daemons, and a client on each; all are in one group when it answers. */
+/** Starts the daemons with one client each. Resolves once all clients are in one group. */
 export async function startBenchmarkedCorosync(
   network: BenchmarkNetwork,
   choice: BenchmarkClusterChoice,
@@ -134,7 +139,7 @@ export async function startBenchmarkedCorosync(
     await sleep(300);
     rmSync(folder, { recursive: true, force: true });
   };
-  // The mounts must be there before a client looks for its daemon in them.
+  // The mounts must exist before a client looks for its daemon in them.
   await sleep(400);
   for (const node of nodes) node.connect(client.path);
   while (!nodes.every(({ memberCount }) => memberCount === choice.nodes)) {

@@ -1,4 +1,7 @@
-/** Many nodes on this host, a process each: how long they take to form one ring, and to go on without half of them. */
+/**
+ * Measures how long many nodes on this host, one process each, take to form a ring and to recover from losing half of
+ * them.
+ */
 import { totemTimeouts } from '@holdfast/totem';
 import {
   killBenchmarkNodes,
@@ -11,12 +14,12 @@ import { benchmarkNamespaceNetwork } from './network.ts';
 import { benchmarkNowUs } from './orders.ts';
 
 const NODES = 16;
-/** From the first process started to the last node in the ring. */
+/** The target time from the start of the first process until the last node is in the ring. */
 const FORMED_MS_MAX = 8000;
-/** What the survivors may take beyond the times after which the silent count as failed. */
+/** The time that the surviving nodes may take in addition to the token and consensus timeouts. */
 const AGREED_MS_MAX = 2000;
 
-/** Both promises of a crowd; the half that is killed has the ring's representative in it. */
+/** Measures both targets for a large cluster. The half that is killed includes the ring's representative. */
 export async function measureManyNodes(): Promise<readonly BenchmarkTimeTarget[]> {
   const network = benchmarkNamespaceNetwork(NODES);
   try {

@@ -1,4 +1,7 @@
-/** A measured cluster of ours: one process a node, the ring in its thread, the measuring in the main one. */
+/**
+ * A benchmarked Holdfast cluster. Each node is a process that runs the ring in its own thread and the measurement in
+ * the main thread.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -27,7 +30,7 @@ const PORT = 5405;
 export const BENCH_TOKEN_MS = 1000;
 const FORM_MS_MAX = 60_000;
 
-/** One process and what it has said. */
+/** A node's process and the state that it has reported. */
 class Node {
   readonly child: ChildProcess;
   readonly troubles: string[] = [];
@@ -57,7 +60,7 @@ class Node {
     });
   }
 
-  /** May be asked while a run goes on. */
+  /** Returns the node's status. May be called during a run. */
   status(): Promise<BenchmarkNodeStatus> {
     return new Promise((resolve) => {
       this.#status.push(resolve);
@@ -117,7 +120,7 @@ export async function startBenchmarkNodes(
   }
 }
 
-/** Ends those that still run, as a power cut does. */
+/** Kills the nodes that are still running, as a power cut would. */
 export async function killBenchmarkNodes(nodes: readonly Node[]): Promise<void> {
   const running = nodes.filter(({ child }) => child.exitCode === null && child.signalCode === null);
   const ends = running.map(({ child }) => new Promise((resolve) => child.once('exit', resolve)));
@@ -125,7 +128,7 @@ export async function killBenchmarkNodes(nodes: readonly Node[]): Promise<void> 
   await Promise.all(ends);
 }
 
-/** Milliseconds from `sinceUs` until these nodes, and no others, are in one ring. */
+/** Waits until exactly these nodes are in one ring, and returns the milliseconds since `sinceUs`. */
 export async function waitForBenchmarkRing(
   nodes: readonly Node[],
   sinceUs: number,

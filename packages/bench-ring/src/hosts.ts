@@ -1,18 +1,20 @@
-/** Hosts for real nodes: a network namespace each, joined by one bridge per link, and what can go wrong there. */
+/**
+ * Simulated hosts for real nodes, with fault injection. Each host is a network namespace, and each link is a bridge.
+ */
 import { spawnSync } from 'node:child_process';
 
 export type BenchmarkNamespaceHosts = {
   readonly nodes: number;
   readonly links: number;
   readonly addressOf: (node: number, link: number) => string;
-  /** Put before a command, so that it runs in the node's network namespace. */
+  /** Returns the command prefix that runs a command in the node's network namespace. */
   readonly enter: (node: number) => readonly string[];
-  /** The cable of a node on a link is out, or in again. */
+  /** Unplugs or reconnects a node's cable on a link. */
   readonly plug: (node: number, link: number, isIn: boolean) => void;
-  /** The interface is gone from the host, or back with its address. */
+  /** Removes the interface from the host. `addInterface` restores it with its address. */
   readonly removeInterface: (node: number, link: number) => void;
   readonly addInterface: (node: number, link: number) => void;
-  /** What the node's own packet filter drops of what comes in; an empty list lets all pass. */
+  /** Sets the node's packet filter rules for incoming traffic. An empty list accepts everything. */
   readonly filter: (node: number, rules: readonly string[]) => void;
   readonly close: () => void;
 };
@@ -28,7 +30,7 @@ function ip(words: string): void {
   run('ip', words.split(' '));
 }
 
-/** What is missing to make such hosts; undefined: nothing. */
+/** Returns the reason why such hosts cannot be created, or undefined if they can. */
 export function missingBenchmarkHostTools(): string | undefined {
   if (process.getuid?.() !== 0) return 'network namespaces need root';
   const name = `hf-ring-${process.pid}-try`;
@@ -38,7 +40,7 @@ export function missingBenchmarkHostTools(): string | undefined {
   return undefined;
 }
 
-/** What is missing to make them, and to filter what comes in. */
+/** Returns the reason why hosts with packet filtering cannot be created, or undefined if they can. */
 export function missingBenchmarkFilterTools(): string | undefined {
   const missing = missingBenchmarkHostTools();
   if (missing !== undefined) return missing;
@@ -103,7 +105,7 @@ export function makeBenchmarkNamespaceHosts(nodes: number, links: number): Bench
   };
 }
 
-/** A whole new set of rules, in one go. */
+/** Returns an nftables script that replaces the whole ruleset atomically. */
 function rulesText(rules: readonly string[]): string {
   const lines = ['type filter hook input priority 0; policy accept;', ...rules];
   return `flush ruleset\ntable inet ring {\nchain in {\n${lines.join('\n')}\n}\n}\n`;

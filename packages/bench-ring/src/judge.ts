@@ -1,7 +1,7 @@
-/** The limits promised against Corosync, and whether a comparison keeps them. */
+/** Defines the performance targets relative to Corosync, and checks whether a comparison meets them. */
 import { type LatencyQuantiles, benchmarkMedian } from './measure.ts';
 
-/** One measured thing, ours and theirs: the medians of their turns. */
+/** One metric for Holdfast and Corosync, each as the median of its rounds. */
 export type ComparisonRow = {
   readonly what: string;
   readonly isSealed: boolean;
@@ -9,15 +9,15 @@ export type ComparisonRow = {
   readonly ours: number;
   readonly theirs: number;
   /**
-   * Ours divided by theirs: the median of each turn's, since a shared host changes its pace between
-   * turns, and the medians of both may be of different paces.
+   * The median of the per-round ratios of Holdfast to Corosync. The speed of a shared host varies between rounds, so
+   * the two medians may come from different conditions and cannot simply be divided.
    */
   readonly ratio: number;
-  /** The ratio must be at least (throughput) or at most (latency) this. */
+  /** The target for the ratio: a minimum for throughput, or a maximum for latency. */
   readonly bound: { readonly kind: 'at-least' | 'at-most'; readonly ratio: number } | undefined;
 };
 
-/** A time that is promised without a comparison. */
+/** An absolute time target that involves no comparison. */
 export type BenchmarkTimeTarget = {
   readonly what: string;
   readonly ms: number;
@@ -28,7 +28,10 @@ export function isBenchmarkTimeTargetMet({ ms, atMostMs }: BenchmarkTimeTarget):
   return ms <= atMostMs;
 }
 
-/** Throughput: so many times Corosync's over knet, sealed against sealed and plain against plain. */
+/**
+ * The required throughput as a multiple of Corosync's over knet, by message size. Both use the same encryption
+ * setting.
+ */
 const RATIO_BY_SIZE: Readonly<Record<number, number>> = { 64: 1.5, 512: 1.5, 1400: 1.2 };
 const RATIO_ABOVE = 1;
 const MEDIAN_RATIO = 1.2;
@@ -36,7 +39,7 @@ const P99_RATIO = 2;
 
 export type OursAndTheirs<Value> = { readonly ours: Value; readonly theirs: Value };
 
-/** What each turn measured, the turns of both in the same order. */
+/** The result of each round, in the same order for both products. */
 type Turns<Value> = OursAndTheirs<readonly Value[]>;
 
 export function throughputRow(
@@ -49,7 +52,7 @@ export function throughputRow(
   return { what, isSealed, unit: 'msg/s', ...middle(rates), bound: { kind: 'at-least', ratio } };
 }
 
-/** `where`: at the sender, or at the receiver. */
+/** Returns the latency rows. `where` is `sender` or `receiver`. */
 export function latencyRows(
   where: string,
   isSealed: boolean,
@@ -74,7 +77,7 @@ function middle({ ours, theirs }: Turns<number>): Pick<ComparisonRow, 'ours' | '
   };
 }
 
-/** Kept or missed by less than a busy host may add or take. */
+/** Returns whether the target is met or missed by less than the noise of a busy host. */
 export function isClose(row: ComparisonRow): boolean {
   const { bound } = row;
   if (bound === undefined) return false;
@@ -84,7 +87,7 @@ export function isClose(row: ComparisonRow): boolean {
 
 const CLOSE = 1.25;
 
-/** Whether a row keeps its promise; a row without one does; what was not measured does not. */
+/** Returns whether a row meets its target. A row without a target passes, and a missing measurement fails. */
 export function isBenchmarkComparisonMet(row: ComparisonRow): boolean {
   const { bound, ratio } = row;
   if (bound === undefined) return true;

@@ -1,4 +1,4 @@
-/** `npm run bench:ring`: the ring measured, and beside Corosync where that is installed. */
+/** `npm run bench:ring` benchmarks the ring, and compares it with Corosync if that is installed. */
 import { loadavg } from 'node:os';
 import { fail, ok, parseProgramOptions, type Result } from '@holdfast/base';
 import { compareWithCorosync, type CorosyncComparison, type BenchmarkEffort } from './compare.ts';
@@ -56,7 +56,7 @@ function readOptions(): Result<Options | 'help', string> {
   return ok({ isCheck, isJson: words.has('--json'), nodes, effort });
 }
 
-/** Sixteen nodes need a network of their own. */
+/** Runs the 16-node benchmark, or skips it if the network namespaces that it needs are unavailable. */
 async function crowd(): Promise<readonly BenchmarkTimeTarget[]> {
   if (missingBenchmarkHostTools() !== undefined) return [];
   const promised = await measureManyNodes();
@@ -64,7 +64,7 @@ async function crowd(): Promise<readonly BenchmarkTimeTarget[]> {
   return promised;
 }
 
-/** Both comparisons, or why there are none. */
+/** Returns the unencrypted and encrypted comparisons, or the reason why they cannot run. */
 async function compareAll(
   effort: BenchmarkEffort,
 ): Promise<readonly CorosyncComparison[] | string> {
@@ -130,7 +130,7 @@ async function main(): Promise<number> {
   return options.isCheck && (missed > 0 || !isCompared) ? 1 : 0;
 }
 
-// Leaving by `exit` takes the namespaces along.
+// Call `process.exit`, so that the exit handlers remove the namespaces.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(1));
 process.exitCode = await main();

@@ -1,9 +1,9 @@
-/** Numbers out of what nodes saw. */
+/** Computes throughput and latency statistics from the nodes' results. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type BenchmarkCluster, benchmarkCommandsFor } from './cluster.ts';
 import type { BenchmarkRun, BenchmarkRunResult } from './orders.ts';
 
-/** Ordered messages a second: of the node that delivered the fewest. */
+/** Returns the ordered messages per second on the slowest node. */
 export function messageRate(seen: readonly BenchmarkRunResult[]): number {
   const rates = seen.map(({ count, firstUs, lastUs }) =>
     count < 2 ? 0 : (count - 1) / ((lastUs - firstUs) / 1e6),
@@ -11,7 +11,7 @@ export function messageRate(seen: readonly BenchmarkRunResult[]): number {
   return Math.min(...rates);
 }
 
-/** The value below which that share of the sorted numbers lies; NaN where there are none. */
+/** Returns the quantile at `share`, or NaN if `numbers` is empty. */
 export function benchmarkQuantile(numbers: readonly number[], share: number): number {
   const sorted = [...numbers].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? NaN;
@@ -37,7 +37,7 @@ export function latencyQuantiles(numbers: readonly number[]): LatencyQuantiles {
 
 type Flood = { readonly nodes: number; readonly size: number; readonly forMs: number };
 
-/** One node floods, or all do. */
+/** Measures throughput while one node or all nodes send at full speed. */
 export async function measureThroughput(
   cluster: BenchmarkCluster,
   { nodes, size, forMs }: Flood,
@@ -50,7 +50,10 @@ export async function measureThroughput(
 
 type Pings = { readonly sender: readonly number[]; readonly receiver: readonly number[] };
 
-/** Node 1 sends a small message every millisecond; under load, the last node floods meanwhile. */
+/**
+ * Measures latency while node 1 sends a small message every millisecond. If `isLoaded` is true, the last node sends
+ * at full speed in the meantime.
+ */
 export async function measureLatency(
   cluster: BenchmarkCluster,
   { nodes, size, forMs }: Flood,
@@ -64,7 +67,7 @@ export async function measureLatency(
   return { sender, receiver };
 }
 
-/** Lets what was just started come to rest, and the ring's thread get its priority. */
+/** Waits for newly started processes to settle and for the ring thread to get its priority. */
 export function waitForIdleBenchmarkHost(): Promise<void> {
   return sleep(5000);
 }

@@ -1,4 +1,4 @@
-/** Memory use of processes: shared memory is counted by its share. */
+/** Returns the proportional set size of a process in kB, which counts shared memory proportionally. */
 import { readFileSync } from 'node:fs';
 
 export function benchmarkMemoryKb(pid: number | undefined): number {

@@ -1,11 +1,11 @@
-/** Where measured nodes run: addresses on loopback, or a network namespace for each on a bridge. */
+/** The network for benchmarked nodes: either loopback addresses, or one network namespace per node on a bridge. */
 import { randomInt } from 'node:crypto';
 import { makeBenchmarkNamespaceHosts } from './hosts.ts';
 
 export type BenchmarkNetwork = {
   readonly kind: 'loopback' | 'namespaces';
   readonly addresses: readonly string[];
-  /** Put before a command, so that it runs where node `id` does. */
+  /** Returns the command prefix that runs a command in the network of node `id`. */
   readonly enter: (id: number) => readonly string[];
   readonly close: () => void;
 };
@@ -20,7 +20,7 @@ export function benchmarkLoopbackNetwork(count: number): BenchmarkNetwork {
   };
 }
 
-/** A namespace for each node, all on one bridge; MTU 1500. */
+/** Creates one namespace per node, all on one bridge with an MTU of 1500. */
 export function benchmarkNamespaceNetwork(count: number): BenchmarkNetwork {
   const { addressOf, enter, close } = makeBenchmarkNamespaceHosts(count, 1);
   const addresses = Array.from({ length: count }, (_, index) => addressOf(index + 1, 0));

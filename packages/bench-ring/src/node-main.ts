@@ -1,4 +1,7 @@
-/** One node of a measured ring: `node-main.js OPTIONS-AS-JSON`, orders and answers over the process channel. */
+/**
+ * One node of a benchmarked ring. It is started as `node-main.js OPTIONS-AS-JSON` and exchanges commands and results
+ * over the IPC channel.
+ */
 import type { NodeId } from '@holdfast/base';
 import {
   defaultRingThreadOptions,
@@ -17,18 +20,18 @@ import {
 
 export type BenchmarkNodeChoice = {
   readonly self: number;
-  /** One address for each node, in the order of their ids. */
+  /** One address per node, ordered by node ID. */
   readonly addresses: readonly string[];
   readonly port: number;
   readonly folder: string;
-  /** In hexadecimal; undefined: clear. */
+  /** The encryption key in hexadecimal, or undefined for no encryption. */
   readonly key: string | undefined;
   readonly tokenMs: number;
   readonly messageBytes: number | undefined;
   readonly wantsPriority: boolean;
 };
 
-/** Bytes of flood on their way at most: enough to keep the ring busy, few enough to hold them. */
+/** Maximum bytes of flood messages in flight. This keeps the ring busy without exhausting the buffers. */
 const FLIGHT_BYTES_MAX = 2 * 1024 * 1024;
 const FLIGHT_COUNT_MAX = 8192;
 
@@ -46,11 +49,11 @@ function options(): RingThreadOptions {
   return { ...plain, ring: { ...plain.ring, ...extra }, wantsPriority };
 }
 
-/** A run while it goes on. */
+/** The state of a run in progress. */
 type Going = {
   readonly run: BenchmarkRun;
   readonly endsAtUs: number;
-  /** What a flooder sends, again and again. */
+  /** The message that a flooding node sends repeatedly. */
   readonly bytes: Uint8Array;
   inFlight: number;
   seen: { count: number; firstUs: number; lastUs: number; own: number[]; others: number[] };
@@ -92,7 +95,7 @@ function message(mark: number, size: number): Uint8Array {
   return bytes;
 }
 
-/** How long what is still on its way may take after the end, in ms. */
+/** Milliseconds to wait for messages that are still in flight when a run ends. */
 const DRAIN_MS = 300;
 
 function begin(run: BenchmarkRun): void {

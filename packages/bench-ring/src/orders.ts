@@ -1,25 +1,31 @@
-/** What the measuring process asks of a node, and what comes back. Times are the host's monotonic clock, in µs. */
+/**
+ * The commands that the benchmark process sends to a node, and the responses. Times are in µs on the host's monotonic
+ * clock.
+ */
 
-/** One run: who sends what for how long. Every node gets the same order. */
+/** The command for one run, which specifies what the node sends and for how long. Every node receives one. */
 export type BenchmarkRun = {
   readonly kind: 'run';
-  /** Bytes of a message; at least 16. */
+  /** The message size in bytes, at least 16. */
   readonly size: number;
   readonly forMs: number;
-  /** `flood`: as many as the ring takes; `ping`: one a millisecond; `idle`: none. */
+  /** `flood` sends as fast as the ring accepts, `ping` sends one message per millisecond, and `idle` sends nothing. */
   readonly role: 'flood' | 'ping' | 'idle';
 };
 
 export type BenchmarkOrder = BenchmarkRun | { readonly kind: 'status' } | { readonly kind: 'end' };
 
-/** What one node saw of a run. */
+/** One node's measurements for a run. */
 export type BenchmarkRunResult = {
   readonly kind: 'seen';
-  /** Deliveries of flooders' messages between the first and the last. */
+  /** The number of flood messages delivered between `firstUs` and `lastUs`. */
   readonly count: number;
   readonly firstUs: number;
   readonly lastUs: number;
-  /** Microseconds from the call at the sender to the delivery here, of every ping. */
+  /**
+   * The latency of each ping in microseconds, from the sender's call to local delivery. `own` holds this node's pings
+   * and `others` the rest.
+   */
   readonly own: readonly number[];
   readonly others: readonly number[];
 };

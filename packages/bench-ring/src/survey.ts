@@ -1,4 +1,4 @@
-/** Our own numbers over node counts, networks, sizes and sealing. */
+/** Benchmarks Holdfast alone across node counts, networks, message sizes and encryption settings. */
 import type { BenchmarkCluster } from './cluster.ts';
 import { BENCH_MESSAGE_SIZES } from './compare.ts';
 import { startBenchmarkedHoldfast } from './holdfast.ts';
@@ -25,7 +25,7 @@ export type BenchmarkSurveyChoice = {
 export type BenchmarkSurvey = BenchmarkSurveyChoice & {
   readonly formedMs: number;
   readonly memoryKb: number;
-  /** The token's way round, in ms, while one node floods; idle, the ring holds it. */
+  /** The token rotation time in milliseconds while one node floods. An idle ring holds the token. */
   readonly rotationMs: number | undefined;
   readonly rates: readonly { readonly size: number; readonly one: number; readonly all: number }[];
   readonly idle: Record<'sender' | 'receiver', LatencyQuantiles>;

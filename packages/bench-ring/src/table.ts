@@ -1,4 +1,4 @@
-/** Tables for people. */
+/** Formats benchmark results as tables. */
 import type { CorosyncComparison } from './compare.ts';
 import {
   isBenchmarkComparisonMet,
@@ -14,7 +14,10 @@ function number(value: number): string {
   return value.toFixed(value >= 10 ? 1 : 2);
 }
 
-/** Columns as wide as they need; the first one to the left, the others to the right. */
+/**
+ * Aligns a table, sizing each column to its content. The first column is left-aligned and the others are
+ * right-aligned.
+ */
 export function alignBenchmarkTable(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => (row[column] ?? '').length)),
@@ -67,7 +70,7 @@ function comparisonRow(row: ComparisonRow): readonly string[] {
   return [`${what}, ${unit}`, number(ours), number(theirs), number(ratio), promised, held];
 }
 
-/** One line for each promise. */
+/** Formats one line for each time target. */
 export function benchmarkTimeTargetLines(all: readonly BenchmarkTimeTarget[]): string {
   const line = (each: BenchmarkTimeTarget): string =>
     `${each.what}: ${number(each.ms)} ms, target ≤ ${number(each.atMostMs)}, met: ${isBenchmarkTimeTargetMet(each) ? 'yes' : 'NO'}`;

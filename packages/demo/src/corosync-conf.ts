@@ -1,18 +1,18 @@
-/** The nodes' corosync.conf: the example's text with the two addresses filled in. */
+/** Generates the nodes' corosync.conf from the example file by filling in the two addresses. */
 
 export type DemoNetwork = {
-  /** The first three numbers of a loopback /24: `127.23.42`. */
+  /** The first three octets of a loopback /24, such as `127.23.42`. */
   readonly prefix: string;
-  /** Another one, for the power devices: what fences must not fail with the ring. */
+  /** A second /24 for the power devices, because fencing must not fail together with the ring. */
   readonly devices: string;
 };
 
-/** Where each party is in the /24. The relay stands for each node towards the other one. */
+/** The host numbers in the /24. Each node reaches its peer through the relay. */
 export const DEMO_HOST_NUMBERS = {
-  /** Where each node listens. */
+  /** The address on which each node listens. */
   haone: 1,
   hatwo: 2,
-  /** Where the relay stands for it: the address in corosync.conf. */
+  /** The relay's address for each node, which is the one in corosync.conf. */
   haoneByRelay: 11,
   hatwoByRelay: 12,
   service: 100,
@@ -22,7 +22,8 @@ export const DEMO_RING_PORT = 5405;
 export const DEMO_TOKEN_MS = 1000;
 
 /**
- * `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in, and one line more, `token: 1000`: the example has none, and the failover is promised for that token time.
+ * Returns `seed` with `${HAONE_ADDR}`, `${HATWO_ADDR}` and `${netaddr}` filled in and the line `token: 1000` added.
+ * The example sets no token timeout, and the failover target assumes this value.
  */
 export function demoCorosyncConf(seed: string, { prefix }: DemoNetwork): string {
   const filled = seed

@@ -1,4 +1,4 @@
-/** The demonstration's environment: folder, network, relay, power devices; set up, and removed again. */
+/** Sets up and tears down the demonstration's environment: directory, network, relay and power devices. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import {
@@ -41,20 +41,22 @@ import { waitForDemoCondition } from './until.ts';
 export const DEMO_SERVICE_PORT = 8080;
 const READY_LIMIT_MS = 15_000;
 
-/** What we will not do; the message says why and is all that anybody needs to see. */
+/** An expected refusal to run. Only its message is shown, without a stack trace. */
 export class DemoRefusal extends Error {}
 
 export type DemoCluster = {
   readonly folder: DemoFolder;
   readonly net: DemoNetwork;
   readonly mark: string;
-  /** Ends every process; answers how many had to be found left over afterwards: none, if all is well. */
+  /** Terminates every process. Returns the number of leftover processes found afterward, which should be zero. */
   close(): Promise<number>;
-  /** Lets go: everything goes on without us. */
+  /** Detaches from the cluster and leaves it running. */
   leave(): void;
 };
 
-/** Wipes the folder, writes the configurations, starts relay and lab; the nodes have no power yet. */
+/**
+ * Wipes the directory, writes the configurations, and starts the relay and the lab. The nodes are not powered on yet.
+ */
 export async function startDemoCluster(
   folder: DemoFolder,
   outlivesUs: boolean,
@@ -96,14 +98,16 @@ export async function startDemoCluster(
     throw cause;
   }
   const leave = (): void => {
-    // The next run may take over what this one leaves: no living demonstration owns it.
+    // Record no owner, so that the next run may clean up this cluster.
     record = { ...record, demo: { pid: 0, startedAtTicks: 0 } };
     writeDemoRunRecord(folder.record, record);
   };
   return { folder, net, mark, close, leave };
 }
 
-/** Only a folder that is ours: somebody may have named one by mistake. */
+/**
+ * Empties the directory, but only if it belongs to the demonstration: the user may have named another one by mistake.
+ */
 function wipe(folder: DemoFolder): void {
   if (existsSync(folder.path) && readdirSync(folder.path).length > 0 && !existsSync(folder.badge)) {
     throw new DemoRefusal(`${folder.path} contains other files; specify another directory`);
@@ -141,7 +145,7 @@ function starter(folder: DemoFolder, mark: string, outlivesUs: boolean) {
     const output = openSync(join(folder.path, `${name}.out`), 'a');
     const child = spawn(process.execPath, args, {
       detached: outlivesUs,
-      // A pipe that nobody writes to: it ends when we do, however we end.
+      // An unused pipe on stdin lets the child detect that this process has exited, for whatever reason.
       stdio: [outlivesUs ? 'ignore' : 'pipe', output, output],
       env: { ...process.env, [OUTLET_PROCESS_MARK]: `${mark}/${name}` },
     });

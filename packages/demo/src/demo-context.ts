@@ -1,4 +1,4 @@
-/** What a step of the demonstration works with: the environment, the nodes' views of it, the results so far. */
+/** The context of a demonstration step: the environment, access to the nodes, and the results so far. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterStatus } from '@holdfast/ipc';
@@ -32,16 +32,16 @@ export type DemoContext = {
   readonly pdu: DemoPowerClient;
   readonly probe: DemoServiceProbe;
   readonly rows: PromiseRow[];
-  /** Kills by the demonstrator's hand, for the judge. */
+  /** Processes that the demonstration killed itself, for the final overlap check. */
   readonly kills: DemoInstanceEndProof[];
   link(order: 'cut' | 'heal'): Promise<void>;
   crm(name: DemoNodeName, args: readonly string[], input?: string): Promise<DemoCrmResult>;
   status(name: DemoNodeName): Promise<ClusterStatus | undefined>;
   log(name: DemoNodeName, sinceMs: number): DemoLogEntry[];
-  /** The last lines that a node's daemon wrote to its terminal. */
+  /** Returns the last lines that a node's daemon wrote to its terminal. */
   lastWords(name: DemoNodeName, lines: number): string[];
   journal(): DemoServiceJournalEntry[];
-  /** Notes the row and says it aloud. */
+  /** Records a check result and prints it. */
   promise(row: PromiseRow): void;
 };
 
@@ -86,7 +86,10 @@ function readOrNothing(path: string): string {
   }
 }
 
-/** Everything that ends instances without their word: power cuts on record, and our own kills. */
+/**
+ * Returns the events that end an instance without a journal entry: recorded power cuts and the demonstration's own
+ * kills.
+ */
 async function proofsOf(stage: DemoContext): Promise<DemoInstanceEndProof[]> {
   const events = await stage.pdu.events(0);
   const cuts = events.flatMap((event): DemoInstanceEndProof[] => {
@@ -100,14 +103,14 @@ export async function readDemoServiceInstances(stage: DemoContext): Promise<Demo
   return demoInstancesInJournal(stage.journal(), await proofsOf(stage));
 }
 
-/** How often the service was started, on any node. */
+/** Returns how many times the service was started, on any node. */
 export function countDemoServiceStarts(stage: DemoContext): number {
   return stage.journal().filter((entry) => entry.kind === 'start').length;
 }
 
 type Active = { readonly node: DemoNodeName; readonly pid: number };
 
-/** Who serves now: the instance that was heard last. */
+/** Returns the active instance, which is the one that wrote the last journal entry. */
 export function activeDemoInstance(stage: DemoContext): Active {
   const last = stage.journal().at(-1);
   const node = DEMO_NODE_NAMES.find((name) => name === last?.node);
@@ -117,7 +120,7 @@ export function activeDemoInstance(stage: DemoContext): Active {
   return { node, pid: last.pid };
 }
 
-/** Waits until an instance that began after `starts` others serves on `node`; its first word. */
+/** Waits until an instance started after the first `starts` ones is serving on `node`. Returns its start entry. */
 export function waitForService(
   stage: DemoContext,
   node: DemoNodeName,
@@ -137,7 +140,7 @@ export function waitForService(
   });
 }
 
-/** Waits until both nodes say that both are members, that they have quorum, and that all is done. */
+/** Waits until both nodes report two members, quorum and an idle controller. */
 export async function waitForBothNodes(stage: DemoContext, limitMs: number): Promise<void> {
   await waitForDemoCondition('both nodes are members, quorate and idle', limitMs, async () => {
     const [one, two] = await Promise.all(DEMO_NODE_NAMES.map((name) => stage.status(name)));
@@ -154,12 +157,12 @@ function isSettled(status: ClusterStatus | undefined): boolean {
   );
 }
 
-/** The longest time the client was without service since then, in ms. */
+/** Returns the client's longest outage since `sinceMs`, in milliseconds. */
 export function outageSince(stage: DemoContext, sinceMs: number): number {
   return longestOutageMs(stage.probe.samples, sinceMs, labNowMs());
 }
 
-/** A question may be late on a busy machine; that is no outage. */
+/** A shorter gap is not counted as an outage, because responses may be late on a busy machine. */
 export const DEMO_HICCUP_MS_MAX = 500;
 
 export function demoSurvivorOf(active: Active): DemoNodeName {

@@ -1,4 +1,4 @@
-/** The power devices of the demonstration: what each is, where, and which node's plug is where. */
+/** The demonstration's power devices: their types, addresses and outlet assignments. */
 import { DEMO_HOST_NUMBERS, type DemoNetwork } from './corosync-conf.ts';
 import {
   DEMO_DAEMON_MAIN,
@@ -9,7 +9,7 @@ import {
 } from './paths.ts';
 import { join } from 'node:path';
 
-/** PDUs by name; at the start only the first has power on its outlets. */
+/** The PDU names. Initially, only the first PDU powers the nodes. */
 export type DemoPduName = 'rack-pdu' | 'second-pdu' | 'old-pdu';
 
 type Place = { readonly host: number; readonly port: number };
@@ -32,7 +32,7 @@ export function demoBmcOf(name: DemoNodeName): string {
   return `bmc-${name}`;
 }
 
-/** `ip=… ipport=…`, as a fence agent wants it. */
+/** Returns the device's address as fence agent parameters: `ip=… ipport=…`. */
 export function demoDeviceAddressOptions(
   { devices }: DemoNetwork,
   device: DemoPduName | DemoNodeName,
@@ -44,7 +44,7 @@ export function demoDeviceAddressOptions(
   return `ip=${devices}.${host} ipport=${port}`;
 }
 
-/** The lab's scenario: two computers, three PDUs that both are plugged into, a BMC for each. */
+/** Returns the lab scenario: two machines, each with a BMC and plugged into all three PDUs. */
 export function demoLabScenario(folder: DemoFolder, net: DemoNetwork, mark: string): object {
   const place = (host: number, port: number): object => ({
     address: `${net.devices}.${host}`,

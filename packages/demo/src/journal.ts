@@ -1,7 +1,7 @@
-/** The service's journal: every instance on every node appends to one file what it does and when. */
+/** The service's journal: one file to which every instance on every node appends timestamped events. */
 
 export type DemoServiceJournalEntry = {
-  /** `beat`: still alive. `refused`: the service's address was taken by somebody else. */
+  /** `beat` means still alive. `refused` means that the service's address was already in use. */
   readonly kind: 'start' | 'serving' | 'beat' | 'stop' | 'refused';
   /** Milliseconds since the epoch. */
   readonly at: number;
@@ -9,12 +9,12 @@ export type DemoServiceJournalEntry = {
   readonly node: string;
 };
 
-/** How often an instance writes that it runs, in ms. */
+/** Interval between an instance's heartbeat entries, in milliseconds. */
 export const DEMO_BEAT_MS = 25;
 
 const KINDS: readonly string[] = ['start', 'serving', 'beat', 'stop', 'refused'];
 
-/** Reads whole lines; a line that is being written (the last, without its end) is left for later. */
+/** Parses the complete lines. A last line without a newline is still being written, and is ignored. */
 export function parseDemoServiceJournal(text: string): DemoServiceJournalEntry[] {
   const end = text.lastIndexOf('\n');
   if (end === -1) return [];

@@ -1,18 +1,18 @@
-/** Checks from journals and records whether the promises held. Pure. */
+/** Pure functions that check the demonstration's invariants against the journals and records. */
 import type { DemoServiceJournalEntry } from './journal.ts';
 import { DEMO_BEAT_MS } from './journal.ts';
 
-/** One run of the service: from its first journal entry until it was certainly over. */
+/** One run of the service, from its first journal entry until its confirmed end. */
 export type DemoServiceInstance = {
   readonly node: string;
   readonly pid: number;
   readonly startedAt: number;
-  /** When it was certainly over; undefined: that is not proven, so it may still run. */
+  /** The time of the confirmed end, or undefined if the instance may still be running. */
   readonly endedAt: number | undefined;
   readonly lastSeenAt: number;
 };
 
-/** What ends an instance without a `stop` entry: power off, or a kill of that very process. */
+/** An event that ends an instance without a `stop` entry: a power cut, or a kill of that process. */
 export type DemoInstanceEndProof =
   | { readonly kind: 'power-off'; readonly node: string; readonly at: number }
   | { readonly kind: 'killed'; readonly pid: number; readonly at: number };
@@ -24,8 +24,8 @@ export type DemoInstanceOverlap = {
 };
 
 /**
- * The instances in order of their start. One with a `stop` entry ended there; another one at the first
- * proof after its last entry. An entry after such a proof moves its end: the proof was wrong.
+ * Returns the instances in start order. An instance ends at its `stop` entry, or else at the first power cut or kill
+ * after its last entry. If it writes an entry after such an event, that event did not end it.
  */
 export function demoInstancesInJournal(
   journal: readonly DemoServiceJournalEntry[],
@@ -62,7 +62,7 @@ function instanceOf(
   return { node, pid, startedAt, endedAt, lastSeenAt };
 }
 
-/** Every pair of which the second began before the first was certainly over. */
+/** Returns every pair of instances in which the second started before the confirmed end of the first. */
 export function demoInstanceOverlaps(
   instances: readonly DemoServiceInstance[],
 ): DemoInstanceOverlap[] {
@@ -78,14 +78,14 @@ export function demoInstanceOverlaps(
   return found;
 }
 
-/** Instances that found the service's address taken: two were up at once, whatever else is said. */
+/** Returns the entries of instances that found the service's address in use, which proves that two ran at once. */
 export function demoAddressConflicts(
   journal: readonly DemoServiceJournalEntry[],
 ): DemoServiceJournalEntry[] {
   return journal.filter((entry) => entry.kind === 'refused');
 }
 
-/** One question of the client: begun, answered or not, and when that was known. */
+/** One client request: its start time, its end time, and whether it got a response. */
 export type DemoProbeSample = {
   readonly from: number;
   readonly to: number;
@@ -93,8 +93,8 @@ export type DemoProbeSample = {
 };
 
 /**
- * The longest time between two answers within the window, in ms: from the last answer before the
- * hole to the first one after it. A hole that reaches the window's end counts up to there.
+ * Returns the longest outage within the window in milliseconds, measured from the last response before it to the
+ * first response after it. An outage that lasts until the end of the window is counted up to that point.
  */
 export function longestOutageMs(
   samples: readonly DemoProbeSample[],

@@ -1,4 +1,4 @@
-/** `npm start`: the main job, shown. `--json` ends with one JSON line; `--keep` and `--stop` as below. */
+/** `npm start`: runs the failover demonstration. The options are described in `USAGE`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -75,7 +75,7 @@ function playWith(folder: string): string {
   ].join('');
 }
 
-/** Whatever interrupts us, no process stays; a second signal does not stop the cleaning. */
+/** Terminates all processes on a signal. A second signal does not interrupt the cleanup. */
 function cleanUpWhenInterrupted(folder: DemoFolder): void {
   let isEnding = false;
   for (const [signal, code] of Object.entries(SIGNALS)) {

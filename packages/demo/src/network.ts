@@ -1,4 +1,4 @@
-/** A loopback /24 that nobody uses, so that demonstrations do not meet each other or anybody else. */
+/** Finds an unused loopback /24, so that demonstrations do not conflict with each other or with other programs. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { randomInt } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** What one node says about itself: over its socket, in its log, on its disk, through `crm`. */
+/** Reads a node's state through its socket, its log, its disk and `crm`. */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { DEMO_CRM_MAIN, PROJECT_FOLDER } from './paths.ts';
 const ASK_LIMIT_MS = 2000;
 const CRM_LIMIT_MS = 60_000;
 
-/** `time`: ms since the epoch. `event`: the kind of event; `msg`: the sentence. */
+/** A log entry: `time` in milliseconds since the epoch, the `event` code, and the message `msg`. */
 export type DemoLogEntry = {
   readonly time: number;
   readonly event: string;
@@ -19,7 +19,10 @@ export type DemoLogEntry = {
 
 export type DemoCrmResult = { readonly code: number | null; readonly out: string };
 
-/** Undefined where the daemon does not answer. We work in the project folder, as the daemon does. */
+/**
+ * Returns the node's status, or undefined if the daemon does not respond. Like the daemon, this runs in the project
+ * directory.
+ */
 export async function askDemoStatus(root: string): Promise<ClusterStatus | undefined> {
   let client;
   try {
@@ -32,7 +35,7 @@ export async function askDemoStatus(root: string): Promise<ClusterStatus | undef
   return status.ok ? status.value : undefined;
 }
 
-/** What its log says since `sinceMs`; nothing where there is no log yet. */
+/** Returns the node's log entries since `sinceMs`, or none if there is no log yet. */
 export function readDemoNodeLog(root: string, sinceMs: number): DemoLogEntry[] {
   const text = readOrNothing(join(PROJECT_FOLDER, root, 'var/log/holdfast/holdfast.log'));
   return text
@@ -42,12 +45,12 @@ export function readDemoNodeLog(root: string, sinceMs: number): DemoLogEntry[] {
     .filter((entry) => entry !== undefined);
 }
 
-/** The configuration as it is on the node's disk. */
+/** Returns the configuration stored on the node's disk. */
 export function readDemoCib(root: string): string {
   return readOrNothing(join(PROJECT_FOLDER, root, 'var/lib/holdfast/cib.xml'));
 }
 
-/** Runs the real shell on one node, as an operator would there. */
+/** Runs the real `crm` on one node, as an operator would. */
 export function runDemoCrm(
   root: string,
   args: readonly string[],

@@ -1,8 +1,8 @@
-/** Where things are: the project, and the demonstration's own folder inside it. */
+/** The paths of the project and of the demonstration's directory inside it. */
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The checkout; every process of the demonstration runs in it. */
+/** The checkout, which is the working directory of every process in the demonstration. */
 export const PROJECT_FOLDER = fileURLToPath(new URL('../../..', import.meta.url));
 
 export const DEMO_SEED_CONF = join(PROJECT_FOLDER, 'examples/two-node/corosync.conf');
@@ -20,22 +20,22 @@ export function otherDemoNode(name: DemoNodeName): DemoNodeName {
   return name === 'haone' ? 'hatwo' : 'haone';
 }
 
-/** A node's outlet, at every PDU. */
+/** Returns a node's outlet number, which is the same on every PDU. */
 export function demoOutletOf(name: DemoNodeName): number {
   return DEMO_NODE_NAMES.indexOf(name) + 1;
 }
 
 export type DemoFolder = {
   /**
-   * The whole folder, seen from the project: a socket's path may not be longer than about 100
-   * characters, and checkouts lie deep.
+   * The directory, relative to the project. Socket paths are limited to about 100 characters, and the absolute path
+   * of a checkout may be long.
    */
   readonly path: string;
-  /** Shows that the folder is the demonstration's. */
+  /** A marker file that identifies the directory as the demonstration's. */
   readonly badge: string;
   readonly record: string;
   readonly journal: string;
-  /** The lab's scenario, and its folder. */
+  /** The lab's scenario file and its directory. */
   readonly scenario: string;
   readonly lab: string;
   readonly labControl: string;

@@ -1,4 +1,4 @@
-/** Controls the power devices for the demonstration, and reads what they have on record. */
+/** Controls the demonstration's power devices and reads their event logs. */
 import {
   askLabControl,
   type OutletCommand,
@@ -9,24 +9,24 @@ import {
 import { demoBmcOf, type DemoPduName } from './devices.ts';
 import { type DemoNodeName, DEMO_NODE_NAMES, demoOutletOf } from './paths.ts';
 
-/** A cut waits until the last process is gone. */
+/** Switching off waits until the machine's last process has exited. */
 const SWITCH_LIMIT_MS = 20_000;
 
 type Device = LabStatus['devices'][number];
 
 export type DemoPowerClient = {
-  /** The first PDU, unless another one is named. */
+  /** Returns the status of a PDU, by default the first. */
   status(device?: DemoPduName): Promise<Device>;
   switch(name: DemoNodeName, command: OutletCommand, device?: DemoPduName): Promise<void>;
   fault(
     fault: { readonly lie?: boolean; readonly silent?: boolean },
     device?: string,
   ): Promise<void>;
-  /** All events of all devices and machines with a higher `seq`. */
+  /** Returns the events of all devices and machines whose `seq` is greater than `after`. */
   events(after: number): Promise<PduEvent[]>;
-  /** The `seq` of the last event. */
+  /** Returns the `seq` of the last event. */
   cursor(): Promise<number>;
-  /** Orders to cut power that a node sent since then. */
+  /** Returns the power-off commands that nodes have sent since `after`. */
   shots(after: number, target?: DemoNodeName): Promise<PduEvent[]>;
 };
 
@@ -58,7 +58,7 @@ export function demoPowerClient(controlPath: string): DemoPowerClient {
   };
 }
 
-/** Whose power an event is about: a BMC has one machine, a PDU an outlet for each. */
+/** Returns the node that a power event concerns. A BMC controls one machine, and a PDU has an outlet for each. */
 export function nodeOfPowerEvent(event: PduEvent): DemoNodeName | undefined {
   const ofBmc = DEMO_NODE_NAMES.find((name) => event.device === demoBmcOf(name));
   if (ofBmc !== undefined || !('outlet' in event)) return ofBmc;

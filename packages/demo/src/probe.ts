@@ -1,11 +1,11 @@
-/** The client: asks the service all the time, and notes when it was answered. */
+/** The client, which polls the service continuously and records when it responds. */
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { labNowMs } from '@holdfast/lab';
 import type { DemoProbeSample } from './judge.ts';
 
 const PAUSE_MS = 20;
-/** A client that is not answered by then tries again. */
+/** Response timeout, after which the client tries again. */
 const PATIENCE_MS = 200;
 
 export type DemoServiceProbe = {

@@ -1,4 +1,4 @@
-/** Which processes a demonstration started, on disk, so that a later one can end what a crash left. */
+/** Records on disk which processes a demonstration started, so that a later run can clean up after a crash. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import {
   killLabProcesses,
@@ -14,10 +14,10 @@ const END_LIMIT_MS = 15_000;
 type Known = Pick<LabProcess, 'pid' | 'startedAtTicks'>;
 
 export type DemoRunRecord = {
-  /** Marks every process of the run; drawn anew for each. */
+  /** A random tag, generated for each run, that marks all its processes. */
   readonly mark: string;
   readonly demo: Known;
-  /** The lab, which owns the nodes, and the relay, as far as they were started. */
+  /** The lab, which owns the nodes, and the relay. Each is null until it has been started. */
   readonly lab: Known | null;
   readonly relay: Known | null;
 };
@@ -27,7 +27,7 @@ export function writeDemoRunRecord(path: string, record: DemoRunRecord): void {
   renameSync(`${path}.new`, path);
 }
 
-/** Whether that very process still runs: its pid alone may belong to another one by now. */
+/** Returns true if this exact process is still running. The PID alone may have been reused. */
 export function isProcessAlive(known: Known | null): boolean {
   if (known === null) return false;
   return readLabProcess(known.pid)?.startedAtTicks === known.startedAtTicks;
@@ -40,7 +40,7 @@ export function identifyDemoProcess(pid: number | undefined): Known | null {
 
 type Found =
   | { readonly kind: 'nothing' }
-  /** A demonstration is going on: it is not ours to end. */
+  /** Another demonstration is in progress and must not be terminated. */
   | { readonly kind: 'busy'; readonly pid: number }
   | { readonly kind: 'left-over'; readonly record: DemoRunRecord };
 
@@ -55,8 +55,8 @@ export function findDemoRun(path: string): Found {
 }
 
 /**
- * Ends everything of a run: the lab switches everything off itself, the relay just ends. What is
- * there afterwards is killed; answers how many that were: none, if all is well.
+ * Terminates all processes of a run. The lab powers off the nodes itself, and the relay just exits. Any remaining
+ * processes are killed; returns their number, which should be zero.
  */
 export async function endDemoRun(path: string, record: DemoRunRecord): Promise<number> {
   const { lab, relay, mark } = record;
@@ -78,7 +78,7 @@ function readRecord(path: string): DemoRunRecord | undefined {
   try {
     const record = JSON.parse(readFileSync(path, 'utf8')) as Partial<DemoRunRecord>;
     const { mark, demo, lab = null, relay = null } = record;
-    // Without a whole mark, killing by it would reach strangers.
+    // Killing by an incomplete mark could hit unrelated processes.
     if (typeof mark !== 'string' || !/^[0-9a-f]{16}$/.test(mark) || demo === undefined) {
       return undefined;
     }

@@ -1,6 +1,6 @@
 /**
- * The link between the two nodes: whatever one sends to its peer comes here and is sent on, until
- * the link is cut. Each node sees its peer under one of the relay's two addresses.
+ * The link between the two nodes. The relay forwards every datagram to the sender's peer unless the link is cut. Each
+ * node sees its peer at one of the relay's two addresses.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ export type DemoRelayConfig = {
   readonly port: number;
   /** The nodes' own addresses. */
   readonly nodes: readonly [string, string];
-  /** Under which address the other node sees each of them. */
+  /** The address at which each node is seen by its peer. */
   readonly aliases: readonly [string, string];
 };
 
@@ -32,7 +32,8 @@ export class DemoRelay {
     const [first, second] = await Promise.all(aliases.map((alias) => bind(alias, port)));
     if (first === undefined || second === undefined) throw new Error('a relay has two ends');
     const relay = new DemoRelay([first, second]);
-    // What arrives at the first node's alias was sent by the second node, and leaves from its alias.
+    // A datagram that arrives at the first node's alias comes from the second node, so it is forwarded from that
+    // node's alias.
     relay.#forward(first, second, nodes[0], port);
     relay.#forward(second, first, nodes[1], port);
     return relay;
@@ -49,7 +50,7 @@ export class DemoRelay {
         return;
       }
       this.counters.forwarded += 1;
-      // A node without power refuses datagrams; a wire does not care.
+      // Ignore send errors, as a cable would: a powered-off node refuses datagrams.
       outOf.send(datagram, port, to, () => undefined);
     });
   }

@@ -1,7 +1,7 @@
-/** What was promised, measured and held: as a table for people, as JSON for machines. */
+/** The expected and measured result of each check, as a table or as JSON. */
 
 export type PromiseRow = {
-  /** The step: `4 pulled plug`. */
+  /** The name of the step, such as `4 pulled plug`. */
   readonly name: string;
   readonly promise: string;
   readonly measured: string;
@@ -10,12 +10,12 @@ export type PromiseRow = {
 
 export type DemoReport = { readonly steps: readonly PromiseRow[]; readonly held: boolean };
 
-/** Held only if there is something to hold, and all of it held. */
+/** Returns the report. It passes only if there is at least one check and all checks passed. */
 export function demoReportOf(rows: readonly PromiseRow[]): DemoReport {
   return { steps: rows, held: rows.length > 0 && rows.every((row) => row.held) };
 }
 
-/** `name`, `promise` and `measured` in columns, wrapped to `width` characters. */
+/** Formats `name`, `promise` and `measured` as columns, wrapped to `width` characters. */
 export function formatPromiseTable(rows: readonly PromiseRow[], width: number): string {
   const nameWidth = Math.max('step'.length, ...rows.map((row) => row.name.length));
   const heldWidth = 'held'.length;

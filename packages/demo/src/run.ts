@@ -1,4 +1,4 @@
-/** The demonstration from beginning to end. */
+/** Runs the whole demonstration. */
 import { labNowMs } from '@holdfast/lab';
 import { DEMO_HOST_NUMBERS } from './corosync-conf.ts';
 import type { DemoFolder } from './paths.ts';
@@ -36,7 +36,7 @@ export const DEMO_STEPS: readonly [string, (stage: DemoContext) => Promise<void>
 type RunOptions = {
   readonly folder: DemoFolder;
   readonly keep: boolean;
-  /** How many of the steps are gone through. */
+  /** The number of steps to run. */
   readonly steps: number;
   readonly timeline: Timeline;
 };
@@ -61,7 +61,7 @@ export async function runDemo({ folder, keep, steps, timeline }: RunOptions): Pr
   return demoReportOf(stage.rows);
 }
 
-/** Ends a cluster that an earlier run kept or a crash left; true where there was one. */
+/** Stops a cluster that an earlier run kept or left behind in a crash. Returns true if there was one. */
 export async function clearStaleDemo(folder: DemoFolder, timeline: Timeline): Promise<boolean> {
   const found = findDemoRun(folder.record);
   switch (found.kind) {
@@ -78,7 +78,7 @@ export async function clearStaleDemo(folder: DemoFolder, timeline: Timeline): Pr
   }
 }
 
-/** Step by step; a step that cannot go on is a broken promise and ends the run. */
+/** Runs the steps in order. A step that throws counts as a failed check and ends the run. */
 async function perform(stage: DemoContext, steps: typeof DEMO_STEPS): Promise<boolean> {
   for (const [name, act] of steps) {
     const from = labNowMs();
@@ -94,7 +94,7 @@ async function perform(stage: DemoContext, steps: typeof DEMO_STEPS): Promise<bo
   return true;
 }
 
-/** What both nodes said in a step that failed: the reader has no other way to see it. */
+/** Prints both nodes' logs for a failed step, because the user has no other way to see them. */
 function tellLogs(stage: DemoContext, sinceMs: number): void {
   for (const name of ['haone', 'hatwo'] as const) {
     for (const line of stage.lastWords(name, 10)) if (line !== '') stage.timeline.say(name, line);

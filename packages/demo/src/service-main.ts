@@ -1,17 +1,17 @@
 /**
- * The service that the cluster keeps running: `service-main.js --journal FILE --listen ADDRESS:PORT`.
- * Answers every connection with its node and pid, and writes its start, beats and stop into the journal.
- * Its address can be taken only once, so that a second instance is noticed.
+ * The service that the cluster keeps running: `service-main.js --journal FILE --listen ADDRESS:PORT`. It responds to
+ * every connection with its node and PID, and writes its start, heartbeats and stop to the journal. Its address can
+ * be bound only once, so a second instance is detected.
  */
 import { openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:net';
 
-/** As in journal.ts: this file imports nothing of ours, for it is to start fast. */
+/** Duplicated from journal.ts, because this file imports no project modules so that it starts quickly. */
 const BEAT_MS = 25;
 
 const [, , , journalPath = '', , listen = ''] = process.argv;
 const journal = openSync(journalPath, 'a');
-// The power outlet's mark ends in the name of the computer on it.
+// The outlet's mark ends with the name of the machine that it powers.
 const node = (process.env['HOLDFAST_LAB_OUTLET'] ?? '?').split('/').at(-1);
 
 function write(
@@ -22,7 +22,7 @@ function write(
   writeSync(journal, `${JSON.stringify({ kind, at, pid: process.pid, node })}\n`);
 }
 
-// The process starts before Node is ready to run this line.
+// Use the start time of the process, which is earlier than the time at which this line runs.
 write('start', 0);
 const colon = listen.lastIndexOf(':');
 const server = createServer((socket) => {

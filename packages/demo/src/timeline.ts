@@ -1,10 +1,10 @@
-/** The live timeline: seconds since the start, who, and what happened, one line each. */
+/** The live timeline. Each line shows the seconds since the start, the actor and the event. */
 
 type Actor = 'demo' | 'haone' | 'hatwo' | 'PDU' | 'link' | 'client' | 'crm' | 'judge';
 
 export type Timeline = {
   say(actor: Actor, sentence: string): void;
-  /** Begins a step. */
+  /** Prints the heading of a new step. */
   step(title: string): void;
   verdict(isHeld: boolean, sentence: string): void;
 };

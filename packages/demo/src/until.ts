@@ -1,11 +1,11 @@
-/** Waiting for something to become true, never for time to pass. */
+/** Polling helpers that wait for a condition instead of a fixed time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 20;
 
 /**
- * Asks until the answer is not undefined, and gives it. Rejects with an error that names `what`
- * where that takes longer than `limitMs`.
+ * Polls `ask` until it returns a value other than undefined, and returns that value. Rejects with an error that names
+ * `what` if this takes longer than `limitMs`.
  */
 export async function waitForDemoValue<Value>(
   what: string,
@@ -23,7 +23,7 @@ export async function waitForDemoValue<Value>(
   }
 }
 
-/** The same for a question of yes or no. */
+/** Like `waitForDemoValue`, but for a boolean condition. */
 export async function waitForDemoCondition(
   what: string,
   limitMs: number,
@@ -33,8 +33,8 @@ export async function waitForDemoCondition(
 }
 
 /**
- * Watches for `forMs` that something stays true; false as soon as it does not. This is the one place
- * where time itself is waited for: "nothing happens" has no other proof.
+ * Checks that a condition stays true for `forMs`, and returns false as soon as it does not. This is the only
+ * fixed-time wait, because there is no other way to show that nothing happens.
  */
 export async function staysTrue(
   forMs: number,

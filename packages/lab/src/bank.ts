@@ -1,6 +1,6 @@
 /**
- * The outlets of one device with the faults planted in it. Each of its management interfaces gives its
- * orders here, and shows what is said here.
+ * The outlets of one device, together with its injected faults. All management interfaces of the device send their
+ * commands to this bank and report its state.
  */
 import type { OutletCommand, OutletCommandOutcome } from './command.ts';
 import { type PduEventLog, type PduEventSource } from './event-log.ts';
@@ -21,9 +21,9 @@ export type OutletView = {
   readonly number: number;
   readonly name: string;
   readonly power: 'on' | 'off';
-  /** The machine it feeds; null where nothing is plugged in. */
+  /** The machine that the outlet powers, or null if nothing is plugged in. */
   readonly machine: string | null;
-  /** Process group and leader of the command started last; null when off. */
+  /** PID and process group ID of the most recently started command, or null if the outlet is off. */
   readonly pid: number | null;
   readonly processes: readonly LabProcess[];
 };
@@ -31,11 +31,11 @@ export type OutletView = {
 type BankParts = {
   readonly outlets: readonly { readonly name: string; readonly feed: PowerFeed | undefined }[];
   readonly log: PduEventLog;
-  /** False while the device itself has no power: it is silent then. */
+  /** Returns false while the device itself has no power and therefore does not respond. */
   readonly isAlive?: () => boolean;
 };
 
-/** What a face shows of an outlet. */
+/** An outlet as a management interface reports it. */
 export type ReportedOutlet = {
   readonly number: number;
   readonly name: string;
@@ -43,7 +43,7 @@ export type ReportedOutlet = {
   readonly isPending: boolean;
 };
 
-/** Keeps its state as long as its device exists. */
+/** The outlets of a device. Their state lasts for the lifetime of the device. */
 export class OutletBank {
   readonly log: PduEventLog;
   readonly #parts: BankParts;
@@ -81,7 +81,10 @@ export class OutletBank {
     }));
   }
 
-  /** What managers are shown: under a fault, not the truth. */
+  /**
+   * Returns the outlets as reported to management clients. An injected fault can make this differ from the real
+   * state.
+   */
   shown(): ReportedOutlet[] {
     return this.#outlets.map(({ number, name, power, ordered, isPending }) => ({
       number,
@@ -91,7 +94,10 @@ export class OutletBank {
     }));
   }
 
-  /** A manager's order, acknowledged at once. Undefined: there is no such outlet. */
+  /**
+   * Accepts a command from a management client and acknowledges it immediately. Returns undefined if the outlet does
+   * not exist.
+   */
   order(
     number: number,
     command: OutletCommand,
@@ -110,14 +116,14 @@ export class OutletBank {
     return outcome;
   }
 
-  /** By hand: no fault is in the way; resolves when it is really done. */
+  /** Switches an outlet manually, bypassing injected faults. Resolves when the switch is complete. */
   async switch(number: number, command: OutletCommand, by: PduEventSource = HAND): Promise<void> {
     const outlet = this.#find(number);
     if (outlet === undefined) throw new Error(`there is no outlet ${number}`);
     await outlet.switch(command, by);
   }
 
-  /** Throws where what is asked is no fault; what is not named stays as it is. */
+  /** Injects the given faults and leaves the others unchanged. Throws if a fault is invalid. */
   plant(asked: Readonly<Record<string, unknown>>, by: PduEventSource = HAND): LabDeviceFaults {
     const read = readLabDeviceFaults(this.#faults, asked);
     if (!read.ok) throw new Error(read.fault);
@@ -126,12 +132,12 @@ export class OutletBank {
     return this.#faults;
   }
 
-  /** Undefined: the request was never heard. */
+  /** Returns the response delay for a request, or undefined if the device drops the request. */
   hearing(): { readonly delayMs: number } | undefined {
     return this.#faults.silent || !this.isAlive ? undefined : { delayMs: this.#faults.slowMs };
   }
 
-  /** How many times the answer to a request leaves; of an order's, some are lost. */
+  /** Returns how many copies of a response to send. The response to a switch command may be dropped. */
   copies(isOrder: boolean): number {
     const { loseAnswers, duplicate } = this.#faults;
     if (isOrder && loseAnswers > 0) {
@@ -141,7 +147,7 @@ export class OutletBank {
     return duplicate ? 2 : 1;
   }
 
-  /** Whether a command is answered with "node busy". */
+  /** Returns true if the next command should fail with "node busy", and consumes one such injected failure. */
   takeBusy(): boolean {
     const { nodeBusy } = this.#faults;
     if (nodeBusy > 0) this.#faults = { ...this.#faults, nodeBusy: nodeBusy - 1 };

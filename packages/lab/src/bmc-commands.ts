@@ -1,4 +1,4 @@
-/** The commands a simulated BMC knows, each with the privilege it needs (IPMI v2.0 appendix G). */
+/** The commands that a simulated BMC supports, each with its required privilege (IPMI v2.0 appendix G). */
 import {
   IPMI_COMMAND,
   COMPLETION_CODE,
@@ -19,9 +19,9 @@ import type { OutletCommand } from './command.ts';
 type Reply = {
   readonly completion: number;
   readonly data?: Uint8Array;
-  /** The session ends behind the answer. */
+  /** Whether the session ends after this response. */
   readonly isLast?: boolean;
-  /** It was an order to switch. */
+  /** Whether the request was a power control command. */
   readonly isOrder?: boolean;
 };
 
@@ -57,7 +57,7 @@ const KNOWN: readonly Known[] = [
   { ...IPMI_COMMAND.closeSession, level: PRIVILEGE_LEVEL.callback, answer: close },
 ];
 
-/** Device 0x20, revision 1, firmware 1.00, IPMI 2.0, a chassis device; of no manufacturer. */
+/** Device ID 0x20, revision 1, firmware 1.00, IPMI 2.0, chassis device, no manufacturer ID. */
 const DEVICE_ID = Uint8Array.of(0x20, 1, 1, 0, 2, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
 export function simulateBmcCommand(request: IpmiRequest, within: Within): Reply {
@@ -73,7 +73,7 @@ export function simulateBmcCommand(request: IpmiRequest, within: Within): Reply 
   return known.answer(data, within);
 }
 
-/** What may be asked before anybody has logged in; undefined for everything else. */
+/** Handles the commands that are allowed before login. Returns undefined for all other commands. */
 export function answerBeforeBmcLogin(
   { netFn, command, data }: IpmiRequest,
   bmc: SimulatedBmc,
@@ -109,7 +109,7 @@ function setPrivilege([wanted = 0]: Uint8Array, { stage }: Within): Reply {
   return done(Uint8Array.of(wanted));
 }
 
-/** One's own session; nobody closes another's here. */
+/** Closes the caller's own session. Closing another session is not supported. */
 function close(data: Uint8Array, { bmc, session, stage, world }: Within): Reply {
   const named = data.length < 4 ? 0 : Buffer.from(data).readUInt32LE(0);
   if (named !== session.managedId) return { completion: NO_SUCH_SESSION };
@@ -118,14 +118,14 @@ function close(data: Uint8Array, { bmc, session, stage, world }: Within): Reply 
   return { completion: COMPLETION_CODE.done, isLast: true };
 }
 
-/** RMCP+ only; users have names; bit 5 says that K[G] is set. */
+/** Advertises RMCP+ only and non-null user names. Bit 5 indicates that K[G] is set. */
 function authCapabilities({ config }: SimulatedBmc, data: Uint8Array): Uint8Array {
   const isExtended = ((data[0] ?? 0) & 0x80) !== 0;
   const status = (config.kg === undefined ? 0 : 0x20) | 0x04;
   return Uint8Array.of(CHANNEL_LAN, isExtended ? 0x80 : 0, status, isExtended ? 2 : 0, 0, 0, 0, 0);
 }
 
-/** Records of five bytes, in pieces of sixteen; a shorter piece is the last. */
+/** Returns the 5-byte cipher suite records in 16-byte chunks. A shorter chunk marks the end. */
 function cipherSuites({ config }: SimulatedBmc, data: Uint8Array): Uint8Array {
   const all = config.suites.flatMap(suiteRecord);
   const from = ((data[2] ?? 0) & LIST_INDEX_MASK) * RECORDS_BYTES;

@@ -1,4 +1,4 @@
-/** Configuration of a simulated BMC: who may do what, by which suites, how many at once. */
+/** Configuration of a simulated BMC: users, privileges, cipher suites and session limits. */
 import {
   type IpmiCipherSuite,
   PRIVILEGE_LEVEL,
@@ -12,7 +12,7 @@ export type SimulatedBmcUser = {
   readonly name: string;
   readonly password: string;
   readonly privilege: IpmiPrivilege;
-  /** How many sessions this user may have; undefined: as many as the BMC has. */
+  /** Maximum number of sessions for this user. Defaults to the limit of the BMC. */
   readonly sessions?: number;
 };
 
@@ -21,20 +21,20 @@ export type SimulatedBmcConfig = {
   readonly address: string;
   readonly port: number;
   readonly users: readonly SimulatedBmcUser[];
-  /** K[G]; undefined: every user's own key takes its place. */
+  /** The BMC key K[G]. If undefined, each user's own key is used instead. */
   readonly kg: string | undefined;
   readonly suites: readonly IpmiCipherSuite[];
   readonly sessions: number;
-  /** A session that is silent for so long is closed. */
+  /** Idle time after which a session is closed. */
   readonly idleMs: number;
-  /** Its answers within a session carry a wrong checksum, as those of Supermicro's X9 boards. */
+  /** Whether responses within a session carry a wrong checksum, as on Supermicro X9 boards. */
   readonly badChecksum: boolean;
 };
 
 const NAME_BYTES_MAX = 16;
 const SESSIONS_MAX = 64;
 const DEFAULT_SUITES = [3, 17];
-/** As in the specification, §6.12.15. */
+/** The session inactivity timeout from the specification, §6.12.15. */
 const DEFAULT_IDLE_MS = 60_000;
 const DEFAULT_USERS: readonly SimulatedBmcUser[] = [
   { name: 'admin', password: 'secret', privilege: 'administrator' },
@@ -49,7 +49,7 @@ export const SIMULATED_BMC_FIELDS: Readonly<Record<string, field.LabFieldSpec>> 
   badChecksum: { check: field.labFlagField, default: false },
 };
 
-/** `fields` has passed `SIMULATED_BMC_FIELDS`. */
+/** Builds the configuration from `fields`, which must already be validated against `SIMULATED_BMC_FIELDS`. */
 export function simulatedBmcConfig(
   place: Pick<SimulatedBmcConfig, 'name' | 'address' | 'port'>,
   fields: field.LabFields,

@@ -1,4 +1,7 @@
-/** How a console gets into a simulated BMC: Open Session and RAKP 1 to 4, with every refusal (IPMI v2.0 §13.17 on). */
+/**
+ * The login handshake of a simulated BMC: Open Session and RAKP messages 1 to 4, including all error responses (IPMI
+ * v2.0 §13.17 onward).
+ */
 import {
   rakp3Proof,
   decodeOpenRequest,
@@ -36,7 +39,10 @@ import {
 const LEVEL_MASK = 0x0f;
 const NAME_ONLY = 0x10;
 
-/** Answers a handshake message; undefined: it is none, or of no session. */
+/**
+ * Returns the response to a handshake message, or undefined if the packet is not a handshake message or refers to an
+ * unknown session.
+ */
 export function simulateBmcLogin(
   bmc: SimulatedBmc,
   packet: RmcpPlusPacket,
@@ -140,7 +146,7 @@ function answerName(
   return answer;
 }
 
-/** The user, or the status that says why there is none. */
+/** Returns the user, or the RMCP+ status code with which the login is rejected. */
 function findUser(bmc: SimulatedBmc, { role, username }: Rakp1): SimulatedBmcUser | number {
   const level = role & LEVEL_MASK;
   if (level < PRIVILEGE_LEVEL.callback || level > PRIVILEGE_LEVEL.administrator)
@@ -213,7 +219,7 @@ function handshake(payloadType: number, payload: Uint8Array): Uint8Array {
   return encodeRmcpPlusPacket({ payloadType, sessionId: 0, sequence: 0, payload });
 }
 
-/** Never zero, never one that was had before. */
+/** Returns a nonzero session ID that has not been used before. */
 function newId(bmc: SimulatedBmc, { random }: SimulatedBmcWorld): number {
   bmc.opened += 1;
   const [high = 0, low = 0] = random(2);

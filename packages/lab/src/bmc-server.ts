@@ -1,4 +1,7 @@
-/** The IPMI face of a machine's BMC: a UDP socket, and the faults of its bank. */
+/**
+ * The IPMI interface of a machine's simulated BMC: a UDP socket that applies the faults injected into its outlet
+ * bank.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -15,7 +18,10 @@ type BmcServer = { close(): Promise<void>; readonly sessions: number };
 
 type Service = { readonly bmc: SimulatedBmc; readonly bank: OutletBank; readonly socket: Socket };
 
-/** The bank has one outlet: the machine's button. Rejects where the port cannot be had. */
+/**
+ * Starts a simulated BMC. The bank has one outlet, which acts as the machine's power button. Rejects if the port
+ * cannot be bound.
+ */
 export async function startSimulatedBmc(
   config: SimulatedBmcConfig,
   bank: OutletBank,
@@ -29,7 +35,7 @@ export async function startSimulatedBmc(
   const listening = once(socket, 'listening');
   socket.bind(config.port, config.address);
   await listening;
-  // Later errors are of single datagrams, and a BMC does not care.
+  // Later errors affect only individual datagrams, so ignore them as a real BMC would.
   socket.on('error', () => undefined);
   let isClosed = false;
   return {
@@ -48,7 +54,7 @@ export async function startSimulatedBmc(
 
 function hear(service: Service, datagram: Uint8Array, peer: RemoteInfo): void {
   const { bank, bmc } = service;
-  // Without power, it forgets its sessions.
+  // A BMC that loses power also loses its sessions.
   if (!bank.isAlive) bmc.sessions.clear();
   const heard = bank.hearing();
   if (heard === undefined) return;
@@ -63,7 +69,7 @@ function respond({ bmc, bank, socket }: Service, datagram: Uint8Array, peer: Rem
     try {
       socket.send(answered.bytes, peer.port, peer.address);
     } catch {
-      // Closed while the answer waited.
+      // The socket was closed while the response was delayed.
       return;
     }
   }

@@ -1,4 +1,4 @@
-/** What a simulated BMC remembers of those who talk to it, and what it has of the world. */
+/** The session state of a simulated BMC and the interface to its environment. */
 import type {
   IpmiCipherSuite,
   RakpExchange,
@@ -11,9 +11,9 @@ import type { OutletCommand } from './command.ts';
 
 export type SimulatedBmc = {
   readonly config: SimulatedBmcConfig;
-  /** 16 bytes by which the BMC is known. */
+  /** The 16-byte GUID of the BMC. */
   readonly guid: Uint8Array;
-  /** By the BMC's own number of the session. */
+  /** Sessions by the session ID that the BMC assigned. */
   readonly sessions: Map<number, SimulatedBmcSession>;
   opened: number;
 };
@@ -22,15 +22,18 @@ export type SimulatedBmcSession = {
   readonly managedId: number;
   readonly consoleId: number;
   readonly suite: IpmiCipherSuite;
-  /** The Open Session Request, and who sent it: a repetition is the same session. */
+  /** The Open Session Request. Together with the sender in `from`, it maps a retransmission to the same session. */
   readonly request: Uint8Array;
   readonly from: string;
-  /** In ms of the BMC's clock. */
+  /** Time of the last activity, in milliseconds on the BMC's clock. */
   heardAt: number;
   stage: SimulatedBmcSessionPhase;
 };
 
-/** `rakp`: the message that brought it here, and `answer` what was answered: a repetition gets the same. */
+/**
+ * The phase of a session. `rakp` is the message that started the phase and `answer` is its response, which is
+ * replayed if the message is retransmitted.
+ */
 export type SimulatedBmcSessionPhase =
   | { readonly kind: 'opened' }
   | {
@@ -49,35 +52,38 @@ export type SimulatedBmcActivePhase = {
   readonly protection: IpmiProtection;
   readonly rakp: Uint8Array;
   readonly answer: Uint8Array;
-  /** The highest that was asked for at the login. */
+  /** The maximum privilege level requested at login. */
   readonly limit: number;
   level: number;
   readonly received: IpmiSequenceWindow;
   sent: number;
-  /** The request answered last, and its answer. */
+  /** The most recent request and its response. */
   last: { readonly request: Uint8Array; readonly response: Uint8Array } | undefined;
 };
 
-/** The machine behind the BMC, and the hour; what a datagram causes goes through here. */
+/**
+ * The environment of a simulated BMC: the machine that it controls and the current time. All side effects of a
+ * datagram go through this interface.
+ */
 export type SimulatedBmcWorld = {
   readonly now: number;
-  /** Who sent the datagram. */
+  /** The sender of the datagram. */
   readonly from: string;
   readonly random: (bytes: number) => Uint8Array;
   readonly power: () => 'on' | 'off';
-  /** False: the order is refused. */
+  /** Issues a power command. Returns false if it is refused. */
   readonly order: (command: OutletCommand, user: string) => boolean;
   readonly tell: (what: 'opened' | 'closed' | 'busy' | 'denied', user: string) => void;
-  /** Nobody may log in just now. */
+  /** Whether logins are currently rejected. */
   readonly isBusy: boolean;
-  /** Asked once for every command: it is not taken just now. */
+  /** Called once per command. Returns true if the command should be rejected as busy. */
   readonly isNodeBusy: () => boolean;
 };
 
-/** A login that stops half-way is forgotten after so long. */
+/** Time after which an incomplete login is discarded. */
 const HALF_OPEN_MS = 5000;
 
-/** Drops sessions that have been silent for too long. */
+/** Drops sessions that have been idle for too long. */
 export function expireBmcSessions(
   { config, sessions }: SimulatedBmc,
   world: SimulatedBmcWorld,

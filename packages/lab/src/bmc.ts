@@ -1,4 +1,7 @@
-/** A simulated BMC as a function from datagram to answer: IPMI v2.0 over LAN, users and privileges enforced. */
+/**
+ * A simulated BMC, implemented as a function from datagram to response. It supports IPMI v2.0 over LAN and enforces
+ * users and privileges.
+ */
 import {
   decodeIpmiPacket,
   decodeIpmiRequest,
@@ -30,16 +33,19 @@ const IV_BYTES = 16;
 
 type Answered = {
   readonly bytes: Uint8Array;
-  /** It answers an order to switch. */
+  /** Whether this is the response to a power control command. */
   readonly isOrder: boolean;
 };
 
-/** `guid`: 16 bytes. */
+/** Creates a simulated BMC. `guid` must be 16 bytes long. */
 export function makeSimulatedBmc(config: SimulatedBmcConfig, guid: Uint8Array): SimulatedBmc {
   return { config, guid, sessions: new Map(), opened: 0 };
 }
 
-/** Undefined: no answer, as to garbage and to a sender without a session. */
+/**
+ * Returns the response to a datagram, or undefined if it is ignored, for example because it is malformed or the
+ * sender has no session.
+ */
 export function simulateBmcAnswer(
   bmc: SimulatedBmc,
   datagram: Uint8Array,
@@ -64,13 +70,13 @@ function plain(bytes: Uint8Array | undefined): Answered | undefined {
   return bytes && { bytes, isOrder: false };
 }
 
-/** Sessions of IPMI 1.5 are not opened here. */
+/** Handles sessionless requests in IPMI 1.5 format. IPMI 1.5 sessions are not supported. */
 function answerPlain(bmc: SimulatedBmc, packet: Ipmi15Packet): Uint8Array | undefined {
   const response = packet.sessionId === 0 ? messageOutside(bmc, packet.payload) : undefined;
   return response && encodeIpmi15Packet(response);
 }
 
-/** The same questions may come in the newer frame. */
+/** Handles the same sessionless requests in RMCP+ format. */
 function answerStranger(bmc: SimulatedBmc, packet: RmcpPlusPacket): Uint8Array | undefined {
   if (packet.payloadType !== IPMI_PAYLOAD_TYPE.message || packet.isSigned || packet.isSealed)
     return undefined;
@@ -108,7 +114,7 @@ function answerWithin(
   recordIpmiSequence(stage.received, packet.sequence);
   session.heardAt = world.now;
   const { last } = stage;
-  // A request that comes again is answered again, and carried out once.
+  // A retransmitted request gets the cached response and is not executed again.
   if (last !== undefined && isSameBytes(last.request, payload))
     return { bytes: seal(session, stage, last.response, world), isOrder: false };
   const reply = simulateBmcCommand(request, { bmc, session, stage, world });

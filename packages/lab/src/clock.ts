@@ -1,7 +1,7 @@
-/** One clock for everything the lab writes down. */
+/** The common clock for all timestamps that the lab records. */
 import { performance } from 'node:perf_hooks';
 
-/** Milliseconds since the epoch, to a tenth; never runs backwards within one process. */
+/** Returns milliseconds since the epoch, rounded to 0.1 ms. Monotonic within a process. */
 export function labNowMs(): number {
   return Math.round((performance.timeOrigin + performance.now()) * 10) / 10;
 }

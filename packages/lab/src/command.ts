@@ -1,11 +1,11 @@
-/** An order to a device, and its outcome. */
+/** Outlet commands and their outcomes. */
 
 export type OutletCommand = 'on' | 'off' | 'reboot';
 
-/** What became of an order that was acknowledged: done, or one of the ways in which it was not. */
+/** The outcome of an acknowledged command: `taken` if it was executed, otherwise the kind of failure. */
 export type OutletCommandOutcome = 'taken' | 'lied' | 'stuck' | 'wrong-outlet' | 'refused';
 
-/** Throws where it is none. */
+/** Validates an outlet command. Throws if the value is invalid. */
 export function readOutletCommand(value: unknown): OutletCommand {
   if (value === 'on' || value === 'off' || value === 'reboot') return value;
   throw new Error('command must be on, off or reboot');

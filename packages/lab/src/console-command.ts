@@ -1,4 +1,7 @@
-/** The command line of APC's newer consoles: olStatus, olOn, olOff, olReboot, and codes that begin every answer. */
+/**
+ * Simulates the command line of newer APC consoles: olStatus, olOn, olOff and olReboot. Every response starts with a
+ * status code.
+ */
 import type { ReportedOutlet } from './bank.ts';
 import {
   consoleBanner,
@@ -22,7 +25,7 @@ const ORDERS: Readonly<Record<string, OutletCommand>> = {
 const LEAVE: readonly string[] = ['exit', 'quit', 'bye', 'logout'];
 const WORDS: Readonly<Record<ReportedOutlet['power'], string>> = { on: 'On', off: 'Off' };
 
-/** It remembers nothing from line to line. */
+/** Returns a command-line console, which keeps no state between lines. */
 export function pduCommandConsole(): ConsoleMachine {
   return { type };
 }
@@ -76,7 +79,7 @@ function order(command: OutletCommand, args: readonly string[], view: ConsoleVie
   );
 }
 
-/** `all`, or numbers and names apart by commas; undefined where one is nothing. */
+/** Parses `all` or a comma-separated list of outlet numbers and names. Returns undefined if any outlet is unknown. */
 function chosen(
   args: readonly string[],
   outlets: readonly ReportedOutlet[],

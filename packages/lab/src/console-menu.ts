@@ -1,4 +1,4 @@
-/** The menus of APC's older consoles: by numbers from screen to screen, and YES before anything happens. */
+/** Simulates the numbered menus of older APC consoles. Every action must be confirmed with YES. */
 import type { ReportedOutlet } from './bank.ts';
 import {
   consoleBanner,
@@ -14,7 +14,7 @@ const FIRMWARE = 'v3.9.2';
 const PROMPT = '> ';
 const HINT = '     <ESC>- Back, <ENTER>- Refresh, <CTRL-L>- Event Log';
 
-/** Where one is. */
+/** The current menu screen. */
 type Screen =
   | { readonly kind: 'main' }
   | { readonly kind: 'devices' }

@@ -1,4 +1,7 @@
-/** What both consoles of a PDU share: what they are shown, and what a line typed at them comes to. */
+/**
+ * Types and helpers shared by both PDU console styles: the device state that they display, their input and their
+ * output.
+ */
 import type { OutletCommand } from './command.ts';
 import type { ReportedOutlet } from './bank.ts';
 
@@ -6,22 +9,22 @@ export type ConsoleView = {
   readonly name: string;
   readonly user: string;
   readonly outlets: readonly ReportedOutlet[];
-  /** Gives an order to the device; false where it refuses. */
+  /** Sends a command to the device. Returns false if the device refuses it. */
   readonly order: (outlet: number, command: OutletCommand) => boolean;
 };
 
 export type PduConsoleInput =
-  /** Somebody has just been let in. */
+  /** A user has just logged in. */
   | { readonly kind: 'login' }
   | { readonly kind: 'line'; readonly line: string }
-  /** Escape: one screen back. */
+  /** The Escape key, which goes back one screen. */
   | { readonly kind: 'escape' }
-  /** Ctrl-C: back to where one came in. */
+  /** Ctrl-C, which returns to the initial screen. */
   | { readonly kind: 'interrupt' };
 
 export type ConsoleReply = { readonly text: string; readonly leaves: boolean };
 
-/** A console as a machine: one person's place in it is its state. */
+/** A console as a state machine. Its state is one user's position in the console. */
 export type ConsoleMachine = {
   readonly type: (typed: PduConsoleInput, view: ConsoleView) => ConsoleReply;
 };
@@ -32,7 +35,7 @@ export function consoleReply(lines: readonly string[], prompt: string): ConsoleR
   return { text: [...lines, prompt].join(NEW_LINE), leaves: false };
 }
 
-/** The head that tells managers which kind of console this is. */
+/** Returns the banner by which management clients identify the console type. */
 export function consoleBanner({ name, user }: ConsoleView, firmware: string): string[] {
   return [
     '',

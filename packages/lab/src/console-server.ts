@@ -1,6 +1,6 @@
 /**
- * The SSH face of a PDU: a console for one person at a time. A second one is turned away, and so is
- * everybody for a while after too many wrong passwords.
+ * The SSH interface of a PDU. The console serves one user at a time and rejects a second one. After too many wrong
+ * passwords, it locks out all users temporarily.
  */
 import { once } from 'node:events';
 import ssh2, { type AuthContext, type Channel, type Connection, type Server } from 'ssh2';
@@ -11,14 +11,14 @@ import { pduMenuConsole } from './console-menu.ts';
 import type { ConsoleMachine, ConsoleView, PduConsoleInput } from './console-screen.ts';
 import type { DeviceSessionChange, PduEventSource } from './event-log.ts';
 
-/** Wrong passwords in a row, and how long nobody is let in then. */
+/** Number of consecutive wrong passwords that triggers a lockout of `LOCK_MS`. */
 const DENIALS_MAX = 3;
 const LOCK_MS = 120_000;
 const IDLE_MS = 180_000;
 const LINE_CHARS_MAX = 256;
 /**
- * A client that is turned away closes the connection when it has read why; one that does not is cut off
- * after this.
+ * A rejected client normally disconnects after reading the reason. If it does not, the server disconnects it after
+ * this time.
  */
 const LAST_WORDS_MS_MAX = 5000;
 
@@ -28,13 +28,13 @@ export type ConsoleConfig = {
   readonly port: number;
   readonly style: 'command' | 'menu';
   readonly users: readonly { readonly name: string; readonly password: string }[];
-  /** How long nobody is let in after three wrong passwords. In ms; default two minutes. */
+  /** Lockout time in milliseconds after three wrong passwords. Defaults to two minutes. */
   readonly lockMs?: number;
-  /** How many may be logged in at once; default one. */
+  /** Maximum number of concurrent logins. Defaults to 1. */
   readonly sessions?: number;
 };
 
-/** Owns its port and the session logged in there. */
+/** An SSH console server. Owns its listening port and its sessions. */
 export class ConsoleServer {
   readonly #config: ConsoleConfig;
   readonly #bank: OutletBank;
@@ -43,7 +43,7 @@ export class ConsoleServer {
   readonly #inside = new Set<Connection>();
   #denials = 0;
   #lockedUntil = 0;
-  /** What ends now ends because we do: nobody writes it down. */
+  /** Set during shutdown, so that sessions closed by the shutdown are not logged. */
   #isClosed = false;
 
   private constructor(config: ConsoleConfig, bank: OutletBank) {
@@ -63,7 +63,7 @@ export class ConsoleServer {
     return made;
   }
 
-  /** Who is logged in. */
+  /** Number of logged-in clients. */
   get sessions(): number {
     return this.#inside.size;
   }
@@ -102,7 +102,7 @@ export class ConsoleServer {
       return;
     }
     connection.on('authentication', (asked) => {
-      // Without an answer, the client waits until it has had enough.
+      // Send no response, so that the client times out.
       if (this.#bank.hearing() === undefined) return;
       user = asked.username;
       this.#authenticate(asked, tell);
@@ -151,7 +151,7 @@ export class ConsoleServer {
     }, heard.delayMs);
   }
 
-  /** False: another client is logged in, so this one is told so and turned away. */
+  /** Admits the client. If another client is logged in, prints the reason, disconnects and returns false. */
   #letIn(connection: Connection, tell: (what: DeviceSessionChange) => void): boolean {
     if (this.#inside.size < (this.#config.sessions ?? 1) && !this.#bank.faults.busy) {
       this.#inside.add(connection);
@@ -213,7 +213,7 @@ export class ConsoleServer {
         },
       };
       const { text, leaves } = machine.type(typed, view);
-      // A stream cannot bring an answer twice, but it can lose one.
+      // A TCP stream cannot duplicate a response, but the response can still be dropped.
       if (this.#bank.copies(isOrder) > 0) channel.write(text);
       if (leaves) connection.end();
     };
@@ -224,7 +224,7 @@ export class ConsoleServer {
 
 type ConsoleSource = Extract<PduEventSource, { kind: 'console' | 'redfish' | 'bmc' }>;
 
-/** Keys to lines. What it answers to `press` is the echo. */
+/** Assembles keystrokes into lines. `press` returns the text to echo. */
 class Keyboard {
   readonly #onTyped: (typed: PduConsoleInput) => void;
   #line = '';

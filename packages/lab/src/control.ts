@@ -1,15 +1,20 @@
-/** The lab's control socket: one JSON object a line each way, answered in order. */
+/**
+ * The lab's control socket. Requests and responses are JSON objects, one per line, and requests are handled in order.
+ */
 import { rmSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '@holdfast/base';
 
-/** A line longer than this ends the connection. */
+/** A longer line closes the connection. */
 const LINE_CHARS_MAX = 1_000_000;
 
 export type LabControlServer = { close(): Promise<void> };
 
-/** Answers every line with what `handle` resolves to; its rejection is answered as `error`. */
+/**
+ * Serves the control socket. Responds to each request with the result of `handle`, or with an `error` field if it
+ * rejects.
+ */
 export async function serveLabControl(
   path: string,
   handle: (request: Readonly<Record<string, unknown>>) => Promise<object>,
@@ -18,7 +23,7 @@ export async function serveLabControl(
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy());
     const lines = createInterface({ input: socket });
-    // A line reader hands on its socket's errors, and they would be nobody's.
+    // The line reader re-emits the socket's errors, which would otherwise be unhandled.
     lines.on('error', () => undefined);
     let turn: Promise<unknown> = Promise.resolve();
     lines.on('line', (line) => {
@@ -46,7 +51,7 @@ export async function serveLabControl(
   };
 }
 
-/** Asks one thing; rejects where nobody answers within `timeoutMs` or the answer is an error. */
+/** Sends one request. Rejects if the response is an error or does not arrive within `timeoutMs`. */
 export function askLabControl(path: string, request: object, timeoutMs = 10_000): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const socket = createConnection({ path });

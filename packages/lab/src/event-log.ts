@@ -1,13 +1,13 @@
-/** What happened at the devices and when: kept in memory for queries, and in a file for later checks. */
+/** A timestamped log of device events, kept in memory for queries and in a file for later checks. */
 import { appendFileSync } from 'node:fs';
 import { labNowMs } from './clock.ts';
 import type { OutletCommand, OutletCommandOutcome } from './command.ts';
 import type { LabDeviceFaults } from './faults.ts';
 
-/** Events kept in memory; older ones are only in the file. */
+/** Maximum number of events in memory. Older events are only in the file. */
 const EVENTS_MAX = 20_000;
 
-/** Who caused an event: a manager at an interface, the script, or the operator of the lab. */
+/** The source of an event: a management client, the scenario script, or the lab's operator. */
 export type PduEventSource =
   | { readonly kind: 'hand' }
   | { readonly kind: 'script' }
@@ -15,9 +15,9 @@ export type PduEventSource =
       readonly kind: 'snmp';
       readonly address: string;
       readonly port: number;
-      /** The community, or the user of version 3. */
+      /** The community string, or the SNMPv3 user name. */
       readonly community: string;
-      /** SNMP's own number of the request: a retransmission has the same. */
+      /** The SNMP request ID. A retransmission has the same ID. */
       readonly request: number;
     }
   | {
@@ -35,42 +35,42 @@ export type PduFact =
       readonly command: OutletCommand;
       readonly outcome: OutletCommandOutcome;
     }
-  /** A request answered with an SNMP error; `status` is its number. */
+  /** A request that failed with the SNMP error code in `status`. */
   | { readonly kind: 'refused'; readonly oid: string; readonly status: number }
-  /** The power began to go: the kill signals leave now. */
+  /** The power cut has started and the kill signals are being sent. */
   | { readonly kind: 'cutting'; readonly outlet: number }
-  /** No process of the outlet is left. */
+  /** All processes on the outlet have terminated. */
   | { readonly kind: 'off'; readonly outlet: number }
   | { readonly kind: 'on'; readonly outlet: number; readonly pid: number }
-  /** The command ended by itself; the outlet still has power. */
+  /** The command exited on its own. The outlet still has power. */
   | { readonly kind: 'exited'; readonly outlet: number; readonly how: string }
-  /** What is planted from now on. */
+  /** The injected faults that apply from now on. */
   | { readonly kind: 'fault'; readonly faults: LabDeviceFaults }
-  /** Somebody logged in, left, or was not let in. */
+  /** A user logged in, logged out, or was rejected. */
   | { readonly kind: 'session'; readonly what: DeviceSessionChange; readonly user: string }
-  /** A machine started or ended, whatever feeds it. */
+  /** A machine started or stopped, regardless of its power source. */
   | { readonly kind: 'machine'; readonly machine: string; readonly power: 'on' | 'off' };
 
 export type DeviceSessionChange = 'opened' | 'closed' | 'busy' | 'denied' | 'locked-out';
 
-/** `at`: milliseconds since the epoch. `seq` rises by one from 1. */
+/** A logged event. `at` is in milliseconds since the epoch, and `seq` counts up from 1. */
 export type PduEvent = PduFact & {
   readonly seq: number;
   readonly at: number;
   readonly by: PduEventSource;
-  /** Which device, where several write into one log. */
+  /** The device name, if several devices share one log. */
   readonly device?: string;
 };
 
 export type PduEventLog = {
   add(fact: PduFact, by: PduEventSource): PduEvent;
-  /** All that are still in memory with a higher `seq`. */
+  /** Returns the events still in memory that have a higher `seq`. */
   after(seq: number): PduEvent[];
-  /** The same log, for one device: its events carry the name. */
+  /** Returns a view of the same log that tags its events with the device name. */
   as(device: string): PduEventLog;
 };
 
-/** Appends to `path`, one JSON object a line; `onEvent` hears of each as well. */
+/** Opens a log that appends one JSON object per line to `path` and also passes each event to `onEvent`. */
 export function openPduEventLog(path: string, onEvent?: (event: PduEvent) => void): PduEventLog {
   const events: PduEvent[] = [];
   let seq = 0;
@@ -92,7 +92,7 @@ export function openPduEventLog(path: string, onEvent?: (event: PduEvent) => voi
   return log();
 }
 
-/** Orders of managers to cut power, each once however often it was sent. */
+/** Returns the off and reboot commands from management clients, without retransmissions. */
 export function pduPowerCutOrders(events: readonly PduEvent[], outlet?: number): PduEvent[] {
   const seen = new Set<string>();
   return events.filter((event) => {

@@ -1,4 +1,4 @@
-/** The kinds of devices a scenario may have: the options of each, and how it is opened. */
+/** The device kinds available in a scenario, with their options and the functions that start them. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { OutletBank } from './bank.ts';
 import { SIMULATED_BMC_FIELDS, simulatedBmcConfig } from './bmc-config.ts';
@@ -11,16 +11,19 @@ import { AUTH_PROTOCOLS, PRIV_PROTOCOLS, type SnmpUser, startSnmpAgent } from '.
 
 export type DeviceServer = {
   close(): Promise<void>;
-  /** How many are logged in, where one can log in. */
+  /** Number of logged-in clients, if the device supports logins. */
   readonly sessions?: number;
 };
 
 export type DeviceKind = {
-  /** `outlets`: it feeds machines; `machine`: it presses the button of one, as a BMC does. */
+  /**
+   * `outlets` if the device supplies power to machines, or `machine` if it operates one machine's power button, as a
+   * BMC does.
+   */
   readonly drives: 'outlets' | 'machine';
-  /** Its options beside name, kind, address and port. */
+  /** The options of this kind in addition to name, kind, address and port. */
   readonly fields: Readonly<Record<string, field.LabFieldSpec>>;
-  /** Rejects where the port cannot be had. `given` has passed `fields`. */
+  /** Starts the device. `given` must already be validated against `fields`. Rejects if the port cannot be bound. */
   readonly open: (given: FaceGiven, bank: OutletBank) => Promise<DeviceServer>;
 };
 
@@ -61,7 +64,7 @@ const SNMP: DeviceKind = {
         family: family.value,
         readCommunity: String(fields['readCommunity']),
         writeCommunity: String(fields['writeCommunity']),
-        // Passed `snmpUsers`.
+        // Already validated by `snmpUsers`.
         users: fields['users'] as readonly SnmpUser[],
       },
       bank,
@@ -78,7 +81,7 @@ const CONSOLE: DeviceKind = {
     sessions: { check: field.labIntegerField(1, 100), default: 1 },
   },
   open: ({ name, address, port, fields }, bank) =>
-    // Passed the checks above, and has the same names.
+    // The fields were validated by the checks above and have the same names as in `ConsoleConfig`.
     ConsoleServer.start({ name, address, port, ...fields } as ConsoleConfig, bank),
 };
 

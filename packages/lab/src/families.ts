@@ -1,7 +1,9 @@
 /**
- * Device families by their object ids, as data: who the device says it is, where it shows its outlets
- * and where it takes orders. `{n}` in an id is the outlet's number, `{n-1}` and `{n+1}` beside it. Where
- * outlets stand in banks, `{b}` is the bank and `{k}` the outlet's number in it.
+ * Describes each PDU family by its OIDs: how the device identifies itself, where it reports outlet states, and where
+ * it accepts commands.
+ *
+ * In an OID, `{n}` is the outlet number, and `{n-1}` and `{n+1}` are that number offset by one. If outlets are
+ * grouped in banks, `{b}` is the bank and `{k}` is the outlet number within the bank.
  */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { OutletCommand } from './command.ts';
@@ -19,16 +21,19 @@ export type SimulatedPduStateColumn = {
   readonly oid: string;
   readonly on: number;
   readonly off: number;
-  /** While an order is being carried out, where the family says so. */
+  /** The value reported while a command is in progress, if the family has one. */
   readonly pendingOff?: number;
   readonly pendingOn?: number;
 };
 
 export type SimulatedPduControlColumn = {
   readonly oid: string;
-  /** What each value orders; `any` for families whose value is a delay: from 0 on it is that order. */
+  /**
+   * Maps each written value to a command. `any` is for families in which the value is a delay: every value of 0 or
+   * more issues that command.
+   */
   readonly orders: Readonly<Record<number, OutletCommand>> | { readonly any: OutletCommand };
-  /** What it reads as: the state, as in `states[0]`, or a number of its own. */
+  /** The value returned by a read: the outlet state, as in `states[0]`, or a fixed number. */
   readonly reads: 'state' | number;
 };
 
@@ -39,9 +44,9 @@ export type SimulatedPduFamily = {
   readonly states: readonly SimulatedPduStateColumn[];
   readonly controls: readonly SimulatedPduControlColumn[];
   readonly names: readonly string[];
-  /** Columns that hold the outlet's own number. */
+  /** Columns that contain the outlet number. */
   readonly indexes: readonly string[];
-  /** Columns and scalars of no consequence that real ones have: managers ask for some. */
+  /** Other columns and scalars that real devices have. They have no effect, but some clients query them. */
   readonly others: readonly { readonly oid: string; readonly value: number | string }[];
 };
 
@@ -254,10 +259,10 @@ export function findSimulatedPduFamily(name: string): Result<SimulatedPduFamily,
   return fail(`unknown PDU family ${name}; valid families are ${names}`);
 }
 
-/** Outlets in a bank, where a family has banks. */
+/** Number of outlets per bank, for families that have banks. */
 const BANK_OUTLETS = 8;
 
-/** The id of one outlet's object. */
+/** Expands an OID template for one outlet. */
 export function outletOid(template: string, outlet: number): string {
   return template
     .replace('{b}', String(Math.ceil(outlet / BANK_OUTLETS)))

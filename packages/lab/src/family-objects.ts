@@ -1,4 +1,4 @@
-/** The objects that a device of a family has, over the outlets of a bank. */
+/** Builds the SNMP objects of a PDU family on top of an outlet bank. */
 import type { OutletBank, ReportedOutlet } from './bank.ts';
 import type { OutletCommand } from './command.ts';
 import type { PduEventSource } from './event-log.ts';
@@ -18,7 +18,7 @@ type DeviceFacts = {
   readonly name: string;
   readonly family: SimulatedPduFamily;
   readonly bank: OutletBank;
-  /** Whose request is being answered. */
+  /** Returns the source of the request being handled. */
   readonly asker: () => PduEventSource;
 };
 
@@ -91,7 +91,7 @@ function control(
   };
 }
 
-/** A control that is read says the state in the words of its own orders. */
+/** Returns the value read from a control column: the outlet state, encoded as the corresponding command value. */
 function reading(
   { bank }: DeviceFacts,
   { orders }: SimulatedPduControlColumn,

@@ -1,31 +1,34 @@
-/** The faults that can be planted in a device, and what each does to an order or an answer. */
+/** The faults that can be injected into a device, and their effects on commands and responses. */
 import { fail, ok, type Result } from '@holdfast/base';
 import type { OutletCommand, OutletCommandOutcome } from './command.ts';
 
 export type LabDeviceFaults = {
-  /** Acknowledges every order and acts on none. */
+  /** Acknowledges every command but executes none. */
   readonly lie: boolean;
-  /** Answers nobody and does nothing. */
+  /** Ignores all requests. */
   readonly silent: boolean;
-  /** Answers, and acts, this much later. In ms. */
+  /** Delays responses and actions by this many milliseconds. */
   readonly slowMs: number;
-  /** Answers every order with an error. */
+  /** Rejects every command with an error. */
   readonly refuse: boolean;
-  /** Outlets whose relay does not move; what they say of themselves stays true. */
+  /** Outlets whose relay is stuck. They still report their true state. */
   readonly stuck: readonly number[];
-  /** Orders for the first number switch the second instead. */
+  /** Maps an outlet number to another outlet that is switched in its place. */
   readonly wrongOutlet: Readonly<Record<string, number>>;
-  /** What it says of every outlet, whatever is true; `ordered`: that every order was carried out. */
+  /**
+   * The state reported for every outlet, regardless of its real state. `ordered` reports the state as if every
+   * command had been executed.
+   */
   readonly says: 'truth' | 'on' | 'off' | 'ordered';
-  /** Acknowledges at once, and the relay moves this much later. In ms. */
+  /** Acknowledges immediately but delays the relay by this many milliseconds. */
   readonly switchMs: number;
-  /** So many orders are carried out and their answers lost. */
+  /** Number of commands that are executed but whose responses are dropped. */
   readonly loseAnswers: number;
-  /** Every answer is sent twice, where a datagram carries it. */
+  /** Sends every response twice (datagram protocols only). */
   readonly duplicate: boolean;
-  /** Nobody may log in, as while somebody sits at the serial port. */
+  /** Rejects all logins, as if a user were logged in on the serial port. */
   readonly busy: boolean;
-  /** A BMC answers so many commands with "node busy", and carries them out when they come again. */
+  /** Number of commands that a BMC rejects with "node busy". Later retries are executed. */
   readonly nodeBusy: number;
 };
 
@@ -48,13 +51,13 @@ const SLOW_MS_MAX = 600_000;
 const LOST_MAX = 1_000_000;
 const SAYS = ['truth', 'on', 'off', 'ordered'] as const;
 
-/** What an order comes to: which relay moves, if any, and what is written down. */
+/** The effect of a command: the relay that switches, if any, and the outcome to log. */
 type Decision = {
   readonly outcome: OutletCommandOutcome;
   readonly moves: number | undefined;
 };
 
-/** Under these faults, an order for `outlet`. An order that is refused moves nothing. */
+/** Returns the effect of a command for `outlet` under the given faults. A refused command switches nothing. */
 export function outletOutcomeUnderFaults(faults: LabDeviceFaults, outlet: number): Decision {
   if (faults.refuse) return { outcome: 'refused', moves: undefined };
   if (faults.lie) return { outcome: 'lied', moves: undefined };
@@ -63,7 +66,7 @@ export function outletOutcomeUnderFaults(faults: LabDeviceFaults, outlet: number
   return { outcome: meant === outlet ? 'taken' : 'wrong-outlet', moves: meant };
 }
 
-/** What the device says of an outlet whose truth, and whose last order, are given. */
+/** Returns the state that the device reports for an outlet, given its real state and its last command. */
 export function reportedPower(
   faults: LabDeviceFaults,
   truth: 'on' | 'off',
@@ -80,7 +83,7 @@ export function reportedPower(
   }
 }
 
-/** `before` with what `asked` changes; a fault names the field. Names it does not know are faults. */
+/** Returns `before` with the changes in `asked` applied, or an error that names the invalid or unknown field. */
 export function readLabDeviceFaults(
   before: LabDeviceFaults,
   asked: Readonly<Record<string, unknown>>,
@@ -96,7 +99,7 @@ export function readLabDeviceFaults(
     if (wrong !== undefined) return fail(`${name} must be ${wrong}`);
     after[name] = value;
   }
-  // Every field has just been checked, or was there before.
+  // Every field was either validated above or copied from `before`.
   return ok(after as LabDeviceFaults);
 }
 

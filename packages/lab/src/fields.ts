@@ -1,14 +1,17 @@
-/** Reads what people write: every field is known, has the right kind, and a fault names place, value and way out. */
+/**
+ * Validates user-written configuration. Every field must be known and have the right type. An error names the
+ * location, the value and the fix.
+ */
 import { fail, nearestWord, ok, type Result } from '@holdfast/base';
 
 export type LabFields = Readonly<Record<string, unknown>>;
 
-/** Undefined: the value is right; else what it must be. */
+/** Returns undefined if the value is valid, otherwise a description of the expected value. */
 export type LabFieldCheck = (value: unknown) => string | undefined;
 
 export type LabFieldSpec = { readonly check: LabFieldCheck; readonly default?: unknown };
 
-/** A field without a default must be there. */
+/** Validates an object against `specs`. A field without a default is required. */
 export function readLabFields(
   value: unknown,
   place: string,
@@ -46,7 +49,7 @@ export function isLabFields(value: unknown): value is LabFields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** A text that was checked; nothing where it is none. */
+/** Returns the value if it is a string, otherwise an empty string. */
 export function textOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
@@ -54,7 +57,7 @@ export function textOrEmpty(value: unknown): string {
 export const labTextField: LabFieldCheck = (value) =>
   typeof value === 'string' && value !== '' ? undefined : 'a non-empty string';
 
-/** A name that can be part of a file's name. */
+/** Accepts a name that is safe to use in a file name. */
 export const labNameField: LabFieldCheck = (value) =>
   typeof value === 'string' && /^[\w.-]{1,64}$/.test(value)
     ? undefined

@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** `holdfast lab FILE`: runs a scenario and shows it; with words behind FILE, asks the lab that runs it. */
+/**
+ * `holdfast lab FILE` runs a scenario and displays its state. With arguments after FILE, it sends a request to the
+ * lab that is running that scenario.
+ */
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { decodeTextFile, errorMessage, fail, ok, type Result } from '@holdfast/base';
@@ -21,7 +24,7 @@ const USAGE = `usage: holdfast lab FILE                                   run an
        holdfast lab FILE switch DEVICE OUTLET on|off|reboot
        holdfast lab FILE press MACHINE on|off|reset`;
 
-/** For programs that start a lab as a part of something: it ends when its standard input does. */
+/** Makes the lab exit when its standard input is closed. Intended for programs that run a lab as a child process. */
 const ENDS_WITH_PARENT = '--ends-with-parent';
 
 async function main(argv: readonly string[]): Promise<number> {
@@ -44,7 +47,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Folders and files of a scenario are relative to its file. */
+/** Loads a scenario. Paths in it are resolved relative to the scenario file. */
 function load(file: string): Result<LabScenario, string> {
   let bytes;
   try {
@@ -59,7 +62,7 @@ function load(file: string): Result<LabScenario, string> {
   const base = dirname(resolve(file));
   return ok({
     ...read.value,
-    // Seen from here, since a socket's path may not be longer than about 100 characters.
+    // Use a path relative to the working directory, because socket paths are limited to about 100 characters.
     folder: relative(process.cwd(), resolve(base, read.value.folder)) || '.',
     machines: read.value.machines.map((machine) => ({
       ...machine,
@@ -92,7 +95,10 @@ async function run(scenario: LabScenario, endsWithParent: boolean): Promise<numb
   return 0;
 }
 
-/** A terminal's Ctrl-C reaches a child too, but there ending is its parent's decision. */
+/**
+ * Resolves when the lab should exit. Ctrl-C in a terminal also reaches child processes, so with `endsWithParent`
+ * SIGINT is ignored and the parent decides when to exit.
+ */
 function ending(endsWithParent: boolean): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
@@ -135,7 +141,7 @@ function readFaultWords(device: string, words: readonly string[]): Result<object
   return ok({ ...faults, do: 'fault', device });
 }
 
-/** JSON where it is some, else the word itself: `silent=true`, `says=off`, `stuck=[1]`. */
+/** Parses a value as JSON, falling back to the plain string: `silent=true`, `says=off`, `stuck=[1]`. */
 function valueOf(word: string): unknown {
   try {
     return JSON.parse(word) as unknown;

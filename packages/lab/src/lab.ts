@@ -1,4 +1,6 @@
-/** A running scenario: its machines, its devices on their sockets, and a control socket for the operator. */
+/**
+ * A running scenario: its machines, its devices with their listening sockets, and a control socket for the operator.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +34,7 @@ export type LabStatus = {
     readonly sessions: number | null;
     readonly outlets: readonly OutletView[];
     readonly faults: LabDeviceFaults;
-    /** Orders of managers to cut power, each once. */
+    /** Number of off and reboot commands from management clients, excluding retransmissions. */
     readonly shots: number;
   }[];
 };
@@ -45,7 +47,7 @@ type Device = {
 
 const HAND = { kind: 'hand' } as const;
 
-/** Owns everything it started until `close`. */
+/** A running lab. Owns everything that it started until `close` is called. */
 export class Lab {
   readonly #scenario: LabScenario;
   readonly #log: PduEventLog;
@@ -76,7 +78,10 @@ export class Lab {
     );
   }
 
-  /** Opens every device, switches on what is to be on, and starts the script. Rejects where a port is taken. */
+  /**
+   * Starts all devices, powers on the outlets and machines configured as on, and starts the script. Rejects if a port
+   * is in use.
+   */
   static async start(scenario: LabScenario, onEvent?: (event: PduEvent) => void): Promise<Lab> {
     const lab = new Lab(scenario, onEvent);
     try {
@@ -115,12 +120,12 @@ export class Lab {
     };
   }
 
-  /** All with a higher `seq` that are still in memory. */
+  /** Returns the events still in memory whose `seq` is greater than `after`. */
   events(after = 0): PduEvent[] {
     return this.#log.after(after);
   }
 
-  /** By hand. Throws where there is no such device. */
+  /** Returns a device's outlet bank for manual control. Throws if the device does not exist. */
   bank(device: string): OutletBank {
     const found = this.#devices.find(({ config }) => config.name === device);
     if (found !== undefined) return found.bank;

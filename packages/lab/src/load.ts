@@ -1,33 +1,36 @@
-/** What a machine is made of: a group of processes that power starts and kills, or a file that says it. */
+/**
+ * The workload of a machine: either a process group that is started and killed with the power, or a file that records
+ * the power state.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { killLabProcesses, OUTLET_PROCESS_MARK } from './processes.ts';
 
 export type LabWorkloadConfig = {
-  /** Program and arguments; without one, `stateFile` says whether the machine runs. */
+  /** The program and its arguments. If omitted, `stateFile` records whether the machine is running. */
   readonly command?: readonly string[];
-  /** Added to the lab's own environment. */
+  /** Variables added to the lab's own environment. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly directory?: string;
-  /** Folders whose content is gone with the power, as that of /run is. */
+  /** Directories whose contents are lost on power loss, like /run. */
   readonly forgets?: readonly string[];
-  /** Holds `on` or `off` and a line's end, for whoever drives a machine of another kind. */
+  /** A file that contains `on` or `off` and a newline, for external programs that drive another kind of machine. */
   readonly stateFile?: string;
 };
 
 export type LabWorkload = {
-  /** Starts it; answers with the pid of its group's leader, 0 where there is none. */
+  /** Starts the workload. Returns the PID of its process group leader, or 0 if there is none. */
   start(): number;
-  /** Resolves when nothing of it is left. */
+  /** Kills the workload. Resolves when all of its processes have terminated. */
   cut(): Promise<void>;
 };
 
 type LoadParts = {
   readonly config: LabWorkloadConfig;
   readonly mark: string;
-  /** Where the command's own output goes. */
+  /** The file that receives the command's output. */
   readonly logPath: string;
-  /** The command ended by itself. */
+  /** Called if the command exits on its own. */
   readonly onExit: (how: string) => void;
 };
 
@@ -55,7 +58,7 @@ function stateLoad(path: string | undefined): LabWorkload {
   };
 }
 
-/** The leader of a process group; what is marked but has left the group belongs to it too. */
+/** A workload that consists of a process group and all marked processes that have left the group. */
 class ProcessLoad implements LabWorkload {
   readonly #parts: LoadParts;
   #leader: ChildProcess | undefined;
@@ -88,12 +91,13 @@ class ProcessLoad implements LabWorkload {
 
   async cut(): Promise<void> {
     const leader = this.#leader;
-    // The group first and at once: what is marked but has left the group follows within the look.
+    // Kill the group first, with a single signal. The scan below then kills marked processes that have left the
+    // group.
     if (leader?.pid !== undefined && leader.exitCode === null && leader.signalCode === null) {
       try {
         process.kill(-leader.pid, 'SIGKILL');
       } catch {
-        // Gone between the question and the signal.
+        // The group exited between the check and the signal.
       }
     }
     await killLabProcesses(this.#parts.mark);

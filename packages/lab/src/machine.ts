@@ -1,19 +1,22 @@
 /**
- * A simulated computer: it runs while one of its supplies has power and its button is on. Power devices
- * feed its supplies; a BMC presses its button, and runs as long as there is standby power.
+ * A simulated machine. It runs while at least one of its power supplies has power and its power button is on. PDUs
+ * feed the supplies. A BMC operates the button and runs as long as there is standby power.
  */
 import { type LabWorkload, makeLabWorkload, type LabWorkloadConfig } from './load.ts';
 import { findLabProcesses, type LabProcess } from './processes.ts';
 
 export type LabMachineConfig = LabWorkloadConfig & {
   readonly name: string;
-  /** What happens when standby power returns: start, stay off, or as before. Default `on`. */
+  /**
+   * The power restore policy: start, stay off, or resume the previous state when standby power returns. Defaults to
+   * `on`.
+   */
   readonly restore?: 'on' | 'off' | 'last';
 };
 
 type MachineParts = {
   readonly config: LabMachineConfig;
-  /** The lab's mark; the machine's is `<mark>/<name>`. */
+  /** The lab's process mark. The machine's mark is `<mark>/<name>`. */
   readonly mark: string;
   readonly logPath: string;
   readonly onPower?: (power: 'on' | 'off') => void;
@@ -22,16 +25,22 @@ type MachineParts = {
 
 export type MachinePower = 'on' | 'off';
 
-/** One supply's cable: what an outlet feeds. */
+/** The connection from an outlet to one power supply. */
 export type PowerFeed = {
   readonly machine: LabMachine;
-  /** Resolves when what follows from it is done: with the last supply goes the machine. */
+  /**
+   * Switches the supply and resolves when the change has taken effect. The machine stops when its last supply loses
+   * power.
+   */
   supply(power: MachinePower): Promise<void>;
-  /** Where the machine may switch behind the outlet's back, as behind a button: what it is now. */
+  /**
+   * Returns the current power state. Provided if the machine can change state independently of the outlet, as with a
+   * power button.
+   */
   readonly power?: () => MachinePower;
 };
 
-/** Owns its processes until it is off. */
+/** A simulated machine. Owns its processes until it is powered off. */
 export class LabMachine {
   readonly name: string;
   readonly mark: string;
@@ -50,12 +59,12 @@ export class LabMachine {
     this.#load = makeLabWorkload({ ...parts, mark: this.mark });
   }
 
-  /** `off` only when no process is left. */
+  /** The power state, which is `off` only after all processes have terminated. */
   get power(): MachinePower {
     return this.#power;
   }
 
-  /** A machine that no outlet feeds hangs on the mains. */
+  /** A machine that is not connected to any outlet always has mains power. */
   get hasStandbyPower(): boolean {
     return this.#supplies.length === 0 || this.#supplies.includes('on');
   }
@@ -68,7 +77,7 @@ export class LabMachine {
     return findLabProcesses(this.mark);
   }
 
-  /** Another supply, without power yet. */
+  /** Adds a power supply, which is initially off. */
   feed(): PowerFeed {
     const index = this.#supplies.push('off') - 1;
     return {
@@ -77,7 +86,7 @@ export class LabMachine {
     };
   }
 
-  /** Its button, as something that a BMC switches like an outlet. */
+  /** Returns the power button as a feed that a BMC can switch like an outlet. */
   button(): PowerFeed {
     return {
       machine: this,
@@ -86,7 +95,7 @@ export class LabMachine {
     };
   }
 
-  /** What a BMC does. Resolves when it is done; without standby power nothing happens. */
+  /** Presses a button, as a BMC does, and resolves when the action is complete. Does nothing without standby power. */
   press(button: MachinePower | 'reset'): Promise<void> {
     return this.#then(async () => {
       if (!this.hasStandbyPower) return;
@@ -96,12 +105,15 @@ export class LabMachine {
     });
   }
 
-  /** Switches a machine on the mains on, as when a lab starts; one that is fed waits for its outlets. */
+  /**
+   * Starts a machine that is on mains power, for example at lab startup. A machine connected to outlets waits until
+   * they are on.
+   */
   plugIn(): Promise<void> {
     return this.#then(() => this.#settle());
   }
 
-  /** Whatever its supplies say: nothing of it is left. */
+  /** Kills all processes of the machine, regardless of its power supplies. */
   end(): Promise<void> {
     return this.#then(async () => {
       if (this.#power === 'on') await this.#cut();

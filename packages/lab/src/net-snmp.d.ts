@@ -1,4 +1,4 @@
-/** The part of net-snmp's agent side that simulated devices use; the package has no types of its own. */
+/** Types for the parts of the net-snmp agent API that simulated devices use. The package ships no types of its own. */
 declare module 'net-snmp' {
   export type Varbind = { oid: string; type: number; value?: unknown };
 
@@ -13,7 +13,7 @@ declare module 'net-snmp' {
     getResponsePduForRequest(): SnmpPdu;
   };
 
-  /** `version`: 0 for SNMPv1, 1 for v2c, 3 for v3. */
+  /** An SNMP message. `version` is 0 for SNMPv1, 1 for v2c and 3 for v3. */
   export type SnmpMessage = {
     version: number;
     community?: string;
@@ -44,7 +44,7 @@ declare module 'net-snmp' {
       addCommunity(community: string): void;
       addUser(user: UserSpec): void;
     };
-    /** Sends an answer; to a version 1 request, its error is put into version 1's words. */
+    /** Sends a response. For an SNMPv1 request, the error status is translated to its SNMPv1 equivalent. */
     sendResponse(socket: unknown, peer: Peer, request: SnmpMessage, response: SnmpPdu): void;
     close(done?: () => void): void;
   };

@@ -1,4 +1,4 @@
-/** One outlet of a power device: a relay, and the supply of a machine behind it. */
+/** One outlet of a power device: a relay that feeds a machine's power supply. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OutletCommand } from './command.ts';
 import type { PduEventLog, PduEventSource } from './event-log.ts';
@@ -11,12 +11,15 @@ const REBOOT_PAUSE_MS = 200;
 type OutletParts = {
   readonly number: number;
   readonly name: string;
-  /** Undefined: nothing is plugged in. */
+  /** The connected power supply, or undefined if nothing is plugged in. */
   readonly feed: PowerFeed | undefined;
   readonly log: PduEventLog;
 };
 
-/** The relay is off only when what it alone fed is gone: orders are carried out one after another. */
+/**
+ * An outlet that executes commands sequentially. It reports off only after the processes that depended solely on it
+ * have terminated.
+ */
 export class Outlet {
   readonly number: number;
   readonly name: string;
@@ -36,12 +39,12 @@ export class Outlet {
     return this.#parts.feed?.power?.() ?? this.#power;
   }
 
-  /** The order that came last, carried out or not. */
+  /** The most recent command, whether or not it was executed. */
   get ordered(): OutletCommand | undefined {
     return this.#ordered;
   }
 
-  /** An order is being carried out. */
+  /** Whether a command is in progress. */
   get isPending(): boolean {
     return this.#waiting > 0;
   }
@@ -59,12 +62,15 @@ export class Outlet {
     return machine === undefined ? [] : findLabProcesses(machine.mark);
   }
 
-  /** Remembers an order that will not be carried out. */
+  /** Records a command without executing it. */
   note(command: OutletCommand): void {
     this.#ordered = command;
   }
 
-  /** Does `command` after all earlier ones, `lateMs` after its turn; resolves when it is really done. */
+  /**
+   * Executes `command` after all earlier commands and a further delay of `lateMs`. Resolves when the switch is
+   * complete.
+   */
   switch(command: OutletCommand, by: PduEventSource, lateMs = 0): Promise<void> {
     this.#ordered = command;
     this.#waiting += 1;

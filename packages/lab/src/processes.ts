@@ -1,6 +1,6 @@
 /**
- * Which processes live on a power outlet, read from /proc. A process belongs to it when it inherited
- * the outlet's mark in its environment, whatever group or session it has moved to since.
+ * Finds the processes that belong to a power outlet by scanning /proc. A process belongs to an outlet if it inherited
+ * the outlet's mark in its environment, even if it has since changed its process group or session.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,11 +16,11 @@ const POLL_MS_MAX = 100;
 export type LabProcess = {
   readonly pid: number;
   readonly group: number;
-  /** In clock ticks since boot: with the pid, it names a process for all time. */
+  /** Start time in clock ticks since boot. Together with the PID, it identifies a process uniquely. */
   readonly startedAtTicks: number;
 };
 
-/** Every living process (a zombie is dead) whose mark is `mark`, or begins with it and a slash. */
+/** Returns all live (non-zombie) processes whose mark is `mark` or starts with `mark` and a slash. */
 export function findLabProcesses(mark: string): LabProcess[] {
   const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
   const marked = pids.filter((pid) => hasMark(pid, mark));
@@ -33,7 +33,7 @@ export function findLabProcesses(mark: string): LabProcess[] {
   return [...new Set([...marked, ...kept])].flatMap((pid) => readLabProcess(pid) ?? []);
 }
 
-/** The living process `pid`, or undefined where there is none or only its zombie. */
+/** Returns the process with this PID, or undefined if it does not exist or is a zombie. */
 export function readLabProcess(pid: number): LabProcess | undefined {
   let text;
   try {
@@ -41,14 +41,14 @@ export function readLabProcess(pid: number): LabProcess | undefined {
   } catch {
     return undefined;
   }
-  // The second field is the command in parentheses, and may itself hold blanks and parentheses.
+  // The second field is the command name in parentheses, which may itself contain spaces and parentheses.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const [state = 'X'] = fields;
   if (state === 'Z' || state === 'X') return undefined;
   return { pid, group: Number(fields[2]), startedAtTicks: Number(fields[19]) };
 }
 
-/** Sends `signal`; false where the process is gone. */
+/** Sends `signal`. Returns false if the process no longer exists. */
 export function signalLabProcess(pid: number, signal: NodeJS.Signals): boolean {
   try {
     process.kill(pid, signal);
@@ -59,9 +59,10 @@ export function signalLabProcess(pid: number, signal: NodeJS.Signals): boolean {
 }
 
 /**
- * SIGKILLs the groups of everything marked, and what has left its group, until two looks in a row
- * find nobody: a process in the middle of an exec has no readable environment for a moment.
- * Waits for ever where a process cannot die, for then it is not off.
+ * Sends SIGKILL to all marked processes and their process groups until two consecutive scans find none. One scan is
+ * not enough, because a process's environment is briefly unreadable during exec.
+ *
+ * Waits forever if a process cannot be killed, because the machine is not off until it is gone.
  */
 export async function killLabProcesses(mark: string): Promise<void> {
   let emptyLooks = 0;

@@ -1,4 +1,7 @@
-/** The Redfish face of a machine's BMC: HTTPS with a certificate of its own, users by password or session. */
+/**
+ * The Redfish interface of a machine's BMC. It serves HTTPS with a self-signed certificate and authenticates users by
+ * password or session token.
+ */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -21,7 +24,7 @@ type RedfishConfig = {
 
 type RedfishServer = { close(): Promise<void>; readonly sessions: number };
 
-/** The bank has one outlet: the machine's button. */
+/** Starts the Redfish server. The bank has one outlet, which acts as the machine's power button. */
 export async function startRedfish(
   config: RedfishConfig,
   bank: OutletBank,
@@ -35,7 +38,7 @@ export async function startRedfish(
       });
     },
   );
-  // Without power nobody is at this address: the nearest that a loopback can come to it is a refusal.
+  // A BMC without power is unreachable. Dropping the connection is the closest approximation on a loopback interface.
   server.on('connection', (socket) => {
     if (!bank.isAlive) socket.destroy();
   });
@@ -59,7 +62,7 @@ export async function startRedfish(
 type Service = {
   readonly config: RedfishConfig;
   readonly bank: OutletBank;
-  /** By token: whose session it is. */
+  /** Maps each session token to its user name. */
   readonly tokens: Map<string, string>;
 };
 
@@ -74,7 +77,7 @@ async function respond(
     response.destroy();
     return;
   }
-  // Silence: the connection is left as it is, until the client has had enough.
+  // Leave the connection open without responding, so that the client times out.
   if (heard === undefined) return;
   setTimeout(() => {
     const user = userOf(service, request);
@@ -148,7 +151,7 @@ function isLogin({ users }: RedfishConfig, user: string, password: string): bool
   return users.some((each) => each.name === user && each.password === password);
 }
 
-/** What the body says as JSON; undefined where it says nothing. */
+/** Returns the request body parsed as JSON, or undefined if it is empty or invalid. */
 async function bodyOf(request: IncomingMessage): Promise<unknown> {
   let text = '';
   for await (const chunk of request as AsyncIterable<Buffer>) {

@@ -1,4 +1,4 @@
-/** A Redfish service over one computer system, as a function from request to answer (DMTF DSP0266). */
+/** A Redfish service for one computer system, implemented as a function from request to response (DMTF DSP0266). */
 import type { ReportedOutlet } from './bank.ts';
 import type { OutletCommand } from './command.ts';
 
@@ -7,7 +7,7 @@ const SYSTEM = `${ROOT}/Systems/1`;
 const RESET = `${SYSTEM}/Actions/ComputerSystem.Reset`;
 const SESSIONS = `${ROOT}/SessionService/Sessions`;
 
-/** What each kind of reset orders; those that need power do nothing without. */
+/** Maps each reset type to an outlet command. Types that require power have no effect without it. */
 const RESETS: Readonly<Record<string, OutletCommand>> = {
   On: 'on',
   ForceOn: 'on',
@@ -22,16 +22,16 @@ export type RedfishAsked = {
   readonly method: string;
   readonly path: string;
   readonly body: unknown;
-  /** False: the request carries no credentials that are known. */
+  /** Whether the request carries valid credentials. */
   readonly isKnown: boolean;
 };
 
 export type RedfishView = {
   readonly name: string;
   readonly system: ReportedOutlet;
-  /** Gives an order; false where it is refused. */
+  /** Issues a power command. Returns false if it is refused. */
   readonly order: (command: OutletCommand) => boolean;
-  /** Opens a session; undefined where the login is wrong. */
+  /** Opens a session and returns its token, or undefined if the login fails. */
   readonly logIn: (user: string, password: string) => string | undefined;
   readonly logOut: (token: string) => boolean;
 };

@@ -1,4 +1,7 @@
-/** A scenario file: machines, the devices that feed or command them, and what happens to those when. */
+/**
+ * Parses a scenario file, which defines machines, the devices that power or control them, and a script of timed
+ * events.
+ */
 import { fail, ok, parseDuration, type Result } from '@holdfast/base';
 import { type DeviceKind, findDeviceKind } from './faces.ts';
 import { NO_LAB_DEVICE_FAULTS, readLabDeviceFaults } from './faults.ts';
@@ -10,18 +13,18 @@ export type LabDeviceConfig = {
   readonly kind: string;
   readonly address: string;
   readonly port: number;
-  /** One for each outlet: the machine it feeds, or null. Empty for what presses a button. */
+  /** For each outlet, the machine that it powers, or null. Empty for devices that operate a power button. */
   readonly feeds: readonly (string | null)[];
-  /** The machine whose button it presses. */
+  /** The machine whose power button the device operates. */
   readonly machine: string | undefined;
-  /** It dies with the standby power of this machine. */
+  /** The machine that powers the device. The device stops when that machine loses standby power. */
   readonly poweredBy: string | undefined;
-  /** Whether its outlets are on when the lab starts. */
+  /** Whether the device's outlets are on when the lab starts. */
   readonly on: boolean;
   readonly fields: field.LabFields;
 };
 
-/** What happens `afterMs` after the start. */
+/** An action that runs `afterMs` milliseconds after the lab starts. */
 export type LabScriptStep = { readonly afterMs: number } & (
   | { readonly kind: 'fault'; readonly device: string; readonly fault: field.LabFields }
   | {
@@ -35,9 +38,9 @@ export type LabScriptStep = { readonly afterMs: number } & (
 
 export type LabScenario = {
   readonly name: string;
-  /** Where logs, state and the control socket are kept; relative to the file. */
+  /** The directory for logs, state and the control socket, relative to the scenario file. */
   readonly folder: string;
-  /** Every process of a machine carries it; undefined: one is drawn. */
+  /** The mark carried by every process of every machine. If undefined, a random mark is used. */
   readonly mark: string | undefined;
   readonly machines: readonly LabMachineConfig[];
   readonly devices: readonly LabDeviceConfig[];
@@ -47,7 +50,7 @@ export type LabScenario = {
 const MACHINES_MAX = 64;
 const STEPS_MAX = 10_000;
 
-/** A fault is one sentence that names place, value and way out. */
+/** Parses and validates a scenario. An error is one sentence that names the location, the value and the fix. */
 export function readLabScenario(json: string): Result<LabScenario, string> {
   let value: unknown;
   try {
@@ -116,7 +119,7 @@ function readMachine(value: unknown, place: string): Result<LabMachineConfig, st
   if (command !== undefined && stateFile !== undefined) {
     return fail(`${place} has both command and stateFile; specify only one`);
   }
-  // Every field has just been checked.
+  // All fields were validated above.
   return ok(read.value as LabMachineConfig);
 }
 
@@ -191,7 +194,7 @@ function readStep(value: unknown, place: string): Result<LabScriptStep, string> 
       kind: 'switch',
       device: field.textOrEmpty(device),
       outlet: Number(outlet),
-      // Passed `oneOfLabField` above, as has `press`.
+      // Already validated by `oneOfLabField` above, as is `press`.
       command: command as 'on' | 'off' | 'reboot',
     });
   }
@@ -204,7 +207,7 @@ function readStep(value: unknown, place: string): Result<LabScriptStep, string> 
   );
 }
 
-/** Names must be there once, and what is named must be there. */
+/** Returns an error for the first name that is duplicated or refers to an undefined machine or device. */
 function firstWrongName({ machines, devices, script }: LabScenario): string | undefined {
   const known = new Set<string>();
   for (const { name } of [...machines, ...devices]) {

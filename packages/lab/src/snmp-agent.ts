@@ -1,6 +1,7 @@
 /**
- * The SNMP face of a device: v1, v2c and v3. net-snmp speaks the protocol and checks users; what is
- * answered is decided here, as strictly as the RFCs say, since managers' safety hangs on it.
+ * The SNMP interface of a device (v1, v2c and v3). net-snmp implements the protocol and authenticates users. The
+ * responses are built here and follow the RFCs strictly, because the safety of management clients depends on that
+ * behavior.
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -44,12 +45,12 @@ type SnmpConfig = {
   readonly users: readonly SnmpUser[];
 };
 
-/** The datagram that is being worked on: net-snmp does all of its checking before it takes the next. */
+/** The datagram being processed. net-snmp completes all checks on one datagram before it reads the next. */
 type Heard = { readonly socket: Socket; readonly data: Buffer; readonly from: RemoteInfo };
 
 type SnmpAgent = { close(): Promise<void> };
 
-/** Opens the port. Rejects where it cannot be had. */
+/** Starts the SNMP agent. Rejects if the port cannot be bound. */
 export async function startSnmpAgent(config: SnmpConfig, bank: OutletBank): Promise<SnmpAgent> {
   const sockets: Socket[] = [];
   let heard: Heard | undefined;
@@ -69,7 +70,7 @@ export async function startSnmpAgent(config: SnmpConfig, bank: OutletBank): Prom
         },
       },
     },
-    // Garbage and unknown communities end here: like a device, it says nothing.
+    // Malformed requests and unknown communities arrive here. Like a real device, the agent does not respond to them.
     (error) => {
       if (error?.code !== snmp.ResponseInvalidCode.EAuthFailure || heard === undefined) return;
       const { engineID: id, engineBoots: boots, engineTime: time } = agent.engine;
@@ -98,7 +99,7 @@ export async function startSnmpAgent(config: SnmpConfig, bank: OutletBank): Prom
   };
 }
 
-/** Takes every kind of request into its own hands. */
+/** Replaces net-snmp's handlers for all request types. */
 function answerAll(agent: Agent, config: SnmpConfig, bank: OutletBank): void {
   let asker: PduEventSource = { kind: 'hand' };
   const tree: SnmpTree = makeSnmpTree(

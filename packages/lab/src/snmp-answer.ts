@@ -1,4 +1,7 @@
-/** One SNMP request over a tree, and its answer, error included. An order is performed only if all are good. */
+/**
+ * Builds the response, or error response, to one SNMP request on an object tree. A SET is performed only if all of
+ * its variable bindings are valid.
+ */
 import snmp, { type SnmpMessage, type SnmpPdu, type Varbind } from 'net-snmp';
 import type { PduFact } from './event-log.ts';
 import {
@@ -12,7 +15,7 @@ import {
 } from './snmp-tree.ts';
 
 const VERSION_1 = 0;
-/** Answers of one bulk request; RFC 3416 lets an agent stop early. */
+/** Maximum number of variable bindings in a GETBULK response. RFC 3416 allows an agent to stop early. */
 const BULK_MAX = 100;
 
 export type SnmpAccess = 'none' | 'read' | 'write';
@@ -109,7 +112,7 @@ const TYPES: Readonly<Record<SnmpObject['type'], number>> = {
   oid: snmp.ObjectType.OID,
 };
 
-/** Who read the state of which outlet is worth writing down; the rest is not. */
+/** Returns the events to log. Only reads of an outlet's state are logged. */
 function facts(found: readonly Found[]): PduFact[] {
   return found.flatMap(({ at }) => {
     if (typeof at === 'string' || at.state === undefined) return [];
@@ -126,7 +129,7 @@ function reply(request: SnmpMessage, varbinds: Varbind[], told: readonly PduFact
   return { pdu, facts: told };
 }
 
-/** An error answers with the variables as they were asked. */
+/** Builds an error response, which echoes the variable bindings of the request. */
 function refusal(request: SnmpMessage, index: number, status: number): Answered {
   const { pdu } = reply(request, request.pdu.varbinds, []);
   pdu.errorStatus = status;

@@ -1,4 +1,4 @@
-/** The one report that net-snmp does not send: that a message's digest is wrong (RFC 3414 §3.2, step 6). */
+/** Builds the "wrong digest" report (RFC 3414 §3.2, step 6), the only report that net-snmp does not send itself. */
 import {
   derBytes,
   derContentAt,
@@ -16,7 +16,7 @@ const WRONG_DIGESTS = [0x2b, 6, 1, 6, 3, 15, 1, 1, 5, 0];
 
 type Engine = { readonly id: Buffer; readonly boots: number; readonly time: number };
 
-/** Answers the version 3 message `data`; undefined where it is none. */
+/** Returns the report for the SNMPv3 message `data`, or undefined if `data` is not such a message. */
 export function snmpWrongDigestReport(data: Buffer, engine: Engine): Buffer | undefined {
   const message = derContentAt(data, 0, DER_SEQUENCE);
   const version = message && derContentAt(data, message.from, DER_INTEGER);
@@ -58,7 +58,7 @@ export function snmpWrongDigestReport(data: Buffer, engine: Engine): Buffer | un
   );
 }
 
-/** Not negative, and below 2^31. */
+/** Encodes a non-negative integer below 2^31. */
 function number(value: number): Buffer {
   const content = Buffer.alloc(5);
   content.writeUInt32BE(value, 1);

@@ -1,22 +1,25 @@
-/** What an SNMP device has: its objects in order, and the answers that RFC 1157 and RFC 3416 want. */
+/** The ordered object tree of an SNMP device, with the lookup results that RFC 1157 and RFC 3416 require. */
 
 type SetVerdict = 'taken' | 'refused' | 'wrong-value';
 
 export type SnmpObject = {
-  /** With its instance, without a leading dot. */
+  /** The OID, including the instance and without a leading dot. */
   readonly oid: string;
   readonly type: 'integer' | 'text' | 'oid';
   readonly read: () => number | string;
-  /** Where it is the state of an outlet: which one, and what it says. */
+  /** Present if the object reports an outlet's state. Returns the outlet and the reported state. */
   readonly state?: () => { readonly outlet: number; readonly value: 'on' | 'off' };
-  /** Only an integer can be written. Called once for every order that has passed `accepts`. */
+  /**
+   * Present if the object is writable, which only integers can be. `perform` is called once for each value that
+   * passes `accepts`.
+   */
   readonly write?: {
     readonly accepts: (value: number) => boolean;
     readonly perform: (value: number) => SetVerdict;
   };
 };
 
-/** Ordered as SNMP orders them. */
+/** Objects in lexicographic OID order. */
 export type SnmpTree = readonly SnmpObject[];
 
 export type MissingSnmpObject = 'no-such-object' | 'no-such-instance' | 'end';
@@ -28,7 +31,7 @@ export function makeSnmpTree(objects: readonly SnmpObject[]): SnmpTree {
   return [...objects].sort((left, right) => compareOids(left.oid, right.oid));
 }
 
-/** The object itself, or in which way it is not there. */
+/** Returns the object, or the reason why it was not found. */
 export function findSnmpObject(tree: SnmpTree, oid: string): SnmpObject | MissingSnmpObject {
   const found = tree.find((each) => each.oid === oid);
   if (found !== undefined) return found;
@@ -38,12 +41,12 @@ export function findSnmpObject(tree: SnmpTree, oid: string): SnmpObject | Missin
     : 'no-such-object';
 }
 
-/** The first object behind `oid`. */
+/** Returns the first object after `oid`. */
 export function nextSnmpObject(tree: SnmpTree, oid: string): SnmpObject | undefined {
   return tree.find((each) => compareOids(each.oid, oid) > 0);
 }
 
-/** Whether an order could be carried out, before anything of the same request is. */
+/** Validates one variable binding of a SET, before any binding of the same request is applied. */
 export function checkSnmpSet(
   tree: SnmpTree,
   oid: string,

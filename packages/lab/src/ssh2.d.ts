@@ -1,4 +1,4 @@
-/** The part of ssh2's server side that simulated consoles use; the package has no types of its own. */
+/** Types for the parts of the ssh2 server API that simulated consoles use. The package ships no types of its own. */
 declare module 'ssh2' {
   export type AuthContext = {
     readonly username: string;

@@ -1,4 +1,4 @@
-/** The lab as text: what is on, who is logged in, who cut power; drawn again and again on a terminal. */
+/** Renders the lab as text for a periodically refreshed terminal display: power states, logins and power commands. */
 import type { PduEvent, PduEventSource } from './event-log.ts';
 import { NO_LAB_DEVICE_FAULTS } from './faults.ts';
 import type { LabStatus } from './lab.ts';
@@ -6,7 +6,7 @@ import type { LabStatus } from './lab.ts';
 const NAME_WIDTH = 14;
 const EVENTS_SHOWN = 12;
 
-/** The whole view, a line each; `events` as many of the last as there is room for. */
+/** Returns the lines of the display, including as many of the most recent `events` as fit. */
 export function drawLab(status: LabStatus, events: readonly PduEvent[]): string[] {
   return [
     `lab ${status.name}`,
@@ -52,7 +52,7 @@ function defaultOf(field: string): unknown {
   return Object.entries(NO_LAB_DEVICE_FAULTS).find(([name]) => name === field)?.[1];
 }
 
-/** One event as one line. */
+/** Formats an event as one line. */
 export function describePduEvent(event: PduEvent): string {
   const at = new Date(event.at).toISOString().slice(11, 23);
   const where = event.device === undefined ? '' : `${event.device} `;

@@ -1,6 +1,6 @@
 /**
- * The agents at work on one machine. They outlive the daemon that ran them; the next one ends them first,
- * and knows from its records which resources have not been stopped since.
+ * Simulates the agents running on one machine. Agents outlive the daemon that started them. The next daemon kills
+ * them first and learns from its records which resources have not been stopped since.
  */
 import { epochMs } from '@holdfast/base';
 import {
@@ -11,7 +11,7 @@ import {
 
 type AgentRun = { readonly what: InterruptedOperation; isOver: boolean };
 
-/** What a planted daemon leaves undone. */
+/** The recovery step that a daemon with an injected bug skips. */
 export type PlantedNeglect = 'leftovers' | 'outcomes' | undefined;
 
 export class SimulatedAgents {
@@ -25,7 +25,10 @@ export class SimulatedAgents {
     return run;
   }
 
-  /** It ended with this exit code; undefined: it was killed. False: it had ended before. */
+  /**
+   * Ends a run with exit code `rc`, which is undefined if the agent was killed. Returns false if the run had already
+   * ended.
+   */
   end(run: AgentRun, rc: number | undefined): boolean {
     if (run.isOver) return false;
     run.isOver = true;
@@ -40,12 +43,15 @@ export class SimulatedAgents {
     return [...this.#runs].some(({ what }) => what.task === 'start' && isService(what));
   }
 
-  /** The daemon is gone. What it ran in a thread of its own has gone with it, or all that it ran. */
+  /** Ends the runs that die with the daemon: those in its own threads, or all of them if `isAll` is set. */
   endWithDaemon(isAll: boolean): void {
     for (const run of this.#runs) if (isAll || !isService(run.what)) this.end(run, undefined);
   }
 
-  /** The first thing a daemon does: what is on record as begun here, and not stopped since. */
+  /**
+   * Performs a new daemon's crash recovery. Returns the recorded operations whose resources have not been stopped
+   * since.
+   */
   takeOver(neglect: PlantedNeglect): readonly InterruptedOperation[] {
     if (neglect === 'leftovers') return [];
     this.endWithDaemon(true);

@@ -1,4 +1,4 @@
-/** What can happen to an arbitrator and to the links that lead to it. */
+/** Injects faults into the arbitrator and its network links. */
 import type { Prng } from '@holdfast/base';
 import { ARBITRATOR_ID, type SimulatedArbitrator } from './arbitrator.ts';
 import type { HeuristicsBehaviour } from './arbitrator-heuristics.ts';
@@ -47,7 +47,7 @@ function restart({ stage, arbitrator, isOver }: Victims): void {
   });
 }
 
-/** One way or both. */
+/** Cuts the link to the arbitrator in one or both directions. */
 function cutFromArbitrator({ stage, network }: Victims, host: SimulatedHost): void {
   const { dice } = stage;
   const length = drawLength(dice);
@@ -70,7 +70,7 @@ function failHeuristics({ stage, arbitrator }: Victims, host: SimulatedHost): vo
   stage.agenda.after(length, () => behaviours.delete(host.id));
 }
 
-/** They fail before the cut or during it, when the vote must change sides. */
+/** Makes the heuristics fail before or during a split, so that the vote must move to the other partition. */
 function failHeuristicsAndSplit(victims: Victims, host: SimulatedHost): void {
   const { stage, isOver } = victims;
   splitIntoHalves(victims, host);
@@ -91,7 +91,10 @@ function splitIntoHalves(
   return { half, length };
 }
 
-/** The cluster falls apart, one part gets the vote, is cut off, and the arbitrator forgets what it can. */
+/**
+ * Splits the cluster. After one partition gets the vote, cuts it off from the arbitrator and restarts the arbitrator,
+ * which loses its volatile state.
+ */
 function splitAndRestart(victims: Victims, host: SimulatedHost): void {
   const { stage, network, arbitrator, isOver } = victims;
   const { dice, agenda } = stage;

@@ -1,4 +1,4 @@
-/** The heuristics of simulated nodes: they take their time, and pass, fail or hang. */
+/** Simulates the heuristics of each node. They take a random time and pass, fail or hang. */
 import type { QdeviceClientEffect } from '@holdfast/qdevice';
 import type { SimulatedHostFace } from './host-face.ts';
 import { drawInSimulation } from './simulation-context.ts';
@@ -6,7 +6,7 @@ import { drawInSimulation } from './simulation-context.ts';
 export type HeuristicsBehaviour = 'pass' | 'fail' | 'hang';
 
 export class SimulatedHeuristics {
-  /** By node; one that is not named passes. */
+  /** Behavior by node ID. The default is to pass. */
   readonly behaviours = new Map<number, HeuristicsBehaviour>();
 
   run(

@@ -1,11 +1,11 @@
 /**
- * One connection between a node and the arbitrator, as TCP makes it: in order and complete, late while a
- * link is cut, and ended on one side long before the other one hears of it.
+ * Simulates a TCP connection between a node and the arbitrator. Data arrives complete and in order, but is delayed
+ * while the link is cut. One side may close the connection long before the other notices.
  */
 import type { SimulationContext } from './simulation-context.ts';
 
 const DELAY_MS = 1;
-/** A cut link is tried again after so long. */
+/** Retry interval while the link is cut. */
 const AGAIN_MS = 200;
 
 export class SimulatedStream {
@@ -22,7 +22,7 @@ export class SimulatedStream {
     this.#isCut = isCut;
   }
 
-  /** What is to happen there when all that was sent before has arrived. */
+  /** Calls `arrive` after everything sent earlier in this direction has arrived. */
   send(to: 'node' | 'arbitrator', arrive: () => void): void {
     this.#lanes[to].push(arrive);
     if (!this.#busy.has(to)) this.#pass(to, DELAY_MS);

@@ -1,4 +1,4 @@
-/** The arbitrator of a simulated cluster: its machine, its disk, and a connection to each node. */
+/** Simulates the arbitrator: its machine, its disk, and a connection to each node. */
 import { instant, type NodeId, nodeId } from '@holdfast/base';
 import type { NodeEffect } from '@holdfast/node';
 import {
@@ -25,7 +25,7 @@ import type { SimulatedNetwork } from './network.ts';
 import { type PlantedVotes, plantVote } from './planted-votes.ts';
 import { drawInSimulation, recordEvent, type SimulationContext } from './simulation-context.ts';
 
-/** In the network; no node has it. */
+/** The arbitrator's ID in the simulated network. No node uses it. */
 export const ARBITRATOR_ID: NodeId = nodeId(1000);
 
 type Peer = {
@@ -35,11 +35,11 @@ type Peer = {
   readonly client: number;
   readonly stream: SimulatedStream;
   readonly reader: QdeviceFrameReader;
-  /** Its last vote was a yes. */
+  /** Whether the last vote sent to this peer was an ACK. */
   hasVote: boolean;
   isOpenAtNode: boolean;
   isOpenHere: boolean;
-  /** What waits for the disk. */
+  /** Messages waiting for a disk write to complete. */
   readonly held: (QnetdEffect & { kind: 'send' })[];
 };
 
@@ -83,7 +83,7 @@ export class SimulatedArbitrator {
     this.#arm();
   }
 
-  /** The process dies; nodes hear of it where a link still leads to its host. */
+  /** Kills the arbitrator process. Nodes notice only if their link to its host is up. */
   crash(): void {
     if (this.#state === undefined) return;
     this.#tell('dies');
@@ -92,7 +92,7 @@ export class SimulatedArbitrator {
     this.#peers = [];
   }
 
-  /** A node's client wants something of its connection. */
+  /** Performs an effect of a node's quorum device client. */
   carryOut({ id }: SimulatedHostIdentity, effect: ConnectionEffect): void {
     const host = this.#hostOf(id);
     if (host?.daemon === undefined) return;
@@ -114,7 +114,7 @@ export class SimulatedArbitrator {
     }
   }
 
-  /** Its kernel says goodbye for it. */
+  /** Closes the connections of a daemon that has exited, as its kernel would. */
   daemonEnded({ id }: SimulatedHostIdentity): void {
     for (const { host, connection } of this.#peers.filter((peer) => peer.host.id === id))
       this.#closeFromNode(host, connection);
@@ -187,7 +187,9 @@ export class SimulatedArbitrator {
     });
   }
 
-  /** The node breaks off without a word, or something on the way does it for both. */
+  /**
+   * Resets the node's connections without a clean close, as if the node or a device in the network had dropped them.
+   */
   breakConnections(host: SimulatedHostFace): void {
     for (const peer of this.#peers.filter((each) => each.host === host)) {
       this.#forget(peer, false);
@@ -288,7 +290,7 @@ export class SimulatedArbitrator {
   }
 }
 
-/** Nobody hears it where that daemon has ended, and a frozen one hears it later. */
+/** Delivers an input to the node. It is dropped if the daemon has exited and delayed if the host is frozen. */
 function tellNode(
   { host, daemon, isOpenAtNode }: Peer,
   input: Extract<Parameters<SimulatedHostFace['nodeInput']>[0], { kind: 'qdevice' }>['input'],

@@ -1,6 +1,6 @@
 /**
- * Agents that write attributes of their own node, as ping and DRBD do at each monitor, and remember what was
- * taken. Such a value is there as long as its node is a member and its host is up, and no longer.
+ * Simulates agents that write attributes of their own node, as ping and DRBD do on each monitor, and tracks the
+ * accepted values. A value must persist exactly as long as its node is a member and its host is up.
  */
 import type { AttributeRequest } from '@holdfast/attributes';
 import { type NodeName, type Prng, prng } from '@holdfast/base';
@@ -12,7 +12,10 @@ import { drawInSimulation, reportViolation, type SimulationContext } from './sim
 
 type Value = string | undefined;
 
-/** What a value may be now; more than one where the answer was lost, or the node was missed. */
+/**
+ * The values that an attribute may have now. There are several if a response was lost or the cluster continued
+ * without the node.
+ */
 type Allowed = ReadonlySet<Value>;
 
 type OpenRequest = { readonly key: string; readonly before: Allowed; readonly after: Allowed };
@@ -26,11 +29,11 @@ export class SimulatedAttributeAgents {
   readonly #isUndampened: boolean;
   readonly #allowed = new Map<string, Allowed>();
   readonly #open = new Map<string, OpenRequest>();
-  /** How often the values of a node have ended. */
+  /** Number of times each node's attributes were cleared. */
   readonly #ends = new Map<NodeName, number>();
-  /** The members that each host saw last. */
+  /** The latest membership seen by each host. */
   readonly #members = new Map<NodeName, readonly number[]>();
-  /** Nodes whose new daemon has agreed on no view with others yet. */
+  /** Nodes whose new daemon has not yet agreed on a view with other nodes. */
   readonly #returning = new Set<NodeName>();
   #last = 0;
   #isOver = false;
@@ -65,7 +68,7 @@ export class SimulatedAttributeAgents {
     this.#allowed.set(open.key, answer.kind === 'fault' ? open.before : open.after);
   }
 
-  /** A new daemon: what the last one was asked and did not answer may have been done. */
+  /** Handles a daemon start. Requests that the previous daemon did not answer may or may not have been applied. */
   began({ name }: { readonly name: NodeName }): void {
     for (const [id, { key }] of this.#open) if (key.startsWith(`${name}/`)) this.#open.delete(id);
     this.#returning.add(name);
@@ -74,7 +77,7 @@ export class SimulatedAttributeAgents {
       if (other !== name && !members.includes(own)) this.#missed(name);
   }
 
-  /** The node has left, or lost its power: its values are gone for good. */
+  /** Handles a node that left or lost power. Its attributes are permanently cleared. */
   ended({ name }: { readonly name: NodeName }): void {
     this.#ends.set(name, (this.#ends.get(name) ?? 0) + 1);
     this.#members.delete(name);
@@ -88,7 +91,7 @@ export class SimulatedAttributeAgents {
       if (!members.includes(other.id) && this.#isReturning(other)) this.#missed(other.name);
   }
 
-  /** Values that are not as they were taken, once all is at rest. */
+  /** Reports attributes that differ from their accepted values. Call this once the cluster has settled. */
   check({ status }: Cib): void {
     for (const [key, allowed] of this.#allowed) {
       const [node = '', name = ''] = key.split('/');
@@ -131,7 +134,9 @@ export class SimulatedAttributeAgents {
     return `${this.#ends.get(node as NodeName) ?? 0}.`;
   }
 
-  /** Until it has agreed on a view with others, these may go on without it. */
+  /**
+   * Returns true until a restarted node agrees on a view with other nodes. Until then, they may continue without it.
+   */
   #isReturning({ name, daemon }: SimulatedHost): boolean {
     if (!this.#returning.has(name)) return false;
     const view = daemon?.node.controller.view;
@@ -139,7 +144,7 @@ export class SimulatedAttributeAgents {
     return this.#returning.has(name);
   }
 
-  /** The others have decided without its values: they may be gone, or not. */
+  /** Records that the other nodes continued without this one, so its attributes may have been cleared. */
   #missed(node: NodeName): void {
     for (const name of NAMES) {
       const key = `${node}/${name}`;

@@ -1,4 +1,4 @@
-/** Options of both simulations: which seeds, how many threads, and how results are printed. */
+/** Options shared by both simulators: seeds, number of threads, and output format. */
 import type { ProgramOptions } from '@holdfast/base';
 
 export type SimulationBatchOptions = {
@@ -22,7 +22,7 @@ export const SIMULATION_BATCH_ARGUMENTS = {
   '--help': 'flag',
 } as const;
 
-/** `usualCount`: so many seeds where nobody says how many. */
+/** Reads the batch options. `usualCount` is the default number of seeds. */
 export function simulationBatchOptions(
   words: ProgramOptions<keyof typeof SIMULATION_BATCH_ARGUMENTS>,
   usualCount: number,

@@ -1,4 +1,4 @@
-/** Inside a thread of a batch: seeds in, outcomes out. */
+/** Worker thread of a batch. Simulates its seeds and posts their outcomes. */
 import { performance } from 'node:perf_hooks';
 import { parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@holdfast/base';

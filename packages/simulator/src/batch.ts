@@ -1,4 +1,4 @@
-/** Many seeds, on several threads; each thread takes every n-th seed, so that all get on alike. */
+/** Runs many seeds on several threads. Each thread takes every nth seed, so that all progress evenly. */
 import { runThreads } from './command.ts';
 import type { SimulationTimeSpent } from './host-setup.ts';
 import type { SimulationChoice } from './plan.ts';
@@ -11,14 +11,14 @@ export type SimulationBatchRequest = {
   readonly isKeepGoing: boolean;
 };
 
-/** A verdict as it travels between threads. */
+/** A verdict in a form that can be passed between threads. */
 export type SeedOutcome = Omit<SimulationVerdict, 'lines' | 'plan'> & {
   readonly nodeCount: number;
   readonly scenario: string;
   readonly story: readonly string[];
 };
 
-/** Lines of a failing seed's log that are worth reading first. */
+/** Number of trailing log lines shown for a failing seed. */
 const STORY_LINES = 150;
 
 export function seedOutcomeOf(verdict: SimulationVerdict, isStory: boolean): SeedOutcome {
@@ -32,7 +32,7 @@ export function seedOutcomeOf(verdict: SimulationVerdict, isStory: boolean): See
   };
 }
 
-/** Runs all seeds, or stops at the first that fails. */
+/** Runs all seeds. Stops at the first failure unless `isKeepGoing` is set. */
 export async function runSimulationBatch(
   seeds: readonly number[],
   workers: number,

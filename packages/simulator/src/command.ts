@@ -1,11 +1,11 @@
-/** What the programs of this room have in common: options read or refused, lines said, threads run. */
+/** Shared code of this package's programs: option handling, output and worker threads. */
 import { Worker } from 'node:worker_threads';
 import type { Result } from '@holdfast/base';
 
 const EXIT_VIOLATION = 1;
 const EXIT_USAGE = 64;
 
-/** Runs the program with its options; `run` answers whether every promise held. Resolves to the exit code. */
+/** Runs a program with its options and resolves to the exit code. `run` resolves to true if all invariants held. */
 export async function runSimulatorCommand<Options extends { readonly isHelp: boolean }>(
   read: Result<Options, string>,
   usage: string,
@@ -32,7 +32,7 @@ export function formatSimulatorSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 
-/** A thread for each share of the work; `onMessage` may stop them all. Ends when the last one has. */
+/** Runs one thread per share of the work and resolves when all have exited. `onMessage` can stop all threads. */
 export async function runThreads(
   script: URL,
   shares: readonly unknown[],

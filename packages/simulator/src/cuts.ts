@@ -1,11 +1,14 @@
-/** A pair whose link is cut again and again: whatever devices take, never both nodes go down. */
+/**
+ * Repeatedly cuts the link of a two-node cluster. However slow the fence devices are, the two nodes must never both
+ * go down.
+ */
 import { recordEvent } from './simulation-context.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 
-/** How the world goes on; false: something was violated. */
+/** Advances the simulation. Each function returns false if an invariant was violated. */
 export type Pace = {
   readonly run: (lengthMs: number) => boolean;
-  /** Until both are members at rest again, whatever was still on its way has arrived. */
+  /** Runs until both nodes are idle members again and everything in flight has arrived. */
   readonly rest: (when: string) => boolean;
 };
 

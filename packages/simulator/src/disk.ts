@@ -1,6 +1,8 @@
 /**
- * A node's stable storage. The CIB is written in time and may be lost by a crash until the answer was due, and a
- * rename until the next write; the ring sequence and the quorum record are written at once, as the daemon does.
+ * Simulates a node's stable storage.
+ *
+ * CIB writes take time. A crash can lose a write until its acknowledgment is due, and a rename until the next write.
+ * The ring sequence number and the quorum record are written synchronously, as in the daemon.
  */
 import { assert } from '@holdfast/base';
 import { type CibFile, decodeCibFile, emptyCib, isNewerCibFile } from '@holdfast/cib';
@@ -30,16 +32,16 @@ type DiskPace = { msMin: number; msMax: number };
 export class SimulatedDisk {
   readonly #stage: SimulationContext;
   readonly #neglect: SimulatedHostSetup['attributeNeglect'];
-  /** The planted fault: answered at once, on the platter so much later; undefined: honest. */
+  /** Injected bug: the delay between acknowledging a write and making it durable. Undefined for a correct disk. */
   readonly #lagMs: number | undefined;
-  /** What survives a crash. */
+  /** The contents that survive a crash. */
   readonly #files: Files = { cib: undefined, side: undefined };
-  /** The last rename was not flushed, and this is what was there before. */
+  /** The contents before the last rename, if that rename has not been flushed. */
   #beforeRename: Files | undefined;
-  /** What a process that reads now would see. */
+  /** The contents that a process would read now. */
   #cached: Files = { cib: undefined, side: undefined };
   #era = 0;
-  /** Work not yet on the platter, oldest first. */
+  /** Operations that are not yet durable, oldest first. */
   #waiting: { readonly work: DiskWork; readonly failure: string | undefined }[] = [];
   #busyUntil = 0;
   isFull = false;
@@ -47,9 +49,9 @@ export class SimulatedDisk {
   ringSeq = 0;
   quorum: QuorumRecord | undefined = undefined;
   fences: string | undefined = undefined;
-  /** In memory, not on the platter: lost when the power is. */
+  /** Kept in memory rather than on disk, and lost on power failure. */
   attributes: RejoinAttributes | undefined = undefined;
-  /** What a daemon that left cleanly hands to the next one; lost with the power. */
+  /** State that a daemon passes to its successor after a clean shutdown. Lost on power failure. */
   stopped: StoppedNodes | undefined = undefined;
 
   constructor(
@@ -67,7 +69,7 @@ export class SimulatedDisk {
     this.#cached = { ...this.#files };
   }
 
-  /** One piece of work after the other; the answer comes when it is done. */
+  /** Queues an operation. Operations run sequentially, and `answer` is called on completion. */
   ask(work: DiskWork, answer: (answer: SimulatedDiskAnswer) => void): void {
     const { agenda, dice } = this.#stage;
     const failure =
@@ -91,7 +93,7 @@ export class SimulatedDisk {
     });
   }
 
-  /** The process is gone. Of what was under way, the first pieces may still have been done. */
+  /** Simulates a crash. A random prefix of the pending operations may still have been completed. */
   crash(isPowerLost: boolean): void {
     this.#era += 1;
     const isLost = isPowerLost ? this.#neglect !== 'stale' : this.#neglect === 'lost';
@@ -114,7 +116,7 @@ export class SimulatedDisk {
     this.#cached = { ...this.#files };
   }
 
-  /** What the node finds at its start. */
+  /** Returns the state that the node finds at startup. */
   read(): NodeDisk {
     const files = { ...this.#files };
     takePrepared(files);
@@ -122,7 +124,7 @@ export class SimulatedDisk {
     return { ...readFile(files.cib), quorum, fences, attributes };
   }
 
-  /** Also consumes the list of stopped nodes, which only one daemon may use. */
+  /** Like `read`, but also consumes the list of stopped nodes, which only one daemon may use. */
   readAtStart(): NodeDisk {
     const { stopped } = this;
     this.stopped = undefined;
@@ -147,7 +149,7 @@ function readFile(text: string | undefined): CibFile {
   return read.value;
 }
 
-/** What the daemon does at its start: what was prepared last takes the place of what is older. */
+/** Performs the daemon's startup recovery: a prepared file replaces the CIB file if it is newer. */
 function takePrepared(files: Files): void {
   const { cib, side } = files;
   if (side !== undefined && isNewerCibFile(readFile(side), readFile(cib))) files.cib = side;

@@ -1,16 +1,16 @@
-/** A configuration such as people write: fence devices, a few services, constraints among them. */
+/** Generates a realistic random configuration with fence devices, a few services, and constraints between them. */
 import type { NodeName, Prng } from '@holdfast/base';
 import { drawInSimulation, pickInSimulationOrNone } from './simulation-context.ts';
 
 type DrawnCib = { readonly text: string; readonly resources: readonly string[] };
 
-/** How long the delay protects, in s: more than it takes to notice a cut and to fence. */
+/** Fencing delay in seconds. It is longer than the time needed to detect a cut and fence. */
 const DELAY_S = 6;
 
 type Protection = {
-  /** The node that a delay protects. */
+  /** The node that the fencing delay protects. */
   readonly protectedNode: NodeName | undefined;
-  /** All nodes have a watchdog of this time, and there is no device; undefined: there are devices. */
+  /** Watchdog timeout of all nodes in a cluster without fence devices, or undefined if the cluster uses devices. */
   readonly watchdogMs: number | undefined;
 };
 
@@ -64,7 +64,7 @@ function drawProperties(dice: Prng, count: number, more: string): string {
   </meta_attributes></rsc_defaults>`;
 }
 
-/** A whole CIB; `options`: its `<crm_config>`, and after it its `<rsc_defaults>`. */
+/** Builds a complete CIB. `options` contains the `<crm_config>` element followed by `<rsc_defaults>`. */
 export function simulatedCibXml(
   names: readonly NodeName[],
   options: string,
@@ -78,7 +78,7 @@ export function simulatedCibXml(
   <constraints>${constraints}</constraints>${topology === '' ? '' : `<fencing-topology>${topology}</fencing-topology>`}<rsc_defaults>${defaults}</configuration><status/></cib>`;
 }
 
-/** One device for all nodes, or one for each. */
+/** Generates either one device for all nodes or one per node. */
 function drawDevices(
   dice: Prng,
   names: readonly NodeName[],
@@ -107,7 +107,7 @@ function device(id: string, map: string, delay: string): string {
   </primitive>`;
 }
 
-/** A service with a monitor; `priority`: undefined for none. */
+/** Generates a service with a monitor operation and an optional priority. */
 export function randomPrimitiveXml(dice: Prng, id: string, priority?: number): string {
   const interval = drawInSimulation(dice, 3, 15);
   const meta =

@@ -1,7 +1,9 @@
 /**
- * A pair, how its fencing is set up, and cuts of its link to come. The set-up is what a careful operator
- * would write for devices that take so long: a delay longer than the slowest fence, and a timeout longer
- * than the delay. What the devices then do is drawn again for each cut.
+ * Generates a two-node cluster, its fencing configuration, and a series of link cuts.
+ *
+ * The configuration is what a careful administrator would write for devices of this speed: the delay exceeds the
+ * slowest fencing operation, and the timeout exceeds the delay. The actual device behavior is randomized again for
+ * each cut.
  */
 import type { NodeName, Prng } from '@holdfast/base';
 import { simulatedCibXml, randomPrimitiveXml } from './draw-cib.ts';
@@ -10,7 +12,7 @@ import { drawInSimulation, pickInSimulation } from './simulation-context.ts';
 
 export type PlannedCut = {
   readonly lengthMs: number;
-  /** How each device behaves while it lasts. */
+  /** The behavior of each device during the cut. */
   readonly timings: ReadonlyMap<string, SimulatedDeviceTiming>;
 };
 
@@ -20,9 +22,9 @@ type DrawnCuts = {
   readonly cuts: readonly PlannedCut[];
 };
 
-/** The slowest way from the command to the outlet, in ms: a PDU, a BMC, a console, a busy console. */
+/** Worst-case times in ms from command to power change for a PDU, a BMC, a console and a busy console. */
 const SLOWEST_MS = [600, 4500, 8000, 12_000] as const;
-/** Two sides notice a cut and decide at times that differ by so much at most, in ms. */
+/** Maximum difference in ms between the times at which the two nodes detect a cut and make a decision. */
 const SKEW_MS = 4000;
 
 type Style = 'base' | 'map' | 'range' | 'priority';
@@ -33,9 +35,9 @@ type SetUp = {
   readonly slowestMs: number;
   readonly delayMs: number;
   readonly style: Style;
-  /** A BMC for each node at the first level, PDUs at the second. */
+  /** Whether fencing level 1 uses a BMC per node and level 2 uses PDUs. */
   readonly hasLevels: boolean;
-  /** A BMC gives up after so long. */
+  /** Timeout of a BMC in ms. */
   readonly bmcTimeoutMs: number;
 };
 

@@ -1,4 +1,4 @@
-/** Carries out the effects of a host's two machines in the simulation. */
+/** Performs the effects of a simulated host's ring and node state machines. */
 import { type Note, OCF } from '@holdfast/base';
 import type { NodeEffect } from '@holdfast/node';
 import { type RingEffect, stepRing } from '@holdfast/totem';
@@ -7,7 +7,7 @@ import { plantForgottenOperations } from './planted-bugs.ts';
 import { simulatedOpResult } from './services.ts';
 import { drawInSimulation, reportViolation } from './simulation-context.ts';
 
-/** Notes that only repeat what the simulation logs itself. */
+/** Log events that duplicate the simulation's own log. */
 const SAID_OTHERWISE: ReadonlySet<string> = new Set(['ring', 'membership']);
 
 export function simulateRingEffect(host: Host, daemon: SimulatedDaemon, effect: RingEffect): void {
@@ -128,7 +128,7 @@ function checkView(host: Host, daemon: SimulatedDaemon): void {
   daemon.jobs.push({ kind: 'node', input: { kind: 'view-checked', voidUpTo } });
 }
 
-/** The cluster does without this node: its attributes end. */
+/** Clears the node's attributes because the cluster continues without it. */
 function endAttributes(host: Host): void {
   host.disk.attributes = undefined;
   host.watch.left(host);
@@ -176,7 +176,7 @@ function toAgents(
   }
 }
 
-/** Answers that come from outside the machine reach the daemon that asked, after a thaw. */
+/** Delivers an external response to the daemon that made the request, after the host thaws if it is frozen. */
 function inDaemon(host: Host, daemon: SimulatedDaemon, run: () => void): void {
   if (host.daemon === daemon) host.laterInDaemonNow(run);
 }
@@ -193,7 +193,7 @@ function plan(host: Host, { seq, cib }: NodeEffect & { kind: 'schedule' }): void
   const planned = planner(cib, host.wallMs());
   spent.scheduleMs += clock() - started;
   spent.schedules += 1;
-  // What a thawed node calculates before it has asked the others is void.
+  // A decision that a thawed node makes before it has contacted its peers is invalid.
   if (host.daemon?.isOutdated !== true)
     host.watch.decided(host, { cib, wallMs: host.wallMs(), graph: planned.graph });
   const waitMs = drawInSimulation(stage.dice, 2, stage.dice.chance(1, 10) ? 1500 : 40);
@@ -202,7 +202,7 @@ function plan(host: Host, { seq, cib }: NodeEffect & { kind: 'schedule' }): void
   });
 }
 
-/** After a freeze nothing may begin that was ordered before it. */
+/** Checks that no action requested before a freeze starts after it. */
 function checkOutdated(host: Host, { isOutdated }: SimulatedDaemon, what: string): void {
   if (isOutdated)
     reportViolation(

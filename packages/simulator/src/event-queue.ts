@@ -1,9 +1,12 @@
-/** Virtual time: what is to happen, in order of time, and of asking among equals. */
+/**
+ * The event queue that drives virtual time. Events run in time order, and in scheduling order if their times are
+ * equal.
+ */
 import { assert } from '@holdfast/base';
 
 type Entry = { readonly at: number; readonly seq: number; readonly run: () => void };
 
-/** Milliseconds since the world began; whole numbers. */
+/** Whole milliseconds since the start of the simulation. */
 export type WorldMs = number;
 
 export class SimulationEventQueue {
@@ -15,7 +18,7 @@ export class SimulationEventQueue {
     return this.#now;
   }
 
-  /** How many things have been asked for so far. */
+  /** Returns the number of events scheduled so far. */
   count(): number {
     return this.#seq;
   }
@@ -41,7 +44,7 @@ export class SimulationEventQueue {
     heap[index] = entry;
   }
 
-  /** Lets the next thing happen. False: there is none before `until`, and it is `until` now. */
+  /** Runs the next event. If none is due by `until`, advances the time to `until` and returns false. */
   next(until: WorldMs): boolean {
     const first = this.#heap[0];
     if (first === undefined || first.at > until) {

@@ -1,4 +1,4 @@
-/** Random faults, one after the other for as long as the period of faults lasts. */
+/** Injects random faults, one after another, throughout the fault period. */
 import type { NodeId, NodeName, Prng } from '@holdfast/base';
 import type { SimulatedArbitrator } from './arbitrator.ts';
 import { troubleArbitrator } from './arbitrator-faults.ts';
@@ -20,11 +20,11 @@ type Victims = {
   readonly network: SimulatedNetwork;
   readonly power: SimulatedPower;
   readonly arbitrator: SimulatedArbitrator | undefined;
-  /** Everything was healed. */
+  /** Returns true once all faults have been repaired. */
   readonly isOver: () => boolean;
 };
 
-/** How often, and how many times, one looks whether a service is being started. */
+/** Interval and number of polls when waiting for a service start. */
 const LOOK_MS = 50;
 const LOOKS = 400;
 
@@ -35,7 +35,7 @@ type Fault = {
 
 export class FaultInjector {
   readonly #victims: Victims;
-  /** The longest pause between two pieces of trouble, in ms. */
+  /** Maximum pause between two faults, in ms. */
   readonly #pauseMsMax: number;
   #isOver = false;
   count = 0;
@@ -74,7 +74,7 @@ export class FaultInjector {
     });
   }
 
-  /** Everything outside the cluster works again; nodes without power or without a daemon are started. */
+  /** Repairs all external faults and starts the nodes that have no power or no daemon. */
   heal(): void {
     this.#isOver = true;
     const { hosts, network, power, stage } = this.#victims;
@@ -156,8 +156,8 @@ function killDaemon({ stage }: Victims, host: SimulatedHost): void {
 }
 
 /**
- * The next daemon that starts a service dies in the middle of it and is back at once, as under a service
- * manager; somebody may have chosen another node for it meanwhile.
+ * Crashes the next daemon that is starting a service and restarts it immediately, as a service manager would.
+ * Meanwhile, an operator may put its node on standby so that the service must move.
  */
 function interruptStart(victims: Victims, host: SimulatedHost): void {
   const { stage, hosts, isOver } = victims;
@@ -186,7 +186,7 @@ function interruptStart(victims: Victims, host: SimulatedHost): void {
   look(LOOKS);
 }
 
-/** Below and above the token time. */
+/** Freezes a node for a time that may be shorter or longer than the token timeout. */
 function freezeNode({ stage }: Victims, host: SimulatedHost): void {
   const { dice } = stage;
   host.freeze(
@@ -229,7 +229,9 @@ function partition({ stage, hosts, network }: Victims, host: SimulatedHost): voi
   network.partition([left, right], length);
 }
 
-/** Rings that break again while they form: parts of them go different ways. */
+/**
+ * Repeatedly partitions the network so that rings break while they form and their members end up in different rings.
+ */
 function flap(victims: Victims, host: SimulatedHost): void {
   const { stage, hosts, network } = victims;
   const { dice } = stage;
@@ -314,7 +316,7 @@ function killService({ stage }: Victims, host: SimulatedHost): void {
   host.services.kill(resource);
 }
 
-/** Power goes everywhere at once, and comes back where it pleases. */
+/** Cuts power to all nodes at once and restores it to each at a random time. */
 function blackout({ stage, hosts, power }: Victims): void {
   recordEvent(stage, 'world', 'blackout');
   for (const host of hosts) {

@@ -1,4 +1,4 @@
-/** The simulation's log with virtual times, and a hash that equal runs share. */
+/** The simulation log with virtual timestamps, and a hash that is the same for identical runs. */
 import type { WorldMs } from './event-queue.ts';
 
 type HistoryEvent = { readonly at: WorldMs; readonly who: string; readonly text: string };
@@ -14,7 +14,7 @@ export class SimulationHistory {
     this.#fold(text);
   }
 
-  /** Counts for the hash, but is not worth words. */
+  /** Adds a value to the hash without logging it. */
   mark(value: number): void {
     this.#hash = Math.imul(this.#hash ^ (value | 0), 0x01000193) >>> 0;
   }
@@ -23,7 +23,7 @@ export class SimulationHistory {
     return this.#hash.toString(16).padStart(8, '0');
   }
 
-  /** The last `count` events as lines; all of them where `count` is left out. */
+  /** Formats the last `count` events as lines. The default is all events. */
   lines(count = this.events.length): readonly string[] {
     return this.events
       .slice(-count)
@@ -39,7 +39,7 @@ export class SimulationHistory {
   }
 }
 
-/** `  83.207`: seconds and milliseconds of virtual time. */
+/** Formats virtual time as seconds with millisecond precision, such as `83.207`. */
 function clock(at: WorldMs): string {
   return (at / 1000).toFixed(3).padStart(8);
 }

@@ -1,4 +1,4 @@
-/** The part of a host that is used to carry out its effects. */
+/** The interface of a simulated host that is used to perform its effects. */
 import type { CallId, Instant, NodeId, NodeName } from '@holdfast/base';
 import type { NodeInput, NodeMachine } from '@holdfast/node';
 import type { RingInput, RingState } from '@holdfast/totem';
@@ -11,20 +11,20 @@ export type SimulatedHostInput =
   | { readonly kind: 'ring'; readonly input: RingInput }
   | { readonly kind: 'node'; readonly input: NodeInput };
 
-/** One run of one daemon. */
+/** One incarnation of a daemon. */
 export type SimulatedDaemon = {
   readonly life: number;
   readonly startedAt: number;
   readonly ring: RingState;
   readonly node: NodeMachine;
-  /** Runs of agents under way; ends them. */
+  /** For each agent run in progress, a function that kills it. */
   readonly calls: Map<CallId, () => void>;
   readonly deviceCalls: Set<CallId>;
   readonly requests: Set<string>;
   readonly jobs: SimulatedHostInput[];
   isWorking: boolean;
   hasCompany: boolean;
-  /** It was frozen for longer than the token time, and has not been told of a new ring since. */
+  /** Whether the daemon was frozen for longer than the token timeout and has not seen a new ring since. */
   isOutdated: boolean;
 };
 
@@ -36,18 +36,18 @@ export type SimulatedHostFace = {
   readonly disk: SimulatedDisk;
   readonly services: SimulatedServices;
   readonly agents: SimulatedAgents;
-  /** Hears of an agent before it is run; undefined: this host has none. */
+  /** The host's watchdog, which is notified before each agent runs, or undefined if the host has none. */
   readonly watchdog:
     { readonly beforeRunning: (task: string) => void; readonly engage: () => void } | undefined;
   readonly daemon: SimulatedDaemon | undefined;
   now(): Instant;
   wallMs(): number;
   tell(text: string): void;
-  /** The node said goodbye. */
+  /** Handles the node's clean departure from the cluster. */
   left(): void;
-  /** Everything at once, and on again by itself. */
+  /** Resets the host, which stops everything and reboots. */
   reset(): void;
-  /** The daemon alone dies; where it ends by itself, so do the agents it was running. */
+  /** Kills only the daemon. Set `endsAgents` if the daemon exits on its own, which also terminates its agents. */
   crashDaemon(endsAgents?: boolean): void;
   nodeInput(input: NodeInput): void;
   ringInput(input: RingInput): void;

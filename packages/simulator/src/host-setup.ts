@@ -1,4 +1,4 @@
-/** What a simulated host is given at the start, and what its checks observe. */
+/** The initial settings of a simulated host, and the events that the checks observe. */
 import type { Milliseconds, NodeName, Note } from '@holdfast/base';
 import type { Cib } from '@holdfast/cib';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
@@ -18,17 +18,17 @@ export type SimulatedTransition = {
   readonly notes: readonly Note[];
 };
 
-/** A transition, and what it was calculated from. */
+/** A transition and the input from which it was calculated. */
 export type SimulatedDecision = {
   readonly cib: Cib;
   readonly wallMs: number;
   readonly graph: TransitionGraph;
 };
 
-/** The scheduler, or a planted one. */
+/** The scheduler, or a variant with an injected bug. */
 export type SimulatorPlanner = (cib: Cib, wallMs: number) => SimulatedTransition;
 
-/** Where real time went, in ms. */
+/** Real time spent in each component, in ms. */
 export type SimulationTimeSpent = {
   ringMs: number;
   nodeMs: number;
@@ -36,7 +36,7 @@ export type SimulationTimeSpent = {
   schedules: number;
 };
 
-/** The arbitrator as a host sees it. */
+/** The arbitrator's interface to a host. */
 export type SimulatedArbitratorFace = {
   readonly carryOut: (
     host: SimulatedHostIdentity,
@@ -52,50 +52,50 @@ export type SimulatedHostSetup = {
   readonly planner: SimulatorPlanner;
   readonly ringConfig: RingConfig;
   readonly nodeConfig: Omit<NodeConfig, 'incarnation' | 'seed'>;
-  /** Undefined: this cluster has none. */
+  /** Undefined if the cluster has no arbitrator. */
   readonly arbitrator: SimulatedArbitratorFace | undefined;
-  /** The time of its watchdog; undefined: it has none. */
+  /** Watchdog timeout, or undefined if the host has no watchdog. */
   readonly watchdogMs: Milliseconds | undefined;
-  /** What its daemons do not see to when they start. */
+  /** Injected bug: the recovery step that the host's daemons skip at startup. */
   readonly neglect: PlantedNeglect;
-  /** What is wrong with the attributes that its daemons keep for each other. */
+  /** Injected bug in the attributes that a daemon saves for its successor. */
   readonly attributeNeglect: 'lost' | 'stale' | undefined;
-  /** The planted fault: it tells a new view nothing of the operations it is busy with. */
+  /** Injected bug: the host does not report its operations in progress to a new view. */
   readonly forgetsOrders: boolean;
-  /** Its watchdog never fires. */
+  /** Injected bug: the watchdog never fires. */
   readonly isWatchdogDead: boolean;
   readonly firstCib: string | undefined;
   readonly diskLagMs: number | undefined;
   readonly wallStartMs: number;
   readonly wallOffsetMs: number;
-  /** Real time, to tell where it goes; never looked at by the world. */
+  /** Real-time clock for profiling. It never affects the simulation. */
   readonly clock: () => number;
   readonly spent: SimulationTimeSpent;
 };
 
-/** What the checks know of a host. */
+/** Identifies a host to the checks. */
 export type SimulatedHostIdentity = { readonly name: NodeName; readonly id: number };
 
 export type SimulatedHostWatch = {
-  /** A daemon starts: this incarnation has delivered nothing yet. */
+  /** A daemon has started. The new incarnation has not delivered any messages yet. */
   readonly began: (host: SimulatedHostIdentity) => void;
   readonly started: (host: SimulatedHostIdentity, resource: string) => void;
   readonly stopped: (host: SimulatedHostIdentity, resource: string) => void;
-  /** It has said goodbye, or was told that it counts as off. */
+  /** The node has left cleanly or has learned that it is considered fenced. */
   readonly left: (host: SimulatedHostIdentity) => void;
-  /** The node's machine has taken an input. */
+  /** The node's state machine has processed an input. */
   readonly stepped: (host: SimulatedHostIdentity, node: NodeMachine) => void;
-  /** The power went while these ran. */
+  /** The host lost power while these resources were running. */
   readonly lost: (host: SimulatedHostIdentity, resources: readonly string[]) => void;
-  /** Its watchdog has fired, or has had its time since the power went at `at`. */
+  /** The watchdog has fired, or its timeout has elapsed since the power loss at `at`. */
   readonly proven: (host: SimulatedHostIdentity, at: number) => void;
   readonly membership: (host: SimulatedHostIdentity, event: RingMembership) => void;
   readonly delivered: (host: SimulatedHostIdentity, from: number, payload: Uint8Array) => void;
-  /** A device is asked to switch a node off. */
+  /** A fence device was told to power off a node. */
   readonly shoots: (host: SimulatedHostIdentity, target: NodeName) => void;
   readonly decided: (host: SimulatedHostIdentity, decision: SimulatedDecision) => void;
   readonly operationStarted: (host: SimulatedHostIdentity, op: Operation) => void;
-  /** Under the daemon that ran it; one that is killed has failed. */
+  /** An operation has ended while the daemon that started it was still running. A killed operation counts as failed. */
   readonly operationEnded: (host: SimulatedHostIdentity, op: Operation, rc: number) => void;
   readonly requested: (host: SimulatedHostIdentity, id: string, request: OperatorRequest) => void;
   readonly answered: (
@@ -106,7 +106,7 @@ export type SimulatedHostWatch = {
   ) => void;
 };
 
-/** Reports every service that begins or ends to the checks, and logs it. */
+/** Logs every service start and stop and reports it to the checks. */
 export function watchSimulatedServices(
   host: SimulatedHostIdentity & { readonly tell: (text: string) => void },
   watch: SimulatedHostWatch,

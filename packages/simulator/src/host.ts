@@ -1,6 +1,6 @@
 /**
- * One simulated node: hardware that has power or not, may freeze, and runs a daemon, which is a ring and a
- * node machine in one thread; and the services, which outlive the daemon but not the power.
+ * Simulates one node. The hardware can lose power or freeze. It runs a daemon, which consists of the ring and node
+ * state machines in one thread, and services, which survive a daemon crash but not a power loss.
  */
 import {
   earliestInstant,
@@ -32,12 +32,12 @@ import { NO_TROUBLE, SimulatedServices } from './services.ts';
 import { drawInSimulation, recordEvent, reportViolation } from './simulation-context.ts';
 import { type SimulatedWatchdog, simulatedWatchdogOf } from './watchdog.ts';
 
-/** What a socket holds while its process does not run. */
+/** Number of datagrams that a socket buffers while its process is frozen. */
 const SOCKET_DATAGRAMS_MAX = 200;
-/** Ticks at one and the same instant; more is a machine that never rests. */
+/** Maximum number of ticks at one instant. More indicates a livelocked state machine. */
 const TICKS_MAX = 2000;
 const CLOCK_EVERY_MS = 30_000;
-/** A node frozen for so many token times has been removed by the others. */
+/** A node that is frozen for this many token timeouts has been removed from the membership by its peers. */
 const OUTDATED_TOKENS = 1.5;
 
 export class SimulatedHost implements SimulatedHostFace {
@@ -50,7 +50,7 @@ export class SimulatedHost implements SimulatedHostFace {
   readonly agents = new SimulatedAgents();
   readonly watchdog: SimulatedWatchdog | undefined;
   daemon: SimulatedDaemon | undefined = undefined;
-  /** Given in by an operator's stop: nobody starts the daemon but somebody who means it. */
+  /** Set when an operator stops the daemon. It then stays down until it is started explicitly. */
   isStopped = false;
   #machineLife = 0;
   #lives = 0;
@@ -95,7 +95,7 @@ export class SimulatedHost implements SimulatedHostFace {
     recordEvent(this.setup.stage, this.name, text);
   }
 
-  /** Power has come: the daemon starts when the machine has booted. */
+  /** Powers on the host. The daemon starts after the machine has booted. */
   powerOn(): void {
     const { agenda, dice } = this.setup.stage;
     this.#machineLife += 1;
@@ -121,7 +121,7 @@ export class SimulatedHost implements SimulatedHostFace {
     this.watch.lost(this, this.services.powerOff());
   }
 
-  /** Everything at once, and on again by itself: a kernel that panicked. */
+  /** Stops everything and reboots, as after a kernel panic. */
   reset(): void {
     this.powerOff();
     this.powerOn();
@@ -158,7 +158,10 @@ export class SimulatedHost implements SimulatedHostFace {
     this.ringInput({ kind: 'start' });
   }
 
-  /** The daemon alone dies; services go on, and so do its agents, unless it ends by itself. */
+  /**
+   * Kills only the daemon. Services keep running. Agents also keep running unless `endsAgents` is set, as when the
+   * daemon exits on its own.
+   */
   crashDaemon(endsAgents = false): void {
     if (this.daemon === undefined) return;
     this.tell('the daemon crashes');
@@ -166,7 +169,7 @@ export class SimulatedHost implements SimulatedHostFace {
     this.watchdog?.daemonLost();
   }
 
-  /** The node said goodbye. */
+  /** Handles the node's clean departure from the cluster. */
   left(): void {
     this.tell('the daemon has left the cluster and exited');
     this.isStopped = true;
@@ -174,7 +177,7 @@ export class SimulatedHost implements SimulatedHostFace {
     this.watchdog?.goodbye();
   }
 
-  /** Nothing runs here for so long; datagrams wait in the socket, as far as they fit. */
+  /** Freezes the host for `lengthMs`. Incoming datagrams are buffered up to the socket's capacity. */
   freeze(lengthMs: number): void {
     const { agenda } = this.setup.stage;
     if (!this.isPowered() || this.isFrozen()) return;
@@ -189,7 +192,7 @@ export class SimulatedHost implements SimulatedHostFace {
     });
   }
 
-  /** For what happens on this machine in `waitMs`: not without power, and not before a thaw. */
+  /** Schedules `run` after `waitMs`. It is canceled by a power loss and deferred while the host is frozen. */
   laterOnMachine(waitMs: number, run: () => void): void {
     const life = this.#machineLife;
     this.setup.stage.agenda.after(waitMs, () => {
@@ -199,7 +202,7 @@ export class SimulatedHost implements SimulatedHostFace {
     });
   }
 
-  /** The same, but not once this daemon has ended. */
+  /** Like `laterOnMachine`, but also canceled if the current daemon exits. */
   laterInDaemon(waitMs: number, run: () => void): void {
     const { daemon } = this;
     this.laterOnMachine(waitMs, () => {

@@ -1,4 +1,4 @@
-/** `npm run sim`: simulates clusters from seeds. Exit code 1 where a promise was broken. */
+/** Entry point of `npm run sim`, which simulates clusters from seeds. Exits with code 1 if an invariant is violated. */
 import { performance } from 'node:perf_hooks';
 import { addSimulationTimeSpent, type SeedOutcome, runSimulationBatch } from './batch.ts';
 import type { ExplanationCounts } from './checks/explanations.ts';

@@ -1,9 +1,12 @@
-/** Datagrams between nodes: lost, late, doubled, overtaken and cut, each link and direction by itself. */
+/**
+ * Simulates the network between nodes. Datagrams can be lost, delayed, duplicated or reordered, and each direction of
+ * each link can be cut independently.
+ */
 import type { NodeId } from '@holdfast/base';
 import { drawInSimulation, type SimulationContext } from './simulation-context.ts';
 
 export type SimulatedLinkQuality = {
-  /** Per thousand. */
+  /** Lost datagrams per thousand. */
   readonly lossPerMille: number;
   readonly duplicatePerMille: number;
   readonly delayMsMin: number;
@@ -24,7 +27,7 @@ export class SimulatedNetwork {
   readonly #nodes: readonly NodeId[];
   readonly #deliver: (to: NodeId, bytes: Uint8Array) => void;
   readonly #links = new Map<string, Link>();
-  /** The end of a cut is ignored once all cuts were repaired. */
+  /** Incremented by `heal` so that the pending end of an earlier cut is ignored. */
   #era = 0;
   sent = 0;
 
@@ -46,7 +49,7 @@ export class SimulatedNetwork {
     for (const id of this.#nodes) if (id !== from) this.#sendOne(from, id, bytes);
   }
 
-  /** Nothing passes this way for so long. */
+  /** Drops all traffic in this direction for `lengthMs`. */
   cut(from: NodeId, to: NodeId, lengthMs: number): void {
     const link = this.#link(from, to);
     const era = this.#era;
@@ -56,7 +59,7 @@ export class SimulatedNetwork {
     });
   }
 
-  /** Cuts every link between different groups, both ways. */
+  /** Cuts every link between different groups in both directions. */
   partition(groups: readonly (readonly NodeId[])[], lengthMs: number): void {
     for (const group of groups) {
       const others = this.#nodes.filter((id) => !group.includes(id));

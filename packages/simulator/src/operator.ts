@@ -1,4 +1,4 @@
-/** An operator who changes things now and then, and remembers what was promised. */
+/** Simulates an operator who makes occasional changes and tracks which ones were acknowledged. */
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 import {
   cibChangeBetween,
@@ -18,12 +18,12 @@ import {
   recordEvent,
 } from './simulation-context.ts';
 
-/** One write of one name. Every value is written once only. */
+/** One write to a property or attribute. Each value is written only once. */
 export type SimulatedOperatorWrite = {
   readonly name: string;
   readonly value: string;
   readonly askedAt: number;
-  /** `undone`: he was told to look. */
+  /** `undone` means that the outcome is unknown and the operator was told to check. */
   outcome: 'open' | 'durable' | 'refused' | 'undone';
   answeredAt: number | undefined;
 };
@@ -31,13 +31,13 @@ export type SimulatedOperatorWrite = {
 const ATTRIBUTE_NAMES = ['rack', 'site', 'note'] as const;
 const PROPERTY_NAMES = ['cluster-recheck-interval', 'dc-deadtime'] as const;
 
-/** What an operator can see on site, and must confirm. */
+/** Lets the operator see the power state on site and confirm that a node is off. */
 type Eyes = { readonly power: SimulatedPower; readonly onConfirm: (node: NodeName) => void };
 
 export class SimulatedOperator {
   readonly #stage: SimulationContext;
   readonly #eyes: Eyes;
-  /** The longest pause between two requests, in ms. */
+  /** Maximum pause between two requests, in ms. */
   readonly #pauseMsMax: number;
   readonly #hosts: readonly SimulatedHost[];
   readonly writes: SimulatedOperatorWrite[] = [];
@@ -75,7 +75,7 @@ export class SimulatedOperator {
     this.#isOver = true;
   }
 
-  /** Sends one request of its own, as after the heal: everybody online, all failures forgotten. */
+  /** Sends one request. Also used after the faults are repaired, to bring all nodes online and clear all failures. */
   ask(host: SimulatedHost, request: OperatorRequest, write?: SimulatedOperatorWrite): string {
     this.#last += 1;
     const id = `operator-${this.#last}`;
@@ -118,7 +118,7 @@ export class SimulatedOperator {
     else if (dice.chance(1, 3)) this.#fence(host);
   }
 
-  /** Vouches for a node that he has seen without power, and for none else. */
+  /** Confirms that a node is off, but only if it actually has no power. */
   #confirm(host: SimulatedHost): void {
     const node = this.#hosts.find(({ name }) => !this.#eyes.power.isUp(name))?.name;
     if (node === undefined) return;
@@ -157,7 +157,7 @@ export class SimulatedOperator {
     const root = setCibClusterProperty(current, name, write.value);
     const [before, after] = [current, root].map((each) => firstChild(each, 'configuration'));
     const user = 'simulated';
-    // As a whole document, and as a change that others may come before.
+    // Alternate between replacing the whole configuration and sending a patch that tolerates concurrent changes.
     if (this.writes.length % 2 === 0 || before === undefined || after === undefined) {
       const base = formatCibVersion(cib.version);
       this.ask(host, { kind: 'replace-configuration', base, root, user }, write);

@@ -1,4 +1,4 @@
-/** The command line of `npm run sim`. */
+/** Parses the command line of `npm run sim`. */
 import { ok, parseProgramOptions, type Result } from '@holdfast/base';
 import {
   SIMULATOR_NUMBER_RANGE,
@@ -12,9 +12,9 @@ export type SimulatorOptions = SimulationBatchOptions & {
   readonly nodeCount: number | undefined;
   readonly ticks: number | undefined;
   readonly plant: PlantedBug | undefined;
-  /** Only cuts of the link of a pair, so many in each world. */
+  /** If set, each simulation consists only of this many link cuts in a two-node cluster. */
   readonly cuts: number | undefined;
-  /** Do not stop at the first seed that fails. */
+  /** Whether to continue after a seed fails. */
   readonly isKeepGoing: boolean;
 };
 

@@ -1,4 +1,4 @@
-/** A cluster and what will happen to it, drawn from one seed. */
+/** Generates a cluster and its fault scenario from one seed. */
 import {
   assert,
   type Milliseconds,
@@ -21,12 +21,13 @@ import {
 } from './simulation-context.ts';
 
 /**
- * `split`: two idle nodes, and one clean cut of their link. `cuts`: two idle nodes, many cuts, and
- * devices of every speed. `chaos`: everything else.
+ * `split`: two idle nodes and one clean link cut.
+ * `cuts`: two idle nodes, many cuts, and fence devices of varying speed.
+ * `chaos`: all other scenarios.
  */
 export type SimulationScenario = 'chaos' | 'split' | 'cuts';
 
-/** Wrong worlds, to see whether the checkers notice (issue 2). */
+/** Bugs that can be injected to verify that the checks detect them. */
 export type PlantedBug =
   | 'no-wait-for-all'
   | 'no-fence-wait'
@@ -65,10 +66,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
 export type SimulationChoice = {
   readonly seed: number;
   readonly nodeCount?: number | undefined;
-  /** Length of the period of faults, in ticks of TICK_MS. */
+  /** Length of the fault period, in ticks of `TICK_MS`. */
   readonly ticks?: number | undefined;
   readonly plant?: PlantedBug | undefined;
-  /** Nothing but so many cuts of the link of a pair. */
+  /** If set, simulates only this many link cuts in a two-node cluster. */
   readonly cuts?: number | undefined;
 };
 
@@ -80,7 +81,7 @@ export type PlannedNode = {
   readonly name: NodeName;
   readonly startsAtMs: number;
   readonly wallOffsetMs: number;
-  /** Whether the configuration is on its disk already; a joiner with an empty disk takes it over. */
+  /** Whether the configuration is already on the node's disk. A node with an empty disk receives it when it joins. */
   readonly knowsCib: boolean;
 };
 
@@ -91,22 +92,25 @@ export type SimulationPlan = {
   readonly nodes: readonly PlannedNode[];
   readonly tokenMs: number;
   readonly waitForAll: boolean;
-  /** The node that a delay protects in a split of two. */
+  /** The node that the fencing delay protects in a two-node split. */
   readonly protectedNode: NodeName | undefined;
-  /** The watchdogs of all nodes, which then have no fence devices; undefined: devices and no watchdog. */
+  /**
+   * Watchdog timeout of all nodes in a cluster without fence devices, or undefined if the cluster has devices and no
+   * watchdogs.
+   */
   readonly watchdogMs: Milliseconds | undefined;
   readonly faultsMs: number;
-  /** The longest pause between two faults, in ms: few at a time, or a storm. */
+  /** Maximum pause between two faults, in ms. A short pause causes many overlapping faults. */
   readonly pauseMsMax: number;
-  /** The same for what operators ask. */
+  /** Maximum pause between two operator requests, in ms. */
   readonly operatorPauseMsMax: number;
   readonly lastManStanding: boolean;
   readonly autoTieBreaker: boolean;
-  /** A quorum device with one vote, and an arbitrator that gives it. */
+  /** Whether the cluster has a quorum device with one vote, backed by an arbitrator. */
   readonly hasArbitrator: boolean;
-  /** The mode of the heuristics that its nodes run; absent: they run none. */
+  /** The heuristics mode of the nodes, or undefined if they run no heuristics. */
   readonly heuristics?: 'on' | 'sync' | undefined;
-  /** Cuts to come, in `cuts`; none in any other scenario. */
+  /** The planned link cuts. Empty unless the scenario is `cuts`. */
   readonly cuts: readonly PlannedCut[];
   readonly firstCib: string;
   /** Primitives that are not fence devices. */
@@ -122,7 +126,7 @@ export function drawPlan(choice: SimulationChoice): SimulationPlan {
   return drawArbitrator(choice, plan.nodes.length) ? withArbitrator(choice, plan) : plan;
 }
 
-/** In a pair without an arbitrator a watchdog proves nothing. */
+/** Watchdog fencing cannot confirm that a node is off in a two-node cluster without an arbitrator. */
 function drawNodeCount({ plant }: SimulationChoice, dice: Prng): number {
   if (isPlantedVote(plant)) return pickInSimulation(dice, [2, 2, 4]);
   return plant === 'dead-watchdog'
@@ -166,7 +170,10 @@ function drawDays(choice: SimulationChoice): SimulationPlan {
   };
 }
 
-/** Half of them without `wait_for_all`: with the arbitrator's vote, a node that boots alone goes on then. */
+/**
+ * Adds an arbitrator. Half of these clusters disable `wait_for_all`, so that a node that boots alone becomes quorate
+ * with the arbitrator's vote.
+ */
 function withArbitrator({ seed, plant }: SimulationChoice, plan: SimulationPlan): SimulationPlan {
   const isAloneEnough = plant === 'forgotten-votes' || prng(seed ^ 0xa10e).chance(1, 2);
   return {
@@ -177,7 +184,7 @@ function withArbitrator({ seed, plant }: SimulationChoice, plan: SimulationPlan)
     lastManStanding: false,
     autoTieBreaker: false,
     waitForAll: plan.waitForAll && !isAloneEnough,
-    // One that boots alone and empty would be the cluster.
+    // A node that boots alone with an empty CIB would otherwise form an empty cluster.
     nodes: plan.nodes.map((node) => ({ ...node, knowsCib: node.knowsCib || isAloneEnough })),
   };
 }
@@ -186,14 +193,17 @@ function isPlantedVote(plant: PlantedBug | undefined): boolean {
   return PLANTED_VOTES.some((each) => each === plant);
 }
 
-/** For clusters that can fall into equal halves; with dice of its own, as watchdogs. */
+/**
+ * Decides whether a cluster that can split into equal halves gets an arbitrator. Uses a separate PRNG, as for
+ * watchdogs.
+ */
 function drawArbitrator({ seed, plant }: SimulationChoice, count: number): boolean {
   if (isPlantedVote(plant)) return true;
   const isOther = plant !== undefined;
   return !isOther && count % 2 === 0 && prng(seed ^ 0xa4b1).chance(1, 3);
 }
 
-/** It has dice of its own: the rest of the seed stays as it was. */
+/** Uses a separate PRNG so that the rest of the seed's plan is unaffected. */
 function drawWatchdog(choice: SimulationChoice, count: number): Milliseconds | undefined {
   const { seed, plant } = choice;
   const dice = prng(seed ^ 0x0d09);
@@ -203,7 +213,10 @@ function drawWatchdog(choice: SimulationChoice, count: number): Milliseconds | u
     : undefined;
 }
 
-/** A pair and its cuts. Without a delay (the plant) nobody is protected, and both may go down. */
+/**
+ * Generates a two-node cluster and its link cuts. With the injected `no-delay` bug, neither node is protected and
+ * both may be fenced.
+ */
 function drawCutPlan(choice: SimulationChoice, count: number): SimulationPlan {
   const dice = prng(choice.seed ^ 0xc075);
   const names = NAMES.slice(0, 2).map((name) => nodeName(name));

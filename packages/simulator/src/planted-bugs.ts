@@ -1,19 +1,19 @@
-/** Planted bugs: each breaks one promise from outside, so that a check must notice. */
+/** Injected bugs. Each violates one invariant from outside the daemon's code, and a check must detect it. */
 import type { TransitionGraph, GraphAction } from '@holdfast/transition';
 import type { PlantedNeglect } from './agents.ts';
 import type { SimulatedTransition, SimulatedHostSetup, SimulatorPlanner } from './host-setup.ts';
 import type { SimulationPlan } from './plan.ts';
 
-/** How long before the data is on disk a disk that acknowledges too early answers, in ms. */
+/** Time in ms by which a faulty disk acknowledges a write before it is durable. */
 export const EARLY_ACK_LAG_MS = 30_000;
 
-/** A daemon that lets the agents of the last one go on, or believes what a probe says after ending them. */
+/** Selects a daemon bug: leaving the previous daemon's agents running, or trusting a probe after killing them. */
 export function plantedNeglectOf({ plant }: Pick<SimulationPlan, 'plant'>): PlantedNeglect {
   if (plant === 'forgotten-agents') return 'leftovers';
   return plant === 'forgotten-starts' ? 'outcomes' : undefined;
 }
 
-/** Attributes that a daemon's crash takes along, or that a node without power keeps. */
+/** Selects an attribute bug: losing attributes in a daemon crash, or keeping them across a power loss. */
 export function plantedAttributeNeglectOf({
   plant,
 }: Pick<SimulationPlan, 'plant'>): SimulatedHostSetup['attributeNeglect'] {
@@ -21,7 +21,7 @@ export function plantedAttributeNeglectOf({
   return plant === 'stale-attributes' ? 'stale' : undefined;
 }
 
-/** A member that does not tell a new view what it was ordered in the last one, and has not ended. */
+/** Makes a member hide from a new view the unfinished operations that it was assigned in the previous view. */
 export function plantForgottenOperations(payload: Uint8Array): Uint8Array {
   const text = new TextDecoder().decode(payload);
   if (!text.includes('"kind":"offer"')) return payload;
@@ -32,7 +32,7 @@ export function plantForgottenOperations(payload: Uint8Array): Uint8Array {
   return new TextEncoder().encode(JSON.stringify({ ...envelope, command: offer }));
 }
 
-/** A scheduler whose actions do not wait for fences: what a fence was to protect goes on at once. */
+/** Wraps the scheduler so that actions do not wait for fencing and recovery starts immediately. */
 export function plantMissingFenceWait(planner: SimulatorPlanner): SimulatorPlanner {
   return (cib, wallMs): SimulatedTransition => {
     const planned = planner(cib, wallMs);
@@ -40,7 +40,7 @@ export function plantMissingFenceWait(planner: SimulatorPlanner): SimulatorPlann
   };
 }
 
-/** Leaves the fences in, but nothing comes after them. */
+/** Keeps the fencing actions but removes all dependencies on them. */
 function stripFences(graph: TransitionGraph): TransitionGraph {
   const fences = new Set(graph.actions.filter(({ kind }) => kind === 'fence').map(({ id }) => id));
   if (fences.size === 0) return graph;

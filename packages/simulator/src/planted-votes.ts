@@ -1,9 +1,10 @@
-/** Arbitrators that break a promise, so that a check must notice. */
+/** Injected arbitrator bugs. Each violates an invariant, and a check must detect it. */
 import type { QdeviceMessage } from '@holdfast/qdevice';
 
 /**
- * `double-vote`: both halves hear a yes. `old-ring-vote`: a vote goes on in the next ring.
- * `forgotten-votes`: after a restart it believes that nobody has a vote.
+ * `double-vote`: both halves receive the vote.
+ * `old-ring-vote`: a vote carries over to the next ring.
+ * `forgotten-votes`: the arbitrator forgets all granted votes when it restarts.
  */
 export const PLANTED_VOTES = ['double-vote', 'old-ring-vote', 'forgotten-votes'] as const;
 

@@ -1,6 +1,6 @@
 /**
- * Outlets and the fence devices that switch them. A device answers when it has done its work, unless it has
- * a fault. When an outlet is off, everything on its node has ended.
+ * Simulates power outlets and the fence devices that switch them. A working device responds after it has completed
+ * the action. When an outlet is off, everything on its node has stopped.
  */
 import type { NodeName } from '@holdfast/base';
 import { drawInSimulation, type SimulationContext, recordEvent } from './simulation-context.ts';
@@ -8,35 +8,35 @@ import type { FenceAgentRun } from '@holdfast/fencing';
 
 export type SimulatedDeviceMood =
   | 'good'
-  /** Works, but takes its time. */
+  /** Works, but slowly. */
   | 'slow'
-  /** Never answers; it may or may not have done what it was asked. */
+  /** Never responds, and may or may not perform the action. */
   | 'silent'
-  /** Says yes and does nothing; its status tells the truth. */
+  /** Reports success without acting. Its status is accurate. */
   | 'lying'
   | 'failing';
 
-/** How one device behaves, where that is planned. */
+/** The planned behavior of one device. */
 export type SimulatedDeviceTiming = {
-  /** From the command to the outlet. */
+  /** Time from the command until the outlet switches. */
   readonly workMsMin: number;
   readonly workMsMax: number;
-  /** From the outlet to the answer. */
+  /** Time from switching the outlet until the response. */
   readonly backMsMax: number;
-  /** Of a thousand runs, so many are carried out and not answered. */
+  /** Requests per thousand that are executed but get no response. */
   readonly mutePerMille: number;
-  /** Of a thousand runs, so many never arrive. */
+  /** Requests per thousand that never reach the device. */
   readonly deafPerMille: number;
 };
 
 export type SimulatedDeviceAnswer = { readonly code: number; readonly output: string };
 
 export type SimulatedPowerWatch = {
-  /** The outlet was switched off while there was power on the node. */
+  /** The outlet was switched off while the node had power. */
   readonly onShot: (node: NodeName) => void;
   readonly onDown: (node: NodeName) => void;
   readonly onPower: (node: NodeName) => void;
-  /** A device told the truth: this node is off. */
+  /** A device correctly reported that the node is off. */
   readonly onProof: (node: NodeName) => void;
 };
 
@@ -50,10 +50,10 @@ export class SimulatedPower {
   readonly #stage: SimulationContext;
   readonly #watch: SimulatedPowerWatch;
   readonly #supplies = new Map<string, Supply>();
-  /** The planted fault: what a lying device says of itself is believed. */
+  /** Injected bug: a lying device also reports a false "off" status, which the cluster trusts. */
   readonly #statusLies: boolean;
   mood: SimulatedDeviceMood = 'good';
-  /** Planned behaviour by device; a device without one follows the mood. */
+  /** Planned behavior by device. Devices without an entry follow `mood`. */
   timings: ReadonlyMap<string, SimulatedDeviceTiming> = new Map<string, SimulatedDeviceTiming>();
   /** Nodes whose management link to the devices is cut. */
   readonly cutOff = new Set<NodeName>();
@@ -80,7 +80,7 @@ export class SimulatedPower {
     return this.#supplies.get(node)?.isOn === true;
   }
 
-  /** When the outlet was last switched off; undefined: it is on. */
+  /** Returns the time at which the outlet was switched off, or undefined if it is on. */
   offSince(node: NodeName): number | undefined {
     return this.#supplies.get(node)?.offSince;
   }
@@ -89,12 +89,12 @@ export class SimulatedPower {
     return !this.cutOff.has(asker) && this.mood !== 'silent' && this.mood !== 'failing';
   }
 
-  /** The plug is pulled out, or put back. */
+  /** Unplugs the node or plugs it back in. */
   plug(node: NodeName, isPlugged: boolean): void {
     this.#change(node, { isPlugged });
   }
 
-  /** One run of a fence agent. `answer` is never called by a silent device. */
+  /** Runs a fence agent once. A silent device never calls `answer`. */
   run(asker: NodeName, run: FenceAgentRun, answer: (answer: SimulatedDeviceAnswer) => void): void {
     const { dice, agenda } = this.#stage;
     const { mood } = this;

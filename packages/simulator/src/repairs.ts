@@ -1,6 +1,6 @@
 /**
- * The people around the cluster: somebody switches on what was left off, and after the heal the
- * operator tidies up: daemons started, failures forgotten, everybody online.
+ * Simulates manual repairs. An operator powers on nodes that were left off and, after the faults are repaired, starts
+ * daemons, clears failures and brings all nodes online.
  */
 import { readNodeMachine } from '@holdfast/node';
 import type { SimulatedHost } from './host.ts';
@@ -8,7 +8,7 @@ import type { SimulatedCluster } from './simulated-cluster.ts';
 
 const FIRST_LOOK_MS = 5000;
 const LOOK_EVERY_MS = 5000;
-/** An outlet that is off for so long was left off by mistake. */
+/** An outlet that has been off for this long is assumed to have been left off by mistake. */
 const OFF_MS_MAX = 20_000;
 
 export class Repairs {
@@ -43,7 +43,7 @@ export class Repairs {
   #look(): void {
     for (const host of this.#world.hosts) this.#power(host);
     if (!this.#isTidying) return;
-    // Even when all was tidy: a daemon that was asked to leave before the heal may take its time.
+    // Do this even after the cleanup is done, because a daemon that was told to stop before the repair may exit late.
     for (const each of this.#world.hosts) startIfStopped(each);
     if (this.#isDone) return;
     const host = this.#world.hosts.find(isReady);

@@ -1,15 +1,15 @@
 /**
- * The resource agents of one node, and what runs there. A service is active from the moment its
- * start begins until a stop has ended or the node has lost its power; daemons may come and go.
+ * Simulates the resource agents and services of one node. A service is active from the beginning of its start until a
+ * stop completes or the node loses power, regardless of daemon restarts.
  */
 import type { Operation, OperationResult } from '@holdfast/executor';
 import { epochMs, milliseconds, OCF, type Prng } from '@holdfast/base';
 import { drawInSimulation } from './simulation-context.ts';
 
-/** `half`: a start or stop that failed or was killed on the way. */
+/** `half` means that a start or stop is incomplete, has failed or was killed. */
 type ServiceState = 'running' | 'half';
 
-/** Per thousand operations; all zero after the heal. */
+/** Failure rates per thousand operations. All are zero after the repair. */
 type Trouble = {
   startFails: number;
   stopFails: number;
@@ -24,12 +24,15 @@ export type SimulatedServiceWatch = {
   readonly onStop: (resource: string) => void;
 };
 
-/** What one operation will do: how long it takes, and what is true when it has ended. */
+/** The planned behavior of one operation: its duration and its result. */
 type Performance = {
-  /** Undefined: it hangs until it is killed. */
+  /** Undefined if the operation hangs until it is killed. */
   readonly lengthMs: number | undefined;
   readonly end: () => number;
-  /** Of a start: when the service begins to run, unless nobody is at it any more. */
+  /**
+   * For a start, the point at which the service begins to run, unless both the agent and its service manager job are
+   * gone.
+   */
   readonly birth?: { readonly afterMs: number; readonly run: (isAgentAlive: boolean) => void };
 };
 
@@ -40,10 +43,10 @@ export class SimulatedServices {
   readonly #dice: Prng;
   readonly #watch: SimulatedServiceWatch;
   readonly active = new Map<string, ServiceState>();
-  /** Fence devices as resources: known to this run of the daemon only. */
+  /** Started fence device resources, which only the current daemon incarnation knows about. */
   readonly registered = new Set<string>();
   readonly trouble: Trouble;
-  /** Starts that were handed to a service manager: they go on without the agent, until a stop. */
+  /** Starts that were handed to a service manager. They continue without the agent until a stop cancels them. */
   readonly #jobs = new Map<string, symbol>();
 
   constructor(dice: Prng, trouble: Trouble, watch: SimulatedServiceWatch) {
@@ -67,19 +70,19 @@ export class SimulatedServices {
     }
   }
 
-  /** What could die on its own: it runs, and nobody is starting or stopping it. */
+  /** Returns the services that can crash: those that are running and not being started or stopped. */
   running(): readonly string[] {
     return [...this.active]
       .filter(([, state]) => state === 'running')
       .map(([resource]) => resource);
   }
 
-  /** A service dies on its own; its monitor will tell. */
+  /** Crashes a service. Its monitor will detect the failure. */
   kill(resource: string): void {
     if (this.active.delete(resource)) this.#watch.onStop(resource);
   }
 
-  /** The node is off. What ran there is returned. */
+  /** Powers off the node and returns the services that were active. */
   powerOff(): readonly string[] {
     const lost = [...this.active.keys()];
     this.active.clear();

@@ -1,4 +1,4 @@
-/** One seed, from the first start to the verdict. */
+/** Simulates one seed from the first start to the verdict. */
 import { InvariantError } from '@holdfast/base';
 import { readNodeMachine } from '@holdfast/node';
 import { differenceBetweenHosts, whyNotConverged } from './checks/converged.ts';
@@ -16,29 +16,29 @@ import {
 } from './simulation-context.ts';
 import { createSimulatedCluster, type SimulatedCluster } from './simulated-cluster.ts';
 
-/** From the first start, and from the heal, to a cluster at rest. */
+/** Time limits for the cluster to settle after the first start and after the repair. */
 const SETTLE_MS_MAX = 120_000;
 const CONVERGE_MS_MAX = 240_000;
-/** At rest means: for so long. */
+/** Time for which the cluster must stay converged to count as settled. */
 const REST_MS = 5000;
 const LOOK_EVERY_MS = 500;
-/** The clean split lasts so long; the verdict on it falls after that. */
+/** Duration of the clean split. Its outcome is checked at the end. */
 const SPLIT_MS = 45_000;
-/** Things that happen without virtual time getting on much: a world gone mad. */
+/** Maximum number of events. More indicates a runaway simulation in which virtual time barely advances. */
 const EVENTS_MAX = 2_000_000;
 
 export type SimulationVerdict = {
   readonly seed: number;
   readonly plan: SimulationPlan;
   readonly violation: Violation | undefined;
-  /** Equal for equal histories. */
+  /** Hash of the log, which is the same for identical runs. */
   readonly hash: string;
   readonly virtualMs: number;
   readonly events: number;
   readonly datagrams: number;
   readonly shots: number;
   readonly faults: number;
-  /** Decisions whose explanation was checked. */
+  /** Number of decisions whose explanation was checked. */
   readonly explained: ExplanationCounts;
   readonly spent: SimulationTimeSpent;
   readonly lines: (count?: number) => readonly string[];
@@ -142,7 +142,7 @@ function split(world: SimulatedCluster): boolean {
   return stage.violation === undefined;
 }
 
-/** Lets so much time pass. False: something was violated. */
+/** Advances the simulation by `lengthMs`. Returns false if an invariant was violated. */
 function run({ stage }: SimulatedCluster, lengthMs: number): boolean {
   const until = stage.agenda.now() + lengthMs;
   while (stage.violation === undefined && stage.agenda.next(until)) {
@@ -159,11 +159,11 @@ function run({ stage }: SimulatedCluster, lengthMs: number): boolean {
 type Patience = {
   readonly lengthMsMax: number;
   readonly when: string;
-  /** What else must be so; undefined: nothing. */
+  /** Returns an additional unmet condition, or undefined if there is none. */
   readonly isTidy: () => string | undefined;
 };
 
-/** Waits for a cluster at rest. */
+/** Waits for the cluster to settle. */
 function rest(world: SimulatedCluster, { lengthMsMax, when, isTidy }: Patience): boolean {
   const { stage } = world;
   const until = stage.agenda.now() + lengthMsMax;
@@ -186,7 +186,7 @@ function rest(world: SimulatedCluster, { lengthMsMax, when, isTidy }: Patience):
 
 type Missing = { readonly checker: CheckerName; readonly what: string };
 
-/** The first thing that is not as it must be at rest. */
+/** Returns the first unmet condition for a settled cluster. */
 function look(world: SimulatedCluster, isTidy: () => string | undefined): Missing | undefined {
   const { hosts, plan, owners } = world;
   const untidy = whyNotConverged(hosts, plan.resources, owners) ?? isTidy();

@@ -1,4 +1,4 @@
-/** A world built from a plan: hosts, the links between them, their power, and everybody who watches. */
+/** Builds a simulated cluster from a plan: hosts, network, power and checks. */
 import { epochMs, milliseconds, type NodeId, type NodeName, prng } from '@holdfast/base';
 import { schedule } from '@holdfast/scheduler';
 import { totemTimeouts } from '@holdfast/totem';
@@ -114,7 +114,7 @@ export function createSimulatedCluster(
   return { plan, stage, hosts, network, power, ...watchers, faults, spent, arbitrator };
 }
 
-/** Asking why takes time, which the search for another planted fault is spared. */
+/** Skips the slow explanation checks if an unrelated bug is injected. */
 function explanationCheckerOf(
   plan: SimulationPlan,
   around: ConstructorParameters<typeof ExplanationChecker>[1],
@@ -184,7 +184,7 @@ function setupOf(
   };
 }
 
-/** Short times: the arbitrator gives up a silent node after three seconds. */
+/** A short interval, so that the arbitrator drops a silent node after three seconds. */
 const HEARTBEAT_MS = milliseconds(2000);
 
 const SIMULATED_DEVICE = {

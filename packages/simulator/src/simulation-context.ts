@@ -1,9 +1,9 @@
-/** What every part of the simulation uses: time, random numbers, the log, and reports of violations. */
+/** The context shared by all parts of the simulation: time, random numbers, the log, and violation reports. */
 import type { Prng } from '@holdfast/base';
 import type { SimulationEventQueue } from './event-queue.ts';
 import type { SimulationHistory } from './history.ts';
 
-/** What is checked (issue 2), each by its name. */
+/** The names of the checks. */
 export type CheckerName =
   | 'two-owners'
   | 'started-twice'
@@ -34,7 +34,7 @@ export type SimulationContext = {
   readonly agenda: SimulationEventQueue;
   readonly history: SimulationHistory;
   readonly dice: Prng;
-  /** The first objection ends the run. */
+  /** The first violation, which ends the run. */
   violation: Violation | undefined;
 };
 
@@ -51,17 +51,17 @@ export function reportViolation(
   stage.violation ??= { checker, at: stage.agenda.now(), text };
 }
 
-/** A whole number from `least` to `most`, both included. */
+/** Returns a random integer from `least` to `most`, inclusive. */
 export function drawInSimulation(dice: Prng, least: number, most: number): number {
   return least + dice.below(most - least + 1);
 }
 
-/** One of several; there must be one. */
+/** Returns a random element of a non-empty list. */
 export function pickInSimulation<Value>(dice: Prng, values: readonly [Value, ...Value[]]): Value {
   return values[dice.below(values.length)] ?? values[0];
 }
 
-/** One of a list that may be empty. */
+/** Returns a random element, or undefined if the list is empty. */
 export function pickInSimulationOrNone<Value>(
   dice: Prng,
   values: readonly Value[],

@@ -1,4 +1,4 @@
-/** Hands what happens on the hosts to the checks that look at it. */
+/** Forwards host events to the checks. */
 import type { NodeName } from '@holdfast/base';
 import type { SimulatedAttributeAgents } from './attribute-agents.ts';
 import { DampeningChecker } from './checks/dampening.ts';
@@ -21,7 +21,7 @@ type Watchers = {
   readonly operator: SimulatedOperator;
   readonly attributes: SimulatedAttributeAgents;
   readonly record: WorldRecord;
-  /** Undefined: another fault is planted, and explanations are not looked at. */
+  /** Undefined if an unrelated bug is injected, in which case explanations are not checked. */
   readonly explanations: ExplanationChecker | undefined;
   readonly hasArbitrator: boolean;
 };
@@ -91,7 +91,7 @@ type ActionWatch = Pick<
   'shoots' | 'decided' | 'operationStarted' | 'operationEnded' | 'requested' | 'answered'
 >;
 
-/** What daemons and operators decide and do. */
+/** Forwards the decisions and actions of daemons and operators to the checks. */
 function watchActions(watchers: Watchers): ActionWatch {
   const { shots, operator, attributes, record, explanations } = watchers;
   return {

@@ -1,6 +1,6 @@
 /**
- * The watchdog of a host, in virtual time: the machines of the daemon and of its keeper decide when it is
- * fed, and hardware that knows no freeze resets the host when it is not.
+ * Simulates a host's watchdog in virtual time. The state machines of the daemon and the watchdog keeper decide when
+ * it is fed. If it is not fed, the hardware resets the host, even during a freeze.
  */
 import { instant, type Milliseconds } from '@holdfast/base';
 import { hasNodeQdeviceGraceEnded, nodePartitionRights } from '@holdfast/node';
@@ -18,10 +18,10 @@ import {
 } from '@holdfast/watchdog';
 import type { SimulatedDaemon, SimulatedHostFace } from './host-face.ts';
 
-/** Looks in one timeout, as in the daemon. */
+/** Number of health checks per timeout, as in the daemon. */
 const LOOKS = 10;
 
-/** Until a human sees that a machine without a daemon is not reset. */
+/** Time until an administrator notices that a machine without a daemon has not been reset. */
 const BY_HAND_MS = 30_000;
 
 type Duty = { readonly lease: LeaseState; readonly keeper: WatchdogGuardState };
@@ -36,9 +36,9 @@ export function simulatedWatchdogOf(host: SimulatedHostFace): SimulatedWatchdog 
 export class SimulatedWatchdog {
   readonly timeoutMs: Milliseconds;
   readonly #host: SimulatedHostFace;
-  /** The planted fault: it says that it is armed, and never fires. */
+  /** Injected bug: the watchdog reports that it is armed but never fires. */
   readonly #isDead: boolean;
-  /** Undefined: it is switched off. */
+  /** Undefined while the watchdog is disarmed. */
   #duty: Duty | undefined;
   #feeds = 0;
 
@@ -48,7 +48,10 @@ export class SimulatedWatchdog {
     this.#isDead = isDead;
   }
 
-  /** A daemon that was lost is not followed by another before the reset, if there is to be one. */
+  /**
+   * Returns true if the watchdog is armed and working. After a daemon crash, no new daemon may start until it has
+   * reset the host.
+   */
   isDue(): boolean {
     return this.#duty !== undefined && !this.#isDead;
   }
@@ -84,7 +87,10 @@ export class SimulatedWatchdog {
     this.#tell({ kind: 'goodbye' });
   }
 
-  /** The hardware has no power, or begins anew. The others reckon with its time all the same. */
+  /**
+   * Disarms the watchdog on power loss or reset. The other nodes still treat the host as fenced once the timeout has
+   * elapsed.
+   */
   powerOff(): void {
     const { setup, watch } = this.#host;
     const at = setup.stage.agenda.now();
@@ -96,7 +102,7 @@ export class SimulatedWatchdog {
 
   #lookIn(daemon: SimulatedDaemon): void {
     this.#host.laterInDaemon(this.timeoutMs / LOOKS, () => {
-      // As the ring's thread does before it answers: was this node frozen, is the token overdue?
+      // Check for a freeze or an overdue token first, as the ring thread does before it responds.
       this.#host.ringInput({ kind: 'tick' });
       if (this.#duty === undefined || this.#host.daemon !== daemon) return;
       const rights = nodePartitionRights(daemon.node);

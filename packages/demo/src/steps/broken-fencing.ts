@@ -1,4 +1,7 @@
-/** Step 7: the PDU acknowledges and does nothing. A node that is not proven off is not replaced. */
+/**
+ * Step 7: the PDU acknowledges commands but ignores them. The service of a node that is not confirmed off is not
+ * recovered.
+ */
 import { labNowMs } from '@holdfast/lab';
 import { formatDemoSeconds } from '../report.ts';
 import {

@@ -1,4 +1,4 @@
-/** Step 1: two nodes start from the example's corosync.conf; one alone waits. */
+/** Step 1: two nodes start with the example corosync.conf. The first one waits for its peer. */
 import { labNowMs } from '@holdfast/lab';
 import { DEMO_TOKEN_MS } from '../corosync-conf.ts';
 import { DEMO_NODE_NAMES } from '../paths.ts';
@@ -59,7 +59,7 @@ export async function demoColdStartStep(stage: DemoContext): Promise<void> {
   });
 }
 
-/** A daemon that refuses to start says why; nobody need wait for it. */
+/** Fails immediately with the daemon's error message if it refused to start, instead of waiting for the timeout. */
 async function failIfEnded(stage: DemoContext): Promise<void> {
   const ended = (await stage.pdu.events(0)).find((event) => event.kind === 'exited');
   if (ended === undefined) return;

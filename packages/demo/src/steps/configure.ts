@@ -1,4 +1,4 @@
-/** Step 2: one piped block configures fencing, the service and where it prefers to be. */
+/** Step 2: one piped script configures fencing, the service and its preferred location. */
 import { join } from 'node:path';
 import { DEMO_HOST_NUMBERS } from '../corosync-conf.ts';
 import { DEMO_DEVICE_LOGINS, demoDeviceAddressOptions } from '../devices.ts';
@@ -12,7 +12,7 @@ import { DEMO_SERVICE_PORT, type DemoCluster } from '../demo-cluster.ts';
 const NAME = '2 configure';
 const LIMIT_MS = 30_000;
 
-/** How long the passive node waits before it fences the one that is to survive a split: `crm fence race`. */
+/** Delay before the passive node fences the node that should survive a split. See `crm fence race`. */
 export const DEMO_PROTECTING_DELAY_MS = 4000;
 export const DEMO_MONITOR_MS = 1000;
 

@@ -1,4 +1,4 @@
-/** Step 5: the link is cut while both nodes run. One fence, one survivor, no fence loop. */
+/** Step 5: the link is cut while both nodes are running. Exactly one node is fenced, and there is no fence loop. */
 import { labNowMs } from '@holdfast/lab';
 import { formatDemoSeconds } from '../report.ts';
 import {
@@ -16,7 +16,7 @@ import { DEMO_PROTECTING_DELAY_MS } from './configure.ts';
 
 const NAME = '5 cut link';
 const LIMIT_MS = 45_000;
-/** Longer than the delay: the other node would have fenced back by then. */
+/** Longer than the fencing delay, so that a counter-fence by the other node would be seen. */
 const WATCH_MS = DEMO_PROTECTING_DELAY_MS + 1000;
 const CALM_MS = 1500;
 

@@ -1,4 +1,4 @@
-/** Step 9: one of two PDUs is dead, and so is the BMC. A node that may still have power is not replaced. */
+/** Step 9: one of two PDUs and the BMC are dead. The service of a node that may still have power is not recovered. */
 import { labNowMs } from '@holdfast/lab';
 import { demoBmcOf } from '../devices.ts';
 import { formatDemoSeconds } from '../report.ts';

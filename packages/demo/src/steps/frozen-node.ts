@@ -1,4 +1,4 @@
-/** Step 6: the active node freezes, and must not run the service when it continues. */
+/** Step 6: the active node freezes, and must not run the service when it resumes. */
 import { labNowMs, type LabProcess, readLabProcess, signalLabProcess } from '@holdfast/lab';
 import { formatDemoSeconds } from '../report.ts';
 import {
@@ -66,7 +66,7 @@ export async function demoFrozenNodeStep(stage: DemoContext): Promise<void> {
   });
 }
 
-/** Stops the group at once, and then whatever of the node is outside of it. */
+/** Stops the node's process group atomically, then any of its processes outside that group. */
 async function freeze(stage: DemoContext, node: DemoNodeName): Promise<readonly LabProcess[]> {
   const outlet = await outletView(stage, node);
   if (outlet?.pid === undefined || outlet.pid === null) throw new Error(`${node} has no power`);
@@ -81,7 +81,7 @@ async function outletView(stage: DemoContext, node: DemoNodeName) {
   return outlets.find((each) => each.name === node);
 }
 
-/** True where that very process is still there to be woken. */
+/** Resumes the process. Returns true if this exact process still exists. */
 function thaw({ pid, startedAtTicks }: LabProcess): boolean {
   return readLabProcess(pid)?.startedAtTicks === startedAtTicks && signalLabProcess(pid, 'SIGCONT');
 }

@@ -1,4 +1,4 @@
-/** Step 3: moved by hand, not moved back, restarted by its monitor. */
+/** Step 3: the service is moved manually, does not move back, and is restarted after its monitor fails. */
 import { labNowMs, readLabProcess, signalLabProcess } from '@holdfast/lab';
 import { otherDemoNode } from '../paths.ts';
 import { formatDemoSeconds } from '../report.ts';
@@ -16,7 +16,7 @@ import { DEMO_MONITOR_MS } from './configure.ts';
 const NAME = '3 graceful';
 const LIMIT_MS = 30_000;
 const WATCH_MS = 2000;
-/** From the kill to the new process: one monitor interval, and what a stop and a start may take. */
+/** Time limit from the kill to the new process: one monitor interval, plus time for a stop and a start. */
 const RESTART_MS_MAX = DEMO_MONITOR_MS + 2000;
 
 export async function demoGracefulStep(stage: DemoContext): Promise<void> {

@@ -1,4 +1,4 @@
-/** Step 10: without a delay both nodes fence at once; the PDU lets only one of them log in. */
+/** Step 10: without a delay, both nodes fence at the same time, but the PDU allows only one login at a time. */
 import { labNowMs } from '@holdfast/lab';
 import { DEMO_DEVICE_LOGINS, demoDeviceAddressOptions } from '../devices.ts';
 import { type DemoNodeName, DEMO_NODE_NAMES, otherDemoNode, demoOutletOf } from '../paths.ts';
@@ -73,7 +73,7 @@ function isServedOn(stage: DemoContext, name: DemoNodeName): boolean {
   return last?.node === name && last.kind !== 'stop';
 }
 
-/** Nobody loses power: the new plugs are in before the old ones are out. */
+/** Moves the nodes to other PDUs without a power loss, by switching the new outlets on before the old ones off. */
 async function plugInto(stage: DemoContext, which: 'old' | 'new'): Promise<void> {
   const all = (command: 'on' | 'off', pdus: readonly ('old-pdu' | 'rack-pdu' | 'second-pdu')[]) =>
     Promise.all(

@@ -1,4 +1,4 @@
-/** Step 4: the active node loses its power; the survivor proves it and takes over. */
+/** Step 4: the active node loses power. The survivor confirms that it is off and takes over. */
 import { formatDemoSeconds } from '../report.ts';
 import {
   activeDemoInstance,
@@ -16,7 +16,7 @@ import { staysTrue, waitForDemoValue } from '../until.ts';
 const NAME = '4 pulled plug';
 const LIMIT_MS = 45_000;
 const WATCH_MS = 2000;
-/** With token 1000 and consensus 1200 (acceptance 3). */
+/** Target with token 1000 and consensus 1200 (acceptance 3). */
 const MEMBERSHIP_MS_MAX = 2250;
 const START_MS_MAX = 150;
 const POWER_RETURNS_LIMIT_MS = 5000;
@@ -76,7 +76,7 @@ async function powerReturns(
     const { outlets } = await stage.pdu.status();
     return outlets.some((each) => each.name === victim && each.power === 'on') || undefined;
   };
-  // A fence that reboots gives the power back itself.
+  // A fencing operation with the reboot action restores power by itself.
   const gaveBack = await waitForDemoValue(
     'fencing restores power',
     POWER_RETURNS_LIMIT_MS,
@@ -100,7 +100,7 @@ async function powerReturns(
 type News = {
   readonly membershipAt: number;
   readonly confirmed: DemoLogEntry;
-  /** What the fence device itself took: as the survivor measured its run. */
+  /** The time that the fence device took, as measured by the survivor. */
   readonly deviceMs: number;
 };
 
@@ -115,7 +115,7 @@ function readNews(log: readonly DemoLogEntry[]): News {
   return { membershipAt: find('membership').time, confirmed, deviceMs };
 }
 
-/** When a manager first heard "off" about the node's outlet after ordering it. */
+/** Returns the time at which a node first read "off" from the outlet after sending the power-off command. */
 async function offConfirmedAt(
   stage: DemoContext,
   cursor: number,

@@ -1,4 +1,7 @@
-/** Step 8: a BMC for each node and a second supply; a BMC that dies with its host proves nothing. */
+/**
+ * Step 8: each node gets a BMC and a second power supply. A BMC that dies with its host cannot confirm that the host
+ * is off.
+ */
 import { labNowMs } from '@holdfast/lab';
 import {
   demoBmcOf,
@@ -86,7 +89,7 @@ async function configure(stage: DemoContext): Promise<void> {
   await waitForBothNodes(stage, LIMIT_MS);
 }
 
-/** The delay moves to the device that is used first. */
+/** Returns the configuration. The fencing delay moves to the device that is tried first. */
 function configurationFor({ net }: DemoCluster): string {
   const { bmc, writeCommunity } = DEMO_DEVICE_LOGINS;
   const login = `username=${bmc.name} password=${bmc.password} login_timeout=1s`;

@@ -1,10 +1,10 @@
-/** The end: checks the whole journal, and what is left behind. */
+/** The final checks: no overlaps in the whole journal, and no leftover processes. */
 import { demoInstanceOverlaps, demoAddressConflicts } from '../judge.ts';
 import { readDemoServiceInstances, type DemoContext } from '../demo-context.ts';
 
 const NAME = 'all steps';
 
-/** Judges the whole run. `current`: the last instance still runs, and may. */
+/** Checks the whole run for overlapping instances. The last instance may still be running. */
 export async function judgeWholeDemo(stage: DemoContext): Promise<void> {
   stage.timeline.step('The whole run');
   const instances = await readDemoServiceInstances(stage);

@@ -1,10 +1,10 @@
-/** Has the cluster come to rest as one? Each answer names the first thing that is not so yet. */
+/** Checks whether the cluster has converged. Each check reports the first unmet condition. */
 import { sameXml } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
 import type { SimulatedHost } from '../host.ts';
 import type { OwnershipChecker } from './owners.ts';
 
-/** Undefined: it has. */
+/** Returns the reason why the cluster has not converged, or undefined if it has. */
 export function whyNotConverged(
   hosts: readonly SimulatedHost[],
   resources: readonly string[],
@@ -46,7 +46,7 @@ function decided(hosts: readonly SimulatedHost[]): string | undefined {
   return undefined;
 }
 
-/** What two members at rest must hold in common; undefined: they do. */
+/** Describes the first difference in state that settled members must share, or returns undefined if there is none. */
 export function differenceBetweenHosts(hosts: readonly SimulatedHost[]): string | undefined {
   const [first] = hosts;
   if (first?.daemon === undefined) return 'no running node to compare with';
@@ -71,7 +71,7 @@ export function differenceBetweenHosts(hosts: readonly SimulatedHost[]): string 
   return undefined;
 }
 
-/** History, proofs and failed tries, as one text. */
+/** Serializes the fencing history, fencing path checks and failed attempts for comparison. */
 function fencesOf({ daemon }: SimulatedHost): string {
   if (daemon === undefined) return '';
   const { fences, proofs, attempts } = daemon.node.controller.replica;

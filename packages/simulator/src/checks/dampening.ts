@@ -1,4 +1,4 @@
-/** Dampened values count together, and only when nobody has changed one for the length of the delay. */
+/** Checks that dampened values take effect together, and only after none has changed for the dampening delay. */
 import type { CibNodeState } from '@holdfast/cib';
 import type { NodeMachine } from '@holdfast/node';
 import type { SimulatedHostIdentity } from '../host-setup.ts';
@@ -23,7 +23,7 @@ export class DampeningChecker {
     this.#stage = stage;
   }
 
-  /** The DC's own time tells: another member may have been asleep. */
+  /** Checks only the DC. Timing on other members is unreliable because they may have been frozen. */
   stepped(host: SimulatedHostIdentity, { controller }: Pick<NodeMachine, 'controller'>): void {
     const { view, replica } = controller;
     if (view.kind !== 'agreed' || !view.isCounted || replica.seniority[0] !== host.id) {
@@ -59,7 +59,7 @@ function valuesIn(nodes: Iterable<CibNodeState>): Pick<Seen, 'newest' | 'counted
   return { counted, newest };
 }
 
-/** A node that has gone takes its value along; that is no change. */
+/** A value that disappears with its node does not count as a change. */
 function differs(after: Values, before: Values): boolean {
   return [...after].some(([node, value]) => before.get(node) !== value);
 }

@@ -1,10 +1,10 @@
-/** What each clause of an explanation claims, and whether the world's record agrees. */
+/** Checks the claim in each clause of an explanation against the simulator's record of events. */
 import type { NodeName } from '@holdfast/base';
 import { type Configuration, mergeNvSets } from '@holdfast/cib';
 import type { SimulationPlan } from '../plan.ts';
 import type { WorldRecord } from './world-record.ts';
 
-/** The result of an operation has reached the DC after so long in one ring, whatever was lost on the way. */
+/** Maximum time for an operation result to reach the DC within one ring, even with packet loss. */
 const DELIVERED_MS = 10_000;
 
 const UNTRUE = "the simulator's record contradicts it";
@@ -12,15 +12,15 @@ const UNTRUE = "the simulator's record contradicts it";
 export type ClaimContext = {
   readonly record: WorldRecord;
   readonly plan: Pick<SimulationPlan, 'nodes' | 'waitForAll' | 'hasArbitrator' | 'lastManStanding'>;
-  /** As it was drawn: operators change nothing of it but node attributes and times. */
+  /** The generated configuration. Simulated operators change only node attributes and time settings. */
   readonly configuration: Configuration;
   readonly now: number;
   readonly dc: NodeName;
-  /** The primitives of what is asked about. */
+  /** The primitives of the resource being explained. */
   readonly subject: readonly string[];
-  /** The nodes that the line is about; all, where it names none. */
+  /** The nodes that the line refers to, or all nodes if it names none. */
   readonly nodes: readonly string[];
-  /** Where the transition starts a primitive. */
+  /** Returns the node on which the transition starts a primitive. */
   readonly startsOn: (resource: string) => string | undefined;
 };
 
@@ -66,7 +66,7 @@ const CLAIMS: readonly Claim[] = [
   ],
 ];
 
-/** Why the clause is not to be believed; undefined: it is true. A clause that is not understood is not believed. */
+/** Returns the reason why the clause is rejected, or undefined if it is true. An unrecognized clause is rejected. */
 export function objectionTo(clause: string, context: ClaimContext): string | undefined {
   const [, own, colocation] = /^(.*), via colocation ([\w-]+)$/.exec(clause) ?? [];
   if (own !== undefined && colocation !== undefined)
@@ -81,7 +81,10 @@ export function objectionTo(clause: string, context: ClaimContext): string | und
   return 'the simulator cannot check it';
 }
 
-/** It was started there, or failed there, and no stop has ended since that the DC must know of. */
+/**
+ * Returns true if the resource was started or failed on the node, and no stop that the DC must know of has completed
+ * since.
+ */
 export function mayBeActive(context: ClaimContext, node: string, resource: string): boolean {
   const { record, dc, now } = context;
   const { activeAt, stoppedAt } = record.resourceOn(node, resource);
@@ -92,7 +95,7 @@ export function mayBeActive(context: ClaimContext, node: string, resource: strin
   return now - Math.max(stoppedAt, ring.since) < DELIVERED_MS;
 }
 
-/** Nobody can know whether a start has reached a node that is lost. */
+/** The DC cannot know whether a start request reached a lost node. */
 export function mayBeActiveOnLostNode(
   context: ClaimContext,
   node: string,
@@ -102,7 +105,7 @@ export function mayBeActiveOnLostNode(
   return isAbsent(context, node) && (isOrdered || mayBeActive(context, node, resource));
 }
 
-/** The primitives that an id of the configuration stands for. */
+/** Returns the IDs of the primitives that a configured resource ID refers to. */
 export function primitivesCalled({ resources }: Configuration, id: string): readonly string[] {
   const group = resources.find((each) => each.id === id);
   return group?.kind === 'group' ? group.members.map((member) => member.id) : [id];
@@ -124,8 +127,10 @@ function isAbsent({ record, dc }: ClaimContext, node: string): boolean {
 }
 
 /**
- * It was really down at some time since the DC last met it. Or before that, and it has run nothing since: a
- * meeting without quorum is forgotten when the DC takes over what a majority knows.
+ * Returns true if the node was actually down at some time since the DC last shared a view with it.
+ *
+ * A node that was down earlier and has run nothing since also counts, because the DC forgets a view without quorum
+ * when it adopts the state of a majority.
  */
 function isOffline(context: ClaimContext, node: string): boolean {
   const { record, dc } = context;
@@ -142,7 +147,7 @@ function hasFailed(
   return record.resourceOn(node, resource).failures.includes(task);
 }
 
-/** A failed start or stop counts as infinitely many failures. */
+/** A failed start or stop sets the fail count to INFINITY. */
 function hasFailCount(
   context: ClaimContext,
   count: string,
@@ -166,7 +171,7 @@ function lacksQuorum({ record, plan, configuration, dc }: ClaimContext, policy: 
   const hasMetAll = plan.nodes.every(
     ({ name }) => name === dc || record.metAt(dc, name) !== undefined,
   );
-  // With two_node one is enough, once it has seen the other.
+  // With `two_node`, a single node is quorate once it has seen its peer.
   if (count === 2 && !plan.hasArbitrator) return !hasMetAll;
   const mayWait = plan.waitForAll || plan.lastManStanding;
   return record
@@ -181,7 +186,7 @@ function constraintOf(
   return configuration.constraints.find((each) => each.id === id);
 }
 
-/** It names another node than those that the line is about. */
+/** Returns true if the location constraint names a node other than those that the line refers to. */
 function isPreferred(context: ClaimContext, id: string): boolean {
   const location = constraintOf(context, id);
   if (location?.kind !== 'location' || location.node === undefined) return false;
@@ -224,7 +229,7 @@ function isPartOf({ configuration }: ClaimContext, whole: string, part: string):
   return whole === part || primitivesCalled(configuration, whole).includes(part);
 }
 
-/** All of them are there. */
+/** Returns true if all tied nodes are members. */
 function isTie(context: ClaimContext, best: string): boolean {
   return [best, ...context.nodes].every((node) => isMember(context, node));
 }

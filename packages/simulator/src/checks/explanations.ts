@@ -1,6 +1,6 @@
 /**
- * Every fence, move and block is explained, and the explanation agrees with the world's record. What is
- * judged is the text that `crm explain` prints.
+ * Checks that every fencing action, move and blocked resource is explained, and that the explanation matches the
+ * simulator's record of events. The check applies to the output of `crm explain`.
  */
 import { assert, epochMs, type NodeName } from '@holdfast/base';
 import { type Cib, type Configuration, decodeCibFile, readCibElement } from '@holdfast/cib';
@@ -29,7 +29,7 @@ type Surroundings = {
   readonly owners: OwnershipChecker;
 };
 
-/** One decision, as it is asked about. */
+/** A decision being checked. */
 type Inquiry = {
   readonly ledger: () => Ledger;
   readonly context: ClaimContext;
@@ -47,7 +47,7 @@ export class ExplanationChecker {
   readonly #owners: OwnershipChecker;
   readonly #lastOwners = new Map<string, NodeName>();
   readonly #explainedFences = new Set<NodeName>();
-  /** For the planted fault. */
+  /** Used by the injected `stale-reasons` bug. */
   #previousCib: Cib | undefined;
 
   constructor(plan: SimulationPlan, { stage, record, owners }: Surroundings) {
@@ -62,7 +62,7 @@ export class ExplanationChecker {
     this.#lastOwners.set(resource, node);
   }
 
-  /** A device is asked to switch a node off, and no operator has asked for it. */
+  /** Called when a device is told to power off a node that no operator asked to fence. */
   onFenceOrdered(node: NodeName, target: NodeName): void {
     if (!this.#explainedFences.has(target))
       this.#object(`${node} fences ${target}, but no decision explains why`);
@@ -144,7 +144,7 @@ export class ExplanationChecker {
       this.#checkMove({ ledger, context }, id, from);
   }
 
-  /** The short answer has room for the reasons of three nodes; `--all` has the others. */
+  /** Checks the `--all` output, because the short explanation lists reasons for only three nodes. */
   #checkMove({ ledger, context }: Inquiry, id: string, from: NodeName): void {
     this.counts.moves += 1;
     const all = explainText(ledger(), id) ?? '';
@@ -154,7 +154,7 @@ export class ExplanationChecker {
     else this.#checkReasons(line, context);
   }
 
-  /** `web runs on haone; it will run on hatwo`. */
+  /** Checks the state line, such as `web runs on haone; it will run on hatwo`. */
   #checkState(answer: string, context: ClaimContext): void {
     const { subject, startsOn, dc } = context;
     const [state = ''] = answer.split('\n');
@@ -197,7 +197,7 @@ export class ExplanationChecker {
   }
 }
 
-/** An explanation decides the cluster again for each cause: it is made once for a resource. */
+/** Caches each resource's explanation, because building one reruns the scheduler for each cause. */
 function ledgerOf(cib: Cib, wallMs: number): Ledger {
   const { ledger } = schedule({ cib, now: epochMs(wallMs), explain: true });
   assert(ledger !== undefined, 'an explained decision has a ledger');

@@ -1,20 +1,23 @@
-/** No fence loop; and in a clean split exactly one fence, of the node that no delay protects. */
+/**
+ * Checks that there is no fencing loop, and that a clean split fences exactly one node: the one not protected by a
+ * delay.
+ */
 import type { NodeName } from '@holdfast/base';
 import type { SimulatedHostIdentity } from '../host-setup.ts';
 import { type SimulationContext, reportViolation } from '../simulation-context.ts';
 
-/** How often one node may be fenced after all faults outside the cluster were repaired. */
+/** Maximum number of times that a node may be fenced after all external faults are repaired. */
 const AFTER_HEAL_MAX = 2;
 
 export class FencingChecker {
   readonly #stage: SimulationContext;
   readonly #hasCompany: (id: number) => boolean;
-  /** Fences that hit a node with power, in order. */
+  /** Fencing operations that powered off a running node, in order. */
   readonly hits: { readonly target: NodeName; readonly at: number }[] = [];
   #healedAt: number | undefined;
-  /** Who was hit in the cut that is being looked at; undefined: none is. */
+  /** Nodes fenced during the current link cut, or undefined if no cut is being checked. */
   #inCut: NodeName[] | undefined;
-  /** How many further fences are allowed because somebody switched the target on by hand. */
+  /** Number of additional fencing operations allowed per node because it was powered on manually. */
   readonly #owed = new Map<NodeName, number>();
 
   readonly #afterHealMax: number;
@@ -33,7 +36,7 @@ export class FencingChecker {
     this.#hasCompany = hasCompany;
   }
 
-  /** A node that has met no other node since it started may not fence. */
+  /** A node that has not seen any peer since it started must not fence. */
   onFenceOrdered(host: SimulatedHostIdentity, target: NodeName): void {
     if (this.#hasCompany(host.id)) return;
     reportViolation(
@@ -67,14 +70,14 @@ export class FencingChecker {
   }
 
   /**
-   * Somebody switches a node on while it may be being fenced: the device then says "on" where "off" was to
-   * be proven, and the node is fenced once more. That is no fence loop.
+   * Allows one more fencing operation after a manual power-on. If the node was being fenced at the time, the device
+   * reports "on" instead of confirming "off", and the node is fenced again. This is not a fencing loop.
    */
   handSwitchesOn(target: NodeName): void {
     this.#owed.set(target, (this.#owed.get(target) ?? 0) + 1);
   }
 
-  /** From here on to `endCut` at most one of the nodes may be hit. */
+  /** Starts a period, ended by `endCut`, in which at most one node may be fenced. */
   beginCut(): void {
     this.#inCut = [];
   }
@@ -87,7 +90,7 @@ export class FencingChecker {
     this.#healedAt = this.#stage.agenda.now();
   }
 
-  /** The verdict on a clean split that began at `since`. */
+  /** Checks the outcome of a clean split that began at `since`. */
   checkSplit(since: number, protectedNode: NodeName): void {
     const hits = this.hits.filter(({ at }) => at >= since);
     const [first] = hits;

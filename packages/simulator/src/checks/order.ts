@@ -1,6 +1,6 @@
 /**
- * One delivery order (extended virtual synchrony): what members of one ring deliver in it is the same
- * sequence, as far as they get; those that go on together have got equally far.
+ * Checks total delivery order (extended virtual synchrony). Members of a ring must deliver prefixes of the same
+ * message sequence. Members that move to the next ring together must have delivered the same messages.
  */
 import type { RingMembership } from '@holdfast/totem';
 import type { SimulatedHostIdentity } from '../host-setup.ts';
@@ -11,9 +11,9 @@ type Position = { ring: string; count: number; hash: number; isTransitional: boo
 export class DeliveryOrderChecker {
   readonly #stage: SimulationContext;
   readonly #positions = new Map<number, Position>();
-  /** What was delivered in each ring, in order, before anybody's transitional membership. */
+  /** Hashes of the messages delivered in each ring before a transitional membership, in order. */
   readonly #sequences = new Map<string, number[]>();
-  /** How far those got that came from one ring into another together. */
+  /** Final delivery position of the nodes that moved together from one ring to another. */
   readonly #ends = new Map<
     string,
     { readonly count: number; readonly hash: number; readonly who: string }
@@ -70,7 +70,7 @@ export class DeliveryOrderChecker {
     this.#positions.set(host.id, { ring, count: 0, hash: 0, isTransitional: false });
   }
 
-  /** A restarted node has delivered nothing yet. */
+  /** Resets the position of a restarted node, which has not delivered anything yet. */
   forget(host: SimulatedHostIdentity): void {
     this.#positions.delete(host.id);
   }
@@ -91,7 +91,7 @@ export class DeliveryOrderChecker {
   }
 }
 
-/** FNV-1a over sender and bytes. */
+/** Returns the FNV-1a hash of the sender and payload. */
 function hashOf(from: number, payload: Uint8Array): number {
   let hash = Math.imul(0x811c9dc5 ^ from, 0x01000193);
   for (const byte of payload) hash = Math.imul(hash ^ byte, 0x01000193);

@@ -1,21 +1,21 @@
 /**
- * Never two owners, and fenced before recovered. Looks at what really runs, never at what the cluster
- * believes.
+ * Checks that a resource never runs on two nodes and is recovered only after fencing. Uses the actual state of the
+ * services, never the cluster's view of it.
  */
 import type { NodeName } from '@holdfast/base';
 import type { SimulatedHostIdentity } from '../host-setup.ts';
 import { type SimulationContext, reportViolation } from '../simulation-context.ts';
 
-/** A resource whose owner lost its power while it ran. */
+/** Records that a node lost power while it was running a resource. */
 type Loss = { readonly node: NodeName; readonly at: number };
 
 export class OwnershipChecker {
   readonly #stage: SimulationContext;
   readonly #active = new Map<string, Set<NodeName>>();
   readonly #losses = new Map<string, Loss>();
-  /** The last moment at which a node is known to have been off: by a device, or its watchdog's time. */
+  /** Latest time at which each node was confirmed off, by a device or by its watchdog timeout. */
   readonly #provenAt = new Map<NodeName, number>();
-  /** When a restarted node was last seen in another node's ring. */
+  /** Start time of the latest incarnation of each node that was seen in another node's ring. */
   readonly #backAt = new Map<NodeName, number>();
 
   constructor(stage: SimulationContext) {
@@ -48,7 +48,10 @@ export class OwnershipChecker {
     }
   }
 
-  /** `at`: the moment since when it is known to be off, which is now if a device has just said so. */
+  /**
+   * Records that the node was confirmed off at time `at`. The default, now, applies if a device has just confirmed
+   * it.
+   */
   proven(node: NodeName, at = this.#stage.agenda.now()): void {
     this.#provenAt.set(node, Math.max(at, this.#provenAt.get(node) ?? -1));
   }

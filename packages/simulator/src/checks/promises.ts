@@ -1,4 +1,7 @@
-/** An acknowledged durable change is there in the end, unless a later one took its place; a refused one is not. */
+/**
+ * Checks that a change acknowledged as durable persists unless a later one replaces it, and that a rejected change
+ * never appears.
+ */
 import { type Cib, mergeNvSets } from '@holdfast/cib';
 import type { SimulatedOperatorWrite } from '../operator.ts';
 import { type SimulationContext, reportViolation } from '../simulation-context.ts';
@@ -29,7 +32,10 @@ export function checkAcknowledgedWrites(
   }
 }
 
-/** A write that may have come after the promised one: it was not over when that was asked for. */
+/**
+ * Returns true if `found` may have been applied after `promised`, because it had not completed when `promised` was
+ * requested.
+ */
 function mayStand(found: SimulatedOperatorWrite, promised: SimulatedOperatorWrite): boolean {
   if (found === promised) return true;
   return found.answeredAt === undefined || found.answeredAt >= promised.askedAt;

@@ -1,16 +1,16 @@
-/** Two parts of a cluster with an arbitrator are never quorate at once (T9.25, T9.33). */
+/** Checks that two partitions of a cluster with an arbitrator are never quorate at the same time (T9.25, T9.33). */
 import type { SimulatedHostInput } from '../host-face.ts';
 import type { SimulatedHost } from '../host.ts';
 import { reportViolation, type SimulationContext } from '../simulation-context.ts';
 
-/** The members with which this node may act; undefined: it may not. */
+/** Returns the members of the node's quorate partition, or undefined if the node may not act. */
 function quorateMembers(host: SimulatedHost): readonly number[] | undefined {
   const { daemon } = host;
   if (daemon === undefined || host.isFrozen() || daemon.isOutdated) return undefined;
   const { ring, node } = daemon;
   const { view, quorum } = node.controller;
   if (ring.phase.kind !== 'operational' || node.trust.kind !== 'sure') return undefined;
-  // The ring is a new one, and the node is still taking what the old one has delivered.
+  // A new ring has formed, but the node is still processing messages from the old one.
   if (daemon.jobs.some(isNewMembership)) return undefined;
   return view.kind === 'agreed' && view.isCounted && quorum.quorate ? view.members : undefined;
 }

@@ -1,4 +1,4 @@
-/** What really happened in a simulation, kept apart from what any daemon believes. */
+/** Records what actually happened in a simulation, independently of any daemon's state. */
 import { type NodeName, OCF } from '@holdfast/base';
 import type { OperatorAnswer, OperatorRequest } from '@holdfast/controller';
 
@@ -12,30 +12,30 @@ type StandbyRequest = {
   readonly isOn: boolean;
   readonly askedAt: number;
   answeredAt: number | undefined;
-  /** Where it was acknowledged as durable; empty: it was not. */
+  /** Nodes that stored the change if it was acknowledged as durable, otherwise empty. */
   storedOn: readonly string[];
 };
 
 type ResourceRecord = {
-  /** When it was last started there, or failed there: from then on it may be active. */
+  /** Time of the last start or failure on the node. The resource may be active from then on. */
   activeAt: number | undefined;
   stoppedAt: number | undefined;
-  /** A DC has planned to start it there. */
+  /** Whether a DC has scheduled a start on the node. */
   isOrdered: boolean;
-  /** The task of each operation that failed. */
+  /** The task of each failed operation. */
   readonly failures: string[];
 };
 
 type RingRecord = { readonly members: readonly NodeName[]; readonly since: number };
 
 type NodeRecord = {
-  /** Its daemon's rings, the newest first; two are kept. */
+  /** The last two rings of the node's daemon, newest first. */
   rings: readonly RingRecord[];
-  /** When the last agreed view of its present daemon with each other node began. */
+  /** For each peer, the start time of the last agreed view that the current daemon shared with it. */
   readonly metAt: Map<NodeName, number>;
-  /** When it last was without power, or its daemon left the cluster. */
+  /** Last time that the node lost power or its daemon left the cluster. */
   downAt: number | undefined;
-  /** It has been down, and has started nothing since. */
+  /** Whether the node has been down and has not started a resource since. */
   isIdle: boolean;
   isAskedToStop: boolean;
   readonly standby: StandbyRequest[];
@@ -62,10 +62,13 @@ export class WorldRecord {
     node.rings = [{ members, since: this.#now() }, ...node.rings.slice(0, 1)];
   }
 
-  /** Its members have heard each other out: a ring that breaks before that is no meeting. */
+  /**
+   * Records a view whose members have exchanged their state. A ring that breaks before then does not count as
+   * contact.
+   */
   onViewAgreed(name: NodeName, members: readonly NodeName[]): void {
     const { metAt, rings } = this.#node(name);
-    // A member may have lost its power since it spoke: it was there when the ring began.
+    // Use the start time of the ring, because a member may have lost power since it sent its state.
     const ring = rings.find((each) => each.members.join() === members.join());
     for (const member of members)
       if (member !== name) metAt.set(member, ring?.since ?? this.#now());
@@ -95,7 +98,7 @@ export class WorldRecord {
       standby.storedOn = answer.receipt.storedOn;
   }
 
-  /** Whether the order arrives or not, the DC has to reckon with it. */
+  /** Records a scheduled start. The DC must assume that it may have run, whether or not the request arrives. */
   onStartOrdered(name: NodeName, resource: string): void {
     this.#resource(name, resource).isOrdered = true;
   }
@@ -115,13 +118,16 @@ export class WorldRecord {
     resource.activeAt = this.#now();
   }
 
-  /** The ring that a node is in; in the moment of a change also the one before, which its queue may still hold. */
+  /**
+   * Returns the node's current ring. At the instant of a change, also returns the previous ring, whose events may
+   * still be queued.
+   */
   ringsOf(name: NodeName): readonly RingRecord[] {
     const { rings } = this.#node(name);
     return rings[0]?.since === this.#now() ? rings : rings.slice(0, 1);
   }
 
-  /** When the present daemon of `observer` last began a view with `name`. */
+  /** Returns the start time of the last view that the current daemon of `observer` shared with `name`. */
   metAt(observer: NodeName, name: string): number | undefined {
     return this.#node(observer).metAt.get(name as NodeName);
   }
@@ -138,7 +144,7 @@ export class WorldRecord {
     return this.#node(name).isAskedToStop;
   }
 
-  /** Somebody asked for standby, and `observer` has not stored a later request that ends it. */
+  /** Returns true if standby was requested for the node and `observer` has not stored a later request that ends it. */
   mayBeOnStandby(observer: NodeName, name: string): boolean {
     const { standby } = this.#node(name);
     const ends = standby.filter(({ isOn, storedOn }) => !isOn && storedOn.includes(observer));

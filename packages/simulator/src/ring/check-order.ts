@@ -1,6 +1,6 @@
 /**
- * Extended virtual synchrony, from what every incarnation was delivered (T9.4–T9.6, T9.14–T9.22 of the
- * specification): one order, no gap, no copy, and nothing safe that a member lacks.
+ * Checks extended virtual synchrony against the messages delivered to each incarnation (T9.4–T9.6, T9.14–T9.22 of the
+ * specification): a single order, no gaps, no duplicates, and no safe message that a member lacks.
  */
 import type { NodeId } from '@holdfast/base';
 import type { RingMembership, RingEffect } from '@holdfast/totem';
@@ -16,19 +16,19 @@ type Delivered = RingEffect & { readonly kind: 'delivered' };
 
 type Ring = {
   readonly name: string;
-  /** Among the rings of this world. */
+  /** Index among all rings of this simulation. */
   readonly number: number;
   readonly seq: number;
   readonly members: readonly NodeId[];
-  /** What was delivered in the regular membership, by those who are furthest. */
+  /** The longest message sequence that any member delivered in the regular membership. */
   readonly order: number[];
-  /** Safe payloads that somebody was handed in the regular membership. */
+  /** Safe payloads that any member delivered in the regular membership. */
   readonly safe: Set<number>;
-  /** Which incarnations left for which ring, with which messages. */
+  /** For each successor ring, the incarnations that moved to it and the messages they had delivered. */
   readonly exits: Map<string, Exit>;
 };
 
-/** More places than a ring of a drawn world has. */
+/** Upper bound on the sequence numbers of a simulated ring. */
 const SEQS = 2 ** 30;
 
 type Exit = {
@@ -38,17 +38,17 @@ type Exit = {
   readonly transitional: readonly number[];
 };
 
-/** How far one incarnation is. */
+/** The delivery progress of one incarnation. */
 type Place = {
   ring: Ring | undefined;
   regular: number;
-  /** Since the transitional membership; undefined before it. */
+  /** Payloads delivered since the transitional membership, or undefined before it. */
   transitional: number[] | undefined;
   together: readonly NodeId[];
   readonly seen: Set<number>;
-  /** Number of the newest payload of every incarnation, for their order. */
+  /** Number of the newest payload from each sending incarnation, used to check FIFO order. */
   readonly newest: Map<number, number>;
-  /** Rings it was to be in; those it was in, with what it was handed in each. */
+  /** The rings that the incarnation committed to, and the payloads delivered in each ring that it installed. */
   readonly promised: Set<string>;
   readonly handed: Map<string, Set<number>>;
   readonly finished: Set<string>;
@@ -59,7 +59,7 @@ export class RingOrderChecker {
   readonly #rings = new Map<string, Ring>();
   readonly #places = new Map<number, Place>();
   readonly #lives = new Map<number, SimulatedIncarnation>();
-  /** Where every payload stands: ring and place in it, the same for all who get it. */
+  /** The ring and sequence number of each payload, which must be the same for all receivers. */
   readonly #positions = new Map<number, number>();
   readonly #said = new Map<number, { readonly isSafe: boolean; readonly bytes: number }>();
   delivered = 0;
@@ -88,7 +88,10 @@ export class RingOrderChecker {
     this.#said.set(key, what);
   }
 
-  /** The incarnation has signed for a ring: messages may be safe with it before the ring is installed. */
+  /**
+   * Records that the incarnation has committed to a ring. Messages may count as safe at this member before it
+   * installs the ring.
+   */
   promised(life: SimulatedIncarnation, ring: string): void {
     this.#places.get(life.number)?.promised.add(ring);
   }
@@ -142,7 +145,10 @@ export class RingOrderChecker {
       this.#report('T9.17', `${nameOf(life)}: ${word(said)} was not sent by node ${from}`);
   }
 
-  /** One place for everybody, and after what its speaker knew (T9.13, T9.15, T9.21). */
+  /**
+   * Checks that a payload has the same position at all members and follows everything its sender had delivered
+   * (T9.13, T9.15, T9.21).
+   */
   #checkPlace(life: SimulatedIncarnation, ring: Ring, said: SimulatedPayload, seq: number): void {
     const position = ring.number * SEQS + seq;
     const key = simulatedPayloadKey(said);
@@ -207,7 +213,7 @@ export class RingOrderChecker {
   ): void {
     const name = `${ringId.representative}.${ringId.seq}`;
     if (place.ring !== undefined) this.#finish(life, place, place.ring, { name, members });
-    // One step may send, and then install a ring of this node alone, and send again.
+    // A single step may send messages, install a single-node ring, and then send more.
     const sent = life.said - waitingBefore;
     if (
       life.deliveredOwn < sent ||
@@ -239,7 +245,10 @@ export class RingOrderChecker {
     place.handed.set(name, new Set());
   }
 
-  /** The same set, in the same order, for all who go the same way (T9.6, T9.19, T9.24). */
+  /**
+   * Checks that nodes that move to the next ring together delivered the same messages in the same order (T9.6, T9.19,
+   * T9.24).
+   */
   #finish(
     life: SimulatedIncarnation,
     place: Place,
@@ -289,7 +298,10 @@ export class RingOrderChecker {
     this.#report('T9.19', text);
   }
 
-  /** What was safe for one is with every running member (T9.22). Asked when all is quiet. */
+  /**
+   * Checks that every running member has each message that any member delivered as safe (T9.22). Call this once the
+   * ring is idle.
+   */
   atEnd(): void {
     for (const ring of this.#rings.values()) {
       if (ring.safe.size === 0) continue;
@@ -303,7 +315,7 @@ export class RingOrderChecker {
   #checkSafe(ring: Ring, life: SimulatedIncarnation, place: Place): void {
     const handed = place.handed.get(ring.name);
     if (handed === undefined && !place.promised.has(ring.name)) return;
-    // An incarnation that ended on the ring need not have everything.
+    // An incarnation that exited while in this ring need not have all messages.
     if ((life.isDead || life.hasLeft) && !this.#hasGoneOn(ring, place)) return;
     const missing = [...ring.safe].filter((key) => handed?.has(key) !== true);
     if (missing.length > 0) {
@@ -317,7 +329,7 @@ export class RingOrderChecker {
     return place.ring !== undefined && place.ring.seq > ring.seq;
   }
 
-  /** The ring an incarnation is on; undefined before its first. */
+  /** Returns the current ring of an incarnation, or undefined before its first ring. */
   ringOf(
     life: SimulatedIncarnation,
   ): { readonly name: string; readonly members: readonly NodeId[] } | undefined {

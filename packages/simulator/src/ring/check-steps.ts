@@ -1,6 +1,6 @@
 /**
- * What holds at every step of every machine (T9.2, T9.3, T9.7–T9.12, T9.23, T9.35–T9.37, T9.53 of the
- * specification), seen from outside: its state before and after, and what it wants done.
+ * Checks the invariants of every state machine step (T9.2, T9.3, T9.7–T9.12, T9.23, T9.35–T9.37, T9.53 of the
+ * specification), using the state before and after the step and its effects.
  */
 import type { NodeId } from '@holdfast/base';
 import type { RingEffect, RingState } from '@holdfast/totem';
@@ -24,7 +24,9 @@ type Before = {
   readonly wantedAt: number | undefined;
 };
 
-/** What a forming ring may not touch: the old ring as it was when this incarnation signed. */
+/**
+ * Snapshot of the old ring when the incarnation committed to a new one. It must not change while the new ring forms.
+ */
 type Old = {
   readonly store: Store;
   readonly aru: number;
@@ -39,9 +41,9 @@ export class RingStepChecker {
   readonly #lives: () => Iterable<SimulatedIncarnation>;
   #before: Before | undefined;
   readonly #old = new Map<number, Old>();
-  /** Highest ring sequence that each node signed for, in any incarnation. */
+  /** Highest ring sequence number that each node has committed to, across all incarnations. */
   readonly #signed = new Map<NodeId, number>();
-  /** Which incarnation took which token of a ring. */
+  /** The incarnation that accepted each token of a ring. */
   readonly #taken = new Map<string, number>();
 
   constructor(report: RingViolationReporter, lives: () => Iterable<SimulatedIncarnation>) {
@@ -78,7 +80,7 @@ export class RingStepChecker {
     this.#report(rule, `${simulatedIncarnationName(life)} ${text}`);
   }
 
-  /** Nothing is handed up while a ring forms, and the old one stays as it was (T9.9, T9.11). */
+  /** Checks that nothing is delivered and the old ring is unchanged while a new ring forms (T9.9, T9.11). */
   #phases(life: SimulatedIncarnation, before: Before, effects: readonly RingEffect[]): void {
     const { phase } = life.state;
     const wasForming = before.phase.kind === 'commit' || before.phase.kind === 'recovery';
@@ -107,14 +109,14 @@ export class RingStepChecker {
     this.#old.set(life.number, { store, aru, delivered, size: messages.size });
   }
 
-  /** The sequence on disk rises over all incarnations of a node (T9.3). */
+  /** Checks that the persisted ring sequence number increases across all incarnations of a node (T9.3). */
   persisted(life: SimulatedIncarnation, seq: number): void {
     const last = this.#signed.get(life.id) ?? -1;
     if (seq <= last) this.#say('T9.3', life, `commits to ring ${seq} after ring ${last}`);
     this.#signed.set(life.id, seq);
   }
 
-  /** Who is proposed only grows, until a ring stands (T9.12). */
+  /** Checks that the processor and failed sets only grow until a ring is installed (T9.12). */
   #sets(life: SimulatedIncarnation, before: Before): void {
     const { phase, processors, failed, config } = life.state;
     if (isSettled(before.phase) || isSettled(phase)) return;
@@ -126,7 +128,7 @@ export class RingStepChecker {
     if (isLess) this.#say('T9.12', life, 'drops a node from its sets during the gather phase');
   }
 
-  /** Exactly the timers of the phase run (T9.53). */
+  /** Checks that exactly the timers of the current phase are running (T9.53). */
   #timers(life: SimulatedIncarnation): void {
     const { phase, timers } = life.state;
     const { may, must } = timersOf(phase);
@@ -140,7 +142,10 @@ export class RingStepChecker {
     );
   }
 
-  /** Every token is taken once, by one member; the window holds (T9.7, T9.8, T9.35). */
+  /**
+   * Checks that each token is accepted only once, by one member, and that the flow control window is respected (T9.7,
+   * T9.8, T9.35).
+   */
   #rotation(life: SimulatedIncarnation, before: Before): void {
     const { phase } = life.state;
     const rotation = rotationOf(phase);
@@ -171,7 +176,7 @@ export class RingStepChecker {
       this.#say('T9.35', life, `sends ${rotation.sentLastVisit} messages in one token visit`);
   }
 
-  /** What is freed, every member of the ring has; nothing grows without end (T9.23, T9.36). */
+  /** Checks that a message is freed only after all members have it, and that the store stays bounded (T9.23, T9.36). */
   #stores(life: SimulatedIncarnation, before: Before): void {
     const { store } = life.state;
     if (store.high - store.freed >= STORE_WINDOW)
@@ -188,7 +193,7 @@ export class RingStepChecker {
     }
   }
 
-  /** After a freeze: not a word of the old view, and nothing acted upon in it. */
+  /** Checks that a node reports a freeze and neither sends nor delivers anything in its old view afterward. */
   #frozen(
     life: SimulatedIncarnation,
     before: Before,
@@ -236,7 +241,7 @@ function rotationOf(phase: Phase): Rotation | undefined {
   return phase.kind === 'recovery' ? phase.recovery.rotation : undefined;
 }
 
-/** The messages that a node has of a ring, installed or still in recovery. */
+/** Returns a node's message store for a ring that is installed or still in recovery. */
 function storeOf(state: RingState, ringId: Store['ringId']): Store | undefined {
   const stores = state.phase.kind === 'recovery' ? [state.phase.recovery.store] : [];
   return [state.store, ...stores].find(

@@ -1,6 +1,6 @@
 /**
- * What leaves a node (T9.3, T9.10, T9.13, T9.37): one message for one place of a ring, tokens that ask
- * for what can be, and no signature for a ring that a crash would make it forget.
+ * Checks outgoing frames (T9.3, T9.10, T9.13, T9.37). Each sequence number of a ring carries one message, tokens
+ * request only valid sequence numbers, and a node commits to a ring only after persisting its sequence number.
  */
 import { decodeRingFrame, type RingMessage } from '@holdfast/totem';
 import {

@@ -1,4 +1,4 @@
-/** `npm run sim:ring`: simulates rings from seeds. Exit code 1 where a rule was broken. */
+/** Entry point of `npm run sim:ring`, which simulates rings from seeds. Exits with code 1 if a rule is violated. */
 import { performance } from 'node:perf_hooks';
 import {
   runSimulatorCommand,
@@ -15,7 +15,7 @@ import { type RingVerdict, simulateRing } from './simulate-ring.ts';
 import type { RingSimulationShare } from './thread.ts';
 
 const LINE_EVERY = 1000;
-/** Broken seeds that are named one by one. */
+/** Maximum number of failing seeds that are listed individually. */
 const NAMED_MAX = 20;
 
 type Tally = {

@@ -1,12 +1,12 @@
-/** Payloads of simulated rings: they hold their sender, their place in the order, and a checksum. */
+/** Payloads of simulated rings. Each contains its sender, its ordering information and a checksum. */
 
 export type SimulatedPayload = {
-  /** Which incarnation of which node. */
+  /** Number of the sending incarnation. */
   readonly life: number;
-  /** Rises with every payload of that incarnation. */
+  /** Increases with each payload of the incarnation. */
   readonly number: number;
   readonly isSafe: boolean;
-  /** What the speaker had been delivered last: sequence of its ring, and place in it. */
+  /** Ring sequence number and position of the last message that the sender had delivered. */
   readonly afterRing: number;
   readonly afterSeq: number;
   readonly bytes: number;
@@ -14,7 +14,7 @@ export type SimulatedPayload = {
 
 const SAID_BYTES_MIN = 28;
 
-/** A number of its own for every payload ever said. */
+/** Returns a key that is unique among all payloads. */
 export function simulatedPayloadKey({ life, number }: SimulatedPayload): number {
   return life * 0x10_0000 + number;
 }
@@ -33,7 +33,7 @@ export function encodeSimulatedPayload(said: SimulatedPayload): Uint8Array {
   return bytes;
 }
 
-/** Undefined where the bytes are not what was said. */
+/** Decodes a payload, or returns undefined if it is corrupt. */
 export function decodeSimulatedPayload(bytes: Uint8Array): SimulatedPayload | undefined {
   if (bytes.length < SAID_BYTES_MIN) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -48,7 +48,7 @@ export function decodeSimulatedPayload(bytes: Uint8Array): SimulatedPayload | un
   };
 }
 
-/** FNV-1a of everything but the place of the sum. */
+/** Returns the FNV-1a hash of all bytes except the checksum field. */
 function sum(bytes: Uint8Array): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < bytes.length; at += 1) {

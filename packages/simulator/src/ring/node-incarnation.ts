@@ -1,8 +1,10 @@
-/** One run of one drawn node, and what the checks need to know about it. */
+/** One incarnation of a simulated node, with the data that the checks need. */
 import type { NodeId } from '@holdfast/base';
 import { RING_PROTOCOL_VERSIONS, type RingProtocolRange, type RingState } from '@holdfast/totem';
 
-/** A next version of the protocol, made up: every other incarnation knows it, so that rings are always mixed. */
+/**
+ * Adds a fictitious future protocol version. Every second incarnation supports it, so that rings always mix versions.
+ */
 export const DRAWN_PROTOCOL: RingProtocolRange = {
   ...RING_PROTOCOL_VERSIONS,
   newest: RING_PROTOCOL_VERSIONS.newest + 1,
@@ -14,17 +16,17 @@ export type SimulatedIncarnation = {
   readonly number: number;
   readonly state: RingState;
   isDead: boolean;
-  /** Says goodbye on its own accord. */
+  /** Whether the incarnation left the ring cleanly. */
   hasLeft: boolean;
-  /** Payloads it said, taken by the ring, and handed back to it. */
+  /** Number of payloads that the incarnation submitted to the ring, and number of those delivered back to it. */
   said: number;
   deliveredOwn: number;
-  /** Ring sequence and place of what was delivered to it last. */
+  /** Ring sequence number and position of the last delivered message. */
   lastRing: number;
   lastSeq: number;
 };
 
-/** A violated promise: which rule, and what happened. */
+/** A violated rule and a description of the violation. */
 export type RingViolation = { readonly rule: string; readonly text: string };
 
 export type RingViolationReporter = (rule: string, text: string) => void;
@@ -33,7 +35,7 @@ export function simulatedIncarnationName({ id, number }: SimulatedIncarnation): 
   return `${id}#${number}`;
 }
 
-/** Payloads that wait in the ring, those half sent included. */
+/** Returns the number of queued payloads, including partially sent ones. */
 export function countSimulatedWaitingPayloads({ state }: SimulatedIncarnation): number {
   const { queue, syncQueue } = state;
   return queue.waiting.length - queue.head + syncQueue.waiting.length - syncQueue.head;

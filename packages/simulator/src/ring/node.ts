@@ -1,4 +1,7 @@
-/** One simulated node: a disk that holds a ring sequence, a clock that runs a little wrong, and its incarnations. */
+/**
+ * Simulates one ring node: a disk with the ring sequence number, a slightly drifting clock, and the node's
+ * incarnations.
+ */
 import { instant, type Instant, type NodeId, type Prng } from '@holdfast/base';
 import {
   ringDeadline,
@@ -14,15 +17,15 @@ import { DRAWN_PROTOCOL, type SimulatedIncarnation } from './node-incarnation.ts
 import { encodeSimulatedPayload } from './message.ts';
 import { type RingSimulatorBug, tamper } from './planted-ring-bugs.ts';
 
-/** What a socket keeps for a process that does not read. */
+/** Number of datagrams that a socket buffers while its process is frozen. */
 const SOCKET_MAX = 400;
 
 type Watch = {
   readonly born: (life: SimulatedIncarnation) => void;
-  /** Before a step: what is to be compared with after it. */
+  /** Called before a step, to capture the state for comparison afterward. */
   readonly stepBegins: (life: SimulatedIncarnation) => void;
   readonly stepEnds: (life: SimulatedIncarnation, effects: readonly RingEffect[]) => void;
-  /** The moment one effect is carried out; `diskSeq` is what a crash now would leave behind. */
+  /** Called as each effect is performed. `diskSeq` is the value that would survive a crash at this point. */
   readonly carriesOut: (life: SimulatedIncarnation, effect: RingEffect, diskSeq: number) => void;
   readonly says: (
     life: SimulatedIncarnation,
@@ -48,9 +51,9 @@ export class SimulatedRingNode {
   config: RingConfig;
   #frozenUntil = 0;
   #socket: Uint8Array[] = [];
-  /** What the agenda will call for, so that not every step asks anew. */
+  /** Time of the scheduled wakeup, so that not every step schedules a new one. */
   #wakeAt = Infinity;
-  /** Effects until a crash in the middle of carrying them out; undefined: none is planned. */
+  /** Number of effects until a planned crash in the middle of a step, or undefined if none is planned. */
   #crashAfter: number | undefined;
   readonly #rate: number;
   readonly #offset: number;
@@ -103,12 +106,12 @@ export class SimulatedRingNode {
     this.#crashAfter = undefined;
   }
 
-  /** Dies while it carries out effects: after so many more of them. */
+  /** Plans a crash in the middle of a step, after the given number of effects. */
   crashWithin(effects: number): void {
     if (this.life !== undefined) this.#crashAfter = effects;
   }
 
-  /** Whatever crash was planned, it does not happen. */
+  /** Cancels any planned crash. */
   spare(): void {
     this.#crashAfter = undefined;
   }
@@ -125,7 +128,7 @@ export class SimulatedRingNode {
     const { agenda, dice } = this.parts;
     this.#frozenUntil = agenda.now() + lengthMs;
     agenda.at(this.#frozenUntil, () => {
-      // A thawed process may look at its timers or at its socket first.
+      // A thawed process may handle either its timers or its socket first.
       if (dice.chance(1, 2)) this.#wake();
       const waiting = this.#socket;
       this.#socket = [];

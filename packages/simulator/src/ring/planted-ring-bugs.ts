@@ -1,6 +1,6 @@
 /**
- * Planted bugs: each breaks one rule of the ring's protocol from outside, so that a check must report it. A
- * check that has never found anything may not be looking.
+ * Injected bugs. Each violates one rule of the ring protocol from the outside, and a check must report it. This
+ * proves that the checks work.
  */
 import { instant, type NodeId, type Prng } from '@holdfast/base';
 import {
@@ -12,15 +12,15 @@ import {
 import { DRAWN_PROTOCOL, type SimulatedIncarnation } from './node-incarnation.ts';
 
 export type RingSimulatorBug = {
-  /** Before the machine takes an input. */
+  /** Called before the state machine processes an input. */
   readonly before?: (life: SimulatedIncarnation, nowMs: number) => void;
-  /** After it, with what it answered; answers what is done instead. */
+  /** Called after a step with its effects. Returns the effects to perform instead. */
   readonly after?: (life: SimulatedIncarnation, effects: RingEffect[], dice: Prng) => RingEffect[];
-  /** On every message that arrives; undefined: it is lost. */
+  /** Called for each incoming message. Returns the message to process, or undefined to drop it. */
   readonly heard?: (message: RingMessage, to: NodeId) => RingMessage | undefined;
 };
 
-/** Applies a plant to a datagram. */
+/** Applies an injected bug to a datagram. */
 export function tamper(
   plant: RingSimulatorBug,
   to: NodeId,

@@ -1,4 +1,4 @@
-/** Faults of simulated rings: one at a time, drawn from the plan's random numbers. */
+/** Injects faults into simulated rings, one at a time, chosen by the seeded PRNG. */
 import { milliseconds, type NodeId, type Prng } from '@holdfast/base';
 import type { RingWorld } from './ring-world.ts';
 
@@ -19,7 +19,7 @@ const FAULTS: readonly Fault[] = [
 ];
 const WEIGHTS = FAULTS.reduce((sum, { weight }) => sum + weight, 0);
 
-/** Draws one fault, lets it happen, and says what it was. */
+/** Injects one random fault and returns its description. */
 export function injectRingFault(w: RingWorld, dice: Prng): string {
   let draw = dice.below(WEIGHTS);
   for (const { weight, happens } of FAULTS) {

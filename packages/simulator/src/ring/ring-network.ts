@@ -1,15 +1,18 @@
-/** A network that loses, doubles, delays, reorders, parts and cuts one way at random. */
+/**
+ * A network that randomly loses, duplicates, delays and reorders datagrams, and that can be partitioned or cut in one
+ * direction.
+ */
 import type { NodeId, Prng } from '@holdfast/base';
 import type { SimulationEventQueue } from '../event-queue.ts';
 
-/** A datagram that falls behind others comes up to so much later, in ms. */
+/** Maximum extra delay of a reordered datagram, in ms. */
 const LATE_MS_MAX = 60;
 
 type Weather = {
   lossPercent: number;
   doublePercent: number;
   latePercent: number;
-  /** Usual time on the way: 0.1 ms to this. */
+  /** Upper bound of the normal latency in ms. The lower bound is 0.1 ms. */
   delayMsMax: number;
 };
 
@@ -22,16 +25,16 @@ export const CALM_NETWORK: Readonly<Weather> = {
 
 type Arrive = (to: NodeId, bytes: Uint8Array) => void;
 
-/** Kind of a frame, by the byte that says so; see the ring's codec. */
+/** Offset of the byte that holds the frame's kind. See the ring's codec. */
 const KIND_AT = 3;
 const MCAST = 0;
 
 export class SimulatedRingNetwork {
   weather: Weather = { ...CALM_NETWORK };
   sent = 0;
-  /** Directed pairs that nothing passes: `from * 1000 + to`. */
+  /** Directed links that are cut, encoded as `from * 1000 + to`. */
   readonly #cuts = new Set<number>();
-  /** Nodes that hear tokens and joins, and hardly a message. */
+  /** Nodes that receive tokens and joins but almost no multicast messages. */
   readonly #deaf = new Set<NodeId>();
   readonly #agenda: SimulationEventQueue;
   readonly #dice: Prng;
@@ -72,7 +75,7 @@ export class SimulatedRingNetwork {
     this.#deaf.add(node);
   }
 
-  /** Nothing passes between nodes of different groups. */
+  /** Partitions the network into the given groups. */
   part(groups: readonly (readonly NodeId[])[]): void {
     this.mend();
     groups.forEach((side, index) => {
@@ -87,7 +90,7 @@ export class SimulatedRingNetwork {
     });
   }
 
-  /** Repairs all cuts; loss, delay and duplication stay as drawn. */
+  /** Repairs all cuts. Loss, delay and duplication are unchanged. */
   mend(): void {
     this.#cuts.clear();
     this.#deaf.clear();

@@ -1,4 +1,4 @@
-/** The command line of `npm run sim:ring`. */
+/** Parses the command line of `npm run sim:ring`. */
 import { ok, parseProgramOptions, type Result } from '@holdfast/base';
 import {
   SIMULATION_BATCH_ARGUMENTS,

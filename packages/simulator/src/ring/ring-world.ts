@@ -1,4 +1,4 @@
-/** Simulated rings with all their checks. Virtual time; the seed decides everything. */
+/** Builds a simulated ring with all its checks. It runs in virtual time and is fully determined by the seed. */
 import { assert, type NodeId, nodeId, prng, type Prng } from '@holdfast/base';
 import { type RingConfig, totemTimeouts } from '@holdfast/totem';
 import { SimulationEventQueue } from '../event-queue.ts';
@@ -14,7 +14,7 @@ import { SimulatedRingNetwork } from './ring-network.ts';
 import { SimulatedRingNode } from './node.ts';
 import type { RingSimulatorBug } from './planted-ring-bugs.ts';
 
-/** More of them say nothing new about one seed. */
+/** Maximum number of violations kept per seed. More would add no information. */
 const BROKEN_MAX = 20;
 
 export type RingShape = {

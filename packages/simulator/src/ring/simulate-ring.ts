@@ -1,4 +1,4 @@
-/** One seed: a period of faults, a heal, and the verdict. */
+/** Simulates one seed: injects faults, repairs them, and returns the verdict. */
 import { type NodeId, prng, type Prng } from '@holdfast/base';
 import { injectRingFault } from './ring-faults.ts';
 import {
@@ -12,16 +12,16 @@ import { CALM_NETWORK } from './ring-network.ts';
 import { type RingSimulatorBug, RING_SIMULATOR_BUGS } from './planted-ring-bugs.ts';
 import { type RingShape, ringWorld, type RingWorld } from './ring-world.ts';
 
-/** Faults in a seed, and the longest pause between two of them, in ms. */
+/** Number of faults per seed, and the maximum pause between two faults in ms. */
 const FAULTS_MIN = 12;
 const FAULTS_MORE = 20;
 const PAUSE_MS_MAX = 250;
-/** After the heal: a node with which no ring formed is answered again after at most 30 s. */
+/** Time limit for convergence after the repair. Joins from an excluded node are answered again after at most 30 s. */
 const HEAL_MS_MAX = 36_000;
-/** So long one ring must stand, to count as the last, in looks of 50 ms. */
+/** Number of 50 ms polls for which a ring must remain stable to count as final. */
 const STANDS_LOOKS = 8;
 
-/** Looks of 50 ms within which everything that waits is said. */
+/** Number of 50 ms polls within which all queued payloads must be sent. */
 const SAY_LOOKS = 400;
 
 type RingChoice = {
@@ -38,9 +38,9 @@ export type RingVerdict = {
   readonly delivered: number;
   readonly rings: number;
   readonly faults: number;
-  /** From the heal to the last ring, in ms. */
+  /** Time from the repair until the final ring formed, in ms. */
   readonly convergedMs: number;
-  /** Of everything that happened, to see that the same seed gives the same. */
+  /** Hash of all events, used to verify that a seed is reproducible. */
   readonly digest: number;
   readonly broken: readonly RingViolation[];
 };
@@ -103,7 +103,7 @@ function run(w: RingWorld, ms: number): void {
   while (w.agenda.next(until)) if (w.broken.length > 0) return;
 }
 
-/** Faults and talk, drawn; how many faults there were. */
+/** Injects random faults and traffic. Returns the number of faults. */
 function trouble(w: RingWorld, dice: Prng): number {
   for (const id of w.ids) if (!dice.chance(1, 6)) w.node(id).boot();
   const count = FAULTS_MIN + dice.below(FAULTS_MORE);
@@ -127,7 +127,7 @@ function talk(w: RingWorld, dice: Prng): void {
   }
 }
 
-/** Starts the stopped nodes. With `isForGood` they stay down, unless no node runs at all. */
+/** Starts the stopped nodes. If `isForGood` is set, they stay down unless no node is running. */
 function revive(w: RingWorld, isForGood: boolean): void {
   for (const id of w.ids) w.node(id).spare();
   const isEmpty = w.ids.every((id) => w.node(id).life === undefined);
@@ -135,7 +135,10 @@ function revive(w: RingWorld, isForGood: boolean): void {
   for (const id of w.ids) w.node(id).boot();
 }
 
-/** Ends all faults, and starts the stopped nodes or leaves them down. Returns how long the last ring took to form. */
+/**
+ * Repairs all faults and either starts the stopped nodes or leaves them down. Returns the time that the final ring
+ * took to form.
+ */
 function heal(w: RingWorld, dice: Prng): number {
   w.network.mend();
   w.network.weather = { ...CALM_NETWORK };
@@ -182,14 +185,14 @@ function ringsNow(w: RingWorld): string {
     .join('; ');
 }
 
-/** Everybody says something, everybody hears all of it, and then the ring is quiet (T9.40, T9.41). */
+/** Checks that messages sent by every node reach all nodes and that the ring then becomes idle (T9.40, T9.41). */
 function lastWords(w: RingWorld, dice: Prng): void {
   const lives = alive(w);
   const firsts = new Map(lives.map((life) => [life.number, life.said + 1]));
   for (const { id } of lives) {
     for (let n = 0; n < 4; n += 1) w.node(id).say(28 + dice.below(3000), n % 2 === 1);
   }
-  // What waited through the faults goes first, and a small window takes its time.
+  // Payloads queued during the faults are sent first, which takes time if the window is small.
   const isSaid = (): boolean => lives.every((life) => countSimulatedWaitingPayloads(life) === 0);
   for (let looks = 0; looks < SAY_LOOKS && !isSaid(); looks += 1) run(w, 50);
   run(w, 500);

@@ -1,8 +1,8 @@
-/** One thread of a batch: its share of the seeds, one verdict after another. */
+/** Worker thread of a batch. Simulates its share of the seeds and posts each verdict. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { simulateRing } from './simulate-ring.ts';
 
-/** A thread's share: its seeds are `from`, `from + every`, … */
+/** A thread's share of the seeds: `from`, `from + every`, and so on. */
 export type RingSimulationShare = {
   readonly from: number;
   readonly every: number;

@@ -1,4 +1,4 @@
-/** What docs/agents.md shows to authors works as it stands there. */
+/** Tests that the examples for agent authors in docs/agents.md work as written. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Agent } from '@holdfast/agent';
@@ -11,7 +11,7 @@ const examples = [...page.matchAll(/^```js\n(.*?)^```/gms)]
   .map(([, text = '']) => text)
   .filter((text) => text.includes('defineAgent('));
 
-/** A node with the examples in /etc/holdfast/agents, and a `crm_attribute` that takes everything. */
+/** Returns a node with the examples in /etc/holdfast/agents and a `crm_attribute` that accepts any arguments. */
 function nodeWithExamples(toolFolder: string): Harness {
   const h = harness({ toolFolder });
   const folder = join(h.root, 'etc/holdfast/agents');
@@ -39,7 +39,7 @@ void t.test('a leader that has just started scores less than one that kept runni
   t.equal(await perform('start', 'monitor'), '10');
 });
 
-void t.test('the examples live as resources', async (t) => {
+void t.test('the example agents complete the resource lifecycle', async (t) => {
   const toolFolder = t.testdir();
   script(join(toolFolder, 'crm_attribute'), 'exit 0');
   const h = nodeWithExamples(toolFolder);

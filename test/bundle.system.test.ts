@@ -1,4 +1,4 @@
-/** The bundle is whole: in a folder without node_modules it runs a cluster of one node. */
+/** Tests that the bundle is self-contained by running a one-node cluster from a directory without node_modules. */
 import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -16,7 +16,7 @@ primitive service ocf:holdfast:dummy op monitor interval=10s
 commit
 `;
 
-/** Nothing but the bundle has what it imports. */
+/** A custom agent whose import only the bundle can resolve. */
 const OWN_AGENT = `import { defineAgent, success } from '@holdfast/agent';
 const action = { timeout: '5s', run: () => success };
 export const agent = defineAgent({
@@ -39,7 +39,7 @@ function run(program: string, args: readonly string[], input = ''): string {
   return done.stdout + done.stderr;
 }
 
-/** Without the launcher, which asks the daemon for the status. */
+/** Runs the crm shell directly, bypassing the launcher that requests the status from the daemon. */
 function runShell(words: readonly string[]): string {
   const env = { ...process.env, HOLDFAST_ROOT: root };
   const done = spawnSync(process.execPath, [join(bundle, 'lib/crm.js'), ...words], {
@@ -49,7 +49,7 @@ function runShell(words: readonly string[]): string {
   return done.stdout + done.stderr;
 }
 
-/** The daemon does it, or leaves it to the shell: nobody can tell from what is said and done. */
+/** Checks that `crm configure` has the same output and effect whether the daemon or the shell handles it. */
 function compareConfigure(t: Test): void {
   writeFileSync(join(root, 'load.crm'), 'primitive NEW ocf:holdfast:dummy\n');
   const lines = [
@@ -72,24 +72,24 @@ function compareConfigure(t: Test): void {
     }
   }
   const show = ['configure', 'show', 'service'];
-  // The daemon runs `crm configure` only for root, and leaves every other user to the shell.
+  // The daemon runs `crm configure` only for root. Other users fall back to the shell.
   const isRoot = process.getuid?.() === 0;
   t.match(
     run('bin/crm-configure', show),
     isRoot ? /^primitive service/ : /^$/,
-    'the daemon answers root only',
+    'the daemon serves only root',
   );
   const erased = spawnSync(join(bundle, 'bin/crm-configure'), ['configure', 'erase'], {
     env: { ...process.env, HOLDFAST_ROOT: root },
   });
-  t.equal(erased.status, 93, 'it leaves this to the shell');
+  t.equal(erased.status, 93, 'erase falls back to the shell');
 }
 
 function untimed(text: string): string {
   return text.replace(/Last updated: .* on /, 'Last updated: … on ');
 }
 
-void t.test('it is made of one file for each program and thread', (t) => {
+void t.test('the bundle has one file for each program and thread', (t) => {
   const made = spawnSync(process.execPath, [MAKE, '--to', bundle], { encoding: 'utf8' });
   t.equal(made.status, 0, made.stderr);
   for (const name of [
@@ -107,55 +107,70 @@ void t.test('it is made of one file for each program and thread', (t) => {
   t.end();
 });
 
-void t.test('its daemon runs an agent as a plugin, and its shell shows that', async (t) => {
-  const conf = join(root, 'etc/holdfast/corosync.conf');
-  mkdirSync(join(conf, '..'), { recursive: true });
-  writeFileSync(
-    conf,
-    `totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n}\nnodelist {\n  node {\n    ring0_addr: ${place.net}.1\n    name: one\n    nodeid: 1\n  }\n}\nquorum {\n  provider: corosync_votequorum\n}\n`,
-  );
-  mkdirSync(join(root, 'etc/holdfast/agents'));
-  writeFileSync(join(root, 'etc/holdfast/agents/own.js'), OWN_AGENT);
-  // Without its executable the agent can only be a plugin.
-  rmSync(join(bundle, 'agents/ocf'), { recursive: true });
-  const daemon = spawn(
-    join(bundle, 'sbin/holdfastd'),
-    ['--root', root, '--node', 'one', '--quiet'],
-    {
-      stdio: 'ignore',
-    },
-  );
-  t.teardown(() => endDaemon(daemon, 'SIGKILL'));
-  await eventuallyValue(
-    'the node is online',
-    () => run('sbin/crm', ['status']),
-    (seen) => seen.includes('Online: [ one ]'),
-  );
-  run('sbin/crm', [], CONFIGURATION);
-  await eventuallyValue(
-    'the resource is started',
-    () => run('sbin/crm', ['status']),
-    (seen) => seen.includes('Started one'),
-  );
-  t.equal(run('bin/crm_node', ['-n']).trim(), 'one', 'a command that agents call');
-  t.equal(run('sbin/crm', ['ra', 'list', 'ocf', 'example']), 'own\n', 'an agent of somebody else');
-  t.notMatch(logOf(place, 'one'), /plugin-broken|plugins-restarted/);
-  for (const words of [['status'], ['status', 'full'], ['status', 'simple'], ['status', 'x']])
-    t.same(untimed(run('sbin/crm', words)), untimed(runShell(words)), words.join(' '));
-  t.match(run('bin/crm-status', ['status']), /Online: \[ one \]/, 'the daemon itself says it');
-  compareConfigure(t);
-  const inTerminal = (columns: number): string => {
-    const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;
-    return run('/usr/bin/script', ['-qec', typed, '/dev/null']);
-  };
-  t.match(inTerminal(200), /\* Last updated: .* on .*/);
-  t.notMatch(inTerminal(40), /^.{41,}$/m, 'it fits the terminal');
-  t.equal(await endDaemon(daemon, 'SIGTERM'), 0);
-  for (const words of [['status'], ['configure', 'show']])
-    t.same(run('sbin/crm', words), runShell(words), `${words.join(' ')}: nobody answers any more`);
-});
+void t.test(
+  'the bundled daemon runs an agent as a plugin, and the bundled shell shows it',
+  async (t) => {
+    const conf = join(root, 'etc/holdfast/corosync.conf');
+    mkdirSync(join(conf, '..'), { recursive: true });
+    writeFileSync(
+      conf,
+      `totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n}\nnodelist {\n  node {\n    ring0_addr: ${place.net}.1\n    name: one\n    nodeid: 1\n  }\n}\nquorum {\n  provider: corosync_votequorum\n}\n`,
+    );
+    mkdirSync(join(root, 'etc/holdfast/agents'));
+    writeFileSync(join(root, 'etc/holdfast/agents/own.js'), OWN_AGENT);
+    // Remove the executable so that the agent can only run as a plugin.
+    rmSync(join(bundle, 'agents/ocf'), { recursive: true });
+    const daemon = spawn(
+      join(bundle, 'sbin/holdfastd'),
+      ['--root', root, '--node', 'one', '--quiet'],
+      {
+        stdio: 'ignore',
+      },
+    );
+    t.teardown(() => endDaemon(daemon, 'SIGKILL'));
+    await eventuallyValue(
+      'the node is online',
+      () => run('sbin/crm', ['status']),
+      (seen) => seen.includes('Online: [ one ]'),
+    );
+    run('sbin/crm', [], CONFIGURATION);
+    await eventuallyValue(
+      'the resource is started',
+      () => run('sbin/crm', ['status']),
+      (seen) => seen.includes('Started one'),
+    );
+    t.equal(run('bin/crm_node', ['-n']).trim(), 'one', 'a command that agents call works');
+    t.equal(
+      run('sbin/crm', ['ra', 'list', 'ocf', 'example']),
+      'own\n',
+      'a third-party agent is listed',
+    );
+    t.notMatch(logOf(place, 'one'), /plugin-broken|plugins-restarted/);
+    for (const words of [['status'], ['status', 'full'], ['status', 'simple'], ['status', 'x']])
+      t.same(untimed(run('sbin/crm', words)), untimed(runShell(words)), words.join(' '));
+    t.match(
+      run('bin/crm-status', ['status']),
+      /Online: \[ one \]/,
+      'the daemon renders the status itself',
+    );
+    compareConfigure(t);
+    const inTerminal = (columns: number): string => {
+      const typed = `stty cols ${columns} rows 24; ${join(bundle, 'sbin/crm')} status`;
+      return run('/usr/bin/script', ['-qec', typed, '/dev/null']);
+    };
+    t.match(inTerminal(200), /\* Last updated: .* on .*/);
+    t.notMatch(inTerminal(40), /^.{41,}$/m, 'the output fits the terminal width');
+    t.equal(await endDaemon(daemon, 'SIGTERM'), 0);
+    for (const words of [['status'], ['configure', 'show']])
+      t.same(
+        run('sbin/crm', words),
+        runShell(words),
+        `${words.join(' ')}: same output after the daemon has stopped`,
+      );
+  },
+);
 
-void t.test('its other programs find their files too', (t) => {
+void t.test('the other bundled programs also find their files', (t) => {
   t.match(run('sbin/crm', ['simulate', '--help']), /simulate/);
   t.match(run('sbin/holdfast', ['--help']), /keygen/);
   t.match(run('sbin/holdfast', ['arbiter', '--help']), /^holdfast arbiter: /);

@@ -1,4 +1,4 @@
-/** Fresh hosts become a cluster with devices that can fence them: simulated BMCs, and a shared disk. */
+/** Tests cluster setup on fresh hosts with fence devices: simulated BMCs and a shared disk. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -11,7 +11,7 @@ const HOLDFAST = join(import.meta.dirname, '../../bin/holdfast');
 const BMC_PORT = 623;
 
 void t.test(
-  'three hosts over ssh, each fenced by its BMC',
+  'three hosts join over ssh, each fenced by its BMC',
   { skip: missing({ root: true }) },
   async (t) => {
     const { folder, crm, serveSsh, identity, hostKey } = freshHosts(t);
@@ -65,7 +65,7 @@ void t.test('a shared disk fences two hosts', async (t) => {
     code: 64,
     err: /it has no SBD header; create one with holdfast sbd create/,
   });
-  t.notOk(existsSync(join(folder, 'one/etc')), 'nothing was begun');
+  t.notOk(existsSync(join(folder, 'one/etc')), 'nothing was written');
   const create = ['sbd', 'create', '--device', disk, '--force'];
   succeeds(t, await runProgram([HOLDFAST, ...create]));
   succeeds(t, await crm('one', init));
@@ -76,7 +76,7 @@ void t.test('a shared disk fences two hosts', async (t) => {
   t.match(await crm('two', 'configure show fence-sbd'), { out: /pcmk_delay_base="?haone:10s/ });
 });
 
-void t.test('the second host brings the first fence device', async (t) => {
+void t.test('the second host can add the first fence device', async (t) => {
   const { folder, crm, invite } = freshHosts(t);
   const disk = join(folder, 'disk');
   writeFileSync(disk, Buffer.alloc(1024 * 1024));

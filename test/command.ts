@@ -1,15 +1,15 @@
-/** What the programs of this folder have in common: options read or refused, help given, an exit code. */
+/** Shared command-line handling for the programs in this directory: option parsing, help and exit codes. */
 import { parseProgramOptions, type ProgramOptionKind, type ProgramOptions } from '@holdfast/base';
 
 const EXIT_USAGE = 64;
 
-/** Runs `work` with the options of this process; it answers whether all is well. */
+/** Parses the command line and runs `work`, which returns true on success. */
 export async function runTool<Option extends string>(
   usage: string,
   kinds: Readonly<Record<Option, ProgramOptionKind>>,
   work: (words: ProgramOptions<Option>) => boolean | Promise<boolean>,
 ): Promise<void> {
-  // Whoever reads may have seen enough. Who has something to tidy up does so, as after a signal.
+  // The reader may close the pipe early. Treat that as SIGTERM, so that programs with a cleanup handler run it.
   let hasReader = true;
   process.stdout.on('error', () => {
     if (hasReader && !process.emit('SIGTERM')) process.exit();
@@ -29,6 +29,6 @@ export async function runTool<Option extends string>(
   process.exitCode = EXIT_USAGE;
 }
 
-/** Any number a person would type. */
+/** Any reasonable positive count. */
 export const COUNT: ProgramOptionKind = { from: 1, to: 999_999_999 };
 export const SEED: ProgramOptionKind = { from: 0, to: 999_999_999 };

@@ -1,4 +1,4 @@
-/** The documents: what they link to is there, and what they tell a new user to type works. */
+/** Tests the documentation: links must resolve, and the commands given to new users must work. */
 import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -30,7 +30,7 @@ const rooms = readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
-/** A heading as its address: `## When it is cut` is `when-it-is-cut`. */
+/** Returns the anchors of all headings. For example, `## When it is cut` becomes `when-it-is-cut`. */
 function anchors(text: string): readonly string[] {
   return [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
@@ -40,7 +40,7 @@ function anchors(text: string): readonly string[] {
   );
 }
 
-/** What the text of a document in this folder links to, and is not there. */
+/** Returns the broken links in the text of a document located in `folder`. */
 function deadLinks(text: string, folder: string): readonly string[] {
   const prose = text.replace(/^```.*?^```/gms, '');
   const targets = [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target);
@@ -54,7 +54,7 @@ function deadLinks(text: string, folder: string): readonly string[] {
   });
 }
 
-void t.test('every link leads somewhere', (t) => {
+void t.test('every link resolves', (t) => {
   for (const document of documents) {
     const text = readFileSync(join(ROOT, document), 'utf8');
     t.same(deadLinks(text, dirname(document)), [], document);
@@ -62,14 +62,17 @@ void t.test('every link leads somewhere', (t) => {
   t.end();
 });
 
-void t.test('a link that leads nowhere is found', (t) => {
+void t.test('a broken link is detected', (t) => {
   const text =
     '# One, two\n[a](#one-two) [b](#three) [c](quorum.md) [d](nothing.md) [e](quorum.md#no)\n';
   t.same(deadLinks(text, 'docs'), ['#three', 'nothing.md', 'quorum.md#no']);
   t.end();
 });
 
-/** Files, folders (`read/`) and patterns (`verify-*`) that a room's table names and its `src` lacks. */
+/**
+ * Returns the files, directories (`read/`) and patterns (`verify-*`) that a package's README table lists but its
+ * `src` does not contain.
+ */
 function missingFiles(text: string, files: readonly string[]): readonly string[] {
   const cells = [...text.matchAll(/^\| (`[^|]*)\|/gm)].map(([, cell = '']) => cell);
   const names = cells
@@ -82,7 +85,7 @@ function missingFiles(text: string, files: readonly string[]): readonly string[]
   });
 }
 
-/** Functions that a room's page names (`readCib`, `schedule(…)`), and that none of `sources` has. */
+/** Returns the functions that a package's README mentions (`readCib`, `schedule(…)`) but `sources` does not contain. */
 function missingFunctions(text: string, sources: string): readonly string[] {
   const prose = text.replace(/^```.*?^```/gms, '');
   const called = [...prose.matchAll(/`(\w+)\([^`]*\)`/g), ...prose.matchAll(/`([a-z]+[A-Z]\w*)`/g)];
@@ -91,7 +94,7 @@ function missingFunctions(text: string, sources: string): readonly string[] {
     .filter((name) => !new RegExp(`\\b${name}\\b`).test(sources));
 }
 
-void t.test('every room has a page, and the files and functions it names are there', (t) => {
+void t.test('every package has a README, and the files and functions it mentions exist', (t) => {
   for (const room of rooms) {
     const folder = join(ROOT, 'packages', room, 'src');
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
@@ -115,7 +118,7 @@ function type(program: string, ...words: readonly string[]): { code: number | nu
   return { code: done.status, out: `${done.stdout}${done.stderr}` };
 }
 
-void t.test('the programs of the first steps are there, and take the example', (t) => {
+void t.test('the programs for getting started exist and accept the example configuration', (t) => {
   t.match(type('holdfastd', '--version').out, /^holdfastd \d/);
   t.match(type('holdfast', 'lab').out, /^usage: holdfast lab FILE/);
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-pair-'));

@@ -1,4 +1,4 @@
-/** One failover from end to end: two real daemons on loopback addresses, a fence agent, and a service. */
+/** End-to-end failover test with two real daemons on loopback addresses, a fence agent and a service. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -20,10 +20,10 @@ import t from 'tap';
 
 const NODES = ['haone', 'hatwo'] as const;
 
-/** Long enough that a node on an overloaded host is not taken for lost. */
+/** Long enough that a node on an overloaded host is not considered lost. */
 const TOKEN_MS = 4000;
 
-/** A power switch for daemons: it kills the target's process, and reports "off" once that has exited. */
+/** A fence agent for daemons: it kills the target's process and reports "off" once the process has exited. */
 const fenceAgent = (directory: string): string => `#!/bin/sh
 while IFS='=' read -r name value; do
   case "$name" in action) action=$value ;; nodename) target=$value ;; esac

@@ -1,4 +1,4 @@
-/** Hosts without anything on them: folders on one machine, each the root of a `crm` and of its daemon. */
+/** Simulates empty hosts as directories on one machine. Each is the root directory of a `crm` and its daemon. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,25 +20,25 @@ type FreshHostName = (typeof NAMES)[number];
 type FreshHosts = {
   readonly folder: string;
   readonly crm: (root: FreshHostName, words: string, input?: string) => Promise<EndedProgram>;
-  /** The same command, killed as soon as `isFarEnough`; a daemon that it has started goes on. */
+  /** Runs `crm` and kills it as soon as `isFarEnough` returns true. A daemon that it has started keeps running. */
   readonly killCrm: (
     root: FreshHostName,
     words: string,
     input: string,
     isFarEnough: () => boolean,
   ) => Promise<void>;
-  /** A code of `crm cluster invite`, which waits for whoever uses it. */
+  /** Starts `crm cluster invite` and returns its code. The command keeps waiting for a host to use the code. */
   readonly invite: (root: FreshHostName) => Promise<string>;
-  /** An ssh server on this host; `identity` lets in whoever has it. */
+  /** Starts an SSH server on this host that accepts the key in `identity`. */
   readonly serveSsh: (root: FreshHostName, place?: SshPlace) => Promise<SshHost>;
   readonly identity: string;
-  /** What a server with this key shows. */
+  /** Fingerprint of the SSH servers' host key. */
   readonly hostKey: string;
 };
 
 type SshPlace = { readonly address: string; readonly port: number };
 
-/** Their daemons are stopped at the end. */
+/** Creates the hosts. Their daemons are stopped at teardown. */
 export function freshHosts(t: Test): FreshHosts {
   const folder = mkdtempSync(join(tmpdir(), 'hfs-'));
   const crm: FreshHosts['crm'] = (root, words, input = '') => {
@@ -60,7 +60,7 @@ export function freshHosts(t: Test): FreshHosts {
   const invite: FreshHosts['invite'] = async (root) => {
     const child = spawn(process.execPath, [CRM, '--root', join(folder, root), 'cluster', 'invite']);
     t.teardown(() => child.kill());
-    // It says more when the host has joined: the pipe stays open.
+    // Keep the pipe open, because the command prints more after the host has joined.
     const said = child.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false });
     for await (const text of said) {
       const code = /\b(?:\w{4}-){7}\w{4}\b/.exec(String(text))?.[0];

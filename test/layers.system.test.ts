@@ -17,7 +17,7 @@ function cruise(folder: string): { readonly code: number | null; readonly out: s
   return { code: done.status, out: `${done.stdout}${done.stderr}` };
 }
 
-/** A house of two rooms, `base` and `node`, with our rules. */
+/** Creates a project with two packages, `base` and `node`, and Holdfast's layer rules. */
 function house(baseText: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-layers-'));
   mkdirSync(join(folder, 'packages'));
@@ -34,9 +34,9 @@ function house(baseText: string): string {
   return folder;
 }
 
-void t.test('an import that goes up is refused, and named', (t) => {
+void t.test('an import from a higher layer is rejected and reported', (t) => {
   const good = house('export const word = 1;\n');
-  t.equal(cruise(good).code, 0, 'a house in order passes');
+  t.equal(cruise(good).code, 0, 'a project without violations passes');
   rmSync(good, { recursive: true });
   const bad = house("export { whole } from '../../node/src/index.ts';\n");
   const { code, out } = cruise(bad);
@@ -46,7 +46,7 @@ void t.test('an import that goes up is refused, and named', (t) => {
   t.end();
 });
 
-void t.test('a room that decides may not touch the world', (t) => {
+void t.test('a pure package may not import I/O modules', (t) => {
   const bad = house("import { readFileSync } from 'node:fs';\nexport const read = readFileSync;\n");
   const { code, out } = cruise(bad);
   rmSync(bad, { recursive: true });

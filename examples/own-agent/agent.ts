@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** ocf:local:notes keeps lines that clients send over HTTP. */
+/** The ocf:local:notes agent manages a service that stores lines sent by clients over HTTP. */
 import { fileURLToPath } from 'node:url';
 import {
   type Context,
@@ -50,7 +50,7 @@ export const agent = defineAgent({
   },
 });
 
-/** It has started when it answers. */
+/** Starts the service and waits until it responds. */
 async function start(call: Call): Promise<Outcome> {
   const started = await startServiceProcess(call, serviceOf(call));
   if (started.code !== success.code) return started;

@@ -1,4 +1,7 @@
-/** The service that the agent runs: `server.js DIRECTORY PORT` keeps lines. POST adds one, GET shows them all. */
+/**
+ * The service that the agent runs. `server.js DIRECTORY PORT` stores lines of text: POST appends one, and GET returns
+ * all of them.
+ */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -11,7 +14,7 @@ writeFileSync(file, '', { flag: 'a' });
 
 const server = createServer((request, response) => {
   void text(request).then((line) => {
-    // Whoever is told that it is stored finds it after a power cut.
+    // Flush before responding, so that an acknowledged line survives a power failure.
     if (request.method === 'POST') writeFileSync(file, `${line}\n`, { flag: 'a', flush: true });
     response.end(request.method === 'GET' ? readFileSync(file) : '');
   });

@@ -1,6 +1,7 @@
 /**
- * Rows that a test of some room acts out already: the whole file is run once, whoever asks, and its
- * word about the named test counts. A test that is skipped, or is not there, is a row not passed.
+ * Evaluates acceptance rows that an existing package test already covers. Each test file runs only once, however many
+ * rows refer to it, and the result of the named test decides the row. If the test is skipped or missing, the row
+ * fails.
  */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -9,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** `packages/node/fencing`: the compiled file of that room's test. */
+/** Returns the path of the compiled test file for a name such as `packages/node/fencing`. */
 export function fileOf(name: string): string {
   const [floor = '', room = '', ...rest] = name.split('/');
   const path = `${ROOT}${floor}/${room}/dist-test/${rest.join('/')}`;
@@ -31,7 +32,7 @@ function outputOf(name: string): Promise<string> {
   return output;
 }
 
-/** Rejects where that test did not pass. */
+/** Rejects unless the named test in `file` passed. */
 export async function carried(file: string, test: string): Promise<void> {
   const lines = (await outputOf(file)).split('\n');
   const wanted = test.toLowerCase();

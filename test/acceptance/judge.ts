@@ -1,4 +1,4 @@
-/** Rows of the acceptance list acted out, a few at a time, since most of them wait. */
+/** Runs the rows of an acceptance list, several at a time because they spend most of their time waiting. */
 import { errorMessage } from '@holdfast/base';
 import { carried } from './carried.ts';
 import type { Row } from './row.ts';
@@ -9,7 +9,7 @@ export type Verdict = {
   readonly number: number;
   readonly name: string;
   readonly is: 'passed' | 'FAILED' | 'needs' | 'replaced';
-  /** Why it failed, what it needs, or what takes its place; empty where it passed. */
+  /** The failure reason, the missing prerequisite, or the replacement behavior. Empty if the row passed. */
   readonly why: string;
   readonly tookMs: number;
 };
@@ -30,7 +30,10 @@ export async function judge(row: Row): Promise<Verdict> {
   return { number, name, is: why === '' ? 'passed' : 'FAILED', why, tookMs };
 }
 
-/** Verdicts in the order of the rows; `tell` hears each as soon as all before it are there, too. */
+/**
+ * Runs all rows and returns their verdicts in row order. Calls `tell` with each verdict as soon as all earlier ones
+ * are available.
+ */
 export async function judgeAll(
   rows: readonly Row[],
   tell: (verdict: Verdict) => void,

@@ -1,16 +1,19 @@
-/** The program of an acceptance list: prints its rows one by one, and says whether the list holds. */
+/**
+ * Command-line runner for an acceptance list. Prints the result of each row and reports whether the list as a whole
+ * passes.
+ */
 import type { ProgramOptions } from '@holdfast/base';
 import { runTool } from '../command.ts';
 import { judgeAll, type Verdict } from './judge.ts';
 import type { Row } from './row.ts';
 
 export type AcceptanceList = {
-  /** `fencing` in `npm run accept:fencing`. */
+  /** Name of the list, such as `fencing` in `npm run accept:fencing`. */
   readonly name: string;
   readonly rows: readonly Row[];
-  /** Rows of the whole list, those that nobody has written yet included. */
+  /** Total number of rows, including those not yet implemented. */
   readonly count: number;
-  /** Rows that may need what is not here. */
+  /** Maximum number of rows that may be skipped because of a missing prerequisite. */
   readonly needsMax: number;
 };
 

@@ -1,22 +1,22 @@
-/** One row of the acceptance list: its number there, what it is about, and what is done to see it. */
+/** One row of an acceptance list: its number, its subject, and how it is verified. */
 export type Row = {
   readonly number: number;
   readonly name: string;
 } & (
   | {
-      /** Acts it out; rejects where something else happens than must. */
+      /** Runs the scenario. Rejects if the outcome is not the required one. */
       readonly run: () => Promise<void>;
     }
   | {
-      /** The tests that act it out already: `packages/node/fencing`, and the name there. */
+      /** Existing tests that cover the row, each as a file (such as `packages/node/fencing`) and a test name. */
       readonly carriedBy: readonly (readonly [file: string, test: string])[];
     }
   | {
-      /** Why it cannot be acted out here. */
+      /** The missing prerequisite that prevents the row from running here. */
       readonly needs: string;
     }
   | {
-      /** What Holdfast does in its place, on purpose. */
+      /** The behavior that Holdfast deliberately implements instead. */
       readonly replacedBy: string;
     }
 );

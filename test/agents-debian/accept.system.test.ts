@@ -1,4 +1,7 @@
-/** Two rows in the gate: a promoted resource with an address that follows, and a disk on one machine at a time. */
+/**
+ * Runs two acceptance rows in the regular test suite: a promoted resource with a colocated IP address, and a disk
+ * mounted on one machine at a time.
+ */
 import t from 'tap';
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -7,7 +10,7 @@ import { ROWS, ROWS_COUNT } from './rows.ts';
 
 const IN_THE_GATE: readonly number[] = [1, 3];
 
-void t.test('the list is whole', (t) => {
+void t.test('the acceptance list is complete', (t) => {
   const numbers = Array.from({ length: ROWS_COUNT }, (_, at) => at + 1);
   t.same(
     ROWS.map(({ number }) => number),

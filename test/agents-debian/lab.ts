@@ -1,4 +1,4 @@
-/** Simulated machines on a switch, run by `holdfast lab`: each is fed by the outlet of a PDU that has its number. */
+/** Simulated machines on a network switch, run by `holdfast lab`. Machine N is powered by outlet N of a PDU. */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,17 +7,19 @@ import { askLabControl, type LabStatus } from '@holdfast/lab';
 import { networkAddress, type SwitchNetwork } from './network.ts';
 
 const PROGRAM = programPath('lab');
-/** Network, processes, host name and mounts of its own. */
+/** Gives a machine its own network, PID, UTS and mount namespaces. */
 const UNSHARE = 'unshare --mount --uts --ipc --net --pid --fork --kill-child --mount-proc';
 const SWITCH_MS_MAX = 20_000;
 
 export type MachineLabScenario = {
   readonly name: string;
-  /** Where the lab keeps its files. */
+  /** Directory for the lab's files. */
   readonly folder: string;
   readonly network: SwitchNetwork;
   readonly machines: readonly string[];
-  /** Each machine's first process: `sh SCRIPT NAME ADDRESS SWITCH …`, with these words at the end. */
+  /**
+   * Init process of each machine, run as `sh SCRIPT NAME ADDRESS SWITCH …` with the arguments from `words` appended.
+   */
   readonly script: string;
   readonly words: (machine: string) => readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
@@ -25,15 +27,15 @@ export type MachineLabScenario = {
 };
 
 export type MachineLab = {
-  /** The machine's first process; undefined while it has no power. */
+  /** Returns the PID of the machine's init process, or undefined while the machine is powered off. */
   readonly pidOf: (machine: string) => Promise<number | undefined>;
-  /** Somebody pulls the plug. */
+  /** Simulates a power loss. */
   readonly cutPower: (machine: string) => Promise<void>;
   readonly switchOn: (machine: string) => Promise<void>;
   readonly end: () => Promise<void>;
 };
 
-/** The machines have power from now on; so has the PDU. */
+/** Starts the lab, which powers on the machines and the PDU. */
 export function startMachineLab(scenario: MachineLabScenario): MachineLab {
   const { folder, network, machines } = scenario;
   const file = join(folder, 'lab.json');
@@ -48,7 +50,7 @@ export function startMachineLab(scenario: MachineLabScenario): MachineLab {
   };
   return {
     pidOf: async (machine) => {
-      // While the lab is starting, nobody answers there.
+      // The control socket does not respond while the lab is starting.
       const status = await askLabControl(control, { do: 'status' }).catch(() => undefined);
       const found = (status as LabStatus | undefined)?.machines.find(
         ({ name }) => name === machine,
@@ -83,7 +85,7 @@ function labConfiguration(scenario: MachineLabScenario): object {
   };
 }
 
-/** Put before a command, so that it runs on the machine with this first process. */
+/** Returns a command prefix that runs a command on the machine whose init process is `pid`. */
 export function enterMachine(pid: number): readonly string[] {
   const processes = `--pid=/proc/${pid}/ns/pid_for_children`;
   return ['nsenter', `--target=${pid}`, '--mount', '--uts', '--ipc', '--net', processes];

@@ -1,20 +1,26 @@
-/** What every agent's resource goes through: started, failed, recovered, moved, its machine's power cut. */
+/** The lifecycle that is tested for every agent: start, failure, recovery, move and power loss. */
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT, type MachineName, type Machines, otherMachine } from './machines.ts';
 
 export type Service = {
   readonly id: string;
-  /** For `crm configure`. */
+  /** Input for `crm configure`. */
   readonly lines: string;
-  /** Asks the service itself, not the cluster: `true`, or what is wrong. */
+  /**
+   * Checks the service directly instead of querying the cluster. Returns `true` if it works, or else `false` or a
+   * description of the problem.
+   */
   readonly works: (on: MachineName) => Promise<boolean | string>;
-  /** Makes it fail as it might by itself. */
+  /** Causes a realistic failure of the service. */
   readonly breakIt: (on: MachineName) => Promise<unknown>;
 };
 
 type Place = { readonly on: readonly string[]; readonly promoted: readonly string[] };
 
-/** What the cluster says about a resource; asked on `from`, since the other one may be gone. */
+/**
+ * Returns where the cluster reports a resource as running and promoted. The query runs on `from` because the other
+ * machine may be down.
+ */
 export async function placeOf(machines: Machines, id: string, from: MachineName): Promise<Place> {
   const { said } = await machines.run(from, `crm_resource --locate --resource ${id}`);
   const found = [...said.matchAll(/is running on: (\S+)( Promoted)?/g)];
@@ -22,7 +28,7 @@ export async function placeOf(machines: Machines, id: string, from: MachineName)
   return { on: names(found), promoted: names(found.filter(([, , promoted]) => promoted)) };
 }
 
-/** The one machine it runs on. */
+/** Returns the machine that runs the resource. Throws unless there is exactly one. */
 export async function homeOf(machines: Machines, id: string): Promise<MachineName> {
   const { on } = await placeOf(machines, id, 'haone');
   const [name] = on;
@@ -68,7 +74,10 @@ export async function liveThrough(machines: Machines, service: Service): Promise
   await worksOnlyOn(service, first, 'when the other machine is back');
 }
 
-/** It fails, is counted, works again where it was, and the count can be cleared. */
+/**
+ * Breaks the service, then checks that the failure is counted, that the service recovers on the same machine, and
+ * that a cleanup resets the fail count.
+ */
 export async function failAndRecover(
   machines: Machines,
   service: Service,

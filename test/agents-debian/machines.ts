@@ -1,6 +1,6 @@
 /**
- * Two simulated computers, each with network, processes, host name and disk of its own, both plugged
- * into a simulated PDU: holdfastd runs there as after an installation, with fencing on.
+ * Two simulated machines powered by a simulated PDU, each with its own network, processes, host name and disk.
+ * holdfastd runs on them as it would after an installation, with fencing enabled.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,30 +18,30 @@ const PATH = `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`;
 
 export const MACHINE_NAMES = ['haone', 'hatwo'] as const;
 export type MachineName = (typeof MACHINE_NAMES)[number];
-/** Agents take their time, and hosts are busy. */
-/** For checks that start a program on a simulated machine. */
+/** The timeout is long because agents can be slow and hosts can be busy. */
+/** Polling options for checks that start a program on a simulated machine. */
 export const MACHINE_WAIT = { timeoutMs: 180_000, intervalMs: 200 } as const;
 const PDU_PORT = 1161;
 
 export type Ended = { readonly code: number | null; readonly said: string };
 
 export type Machines = {
-  /** A host that is no member of the cluster. */
+  /** Address of a host outside the cluster. */
   readonly outside: string;
-  /** Runs a command as root would on that machine; what it said, without blanks at its ends. */
+  /** Runs a command as root on the machine, and returns its exit code and trimmed output. */
   readonly run: (name: MachineName, command: string) => Promise<Ended>;
-  /** The same, and it must succeed. */
+  /** Like `run`, but returns only the output and throws if the command fails. */
   readonly must: (name: MachineName, command: string) => Promise<string>;
   readonly runOutside: (command: string) => Promise<Ended>;
-  /** Put before a command that lives on, so that it runs there. */
+  /** Command prefix that runs a long-lived command on the outside host. */
   readonly enterOutside: readonly string[];
-  /** Lines for `crm configure`, on haone. */
+  /** Passes the lines to `crm configure` on haone. */
   readonly configure: (lines: string) => Promise<void>;
-  /** Somebody pulls the plug. The cluster fences the machine, and that switches it on again. */
+  /** Simulates a power loss. The cluster then fences the machine, which powers it on again. */
   readonly cutPower: (name: MachineName) => Promise<void>;
   readonly switchOn: (name: MachineName) => Promise<void>;
   readonly hasPower: (name: MachineName) => Promise<boolean>;
-  /** Both are members, and nothing is left to do. */
+  /** Waits until both machines are members and the cluster is idle. */
   readonly settled: () => Promise<void>;
   readonly disk: (name: MachineName) => string;
 };
@@ -56,7 +56,7 @@ export function otherMachine(name: MachineName): MachineName {
 
 export type MachineOptions = {
   readonly tokenMs?: number;
-  /** A folder, as the machines see it, whose programs take the place of others with their names. */
+  /** Directory, as seen from the machines, that is prepended to `PATH` to override programs. */
   readonly programs?: string;
   /** Makes /srv a filesystem of this size, which a test can fill. */
   readonly srvMegabytes?: number;
@@ -107,7 +107,7 @@ export async function withMachines(
   }
 }
 
-/** `KEEP_LOGS=DIR`: what the machines' disks held when a row failed. */
+/** If `KEEP_LOGS=DIR` is set, copies the machines' disks to DIR after a row has failed. */
 function keepLogs(folder: string): void {
   const place = process.env['KEEP_LOGS'];
   if (place === undefined) return;
@@ -161,7 +161,7 @@ function machinesOf(
       async () => {
         for (const name of MACHINE_NAMES) {
           const { said } = await run(name, 'crm_node -p && crm_resource --wait && echo settled');
-          // Whoever was first in the cluster is named first.
+          // Members are listed in the order in which they joined, so sort them.
           if (said.split(/\s+/).sort().join(' ') !== `${MACHINE_NAMES.join(' ')} settled`)
             return `${name}: ${said}`;
         }

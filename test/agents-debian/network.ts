@@ -1,13 +1,15 @@
-/** A switch in a network namespace of its own; commands that run there are hosts beside the cluster. */
+/**
+ * A network switch in a separate network namespace. Commands run in that namespace act as hosts outside the cluster.
+ */
 import { spawnSync } from 'node:child_process';
 
 const NET = '10.78.0';
 
 export type SwitchNetwork = {
   readonly name: string;
-  /** The address of whoever runs in the switch's namespace. */
+  /** IP address of processes that run in the switch's namespace. */
   readonly outside: string;
-  /** Put before a command, so that it runs there. */
+  /** Command prefix that runs a command in the switch's namespace. */
   readonly enter: readonly string[];
   readonly close: () => void;
 };
@@ -29,7 +31,8 @@ export function makeSwitchNetwork(): SwitchNetwork {
     spawnSync('ip', ['netns', 'del', name]);
   };
   process.on('exit', close);
-  // Without an address of its own a bridge takes another one when a machine goes, and is lost to the rest for up to a minute.
+  // Without a fixed MAC address, the bridge changes its address when a machine is removed and is then unreachable
+  // from the other machines for up to a minute.
   const steps = [
     `netns add ${name}`,
     `-n ${name} link set lo up`,

@@ -1,4 +1,7 @@
-/** PostgreSQL for the agent pgsql: data of its own on a machine, and what the agent is told of Debian's paths. */
+/**
+ * PostgreSQL setup for the pgsql agent: a separate data directory on a machine, and the agent parameters for Debian's
+ * paths.
+ */
 import type { MachineName, Machines } from './machines.ts';
 
 export const POSTGRES_HOME = '/var/lib/postgresql';
@@ -18,7 +21,7 @@ archive_command = 'cp %p ${POSTGRES_HOME}/archive/%f'`;
 const ACCESS = `host all all 10.78.0.0/24 trust
 host replication all 10.78.0.0/24 trust`;
 
-/** A new database in `data`. */
+/** Creates a new database cluster in the directory `data`. */
 export async function createDatabase(
   machines: Machines,
   on: MachineName,
@@ -36,7 +39,7 @@ END`,
   );
 }
 
-/** Parameters that any configuration of the agent needs on Debian. */
+/** Returns the parameters that every configuration of the agent needs on Debian. */
 export async function postgresParameters(machines: Machines, data: string): Promise<string> {
   const binaries = await machines.must('haone', `echo ${BINARIES}`);
   return [
@@ -45,7 +48,7 @@ export async function postgresParameters(machines: Machines, data: string): Prom
   ].join(' ');
 }
 
-/** One value, asked by a client beside the cluster; undefined where nobody answers. */
+/** Runs a single-value query from a client outside the cluster. Returns the value, or undefined if the query fails. */
 export async function queryPostgres(
   machines: Machines,
   host: string,

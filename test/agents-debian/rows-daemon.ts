@@ -1,4 +1,7 @@
-/** A daemon that dies while its machine lives, with 100 services: `ocf/test/Alone` writes down what happens to them. */
+/**
+ * Tests a daemon crash on a machine that stays up, with 100 services. The agent `ocf/test/Alone` logs every operation
+ * on them.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,13 +16,13 @@ import {
 } from './machines.ts';
 
 const SERVICES = Array.from({ length: 100 }, (_, index) => `service${index}`);
-/** Busy hosts take minutes to start them all. */
+/** Starting all services takes minutes on a busy host. */
 const START_MS = 600_000;
 const VICTIM: MachineName = 'hatwo';
 
 type Call = { readonly action: string; readonly id: string; readonly machine: string };
 
-/** On the disk that both machines reach. */
+/** Returns the path of the call log, which is on the shared disk. */
 function callsFile({ disk }: Machines): string {
   return join(disk(VICTIM), '../shared/calls');
 }
@@ -38,7 +41,7 @@ function changes(calls: readonly Call[]): readonly string[] {
     .map(({ action, id, machine }) => `${action} ${id} on ${machine}`);
 }
 
-/** Those that were started on the victim. */
+/** Starts all services and returns the IDs of those that run on the victim. */
 async function startServices(machines: Machines): Promise<readonly string[]> {
   writeFileSync(callsFile(machines), '');
   const lines = SERVICES.map(
@@ -56,7 +59,7 @@ async function startServices(machines: Machines): Promise<readonly string[]> {
   return there.map(({ id }) => id);
 }
 
-/** The machine's first process has started it, before anything else. */
+/** Kills the daemon, which is the oldest child of the machine's init process. */
 function killDaemon(machines: Machines): Promise<string> {
   return machines.must(VICTIM, 'kill -KILL "$(pgrep --oldest --parent 1)"');
 }
@@ -84,7 +87,7 @@ async function returnsInTime(machines: Machines): Promise<void> {
 async function returnsLate(machines: Machines): Promise<void> {
   const there = await startServices(machines);
   const conf = '/etc/corosync/corosync.conf';
-  // Without it the daemon cannot come back.
+  // The daemon cannot restart without its configuration file.
   await machines.must(VICTIM, `mv ${conf} ${conf}.away`);
   await killDaemon(machines);
   const other = otherMachine(VICTIM);

@@ -1,4 +1,4 @@
-/** Pacemaker's agents that run everywhere and tell of their node, and a service that heeds them. */
+/** Tests Pacemaker's cloned agents that report node health, and a service that reacts to their reports. */
 import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { homeOf } from './life.ts';
@@ -12,15 +12,18 @@ import {
 
 const SERVICE = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s';
 
-/** What watches must stay where it found trouble, to see its end: `allow-unhealthy-nodes`. */
+/**
+ * A node health problem. The health monitor needs `allow-unhealthy-nodes` so that it keeps running on the affected
+ * node and can detect the recovery.
+ */
 type Trouble = {
-  /** The resource that watches, cloned, and what makes the service heed it. */
+  /** Configuration of the cloned health monitor and of the rule that makes the service react to it. */
   readonly lines: string;
   readonly attribute: string;
-  /** The attribute's value where all is well, and in trouble. */
+  /** Values of the attribute on a healthy and on an unhealthy node. */
   readonly good: string;
   readonly bad: string;
-  /** Before it is configured. */
+  /** Runs before the resources are configured. */
   readonly prepare?: (on: MachineName) => Promise<unknown>;
   readonly begin: (on: MachineName) => Promise<unknown>;
   readonly end: (on: MachineName) => Promise<unknown>;
@@ -28,7 +31,7 @@ type Trouble = {
 
 async function heeds(machines: Machines, trouble: Trouble): Promise<void> {
   const { attribute, good, bad } = trouble;
-  // What counts, not what the agent said last: that may wait for its delay.
+  // Read the committed value. The agent's latest update may still be delayed by dampening.
   const reads = (on: MachineName, value: string): Promise<void> =>
     eventually(
       `${attribute} of ${on} is ${value}`,
@@ -117,7 +120,7 @@ property node-health-strategy=migrate-on-red`,
     name: 'HealthCPU: a service leaves the machine that is too busy',
     run: () =>
       withMachines((machines) => {
-        // Both machines share the processors of this host, so the limits tell them apart.
+        // Both machines share this host's CPUs, so simulate the load with per-node limits.
         const limits = (on: MachineName, limit: number): Promise<string> =>
           machines.must(on, `crm_attribute --node ${on} --name cpu-limit --update ${limit}`);
         return heeds(machines, {

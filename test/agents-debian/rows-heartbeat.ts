@@ -1,4 +1,4 @@
-/** Agents of the package resource-agents that run on one machine at a time. */
+/** Tests agents from the resource-agents package that run on one machine at a time. */
 import type { Row } from '../acceptance/row.ts';
 import { liveThrough } from './life.ts';
 import { machineAddress, withMachines } from './machines.ts';
@@ -41,7 +41,7 @@ export const ROWS: readonly Row[] = [
           works: async (on) => {
             const { code } = await machines.run(on, 'mountpoint --quiet /srv/data');
             if (code !== 0) return false;
-            // What was written before is there, wherever that was.
+            // Earlier writes must still be present, whichever machine made them.
             await machines.must(on, 'echo seen >>/srv/data/log && sync /srv/data/log');
             return true;
           },

@@ -1,4 +1,4 @@
-/** Pacemaker's own agents that run on one machine at a time. */
+/** Tests Pacemaker's own agents that run on one machine at a time. */
 import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { failCount, liveThrough, placeOf } from './life.ts';
@@ -51,7 +51,7 @@ export const ROWS: readonly Row[] = [
   },
 ];
 
-/** A transient attribute; undefined where it has no value. */
+/** Returns the value of a transient attribute, or undefined if it is not set. */
 async function attributeOf(
   machines: Machines,
   node: MachineName,
@@ -80,7 +80,7 @@ order promote-before-ip inf: states:promote ip:start`);
     throw new Error('the agent has set no score where it is promoted');
 
   await machines.must(first, `rm ${STATE}`);
-  // The agent also fails to demote what is gone, and that counts too.
+  // Demoting the missing resource also fails, which adds to the fail count.
   await eventually(
     'the failure is counted',
     async () => {
@@ -115,7 +115,10 @@ order promote-before-ip inf: states:promote ip:start`);
   if (after.on.length !== 2) throw new Error(`runs only on ${after.on.join()} in the end`);
 }
 
-/** The agent's own word, the cluster's, and the address. */
+/**
+ * Waits until both the agent's state file and the cluster report the node as promoted, and the node has the IP
+ * address.
+ */
 async function isPromoted(
   machines: Machines,
   name: string | undefined,

@@ -1,4 +1,4 @@
-/** heartbeat:pgsql: one server that moves with its disk, and a primary with a standby. */
+/** Tests heartbeat:pgsql in two setups: a single server on a shared disk, and a primary with a standby. */
 import { eventually } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
 import { failCount, liveThrough, placeOf } from './life.ts';
@@ -45,7 +45,7 @@ async function plain(machines: Machines): Promise<void> {
   });
 }
 
-/** As the agent's users configure it. */
+/** Returns a typical configuration of the agent for replication. */
 async function replication(machines: Machines): Promise<string> {
   return `primitive pgsql ocf:heartbeat:pgsql \\
   params ${await postgresParameters(machines, DATA)} tmpdir=${POSTGRES_HOME}/tmp \\
@@ -70,7 +70,7 @@ async function replicated(machines: Machines): Promise<void> {
   const numbers = (sql: string): Promise<string | undefined> =>
     queryPostgres(machines, ADDRESS, sql);
   let rows = 0;
-  /** What a client was told is stored must be there ever after. */
+  /** Inserts a row and checks that no acknowledged write has been lost. */
   const writes = async (when: string): Promise<void> => {
     await eventually(
       `a client can write ${when}`,
@@ -104,14 +104,14 @@ async function replicated(machines: Machines): Promise<void> {
   await standbyIs(machines, 'hatwo');
   await writes('with a standby');
 
-  // The primary's processes are killed: the standby takes over, and the old one waits for a hand.
+  // Kill the primary's processes. The standby takes over, and the old primary waits for manual recovery.
   await machines.must('haone', `kill -KILL $(head -1 ${DATA}/postmaster.pid)`);
   await primaryIs(machines, 'hatwo', 'PRI');
   await writes('after the primary was killed');
   await comesBack(machines, 'haone');
   await writes('when the killed one is a standby');
 
-  // Its power is cut.
+  // Cut the power of the new primary.
   await machines.cutPower('hatwo');
   await primaryIs(machines, 'haone', 'PRI');
   await writes('after a power cut');
@@ -131,7 +131,7 @@ async function makeFolders(machines: Machines, on: MachineName): Promise<void> {
   );
 }
 
-/** A new copy of the primary, as after any loss of it. */
+/** Takes a new base backup from the primary, as is required after every loss of a primary. */
 async function copyFrom(machines: Machines, to: MachineName): Promise<void> {
   await makeFolders(machines, to);
   await machines.must(
@@ -141,7 +141,10 @@ runuser -u postgres -- pg_basebackup --host=${ADDRESS} --username=postgres --pgd
   );
 }
 
-/** The agent leaves a lock where a primary was lost, and refuses to start until somebody has looked. */
+/**
+ * Restores a failed primary as a standby. The agent leaves a lock file on that node and refuses to start until an
+ * administrator intervenes.
+ */
 async function comesBack(machines: Machines, name: MachineName): Promise<void> {
   await eventually(
     `pgsql has failed on ${name}`,

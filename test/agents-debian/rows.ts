@@ -1,4 +1,7 @@
-/** The acceptance list of Debian's agents: what the files `rows-*.ts` of this folder export, in order. */
+/**
+ * The acceptance list for Debian's agents: the rows exported by the `rows-*.ts` files in this directory, sorted by
+ * number.
+ */
 import type { Row } from '../acceptance/row.ts';
 import { ROWS as DAEMON } from './rows-daemon.ts';
 import { ROWS as HEARTBEAT } from './rows-heartbeat.ts';

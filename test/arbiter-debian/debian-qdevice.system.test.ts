@@ -1,4 +1,7 @@
-/** Debian's corosync-qdevice with our arbitrator: the recorded session, and quorum rows S116 to S121. */
+/**
+ * Tests Debian's corosync-qdevice against the Holdfast arbitrator, following the recorded session and quorum rows
+ * S116 to S121.
+ */
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 import { makeDebianPair } from './nodes.ts';
@@ -21,19 +24,19 @@ for (const tls of ['off', 'required'] as const) {
     t.match(await pair.waitForCount(1, lonely), lonely, 'S116: node 1 alone');
     pair.startDevice(1);
     const first = { isQuorate: true, total: 2, expected: 2 };
-    t.match(await pair.waitForCount(1, first), first, 'S117: with the vote');
+    t.match(await pair.waitForCount(1, first), first, 'S117: with the quorum device vote');
 
     await pair.startCorosync(2);
-    t.match(await pair.waitForCount(1, ALL), ALL, 'S118: node 2 without its device');
+    t.match(await pair.waitForCount(1, ALL), ALL, 'S118: node 2 without corosync-qdevice');
     pair.startDevice(2);
     t.match(await pair.waitForCount(2, ALL), ALL, 'S119: both vote');
     const secured = tls === 'off' ? /TLS: +no/ : /TLS: +yes, with a cluster certificate/;
-    t.match(pair.arbiterStatus(), secured, 'what the status says');
+    t.match(pair.arbiterStatus(), secured, 'the status shows whether TLS is used');
 
     pair.cutNodes(true);
     const loser = { isQuorate: false, total: 1, expected: 3 };
     t.match(await pair.waitForCount(2, loser), loser, 'S120: split, node 2 has no vote');
-    t.match(await pair.waitForCount(1, QUORATE_ALONE), QUORATE_ALONE, 'S120: node 1 has it');
+    t.match(await pair.waitForCount(1, QUORATE_ALONE), QUORATE_ALONE, 'S120: node 1 has the vote');
     pair.cutNodes(false);
     t.match(await pair.waitForCount(2, ALL), ALL, 'S121: healed');
 
@@ -42,16 +45,16 @@ for (const tls of ['off', 'required'] as const) {
     t.match(
       await pair.waitForCount(1, withoutArbiter),
       withoutArbiter,
-      'S122: the arbitrator is dead',
+      'S122: the arbitrator is down',
     );
     pair.restartArbiter();
-    t.match(await pair.waitForCount(1, ALL), ALL, 'it is back');
+    t.match(await pair.waitForCount(1, ALL), ALL, 'the arbitrator is back');
 
     pair.kill(1);
     t.match(
       await pair.waitForCount(2, QUORATE_ALONE),
       QUORATE_ALONE,
-      'node 1 dies, and node 2 goes on',
+      'node 1 dies and node 2 stays quorate',
     );
   });
 }

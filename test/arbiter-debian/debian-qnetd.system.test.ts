@@ -1,4 +1,7 @@
-/** Our daemons with Debian's corosync-qnetd: the recorded session, and quorum rows S116 to S121. */
+/**
+ * Tests Holdfast daemons against Debian's corosync-qnetd, following the recorded session and quorum rows S116 to
+ * S121.
+ */
 import { missing } from '@holdfast/base/test/needs.js';
 import t, { type Test } from 'tap';
 import { type HostLink, makeThreeHosts } from '../arbiter/hosts.ts';
@@ -15,7 +18,7 @@ const ALL: Count = { isQuorate: true, total: 3, expected: 3, word: 'yes' };
 const WINNER: Count = { ...ALL, total: 2 };
 const LOSER: Count = { isQuorate: false, total: 1, expected: 3, word: 'no' };
 
-// They mostly wait for timers.
+// These tests mostly wait for timers, so run them in parallel.
 t.jobs = 3;
 
 async function pairBesideQnetd(t: Test, tls: 'off' | 'req'): Promise<HoldfastPair> {
@@ -32,12 +35,12 @@ type Counts = (node: NodeName, count: Count, step: string) => Promise<void>;
 function countsIn(t: Test, pair: HoldfastPair): Counts {
   return async (node, count, step) => {
     const isSo = t.same(await pair.waitForCount(node, count), count, `${step}: ${node}`);
-    // Every later step would wait in vain.
+    // Stop here, because every later step would time out.
     if (!isSo) throw new Error(await pair.hosts.must(node, 'crm corosync status qdevice'));
   };
 }
 
-/** From no daemon to both, with the vote. */
+/** Runs the session, which starts with no daemon running and ends with both nodes holding the quorum device vote. */
 async function runSession(t: Test, pair: HoldfastPair, tls: RegExp): Promise<void> {
   const { cut, must } = pair.hosts;
   const counts = countsIn(t, pair);
@@ -52,7 +55,7 @@ async function runSession(t: Test, pair: HoldfastPair, tls: RegExp): Promise<voi
   cut();
   await counts('hatwo', ALL, 'S119, both are connected');
   const clients = await must('third', 'corosync-qnetd-tool -l -v');
-  t.equal(clients.match(tls)?.length, 2, `what the server says: ${clients}`);
+  t.equal(clients.match(tls)?.length, 2, `the server reports: ${clients}`);
 
   cut(RING, SECOND);
   await counts('hatwo', { ...LOSER, word: 'none' }, 'hatwo is cut off');
@@ -78,7 +81,7 @@ async function stopServer(t: Test, pair: HoldfastPair): Promise<void> {
 const SECURED = /TLS active:\s+Yes \(client certificate verified\)/g;
 
 void t.test(
-  'without TLS; then heuristics come by a reload, and turn a split',
+  'without TLS; heuristics added by a reload decide a split',
   { skip, timeout },
   async (t) => {
     const pair = await pairBesideQnetd(t, 'off');
@@ -102,7 +105,7 @@ void t.test(
 );
 
 void t.test(
-  "with TLS, and the certificates of Corosync's own tools",
+  "with TLS and certificates created by Corosync's tools",
   { skip, timeout },
   async (t) => {
     const pair = await pairBesideQnetd(t, 'req');
@@ -114,7 +117,7 @@ void t.test(
 );
 
 void t.test(
-  'with TLS, and the certificate of crm cluster init qdevice',
+  'with TLS and the certificate created by crm cluster init qdevice',
   { skip, timeout },
   async (t) => {
     const pair = await pairBesideQnetd(t, 'req');

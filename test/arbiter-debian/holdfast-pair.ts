@@ -1,4 +1,4 @@
-/** Two real daemons beside Debian's corosync-qnetd, and the three ways in which they come to trust it. */
+/** Two real daemons that use Debian's corosync-qnetd, with three methods of establishing trust in it. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -9,7 +9,7 @@ import type { ThreeHosts } from '../arbiter/hosts.ts';
 
 export type NodeName = 'haone' | 'hatwo';
 
-/** How a node counts, and what the arbitrator says to it. */
+/** A node's vote count and the vote that it received from the arbitrator. */
 export type Count = {
   readonly isQuorate: boolean;
   readonly total: number;
@@ -28,7 +28,10 @@ export class HoldfastPair {
     this.hosts = hosts;
   }
 
-  /** With short times; `net` is added to that section, and without it the device names no arbitrator yet. */
+  /**
+   * Writes corosync.conf with short timeouts. `net` is appended to the `net` section. If it is undefined, the quorum
+   * device has no arbitrator configured yet.
+   */
   writeConf(net: string | undefined): void {
     const { place, addressOf } = this.hosts;
     const nodes = (['haone', 'hatwo'] as const).map(
@@ -41,7 +44,10 @@ export class HoldfastPair {
     for (const name of ['haone', 'hatwo']) writeConf(place, name, text);
   }
 
-  /** As corosync-qdevice-net-certutil(8) has it done: hatwo imports what haone has exported. */
+  /**
+   * Creates the NSS databases as described in corosync-qdevice-net-certutil(8): hatwo imports the certificate that
+   * haone exports.
+   */
   async makeNssSet(): Promise<void> {
     const { must, place } = this.hosts;
     const there = `${rootOf(place, 'third')}${QNETD_DATABASE}`;
@@ -54,7 +60,7 @@ export class HoldfastPair {
     await must('haone', `${tool} -M -c ${there}/cluster-spec.crt`);
     const exported = join(first, NODE_FOLDER, 'nssdb/qdevice-net-node.p12');
     await must('hatwo', `${tool} -i -c ${there}/qnetd-cacert.crt && ${tool} -m -c ${exported}`);
-    // So each of the two ways to read such a set is tried on one node.
+    // Remove this file on one node so that both methods of reading the certificates are tested.
     rmSync(join(first, NODE_FOLDER, 'nssdb/cert9.db'));
   }
 
@@ -64,7 +70,10 @@ export class HoldfastPair {
     this.#clients.set(node, await clientOf(this.hosts.place, node));
   }
 
-  /** Its next start is a first one again: a node remembers the votes that it has expected. */
+  /**
+   * Kills the daemon and deletes its state, including the stored expected votes, so that the next start is like a
+   * first start.
+   */
   async killAndForget(node: NodeName): Promise<void> {
     this.#clients.get(node)?.close();
     const pid = '"$(cat "$HOLDFAST_ROOT/pid")"';

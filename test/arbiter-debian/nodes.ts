@@ -1,4 +1,7 @@
-/** Two nodes with Debian's corosync and corosync-qdevice, each in a namespace, beside `holdfast arbiter`. */
+/**
+ * Two nodes that run Debian's corosync and corosync-qdevice, each in its own namespace, with `holdfast arbiter` as
+ * the arbitrator.
+ */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +16,7 @@ const ARBITER_HOST = 3;
 const CLUSTER = 'debian';
 const WAIT = { timeoutMs: 40_000, intervalMs: 200 };
 
-/** As corosync-quorumtool says it. */
+/** Quorum state as reported by corosync-quorumtool. */
 export type QuorumWords = {
   readonly isQuorate: boolean;
   readonly total: number;
@@ -23,13 +26,13 @@ export type QuorumWords = {
 export type DebianPair = {
   readonly startCorosync: (node: number) => Promise<void>;
   readonly startDevice: (node: number) => void;
-  /** The node is gone at once, like a host without power. */
+  /** Kills the node instantly, as a power loss would. */
   readonly kill: (node: number) => void;
   readonly cutNodes: (isCut: boolean) => void;
   readonly restartArbiter: () => void;
   readonly killArbiter: () => void;
   readonly arbiterStatus: () => string;
-  /** Waits until the node counts like that; what it says last where it never does. */
+  /** Waits until the node reports this quorum state, and returns it. */
   readonly waitForCount: (node: number, words: QuorumWords) => Promise<QuorumWords | undefined>;
   readonly close: () => void;
 };
@@ -75,7 +78,10 @@ system {
 `;
 }
 
-/** What a Corosync cluster does with the text of `holdfast arbiter certificate`. */
+/**
+ * Imports the output of `holdfast arbiter certificate` into an NSS database, as the administrator of a Corosync
+ * cluster would.
+ */
 function makeNssDatabase(folder: string, arbiterFolder: string): string {
   const database = join(folder, 'nssdb');
   mkdirSync(database);
@@ -144,7 +150,7 @@ export function makeDebianPair(tls: 'off' | 'required'): DebianPair {
     const server = [process.execPath, ARBITER, 'arbiter', '--tls', tls, ...places];
     start('arbiter', [...hosts.enter(ARBITER_HOST), ...server]);
   };
-  /** Into the mounts of this node's Corosync. */
+  /** Returns a command prefix that enters the namespaces of this node's Corosync. */
   const inside = (node: number): readonly string[] => {
     const pid = String(processes.get(`corosync ${node}`)?.pid);
     return ['nsenter', '-t', pid, '-m', '-n', '-i'];

@@ -1,6 +1,7 @@
 /**
- * `npm run accept:arbiter`: two real nodes and their arbitrator, with every combination of cut links, and
- * who goes on. Exit code 1 where both do, or nobody where one could.
+ * Entry point of `npm run accept:arbiter`. Runs two real nodes and their arbitrator with every combination of cut
+ * links, and reports which nodes keep running resources. Exits with 1 if both sides of a split continue, or if
+ * neither does although one could.
  */
 import type { ProgramOptions } from '@holdfast/base';
 import { programPath } from '@holdfast/base/test/programs.js';
@@ -10,7 +11,7 @@ import { judgeFirstPair } from './first-pair.ts';
 import { ARBITER_ROWS, judgeArbiterRow } from './rows.ts';
 import { type ArbiterCommand, PORT } from './triangle.ts';
 
-/** The last one is set up by commands. */
+/** The last row is the cluster that is set up with `crm cluster` commands. */
 const ROWS = ARBITER_ROWS.length + 1;
 
 const USAGE = `npm run accept:arbiter -- [--row N]

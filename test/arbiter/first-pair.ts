@@ -1,4 +1,6 @@
-/** A pair set up by the commands of docs/racks-and-sites.md, with heuristics, and then cut in two. */
+/**
+ * Sets up a two-node cluster with heuristics, using the commands in docs/racks-and-sites.md, and then partitions it.
+ */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { firedAt } from '@holdfast/daemon/test/support/guarded.js';
 import { makeThreeHosts } from './hosts.ts';
@@ -6,7 +8,10 @@ import type { ArbiterVerdict } from './rows.ts';
 
 const FIRST_PAIR = "init and join; cut while haone's heuristics fail";
 
-/** With TLS and the usual times. `isQnetd`: Debian's server instead of ours. */
+/**
+ * Runs the scenario with TLS and the default timeouts. If `isQnetd` is set, uses Debian's corosync-qnetd instead of
+ * `holdfast arbiter`.
+ */
 export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> {
   const hosts = await makeThreeHosts();
   const { addressOf, must, run, place } = hosts;
@@ -25,7 +30,7 @@ export async function judgeFirstPair(isQnetd: boolean): Promise<ArbiterVerdict> 
     const arbitrator = `--qnetd-hostname ${addressOf('third')} ${heuristics}`;
     await must('haone', `crm cluster init --node haone --fence watchdog ${arbitrator}`);
     await must('haone', 'crm configure primitive shop ocf:holdfast:dummy');
-    // Stickiness keeps it there only once it runs.
+    // Wait for the start, because stickiness only applies to a running resource.
     await says('haone', 'crm explain shop', /shop runs on haone/);
     await must('hatwo', `crm cluster join ${addressOf('haone')} --node hatwo`);
     await says('hatwo', 'crm corosync status qdevice', /Response: +yes/);

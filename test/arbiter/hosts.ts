@@ -1,6 +1,6 @@
 /**
- * Two nodes and the host of their arbitrator, each with a network, files and processes of its own, so that
- * commands are typed there as on real hosts. `crm` finds the same root on each.
+ * Two nodes and an arbitrator host, each with its own network, files and processes, so that commands can be run as on
+ * real hosts. `crm` sees its root directory at the same path on each host.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,25 +21,28 @@ export type HostName = (typeof NAMES)[number];
 export type HostLink = readonly [HostName, HostName];
 
 export type ThreeHosts = {
-  /** The files of a host are in the folder of its name there. */
+  /** Contains one directory per host, named after the host. */
   readonly place: Place;
   readonly addressOf: (host: HostName) => string;
-  /** A line for the shell; in it, `$HOLDFAST_ROOT` is that host's root. */
+  /** Runs a shell command on the host, with `$HOLDFAST_ROOT` set to that host's root directory. */
   readonly run: (host: HostName, line: string) => Promise<EndedProgram>;
-  /** The same; it throws unless the exit code is 0, and answers with what was printed. */
+  /** Like `run`, but returns the output and throws unless the exit code is 0. */
   readonly must: (host: HostName, line: string) => Promise<string>;
-  /** It runs until it ends, or the hosts are closed. */
+  /** Starts a background command, which runs until it exits or the hosts are closed. */
   readonly start: (host: HostName, line: string) => ChildProcess;
   readonly startArbiter: () => Promise<void>;
-  /** `req`: it takes only clients with a certificate for their cluster's name. Its pid is in /run/pid. */
+  /**
+   * Starts corosync-qnetd and writes its PID to /run/pid. With `req`, it accepts only clients that have a certificate
+   * for their cluster name.
+   */
   readonly startQnetd: (tls: 'off' | 'req') => Promise<void>;
   readonly serveSsh: (...hosts: readonly HostName[]) => Promise<void>;
-  /** Nothing passes on these links, and everything on the others. */
+  /** Drops all traffic on these links and restores all other links. */
   readonly cut: (...links: readonly HostLink[]) => void;
   readonly close: () => void;
 };
 
-/** Root's home, with a key that all hosts let in. */
+/** Creates root's home directory with an SSH key that all hosts accept. */
 function writeHome(home: string, addresses: readonly string[]): void {
   const [host, user] = [newSshKey(), newSshKey()];
   mkdirSync(join(home, '.ssh'), { recursive: true });
@@ -54,7 +57,7 @@ function writeHome(home: string, addresses: readonly string[]): void {
     writeFileSync(join(home, name), text, { mode: 0o600 });
 }
 
-/** Its first process: when that is killed, all others there end too. */
+/** Boots a host and returns its init process. Killing that process terminates all others on the host. */
 async function boot(net: readonly string[], folder: string, name: HostName): Promise<ChildProcess> {
   const own = join(folder, name);
   const mounts: readonly (readonly [string, string])[] = [

@@ -1,4 +1,7 @@
-/** All combinations of cuts between two nodes and their arbitrator, and who goes on after them. */
+/**
+ * All combinations of cut links between two nodes and their arbitrator, and the nodes that are expected to keep
+ * running resources.
+ */
 import {
   type ArbiterCommand,
   makeTriangle,
@@ -10,13 +13,13 @@ import {
 export type ArbiterRow = {
   readonly name: string;
   readonly cuts: readonly TriangleLink[];
-  /** After the cuts: for good, or started again at once. */
+  /** Whether the arbitrator is killed permanently or restarted immediately after the links are cut. */
   readonly arbiter?: 'killed' | 'restarted';
-  /** The nodes were without an arbitrator first. */
+  /** The cluster starts without an arbitrator, which is added later. */
   readonly isLate?: true;
-  /** Nodes that still run resources in the end. */
+  /** Nodes that are expected to still run resources at the end. */
   readonly goOn: readonly number[];
-  /** Only with a server that remembers its votes. */
+  /** The row requires a server that remembers its votes across a restart. */
   readonly needsMemory?: true;
 };
 
@@ -31,7 +34,7 @@ export const ARBITER_ROWS: readonly ArbiterRow[] = [
   { name: 'hatwo from both others', cuts: ['nodes', 'hatwo'], goOn: [1] },
   { name: 'everybody from everybody', cuts: ['nodes', 'haone', 'hatwo'], goOn: [] },
   { name: 'the arbitrator is killed', cuts: [], arbiter: 'killed', goOn: [1, 2] },
-  // Corosync's server forgets its votes, and a node waits before it believes a new one.
+  // corosync-qnetd forgets its votes on restart, and a node waits before it trusts a restarted server.
   {
     name: 'hatwo from both, then the arbitrator is restarted',
     cuts: ['nodes', 'hatwo'],
@@ -47,7 +50,7 @@ export type ArbiterVerdict = {
   readonly faults: readonly string[];
 };
 
-/** By then the arbitrator has given its vote to one side of a cut. */
+/** Time by which the arbitrator has given its vote to one partition. */
 const DECIDED_MS = 8000;
 const WATCHED_MS = 14_000;
 const LOOK_MS = 100;
@@ -77,7 +80,7 @@ export async function judgeArbiterRow(
   }
 }
 
-/** Two nodes that do not see each other are never quorate at once. */
+/** Checks that two nodes that cannot reach each other are never quorate at the same time. */
 async function watch(triangle: Triangle): Promise<string[]> {
   const end = performance.now() + WATCHED_MS;
   let both = 0;

@@ -1,4 +1,7 @@
-/** The ssh server of one of the three hosts, at the address and with the keys in the folder that it is given. */
+/**
+ * SSH server for one of the three hosts. The arguments are the address to listen on and the directory that contains
+ * the keys.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startSshHost } from '@holdfast/remote/test/ssh-host.js';

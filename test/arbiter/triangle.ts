@@ -1,4 +1,4 @@
-/** Two nodes and their arbitrator: real processes in network namespaces, and every link can be cut. */
+/** Runs two nodes and their arbitrator as real processes in network namespaces. Every link can be cut. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,19 +18,19 @@ import type { Client, ClusterStatus } from '@holdfast/ipc';
 
 const HOLDFASTD = programPath('holdfastd');
 const NODES = ['haone', 'hatwo'] as const;
-/** The third host. */
+/** Host number of the arbitrator. */
 const ARBITRATOR = 3;
 
-/** Short, so that nobody waits long: the server gives up a silent node after three seconds. */
+/** Short timeouts to keep the tests fast. The server drops a silent node after three seconds. */
 const DEVICE = { timeoutMs: 2500, syncTimeoutMs: 8000 } as const;
 const WATCHDOG_S = 3;
 
 export const PORT = 5403;
 
-/** The command of a server that listens on `PORT`, and keeps its files in this folder. */
+/** Returns the command for a server that listens on `PORT` and keeps its files in `folder`. */
 export type ArbiterCommand = (folder: string) => readonly string[];
 
-/** Between two of haone, hatwo and the arbitrator. */
+/** A link between the two nodes (`nodes`), or between the named node and the arbitrator. */
 export type TriangleLink = 'nodes' | 'haone' | 'hatwo';
 
 const ENDS: Readonly<Record<TriangleLink, readonly [number, number]>> = {
@@ -42,11 +42,11 @@ const ENDS: Readonly<Record<TriangleLink, readonly [number, number]>> = {
 type Quorum = { readonly isQuorate: boolean; readonly members: number };
 
 export type Triangle = {
-  /** Nothing passes there any more, and nobody is told. */
+  /** Silently drops all traffic on these links. */
   readonly cut: (links: readonly TriangleLink[]) => void;
   readonly killArbiter: () => void;
   readonly startArbiter: () => void;
-  /** Undefined: this node does not run any more. */
+  /** Returns the node's quorum state, or undefined if the node is no longer running. */
   readonly quorumOf: (node: number) => Promise<Quorum | undefined>;
   readonly isReset: (node: number) => boolean;
   readonly log: (node: number) => string;
@@ -61,8 +61,8 @@ const CIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_e
   <constraints/></configuration><status/></cib>`;
 
 /**
- * Both nodes are one quorate ring with the arbitrator's vote when it resolves. `isLate`: they were a pair
- * without one before, and have reloaded corosync.conf.
+ * Starts the three hosts, and resolves once both nodes form a quorate ring that has the arbitrator's vote. If
+ * `isLate` is set, the nodes start without an arbitrator and add it by reloading corosync.conf.
  */
 export async function makeTriangle(command: ArbiterCommand, isLate = false): Promise<Triangle> {
   const hosts = makeBenchmarkNamespaceHosts(ARBITRATOR, 1);
@@ -100,7 +100,7 @@ export async function makeTriangle(command: ArbiterCommand, isLate = false): Pro
     const status = await statusOf(node);
     if (status === undefined) return undefined;
     const { ring, quorum } = status;
-    // Until the members have agreed on a new ring, the count is that of the previous one.
+    // Until the members have agreed on a new ring, the vote count is that of the previous ring.
     const isAgreed = ring.state === 'operational' && status.controller !== 'joining';
     const isQuorate = quorum.quorate && isAgreed;
     return { isQuorate, members: ring.members.length };
@@ -161,7 +161,7 @@ export async function makeTriangle(command: ArbiterCommand, isLate = false): Pro
   };
 }
 
-/** As `crm cluster init` leaves it. */
+/** Returns corosync.conf without a quorum device, as `crm cluster init` writes it. */
 function pairConf(addressOf: AddressOf): string {
   return confOf(addressOf).replace(/ {2}device \{[^]*/, '  two_node: 1\n}\n');
 }

@@ -1,4 +1,4 @@
-/** Many pairs beside one arbitrator, which all split at once and come together again. */
+/** Simulates many two-node clusters that share one arbitrator, split simultaneously and merge again. */
 import { TestNode } from '@holdfast/arbiter/test/test-node.js';
 
 const HEARTBEAT_MS = 20_000;
@@ -12,7 +12,10 @@ export class BenchmarkedPairs {
     this.#pairs = pairs;
   }
 
-  /** `certificateOf`: over TLS, with what it gives for a cluster. */
+  /**
+   * Connects `count` clusters. If `certificateOf` is given, each cluster uses TLS with the certificate that it
+   * returns.
+   */
   static async connect(
     port: number,
     count: number,
@@ -36,14 +39,17 @@ export class BenchmarkedPairs {
     return new BenchmarkedPairs(pairs);
   }
 
-  /** Milliseconds from the last report of a split until node 1 has the vote, for each pair in turn. */
+  /**
+   * Splits the clusters one at a time. Returns, for each, the milliseconds from the last membership report until node
+   * 1 has the vote.
+   */
   async splitOneByOne(): Promise<readonly number[]> {
     const times: number[] = [];
     for (const pair of this.#pairs) times.push(await split(pair));
     return times;
   }
 
-  /** Milliseconds until every pair has its decision. */
+  /** Splits all clusters at once and returns the milliseconds until every cluster has a decision. */
   async splitAll(): Promise<number> {
     return Math.max(...(await Promise.all(this.#pairs.map(split))));
   }

@@ -1,4 +1,7 @@
-/** `npm run bench:arbiter`: memory and decisions for many clusters, beside corosync-qnetd in the same run. */
+/**
+ * Entry point of `npm run bench:arbiter`. Measures memory use and decision latency with many clusters, and compares
+ * them with corosync-qnetd in the same run.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -22,12 +25,15 @@ const USAGE = `npm run bench:arbiter -- [--check] [--clusters 200]
 
 type Measured = {
   readonly memoryMb: number;
-  /** Of one pair that splits alone, and of all at once. */
+  /** Median decision time when one cluster splits alone. `allMs` is the time when all split at once. */
   readonly medianMs: number;
   readonly allMs: number;
 };
 
-/** With what other processes share: on its own host, the arbitrator is the only Node. */
+/**
+ * Returns the resident memory in MB, including shared pages, because the arbitrator is the only Node.js process on a
+ * dedicated host.
+ */
 function residentMb(pid: number | undefined): number {
   const status = readFileSync(`/proc/${pid ?? 'self'}/status`, 'utf8');
   return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]) / 1024;
@@ -37,7 +43,7 @@ function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
 }
 
-/** A server with its clusters connected. */
+/** A server under test and its connected clusters. */
 type Contestant = {
   readonly name: string;
   readonly pid: number | undefined;
@@ -77,7 +83,7 @@ async function startTheirs(count: number): Promise<Contestant> {
   return { name: 'corosync-qnetd', pid, pairs, stop, single: [], all: [] };
 }
 
-/** One after the other in each round, so that whatever else this host does meets all alike. */
+/** Measures the servers in turn within each round, so that background load on the host affects them equally. */
 async function runRounds(contestants: readonly Contestant[]): Promise<void> {
   for (const { pairs } of contestants) await pairs.heal();
   for (let round = 0; round < ROUNDS; round++) {
@@ -111,7 +117,10 @@ function line(name: string, { memoryMb, medianMs, allMs }: Measured): string {
   return [name.padEnd(28), ...values.map((value) => value.padStart(12))].join('');
 }
 
-/** corosync-qnetd runs without TLS here, so only ours without TLS is held against its times. */
+/**
+ * Returns true if the targets are met. corosync-qnetd runs without TLS here, so its times are compared only with
+ * those of the arbitrator without TLS.
+ */
 function isKept(theirs: Measured, plain: Measured, secured: Measured): boolean {
   const isSmall = Math.max(plain.memoryMb, secured.memoryMb) < MEMORY_MB_MAX;
   return isSmall && plain.medianMs <= theirs.medianMs && plain.allMs <= theirs.allMs;

@@ -1,4 +1,7 @@
-/** Writers on the daemon's socket: `holdfast-writer.js NODE COUNT SECONDS`. A line for each: changes, refused ones. */
+/**
+ * Runs concurrent writers on the daemon's socket: `holdfast-writer.js NODE COUNT SECONDS`. Prints one line per writer
+ * with the numbers of accepted and rejected changes.
+ */
 import { connect, socketPath } from '@holdfast/ipc';
 
 const [node = '', count = '1', seconds = '1'] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-/** `npm run bench:cib`: changes of the configuration, beside Corosync, Pacemaker and crmsh. */
+/** Entry point of `npm run bench:cib`. Benchmarks configuration changes against Corosync, Pacemaker and crmsh. */
 import { COMPARISON_OPTIONS, comparePairs } from '../bench-runtime/comparison.ts';
 import { runTool } from '../command.ts';
 import { CIB_MEASURES, CIB_PROMISES } from './measures.ts';

@@ -1,4 +1,4 @@
-/** What is done to the configuration of a pair, and what is promised of it. */
+/** The configuration benchmarks for a two-node cluster, and their performance targets. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,17 +13,23 @@ type Figures = Readonly<Record<string, number>>;
 const MANY = 500;
 const MORE = 5000;
 const RUNNING = 1000;
-/** A busy host takes a minute to start many. */
+/** Starting many resources takes a minute on a busy host. */
 const START_MS_MAX = 900_000;
-/** After a change, daemons still write files and collect memory. */
+/** Pause after a change, while the daemons are still writing files and collecting garbage. */
 const REST_MS = 2000;
-/** The products write in turns: a shared host is twice as slow in one minute as in the next. */
+/**
+ * The products take turns writing, because the speed of a shared host can vary by a factor of two from one minute to
+ * the next.
+ */
 const TURNS = 4;
 const TURN_SECONDS = 3;
-/** Before that all write for so long, uncounted: these daemons were started seconds ago, and others run for months. */
+/**
+ * Duration of the unmeasured warm-up with all writers. These daemons started seconds ago, whereas production daemons
+ * run for months.
+ */
 const UNCOUNTED_SECONDS = 10;
 const WRITERS = 16;
-/** Of short commands the median counts. */
+/** Number of runs of a short command, of which the median is used. */
 const TRIES = 5;
 
 export const CIB_PROMISES = {
@@ -65,7 +71,7 @@ export const CIB_MEASURES = {
   running: measureRunning,
 };
 
-/** Ends when both products have had the turns that they have asked for. */
+/** Resolves when all queued turns of both products have finished. */
 let lastTurn: Promise<unknown> = Promise.resolve();
 
 function inTurn<Result>(act: () => Promise<Result>): Promise<Result> {
@@ -74,7 +80,7 @@ function inTurn<Result>(act: () => Promise<Result>): Promise<Result> {
   return turn;
 }
 
-/** Each sets an attribute of its own over and over, and waits for every answer. */
+/** Measures writers that each set their own attribute repeatedly and wait for every response. */
 async function measureWriters(
   pair: BenchmarkedPair,
   whenAllAreReady: () => Promise<void>,
@@ -102,7 +108,7 @@ async function measureWriters(
   await write(WRITERS, UNCOUNTED_SECONDS, 1);
   const one = await write(1, TURN_SECONDS, TURNS);
   const many = await write(WRITERS, TURN_SECONDS, TURNS);
-  // The end of one pair must not disturb the other's last turn.
+  // Wait so that tearing down one cluster does not disturb the last turn of the other.
   await lastTurn;
   const milliseconds = TURNS * TURN_SECONDS * 1000;
   return {
@@ -112,7 +118,10 @@ async function measureWriters(
   };
 }
 
-/** The command that starts writers on a machine: node's name, how many, seconds. */
+/**
+ * Returns the command that starts writers on a machine. Its arguments are the node name, the number of writers and
+ * the duration in seconds.
+ */
 function installWriter({ product, folder }: BenchmarkedPair): string {
   if (product === 'holdfast')
     return '/mnt/runtime/bin/node /media/test/dist-test/bench-cib/holdfast-writer.js';
@@ -123,7 +132,10 @@ function installWriter({ product, folder }: BenchmarkedPair): string {
   return '/mnt/pacemaker-writer';
 }
 
-/** The command's time. None of the resources is placed or probed: it is about the configuration alone. */
+/**
+ * Returns the seconds that it takes to load `count` resources. They are neither placed nor probed, so only the
+ * configuration change is measured.
+ */
 async function loadIdle(pair: BenchmarkedPair, name: string, count: number): Promise<number> {
   await pair.configure('property symmetric-cluster=false enable-startup-probes=false');
   await pair.settled();
@@ -140,7 +152,8 @@ async function measureSize(pair: BenchmarkedPair): Promise<Figures> {
 
 async function measureRunning(pair: BenchmarkedPair): Promise<Figures> {
   const [first] = pair.machines;
-  // The daemon runs them itself: so many programs would take minutes to start, and are not what is measured.
+  // Use an agent that runs inside the daemon. Spawning this many agent processes would take minutes and is not the
+  // subject of this benchmark.
   const lines = Array.from(
     { length: RUNNING },
     (_, index) => `primitive dummy${index} ocf:holdfast:dummy op monitor interval=600s`,

@@ -1,4 +1,7 @@
-/** Measures pairs with Holdfast, and with Corosync and Pacemaker, turn by turn in one run, and judges the figures. */
+/**
+ * Benchmarks a Holdfast cluster and a Corosync/Pacemaker cluster alternately in one run, and checks the results
+ * against the targets.
+ */
 import { existsSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { errorMessage } from '@holdfast/base';
@@ -16,7 +19,7 @@ export const COMPARISON_OPTIONS = {
 
 type Figures = Readonly<Record<string, number>>;
 
-/** `whenAllAreReady`: for pairs that are measured side by side. */
+/** Runs one benchmark on a cluster. `whenAllAreReady` is a barrier for clusters that are measured concurrently. */
 export type PairMeasure = (
   pair: BenchmarkedPair,
   whenAllAreReady: () => Promise<void>,
@@ -24,12 +27,18 @@ export type PairMeasure = (
 
 type PairComparison = {
   readonly measures: Readonly<Record<string, PairMeasure>>;
-  /** The measures of each pair, in this order; those that leave too much behind have a pair of their own. */
+  /**
+   * Groups of benchmarks that share a cluster, in execution order. A benchmark that leaves too much state behind gets
+   * its own cluster.
+   */
   readonly ofOnePair: readonly (readonly string[])[];
-  /** Both products at the same time: what else the host does, and how fast it is, is the same for both. */
+  /** Benchmarks that run on both products concurrently, so that both see the same host load and speed. */
   readonly sideBySide?: readonly string[];
   readonly promises: Readonly<Record<string, PairPromise>>;
-  /** Debian packages besides those of every comparison, and a file that is there where they are installed. */
+  /**
+   * Additional Debian packages that this comparison needs, each mapped to a file that exists if the package is
+   * installed.
+   */
   readonly peers?: Readonly<Record<string, string>>;
 };
 
@@ -40,7 +49,7 @@ const FOR_EVERY_PAIR = {
   'pacemaker-resource-agents': '/usr/lib/ocf/resource.d/pacemaker/Dummy',
   snmp: '/usr/bin/snmpset',
 };
-/** Nobody needs them where Holdfast's figure alone is judged. */
+/** These packages are not needed if only Holdfast's absolute results are checked. */
 const FOR_PACEMAKER = {
   corosync: '/usr/sbin/corosync',
   crmsh: '/usr/sbin/crm',
@@ -49,7 +58,7 @@ const FOR_PACEMAKER = {
 };
 
 let isInterrupted = false;
-/** Ctrl-C: the machines end before the program does. */
+/** Rejects on Ctrl-C, so that the machines are shut down before the program exits. */
 const interrupted = new Promise<never>((_, reject) => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(signal, () => {
@@ -57,7 +66,7 @@ const interrupted = new Promise<never>((_, reject) => {
       reject(new Error('interrupted'));
     });
 });
-// Between two pairs nobody waits for it.
+// Avoid an unhandled rejection between two clusters, when nothing awaits this promise.
 interrupted.catch(() => undefined);
 
 type Rounds = Readonly<Record<BenchmarkedProduct, Figures[]>>;
@@ -70,7 +79,7 @@ function tellProgress(text: string): void {
   process.stderr.write(`${text}\n`);
 }
 
-/** Why nothing can be compared here; undefined: everything is there. */
+/** Returns the reason why the comparison cannot run here, or undefined if all prerequisites are met. */
 function missingPeers(peers: Readonly<Record<string, string>>): string | undefined {
   if (process.getuid?.() !== 0) return 'simulated machines need root';
   const missing = Object.entries(peers).flatMap(([name, path]) => (existsSync(path) ? [] : [name]));
@@ -78,7 +87,7 @@ function missingPeers(peers: Readonly<Record<string, string>>): string | undefin
   return `Debian packages are missing: apt-get install -y ${missing.join(' ')}`;
 }
 
-/** These measures of one pair; what fails is told, and has no figure. */
+/** Runs the named benchmarks on one cluster. A benchmark that fails is reported and has no result. */
 async function measurePair(
   product: BenchmarkedProduct,
   measures: PairComparison['measures'],
@@ -125,7 +134,7 @@ async function measureRound(
   for (const product of PRODUCTS) for (const names of ofOnePair) await measure(product, names);
   for (const name of sideBySide) {
     const meeting = meetingOf(PRODUCTS.length);
-    // One that has failed is not waited for.
+    // If one product fails, release the barrier so that the other does not wait for it.
     await Promise.all(
       PRODUCTS.map((product) => measure(product, [name], meeting).finally(() => void meeting())),
     );
@@ -133,7 +142,7 @@ async function measureRound(
   return round;
 }
 
-/** Resolves for all when so many have come. */
+/** Returns a barrier: its promise resolves for all callers once it has been called `count` times. */
 function meetingOf(count: number): () => Promise<void> {
   let missing = count;
   let open = (): void => undefined;
@@ -169,7 +178,7 @@ function verdictLine(promise: PairPromise, { ours, theirs, ratio, isHeld }: Pair
   return line([`${what}, ${unit}`, ...[ours, theirs, ratio].map(number), promised, held]);
 }
 
-/** False: nothing was compared, or `--check` was given and a promise was not held. */
+/** Runs the comparison. Returns false if nothing was compared, or if `--check` was given and a target was missed. */
 export async function comparePairs(
   comparison: PairComparison,
   words: ProgramOptions<keyof typeof COMPARISON_OPTIONS>,
@@ -194,7 +203,7 @@ export async function comparePairs(
   const count = words.number('--rounds') ?? ROUNDS;
   for (let round = 1; round <= count; round += 1) {
     tellProgress(`round ${round} of ${count}; load of the host ${loadavg()[0]?.toFixed(1) ?? '?'}`);
-    // Nobody asks for their figure where ours alone is judged.
+    // Skip Pacemaker in benchmarks that have only an absolute target.
     const isNeeded: Choice = (name, product) =>
       chosen.some(
         ([, each]) => each.measure === name && (product === 'holdfast' || isRatioPromise(each)),

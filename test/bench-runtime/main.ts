@@ -1,4 +1,7 @@
-/** `npm run bench:runtime`: pairs with Holdfast, and with Corosync and Pacemaker, in one run. */
+/**
+ * Entry point of `npm run bench:runtime`. Benchmarks two-node clusters with Holdfast and with Corosync/Pacemaker in
+ * one run.
+ */
 import { runTool } from '../command.ts';
 import { COMPARISON_OPTIONS, comparePairs } from './comparison.ts';
 import { MEASURES_OF_ONE_PAIR, MEASURES_SIDE_BY_SIDE, RUNTIME_MEASURES } from './measures.ts';

@@ -1,4 +1,4 @@
-/** What is done to a pair, and the figures that come of it. */
+/** The runtime benchmarks for a two-node cluster and the metrics that they produce. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { wallClockNow } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -12,16 +12,19 @@ type Figures = Partial<Record<RuntimeFigure | 'agentsCpu', number>>;
 
 const MANY = 500;
 const SOME = 100;
-/** A busy host takes minutes to start many. */
+/** Starting many resources takes minutes on a busy host. */
 const START_MS_MAX = 900_000;
-/** Six turns of every monitor. */
+/** Six monitor intervals. */
 const IDLE_MS = 60_000;
-/** After two turns every monitor is as it will be from then on. */
+/** Every monitor has reached its steady state after two intervals. */
 const STEADY_MS = 20_000;
-/** After a change, daemons still write files and collect memory. */
+/** Pause after a change, while the daemons are still writing files and collecting garbage. */
 const REST_MS = 2000;
 
-/** The measures of each pair, in this order; those that leave too much behind have a pair of their own. */
+/**
+ * The runtime benchmarks by name. They run in this order, and those that leave too much state behind get their own
+ * cluster.
+ */
 export const RUNTIME_MEASURES = {
   standby: measureStandby,
   power: measurePowerCuts,
@@ -41,14 +44,14 @@ function otherMachine({ machines: [first, second] }: BenchmarkedPair, machine: s
   return machine === first ? second : first;
 }
 
-/** Where the service was started last. */
+/** Returns the machine on which the service was last started. */
 function homeOfService(pair: BenchmarkedPair): string {
   const last = pair.starts().findLast(({ resource }) => resource === 'service');
   if (last === undefined) throw new Error('the service was never started');
   return last.machine;
 }
 
-/** Seconds from `fromMs` until the service was told to start on that machine. */
+/** Returns the seconds from `fromMs` until the service's start operation began on `machine`. */
 async function serviceStart(
   pair: BenchmarkedPair,
   machine: string,
@@ -135,7 +138,9 @@ async function measureManyStarts(pair: BenchmarkedPair): Promise<Figures> {
   return { manyStarts: (await startDummies(pair, MANY)).seconds };
 }
 
-/** So many with one commit, until the last was told to start. */
+/**
+ * Adds `count` resources in one commit, and measures the elapsed and CPU time until the last start operation begins.
+ */
 async function startDummies(
   pair: BenchmarkedPair,
   count: number,

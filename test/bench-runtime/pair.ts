@@ -1,6 +1,6 @@
 /**
- * Two simulated computers with either product as it is installed: network, processes, host name and disk of
- * their own, fed by a simulated PDU. What is asked of them is the same for both, in the words of Pacemaker's tools.
+ * Two simulated machines with a standard installation of either product. Each has its own network, processes, host
+ * name and disk, and is powered by a simulated PDU. Both products are driven with the same Pacemaker commands.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -28,7 +28,10 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const HERE = join(ROOT, 'test/bench-runtime');
 const PDU_PORT = 1161;
 const SYSTEM_PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
-/** For commands. Daemons, and so the agents, have the system's, as a service manager gives it. */
+/**
+ * `PATH` for commands. The daemons, and therefore the agents, get the system `PATH`, as they would from a service
+ * manager.
+ */
 const PATHS = {
   holdfast: `/mnt/holdfast/sbin:/mnt/holdfast/bin:${SYSTEM_PATH}`,
   pacemaker: SYSTEM_PATH,
@@ -36,7 +39,7 @@ const PATHS = {
 
 export type BenchmarkedProduct = keyof typeof PATHS;
 
-/** When a resource was told to start, in ms since the epoch, and where. */
+/** The time (in milliseconds since the epoch) and the machine at which a resource's start operation began. */
 export type ResourceStart = {
   readonly atMs: number;
   readonly machine: string;
@@ -45,22 +48,22 @@ export type ResourceStart = {
 
 export type BenchmarkedPair = {
   readonly product: BenchmarkedProduct;
-  /** It is `/mnt` on both machines. */
+  /** Directory that is mounted at `/mnt` on both machines. */
   readonly folder: string;
   readonly machines: readonly [string, string];
   /** The start of a command line that runs on a host outside the cluster. */
   readonly enterOutside: readonly string[];
-  /** Runs a command as root would on that machine: what it said. Rejects where it fails. */
+  /** Runs a command as root on the machine and returns its output. Rejects if the command fails. */
   readonly run: (machine: string, command: string) => Promise<string>;
-  /** Lines for `crm configure`, in one commit. */
+  /** Applies these `crm configure` lines in one commit. */
   readonly configure: (lines: string) => Promise<void>;
-  /** Both are members, and nothing is left to do. */
+  /** Waits until both machines are members and the cluster is idle. */
   readonly settled: () => Promise<void>;
   readonly designatedController: () => Promise<string>;
-  /** Somebody pulls the plug. The cluster fences the machine, and that switches it on again. */
+  /** Simulates a power loss. The cluster then fences the machine, which powers it on again. */
   readonly cutPower: (machine: string) => Promise<void>;
   readonly starts: () => readonly ResourceStart[];
-  /** The process namespaces of both machines. */
+  /** Returns the PID namespaces of both machines. */
   readonly processNamespaces: () => Promise<ReadonlySet<string>>;
 };
 
@@ -72,8 +75,8 @@ type Place = {
 };
 
 /**
- * Both are members, with fencing and one service, when `act` begins. Where `interrupted` rejects, the
- * machines are ended at once.
+ * Calls `act` with a cluster of two members that has fencing and one service configured. If `interrupted` rejects,
+ * the machines are shut down immediately.
  */
 export async function withBenchmarkedPair(
   product: BenchmarkedProduct,
@@ -109,11 +112,11 @@ export async function withBenchmarkedPair(
 }
 
 function install({ product, machines, folder }: Place): void {
-  // Agents and daemons of other users look for their files in it.
+  // Agents and daemons that run as other users need access to this directory.
   chmodSync(folder, 0o755);
   cpSync(join(HERE, 'agents'), join(folder, 'agents'), { recursive: true });
   writeFileSync(join(folder, 'starts'), '');
-  // crmsh looks for the nodes by name.
+  // crmsh resolves the nodes by host name.
   const hosts = machines.map((name, index) => `${networkAddress(index + 1)} ${name}\n`);
   writeFileSync(join(folder, 'hosts'), `127.0.0.1 localhost\n${hosts.join('')}`);
   for (const machine of machines) {
@@ -129,13 +132,14 @@ function installHoldfast(folder: string): void {
   const words = [join(ROOT, '.ci/bundle.mjs'), '--to', join(folder, 'holdfast')];
   const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the bundle cannot be made: ${stderr}`);
-  // A copy: of memory that is shared with other programs of this host only a share would be counted.
+  // Use a copy of the binary. Otherwise its pages would be shared with other processes on this host and only partly
+  // counted.
   const runtime = join(folder, 'runtime/bin');
   mkdirSync(runtime, { recursive: true });
   copyFileSync(process.execPath, join(runtime, 'node'), constants.COPYFILE_FICLONE);
 }
 
-/** Both read it. */
+/** Returns the corosync.conf that both products use. */
 function corosyncConf(machines: readonly string[]): string {
   const nodes = machines.map(
     (name, index) =>
@@ -162,7 +166,7 @@ logging {
 `;
 }
 
-/** The service that is moved about is called `service`. */
+/** Returns the initial configuration: the fence devices and the resource that the benchmarks move, named `service`. */
 function baseConfiguration({ machines, network }: Place): string {
   const devices = machines.map(
     (name, index) => `primitive fence-${name} stonith:fence_bench \\
@@ -234,7 +238,7 @@ function pairAt({ product, machines, folder, network }: Place, lab: MachineLab):
   };
 }
 
-/** What `crm_mon` says of the nodes: online, and no longer joining. */
+/** Returns true if the `crm_mon` output shows quorum and all nodes online and no longer pending. */
 function areAllOnline(status: string, machines: readonly string[]): boolean {
   return (
     status.includes('with_quorum="true"') &&

@@ -1,4 +1,4 @@
-/** Which rounds keep a promise, and what is counted as use of a machine. */
+/** Tests how benchmark rounds are checked against a target, and how a machine's resource usage is measured. */
 import { readlinkSync } from 'node:fs';
 import t from 'tap';
 import { judgePairFigure } from './promises.ts';
@@ -6,7 +6,7 @@ import { machineCpuSeconds, machineMemoryMb } from './usage.ts';
 
 const ABOUT = { measure: 'start', what: 'a start', unit: 's' };
 
-void t.test('the median of the rounds has to keep the promise', (t) => {
+void t.test('the median of the rounds must meet the target', (t) => {
   const rows = [
     { ours: [3], theirs: [10], isHeld: true, why: 'just kept' },
     { ours: [3.1], theirs: [10], isHeld: false, why: 'just missed' },
@@ -20,18 +20,21 @@ void t.test('the median of the rounds has to keep the promise', (t) => {
   for (const { ours, theirs, isHeld, why } of rows)
     t.equal(judgePairFigure({ ...ABOUT, ratioMax: 0.3 }, { ours, theirs }).isHeld, isHeld, why);
   const alone = { ours: [9, 2, 3], theirs: [] };
-  t.ok(judgePairFigure({ ...ABOUT, most: 3 }, alone).isHeld, 'ours alone counts');
+  t.ok(
+    judgePairFigure({ ...ABOUT, most: 3 }, alone).isHeld,
+    "an absolute target uses only Holdfast's results",
+  );
   t.notOk(judgePairFigure({ ...ABOUT, most: 2 }, alone).isHeld);
   t.end();
 });
 
-void t.test('the processes of a namespace are counted, and no others', (t) => {
+void t.test('only the processes in the given namespace are counted', (t) => {
   const own = new Set([readlinkSync('/proc/self/ns/pid')]);
   const before = machineCpuSeconds(own);
   const end = performance.now() + 300;
   while (performance.now() < end);
-  t.ok(machineCpuSeconds(own) - before >= 0.1, 'this process worked for 0.3 s');
-  t.ok(machineMemoryMb(own) > 10, 'Node alone takes more');
+  t.ok(machineCpuSeconds(own) - before >= 0.1, 'this process was busy for 0.3 s');
+  t.ok(machineMemoryMb(own) > 10, 'Node.js alone uses more than 10 MB');
   const nobody = new Set(['pid:[1]']);
   t.equal(machineCpuSeconds(nobody), 0);
   t.equal(machineMemoryMb(nobody), 0);

@@ -1,16 +1,18 @@
-/** What is promised beside Pacemaker, and whether the rounds keep it. */
+/** Defines the performance targets relative to Pacemaker, and checks the measured rounds against them. */
 
-/** Kinds of measurement, as `--only` names them. */
+/** Benchmark names, as accepted by `--only`. */
 export type RuntimeMeasure = 'standby' | 'power' | 'load' | 'monitors' | 'start';
 
 export type PairPromise<Measure extends string = string> = {
-  /** What has to be done to measure it. */
+  /** The benchmark that produces this metric. */
   readonly measure: Measure;
   readonly what: string;
   readonly unit: string;
 } & (
-  | { /** Ours divided by theirs. */ readonly ratioMax: number }
-  | { /** Ours alone, on a host that has nothing else to do. */ readonly most: number }
+  | { /** Upper limit for Holdfast's result divided by Pacemaker's. */ readonly ratioMax: number }
+  | {
+      /** Absolute upper limit for Holdfast's result on an otherwise idle host. */ readonly most: number;
+    }
 );
 
 export const RUNTIME_PROMISES = {
@@ -50,7 +52,7 @@ export const RUNTIME_PROMISES = {
 
 export type RuntimeFigure = keyof typeof RUNTIME_PROMISES;
 
-/** What each round measured, NaN where it failed; the rounds of both in the same order. */
+/** The result of each round, or NaN if the round failed. Both arrays are in the same order. */
 type PairRounds = {
   readonly ours: readonly number[];
   readonly theirs: readonly number[];
@@ -59,12 +61,12 @@ type PairRounds = {
 export type PairVerdict = {
   readonly ours: number;
   readonly theirs: number;
-  /** The median of each round's: a busy host changes its pace between rounds. */
+  /** Median of the per-round ratios, because the speed of a busy host varies between rounds. */
   readonly ratio: number;
   readonly isHeld: boolean;
 };
 
-/** Of an even number the higher of both in the middle; NaN where one is missing. */
+/** Returns the median (the higher middle value for an even count), or NaN if any value is missing. */
 export function median(numbers: readonly number[]): number {
   if (numbers.some(Number.isNaN)) return NaN;
   const sorted = numbers.toSorted((a, b) => a - b);

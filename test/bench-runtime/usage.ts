@@ -1,38 +1,41 @@
-/** What everything on simulated machines uses together, read from /proc. */
+/** Reads the total CPU and memory usage of all processes on simulated machines from /proc. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
-/** The unit of processor time in /proc: 10 ms, whatever the kernel counts in. */
+/** /proc reports CPU time in units of 10 ms, regardless of the kernel's internal tick rate. */
 const TICKS_PER_SECOND = 100;
 
-/** Processor time so far, in seconds; that of a process that has ended is its parent's. */
+/** Returns the CPU time used so far, in seconds. The time of an exited process is counted with its parent. */
 export function machineCpuSeconds(processNamespaces: ReadonlySet<string>): number {
   return cpuSeconds(processNamespaces, 11, 15);
 }
 
-/** What of it processes took that have ended: while nothing else happens, those are agents. */
+/** Returns the part of the CPU time that was used by exited processes. On an idle cluster, these are the agents. */
 export function endedProcessesCpuSeconds(processNamespaces: ReadonlySet<string>): number {
   return cpuSeconds(processNamespaces, 13, 15);
 }
 
-/** Of all processor time so far, in ticks: what the hypervisor gave to other machines while this one wanted it. */
+/** Returns the host's steal time and total CPU time so far, in ticks. */
 export function hostStolenTicks(): { readonly stolen: number; readonly total: number } {
   const [line = ''] = readFileSync('/proc/stat', 'latin1').split('\n');
   const ticks = line.split(/ +/).slice(1, 9).map(Number);
   return { stolen: ticks.at(-1) ?? 0, total: ticks.reduce((sum, each) => sum + each, 0) };
 }
 
-/** Fields of `stat`: user and system time of the process, then of its children that have ended. */
+/**
+ * Sums the `stat` fields from index `from` up to `to`. They hold the user and system time of the process, followed by
+ * those of its exited children.
+ */
 function cpuSeconds(processNamespaces: ReadonlySet<string>, from: number, to: number): number {
   const ticks = sumOverProcesses(processNamespaces, (folder) => {
     const stat = readFileSync(`${folder}/stat`, 'latin1');
-    // The command's name stands in parentheses, and may hold blanks.
+    // The command name is in parentheses and may contain spaces.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return fields.slice(from, to).reduce((sum, field) => sum + Number(field), 0);
   });
   return ticks / TICKS_PER_SECOND;
 }
 
-/** In MB; what processes share counts once. */
+/** Returns the memory usage in MB. Shared pages are counted once (PSS). */
 export function machineMemoryMb(processNamespaces: ReadonlySet<string>): number {
   const kb = sumOverProcesses(processNamespaces, (folder) => {
     const rollup = readFileSync(`${folder}/smaps_rollup`, 'utf8');
@@ -52,7 +55,7 @@ function sumOverProcesses(
     try {
       if (processNamespaces.has(readlinkSync(`${folder}/ns/pid`))) sum += read(folder);
     } catch {
-      // It ended meanwhile.
+      // The process has exited in the meantime.
     }
   }
   return sum;

@@ -1,4 +1,4 @@
-/** Agents that were written against 0.1.0, and whatever else its packages gave out. */
+/** Tests that agents written against 0.1.0 still work, and that its packages' other exports still exist. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,10 @@ const AGENTS = fileURLToPath(new URL('./released/agents/', import.meta.url));
 const EXAMPLE =
   '<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>';
 
-/** Each is the face of 0.1.0 once more: it cannot be loaded, or built, when a name is missing. */
+/**
+ * Entry points whose 0.1.0 exports are re-exported in `released/exports`. Those modules fail to compile or load if a
+ * name is missing.
+ */
 const FACES = {
   agent: 'packages/agent/dist/index.js',
   'agent-process': 'packages/agent-process/dist/index.js',
@@ -35,7 +38,7 @@ function newFolder(t: { readonly teardown: (work: () => void) => void }): string
   return folder;
 }
 
-void t.test('every released name is there', async (t) => {
+void t.test('every released export still exists', async (t) => {
   for (const [name, path] of Object.entries(FACES)) {
     const released = (await import(`./released/exports/${name}.js`)) as object;
     const today = await loadFrom(path);
@@ -93,7 +96,7 @@ void t.test('a fence agent runs as a process', (t) => {
   t.end();
 });
 
-void t.test('both run as plugins, and in trials of their author', async (t) => {
+void t.test("both agents run as plugins and in their author's tests", async (t) => {
   const folder = newFolder(t);
   const h = harness({ plugins: [join(AGENTS, 'lamp.js'), join(AGENTS, 'fence-switch.js')] });
   t.teardown(h.close);

@@ -31,7 +31,7 @@ export async function builtRelease({ commit }: Release): Promise<string> {
   if (statSync(cache).uid !== uid) throw new Error(`${cache} belongs to another user; remove it`);
   const target = join(cache, commit);
   if (existsSync(target)) return target;
-  // The rename at the end keeps an interrupted build out of the cache.
+  // Build in a temporary directory and rename it at the end, so that an interrupted build is never cached.
   const draft = mkdtempSync(`${target}-`);
   try {
     const archive = join(draft, 'source.tar');

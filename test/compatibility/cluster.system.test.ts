@@ -1,4 +1,7 @@
-/** A cluster that 0.1.0 left on its disks, gone on with by today's daemons, and asked as it was then. */
+/**
+ * Starts the current daemons on the state directories of a 0.1.0 cluster, and replays the requests recorded with
+ * 0.1.0.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -33,7 +36,7 @@ function numberIn(folder: string, name: string): number {
   return Number(readFileSync(join(folder, name), 'utf8'));
 }
 
-/** A change is made from the version that was just read: today's, in the place of the recorded one. */
+/** Returns the request with its recorded `base` version replaced by the current CIB version. */
 async function lineToSend(pair: Pair, request: string): Promise<string> {
   const { method, params, ...rest } = JSON.parse(request) as {
     readonly method: string;
@@ -44,34 +47,34 @@ async function lineToSend(pair: Pair, request: string): Promise<string> {
   return JSON.stringify({ ...rest, method, params: { ...params, base: result?.['version'] } });
 }
 
-void t.test('what 0.1.0 left goes on', async (t) => {
+void t.test('a cluster continues from the state written by 0.1.0', async (t) => {
   const pair = preparePair(CHECKOUT, true);
   t.teardown(() => removePair(pair));
   for (const name of NODES) startNode(pair, name);
   await untilSettled(pair);
 
-  await t.test('its state folders are opened whole', async (t) => {
+  await t.test('the state directories are loaded completely', async (t) => {
     t.same(await tellState(pair), recorded('state.json'));
     const { result } = await ask(pair, 'haone', 'cluster.status');
     const { ring } = result as { readonly ring: { readonly id: string } };
     for (const name of NODES) {
       const released = join(RELEASED, 'state', name);
       const seq = Number.parseInt(ring.id.split('.')[1] ?? '', 16);
-      t.ok(seq > numberIn(released, 'ring-seq'), `ring ${ring.id} is later than any before it`);
+      t.ok(seq > numberIn(released, 'ring-seq'), `ring ${ring.id} is newer than all earlier rings`);
       t.ok(
         numberIn(stateOf(pair.folder, name), 'life') > numberIn(released, 'life'),
-        `${name} has begun a later life`,
+        `${name} has a higher incarnation`,
       );
     }
   });
 
-  await t.test('every agent of the installation is loaded', (t) => {
+  await t.test('every installed agent is loaded', (t) => {
     const log = readFileSync(join(pair.folder, 'haone/var/log/holdfast/holdfast.log'), 'utf8');
     t.notMatch(log, /plugin-broken/);
     t.end();
   });
 
-  await t.test('its client is understood, and understands the answers', async (t) => {
+  await t.test('requests from the 0.1.0 client get compatible responses', async (t) => {
     for (const each of recorded('requests.json') as readonly RecordedRequest[]) {
       const line = await lineToSend(pair, each.request);
       const { result, error } = (await exchange(socketOf(pair, 'haone'), line)) as Answer;
@@ -85,10 +88,10 @@ void t.test('what 0.1.0 left goes on', async (t) => {
     }
   });
 
-  await t.test('its command lines do what they did', async (t) => {
+  await t.test('the 0.1.0 command lines behave as before', async (t) => {
     await replayCommands(t, pair, 'cluster-commands.json');
-    t.equal(await fenceSecond(pair), 100, 'a fenced node says so');
+    t.equal(await fenceSecond(pair), 100, 'the daemon of a fenced node exits with 100');
     await replayCommands(t, pair, 'last-commands.json');
-    t.equal(await endOf(pair, 'haone'), 0, 'a node that was stopped ends well');
+    t.equal(await endOf(pair, 'haone'), 0, 'the daemon of a stopped node exits with 0');
   });
 });

@@ -1,4 +1,4 @@
-/** With which code the shell ends for each fault that a daemon can answer with. */
+/** Determines the exit code of the shell for each error code that a daemon can return. */
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { type Pair, runCheckoutProgram } from './pair.ts';

@@ -1,4 +1,4 @@
-/** What 0.1.0 offered on a host without a running cluster. */
+/** Tests the 0.1.0 features that work on a host without a running cluster. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -6,13 +6,13 @@ import { faultCodes } from './fault-codes.ts';
 import { CHECKOUT, preparePair, RELEASED, removePair } from './pair.ts';
 import { replayCommands } from './replay.ts';
 
-/** The scripts of the released README. */
+/** The npm scripts mentioned in the released README. */
 const SCRIPTS = [
   ...['start', 'test', 'sim', 'sim:ring', 'compare:scheduler', 'accept:ring', 'accept:fencing'],
   ...['lab', 'check', 'bench:ring', 'setup:peers'],
 ];
 
-/** Agents as executables for other cluster managers. */
+/** Agents shipped as executables for other cluster managers. */
 const EXECUTABLES = [
   ...['service', 'dummy'].map((name) => `agents/ocf/holdfast/${name}`),
   ...['console', 'heuristics_ping', 'ipmi', 'pdu', 'sbd', 'ssh', 'watchdog'].map(
@@ -20,15 +20,15 @@ const EXECUTABLES = [
   ),
 ];
 
-void t.test('command lines do what they did', async (t) => {
+void t.test('command lines behave as before', async (t) => {
   const pair = preparePair(CHECKOUT, false);
   t.teardown(() => removePair(pair));
   await replayCommands(t, pair, 'host-commands.json');
   const released: unknown = JSON.parse(readFileSync(join(RELEASED, 'fault-codes.json'), 'utf8'));
-  t.same(await faultCodes(pair), released, 'the exit code for each fault');
+  t.same(await faultCodes(pair), released, 'the exit code for each error is unchanged');
 });
 
-void t.test('the scripts of the README run programs that are there', (t) => {
+void t.test('the npm scripts in the README refer to existing programs', (t) => {
   const { scripts } = JSON.parse(readFileSync(join(CHECKOUT, 'package.json'), 'utf8')) as {
     readonly scripts: Readonly<Record<string, string>>;
   };
@@ -40,7 +40,7 @@ void t.test('the scripts of the README run programs that are there', (t) => {
   t.end();
 });
 
-void t.test('agents are executables too', (t) => {
+void t.test('agents are also available as executables', (t) => {
   for (const path of EXECUTABLES) {
     t.doesNotThrow(() => {
       accessSync(join(CHECKOUT, path), constants.X_OK);

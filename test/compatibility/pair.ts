@@ -1,4 +1,7 @@
-/** Two daemons of some checkout, on loopback and below a folder of their own, and what users do with them. */
+/**
+ * Runs two daemons of a given checkout on loopback addresses in a temporary directory, and provides common user
+ * operations on them.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
@@ -11,7 +14,7 @@ import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.j
 import { removePlace } from '@holdfast/daemon/test/support/daemons.js';
 
 export const CHECKOUT = join(import.meta.dirname, '../../..');
-/** What 0.1.0 left: never changed, only recorded. */
+/** Data recorded from 0.1.0. It is generated and must not be edited. */
 export const RELEASED = join(CHECKOUT, 'test/compatibility/released');
 export const NODES = ['haone', 'hatwo'] as const;
 
@@ -23,7 +26,10 @@ export type Pair = {
   readonly daemons: Map<string, ChildProcess>;
 };
 
-/** Both roots, with the released state in them where it is wanted; nothing runs yet. */
+/**
+ * Creates the root directories of both nodes, including the released state if `hasState` is set. Does not start the
+ * daemons.
+ */
 export function preparePair(checkout: string, hasState: boolean): Pair {
   const folder = mkdtempSync(join(tmpdir(), 'hfc-'));
   const net = `127.${randomInt(100, 250)}.${randomInt(1, 250)}`;
@@ -58,7 +64,7 @@ export function startNode(pair: Pair, name: string): void {
   pair.daemons.set(name, spawn(process.execPath, args, { stdio: 'ignore' }));
 }
 
-/** How a daemon ended, by itself or by a signal. */
+/** Sends `signal` if given, waits for the daemon to exit, and returns its exit code. */
 export async function endOf(
   { daemons }: Pair,
   name: string,
@@ -79,7 +85,7 @@ export async function removePair(pair: Pair): Promise<void> {
   removePlace(pair);
 }
 
-/** One line to a socket, one line back. */
+/** Sends one line to a socket and returns the parsed response line. */
 export function exchange(path: string, line: string): Promise<unknown> {
   return new Promise((resolve, reject) => {
     let text = '';
@@ -108,7 +114,7 @@ export async function ask(pair: Pair, name: string, method: string, params = {})
   return (await exchange(socketOf(pair, name), line)) as Answer;
 }
 
-/** Asks until the answer is as wanted; the last one is in the error. */
+/** Repeats the request until `isWanted` accepts the response. On timeout, the error includes the last response. */
 export async function askUntil(
   pair: Pair,
   method: string,
@@ -120,7 +126,7 @@ export async function askUntil(
   await eventuallyValue(`${method} gives the expected answer`, read, isWanted);
 }
 
-/** Both are members, and the cluster has nothing left to do. */
+/** Waits until both nodes are members and the cluster is idle. */
 export function untilSettled(pair: Pair): Promise<void> {
   return askUntil(
     pair,
@@ -129,7 +135,10 @@ export function untilSettled(pair: Pair): Promise<void> {
   );
 }
 
-/** Fences the second node while it lives, and waits until the first goes on alone; how its daemon ended. */
+/**
+ * Fences the running second node and waits until the first is the only member. Returns the exit code of the fenced
+ * daemon.
+ */
 export async function fenceSecond(pair: Pair): Promise<number | null> {
   await ask(pair, 'haone', 'fence.request', { node: 'hatwo', action: 'off', user: 'recorder' });
   const code = await endOf(pair, 'hatwo');
@@ -141,7 +150,7 @@ export async function fenceSecond(pair: Pair): Promise<number | null> {
   return code;
 }
 
-/** What a cluster that was started from its state folders knows of its earlier life. */
+/** Returns the persistent state that a cluster has restored from its state directories. */
 export async function tellState(pair: Pair): Promise<Readonly<Record<string, unknown>>> {
   const read = async (method: string, params = {}): Promise<Answer['result']> =>
     (await ask(pair, 'haone', method, params)).result;
@@ -153,12 +162,12 @@ export async function tellState(pair: Pair): Promise<Readonly<Record<string, unk
   return { configuration: xml, fences: entries, provenPaths: paths, expectedVotes };
 }
 
-/** The parameters that the metadata of an agent names. */
+/** Returns the parameter names in an agent's metadata. */
 export function parameterNames(xml: string): readonly string[] {
   return [...xml.matchAll(/<parameter name="([^"]+)"/g)].map(([, name = '']) => name);
 }
 
-/** A program of the checkout, as a user would call it for the first node. */
+/** Runs a program from the checkout as a user on the first node would. */
 export function runCheckoutProgram(
   { checkout, folder }: Pair,
   [main = '', ...args]: readonly string[],

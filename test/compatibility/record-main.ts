@@ -1,6 +1,6 @@
 /**
- * Records a built checkout of 0.1.0: `node test/dist-test/compatibility/record-main.js CHECKOUT` writes
- * the state folders, requests with the shape of their answers, and command lines into `released/`.
+ * Records the behavior of a built 0.1.0 checkout. `node test/dist-test/compatibility/record-main.js CHECKOUT` writes
+ * the state directories, the requests with the shapes of their responses, and the command lines to `released/`.
  */
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
@@ -39,7 +39,7 @@ import { shapeOf } from './shape.ts';
 
 const ASK_MS = 60_000;
 
-/** One record a line. */
+/** Writes a JSON file with one record per line. */
 function write(name: string, records: object): void {
   const lines = Object.entries(records).map(([key, value]) => {
     const text = JSON.stringify(value);
@@ -49,7 +49,10 @@ function write(name: string, records: object): void {
   writeFileSync(join(RELEASED, name), `${open}\n${lines.join(',\n')}\n${close}\n`);
 }
 
-/** A cluster with a history: a fence, failures, attributes of both kinds; ended by a power cut. */
+/**
+ * Records the state of a cluster with some history (fencing, failures, and permanent and transient attributes) after
+ * a simulated power loss.
+ */
 async function recordState(pair: Pair): Promise<void> {
   for (const name of NODES) startNode(pair, name);
   await untilSettled(pair);
@@ -62,7 +65,7 @@ async function recordState(pair: Pair): Promise<void> {
   const votes = { votes: 3, user: 'recorder' };
   await askUntil(pair, 'quorum.expect', (text) => text.includes('"outcome"'), votes);
   await askUntil(pair, 'cluster.status', (text) => text.includes('"expectedVotes":3'));
-  // Each has written it down a moment later.
+  // Give both nodes time to write the change to disk.
   await sleep(1000);
   for (const name of NODES) {
     await endOf(pair, name, 'SIGKILL');
@@ -74,7 +77,7 @@ async function recordState(pair: Pair): Promise<void> {
   }
 }
 
-/** The lines that the checkout's own client sends, one for each request, and what came back. */
+/** Records the line that the checkout's own client sends for each request, together with the response. */
 async function recordRequests(pair: Pair): Promise<void> {
   const lines: string[] = [];
   const tap = join(pair.folder, 'tap.sock');

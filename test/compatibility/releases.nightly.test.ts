@@ -1,4 +1,4 @@
-/** Runs the programs of every release, built from git, together with today's. */
+/** Tests the programs of every release, built from git, together with the current ones. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installedVersion } from '@holdfast/base/installation';

@@ -1,4 +1,4 @@
-/** Command lines of 0.1.0, given to today's programs. */
+/** Replays the command lines recorded with 0.1.0 against the current programs. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type t from 'tap';

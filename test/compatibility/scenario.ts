@@ -1,8 +1,8 @@
-/** What was done with the daemons of 0.1.0 to record them. */
+/** The configuration, requests and command lines used to record the behavior of 0.1.0. */
 
 import type { Shape } from './shape.ts';
 
-/** The configuration that the released state folder has. */
+/** The configuration stored in the released state directories. */
 export const SETUP = `configure
 property stonith-enabled=true no-quorum-policy=stop
 rsc_defaults resource-stickiness=100
@@ -27,15 +27,17 @@ node attribute hatwo set rack right
 `;
 
 export type RecordedRequest = {
-  /** The line as it was sent. */
+  /** The request line exactly as it was sent. */
   readonly request: string;
   readonly result?: Shape;
   readonly fault?: string | undefined;
-  /** Of an agent, where its metadata was asked for. */
+  /** The agent's parameter names, if the request was for agent metadata. */
   readonly parameters: readonly string[];
 };
 
-/** Method and parameters; a client sends them, and its lines are what is recorded. */
+/**
+ * Returns the method and parameters of each request. A client sends them, and the lines that it writes are recorded.
+ */
 export function requests(base: string, xml: string): readonly (readonly [string, object])[] {
   const user = 'recorder';
   const attribute = { node: 'haone', name: 'colour', user };
@@ -80,7 +82,7 @@ const LAB = 'packages/lab/dist/lab-main.js';
 export type CommandLine = { readonly line: readonly string[]; readonly input?: string };
 export type RecordedCommand = CommandLine & { readonly code: number | null; readonly json?: Shape };
 
-/** A script whose every line is good ends with 0; one lost command makes it 1. */
+/** Returns a `crm` script. It exits with 0 if every line succeeds, and with 1 if any command no longer exists. */
 function script(level: string, ...lines: readonly string[]): CommandLine {
   return {
     line: [CRM, '--force', ...(level === '' ? [] : [level])],
@@ -186,7 +188,7 @@ const READINGS = [
   { line: [CRM, 'simulate', '--format', 'json'] },
 ];
 
-/** Each ends with a code of its own kind. */
+/** Commands that are rejected, each with the exit code for its kind of error. */
 const REFUSALS = [
   'stauts',
   'resource move',
@@ -197,7 +199,7 @@ const REFUSALS = [
   '--force quorum unblock',
 ].map((words) => ({ line: [CRM, ...words.split(' ')] }));
 
-/** With a cluster, in this order. */
+/** Command lines that need a running cluster, in execution order. */
 export const CLUSTER_LINES: readonly CommandLine[] = [
   ...READINGS,
   ...REFUSALS,
@@ -205,7 +207,7 @@ export const CLUSTER_LINES: readonly CommandLine[] = [
   ...CONFIGURE,
 ];
 
-/** When the second node is off; the last one ends the first. */
+/** Command lines to run once the second node is off. The last one stops the first node. */
 export const LAST_LINES: readonly CommandLine[] = [
   script('', 'fence off hatwo', 'fence reboot hatwo', 'node fence hatwo', 'fence confirm hatwo'),
   script('node', 'clearstate hatwo', 'delete hatwo'),
@@ -242,7 +244,7 @@ const HOST_WORDS: Readonly<Record<string, readonly string[]>> = {
   [LAB]: ['', 'lab.json --ends-with-parent', 'lab lab.json status', 'lab.json press haone off'],
 };
 
-/** Without a cluster. */
+/** Command lines that do not need a cluster. */
 export const HOST_LINES: readonly CommandLine[] = Object.entries(HOST_WORDS).flatMap(
   ([main, lines]) =>
     lines.map((words) => ({ line: [main, ...words.split(' ').filter((word) => word !== '')] })),

@@ -1,4 +1,4 @@
-/** What of an answer a program relies on: its fields and their types. */
+/** The shape of a response: the fields and types that a program relies on. */
 
 export type Shape = string | readonly Shape[] | { readonly [field: string]: Shape };
 
@@ -9,7 +9,10 @@ export function shapeOf(value: unknown): Shape {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, shapeOf(each)]));
 }
 
-/** Each field of `released` that `today` lacks or has with another type; more fields do no harm. */
+/**
+ * Lists each field of `released` that is missing from `today` or has a different type there. Additional fields are
+ * allowed.
+ */
 export function lostFields(released: Shape, today: Shape, place = ''): readonly string[] {
   if (released === 'null' || today === 'null') return [];
   if (typeof released === 'string' || typeof today === 'string')
@@ -19,7 +22,7 @@ export function lostFields(released: Shape, today: Shape, place = ''): readonly 
   return Object.entries(released).flatMap(([name, shape]) => {
     const now = (today as Readonly<Record<string, Shape>>)[name];
     if (now !== undefined) return lostFields(shape, now, `${place}.${name}`);
-    // A list may be empty today.
+    // An array may be empty in the current response.
     return Array.isArray(released) ? [] : [`${place}.${name} is gone`];
   });
 }

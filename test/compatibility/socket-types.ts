@@ -1,6 +1,6 @@
 /**
- * Compiles only while today's methods take what a client of 0.1.0 sends, and answer with every field
- * that it reads, also those that a test cluster never shows.
+ * Compile-time check that the current methods accept every request of a 0.1.0 client and return every field that it
+ * reads, including fields that a test cluster never produces.
  */
 import type { Methods } from '@holdfast/ipc';
 import type { ReleasedMethods } from './released/methods.ts';

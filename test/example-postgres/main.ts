@@ -1,4 +1,4 @@
-/** `npm run example:postgres`: real PostgreSQL on two machines, under a client that writes all the time. */
+/** `npm run example:postgres`: runs real PostgreSQL on two machines while a client writes continuously. */
 import type { ProgramOptions } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import { COUNT, runTool } from '../command.ts';

@@ -1,4 +1,4 @@
-/** PostgreSQL on two machines with fencing on, as `examples/postgres` configures it. */
+/** Sets up PostgreSQL on two machines with fencing enabled, as configured in `examples/postgres`. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -18,7 +18,7 @@ const CONFIGURATION = fileURLToPath(
 );
 const HOME = '/var/lib/postgresql';
 export const POSTGRES_DATA = `${HOME}/main`;
-/** The address that follows the primary, for a client beside the cluster. */
+/** Connection string for clients outside the cluster. It uses the floating IP address that follows the primary. */
 export const POSTGRES_CONNECTION =
   'host=10.78.0.110 user=postgres password=change-this dbname=postgres connect_timeout=1';
 
@@ -38,7 +38,7 @@ export function askPostgresPair({ runOutside }: Machines, sql: string): Promise<
   return runOutside(psqlLine(POSTGRES_CONNECTION, sql));
 }
 
-/** Asks the server on one machine, by its socket. */
+/** Queries the server on one machine through its Unix socket. */
 export function askPostgresOn(
   { run }: Machines,
   name: MachineName,
@@ -72,7 +72,7 @@ export async function findPrimary(machines: Machines): Promise<MachineName> {
   throw new Error('nobody is promoted');
 }
 
-/** Both are members, nothing is left to do, and whatever one commits the other has. */
+/** Waits until both nodes are members, the cluster is idle, and replication is synchronous. */
 export async function untilSynchronous(machines: Machines): Promise<void> {
   await machines.settled();
   await eventually(

@@ -1,4 +1,4 @@
-/** One round of each kind of `npm run example:postgres`, and the split. */
+/** Runs one round of each fault type from `npm run example:postgres`, followed by the split-brain scenario. */
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
 import { withPostgresPair } from './pair.ts';

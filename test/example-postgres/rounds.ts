@@ -1,4 +1,4 @@
-/** The leader is killed, cut off and frozen, again and again, while a client writes. */
+/** Repeatedly kills, disconnects and freezes the primary while a client writes. */
 import { fileURLToPath } from 'node:url';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
@@ -24,7 +24,7 @@ export type LeaderFault = 'killed' | 'cut' | 'frozen';
 export const LEADER_FAULTS: readonly LeaderFault[] = ['killed', 'cut', 'frozen'];
 
 export type RoundsResult = ExampleResult & {
-  /** Servers that took writes at the same time, at the worst moment. */
+  /** The maximum number of servers that accepted writes at the same time. */
   readonly writableAtOnce: number;
   /** Machines with commits that were acknowledged and then dropped. */
   readonly diverged: readonly string[];
@@ -78,16 +78,19 @@ const FAULTS: Readonly<
   killed: (machines, leader) =>
     machines.must(leader, `kill -KILL "$(head -1 ${POSTGRES_DATA}/postmaster.pid)"`),
   cut: (machines, leader) => machines.runOutside(`ip link set ${leader} down`),
-  // All but the first process, as if the machine were suspended.
+  // Stop all processes except PID 1, as if the machine were suspended.
   frozen: (machines, leader) => machines.run(leader, 'kill -STOP -1'),
 };
 
-/** Connections that never heard of their end keep it for minutes, and a machine that is on again needs the place. */
+/**
+ * Deletes the machine's network link if it is down. Stale connections would keep the link alive for minutes, and the
+ * restarted machine needs to create a link with the same name.
+ */
 function removeCutCable(machines: Machines, name: MachineName): Promise<unknown> {
   return machines.runOutside(`ip link show up | grep -q ' ${name}@' || ip link delete ${name}`);
 }
 
-/** Every promotion begins a new one. */
+/** Returns the primary's current timeline, or NaN if the query fails. Every promotion starts a new timeline. */
 async function readTimeline(machines: Machines): Promise<number> {
   const sql = 'select left(pg_walfile_name(pg_current_wal_lsn()), 8)';
   const { code, said } = await askPostgresPair(machines, sql);

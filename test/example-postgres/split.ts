@@ -1,4 +1,7 @@
-/** Without fencing a cut leaves two primaries. Both write; the one that gives way must lose nothing in silence. */
+/**
+ * Split-brain scenario. Without fencing, a network partition results in two primaries. Both accept writes, and the
+ * one that is later demoted must not lose any of them silently.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
@@ -19,19 +22,21 @@ import {
 import { writableServers } from './writable-servers.ts';
 
 export type SplitResult = {
-  /** Whose data gave way. */
+  /** The machine whose data was replaced after the split brain. */
   readonly loser: MachineName;
-  /** Numbers that were acknowledged there during the split. */
+  /** The number of writes that `loser` acknowledged during the split brain. */
   readonly written: number;
-  /** Those that are neither in the database nor in what was saved. */
+  /** Acknowledged numbers that are in neither the database nor the saved data. */
   readonly missing: readonly number[];
-  /** What the log says of them. */
+  /** The log message about the diverged commits. */
   readonly said: string;
 };
 
-/** The machines have the checkout at /mnt; its own path may be below a folder that their disks hide. */
+/**
+ * The machines mount the checkout at /mnt, because its original path may be under a directory that their disks hide.
+ */
 const WRITER = '/mnt/test/dist-test/example-postgres/writer-main.js';
-/** Each side writes numbers of its own. */
+/** Each side writes its own range of numbers. */
 const FIRST_NUMBER: Readonly<Record<MachineName, number>> = { haone: 1_000_000, hatwo: 2_000_000 };
 const SPLIT_MS = 5000;
 const SAVED_PORT = 5499;
@@ -83,11 +88,14 @@ export async function runSplit(
 
 type Writer = {
   readonly name: MachineName;
-  /** Answers with the numbers whose commits were acknowledged. */
+  /** Stops the writer and returns the numbers whose commits were acknowledged. */
   readonly stop: () => Promise<readonly number[]>;
 };
 
-/** It goes on until the server of its machine has given way, and after that: nothing may be missing at the end. */
+/**
+ * Starts a client that writes to the machine's local server. The client keeps running during and after a demotion of
+ * that server, and no acknowledged write may be missing at the end.
+ */
 function startWriter(machines: Machines, name: MachineName): Writer {
   const pidFile = '/tmp/writer.pid';
   const connection = 'host=127.0.0.1 user=postgres password=change-this dbname=postgres';
@@ -104,7 +112,10 @@ function startWriter(machines: Machines, name: MachineName): Writer {
   };
 }
 
-/** The folder is a server's whole data: one is started on it, as docs/postgres.md says. */
+/**
+ * Returns the numbers in the saved data. The saved directory is a complete data directory, so this starts a server on
+ * it, as described in docs/postgres.md.
+ */
 async function readSaved(machines: Machines, name: MachineName): Promise<readonly number[]> {
   const folder = await machines.must(name, `ls -d ${POSTGRES_DATA}.saved/*/data`);
   const pgctl = `cd / && runuser -u postgres -- $(ls -d /usr/lib/postgresql/*/bin | tail -1)/pg_ctl --pgdata=${folder}`;

@@ -1,4 +1,4 @@
-/** What `npm run example:postgres` prints. */
+/** Formats the output of `npm run example:postgres`. */
 import type { RoundsResult } from './rounds.ts';
 import type { SplitResult } from './split.ts';
 

@@ -1,13 +1,13 @@
-/** Watches both machines' processes: no two servers may take writes at the same time. */
+/** Watches the processes of both machines to check that two servers never accept writes at the same time. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { MACHINE_NAMES, type MachineName, type Machines } from '../agents-debian/machines.ts';
 
 const EVERY_MS = 200;
-/** Only a server that is no standby has this process. */
+/** This process runs only on a primary, never on a standby. */
 const PROCESS = /^postgres: \w+: autovacuum launcher/;
 
 export type WritableServers = {
-  /** The most that were seen at once, since the start of the watch. */
+  /** Returns the maximum number of writable servers seen at the same time since the watch started. */
   readonly most: () => number;
   readonly stop: () => void;
 };
@@ -29,7 +29,8 @@ export function writableServers({ disk }: Machines): readonly MachineName[] {
   const found = new Set<MachineName>();
   for (const pid of readdirSync('/proc')) {
     if (!/^\d+$/.test(pid) || !PROCESS.test(readProcess(pid, 'cmdline'))) continue;
-    // What is mounted there tells whose it is: others may simulate machines of the same names.
+    // Identify the machine by the process's mounts, because other test runs may simulate machines with the same
+    // names.
     const mounts = readProcess(pid, 'mountinfo');
     const name = MACHINE_NAMES.find((each) =>
       mounts.includes(disk(each).split('/').slice(-2).join('/')),
@@ -43,7 +44,7 @@ function readProcess(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {
-    // It has ended.
+    // The process has exited.
     return '';
   }
 }

@@ -1,14 +1,13 @@
 /**
- * A client beside the cluster: writes 1, 2, 3 … into the table `numbers`, each in a transaction of its own, and
- * prints the number when its commit is acknowledged. The arguments say where, as psql takes it, and from which
- * number on.
+ * A client outside the cluster. It inserts 1, 2, 3 … into the table `numbers`, one per transaction, and prints each
+ * number when its commit is acknowledged. The arguments are a psql connection string and the first number.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A connection that is silent for longer is given up: a dead server does not end it. */
+/** Response timeout, after which the connection is abandoned. A dead server does not close its connections. */
 const ANSWER_MS = 2000;
 const PAUSE_MS = 10;
 const RECONNECT_MS = 100;

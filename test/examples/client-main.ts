@@ -1,19 +1,19 @@
 /**
- * A client beside the cluster: `client-main.js write notes|etcd ADDRESS` writes 1, 2, 3 … and prints each
- * number when it is acknowledged; `read` prints those that are there.
+ * A client outside the cluster. `client-main.js write notes|etcd ADDRESS` writes 1, 2, 3 … and prints each number
+ * once it is acknowledged. `read` prints the stored numbers.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createEtcdKey, readEtcdKeys } from '@holdfast/kine/test/etcd-client.js';
 
 type Client = {
-  /** Rejects where it is not acknowledged. A number that is written twice does no harm. */
+  /** Writes a number, and rejects if the write is not acknowledged. Writes are idempotent. */
   readonly write: (number: number) => Promise<unknown>;
   readonly read: () => Promise<readonly string[]>;
 };
 
 const LIMIT_MS = 1000;
 const PAUSE_MS = 20;
-/** Of the keys in etcd. */
+/** Prefix of the keys in etcd. */
 const FOLDER = '/registry/numbers/';
 
 const CLIENTS: Readonly<Record<string, (address: string) => Client>> = {
@@ -30,7 +30,7 @@ const CLIENTS: Readonly<Record<string, (address: string) => Client>> = {
     };
   },
   etcd: (address) => ({
-    // Where the answer to the first attempt was lost, the key is there already: that is as good.
+    // If the response to the first attempt was lost, the key already exists, which counts as success.
     write: (number) => createEtcdKey(address, { key: `${FOLDER}${number}`, value: 'x' }),
     read: async () =>
       (await readEtcdKeys(address, FOLDER)).map(({ key }) => key.slice(FOLDER.length)),

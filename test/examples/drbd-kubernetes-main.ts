@@ -1,4 +1,4 @@
-/** `npm run example:drbd-kubernetes` */
+/** Entry point of `npm run example:drbd-kubernetes`. */
 import { DRBD_KUBERNETES } from './drbd-kubernetes.ts';
 import { runExample } from './example-program.ts';
 

@@ -1,4 +1,7 @@
-/** The pair of a two-node guide, with the example's own configuration: it moves, fails over, and loses nothing. */
+/**
+ * Tests the cluster from a two-node guide with the example's own configuration: the service moves and fails over
+ * without losing writes.
+ */
 import t from 'tap';
 import { DRBD_KUBERNETES } from './drbd-kubernetes.ts';
 

@@ -1,4 +1,4 @@
-/** The pair with DRBD and Kubernetes on two simulated machines, with stand-ins for both. */
+/** Runs the DRBD and Kubernetes example on two simulated machines, with stand-ins for both products. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import type { ExampleResult } from './measured-writes.ts';
 import { writeThroughFaults } from './pair-client.ts';
 
 const FOLDER = fileURLToPath(new URL('../../../examples/drbd-kubernetes', import.meta.url));
-/** As the machines see it. */
+/** Path of the stand-ins as seen from the machines. */
 const PROGRAMS = '/mnt/examples/drbd-kubernetes/stand-ins';
 const ADDRESS = '10.78.0.121:8080';
 
@@ -33,7 +33,10 @@ export const DRBD_KUBERNETES: Example = {
   },
 };
 
-/** What has a stand-in is replaced by it; everything else is as on real hosts. */
+/**
+ * Returns the example's configuration. Resources that have a stand-in are replaced by it; everything else is the same
+ * as on real hosts.
+ */
 function readConfiguration(): string {
   const read = (file: string): readonly string[] =>
     readFileSync(join(FOLDER, file), 'utf8')

@@ -1,14 +1,16 @@
-/** What `npm run example:NAME` prints: for how long each fault kept a client waiting, and what was lost. */
+/**
+ * Command-line runner for `npm run example:NAME`. Prints the client outage caused by each fault, and any lost writes.
+ */
 import { errorMessage } from '@holdfast/base';
 import { runTool } from '../command.ts';
 import type { ExampleResult } from './measured-writes.ts';
 
 export type Example = {
-  /** `own-agent` in `npm run example:own-agent`. */
+  /** Name of the example, such as `own-agent` in `npm run example:own-agent`. */
   readonly name: string;
-  /** One line: what runs on what. */
+  /** One-line description of the setup. */
   readonly about: string;
-  /** Why it cannot run on this host; false where it can. */
+  /** The reason why the example cannot run on this host, or false if it can. */
   readonly missing: string | false;
   readonly run: (tell: (progress: string) => void) => Promise<ExampleResult>;
 };

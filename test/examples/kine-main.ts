@@ -1,4 +1,4 @@
-/** `npm run example:kine` */
+/** Entry point of `npm run example:kine`. */
 import { runExample } from './example-program.ts';
 import { KINE } from './kine.ts';
 

@@ -1,4 +1,4 @@
-/** Keys that an API server was told are stored outlive the primary, its node, and Kine. */
+/** Tests that keys acknowledged to an API server survive the loss of the primary, of its node, and of Kine. */
 import t from 'tap';
 import { KINE } from './kine.ts';
 

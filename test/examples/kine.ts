@@ -1,4 +1,4 @@
-/** Kubernetes' database on two machines: a stand-in of Kine on each, in front of real PostgreSQL. */
+/** Runs the Kubernetes datastore on two machines, each with a Kine stand-in in front of a real PostgreSQL server. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -15,9 +15,9 @@ import type { ExampleResult } from './measured-writes.ts';
 import { writeThroughFaults } from './pair-client.ts';
 
 const CONFIGURATION = fileURLToPath(new URL('../../../examples/kine/cluster.crm', import.meta.url));
-/** On the machines, where the checkout is /mnt. */
+/** Path on the machines, where the checkout is mounted at /mnt. */
 const STAND_IN = '/mnt/agents/kine/test/kine';
-/** The Kine beside the primary answers there. */
+/** Address of the Kine instance on the primary's node. */
 const ETCD = { kind: 'etcd', address: '10.78.0.110:2379' } as const;
 
 export const KINE: Example = {

@@ -1,4 +1,7 @@
-/** A client that writes 1, 2, 3 … and is told of each that it is stored: for how long nothing was taken, and what is missing in the end. */
+/**
+ * Runs a client that writes 1, 2, 3 … and waits for each acknowledgment. Measures how long writes were unavailable,
+ * and which ones are missing at the end.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -8,27 +11,29 @@ import { MACHINE_WAIT } from '../agents-debian/machines.ts';
 
 export type MeasuredFault = {
   readonly fault: string;
-  /** The longest time between two writes that were taken, from just before the fault until all is well. */
+  /** Longest gap between two acknowledged writes, from just before the fault until recovery. */
   readonly outageMs: number;
 };
 
 export type ExampleResult = {
   readonly faults: readonly MeasuredFault[];
-  /** How many writes the client was told are stored. */
+  /** Number of writes acknowledged to the client. */
   readonly acknowledged: number;
-  /** Those of them that are not there. */
+  /** Acknowledged writes that are missing. */
   readonly lost: readonly number[];
 };
 
 export type MeasuredWrites = {
-  /** `happen` makes the fault, and ends when the cluster has dealt with it. */
+  /**
+   * Measures the outage caused by one fault. `happen` injects the fault and resolves when the cluster has recovered.
+   */
   readonly measure: (fault: string, happen: () => Promise<unknown>) => Promise<void>;
-  /** Ends the client, and compares with the numbers that are there. */
+  /** Stops the client and compares the acknowledged numbers with the stored ones. */
   readonly compare: (readAll: () => Promise<readonly number[]>) => Promise<ExampleResult>;
   readonly stop: () => Promise<void>;
 };
 
-/** `client` prints each number when it is acknowledged, and goes on until it is ended. */
+/** Starts the command `client`, which must print each number once it is acknowledged and run until it is killed. */
 export function startMeasuredWrites(client: readonly string[]): MeasuredWrites {
   const [program = '', ...words] = client;
   const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -1,4 +1,4 @@
-/** `npm run example:nfs` */
+/** Entry point of `npm run example:nfs`. */
 import { runExample } from './example-program.ts';
 import { NFS } from './nfs.ts';
 

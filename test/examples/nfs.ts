@@ -1,4 +1,4 @@
-/** Files over NFS: Debian's kernel server on two emulated machines, and a client beside them. */
+/** The NFS example: Debian's kernel NFS server on two emulated machines, and a client outside the cluster. */
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,7 +20,10 @@ import { type ExampleResult, startMeasuredWrites } from './measured-writes.ts';
 const EXAMPLE = fileURLToPath(new URL('../../../examples/nfs', import.meta.url));
 const URL_OF_FILES = 'nfs://10.77.0.100/srv';
 
-/** Each file is written and closed, which NFS answers when it is on the server's disk. One that was begun stays as it is. */
+/**
+ * Writes and closes one file per number. NFS acknowledges the close once the file is on the server's disk. A
+ * partially written file is not retried.
+ */
 const CLIENT = `n=1; while :; do
   if timeout 5 nfs-cp /etc/hostname "${URL_OF_FILES}/$n?version=4" >/dev/null 2>&1; then echo $n; fi
   n=$((n + 1))
@@ -114,7 +117,7 @@ async function activeMachine(lab: VirtualLab): Promise<MachineName> {
   return active;
 }
 
-/** Names of the files that have their content. */
+/** Returns the names of the non-empty files as numbers. */
 async function readNumbers(): Promise<readonly number[]> {
   const { code, out, err } = await runProgram([
     ...IN_LAB_NETWORK,

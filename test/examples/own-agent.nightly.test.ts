@@ -1,4 +1,4 @@
-/** The example an author begins with: an agent that is no part of Holdfast runs, fails, moves and loses nothing. */
+/** Tests the starter example for agent authors: a third-party agent runs, fails and moves without losing writes. */
 import t from 'tap';
 import { OWN_AGENT } from './own-agent.ts';
 

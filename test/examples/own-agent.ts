@@ -1,4 +1,4 @@
-/** An agent that somebody has written, on two machines: built, installed and configured as its README says. */
+/** Runs a third-party agent on two machines. It is built, installed and configured as described in its README. */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,7 +36,10 @@ export const OWN_AGENT: Example = {
   },
 };
 
-/** `npm run build`, and the folder on each machine where `npm install --global` would put it. */
+/**
+ * Builds the agent as `npm run build` does, into the directory on each machine where `npm install --global` would put
+ * it.
+ */
 function installAgent(machines: Machines): void {
   for (const name of MACHINE_NAMES) {
     const folder = join(machines.disk(name), 'packages/notes');

@@ -1,11 +1,11 @@
-/** The client of an example, on a host beside the two machines. */
+/** Runs an example's client on a host outside the two-node cluster. */
 import { fileURLToPath } from 'node:url';
 import type { Machines } from '../agents-debian/machines.ts';
 import { type ExampleResult, type MeasuredWrites, startMeasuredWrites } from './measured-writes.ts';
 
 const CLIENT = fileURLToPath(new URL('client-main.js', import.meta.url));
 
-/** Writes while `act` makes faults happen; then everything that was acknowledged must be there. */
+/** Writes continuously while `act` injects faults, then checks that every acknowledged write is still present. */
 export async function writeThroughFaults(
   machines: Machines,
   service: { readonly kind: 'notes' | 'etcd'; readonly address: string },

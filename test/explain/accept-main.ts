@@ -1,4 +1,7 @@
-/** `npm run accept:explain`: five troubles on a real pair, each mended as the answers say; makes docs/transcripts.md. */
+/**
+ * Entry point of `npm run accept:explain`. Causes five problems on a real two-node cluster and fixes each with the
+ * suggested command. Also generates docs/transcripts.md.
+ */
 import { writeFileSync } from 'node:fs';
 import { errorMessage, type ProgramOptions } from '@holdfast/base';
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
@@ -28,7 +31,7 @@ What [\`crm status\` and \`crm explain\`](explain.md) say when something breaks,
 
 let running: PoweredPair | undefined;
 
-/** The transcript as far as it got, and what went wrong. */
+/** Runs a scenario and returns its transcript, which is partial after a failure, and the error, if any. */
 async function play(
   scene: Scene,
 ): Promise<{ readonly text: string; readonly fault: string | undefined }> {

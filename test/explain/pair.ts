@@ -1,4 +1,4 @@
-/** Two machines in network namespaces, powered by a simulated PDU, each with a small `/var` of its own. */
+/** Two machines in network namespaces, powered by a simulated PDU. Each has its own small `/var` file system. */
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -20,7 +20,7 @@ const SWITCH_MS_MAX = 20_000;
 export const PAIR_NODES = ['haone', 'hatwo'] as const;
 export type PairNodeName = (typeof PAIR_NODES)[number];
 
-/** Its stop fails while the file `busy` exists below the node's root. */
+/** A resource agent whose stop fails while the file `busy` exists in the node's root directory. */
 const WEB_AGENT = `#!/bin/sh
 root=\${0%/usr/lib/*}
 state=$root/run/web.state
@@ -35,7 +35,10 @@ case $1 in
 esac
 `;
 
-/** Link 0 carries the ring, link 1 leads to the PDU. Holds processes, mounts and namespaces until `close`. */
+/**
+ * A two-node cluster in which link 0 carries the ring and link 1 connects to the PDU. Call `close` to release its
+ * processes, mounts and namespaces.
+ */
 export class PoweredPair {
   readonly #place = newPlace();
   readonly #hosts: BenchmarkNamespaceHosts = makeBenchmarkNamespaceHosts(PDU_HOST, 2);
@@ -77,7 +80,10 @@ export class PoweredPair {
     );
   }
 
-  /** Words that run a line of the system's shell on this machine; what it starts dies with its power. */
+  /**
+   * Returns the arguments that run a shell command on this machine. Processes that it starts are killed when the
+   * machine loses power.
+   */
   shellOn(node: PairNodeName, line: string): readonly string[] {
     const environment = [
       `HOLDFAST_ROOT=${this.rootOf(node)}`,
@@ -95,14 +101,14 @@ export class PoweredPair {
     ];
   }
 
-  /** Whether holdfastd starts when the machine does. */
+  /** Sets whether holdfastd starts when the machine boots. */
   enableAtBoot(node: PairNodeName, isEnabled: boolean): void {
     const path = join(this.rootOf(node), 'enabled');
     if (isEnabled) writeFileSync(path, '');
     else rmSync(path, { force: true });
   }
 
-  /** At the machine's end of the cord: the PDU knows nothing of it. */
+  /** Plugs in or unplugs the power cord at the machine, which the PDU does not notice. */
   async plugPower(node: PairNodeName, isIn: boolean): Promise<void> {
     await this.#askLab({ do: 'press', machine: node, button: isIn ? 'on' : 'off' });
   }
@@ -115,7 +121,7 @@ export class PoweredPair {
     await this.#askLab({ do: 'fault', device: 'pdu', silent: isSilent });
   }
 
-  /** The last lines of both logs, for a row that has failed. */
+  /** Returns the last lines of both logs, to diagnose a failed row. */
   logTails(): string {
     return PAIR_NODES.map((node) =>
       logOf(this.#place, node).split('\n').slice(-LOG_LINES_SHOWN).join('\n'),

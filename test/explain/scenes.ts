@@ -1,4 +1,7 @@
-/** Five troubles. In each the operator asks, types what the answer names, and the cluster must be well again. */
+/**
+ * Five troubleshooting scenarios. In each, the operator queries the cluster and runs the suggested command, after
+ * which the cluster must be healthy again.
+ */
 import assert from 'node:assert/strict';
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -9,7 +12,7 @@ export type Scene = {
   readonly play: (session: OperatorSession) => Promise<void>;
 };
 
-/** `web` runs on hatwo, and stays where it is. In a split haone wins: its fence waits. */
+/** Configures the cluster with a sticky resource `web` on hatwo. haone wins a split because fencing it is delayed. */
 export async function configurePair(session: OperatorSession): Promise<void> {
   await session.waitFor('haone', 'crm status', /Online: \[ haone hatwo \]/);
   const pdu = `ip=${session.pair.pduAddress} community=private`;
@@ -53,10 +56,13 @@ async function pullPlug(session: OperatorSession): Promise<void> {
   await session.showAllWell('haone');
 }
 
-/** The token rests for up to a fifth of a second on a node, and the cord takes a moment to be pulled. */
+/** A node holds an idle token for up to 200 ms, and pulling the cord also takes a moment. */
 const TOLERANCE_MS = 500;
 
-/** Against what the cluster does not know: when the cord was pulled, and when the agent made its file. */
+/**
+ * Checks the reported failover time against two times that the cluster does not know: when the cord was pulled and
+ * when the agent created its state file.
+ */
 async function checkFailoverTime(session: OperatorSession, pulledAtMs: number): Promise<void> {
   const { steps } = JSON.parse(
     (await session.run('haone', 'crm explain failover --json')).text,
@@ -98,7 +104,7 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
   session.tell('the PDU stops answering; then hatwo loses its power');
   await pair.silencePdu(true);
   await pair.plugPower('hatwo', false);
-  // The other device cannot start either, and each such change brings one more try.
+  // The other fence device also fails to start, and each such change triggers another fencing attempt.
   await session.waitFor(
     'haone',
     'crm status',
@@ -127,7 +133,7 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
 async function fillDisk(session: OperatorSession): Promise<void> {
   const dump = join(session.pair.rootOf('hatwo'), 'var/backups/shop.dump');
   session.tell('a backup fills /var on hatwo');
-  // The daemon gives up its own history for room, and the backup takes that, too.
+  // The daemon deletes its own history to free space, so the backup must fill that space too.
   const fill = `mkdir -p ${dirname(dump)}; cat /dev/zero >>${dump}; crm status`;
   await session.waitFor('hatwo', fill, /cannot write to its disk/);
   await session.run('hatwo', fill);

@@ -1,4 +1,7 @@
-/** An operator at the terminals of a pair: what he types and reads is checked, and kept as a transcript. */
+/**
+ * Simulates an operator at the terminals of a two-node cluster. Commands and their output are checked and recorded in
+ * a transcript.
+ */
 import assert from 'node:assert/strict';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
@@ -8,10 +11,10 @@ import { PAIR_NODES, type PairNodeName, type PoweredPair } from './pair.ts';
 const ANSWER_LINES_MAX = 6;
 const PROBLEMS = 'What Is Wrong:';
 
-/** A command that an answer names, and where it is to be typed. */
+/** A command suggested in the output, and the node to run it on. */
 type NamedCommand = { readonly node: PairNodeName | undefined; readonly command: string };
 
-/** What was printed, and on which node. */
+/** The output of a command and the node on which it ran. */
 export type Screen = { readonly node: PairNodeName; readonly text: string };
 
 export class OperatorSession {
@@ -22,7 +25,7 @@ export class OperatorSession {
     this.pair = pair;
   }
 
-  /** Outside the transcript. */
+  /** Runs a command without recording it in the transcript. */
   async run(
     node: PairNodeName,
     line: string,
@@ -39,7 +42,7 @@ export class OperatorSession {
     );
   }
 
-  /** Something that happens, or that he does with his hands. */
+  /** Records an external event or a manual action in the transcript. */
   tell(text: string): void {
     this.lines.push(...(this.lines.length === 0 ? [] : ['']), `(${text})`);
   }
@@ -51,7 +54,10 @@ export class OperatorSession {
     return { node, text: ended.text };
   }
 
-  /** The answer must fit, have all of `wanted`, and be there for machines and in full. */
+  /**
+   * Runs `crm explain`. The output must fit the line limit and match all of `wanted`, and `--json` and `--all` must
+   * also work.
+   */
   async explain(
     node: PairNodeName,
     subject: string,
@@ -73,7 +79,7 @@ export class OperatorSession {
     return screen;
   }
 
-  /** The status must end with what is wrong: each thing with its time and a way out. */
+  /** Runs `crm status`. The output must end with the list of problems, each with its start time and a suggested fix. */
   async status(node: PairNodeName, ...wanted: readonly RegExp[]): Promise<Screen> {
     const whole = (await this.run(node, 'crm status')).text;
     const text = whole.slice(Math.max(0, whole.indexOf(PROBLEMS)));
@@ -85,7 +91,10 @@ export class OperatorSession {
     return { node, text };
   }
 
-  /** Types the command that a line of the screen ends with, as it stands there. `isConfirmed`: it asks, and he says yes. */
+  /**
+   * Runs, verbatim, the command at the end of the line that starts with `label`. If `isConfirmed` is set, answers yes
+   * to its confirmation prompt.
+   */
   async follow(
     screen: Screen,
     label: string,
@@ -100,7 +109,7 @@ export class OperatorSession {
     return { node, text: ended.screen };
   }
 
-  /** Both nodes are online, `web` runs on `place`, and the status finds nothing wrong. */
+  /** Waits until both nodes are online, `web` runs on `place`, and the status reports no problems. */
   async seeAllWell(place: PairNodeName): Promise<void> {
     const well = new RegExp(
       `^(?![^]*${PROBLEMS})[^]*Online: \\[ haone hatwo \\][^]*web\\s.*Started ${place}`,
@@ -114,7 +123,7 @@ export class OperatorSession {
     this.#record('haone', 'crm status', `…\n${text.slice(text.indexOf('Node List:'))}`);
   }
 
-  /** Paths are shown as on a machine of its own. */
+  /** Adds a command and its output to the transcript, with the nodes' root directories removed from paths. */
   #record(node: PairNodeName, line: string, text: string): void {
     const shown = [`${node}# ${line}`, ...(text === '' ? [] : [text])].join('\n');
     const plain = PAIR_NODES.reduce(

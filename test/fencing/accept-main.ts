@@ -1,4 +1,4 @@
-/** `npm run accept:fencing`: the fencing acceptance list, row by row, acted out. */
+/** Entry point of `npm run accept:fencing`, which runs every row of the fencing acceptance list. */
 import { runAcceptanceList } from '../acceptance/program.ts';
 import { NEEDS_MAX, ROWS, ROWS_COUNT } from './rows.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The acceptance list in the gate: every row that acts by itself is acted out. Rows that a test of
- * some room carries run there; here only their names are looked up, so that none gets lost.
+ * Runs the fencing acceptance list in the regular test suite. Rows with their own scenario run here. Rows covered by
+ * a package test run in that package, and this file only checks that the named tests still exist.
  */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
@@ -8,7 +8,7 @@ import { judgeAll } from '../acceptance/judge.ts';
 import { fileOf } from '../acceptance/carried.ts';
 import { NEEDS_MAX, ROWS, ROWS_COUNT } from './rows.ts';
 
-void t.test('the list is whole', (t) => {
+void t.test('the acceptance list is complete', (t) => {
   const numbers = ROWS.map(({ number }) => number);
   t.same(
     numbers,
@@ -25,7 +25,7 @@ void t.test('the list is whole', (t) => {
   t.end();
 });
 
-void t.test('every row that acts by itself passes', async (t) => {
+void t.test('every row with its own scenario passes', async (t) => {
   const own = ROWS.filter((row) => 'run' in row);
   await judgeAll(own, ({ number, name, why }) => {
     t.equal(why, '', `${number} ${name}`);

@@ -1,9 +1,9 @@
 /**
- * A fence agent that switches nothing but a file, with the knobs of the acceptance list. What it was
- * told is appended to `journal`, one line for each run: `off a n3 2`, action, device, target, plug.
+ * A fake fence agent that only creates and removes a file, with the options that the acceptance list needs. Each call
+ * appends a line with the action, device, target and plug to `journal`, such as `off a n3 2`.
  */
 
-/** Variants differ in what they say of themselves, and refuse what they do not have. */
+/** The variants differ in the actions that their metadata advertises, and reject unsupported actions. */
 export type Variant = 'dummy' | 'dummy_no_reboot' | 'dummy_no_on' | 'dummy_auto_unfence';
 
 const ACTIONS: Readonly<Record<Variant, readonly string[]>> = {
@@ -28,8 +28,12 @@ function metadata(variant: Variant): string {
 }
 
 /**
- * Parameters: `id` its name in the journal; `mode` and `monitor_mode` pass or fail; `delay` in seconds
- * before it answers an order; `mock_dynamic_hosts` what `list` prints; `says` a sentence for failures.
+ * Returns the agent's shell script. Its parameters are:
+ * - `id`: the device name in the journal
+ * - `mode`, `monitor_mode`: pass or fail
+ * - `delay`: seconds that a power action takes
+ * - `mock_dynamic_hosts`: the output of `list`
+ * - `says`: the error message on failure
  */
 function script(variant: Variant): string {
   const knows = ACTIONS[variant].map((name) => name.replace(/".*/, '')).join('|');

@@ -1,4 +1,4 @@
-/** Two real daemons with the fake fence agent, and `crm` beside them. */
+/** Runs two real daemons with the fake fence agent, and `crm` against them. */
 import type { ChildProcess } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,11 +25,14 @@ export type Pair = {
   readonly folder: string;
   readonly clients: readonly [Client, Client];
   readonly daemons: readonly [ChildProcess, ChildProcess];
-  /** Everything that `crm` says on haone, and its exit code behind it. */
+  /** Runs `crm` on haone and returns all its output, followed by the exit code. */
   readonly crm: (words: string, input?: string) => Promise<string>;
 };
 
-/** Waits until both are members, with `agents` beside the fake ones; ends both, whatever comes of it. */
+/**
+ * Starts both daemons with `agents` installed in addition to the fake ones, and calls `act` once both are members.
+ * Always kills the daemons afterwards.
+ */
 export async function withPair(
   act: (pair: Pair) => Promise<void>,
   agents: Readonly<Record<string, string>> = {},

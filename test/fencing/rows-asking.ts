@@ -1,4 +1,4 @@
-/** Devices watched and asked, and what agents say of themselves: rows 13 to 18, 46 to 49. */
+/** Device monitoring, status queries and agent metadata: rows 13 to 18, 46 to 49. */
 import assert from 'node:assert/strict';
 import { parseXml } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
@@ -10,7 +10,10 @@ import { bad, config, device, withStand } from './stand.ts';
 const GOOD = device('good');
 const DEAF = bad('deaf', { monitor_mode: 'fail' });
 
-/** A monitor that always fails: it is tried so often, and then it has failed. */
+/**
+ * Returns a scenario in which the monitor always fails. It must be attempted `times` times before the failure is
+ * reported.
+ */
 function monitored(tries: Readonly<Record<string, string>>, times: number): () => Promise<void> {
   const given = { ...DEAF, parameters: { ...DEAF.parameters, ...tries } };
   return () =>

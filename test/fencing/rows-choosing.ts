@@ -1,11 +1,14 @@
-/** Which devices are used for a target, in which order, within which time: rows 1 to 12, 19 to 21, 33, 34. */
+/** Device selection, device order and timeouts for a target: rows 1 to 12, 19 to 21, 33, 34. */
 import assert from 'node:assert/strict';
 import { parseXml, readConfiguration } from '@holdfast/cib';
 import type { Row } from '../acceptance/row.ts';
 import { bad, budgetS, config, device, level, withStand } from './stand.ts';
 import { type FencingConfig, readFencingConfig } from '@holdfast/fencing';
 
-/** Fences n3 off: which orders reach which devices, how it ends, and how long it may take at most. */
+/**
+ * Returns a scenario that fences n3 with `off`, and checks the actions that each device receives, the result, and the
+ * maximum duration.
+ */
 function off(
   setup: FencingConfig,
   must: { readonly ran: readonly string[]; readonly end: RegExp; readonly budget?: number },
@@ -213,7 +216,7 @@ function dynamic(mode: string, asked: readonly string[], end: RegExp): () => Pro
     });
 }
 
-/** Three devices: 1 s of its own, none, and `last`; what the request gives is 5 s. */
+/** Returns a scenario with three devices whose timeouts are 1 s, unset, and `last`. The request's timeout is 5 s. */
 function timeouts(
   last: string,
   levels: FencingConfig['levels'],

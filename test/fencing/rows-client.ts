@@ -1,4 +1,4 @@
-/** Our client and a cluster of real daemons: rows 35 and 36. */
+/** The Holdfast client against a cluster of real daemons: rows 35 and 36. */
 import assert from 'node:assert/strict';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Client, FenceRecord } from '@holdfast/ipc';
@@ -14,13 +14,13 @@ export const CLIENT: readonly Row[] = [
   { number: 36, name: 'and does so with all questions at once', run: () => withPair(atOnce) },
 ];
 
-/** A device for hatwo that takes a second. */
+/** Adds a fence device for hatwo whose actions take one second. */
 async function register({ clients: [client] }: Pair): Promise<void> {
   const pairs = Object.entries({ id: 'kill', pcmk_host_list: 'hatwo', delay: '1' }).map(
     ([name, value]) => `<nvpair id="kill-${name}" name="${name}" value="${value}"/>`,
   );
   const device = `<primitive id="kill" class="stonith" type="fence_dummy"><instance_attributes id="kill-i">${pairs.join('')}</instance_attributes></primitive>`;
-  // A cluster that has just formed writes its nodes into the configuration meanwhile.
+  // Retry on a stale version, because a newly formed cluster concurrently adds its nodes to the configuration.
   for (let attempt = 1; ; attempt += 1) {
     const read = await client.call('cib.query', {});
     assert.ok(read.ok);

@@ -1,4 +1,4 @@
-/** What a cluster decides about fences: rows 61 to 72. */
+/** Cluster-level fencing decisions: rows 61 to 72. */
 import assert from 'node:assert/strict';
 import { readNodeMachine } from '@holdfast/node';
 import { ask, boot, cluster, configure, form, pass } from '@holdfast/node/test/support/cluster.js';
@@ -39,25 +39,25 @@ export const CLUSTER: readonly Row[] = [
   {
     number: 64,
     name: 'the node that carries more survives a split',
-    carriedBy: [[FENCING, 'the node that carries more is shot later by the other half']],
+    carriedBy: [[FENCING, 'fencing of the node with the higher priority is delayed']],
   },
   {
     number: 65,
     name: 'another member takes over from one that died while it fenced',
-    carriedBy: [[FENCING, 'when the member that shoots dies, another one takes the order over']],
+    carriedBy: [[FENCING, 'another member takes over if the member that is fencing dies']],
   },
   {
     number: 66,
     name: 'a new life of the target is not the one that was fenced',
     carriedBy: [
-      [RECORDS, 'a node that is fenced and back before anybody looks was fenced all the same'],
-      [RECORDS, 'a node that is back while a shot is on its way is not re-admitted'],
+      [RECORDS, 'fencing counts as done even if the node rejoins before the result is delivered'],
+      [RECORDS, 'a node that returns while fencing is in progress is not readmitted'],
     ],
   },
   {
     number: 67,
     name: 'who hears that it was fenced, and runs, ends',
-    carriedBy: [[FENCING, 'a node that hears that it was fenced, and runs, ends']],
+    carriedBy: [[FENCING, 'a running node exits when it learns that it was fenced']],
   },
   { number: 68, name: 'a human vouches: no device, and on record as that', run: confirm },
   {
@@ -66,16 +66,19 @@ export const CLUSTER: readonly Row[] = [
     carriedBy: [
       [
         'packages/controller/fence-history',
-        'more than 500 ended fences: the older half goes, pending ones stay',
+        'above 500 finished operations, the older half is dropped and pending ones are kept',
       ],
-      [RECORDS, 'the history is the same everywhere, and outlives all daemons'],
+      [
+        RECORDS,
+        'the fencing history is the same on all nodes and survives a restart of all daemons',
+      ],
     ],
   },
   {
     number: 70,
     name: 'after so many failures nobody tries until something changes',
     carriedBy: [
-      [RECORDS, 'failures are counted by all, and given up after so many, until something changes'],
+      [RECORDS, 'fencing stops after the maximum number of attempts, until something changes'],
     ],
   },
   { number: 71, name: 'two targets at once, or one after the other', run: concurrent },
@@ -111,7 +114,10 @@ function confirm(): Promise<void> {
   return Promise.resolve();
 }
 
-/** Both targets' agents take half a second: they run side by side, or they do not. */
+/**
+ * Checks whether two targets are fenced concurrently or sequentially, depending on the setting. Each agent takes half
+ * a second.
+ */
 async function concurrent(): Promise<void> {
   const devices = ['n1', 'n2'].map((node) =>
     device(`for-${node}`, { pcmk_host_list: node, delay: '0.5' }),
@@ -127,7 +133,7 @@ async function concurrent(): Promise<void> {
   }
 }
 
-/** The cluster itself may only fence members of its own partition; an operator may fence anybody. */
+/** Without quorum, the cluster may fence only members of its own partition, but an operator may fence any node. */
 function withoutQuorum(): Promise<void> {
   const { c, a, d } = three();
   c.log.length = 0;

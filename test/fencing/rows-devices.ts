@@ -1,4 +1,4 @@
-/** Devices that disappoint, on real sockets: rows 50 to 60, 79 to 82. */
+/** Misbehaving devices, tested over real sockets: rows 50 to 60, 79 to 82. */
 import assert from 'node:assert/strict';
 import { type Bench, bench, runAgent } from '@holdfast/lab/test/bench.js';
 import type { Row } from '../acceptance/row.ts';
@@ -22,7 +22,7 @@ async function withLab(
   }
 }
 
-/** One of our agents against a device of the lab, as the fencer knows it. */
+/** Returns the fencer's configuration for a Holdfast agent that controls a lab device. */
 function real(id: string, agent: string, parameters: Record<string, string | number>): FenceDevice {
   const given = Object.entries(parameters).map(([name, value]): [string, string] => [
     name,
@@ -48,18 +48,18 @@ export const DEVICES: readonly Row[] = [
   {
     number: 50,
     name: 'a BMC that says yes and does nothing has not fenced',
-    carriedBy: [[BMC, 'what the BMC does wrong is no "off"']],
+    carriedBy: [[BMC, 'a BMC fault is never reported as "off"']],
   },
   {
     number: 51,
     name: 'an order whose answer is lost is decided by the status',
-    carriedBy: [[BMC, 'a lost answer is decided by the question that follows']],
+    carriedBy: [[BMC, 'after a lost response, the next status query decides the result']],
   },
   { number: 52, name: 'a wrong password is tried once', run: wrongPassword },
   {
     number: 53,
     name: 'who may not switch is told so, and not that the password is wrong',
-    carriedBy: [[BMC, 'what is wrong is told apart, and is never "off"']],
+    carriedBy: [[BMC, 'errors are distinguished and never reported as "off"']],
   },
   {
     number: 54,
@@ -77,12 +77,16 @@ export const DEVICES: readonly Row[] = [
   {
     number: 55,
     name: 'so is an object without a value, and one of another type',
-    carriedBy: [[FAMILIES, 'what is neither on nor off is an error, and is waited for']],
+    carriedBy: [
+      [FAMILIES, 'the agent waits while an outlet is switching, and fails on an unknown state'],
+    ],
   },
   {
     number: 56,
     name: 'a state between on and off is waited for',
-    carriedBy: [[FAMILIES, 'what is neither on nor off is an error, and is waited for']],
+    carriedBy: [
+      [FAMILIES, 'the agent waits while an outlet is switching, and fails on an unknown state'],
+    ],
   },
   {
     number: 57,
@@ -100,7 +104,7 @@ export const DEVICES: readonly Row[] = [
   {
     number: 59,
     name: 'several plugs are off when every one is',
-    carriedBy: [[FAMILIES, 'several plugs of one device are off when every one is']],
+    carriedBy: [[FAMILIES, 'several plugs of one device count as off only if all are off']],
   },
   {
     number: 60,
@@ -108,7 +112,7 @@ export const DEVICES: readonly Row[] = [
     carriedBy: [
       [
         'packages/lab/console',
-        'one login at a time: busy is waited for, a wrong password is tried once',
+        'the agent waits for a busy console and tries a wrong password only once',
       ],
     ],
   },
@@ -116,7 +120,10 @@ export const DEVICES: readonly Row[] = [
     number: 79,
     name: 'an agent that hangs is killed with all it started',
     carriedBy: [
-      ['packages/runners/fence', 'a fence agent past its time is killed with all it started'],
+      [
+        'packages/runners/fence',
+        'a fence agent that times out is killed with all its child processes',
+      ],
     ],
   },
   {

@@ -1,4 +1,4 @@
-/** Equal requests are one job: rows 37 to 40. */
+/** Merging of identical requests into one job: rows 37 to 40. */
 import assert from 'node:assert/strict';
 import type { Row } from '../acceptance/row.ts';
 import { config, device, level, withStand } from './stand.ts';

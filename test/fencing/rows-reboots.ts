@@ -1,11 +1,14 @@
-/** Reboots over one device and several, and delays: rows 22 to 24, 41 to 45. */
+/** Reboots with one or several devices, and fencing delays: rows 22 to 24, 41 to 45. */
 import assert from 'node:assert/strict';
 import { milliseconds } from '@holdfast/base';
 import type { Row } from '../acceptance/row.ts';
 import { bad, budgetS, config, device, level, withStand } from './stand.ts';
 import type { FencingConfig } from '@holdfast/fencing';
 
-/** Reboots n3; `must` is what reaches the devices, the "on" after the answer included. */
+/**
+ * Returns a scenario that reboots n3. `must` lists the actions that the devices receive, including the "on" that
+ * follows the response.
+ */
 function reboot(setup: FencingConfig, must: readonly string[], by: string): () => Promise<void> {
   return () =>
     withStand(setup, async ({ fence, rest, ran }) => {
@@ -15,10 +18,13 @@ function reboot(setup: FencingConfig, must: readonly string[], by: string): () =
     });
 }
 
-/** The second one has no "on". */
+/** A level of two devices, of which the second does not support "on". */
 const PAIR = config([device('d1'), device('d2', {}, 'dummy_no_on')], [level(1, 'd1', 'd2')]);
 
-/** A reboot may take as long as the offs do: what a reboot might take is nobody's wait. */
+/**
+ * Checks that the time limit of a reboot is the sum of the off timeouts, and that `pcmk_reboot_timeout` does not
+ * extend it.
+ */
 function patience(): void {
   const times = (off: string, whole: string): Record<string, string> => ({
     pcmk_off_timeout: off,
@@ -91,14 +97,17 @@ export const REBOOTS: readonly Row[] = [
     name: 'what comes after the device that failed is never asked',
     run: reboot(
       config(COMPLEX, [level(1, 'bad1'), level(2, 'good1', 'bad2', 'good3'), level(3, 'good2')]),
-      // What the failed level had cut comes back as well.
+      // The device that the failed level switched off is also switched on again.
       ['off bad1', 'off good1', 'off bad2', 'off good2', 'on good2', 'on good1'],
       'good2',
     ),
   },
 ];
 
-/** `second` is how long one lasts, so that the run need not take as long as the list's figures. */
+/**
+ * Returns a configuration with delays. `second` is the length of one nominal second in milliseconds, so that the test
+ * can run faster than the times in the acceptance list.
+ */
 function delayed(second: number): FencingConfig {
   const base = (seconds: number, most?: number): Record<string, string> => ({
     pcmk_delay_base: `${seconds * second}ms`,

@@ -1,4 +1,4 @@
-/** What must be switched on before a node may work, and by whom: rows 25 to 32. */
+/** Unfencing: which devices must be switched on before a node may run resources, and by which node: rows 25 to 32. */
 import assert from 'node:assert/strict';
 import { ask, form } from '@holdfast/node/test/support/cluster.js';
 import { states, three, words } from '@holdfast/node/test/support/fencing.js';
@@ -27,7 +27,10 @@ const FABRIC = `<primitive id="fabric" class="stonith" type="fence_fabric">
 const LEVEL =
   '<fencing-topology><fencing-level id="l1" target="c" index="1" devices="fabric"/></fencing-topology>';
 
-/** Whoever is asked, c itself does it; and nobody does it for one that is not there. */
+/**
+ * Returns a scenario in which c unfences itself, whichever node receives the request. If c is absent, no other node
+ * does it instead.
+ */
 function onTarget(topology: string, target: 'there' | 'gone'): () => Promise<void> {
   return () => {
     const { c, a, b, d } = three({ devices: FABRIC, topology });

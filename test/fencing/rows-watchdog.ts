@@ -1,6 +1,6 @@
 /**
- * Watchdogs and disks that nodes end themselves by: rows 48, 73 to 78. A stand-in takes the place of the
- * machine's timer there, and the daemon's process group that of the machine.
+ * Self-fencing with watchdogs and shared disks: rows 48, 73 to 78. In these tests a stand-in replaces the watchdog
+ * timer, and the daemon's process group represents the machine.
  */
 import type { Row } from '../acceptance/row.ts';
 import { described } from './rows-asking.ts';
@@ -19,10 +19,10 @@ export const SELF_FENCING: readonly Row[] = [
     number: 73,
     name: "a lost node is gone when its watchdog's time is over, and not before",
     carriedBy: [
-      [FENCING, 'a watchdog is waited for where nothing else can, and never in a pair'],
+      [FENCING, 'watchdog fencing is used if no device can fence, and never in a two-node cluster'],
       [
         'packages/watchdog/settings',
-        'times that would call a living node dead are refused with both values',
+        'timeouts that could declare a live node dead are rejected with both values',
       ],
     ],
   },
@@ -34,27 +34,32 @@ export const SELF_FENCING: readonly Row[] = [
         'packages/fencer/withdrawal-and-drills',
         'a watchdog device counts only for a target known to have one armed',
       ],
-      [FENCING, 'a watchdog is waited for where nothing else can, and never in a pair'],
+      [FENCING, 'watchdog fencing is used if no device can fence, and never in a two-node cluster'],
     ],
   },
   {
     number: 75,
     name: 'stopped, killed or blocked, a node is reset in time',
-    carriedBy: [[WATCHDOG, 'whatever ends the proof of health, the watchdog fires in time']],
+    carriedBy: [[WATCHDOG, 'the watchdog fires in time after any failure of the daemon or keeper']],
   },
   {
     number: 76,
     name: 'a clean stop resets nobody',
-    carriedBy: [[WATCHDOG, 'a clean stop never fires; a stand-in is named']],
+    carriedBy: [
+      [
+        WATCHDOG,
+        'a clean stop does not trigger the watchdog, and a simulated one causes a warning',
+      ],
+    ],
   },
   {
     number: 77,
     name: 'a message on the disk resets a node; the sender waits until it must have',
-    carriedBy: [[SBD, 'a poison pill is taken; without a readable disk a node ends']],
+    carriedBy: [[SBD, 'a poison pill resets a node, and so does losing the disk without quorum']],
   },
   {
     number: 78,
     name: 'who cannot read the disk resets itself',
-    carriedBy: [[SBD, 'a poison pill is taken; without a readable disk a node ends']],
+    carriedBy: [[SBD, 'a poison pill resets a node, and so does losing the disk without quorum']],
   },
 ];

@@ -1,4 +1,4 @@
-/** The fencing acceptance list, in its order. */
+/** The fencing acceptance list, sorted by row number. */
 import type { Row } from '../acceptance/row.ts';
 import { ASKING } from './rows-asking.ts';
 import { CHOOSING } from './rows-choosing.ts';
@@ -11,7 +11,7 @@ import { UNFENCING } from './rows-unfencing.ts';
 import { SELF_FENCING } from './rows-watchdog.ts';
 
 export const ROWS_COUNT = 82;
-/** Rows that may need what is not here. */
+/** Maximum number of rows that may be skipped because of a missing prerequisite. */
 export const NEEDS_MAX = 6;
 
 const GROUPS = [

@@ -1,6 +1,6 @@
 /**
- * Every fence agent with every secret it takes, right ones and wrong ones, in a running cluster; and
- * then whatever others can see is searched for them: processes, logs, histories, answers.
+ * Uses every fence agent in a running cluster with correct and incorrect values for each of its secrets. Then
+ * searches everything that other users can see for those secrets: processes, logs, histories and responses.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { programPath } from '@holdfast/base/test/programs.js';
 import { bench, type Bench } from '@holdfast/lab/test/bench.js';
 import { type Pair, withPair } from './pair.ts';
 
-/** Each is found wherever it appears, since nothing else looks like it. */
+/** Each secret is distinctive, so that any occurrence can be found by a text search. */
 const SECRETS = {
   bmc: 'Zq1-bmc-password',
   kg: 'Zq2-group-key',
@@ -22,7 +22,7 @@ const SECRETS = {
 } as const;
 const HEX_KG = Buffer.from(SECRETS.kg).toString('hex');
 
-/** Somebody else's agent that says all it knows, and stays long enough to be seen. */
+/** A third-party agent that prints all its input and runs long enough to be seen in the process list. */
 const LOUD = `
 [ "$1" != "" ] && exit 1
 given=$(cat)
@@ -54,7 +54,10 @@ function lab(): Promise<Bench> {
   );
 }
 
-/** One device a line; the BMC's is the last that works, so that all others are used before it. */
+/**
+ * Returns a script that configures one device per line. The BMC is the only device that works and comes last, so that
+ * all others are tried first.
+ */
 function devices({ address }: Bench): string {
   const quick = 'pcmk_off_retries=1 pcmk_host_map=hatwo:2 power_timeout=1s';
   const bmc = `ip=${address} ipport=6230 username=admin login_timeout=1s ipmi_repeat=200ms`;
@@ -83,13 +86,13 @@ function devices({ address }: Bench): string {
   return [...lines, 'commit', 'show', 'show xml', 'verify', 'quit', ''].join('\n');
 }
 
-/** What an operator would say. */
+/** Typical operator commands. */
 const COMMANDS = [
   ...['status', 'status --json', 'fence status', 'fence history', 'fence race', 'verify'],
   ...['fence drill hatwo', 'fence off hatwo', 'fence history', 'status', 'explain d01'],
   ...['resource status d01', 'configure show d03', 'resource param d04 show community'],
 ];
-/** Words that are refused end a script, so each comes by itself. */
+/** A rejected command aborts a script, so these commands run separately. */
 const ONE_BY_ONE = [
   `configure primitive x stonith:fence-pdu params ip=x comunity=${SECRETS.wrong}`,
   `configure primitive y stonith:fence-ipmi params ip=x kg=${SECRETS.wrong.repeat(3)}`,
@@ -141,7 +144,10 @@ async function answers({ clients: [client] }: Pair): Promise<void> {
   for (const answer of all) clean(JSON.stringify(answer), 'an answer of the daemon');
 }
 
-/** The configuration and its earlier versions must hold them, for their owner alone; nothing else may. */
+/**
+ * Checks that only the configuration and its earlier versions contain secrets, and that only their owner can access
+ * those files.
+ */
 function files(folder: string): void {
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     const path = join(folder, name);
@@ -153,11 +159,17 @@ function files(folder: string): void {
   }
 }
 
-/** A process may become another program soon after its start, and not later. */
+/**
+ * Number of times each process is inspected. A process may exec another program shortly after it starts, but not
+ * later.
+ */
 const LOOKS_MAX = 3;
 const LOOK_EVERY_MS = 100;
 
-/** Looks at every process of the host. Our own `crm` is told secrets by its user. */
+/**
+ * Scans all processes on the host for secrets. Skips the test's own `crm` processes, whose arguments contain secrets
+ * by design.
+ */
 function watchProcesses(): { stop: () => { leaks: readonly string[]; isLoudSeen: boolean } } {
   const leaks = new Set<string>();
   const looks = new Map<string, number>();

@@ -1,4 +1,7 @@
-/** Every spelling of a fencing option has one meaning: to the fencer, the forecast, verify and the scheduler. */
+/**
+ * Tests that the fencer, the race forecast, verify and the scheduler interpret every spelling of a fencing option
+ * identically.
+ */
 import t from 'tap';
 import { epochMs, instant, nodeName } from '@holdfast/base';
 import { type Cib, readCib } from '@holdfast/cib';
@@ -20,7 +23,7 @@ function pairs(id: string, values: Readonly<Record<string, string>>): string {
     .join('');
 }
 
-/** A pair with one power device that is told how to treat hatwo. */
+/** Returns the CIB of a two-node cluster with one power device that has the given attributes. */
 function clusterWith({ instance = {}, meta = {} }: Given): Cib {
   const parameters = { pcmk_host_list: 'haone hatwo', ...instance };
   const read = readCib(
@@ -32,7 +35,7 @@ function clusterWith({ instance = {}, meta = {} }: Given): Cib {
   return read.value.cib;
 }
 
-/** What the fencer does when it is to switch hatwo off: after which wait, and how long it gives the agent. */
+/** Returns the delay and the agent timeout that the fencer uses to power off hatwo. */
 function shotAt(cib: Cib): { waitMs?: number; timeoutMs?: number } {
   const state = fencer(readFencingConfig(cib.configuration), 1);
   const order = { kind: 'request', id: 'f', target: hatwo, action: 'off' } as const;
@@ -44,7 +47,7 @@ function shotAt(cib: Cib): { waitMs?: number; timeoutMs?: number } {
   return run === undefined ? {} : { waitMs, timeoutMs: run.run.timeoutMs };
 }
 
-/** When the forecast says that hatwo is shot. */
+/** Returns the predicted delay before hatwo is fenced. */
 function forecast(cib: Cib): number | undefined {
   const race = forecastRace({
     nodes: [haone, hatwo],
@@ -80,7 +83,7 @@ void t.test('a delay', (t) => {
   }
   for (const text of ['soon', '5x', 'hatwo:soon', 'hatwo:5s,haone:0', '-5']) {
     const cib = clusterWith({ instance: { pcmk_delay_base: text } });
-    t.equal(shotAt(cib).waitMs, 60_000, `never none: ${text}`);
+    t.equal(shotAt(cib).waitMs, 60_000, `an invalid delay is not treated as zero: ${text}`);
     t.equal(forecast(cib), 60_000, `the forecast: ${text}`);
     t.match(errorsIn(cib)[0], /^pcmk_delay_base: /, `verify: ${text}`);
   }
@@ -94,7 +97,7 @@ void t.test('a timeout', (t) => {
     t.same(errorsIn(cib), [], `verify: ${text}`);
   }
   const cib = clusterWith({ instance: { pcmk_off_timeout: 'soon' } });
-  t.equal(shotAt(cib).timeoutMs, 60_000, 'stonith-timeout stands in');
+  t.equal(shotAt(cib).timeoutMs, 60_000, 'an invalid timeout falls back to stonith-timeout');
   t.match(errorsIn(cib)[0], /^pcmk_off_timeout: /);
   t.end();
 });

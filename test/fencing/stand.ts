@@ -1,6 +1,6 @@
 /**
- * A stand-alone fencer: the real machine, the real runners, agents that are real processes. What ran
- * is read from the agents' own journal, and with which timeout from the orders to them.
+ * A standalone fencer with the real state machine, the real runners, and agents that run as real processes. The
+ * executed actions are read from the agents' journal, and their timeouts from the fencer's effects.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ import {
 
 type Parameters = Readonly<Record<string, string>>;
 
-/** A fake device, as `crm configure` would have it. Every try is the only one, unless said otherwise. */
+/** Returns a fake device as `crm configure` would define it. Actions are not retried by default. */
 export function device(id: string, parameters: Parameters = {}, variant?: Variant): FenceDevice {
   const once = { pcmk_off_retries: '1', pcmk_on_retries: '1' };
   const lists = Object.keys(parameters).some((name) => name.startsWith('pcmk_host_'));
@@ -48,7 +48,10 @@ export function level(index: number, ...devices: readonly string[]): FenceLevel 
   return { target: nodeName('n3'), index, devices };
 }
 
-/** `timeoutS`: what the request gives each action, as the list's t. */
+/**
+ * Returns a fencer configuration. `timeoutS` is the request's timeout for each action, called t in the acceptance
+ * list.
+ */
 export function config(
   devices: readonly FenceDevice[],
   levels: readonly FenceLevel[] = [],
@@ -57,39 +60,42 @@ export function config(
   return { devices, levels, timeoutMs: milliseconds(timeoutS * 1000) };
 }
 
-/** In whole seconds, rounded down, as the list has them. */
+/** Returns the maximum fencing duration, rounded down to whole seconds as in the acceptance list. */
 export function budgetS(setup: FencingConfig, action: FenceAction = 'off', delayMs = 0): number {
   const order = { target: nodeName('n3'), action, delayMs: milliseconds(delayMs) };
   return Math.floor(fenceBudgetMs(setup, order) / 1000);
 }
 
 export type Stand = {
-  /** `off`, or an order with its delay; resolves with `fenced n3 by a+b` or `failed: why`. */
+  /**
+   * Fences the target with an action such as `off`, or with a request that includes a delay. Resolves to `fenced n3
+   * by a+b` or `failed: why`.
+   */
   readonly fence: (
     target: string,
     wish: FenceAction | Omit<FenceOrder, 'target'>,
   ) => Promise<string>;
-  /** Until nothing is being done any more: what comes after an answer, like "on", is nobody's wait. */
+  /** Waits until all jobs have finished, including steps such as "on" that run after the response. */
   readonly rest: () => Promise<void>;
   readonly send: (input: FencerInput) => void;
-  /** The device as a watched resource: one monitor. */
+  /** Runs one monitor of the device as a resource. */
   readonly monitor: (device: FenceDevice) => Promise<OperationResult>;
-  /** Asks a device about a target, switches nothing: `good: …` or `bad: …`. */
+  /** Queries a device for a target's status without switching power. Resolves to `good: …` or `bad: …`. */
   readonly drill: (device: string, target: string) => Promise<string>;
-  /** What the agents were told so far: `off a`; questions (status, list) left out. */
+  /** Returns the actions that the agents have received so far, such as `off a`. Queries (status, list) are omitted. */
   readonly ran: () => readonly string[];
-  /** The whole journal: `off a n3 2`. */
+  /** Returns all journal lines, such as `off a n3 2`. */
   readonly journal: () => readonly string[];
-  /** Orders to agents: `off a 5000`, with the time each has, in ms. */
+  /** Returns the agent calls with their timeouts in milliseconds, such as `off a 5000`. */
   readonly timeouts: () => readonly string[];
   readonly notes: () => readonly string[];
   readonly metadata: (agent: string) => Promise<string | undefined>;
-  /** An agent by itself, outside of any fence. */
+  /** Runs an agent directly, outside any fencing operation. */
   readonly run: (agent: string, action: string, parameters: Parameters) => Promise<string>;
   readonly close: () => Promise<void>;
 };
 
-/** A life: `close` ends everything it started. */
+/** Starts a fencer. `close` terminates everything that it has started. */
 export function stand(setup: FencingConfig): Stand {
   const h = harness({ fence: FAKE_AGENTS, fencePaths: [SBIN] });
   const state = fencer(setup, 1);
@@ -196,7 +202,7 @@ export function stand(setup: FencingConfig): Stand {
   };
 }
 
-/** Sets a fencer up, has it tried, and ends it, whatever comes of it. */
+/** Starts a fencer, calls `act`, and always closes the fencer afterwards. */
 export async function withStand(
   setup: FencingConfig,
   act: (stand: Stand) => Promise<void>,

@@ -1,16 +1,19 @@
-/** A golden cluster: how it is configured, and what happens to it step by step. */
+/** Describes a golden cluster: its configuration and the sequence of events applied to it. */
 
 export type Step = {
   readonly name: string;
-  /** Options of crm_simulate that make something happen before the decision. */
+  /** crm_simulate options that inject events before the scheduler runs. */
   readonly events?: readonly string[];
-  /** Lines of `crm configure` entered before the decision. */
+  /** `crm configure` lines applied before the scheduler runs. */
   readonly lines?: readonly string[];
-  /** Meta attributes set by hand before the decision: `ID NAME=VALUE`. */
+  /** Meta attributes set manually before the scheduler runs, as `ID NAME=VALUE`. */
   readonly meta?: readonly string[];
-  /** Operations that fail while the decision is carried out, as `--op-fail` takes them. */
+  /** Operations that fail during the transition, in the format of `--op-fail`. */
   readonly failing?: readonly string[];
-  /** Where the recorded version scores otherwise: the rule that says so, and all lines that only one of both has. */
+  /**
+   * Set if the recorded Pacemaker version computes different scores. Names the rule that explains the difference, and
+   * lists all lines that appear in only one of the two outputs.
+   */
   readonly differs?: { readonly rule: string; readonly lines: readonly string[] };
 };
 
@@ -20,7 +23,7 @@ export type Cluster = {
   readonly steps: readonly Step[];
 };
 
-/** Fencing is left out. */
+/** Disables fencing. */
 export const UNFENCED = 'property stonith-enabled=false';
 export const AGAIN: Step = { name: 'settled' };
 

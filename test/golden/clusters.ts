@@ -1,4 +1,4 @@
-/** All golden clusters: small ones of the kinds people run, and what happens to each. */
+/** All golden clusters: small, typical configurations and the events applied to each. */
 import type { Cluster } from './cluster.ts';
 import { LARGER } from './larger.ts';
 import { PAIRS } from './pairs.ts';

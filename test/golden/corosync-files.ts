@@ -1,4 +1,4 @@
-/** Files of corosync.conf as people write them, right and wrong; `corosync -t` says which are which. */
+/** Typical valid and invalid corosync.conf files. `corosync -t` determines which are valid. */
 
 type Parts = {
   readonly totem?: string;
@@ -29,7 +29,7 @@ function file({
 
 const LOGGING = (lines: string): string => `logging {\n${lines}}\n`;
 
-/** Debian's own file has these lines. */
+/** The logging section of Debian's default file. */
 const DEBIAN_LOGGING = LOGGING(
   '  fileline: off\n  to_stderr: yes\n  to_logfile: yes\n  logfile: /var/log/corosync/corosync.log\n  to_syslog: yes\n  debug: off\n  logger_subsys {\n    subsys: QUORUM\n    debug: off\n  }\n',
 );

@@ -1,4 +1,4 @@
-/** Our decision on every golden cluster is the reference's: actions, their order, scores, what is told. */
+/** Tests that the scheduler matches Pacemaker on every golden cluster: actions, their order, scores and the summary. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GOLDEN } from '@holdfast/base/test/needs.js';
@@ -16,15 +16,15 @@ function read(kind: string, name: string): string {
   return readFileSync(join(GOLDEN, 'scheduler', kind, `${name}.${kind}`), 'utf8');
 }
 
-/** Clusters whose scores differ between versions, while the actions are the same. */
+/** Clusters whose scores differ between Pacemaker versions, although the actions are the same. */
 const OTHER_SCORES: Readonly<Record<string, string>> = {
   'drbd-pair': 'A6.10: instances take over the likings of what is to be with their clone',
   containers: 'A6.16: a bundle is assigned again for what is to be with it',
 };
 
 /**
- * What only one of them says. Where a step does not tell exactly how both differ, what newer versions than
- * the recorded one are known to do otherwise is left out.
+ * Returns the lines that appear in only one of the two outputs. Unless the step lists its exact differences, ignores
+ * known differences between the recorded Pacemaker version and newer ones.
  */
 function differences(cluster: string, name: string, { differs }: Step): readonly string[] {
   const text = read('xml', name);
@@ -44,7 +44,7 @@ function differences(cluster: string, name: string, { differs }: Step): readonly
 }
 
 for (const { name: cluster, steps } of CLUSTERS) {
-  void t.test(`${cluster}: every step is decided as the reference decides it`, (t) => {
+  void t.test(`${cluster}: every step matches Pacemaker's decision`, (t) => {
     for (const [index, step] of steps.entries()) {
       const name = `${cluster}-${index + 1}-${step.name}`;
       const { rule, lines } = step.differs ?? { rule: 'as recorded', lines: [] };
@@ -54,7 +54,7 @@ for (const { name: cluster, steps } of CLUSTERS) {
   });
 }
 
-void t.test('no case is left over from a cluster that is gone', (t) => {
+void t.test('no recorded case belongs to a removed cluster', (t) => {
   const names = CLUSTERS.flatMap(({ name, steps }) =>
     steps.map((step, index) => `${name}-${index + 1}-${step.name}.xml`),
   );

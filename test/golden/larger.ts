@@ -1,4 +1,4 @@
-/** Clusters of three nodes, in the shell's language. */
+/** Golden clusters of three nodes, in crmsh syntax. */
 import { AGAIN, type Cluster, type Step, UNFENCED, up } from './cluster.ts';
 
 const THREE = ['node 1: haone', 'node 2: hatwo', 'node 3: hathree'];

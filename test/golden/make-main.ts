@@ -1,6 +1,6 @@
 /**
- * Makes the golden cases anew: every cluster is led from step to step by the installed
- * `crm_simulate`, and every file of corosync-files.ts is shown to the installed `corosync -t`.
+ * Regenerates the golden cases. Runs every cluster through its steps with the installed `crm_simulate`, and checks
+ * every file in corosync-files.ts with the installed `corosync -t`.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import type { Cluster, Step } from './cluster.ts';
 import { CLUSTERS } from './clusters.ts';
 import { COROSYNC_FILES } from './corosync-files.ts';
 
-/** When the first decision is made; each later one is a minute later. */
+/** Time of the first scheduler run. Each further run is one minute later. */
 const START_SECONDS = 1_700_000_000;
 const STEP_SECONDS = 60;
 const KINDS = ['xml', 'dot', 'scores', 'summary'] as const;
@@ -47,7 +47,10 @@ function entered(cib: XmlElement, lines: readonly string[]): XmlElement {
   return result;
 }
 
-/** The tree with one more set of meta attributes, before the others of that resource: the first counts. */
+/**
+ * Returns the tree with an additional set of meta attributes. It is inserted before the resource's other sets because
+ * the first set takes precedence.
+ */
 function withMeta(tree: XmlElement, change: string): XmlElement {
   const [, id = '', name = '', value = ''] = /^(\S+) (\S+)=(\S+)$/.exec(change) ?? [];
   const pair = `<nvpair id="${id}-later-${name}" name="${name}" value="${value}"/>`;
@@ -60,7 +63,10 @@ function withMeta(tree: XmlElement, change: string): XmlElement {
   return visit(tree);
 }
 
-/** The text as a live cluster would have it: simulated results carry the time of the simulation. */
+/**
+ * Returns the CIB as a live cluster would have it at `seconds`. Simulated results carry the time at which the
+ * simulation ran, so their timestamps are replaced.
+ */
 function atTime(text: string, seconds: number): string {
   const { attributes, ...rest } = parsed(text);
   const now = String(seconds);
@@ -90,7 +96,7 @@ type Question = {
   readonly folder: string;
 };
 
-/** Saves the input and the answer; gives the cluster as it is when all has been done. */
+/** Saves the scheduler's input and output for one step, and returns the CIB after the transition. */
 function decideStep(step: Step, { name, seconds, text, folder }: Question): string {
   const [before, input, after, drawing] = ['before', 'input', 'after', 'dot'].map((file) =>
     join(folder, file),

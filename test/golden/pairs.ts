@@ -1,4 +1,4 @@
-/** Clusters of two nodes, in the shell's language. */
+/** Golden clusters of two nodes, in crmsh syntax. */
 import { AGAIN, type Cluster, type Step, UNFENCED, up } from './cluster.ts';
 
 const PAIR = ['node 1: haone', 'node 2: hatwo'];

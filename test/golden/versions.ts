@@ -1,6 +1,6 @@
 /**
- * Clusters of which the recorded version prints other scores than later ones do, each the smallest that
- * shows its rule of A6 in docs/spec/scheduler-a.md.
+ * Clusters for which the recorded Pacemaker version prints different scores than later versions. Each is the smallest
+ * example of one rule in A6 of docs/spec/scheduler-a.md.
  */
 import { AGAIN, type Cluster, type Step, UNFENCED, up } from './cluster.ts';
 

@@ -1,4 +1,4 @@
-/** `npm run accept:install`: two fresh hosts become a cluster, typed by somebody who has never seen it. */
+/** Entry point of `npm run accept:install`. Simulates a first-time user who turns two fresh hosts into a cluster. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,7 +36,7 @@ function tell(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-/** Two Debians with the packages; how long apt took is not counted. */
+/** Creates two Debian systems with the packages installed. The time that apt takes is not measured. */
 function installHosts(folder: string): void {
   const packages = join(folder, 'packages');
   runBuildProgram('package-deb.mjs', ['--to', packages]);
@@ -47,7 +47,7 @@ function installHosts(folder: string): void {
   if (done.status !== 0) throw new Error(done.stderr.split('\n').slice(-15).join('\n'));
 }
 
-/** Words that run `command` on a host, as root there; undefined while it has no power. */
+/** Returns the arguments that run `command` as root on a host, or undefined while the host is powered off. */
 async function onHost(
   { folder, lab }: Place,
   host: Host,
@@ -67,7 +67,10 @@ async function ask(place: Place, host: Host, command: string): Promise<string> {
   return `${stdout}${stderr}`;
 }
 
-/** What the newcomer sees is shown; answers how long it took without the thinking. */
+/**
+ * Runs a command interactively and prints what the user sees. Returns its duration, excluding the simulated think
+ * time.
+ */
 async function type(
   place: Place,
   host: Host,

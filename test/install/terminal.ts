@@ -1,23 +1,23 @@
-/** A newcomer at a terminal: reads what is asked, thinks, and types. */
+/** Simulates a new user at a terminal who reads each prompt, pauses, and types an answer. */
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** What is typed where the last line on the screen looks like this. */
+/** A prompt pattern and the answer to type when the output matches it. */
 export type TypedAnswer = readonly [question: RegExp, answer: string];
 
 export type TerminalRun = {
   readonly code: number | null;
   readonly screen: string;
   readonly tookMs: number;
-  /** Without the time that thinking took. */
+  /** Duration excluding the simulated think time. */
   readonly ownMs: number;
 };
 
 const THINKING_MS = 2000;
-/** Colours and cursor movements. */
+/** Escape sequences for colors and cursor movement. */
 const CONTROL = /\u001B\[[\d;?]*[A-Za-z]|\r/g;
 
-/** `words` run a command behind a terminal of their own. */
+/** Runs the command `words`, which must allocate its own pseudo-terminal, and answers its prompts. */
 export async function typeAtTerminal(
   words: readonly string[],
   answers: readonly TypedAnswer[],

@@ -1,9 +1,9 @@
-/** A pair with one service, one clone and one fence device, and the settings asked about. */
+/** Builds a two-node CIB with one service, one clone, one fence device, and the options under test. */
 import { type Cib, parseXml, readCibElement, type XmlElement } from '@holdfast/cib';
 
 type Pairs = Readonly<Record<string, string>>;
 
-/** Options by the place where they are written. */
+/** Options grouped by the object on which they are set. */
 export type Written = {
   readonly cluster?: Pairs;
   readonly service?: Pairs;

@@ -1,4 +1,4 @@
-/** Everybody who goes by an option of the cluster, and what each of them takes it for. */
+/** Lists every consumer of a cluster option and how to read the value that it uses. */
 import { milliseconds } from '@holdfast/base';
 import type { CibClusterOptionName } from '@holdfast/cib';
 import { priorityFencingDelayMs, cibSnapshot as readState } from '@holdfast/controller';
@@ -10,7 +10,7 @@ import { configurationWith, type Given } from './cib.js';
 
 type Pairs = Readonly<Record<string, string>>;
 
-/** What the scheduler goes by. */
+/** The scheduler's field for each cluster option. */
 export const SCHEDULER: Readonly<
   Partial<Record<CibClusterOptionName, keyof ClusterStatusOptions>>
 > = {
@@ -42,12 +42,15 @@ export const SCHEDULER: Readonly<
   'cluster-name': 'clusterName',
 };
 
-/** Options that count only beside another one. */
+/** Returns other options that must be set for this option to take effect. */
 export function beside(name: CibClusterOptionName): Pairs {
   return /^node-health-(green|yellow|red)$/.test(name) ? { 'node-health-strategy': 'custom' } : {};
 }
 
-/** `expected`: what this reader makes of the meaning; the meaning itself unless said. */
+/**
+ * A consumer of an option. `expected` maps the parsed value to what this consumer should see, and defaults to the
+ * value itself.
+ */
 export type Reader = {
   readonly who: string;
   readonly read: (given: Given, written: Pairs) => unknown;
@@ -56,7 +59,7 @@ export type Reader = {
 
 const WATCHDOG_MS = milliseconds(5000);
 
-/** Rooms beside the scheduler; the node and the controller are asked as whole clusters. */
+/** Consumers other than the scheduler. The node and the controller are tested in complete simulated clusters. */
 export const OTHERS: Readonly<Partial<Record<CibClusterOptionName, Reader>>> = {
   'stonith-timeout': {
     who: 'the fencer',
@@ -108,7 +111,7 @@ export const OTHERS: Readonly<Partial<Record<CibClusterOptionName, Reader>>> = {
   },
 };
 
-/** Whole nodes that were told so, a while later. */
+/** Returns a simulated cluster that has been configured with these options and has run for two seconds. */
 function clusterOf(names: readonly string[], written: Pairs, broken?: string): nodes.Cluster {
   const c = nodes.cluster(names, names.length === 2);
   if (broken !== undefined) c.broken.add(broken);

@@ -1,4 +1,4 @@
-/** One setting, one meaning: everybody who goes by it is asked about every spelling. */
+/** Tests that every consumer of an option interprets every spelling of its value identically. */
 import t from 'tap';
 import { epochMs } from '@holdfast/base';
 import {
@@ -22,7 +22,7 @@ import { beside, OTHERS, SCHEDULER } from './cluster-readers.js';
 import { OPERATION, RESOURCE } from './resource-readers.js';
 import { rowsOf } from './rows.js';
 
-/** What an unreadable value must count as. */
+/** The safe value to use if an option cannot be parsed. */
 const SAFE: Readonly<Partial<Record<CibClusterOptionName, unknown>>> = {
   'no-quorum-policy': 'stop',
   'stonith-enabled': true,
@@ -33,7 +33,7 @@ const SAFE: Readonly<Partial<Record<CibClusterOptionName, unknown>>> = {
   'start-failure-is-fatal': true,
 };
 
-/** Old names with underscores are named as they are written today. */
+/** Returns the verify errors for an option. Legacy names with underscores are reported under their current spelling. */
 function errorsAbout(root: XmlElement, name: string): readonly string[] {
   const names = [name, name.replaceAll('_', '-')];
   return verifyCibWithFencing(root)
@@ -41,29 +41,29 @@ function errorsAbout(root: XmlElement, name: string): readonly string[] {
     .map(({ what }) => what);
 }
 
-void t.test('an option of the cluster', (t) => {
+void t.test('cluster options are interpreted consistently', (t) => {
   for (const { option, name, spellings } of rowsOf(CLUSTER_PROPERTIES)) {
     for (const [written, meaning] of spellings) {
       const what = `${name}=${written}`;
       const cluster = { ...beside(option), [name]: written };
       const { root, cib } = given({ cluster });
       t.same(clusterOption(cib.configuration, option), meaning, what);
-      t.same(errorsAbout(root, name), [], `${what} to verify`);
+      t.same(errorsAbout(root, name), [], `${what} in verify`);
       const field = SCHEDULER[option];
       if (field !== undefined) {
         const { options } = readClusterStatus(cib, epochMs(0));
-        t.same(options[field], meaning, `${what} to the scheduler`);
+        t.same(options[field], meaning, `${what} in the scheduler`);
       }
       const reader = OTHERS[option];
       if (reader === undefined) continue;
       const { who, read, expected = (same: unknown) => same } = reader;
-      t.same(read({ root, cib }, cluster), expected(meaning), `${what} to ${who}`);
+      t.same(read({ root, cib }, cluster), expected(meaning), `${what} in ${who}`);
     }
   }
   t.end();
 });
 
-void t.test('as the shell takes it', async (t) => {
+void t.test('the shell accepts every spelling of a cluster option', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   t.teardown(() => shell.place.shell.client?.close());
@@ -79,7 +79,7 @@ void t.test('as the shell takes it', async (t) => {
   }
 });
 
-void t.test('an option of a resource', (t) => {
+void t.test('resource options are interpreted consistently', (t) => {
   for (const { option, name, spellings } of rowsOf(META_ATTRIBUTES)) {
     const reader = RESOURCE[option];
     for (const [written, meaning] of spellings) {
@@ -87,20 +87,20 @@ void t.test('an option of a resource', (t) => {
       t.same(metaOption(new Map([[name, written]]), option), meaning, what);
       const meta = { ...reader?.beside, [name]: written };
       const { root, cib } = given(reader?.of === 'c' ? { clone: meta } : { service: meta });
-      t.same(errorsAbout(root, name), [], `${what} to verify`);
+      t.same(errorsAbout(root, name), [], `${what} in verify`);
       if (reader === undefined) continue;
       const resource = readClusterStatus(cib, epochMs(0)).resources.find(
         ({ id }) => id === reader.of,
       );
       if (resource === undefined) throw new Error(reader.of);
       const { read, expected = (same: unknown) => same } = reader;
-      t.same(read(resource), expected(meaning), `${what} to the scheduler`);
+      t.same(read(resource), expected(meaning), `${what} in the scheduler`);
     }
   }
   t.end();
 });
 
-void t.test('an option of a fence device', (t) => {
+void t.test('fence device options are interpreted consistently', (t) => {
   for (const { option, name, spellings } of rowsOf(META_ATTRIBUTES)) {
     if (option !== 'target-role' && option !== 'provides') continue;
     for (const [written, meaning] of spellings) {
@@ -108,15 +108,15 @@ void t.test('an option of a fence device', (t) => {
       const [device] = readFencingConfig(cib.configuration).devices;
       const { usesUnfencing } = readClusterStatus(cib, epochMs(0));
       const what = `${name}=${written}`;
-      t.equal(device === undefined, meaning === 'Stopped', `${what} to the fencer`);
-      t.equal(device?.isUnfencing ?? false, meaning === 'unfencing', `${what} to the fencer`);
-      t.equal(usesUnfencing, meaning === 'unfencing', `${what} to the scheduler`);
+      t.equal(device === undefined, meaning === 'Stopped', `${what} in the fencer`);
+      t.equal(device?.isUnfencing ?? false, meaning === 'unfencing', `${what} in the fencer`);
+      t.equal(usesUnfencing, meaning === 'unfencing', `${what} in the scheduler`);
     }
   }
   t.end();
 });
 
-void t.test('an option of an operation', (t) => {
+void t.test('operation options are interpreted consistently', (t) => {
   for (const { option, name, spellings } of rowsOf(OP_ATTRIBUTES)) {
     const read = OPERATION[option];
     for (const [written, meaning] of spellings) {
@@ -124,7 +124,7 @@ void t.test('an option of an operation', (t) => {
       t.same(operationOption(new Map([[name, written]]), option), meaning, what);
       if (option === 'name') continue;
       const { root, cib } = given({ monitor: { [name]: written } });
-      t.same(errorsAbout(root, name), [], `${what} to verify`);
+      t.same(errorsAbout(root, name), [], `${what} in verify`);
       if (read === undefined) continue;
       const { graph } = schedule({ cib, now: epochMs(0) });
       const monitor = graph.actions.find(
@@ -135,18 +135,18 @@ void t.test('an option of an operation', (t) => {
           each.intervalMs > 0,
       );
       const found = monitor?.kind === 'resource' ? monitor : undefined;
-      t.same(read(found), meaning, `${what} to the scheduler`);
+      t.same(read(found), meaning, `${what} in the scheduler`);
     }
   }
   t.end();
 });
 
-void t.test('a value that nobody can read is an error, and no way to lose data', (t) => {
+void t.test('an unparsable value is reported as an error and falls back to a safe value', (t) => {
   for (const { option, name, spellings } of rowsOf(CLUSTER_PROPERTIES)) {
     if (spellings.some(([written]) => written === 'word')) continue;
     const { root, cib } = given({ cluster: { [name]: '?' } });
-    t.equal(errorsAbout(root, name).length, 1, `${name} to verify`);
-    t.equal(unreadableOptionValues(root).length, 1, `${name} to the status`);
+    t.equal(errorsAbout(root, name).length, 1, `${name} in verify`);
+    t.equal(unreadableOptionValues(root).length, 1, `${name} in the status`);
     const safe = SAFE[option];
     if (safe !== undefined) t.equal(clusterOption(cib.configuration, option), safe, name);
   }

@@ -1,14 +1,14 @@
-/** What the scheduler takes the options of resources and operations for. */
+/** Reads the values that the scheduler uses for resource and operation options. */
 import type { CibMetaOptionName, CibOperationOptionName } from '@holdfast/cib';
 import { type ClusterResource, resourceStatusTargetRole } from '@holdfast/status';
 import type { ResourceGraphAction } from '@holdfast/transition';
 
 export type ResourceReader = {
   readonly of: 'web' | 'c';
-  /** Written beside it, so that it counts. */
+  /** Other options that must be set for this option to take effect. */
   readonly beside?: Readonly<Record<string, string>>;
   readonly read: (resource: ClusterResource) => unknown;
-  /** What it makes of the meaning; the meaning itself unless said. */
+  /** Maps the parsed value to what the scheduler should see. Defaults to the value itself. */
   readonly expected?: (meaning: unknown) => unknown;
 };
 
@@ -54,7 +54,10 @@ export const RESOURCE: Readonly<Partial<Record<CibMetaOptionName, ResourceReader
 
 type Monitor = ResourceGraphAction | undefined;
 
-/** By the monitor in the transition graph; undefined: there is none. */
+/**
+ * Reads each option from the monitor action in the transition graph. The argument is undefined if there is no such
+ * action.
+ */
 export const OPERATION: Readonly<
   Partial<Record<CibOperationOptionName, (monitor: Monitor) => unknown>>
 > = {

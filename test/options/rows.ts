@@ -1,9 +1,9 @@
-/** Every accepted way to write a value of each type, and what it means. */
+/** Lists every accepted spelling of a value of each type, with its meaning. */
 import type { CibOption, OptionType } from '@holdfast/cib';
 
 export type Spelling = readonly [written: string, meaning: unknown];
 
-/** One option under one of its names. Other tables of options are checked by adding theirs to the list. */
+/** One option under one of its names. To check another option table, add its rows to the list. */
 export type Row<Name extends string> = {
   readonly option: Name;
   readonly name: string;
@@ -22,7 +22,7 @@ export function rowsOf<Name extends string>(
   );
 }
 
-/** Its own name, its aliases, and the form with underscores that old configurations have. */
+/** Returns the option's name, its aliases, and the form with underscores that old configurations use. */
 function namesOf({ name, spellings }: CibOption): readonly string[] {
   return UNDERSCORED.has(name) ? [...spellings, name.replaceAll('-', '_')] : spellings;
 }

@@ -1,4 +1,4 @@
-/** `npm run accept:deb`: the Debian packages on a fresh Debian 12, in a root folder of its own. */
+/** Entry point of `npm run accept:deb`. Tests the Debian packages on a fresh Debian 12 in a separate root directory. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import type { Row } from '../acceptance/row.ts';
 import { CHECKOUT, runBuildProgram } from './npm-project.ts';
 
 const SCRIPTS = join(CHECKOUT, 'test/packages');
-/** What a failure shows of the script's output. */
+/** Number of lines of script output to show after a failure. */
 const LINES_SHOWN = 15;
 
 const packages = mkdtempSync(join(tmpdir(), 'holdfast-accept-deb-'));

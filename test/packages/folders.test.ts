@@ -1,4 +1,7 @@
-/** The folders that the Debian package makes: whatever becomes of an upgrade, daemons run from files that stay. */
+/**
+ * Tests the version directories that the Debian package creates. However an upgrade ends, the files of a running
+ * daemon must remain in place.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -20,7 +23,7 @@ import { CHECKOUT } from './npm-project.ts';
 
 type Installation = {
   readonly lib: string;
-  /** As dpkg does it: a new file in the place of the old one. */
+  /** Replaces the file by renaming a new one over it, as dpkg does. */
   readonly unpack: (text: string) => void;
   readonly folders: (
     args: readonly string[],
@@ -51,14 +54,14 @@ function installation(t: Test): Installation {
   };
 }
 
-void t.test('a version is started when it is whole, and keeps its files', (t) => {
+void t.test('a version becomes current only when it is complete, and keeps its files', (t) => {
   const { lib, unpack, folders } = installation(t);
   const started = (): string => readFileSync(join(lib, 'current/lib/holdfastd.js'), 'utf8');
   unpack('one');
   t.match(folders(['add', '1']), { code: 0, err: '' });
   t.equal(started(), 'one');
   unpack('two');
-  t.equal(started(), 'one', 'unpacked, and not configured');
+  t.equal(started(), 'one', 'unpacked but not yet configured');
   t.match(folders(['add', '2']), { code: 0, err: '' });
   t.equal(started(), 'two');
   t.equal(readFileSync(join(lib, '1/lib/holdfastd.js'), 'utf8'), 'one');
@@ -69,14 +72,14 @@ void t.test('a version is started when it is whole, and keeps its files', (t) =>
   t.end();
 });
 
-void t.test('where the disk is full, the version before goes on', (t) => {
+void t.test('if the disk is full, the previous version stays current', (t) => {
   const { lib, unpack, folders } = installation(t);
   unpack('one');
   folders(['add', '1']);
   unpack('two');
   const programs = join(lib, 'programs');
   mkdirSync(programs);
-  // It leaves half of a copy behind, as the real one does.
+  // This fake `cp` leaves a partial copy behind, as the real one does.
   const copy =
     '#!/bin/sh\nfor to; do :; done\nmkdir "$to"\necho "No space left on device" >&2\nexit 1\n';
   writeFileSync(join(programs, 'cp'), copy, { mode: 0o755 });
@@ -84,14 +87,14 @@ void t.test('where the disk is full, the version before goes on', (t) => {
   t.equal(readlinkSync(join(lib, 'current')), '1');
   t.notOk(
     readdirSync(lib).some((name) => name.startsWith('2')),
-    'it takes no room',
+    'the partial copy is removed',
   );
-  t.match(folders(['add', '2']), { code: 0 }, 'there is room again');
+  t.match(folders(['add', '2']), { code: 0 }, 'it succeeds once there is space again');
   t.equal(readlinkSync(join(lib, 'current')), '2');
   t.end();
 });
 
-void t.test('the files of a daemon that runs stay until it has ended', async (t) => {
+void t.test('the files of a running daemon are kept until it exits', async (t) => {
   const { lib, unpack, folders } = installation(t);
   unpack('setTimeout(() => {}, 60_000); console.log("runs");');
   folders(['add', '1']);

@@ -1,4 +1,4 @@
-/** The unit files of the two-node guide (AT-7) beside those of the package, as systemd itself reads them. */
+/** Tests how systemd itself reads the unit files of the two-node guide (AT-7) together with those of the package. */
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -20,10 +20,10 @@ const GUIDE = 'spec/features-and-seed-tests.md';
 const PACKAGING = join(import.meta.dirname, '../../../packaging/debian');
 const SYSTEM_UNITS = 'usr/lib/systemd/system';
 const [SERVICE, FAILOVER] = ['two-node-ha-k8s', 'two-node-ha-k8s-failover'] as const;
-/** systemd tests nothing as root. */
+/** systemd refuses to run in test mode as root. */
 const NOBODY = 65534;
 
-/** Its units and ours, where the package puts them. */
+/** Writes the guide's units and Holdfast's to the directory where the package installs units. */
 function writeUnits(root: string): string {
   const units = join(root, SYSTEM_UNITS);
   mkdirSync(units, { recursive: true });
@@ -39,7 +39,7 @@ function writeUnits(root: string): string {
   return units;
 }
 
-/** What systemd would go by, without doing it. */
+/** Returns the properties that systemd computes for a unit, without starting it. */
 function propertiesOf(units: string, unit: string): string {
   const isRoot = process.geteuid?.() === 0;
   const { stdout, stderr } = spawnSync(
@@ -62,7 +62,7 @@ function propertiesOf(units: string, unit: string): string {
 
 const skip = missing({ packages: ['systemd'], shared: [GUIDE] });
 
-void t.test("the guide's units are read, and come in their order", { skip }, async (t) => {
+void t.test("the guide's units are loaded and ordered correctly", { skip }, async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-units-'));
   chmodSync(root, 0o755);
   const systemd = fakeSystemd();
@@ -72,8 +72,12 @@ void t.test("the guide's units are read, and come in their order", { skip }, asy
   });
   const units = writeUnits(root);
   const service = propertiesOf(units, SERVICE);
-  t.match(service, /^\t\tAfter: holdfast\.service /m, 'it says pacemaker.service');
-  t.match(service, /^\t\tRemainAfterExit: yes$/m, 'active when its program has ended');
+  t.match(
+    service,
+    /^\t\tAfter: holdfast\.service /m,
+    'the dependency on pacemaker.service resolves to holdfast.service',
+  );
+  t.match(service, /^\t\tRemainAfterExit: yes$/m, 'the unit stays active after its process exits');
 
   const h = harness({ unitFolder: units });
   systemd.set(`${FAILOVER}.service`, 'loaded', 'inactive');
@@ -82,6 +86,10 @@ void t.test("the guide's units are read, and come in their order", { skip }, asy
   await h.close();
   const failover = propertiesOf(units, FAILOVER);
   t.match(failover, `Description: Cluster Controlled ${FAILOVER}.service`);
-  t.match(failover, /^\t\tBefore: holdfast\.service /m, 'the cluster stops it, then ends');
+  t.match(
+    failover,
+    /^\t\tBefore: holdfast\.service /m,
+    'the cluster stops the unit before it shuts down',
+  );
   t.match(failover, /^\t\tType: oneshot$/m);
 });

@@ -1,11 +1,13 @@
-/** `npm run accept:npm`: Holdfast from a git address, and types for the authors of agents. */
+/**
+ * Entry point of `npm run accept:npm`. Tests installation from a git URL and the type declarations for agent authors.
+ */
 import { join } from 'node:path';
 import { runAcceptanceList } from '../acceptance/program.ts';
 import { agentOfReadme, CHECKOUT, NpmProject, runBuildProgram } from './npm-project.ts';
 
 const ROWS_COUNT = 2;
 
-/** What an acceptance row runs. */
+/** Returns an acceptance row's function, which runs `act` in a temporary npm project. */
 function inProject(act: (project: NpmProject) => void): () => Promise<void> {
   return () => {
     const project = new NpmProject();

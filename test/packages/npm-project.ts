@@ -1,4 +1,4 @@
-/** An empty npm project, as somebody has it who installs Holdfast from npm packages. */
+/** An empty npm project into which Holdfast's npm packages are installed, as a user would do. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 export const CHECKOUT = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Runs a program of the build; answers with what it has printed. */
+/** Runs a build script and returns its output. */
 export function runBuildProgram(name: string, args: readonly string[]): string {
   const path = join(CHECKOUT, '.ci', name);
   const stdio = ['ignore', 'pipe', 'pipe'] as const;
@@ -21,12 +21,12 @@ export class NpmProject {
     this.write('package.json', '{ "name": "empty", "private": true }\n');
   }
 
-  /** Tarballs, or the address of a git repository. */
+  /** Installs packages given as tarballs or as git URLs. */
   install(packages: readonly string[], options: readonly string[] = []): void {
     this.run('npm', ['install', '--no-audit', '--no-fund', ...options, ...packages]);
   }
 
-  /** Answers with what the command has printed; throws with its exit code and complaint. */
+  /** Runs a command and returns its output. On failure, throws an error with the exit code and the error output. */
   run(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): string {
     const done = spawnSync(command, args, {
       cwd: this.folder,
@@ -49,7 +49,7 @@ export class NpmProject {
   }
 }
 
-/** The agent that the README of `@holdfast/agent` shows. */
+/** Returns the example agent from the README of `@holdfast/agent`. */
 export function agentOfReadme(): string {
   const readme = readFileSync(join(CHECKOUT, 'packages/agent/README.md'), 'utf8');
   const text = /^```js\n(.*?)^```$/ms.exec(readme)?.[1];

@@ -1,6 +1,6 @@
 /**
- * What `npm run package:npm` and `npm run package:deb` make. One file, because both make the bundle `build` anew
- * where sources have changed.
+ * Tests the output of `npm run package:npm` and `npm run package:deb`. They share one test file because both rebuild
+ * the bundle in `build` if the sources have changed.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ void t.test('both npm packages install without a registry', (t) => {
   t.end();
 });
 
-void t.test('the programs of holdfast run', (t) => {
+void t.test('the programs in the holdfast package run', (t) => {
   const bin = join(project.folder, 'node_modules/.bin');
   t.match(project.run(join(bin, 'crm'), ['--version']), /^\d+\.\d+\.\d+/);
   t.match(project.run(join(bin, 'holdfastd'), ['--help']), /--root DIR/);
@@ -33,7 +33,7 @@ void t.test('the programs of holdfast run', (t) => {
   t.end();
 });
 
-void t.test('the agent of the README runs', (t) => {
+void t.test('the example agent from the README runs', (t) => {
   const agent = project.write('notice.mjs', agentOfReadme());
   const file = join(project.folder, 'notice.txt');
   const env = { OCF_RESOURCE_INSTANCE: 'notice', OCF_RESKEY_file: file, OCF_ROOT: project.folder };
@@ -69,14 +69,17 @@ void t.test(
     const unpacked = join(folder, 'unpacked');
     run('dpkg-deb', ['--extract', made, unpacked]);
 
-    void t.test('belongs to root, and its commands run as unpacked', (t) => {
+    void t.test('is owned by root, and its commands run after unpacking', (t) => {
       const files = run('dpkg-deb', ['--contents', made]).trim().split('\n');
       t.same(
         files.filter((line) => !/^\S+ root\/root /.test(line)),
         [],
       );
       const hasCurrent = files.some((line) => /\/holdfast\/current( |$)/.test(line));
-      t.notOk(hasCurrent, 'else a daemon could start from files that the next upgrade changes');
+      t.notOk(
+        hasCurrent,
+        'otherwise a daemon could start from files that the next upgrade changes',
+      );
       run(join(unpacked, 'usr/lib/holdfast/folders'), ['add', '1']);
       for (const name of ['holdfastd', 'holdfast', 'holdfast-crm'])
         t.match(run(join(unpacked, 'usr/sbin', name), ['--help']), /--root/, name);
@@ -87,20 +90,22 @@ void t.test(
       t.end();
     });
 
-    void t.test('has a unit that leaves a fenced node alone', (t) => {
+    void t.test('has a unit that does not restart the daemon of a fenced node', (t) => {
       const unit = join(unpacked, 'usr/lib/systemd/system/holdfast.service');
       const text = readFileSync(unit, 'utf8');
       const codes = /^RestartPreventExitStatus=(.*)$/m.exec(text)?.[1]?.split(' ').map(Number);
-      for (const code of [100, 101]) t.ok(codes?.includes(code), `told to stay away: ${code}`);
-      for (const code of [69, 70, 74]) t.notOk(codes?.includes(code), `may pass: ${code}`);
-      // The programs are not installed here; all else is judged.
+      for (const code of [100, 101])
+        t.ok(codes?.includes(code), `no restart after exit code ${code}`);
+      for (const code of [69, 70, 74])
+        t.notOk(codes?.includes(code), `restart after transient exit code ${code}`);
+      // The programs are not installed here, so replace their paths and verify the rest of the unit.
       const checked = join(folder, 'holdfast.service');
       writeFileSync(checked, text.replaceAll(/^(Exec\w+=)\/usr\S+/gm, '$1/bin/true'));
       run('systemd-analyze', ['verify', '--man=no', checked]);
       t.end();
     });
 
-    void t.test('is the same when it is made again', (t) => {
+    void t.test('is reproducible', (t) => {
       t.ok(readFileSync(made).equals(readFileSync(makePackage('two'))));
       t.end();
     });

@@ -1,4 +1,7 @@
-/** `npm run accept:ra-test`: what `crm ra test` says of our agents, of Debian's, and of faulty ones. */
+/**
+ * Entry point of `npm run accept:ra-test`. Checks the reports of `crm ra test` for Holdfast's agents, Debian's agents
+ * and deliberately broken ones.
+ */
 import { runAcceptanceList } from '../acceptance/program.ts';
 import { ROWS } from './rows.ts';
 

@@ -1,4 +1,7 @@
-/** In the gate: our own agents, one of Debian's that is promoted, and one that runs a process. */
+/**
+ * The rows that run in the regular test suite: Holdfast's own agents, one promotable Debian agent, and one that runs
+ * a process.
+ */
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -9,7 +12,7 @@ import { ROWS } from './rows.ts';
 const OWN = fileURLToPath(new URL('../../../agents/ocf/holdfast', import.meta.url));
 const IN_THE_GATE = /^ocf:(holdfast:|pacemaker:Stateful |heartbeat:anything )/;
 
-void t.test('each of our agents has a row', (t) => {
+void t.test('every Holdfast agent has a row', (t) => {
   for (const name of readdirSync(OWN))
     t.ok(
       ROWS.some((row) => row.name.startsWith(`ocf:holdfast:${name} `)),
@@ -24,7 +27,7 @@ const skip = missing({
   packages: ['iproute2', 'pacemaker-resource-agents', 'resource-agents'],
 });
 
-void t.test('agents keep their contract with the cluster', { skip }, async (t) => {
+void t.test('agents conform to the resource agent contract', { skip }, async (t) => {
   const rows = ROWS.filter((row) => 'run' in row && IN_THE_GATE.test(row.name));
   await judgeAll(rows, ({ name, why }) => {
     t.equal(why, '', name);

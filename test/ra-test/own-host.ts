@@ -1,17 +1,17 @@
-/** Runs `crm ra test` on a host that is made for one agent, and ends with it. */
+/** Runs `crm ra test` in a disposable simulated host that is created for a single agent. */
 import { fileURLToPath } from 'node:url';
 import type { AgentTestReport } from '@holdfast/agent-checks';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 
-/** From dist-test. */
+/** The path is relative to dist-test. */
 const HOST = fileURLToPath(new URL('../../ra-test/host.sh', import.meta.url));
 const CRM = programPath('crm');
 const UNSHARE = 'unshare --mount --net --pid --fork --kill-child --mount-proc';
 
 export type AgentParameters = Readonly<Record<string, string>>;
 
-/** `file`: a path, or `ocf:PROVIDER:TYPE`. */
+/** Returns the test report for an agent. `file` is a path or `ocf:PROVIDER:TYPE`. */
 export async function testAgentOnOwnHost(
   file: string,
   parameters: AgentParameters = {},
@@ -23,7 +23,7 @@ export async function testAgentOnOwnHost(
   return JSON.parse(out) as AgentTestReport;
 }
 
-/** Rejects where the report has other faults than these, or the agent could not run. */
+/** Rejects if the reported violations differ from `expected`, or if the agent could not run. */
 export async function expectAgentFaults(
   file: string,
   parameters: AgentParameters = {},

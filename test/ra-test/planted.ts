@@ -1,4 +1,4 @@
-/** Each way to break the contract, one at a time, put before an agent that keeps it. */
+/** Injects each kind of contract violation, one at a time, by wrapping a correct agent. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,10 +8,10 @@ import { testAgentOnOwnHost } from './own-host.ts';
 
 export const GOOD_AGENT = fileURLToPath(new URL('../../ra-test/worker', import.meta.url));
 
-/** What the good agent's monitor says before the action. */
+/** Exit code of the correct agent's monitor in each state that precedes the action. */
 const ROLES = { started: 0, killed: 1, stopped: 7, promoted: 8 } as const;
 
-/** Shell commands that take the place of an action. */
+/** Shell commands that replace an action. */
 const FAIL = 'exit 1';
 const DO_NOTHING = 'exit 0';
 const HANG = 'sleep 600';
@@ -65,7 +65,7 @@ function isAbout(fault: string, action: string): boolean {
   return (words[action] ?? new RegExp(`\\b${action}\\b`)).test(fault);
 }
 
-/** Undefined: the fault is named. Else what the report says in its place. */
+/** Returns undefined if the report names the injected violation, or else what the report says instead. */
 async function missedFault(file: string, action: string): Promise<string | undefined> {
   const { checks } = await testAgentOnOwnHost(file);
   const faults = checks.flatMap((check) => check.faults);
@@ -73,7 +73,7 @@ async function missedFault(file: string, action: string): Promise<string | undef
   return faults.join(' ') || 'no fault';
 }
 
-/** Rejects with the faults that the report does not name, each with what it says in their place. */
+/** Rejects with a list of the injected violations that were not reported, each with what was reported instead. */
 async function expectAllNamed(action: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'hf-planted-'));
   const file = join(folder, 'worker');

@@ -1,4 +1,7 @@
-/** Our agents without a fault, Debian's with a true report, and faults planted on purpose. */
+/**
+ * Acceptance rows for `crm ra test`. Holdfast's agents must pass, the reports for Debian's agents must be accurate,
+ * and injected violations must be detected.
+ */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
@@ -12,11 +15,11 @@ type AgentCase = {
   /** `ocf:PROVIDER:TYPE` */
   readonly agent: string;
   readonly parameters?: AgentParameters | ((folder: string) => AgentParameters);
-  /** The agent has an ext4 filesystem on `device`, and an empty folder for it. */
+  /** The agent gets an ext4 file system on `device` and an empty directory as its mount point. */
   readonly needsDevice?: true;
-  /** What is wrong with it, as it was found by hand, too. */
+  /** The agent's known violations, which were also confirmed manually. */
   readonly faults?: readonly RegExp[];
-  /** Why it cannot run on such a host, and where it is tried instead. */
+  /** The reason why the agent cannot run on the test host, and where it is tested instead. */
   readonly needs?: string;
 };
 
@@ -90,7 +93,7 @@ const DEBIAN: readonly AgentCase[] = [
   },
 ];
 
-/** In a folder of its own user, which the one for the test is not. */
+/** Returns parameters that put the data in a directory owned by the postgres user, which the test directory is not. */
 function postgresParameters(folder: string): AgentParameters {
   chmodSync(folder, 0o755);
   const home = join(folder, 'postgres');
@@ -121,7 +124,7 @@ function runStep(program: string, ...words: readonly string[]): string {
   return stdout.trim();
 }
 
-/** A loop device with an empty ext4 filesystem; the caller detaches it. */
+/** Creates a loop device with an empty ext4 file system. The caller must detach it. */
 function makeDevice(folder: string): string {
   const image = join(folder, 'image');
   writeFileSync(image, '');

@@ -1,6 +1,6 @@
 /**
- * `npm run accept:ring`: real processes in network namespaces, faults under load, and a table of what
- * held. Exit code 1 where something did not; 64 for a wrong option.
+ * Entry point of `npm run accept:ring`. Injects faults under load into real processes in network namespaces, and
+ * prints a table of results. Exits with 1 if a row fails, or with 64 for an invalid option.
  */
 import type { ProgramOptions } from '@holdfast/base';
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
@@ -52,7 +52,7 @@ async function acceptAll(words: ProgramOptions<keyof typeof KINDS>): Promise<boo
   return held === results.length;
 }
 
-// Leaving by `exit` takes the namespaces along.
+// Calling `process.exit` runs the handlers that remove the namespaces.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(1));
 await runTool(USAGE, KINDS, acceptAll);

@@ -1,15 +1,15 @@
-/** The short form of `npm run accept:ring`: the ring's promises between real processes, under load. */
+/** The short form of `npm run accept:ring`. Tests the ring's guarantees with real processes under load. */
 import { missingBenchmarkFilterTools } from '@holdfast/bench-ring';
 import t from 'tap';
 import { acceptRow } from './accept.ts';
 import { type Row, ROWS } from './rows.ts';
 
-/** Most of a row is waiting: two at a time. */
+/** A row spends most of its time waiting, so run two at a time. */
 const AT_ONCE = 2;
 
 const skip = missingBenchmarkFilterTools() ?? false;
 
-void t.test('real members lose nothing and agree on the order', { skip }, async (t) => {
+void t.test('real members lose no messages and agree on their order', { skip }, async (t) => {
   const waiting = ROWS.filter(({ isShort }) => isShort);
   const prove = async (row: Row): Promise<void> => {
     const { faults, measured, heard } = await acceptRow(row, true);

@@ -1,4 +1,4 @@
-/** One row of the acceptance: a ring of its own, a fault under load, and the verdict of what all wrote down. */
+/** Runs one acceptance row: starts a separate ring, injects a fault under load, and checks the logs of all members. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@holdfast/base';
 import { makeBenchmarkNamespaceHosts } from '@holdfast/bench-ring';
@@ -10,17 +10,17 @@ export type Result = {
   readonly name: string;
   readonly promise: string;
   readonly measured: string;
-  /** Payloads said by all members, and handed to them. */
+  /** Total number of payloads sent by all members. `heard` is the number delivered to them. */
   readonly said: number;
   readonly heard: number;
-  /** The longest time without a delivery at the member that fared best, in ms. */
+  /** Longest gap between deliveries on the least affected member, in milliseconds. */
   readonly silenceMs: number;
-  /** Everything that was not as promised; empty: the row holds. */
+  /** All violations found. Empty if the row passed. */
   readonly faults: readonly string[];
 };
 
 const TOKEN_MS = 1000;
-/** Payloads of each member every 10 ms. */
+/** Number of payloads that each member sends every 10 ms. */
 const TALK = 4;
 
 export async function acceptRow(row: Row, isShort: boolean): Promise<Result> {
@@ -34,7 +34,7 @@ export async function acceptRow(row: Row, isShort: boolean): Promise<Result> {
     cluster.talk(TALK);
     await sleep(300);
     const { measured, missed } = await row.act(cluster, isShort);
-    // Whoever was started meanwhile talks too.
+    // Make members that were started in the meantime send as well.
     cluster.talk(TALK);
     await sleep(500);
     await cluster.settle();

@@ -1,37 +1,40 @@
 /**
- * Compares what real members wrote down: one order for all, nothing twice, nothing safe that a member
- * lacks, and everybody's own words back (T9.14–T9.22 of docs/spec/totem-quorum.md).
+ * Compares the logs of real members. All must deliver in the same order and without duplicates, no member may miss a
+ * safe message, and every member must deliver its own messages (T9.14–T9.22 of docs/spec/totem-quorum.md).
  */
 import type { Entry, LifeName, Said } from './log.ts';
 
 export type LifeLog = LifeName & {
-  /** It was killed: it owes nothing after its last line. */
+  /** The process was killed, so no deliveries are required after its last log line. */
   readonly isEnded: boolean;
   readonly entries: readonly Entry[];
 };
 
-/** What one life was handed between two regular memberships. */
+/** The messages delivered to one incarnation between two regular memberships. */
 type Stay = {
   readonly who: string;
   readonly life: LifeLog;
   readonly ring: string;
   readonly members: readonly number[];
-  /** In the regular membership, and after the transitional one. */
+  /**
+   * Messages delivered in the regular membership. `transitional` has those delivered after the transitional
+   * membership.
+   */
   readonly regular: string[];
   readonly transitional: string[];
-  /** With whom it went on to which ring; undefined: it did not. */
+  /** The members with which it moved to the `next` ring, or undefined if it did not move on. */
   together: readonly number[] | undefined;
   next: string | undefined;
 };
 
-/** Faults told of one log at most; the rest follows from them. */
+/** Maximum number of violations reported for one log. Any further ones are consequences of these. */
 const FAULTS_MAX = 10;
 
 function keyOf({ node, life, number, isSafe }: Said): string {
   return `${node}/${life}/${number}${isSafe ? 's' : ''}`;
 }
 
-/** Every broken promise as a sentence; empty where all held. */
+/** Returns one sentence for each violated guarantee, or an empty array if there is none. */
 export function checkLogs(lives: readonly LifeLog[]): readonly string[] {
   const faults: string[] = [];
   const stays = lives.flatMap((life) => {
@@ -81,7 +84,7 @@ function staysOf(life: LifeLog, faults: string[]): readonly Stay[] {
   return stays;
 }
 
-/** Who lives on gets back all it said, in its order. */
+/** Checks that a surviving member delivers all its own messages in the order in which it sent them. */
 function checkOwn({ node, life, isEnded, entries }: LifeLog, faults: string[]): void {
   const isOwn = ({ what }: { readonly what: Said }): boolean =>
     what.node === node && what.life === life;
@@ -96,7 +99,7 @@ function checkOwn({ node, life, isEnded, entries }: LifeLog, faults: string[]): 
   faults.push(`${node}#${life} said ${said.length} and was handed ${back.length} of its own`);
 }
 
-/** Everybody's part of a ring is the beginning of one and the same order. */
+/** Checks that the deliveries of each member in a ring are a prefix of one common order. */
 function checkOrder(ring: string, stays: readonly Stay[], faults: string[]): void {
   const longest = stays.reduce((a, b) => (b.regular.length > a.regular.length ? b : a));
   for (const { who, regular } of stays) {
@@ -108,11 +111,11 @@ function checkOrder(ring: string, stays: readonly Stay[], faults: string[]): voi
   }
 }
 
-/** Who goes on together has been handed the same. */
+/** Checks that members that move to the next ring together have delivered the same messages. */
 function checkTogether(ring: string, stays: readonly Stay[], faults: string[]): void {
   const exits = new Map<string, Stay>();
   for (const stay of stays) {
-    // Who stays to the end has heard all there is.
+    // Members that stay in the ring until the end must have delivered all its messages.
     const key = stay.next === undefined ? 'stays' : `${stay.next} with ${stay.together?.join()}`;
     if (stay.next === undefined && stay.life.isEnded) continue;
     const other = exits.get(key);
@@ -128,7 +131,7 @@ function checkTogether(ring: string, stays: readonly Stay[], faults: string[]): 
   }
 }
 
-/** What was safe for one, every member has that lives on. */
+/** Checks that a message delivered as safe on one member is delivered on every surviving member. */
 function checkSafe(
   ring: string,
   stays: readonly Stay[],

@@ -1,4 +1,6 @@
-/** A ring of real processes, seen from whoever troubles them: told what to do, killed, stopped, started anew. */
+/**
+ * Controls a ring of real processes for fault injection: sends them commands, and kills, suspends and restarts them.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,19 +16,18 @@ import { type Answer, KEY_FILE, nowMs, type Order } from './orders.ts';
 
 const MEMBER = fileURLToPath(new URL('./member-main.js', import.meta.url));
 export const PORT = 5405;
-/** What a busy host may need for anything that is to come about in the end. */
 
 type Status = Answer & { readonly kind: 'status' };
 
-/** One run of one node. */
+/** One incarnation of a node. */
 export class MemberProcess {
   readonly node: number;
   readonly life: number;
   readonly notes: string[] = [];
-  /** Memberships it told of, newest last, with the moment it had them. */
+  /** The memberships that it has reported, oldest first, with the time at which each was installed. */
   readonly rings: { readonly atMs: number; readonly members: string }[] = [];
   isEnded = false;
-  /** What it wrote to standard error: nobody is to. */
+  /** Its standard error output, which is expected to be empty. */
   words = '';
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, (status: Status) => void>();
@@ -122,7 +123,7 @@ export class RingCluster {
     for (const member of this.alive) member.order({ kind: 'talk', count, bytes });
   }
 
-  /** Waits until these nodes are a ring, all of one mind; how long that took, in ms. */
+  /** Waits until all these nodes agree that they form a ring. Returns the time taken, in milliseconds. */
   async together(nodes: readonly number[]): Promise<number> {
     const began = nowMs();
     const wanted = nodes.join();
@@ -143,7 +144,7 @@ export class RingCluster {
     await eventually(what, check, { intervalMs: 20 });
   }
 
-  /** Everybody falls silent, and what was on its way arrives. */
+  /** Tells all members to stop sending, and waits until the messages in flight have been delivered. */
   async settle(): Promise<void> {
     for (const member of this.alive) member.order({ kind: 'quiet' });
     let before = '';
@@ -158,7 +159,7 @@ export class RingCluster {
     }, 'all is said and heard');
   }
 
-  /** Ends everybody, and compares what all of them wrote down. */
+  /** Reads the logs of all members and checks them against each other. */
   verdict(): { readonly logs: readonly LifeLog[]; readonly faults: readonly string[] } {
     const logs = this.lives.map(({ node, life, isEnded }) => ({
       node,

@@ -1,4 +1,4 @@
-/** A flood of forged datagrams from the address of a member, as fast as the kernel takes them. */
+/** Floods a node with forged datagrams from a member's address, as fast as the kernel accepts them. */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,10 @@ import { PORT } from './cluster.ts';
 
 const SOURCE = fileURLToPath(new URL('../../ring/flood.c', import.meta.url));
 
-/** Prints the clear header of the first datagram that somebody sends to a node which does not run. */
+/**
+ * A script that listens in place of a node that is not running, and prints the unencrypted header of the first
+ * datagram from a given address.
+ */
 const EAR = `
   const [, from, to, port] = process.argv;
   const socket = require('node:dgram').createSocket('udp4');
@@ -37,15 +40,18 @@ function output(command: readonly string[]): Promise<string> {
 }
 
 export type Flood = {
-  /** Whom the datagrams claim to come from. */
+  /** The node whose address is forged as the sender. */
   readonly from: number;
   readonly to: number;
   readonly forMs: number;
-  /** Datagrams a second. */
+  /** Datagrams per second. */
   readonly rate: number;
 };
 
-/** How many were sent. `absent` is a configured node that does not run: its mail is read. */
+/**
+ * Sends the flood and returns the number of datagrams sent. `absent` is a configured node that is not running; a real
+ * header is captured from the traffic sent to it.
+ */
 export async function flood(
   { addressOf, enter }: BenchmarkNamespaceHosts,
   absent: number,

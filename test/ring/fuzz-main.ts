@@ -1,4 +1,4 @@
-/** `npm run fuzz:ring`: bad datagrams for every reader of the ring. */
+/** Entry point of `npm run fuzz:ring`. Feeds malformed datagrams to every layer that parses ring traffic. */
 import { COUNT, runTool, SEED } from '../command.ts';
 import { fuzzAll } from './fuzz.ts';
 

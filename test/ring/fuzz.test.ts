@@ -3,13 +3,13 @@ import t from 'tap';
 import { fuzzAll } from './fuzz.ts';
 
 const DATAGRAMS = 50_000;
-/** What a collection leaves here and there; a kilobyte for every datagram would be fifty times more. */
+/** Allows for noise that remains after garbage collection. A leak of 1 kB per datagram would amount to 50 MB. */
 const GROWN_BYTES_MAX = 8e6;
 
-void t.test('bad datagrams neither throw nor take memory, whoever reads them', (t) => {
+void t.test('malformed datagrams cause neither exceptions nor memory leaks in any layer', (t) => {
   for (const { reader, taken, grownBytes } of fuzzAll(DATAGRAMS, 7)) {
-    t.ok(grownBytes < GROWN_BYTES_MAX, `${reader}: ${grownBytes} bytes more`);
-    t.ok(taken > 0 && taken < DATAGRAMS, `${reader}: ${taken} were good enough to be taken`);
+    t.ok(grownBytes < GROWN_BYTES_MAX, `${reader}: the heap grew by ${grownBytes} bytes`);
+    t.ok(taken > 0 && taken < DATAGRAMS, `${reader}: ${taken} were accepted`);
   }
   t.end();
 });

@@ -1,7 +1,7 @@
 /**
- * Random and mutated datagrams through everything that reads them: the sealing, the links, the ring. What
- * is read is real traffic with bits turned, cut off, doubled and mixed; nothing may throw, and nothing
- * may grow (T9.48 of docs/spec/totem-quorum.md).
+ * Feeds random and mutated datagrams to every layer that parses them: encryption, links and the ring. The mutations
+ * flip bits in real traffic, and truncate, duplicate and splice it. No layer may throw or leak memory (T9.48 of
+ * docs/spec/totem-quorum.md).
  */
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
@@ -19,13 +19,13 @@ import { decodeRingFrame, ring, type RingInput, totemTimeouts, stepRing } from '
 export type Fuzzed = {
   readonly reader: string;
   readonly datagrams: number;
-  /** What came through as if it were good. */
+  /** Number of datagrams accepted as valid. */
   readonly taken: number;
-  /** Of the heap after a collection, from a tenth of the way to the end. */
+  /** Heap growth between the first tenth of the run and its end, measured after garbage collection. */
   readonly grownBytes: number;
 };
 
-/** Reads one datagram; true where it was taken for a good one. */
+/** Processes one datagram and returns true if it was accepted as valid. */
 type Read = (bytes: Buffer, count: number) => boolean;
 type Reader = {
   readonly name: string;
@@ -72,7 +72,7 @@ function mutate(dice: Prng, corpus: readonly Uint8Array[]): Buffer {
   return dice.chance(1, 8) ? bytes.subarray(0, dice.below(bytes.length + 1)) : bytes;
 }
 
-/** Frames of two members that find each other and talk. */
+/** Returns the frames of two members that form a ring and exchange messages. */
 function ringTraffic(): readonly Uint8Array[] {
   const states = NODES.map((self) =>
     ring({ ...TIMES, self, nodes: NODES, clusterName: 'fuzz' }, 0, 1, instant(0)),
@@ -120,7 +120,7 @@ function sealing(
   return { name, corpus, read: (bytes) => at.open(bytes).kind === 'opened' };
 }
 
-/** The inside of sealed datagrams: pings, bundles and pieces of a links machine that talks to another. */
+/** Fuzzes the plaintext of datagrams: the pings, bundles and fragments exchanged by two links state machines. */
 function linked(frames: readonly Uint8Array[]): Reader {
   const make = (self: typeof ONE): ReturnType<typeof links> => {
     const link = { link: 0, priority: 1, pongCount: 1 };
@@ -177,7 +177,10 @@ function linked(frames: readonly Uint8Array[]): Reader {
   return { name: 'links', corpus, read };
 }
 
-/** Where a frame says of whom it is, behind its version and kind; and the lower half of its count. */
+/**
+ * Offsets in a frame of the sender identification, which follows the version and kind, and of the low 32 bits of the
+ * counter.
+ */
 const SENDER_AT = 4;
 const COUNT_AT = 24;
 const HEADER_BYTES = 28;
@@ -189,7 +192,8 @@ function ringing(corpus: readonly Uint8Array[]): Reader {
   const read: Read = (bytes, count) => {
     const now = instant(count / 100);
     if (count % 100 === 0) stepRing(state, { kind: 'tick' }, now);
-    // They seem to be of the peer's present life, and new: others are not read on.
+    // Make the datagram look new and from the peer's current incarnation. Otherwise it would be dropped before its
+    // body is parsed.
     if (genuine !== undefined && bytes.length >= HEADER_BYTES) {
       bytes.set(genuine.subarray(SENDER_AT, COUNT_AT), SENDER_AT);
       bytes.writeUInt32BE(10_000 + count, COUNT_AT);

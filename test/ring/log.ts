@@ -1,14 +1,14 @@
 /**
- * What a real member writes down: every payload it said and was handed, and every membership, one line
- * each, at the moment it happened. A process that is killed has written all that it acted on.
+ * The log of a real member, with one line for every payload sent or delivered and for every membership. Lines are
+ * written immediately, so a killed process has logged every event that it acted on.
  */
 import { openSync, readFileSync, writeSync } from 'node:fs';
 
-/** One run of one node. */
+/** Identifies one incarnation of a node. */
 export type LifeName = { readonly node: number; readonly life: number };
 
 export type Said = LifeName & {
-  /** Rises by one with every payload of a life. */
+  /** Sequence number, incremented for each payload of an incarnation. */
   readonly number: number;
   readonly isSafe: boolean;
 };
@@ -23,7 +23,7 @@ export type Entry = { readonly atMs: number } & (
     }
 );
 
-/** As it travels: `1/3/27/s`, and dots up to the size that was asked for. */
+/** Returns the payload text, such as `1/3/27/s`, padded with dots to the requested size. */
 export function saidText({ node, life, number, isSafe }: Said, bytes: number): string {
   return `${node}/${life}/${number}/${isSafe ? 's' : 'a'}/`.padEnd(bytes, '.');
 }
@@ -36,7 +36,7 @@ export function readSaid(text: string): Said | undefined {
 
 export type LogWriter = (entry: Entry) => void;
 
-/** Writes at once: what stands in the log has happened, and what has happened stands there. */
+/** Returns a writer that logs synchronously, so that the log contains exactly the events that have happened. */
 export function openMemberLog(path: string): LogWriter {
   const file = openSync(path, 'a');
   return (entry) => {
@@ -50,7 +50,7 @@ export function openMemberLog(path: string): LogWriter {
 }
 
 export function readMemberLog(path: string): readonly Entry[] {
-  // A line that a kill has cut off is none.
+  // Ignore a last line that was truncated when the process was killed.
   const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
   return lines.map((line) => {
     const [at = '', kind = '', word = '', members = ''] = line.split(' ');

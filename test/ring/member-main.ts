@@ -1,4 +1,4 @@
-/** One real member: `member-main.js CHOICE-AS-JSON`. Says what it is told to say, and writes down everything. */
+/** One real ring member: `member-main.js CHOICE-AS-JSON`. Multicasts on command and logs all events. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '@holdfast/base';
@@ -31,7 +31,7 @@ function ringOptions(): RingThreadOptions {
     self: node,
     key: readFileSync(join(folder, KEY_FILE)),
   });
-  // The same times for every size, so that the rows can say what is late.
+  // Use the same timeouts for every cluster size, so that the rows can apply fixed time limits.
   const timeouts = totemTimeouts({ tokenMs: choice.tokenMs, nodeCount: 2 });
   return { ...plain, ring: { ...plain.ring, ...timeouts }, wantsPriority: true };
 }

@@ -1,13 +1,13 @@
-/** What a member process is told, and what it tells; over the process channel. */
+/** The commands sent to a member process and its responses, exchanged over the IPC channel. */
 import type { RingThreadStatus } from '@holdfast/ring-thread';
 
 export type MemberChoice = {
   readonly node: number;
   readonly life: number;
-  /** By link, then by node. */
+  /** Indexed by link, then by node. */
   readonly addresses: readonly (readonly string[])[];
   readonly port: number;
-  /** Where it keeps its ring sequence, its life and its log; the shared key lies there too. */
+  /** Directory for the member's ring sequence number, incarnation and log, and for the shared key. */
   readonly folder: string;
   readonly tokenMs: number;
 };
@@ -33,10 +33,13 @@ export type Answer =
     }
   | { readonly kind: 'left' };
 
-/** The shared key's place in a member's folder. */
+/** Name of the shared key file in a member's directory. */
 export const KEY_FILE = 'authkey';
 
-/** One clock for all processes of this host: ms since the epoch, monotonic within each. */
+/**
+ * Returns the milliseconds since the epoch. The value is comparable across all processes on this host and monotonic
+ * within each.
+ */
 export function nowMs(): number {
   return performance.timeOrigin + performance.now();
 }

@@ -1,22 +1,24 @@
-/** What is done to a ring of real processes while everybody talks, and what each fault may cost. */
+/**
+ * The faults injected into a ring of real processes while all members are sending, and the permitted impact of each.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RingCluster } from './cluster.ts';
 import { flood } from './flood.ts';
 
 export type Outcome = {
-  /** What is worth knowing, in words with figures. */
+  /** Human-readable summary of the measurements. */
   readonly measured: string;
-  /** What of the row's own promise was missed. */
+  /** Violations of the row's own requirement. */
   readonly missed: readonly string[];
 };
 
 export type Row = {
   readonly name: string;
   readonly promise: string;
-  /** Part of the short form, which the tests run. */
+  /** The row is part of the short form, which runs in the test suite. */
   readonly isShort: boolean;
   readonly links: number;
-  /** Configured nodes; the last is never started where `hasAbsent`. */
+  /** Number of configured nodes. If `hasAbsent` is set, the last one is never started. */
   readonly nodes: number;
   readonly hasAbsent: boolean;
   readonly act: (cluster: RingCluster, isShort: boolean) => Promise<Outcome>;
@@ -28,7 +30,7 @@ const ALL = [1, 2, 3];
 const fine = (measured: string): Outcome => ({ measured, missed: [] });
 const ms = (value: number): string => `${Math.round(value)} ms`;
 
-/** Does something that may cost no membership; tells those it cost nevertheless. */
+/** Runs an action that must not cause a membership change, and reports any that occur. */
 async function withoutChange(
   { alive }: RingCluster,
   what: () => Promise<string>,
@@ -137,7 +139,7 @@ async function stop(cluster: RingCluster): Promise<Outcome> {
 
 const FLOOD_MS = 10_000;
 const FLOOD_RATE = 100_000;
-/** Fewer a second are no flood: the host was too busy to send them. */
+/** Minimum rate for a valid flood. A lower rate means that the host was too busy to send the datagrams. */
 const FLOOD_RATE_MIN = 95_000;
 
 async function forged(cluster: RingCluster): Promise<Outcome> {

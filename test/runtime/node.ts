@@ -1,4 +1,4 @@
-/** One real daemon on loopback, shared by the rows that run at the same time, and what a row does with it. */
+/** Runs one real daemon on loopback, shared by concurrent rows, and provides the operations that rows perform on it. */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -22,16 +22,16 @@ const PROPERTIES = { 'stonith-enabled': 'false', 'start-failure-is-fatal': 'fals
 export type HistoryRecord = Readonly<Record<string, string>>;
 
 export type OneNode = {
-  /** The daemon's `--root`: everything of the node lies below it. */
+  /** The daemon's `--root` directory, which contains all files of the node. */
   readonly root: string;
   readonly client: Client;
-  /** Puts a resource (see `primitive`) into the configuration, in the place of one with its id. */
+  /** Adds a resource (see `primitive`) to the configuration, replacing any with the same ID. */
   readonly configure: (id: string, xml: string) => Promise<void>;
-  /** The `lrm_rsc_op` entries of a resource. */
+  /** Returns the `lrm_rsc_op` entries of a resource. */
   readonly history: (id: string) => Promise<readonly HistoryRecord[]>;
-  /** Waits for an entry that is no longer pending, as `last_0` or `monitor_10000`. */
+  /** Waits until a history entry such as `last_0` or `monitor_10000` is no longer pending, and returns it. */
   readonly result: (id: string, entry: string, operation?: string) => Promise<HistoryRecord>;
-  /** What the recording agent wrote down of a resource's calls. */
+  /** Returns the calls that the recording agent has logged for a resource. */
   readonly calls: (id: string, action?: string) => readonly AgentCall[];
   readonly log: () => string;
 };
@@ -40,7 +40,7 @@ type Shared = { users: number; readonly node: Promise<Started> };
 type Started = { readonly node: OneNode; readonly close: () => Promise<void> };
 const shared = new Map<string, Shared>();
 
-/** Starts the node for the first user of its `group`, and ends it after the last. */
+/** Calls `act` with the node shared by `group`. The node starts for the first user and is stopped after the last. */
 export async function withNode(
   act: (node: OneNode) => Promise<void>,
   group = 'rows',
@@ -59,7 +59,7 @@ export async function withNode(
   }
 }
 
-/** For what the changes of other rows would disturb. */
+/** Calls `act` with a dedicated node, for rows that other rows' changes would disturb. */
 export async function withOwnNode(act: (node: OneNode) => Promise<void>): Promise<void> {
   const { node, close } = await start();
   await act(node).finally(close);
@@ -73,7 +73,7 @@ async function start(): Promise<Started> {
     NAME,
     `totem {\n  version: 2\n  cluster_name: t\n  transport: udpu\n  token: 1000\n}\nnodelist {\n  node {\n    ring0_addr: ${place.net}.1\n    name: ${NAME}\n    nodeid: 1\n  }\n}\nquorum {\n  provider: corosync_votequorum\n}\n`,
   );
-  // Metadata is asked for by a user who is not root.
+  // The agent's metadata action runs as a non-root user, who needs access.
   chmodSync(place.folder, 0o755);
   installRecordingAgent(root);
   const daemon = startDaemon(place, NAME);
@@ -109,7 +109,7 @@ async function start(): Promise<Started> {
   }
 }
 
-/** As `ocf:test:rec`, with the folder that its calls are written into. */
+/** Installs the recording agent as `ocf:test:rec`, and creates the directory for its call logs. */
 export function installRecordingAgent(root: string): void {
   const agents = join(root, 'usr/lib/ocf/resource.d/test');
   mkdirSync(agents, { recursive: true });
@@ -165,7 +165,10 @@ function nodeOf(client: Client, root: string, log: () => string): OneNode {
   };
 }
 
-/** Rows change the configuration at the same time: who comes second begins anew. */
+/**
+ * Applies `edit` to the CIB. Rows change the configuration concurrently, so the change is retried if its base version
+ * is stale.
+ */
 export async function changeClusterCib(
   client: Client,
   edit: (xml: string) => string,
@@ -188,14 +191,14 @@ type Parameters = Readonly<Record<string, string>>;
 type OpText = Parameters & { readonly name: string };
 
 type Primitive = {
-  /** Attributes of each `<op>`, and parameters of its own. */
+  /** The attributes and the operation-specific parameters of each `<op>`. */
   readonly ops?: readonly (readonly [op: OpText, own?: Parameters])[];
-  /** Default: the recording agent. */
+  /** Defaults to the recording agent. */
   readonly agent?: string;
   readonly meta?: Parameters;
 };
 
-/** A resource as XML. */
+/** Returns the XML of a primitive resource. */
 export function primitive(
   id: string,
   parameters: Parameters = {},

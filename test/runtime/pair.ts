@@ -1,4 +1,4 @@
-/** Two real daemons on loopback, with the recording agent; there is no fencing. */
+/** Runs two real daemons on loopback with the recording agent and without fencing. */
 import type { ChildProcess } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ function statusOf(client: Client) {
   return client.call('cluster.status', {});
 }
 
-/** One of the two. Its daemon may be ended and started again. */
+/** One of the two nodes. Its daemon can be terminated and restarted. */
 export class PairNode {
   readonly name: string;
   readonly #place: Place;
@@ -43,7 +43,7 @@ export class PairNode {
     return this.#client;
   }
 
-  /** Resolves with the exit code of its daemon; null: a signal ended it. */
+  /** Sends the signal to the daemon and resolves to its exit code, or to null if a signal terminated it. */
   async end(signal: NodeJS.Signals): Promise<number | null> {
     this.#client?.close();
     this.#client = undefined;
@@ -63,7 +63,7 @@ export class PairNode {
     return logOf(this.#place, this.name);
   }
 
-  /** What the recording agent wrote down here of a resource's calls. */
+  /** Returns the calls that the recording agent has logged for a resource on this node. */
   calls(id: string): readonly AgentCall[] {
     return readAgentCalls(join(rootOf(this.#place, this.name), 'rec', `${id}.calls`));
   }

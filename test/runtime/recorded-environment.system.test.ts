@@ -1,4 +1,4 @@
-/** The environment of a promotable clone's agent, name by name as Pacemaker 2.1.5 gave it. */
+/** Tests that the agent of a promotable clone gets the same environment variable names as under Pacemaker 2.1.5. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -8,7 +8,7 @@ import { type OneNode, primitive, withOwnNode } from './node.ts';
 import type { AgentCall } from './recording-agent.ts';
 
 const RECORDED = 'cases/runtime';
-/** An accident of that version. */
+/** Pacemaker 2.1.5 sets this variable only by accident. */
 const NOT_OURS = 'OCF_OUTPUT_FORMAT';
 
 function recordedNames(file: string): readonly string[] {
@@ -54,7 +54,7 @@ async function runPromotableClone({ client, configure, result, calls }: OneNode)
 }
 
 void t.test(
-  'every variable has the recorded name, and there is no other',
+  'the environment has exactly the recorded variable names',
   { skip: missing({ shared: [RECORDED] }) },
   (t) =>
     withOwnNode(async (node) => {

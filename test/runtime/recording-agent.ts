@@ -1,6 +1,6 @@
 /**
- * `ocf:test:rec` writes down every call: its process, its whole environment. The parameter `on_start`,
- * `on_stop`, `on_monitor` … is shell that it runs at that call, before it does what was asked.
+ * The agent `ocf:test:rec` logs every call with its process attributes and its whole environment. The parameters
+ * `on_start`, `on_stop`, `on_monitor` and so on contain shell code that runs before the corresponding action.
  */
 import { readFileSync } from 'node:fs';
 
@@ -10,7 +10,7 @@ export type AgentCall = {
   readonly env: Readonly<Record<string, string>>;
 };
 
-/** Calls are appended to `$HOLDFAST_ROOT/rec/INSTANCE.calls`; each item ends with a zero byte. */
+/** The agent appends its calls to `$HOLDFAST_ROOT/rec/INSTANCE.calls`, with a NUL byte after each item. */
 export const RECORDING_AGENT = `#!/bin/sh
 state=$HOLDFAST_ROOT/rec/\${OCF_RESOURCE_INSTANCE:-none}
 read -r stat < /proc/$$/stat
@@ -51,7 +51,7 @@ esac
 exit 0
 `;
 
-/** What the agent wrote down, in order, without what it has not finished. */
+/** Returns the logged calls in order, omitting any whose record is incomplete. */
 export function readAgentCalls(path: string): readonly AgentCall[] {
   let text: string;
   try {

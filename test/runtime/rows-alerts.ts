@@ -1,4 +1,4 @@
-/** Alerts: rows 98 to 102. Each program writes down how it was called. */
+/** Alerts: rows 98 to 102. Each alert agent logs how it was called. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,7 +27,7 @@ import { type OneNode, primitive, withNode } from './node.ts';
 
 const CRM = programPath('crm');
 
-/** Rows with alerts would hear of the resources of all others. */
+/** These rows use a separate node. Otherwise their alerts would fire for the resources of all other rows. */
 const GROUP = 'alerts';
 const inGroup = (act: (node: OneNode) => Promise<void>) => (): Promise<void> =>
   withNode(act, GROUP);
@@ -40,7 +40,7 @@ export const ROWS: readonly Row[] = [
   { number: 102, name: 'every member is told of a lost node', run: lostNode },
 ];
 
-/** Writes its environment into the folder `rec`, a line for each call. */
+/** An alert agent that logs its environment in the directory `rec`, one line per call. */
 const RECORDER = `#!/bin/sh
 [ -z "$asks" ] || export node_name="$(crm_node -n)" uid="$(id -u)"
 { { env; echo "started=$(date +%s)"; } | tr '\\n' '\\t'; echo; } >> "$HOLDFAST_ROOT/rec/$file.alerts"
@@ -66,7 +66,7 @@ function callsOf(root: string, file: string): readonly Call[] {
   });
 }
 
-/** As people configure it; again where another row has changed something meanwhile. */
+/** Runs `crm configure` as a user would, and retries if another row has changed the configuration concurrently. */
 async function crm(root: string, line: string): Promise<void> {
   await eventually(`crm configure ${line}`, async () => {
     const shell = spawn(process.execPath, [CRM, 'configure', ...line.split(' ')], {

@@ -1,4 +1,4 @@
-/** Node attributes as agents write and read them: rows 54 to 66. */
+/** Node attributes as agents set and query them: rows 54 to 66. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -18,37 +18,39 @@ export const ROWS: readonly Row[] = [
   {
     number: 60,
     name: 'a private value is known to every node, and on no record',
-    carriedBy: [[NODES, 'a private value is asked for anywhere, and on no record']],
+    carriedBy: [[NODES, 'a private value can be queried on any node, but is not in the CIB']],
   },
   { number: 61, name: 'a value that is taken away', run: () => withNode(deleted) },
   {
     number: 62,
     name: 'a value for another node',
-    carriedBy: [[NODES, 'a private value is asked for anywhere, and on no record']],
+    carriedBy: [[NODES, 'a private value can be queried on any node, but is not in the CIB']],
   },
   {
     number: 63,
     name: 'case makes no difference',
-    carriedBy: [['packages/attributes/attributes', 'only what counts anew is told']],
+    carriedBy: [['packages/attributes/attributes', 'only effective changes are reported']],
   },
   {
     number: 64,
     name: 'who writes values may leave',
-    carriedBy: [[NODES, 'a new DC waits anew, and forgets nothing']],
+    carriedBy: [[NODES, 'a new DC restarts the dampening delay and keeps the pending values']],
   },
   {
     number: 65,
     name: 'values go with their node',
-    carriedBy: [[NODES, 'values go with their node, and one that was never there has none']],
+    carriedBy: [
+      [NODES, 'values are removed when their node leaves, and cannot be set for an unseen node'],
+    ],
   },
   {
     number: 66,
     name: 'a node that comes back knows its own values best',
-    carriedBy: [[NODES, 'halves that meet bring their own values']],
+    carriedBy: [[NODES, 'merging partitions keep the values of their own nodes']],
   },
 ];
 
-/** Its text where it went well. */
+/** Asserts that the tool succeeded, and returns its output. */
 function told({ code, stdout, stderr }: ToolEnd): string {
   assert.deepEqual([code, stderr], [0, '']);
   return stdout;
@@ -97,7 +99,7 @@ async function nobody({ root }: OneNode): Promise<void> {
   assert.match(stderr, /must be called from an OCF resource agent/);
 }
 
-/** What the configuration's status ever showed of it, in order. */
+/** Records every value that appears in the CIB status section, and checks that only the last update does. */
 async function dampened({ root, client }: OneNode): Promise<void> {
   const seen: string[] = [];
   const look = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-/** Changes of the CIB, their versions, and what is on disk: rows 103 to 113. */
+/** CIB changes, their versions and their persistence: rows 103 to 113. */
 import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ export const ROWS: readonly Row[] = [
     name: 'what is not there is modified only where it may be created',
     carriedBy: [
       SESSION,
-      [OPERATIONS, 'adding creates what was missing, and counts as a change of the configuration'],
+      [OPERATIONS, 'modify can create a missing element, which counts as a configuration change'],
     ],
   },
   { number: 105, name: 'what does not match is not deleted', carriedBy: [SESSION] },
@@ -27,7 +27,7 @@ export const ROWS: readonly Row[] = [
   {
     number: 107,
     name: 'what would be wrong changes nothing',
-    carriedBy: [SESSION, [FILES, 'what would be wrong is refused, each fault in a sentence']],
+    carriedBy: [SESSION, [FILES, 'an invalid change is rejected with one message per error']],
   },
   { number: 108, name: 'the status is not on disk', run: () => withOwnNode(statusChange) },
   { number: 109, name: 'the configuration is', run: () => withOwnNode(configurationChange) },
@@ -35,15 +35,15 @@ export const ROWS: readonly Row[] = [
     number: 110,
     name: 'a file that was edited by hand',
     carriedBy: [
-      ['packages/daemon/state-folder', 'a damaged configuration gives way to the last good one'],
+      ['packages/daemon/state-folder', 'a damaged configuration is replaced by the last good one'],
     ],
   },
   {
     number: 111,
     name: 'a patch for another version',
     carriedBy: [
-      [FILES, 'a change made in a copy goes to the cluster, unless somebody was faster'],
-      [OPERATIONS, 'a difference fits the version it was made from, and no other'],
+      [FILES, 'a change made in a copy applies to the cluster unless the CIB changed first'],
+      [OPERATIONS, 'a diff applies only to the version that it was made from'],
     ],
   },
   {
@@ -52,7 +52,7 @@ export const ROWS: readonly Row[] = [
     carriedBy: [
       [
         'packages/node/lost-changes',
-        'the side that made more changes wins, and the other is told what is lost',
+        'the partition with more changes wins, and the other reports its lost changes',
       ],
     ],
   },
@@ -60,7 +60,10 @@ export const ROWS: readonly Row[] = [
     number: 113,
     name: 'whose configuration wins',
     carriedBy: [
-      [VIEWS, 'whose configuration wins: term, quorum, version, company, and the id last'],
+      [
+        VIEWS,
+        'the winning configuration is chosen by term, quorum, version, prior membership, then node ID',
+      ],
     ],
   },
 ];
@@ -72,7 +75,10 @@ function stored({ root }: OneNode, name: string): Stored {
   return { text: readFileSync(path, 'utf8'), inode: statSync(path).ino };
 }
 
-/** A change is answered before its file is renamed. */
+/**
+ * Waits until cib.xml has the current epoch, and returns it. The response to a change is sent before its file is
+ * renamed.
+ */
 async function checkpointed(node: OneNode): Promise<Stored> {
   const [, epoch = 0] = await versionOf(node);
   const isCurrent = (): boolean => stored(node, 'cib.xml').text.includes(` epoch="${epoch}"`);
@@ -80,7 +86,7 @@ async function checkpointed(node: OneNode): Promise<Stored> {
   return stored(node, 'cib.xml');
 }
 
-/** `admin_epoch.epoch.num_updates`, as numbers. */
+/** Returns `admin_epoch.epoch.num_updates` as numbers. */
 async function versionOf({ client }: OneNode): Promise<readonly number[]> {
   const cib = await client.call('cib.query', {});
   if (!cib.ok) throw new Error(cib.fault.message);

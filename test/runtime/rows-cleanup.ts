@@ -1,4 +1,4 @@
-/** Failures and history that are forgotten: rows 48 to 53. */
+/** Cleanup of failures and operation history: rows 48 to 53. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -7,7 +7,7 @@ import { type OneNode, primitive, withNode } from './node.ts';
 import { failuresOf } from './rows-failures.ts';
 import { callTool } from './tools.ts';
 
-/** So seldom that it runs once in a row, however slow the host is. */
+/** The interval is long enough that the monitor runs only once per row, even on a slow host. */
 const MONITOR = { name: 'monitor', interval: '300s' };
 
 export const ROWS: readonly Row[] = [

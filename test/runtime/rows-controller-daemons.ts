@@ -1,4 +1,4 @@
-/** Daemons that are ended, and what becomes of the services: rows 78, 79 and 97. */
+/** Daemon termination and its effect on services: rows 78, 79 and 97. */
 import assert from 'node:assert/strict';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
@@ -12,7 +12,10 @@ export const ROWS: readonly Row[] = [
   { number: 97, name: 'a node hears that it was fenced', run: fencedAlive },
 ];
 
-/** The first has its resources stopped, which takes a while here. */
+/**
+ * The first SIGTERM begins a stop that takes a long time. The second must terminate the daemon without waiting for
+ * it.
+ */
 async function secondSignal({ one, two, configure }: RealPair): Promise<void> {
   await configure(primitive('slow', { on_stop: 'sleep 600' }));
   const doing = (action: string): PairNode | undefined =>
@@ -91,7 +94,7 @@ async function killedDc(pair: RealPair): Promise<void> {
   assert.deepEqual(changesOn(pair, ids), before, 'nothing was stopped, started or demoted');
 }
 
-/** The device says that hatwo is off, and it is not. */
+/** The fence device reports hatwo as off although it is still running. */
 async function fencedAlive(): Promise<void> {
   for (const [reaction, code] of [
     ['stop', 100],

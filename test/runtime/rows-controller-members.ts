@@ -1,4 +1,4 @@
-/** Members that come, go and are lost: rows 72 to 84, and 95 to 97. */
+/** Members that join, leave or are lost: rows 72 to 84, and 95 to 97. */
 import assert from 'node:assert/strict';
 import type { XmlElement } from '@holdfast/cib';
 import {
@@ -34,10 +34,10 @@ export const ROWS: readonly Row[] = [
     number: 75,
     name: 'a node is asked to stop',
     carriedBy: [
-      [CLUSTER, 'a node that leaves politely is not shot, and its service moves first'],
+      [CLUSTER, 'a node that shuts down cleanly is not fenced, and its service moves first'],
       [
         'packages/daemon/two-daemons',
-        'alone it waits; together they take changes; damage is survived; a goodbye is no death',
+        'two daemons replicate changes, survive damage, and do not fence after a clean shutdown',
       ],
     ],
   },
@@ -46,7 +46,10 @@ export const ROWS: readonly Row[] = [
     number: 77,
     name: 'a stop that does not succeed holds up its node for shutdown-escalation',
     carriedBy: [
-      [UNDER_WAY, 'what cannot be stopped is named, and left behind after shutdown-escalation'],
+      [
+        UNDER_WAY,
+        'a resource that cannot be stopped is reported, and abandoned after shutdown-escalation',
+      ],
     ],
   },
   {
@@ -55,16 +58,14 @@ export const ROWS: readonly Row[] = [
     carriedBy: [
       [
         'packages/node/interrupted',
-        'it is stopped there before it starts anywhere, whatever on-fail says',
+        'an interrupted resource is stopped before it starts anywhere, regardless of on-fail',
       ],
     ],
   },
   {
     number: 83,
     name: 'the DC is lost while a start runs elsewhere',
-    carriedBy: [
-      [UNDER_WAY, 'a start that was under way when the DC was lost is not ordered again'],
-    ],
+    carriedBy: [[UNDER_WAY, 'a start in progress when the DC is lost is not scheduled again']],
   },
   { number: 84, name: 'a result that the former DC waited for', run: oldResult },
   { number: 95, name: 'quorum is lost and regained', run: quorum },
@@ -74,13 +75,13 @@ export const ROWS: readonly Row[] = [
     carriedBy: [
       [
         'packages/node/fence-records',
-        'failures are counted by all, and given up after so many, until something changes',
+        'fencing stops after the maximum number of attempts, until something changes',
       ],
     ],
   },
 ];
 
-/** `b` is slow to answer, so that the time of its joining can be looked at. */
+/** `b` is frozen while it joins, so that the cluster can be inspected during the join. */
 function join(): Promise<void> {
   const { c, a, b } = virtualPair();
   ask(c, b, { kind: 'stop' });

@@ -1,4 +1,4 @@
-/** What a transition begins, and what begins another one: rows 85 to 94. */
+/** The actions that a transition starts, and the events that trigger a new transition: rows 85 to 94. */
 import assert from 'node:assert/strict';
 import { nodeName } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
@@ -46,7 +46,7 @@ export const ROWS: readonly Row[] = [
     carriedBy: [
       [
         'packages/daemon/scheduler-worker',
-        'a calculation that takes too long ends nothing but itself',
+        'a calculation that exceeds the time limit does not affect later ones',
       ],
     ],
   },
@@ -54,7 +54,10 @@ export const ROWS: readonly Row[] = [
 
 const MANY = Array.from({ length: 10 }, (_, index) => `r${index}`);
 
-/** Ends what runs, one after the other; what ran at the same time, each time one of them ended. */
+/**
+ * Completes the running operations one at a time. Returns the operations that were running concurrently before each
+ * completion.
+ */
 function endAll(c: Cluster): readonly (readonly string[])[] {
   const seen: (readonly string[])[] = [];
   const withinLimit = loopLimit('all operations end', 10_000);
@@ -161,7 +164,7 @@ function changeMeanwhile(): Promise<void> {
   return Promise.resolve();
 }
 
-/** As agents do when they stop: `crm_master -D`. */
+/** Deletes a promotion score during a stop, as agents do with `crm_master -D`. */
 function scoresTakenBack(): Promise<void> {
   const resources = dummy('db') + dummy('web');
   const constraints = prefers('b', 'db') + prefers('b', 'web');

@@ -1,4 +1,4 @@
-/** How calls of an agent end, and what the history says of it: rows 5 to 15. */
+/** How agent calls terminate, and how the operation history records that: rows 5 to 15. */
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,10 @@ export const ROWS: readonly Row[] = [
     number: 6,
     name: 'output is kept up to 10 MiB',
     carriedBy: [
-      ['packages/runners/ocf', 'output is kept up to a limit, and a pipe held open delays nothing'],
+      [
+        'packages/runners/ocf',
+        'output is kept up to a limit, and a pipe held open causes no delay',
+      ],
     ],
   },
   { number: 7, name: 'the last exit reason counts', run: () => withNode(reasons) },
@@ -24,7 +27,7 @@ export const ROWS: readonly Row[] = [
     carriedBy: [
       [
         'packages/executor/executor',
-        'what will not die blocks its resource until it is gone, and no other',
+        'an unkillable agent blocks only its own resource until it exits',
       ],
     ],
   },
@@ -64,7 +67,7 @@ async function noReason({ configure, result }: OneNode): Promise<void> {
   shows(await result('well', 'last_0', 'start'), 0, 0, '');
 }
 
-/** A start that takes for ever, with a child, and hears no TERM. */
+/** Returns shell code for a start that hangs, has a child process, and traps SIGTERM. */
 function endless(root: string, id: string): string {
   const file = join(root, id);
   return `trap "touch ${file}.term" TERM; sleep 61 & echo $! > ${file}.child; wait`;

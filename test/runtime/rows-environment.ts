@@ -1,4 +1,4 @@
-/** What an OCF agent is given, and in what kind of process it runs: rows 1 to 4, 27. */
+/** The environment and process attributes of an OCF agent: rows 1 to 4, 27. */
 import assert from 'node:assert/strict';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
@@ -17,7 +17,7 @@ export const ROWS: readonly Row[] = [
   { number: 27, name: 'metadata is asked for without power', run: () => withNode(metadata) },
 ];
 
-/** What stands in the environment of every call of the recording agent. */
+/** Environment variables that are set in every call of the recording agent. */
 const ALWAYS = {
   OCF_EXIT_REASON_PREFIX: 'ocf-exit-reason:',
   OCF_RA_VERSION_MAJOR: '1',
@@ -35,7 +35,7 @@ const NO_CALL: AgentCall = { action: '', process: {}, env: {} };
 
 type Values = Readonly<Record<string, string>>;
 
-/** What is exported to agents as theirs, without what the daemon's own environment adds. */
+/** Returns the `OCF_*` variables of a call, without those inherited from the daemon's environment. */
 function ofAgent({ env }: AgentCall): Values {
   return Object.fromEntries(Object.entries(env).filter(([name]) => name.startsWith('OCF_')));
 }
@@ -70,7 +70,7 @@ async function monitor({ configure, result, calls }: OneNode): Promise<void> {
   });
 }
 
-/** Of one node's calls, since the other's are the same with its name. */
+/** Checks the calls on one node only, because those on another node would differ only in the node name. */
 async function notify({ client, configure, result, calls }: OneNode): Promise<void> {
   const score = { name: 'master-told', value: '5', lifetime: 'reboot', user: 'test' } as const;
   await client.call('node.attribute', { node: 'haone', ...score });
@@ -128,7 +128,7 @@ async function processOf({ root, configure, result, calls }: OneNode): Promise<v
   assert.equal(facts['stdin'], '/dev/null');
   assert.equal(facts['nice'], '0');
   assert.equal(facts['uid'], String(process.getuid?.()));
-  // From 10 on are the shell's own; 3 is the folder that is being listed.
+  // Descriptors from 10 up belong to the shell, and 3 is the directory being listed.
   const files = (facts['fds'] ?? '').split(' ').filter((fd) => !/^(3|1[01]|255)?$/.test(fd));
   assert.deepEqual(files, ['0', '1', '2']);
 }

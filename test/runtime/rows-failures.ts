@@ -1,4 +1,4 @@
-/** What a failure leads to, and how often it counts: rows 39 to 47. */
+/** The consequences of failures and how they are counted: rows 39 to 47. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,9 +8,9 @@ import { type OneNode, primitive, withNode, withOwnNode } from './node.ts';
 import { callTool } from './tools.ts';
 
 const MONITOR = { name: 'monitor', interval: '10s' };
-/** After its first failure it is not tried again, so that what was counted stands still. */
+/** Prevents a retry after the first failure, so that the fail count stays constant. */
 const ONCE = { 'migration-threshold': '1' };
-/** Its first recurring monitor fails; probes tell the truth. */
+/** Makes the first recurring monitor fail, while probes report the real state. */
 const FAILS = { on_monitor: '[ -z "$OCF_RESKEY_CRM_meta_interval" ] || exit 1' };
 
 export const ROWS: readonly Row[] = [
@@ -27,7 +27,10 @@ export const ROWS: readonly Row[] = [
 
 type Attributes = Readonly<Record<string, string>>;
 
-/** Of one resource: `fail-count#monitor_10000`, `last-failure#monitor_10000`. */
+/**
+ * Returns the failure attributes of a resource, with keys such as `fail-count#monitor_10000` and
+ * `last-failure#monitor_10000`.
+ */
 export async function failuresOf({ client }: OneNode, id: string): Promise<Attributes> {
   const answer = await client.call('attribute.query', {});
   if (!answer.ok) throw new Error(answer.fault.message);
@@ -92,7 +95,7 @@ async function failedStop(node: OneNode): Promise<void> {
   await result('stuck', 'last_failure_0', 'stop');
   assert.equal(await failureCounted(node, 'stuck', 'stop_0'), 'INFINITY');
   await configure('stuck', primitive('stuck', parameters));
-  // The next change is carried out whole, and this one has no part in it.
+  // Wait until a later change has been carried out completely, to show that this resource was not touched.
   await configure('after', primitive('after'));
   await result('after', 'last_0', 'start');
   assert.deepEqual(
@@ -175,7 +178,7 @@ async function onDemand(node: OneNode): Promise<void> {
   assert.equal(calls('victim', 'monitor').at(-1)?.env['OCF_RESKEY_p1'], 'one');
 }
 
-/** It is filed under two names. */
+/** Checks that a failure is counted once although it is recorded in two history entries. */
 async function countedOnce(node: OneNode): Promise<void> {
   const { configure, result, history } = node;
   await configure('twice', primitive('twice', { on_start: 'exit 1' }, { meta: ONCE }));

@@ -1,4 +1,4 @@
-/** Secrets in files, parameters that change while a resource runs: rows 22 to 26. */
+/** Secrets stored in files, and parameters that change while a resource is running: rows 22 to 26. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -18,7 +18,7 @@ export const ROWS: readonly Row[] = [
   { number: 26, name: 'an agent whose metadata is broken', run: () => withNode(broken) },
 ];
 
-/** As `cibsecret` writes it; the path of the secret itself. */
+/** Writes a secret as `cibsecret` does, and returns the path of the file that contains it. */
 function writeSecret(root: string, id: string): string {
   const path = join(root, 'var/lib/pacemaker/lrm/secrets', id, 'password');
   mkdirSync(dirname(path), { recursive: true });

@@ -1,4 +1,4 @@
-/** Operations that recur, wait, are called off or are under way: rows 28 to 38. */
+/** Recurring, delayed, canceled and pending operations: rows 28 to 38. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ export const ROWS: readonly Row[] = [
   {
     number: 28,
     name: 'a monitor comes one interval after the one before it ended',
-    carriedBy: [[EXECUTOR, 'a recurring monitor comes due one interval after it ended']],
+    carriedBy: [[EXECUTOR, 'a recurring monitor is due one interval after it finishes']],
   },
   {
     number: 29,
@@ -27,19 +27,17 @@ export const ROWS: readonly Row[] = [
   {
     number: 32,
     name: 'a stop drops what waits for its start-delay',
-    carriedBy: [[EXECUTOR, 'a start delay holds the head of the queue, once; a stop drops it']],
+    carriedBy: [[EXECUTOR, 'a start delay blocks the queue once, and a stop cancels it']],
   },
   {
     number: 33,
     name: 'a stop ends a monitor that runs',
-    carriedBy: [
-      [EXECUTOR, 'a stop kills the running monitor and begins when that is gone, never beside it'],
-    ],
+    carriedBy: [[EXECUTOR, 'a stop kills the running monitor and starts only after it has exited']],
   },
   {
     number: 34,
     name: 'a monitor that is ordered twice runs once',
-    carriedBy: [[EXECUTOR, 'the same recurring operation sent again replaces the one before it']],
+    carriedBy: [[EXECUTOR, 'resending a recurring operation replaces the previous one']],
   },
   { number: 35, name: 'a monitor that is no longer configured', run: () => withNode(removed) },
   { number: 36, name: 'its failure stays on record', run: () => withOwnNode(removedAfterFailure) },
@@ -47,7 +45,7 @@ export const ROWS: readonly Row[] = [
   { number: 38, name: 'but not with record-pending=false', run: () => withNode(notRecorded) },
 ];
 
-/** Not managed, so that a failure has nothing done. */
+/** The resource is unmanaged so that a failure triggers no recovery. */
 async function changes(node: OneNode): Promise<void> {
   const { root, configure, result, history, calls } = node;
   const file = join(root, 'rec', 'seesaw');
@@ -79,7 +77,10 @@ async function changes(node: OneNode): Promise<void> {
   assert.ok(Number(last['last-rc-change']) >= Number(bad['last-rc-change']));
 }
 
-/** A probe that found it running is on record there before. */
+/**
+ * Waits for a failure of the recurring monitor. The same history entry initially holds the probe that found the
+ * resource running.
+ */
 async function failedMonitor({ history }: OneNode, id: string): Promise<HistoryRecord> {
   let found: HistoryRecord | undefined;
   await eventually(`the monitor of ${id} has failed`, async () => {

@@ -1,4 +1,4 @@
-/** Rows in whose place a decision stands: the table in README.md. */
+/** Rows that were deliberately replaced by a design decision, read from the table in README.md. */
 import { readFileSync } from 'node:fs';
 import type { Row } from '../acceptance/row.ts';
 

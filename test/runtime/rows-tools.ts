@@ -1,4 +1,4 @@
-/** What agents and DRBD's handlers ask on their way: rows 67 to 70. */
+/** Commands that agents and DRBD's handlers run: rows 67 to 70. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -20,17 +20,22 @@ export const ROWS: readonly Row[] = [
     carriedBy: [
       [RECORDED, '## names'],
       [RECORDED, '## N by id'],
-      ['packages/pacemaker-tools/frame', 'a command that is still to come says so, and fails'],
+      [
+        'packages/pacemaker-tools/frame',
+        'a command that is not implemented yet reports this and fails',
+      ],
     ],
   },
   {
     number: 70,
     name: 'a controller that answers, and one that does not',
-    carriedBy: [['packages/pacemaker-tools/crmadmin', 'a controller that does not answer']],
+    carriedBy: [
+      ['packages/pacemaker-tools/crmadmin', 'an unreachable controller is reported as a timeout'],
+    ],
   },
 ];
 
-/** In bash, as agents have it: with a pipe in the place of a file. */
+/** Runs a script in bash, as agents do, so that it can pass a pipe instead of a file. */
 function script({ root }: OneNode, text: string): string {
   const env = { PATH: `${BIN}:${process.env['PATH'] ?? ''}`, HOLDFAST_ROOT: root };
   const cwd = join(root, 'rec');
@@ -60,7 +65,7 @@ async function promoted(node: OneNode): Promise<void> {
   script(node, `crm_mon -1 --output-as=xml | grep '${peer}'`);
 }
 
-/** Somebody else is faster once: the handler reads again. */
+/** A concurrent change wins the first attempt, so the handler must read the CIB again. */
 async function handler(node: OneNode): Promise<void> {
   const meta = { 'target-role': 'Stopped' };
   await node.configure('disk', clone('disks', primitive('disk', {}, { meta })));

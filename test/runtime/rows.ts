@@ -1,9 +1,9 @@
-/** The runtime's acceptance list: what the files `rows-*.ts` of this folder export as `ROWS`, in order. */
+/** The runtime acceptance list: the `ROWS` exported by the `rows-*.ts` files in this directory, sorted by number. */
 import { readdirSync } from 'node:fs';
 import type { Row } from '../acceptance/row.ts';
 
 export const ROWS_COUNT = 115;
-/** Rows that may need what is not here. */
+/** Maximum number of rows that may be skipped because of a missing prerequisite. */
 export const NEEDS_MAX = 0;
 
 async function rowsIn(file: string): Promise<readonly Row[]> {

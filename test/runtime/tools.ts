@@ -1,4 +1,7 @@
-/** Pacemaker's commands as agents and people call them: the real client, which asks the daemon of `root`. */
+/**
+ * Runs the Pacemaker-compatible commands as agents and users do, with the real client connected to the daemon in
+ * `root`.
+ */
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 
@@ -6,7 +9,7 @@ const FOLDER = fileURLToPath(new URL('../../../libexec', import.meta.url));
 
 export type ToolEnd = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
-/** `line` is split at blanks; give a list where a word has one. */
+/** Runs a command. A string `line` is split at spaces; pass an array if an argument contains one. */
 export async function callTool(
   root: string,
   line: string | readonly string[],

@@ -1,4 +1,4 @@
-/** Whole nodes in virtual time, and configurations for them: for rows about what the cluster decides. */
+/** Complete nodes in virtual time, and configurations for them. Used by rows that test the cluster's decisions. */
 import {
   boot,
   cluster,
@@ -12,13 +12,13 @@ import { readNodeMachine } from '@holdfast/node';
 type VirtualConfiguration = {
   readonly resources?: string;
   readonly constraints?: string;
-  /** Cluster properties; there is no fencing unless they say so. */
+  /** Cluster properties. Fencing is disabled unless they enable it. */
   readonly options?: Readonly<Record<string, string>>;
 };
 
 const NODES = ['a', 'b'].map((name, index) => `<node id="${index + 1}" uname="${name}"/>`).join('');
 
-/** The inside of `<configuration>`. */
+/** Returns the content of the `<configuration>` element. */
 export function configurationText({
   resources = '',
   constraints = '',
@@ -30,7 +30,7 @@ export function configurationText({
   return `<crm_config><cluster_property_set id="o">${pairs.join('')}</cluster_property_set></crm_config><nodes>${NODES}</nodes><resources>${resources}</resources><constraints>${constraints}</constraints>`;
 }
 
-/** Operations may take an hour, so that only the row ends them. */
+/** Returns a resource whose operations time out only after an hour, so that the row controls when they finish. */
 export function dummy(id: string, meta: Readonly<Record<string, string>> = {}): string {
   const ops = ['start', 'stop', 'migrate_to', 'migrate_from'].map(
     (task) => `<op id="${id}-${task}" name="${task}" interval="0" timeout="1h"/>`,
@@ -47,7 +47,7 @@ export function prefers(node: string, resource: string): string {
 
 export type VirtualPair = { readonly c: Cluster; readonly a: Host; readonly b: Host };
 
-/** Two members; `a` is the DC. */
+/** Returns a cluster of two members in which `a` is the DC. */
 export function virtualPair(configuration: VirtualConfiguration = {}): VirtualPair {
   const c = cluster(['a', 'b'], true);
   const [a, b] = c.hosts;
@@ -62,7 +62,7 @@ export function dcSeenBy({ machine }: Host): string | undefined {
   return readNodeMachine(machine).cib.dc;
 }
 
-/** How often the scheduler was asked. */
+/** Returns the number of scheduler runs on this host. */
 export function decisionsOf({ said }: Host): number {
   return said.filter((line) => line.startsWith('schedule: ')).length;
 }

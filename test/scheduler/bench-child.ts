@@ -1,4 +1,4 @@
-/** Calculates one CIB again and again, text in, decision out; prints the medians of the warm runs. */
+/** Repeatedly parses and schedules one CIB, and prints the medians of the runs after warm-up. */
 import { readFileSync } from 'node:fs';
 import { epochMs } from '@holdfast/base';
 import { describeCibReadFault, readCib } from '@holdfast/cib';
@@ -6,10 +6,10 @@ import { schedule } from '@holdfast/scheduler';
 
 const [file = '', least = '3'] = process.argv.slice(2);
 const text = readFileSync(file, 'utf8');
-/** Until the compiler has done its work. */
+/** Time allowed for JIT compilation to finish. */
 const WARM_UP_MS = 3000;
 const WARM_UP_RUNS_MIN = 2;
-/** Small inputs are measured that long: one median over hundreds of calculations. */
+/** Minimum measurement time. For small inputs, the median then covers hundreds of runs. */
 const MEASURE_MS = 1500;
 
 function calculate(): number {
@@ -23,7 +23,9 @@ function median(numbers: readonly number[]): number {
   return [...numbers].sort((a, b) => a - b)[numbers.length >> 1] ?? Number.NaN;
 }
 
-/** Small ones many at a time: a clock tick is longer than they are. */
+/**
+ * Returns the mean time per run over a batch. Small inputs need batches because one run is shorter than a clock tick.
+ */
 function measure(batch: number): { readonly wallMs: number; readonly cpuMs: number } {
   const [startedAt, before] = [performance.now(), process.cpuUsage()];
   for (let index = 0; index < batch; index += 1) calculate();

@@ -1,10 +1,13 @@
-/** CIBs of a wanted size: from the common generator where it is, else of the same shapes made here. */
+/**
+ * Generates CIBs of a given size. Uses the shared generator if it is available, and otherwise builds CIBs of the same
+ * shape.
+ */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { GENERATOR } from './places.ts';
 
 export const STATES = ['fresh', 'steady', 'failover'] as const;
-/** Fresh clusters in which each group, or each clone, follows the one before it. */
+/** Fresh clusters in which each group or clone depends on the previous one. */
 type BenchChain = 'groups' | 'clones';
 export type BenchState = (typeof STATES)[number] | BenchChain;
 export type BenchSize = { readonly n: number; readonly nodes: number; readonly state: BenchState };
@@ -15,7 +18,7 @@ export const CHAINS: readonly BenchSize[] = [
   { n: 200, nodes: 16, state: 'clones' },
 ];
 
-/** Bytes; the largest asked for is a tenth of it. */
+/** Limit on the generator's output in bytes, ten times the size of the largest input. */
 const OUTPUT_BYTES_MAX = 1024 * 1024 * 1024;
 
 export function isChain(state: BenchState): state is BenchChain {
@@ -37,7 +40,7 @@ export function benchCib(size: BenchSize): string {
 type Making = {
   readonly resources: string[];
   readonly constraints: string[];
-  /** By primitive: its node, or -1 for every node. */
+  /** Node index of each primitive, or -1 if it runs on every node. */
   readonly placed: Map<string, number>;
 };
 
@@ -57,7 +60,7 @@ function ownCib({ n, nodes, state }: BenchSize): string {
   ].join('\n');
 }
 
-/** Of 20: a group of five, a chain of four, an interleaved clone, ten primitives. */
+/** Adds blocks of 20 resources, each with a group of five, a chain of four, an interleaved clone and ten primitives. */
 function addBlocks(making: Making, n: number, nodes: number): void {
   for (let from = 0; from < n; from += 20) addBlock(making, from, Math.min(20, n - from), nodes);
 }

@@ -1,4 +1,7 @@
-/** `npm run bench:scheduler`: calculations of growing clusters, and the reference's on the same files. */
+/**
+ * Entry point of `npm run bench:scheduler`. Benchmarks the scheduler on clusters of increasing size, and Pacemaker on
+ * the same files.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,10 +59,13 @@ function print({ n, nodes, state, engine, reference }: Row): void {
   );
 }
 
-/** Resources times nodes: beyond it a CIB is too long to be read (64 MB). */
+/** Limit on resources times nodes. A larger CIB exceeds the 64 MB that can be read. */
 const HISTORIES_MAX = 40_000;
 
-/** What grows stands together: the machine is the same for all of it, or nearly so. */
+/**
+ * Returns the inputs to measure. The sizes of one series run consecutively, so that they see nearly the same host
+ * conditions.
+ */
 function sizes(isQuick: boolean): readonly BenchSize[] {
   const nodeCounts = isQuick ? [8] : [2, 8, 32];
   const growing = nodeCounts.flatMap((nodes) =>

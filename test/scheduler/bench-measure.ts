@@ -1,4 +1,4 @@
-/** One input, measured: by the engine in a process of its own, and by `crm_simulate` likewise. */
+/** Measures one input with the Holdfast scheduler and with `crm_simulate`, each in a separate process. */
 import { spawnSync } from 'node:child_process';
 import { RING_GC_FLAG } from '@holdfast/ring-thread';
 import { DAEMON_THREAD_HEAP_FLAG, SCHEDULER_MEMORY } from '@holdfast/daemon/scheduler-worker.js';
@@ -9,13 +9,13 @@ export type Measured = {
   readonly peakMb: number;
 };
 
-/** Milliseconds; beyond it a run is given up. */
+/** Timeout for one run, in milliseconds. */
 const RUN_MS_MAX = 600_000;
 
 const { maxOldGenerationSizeMb, maxYoungGenerationSizeMb } = SCHEDULER_MEMORY;
 /**
- * What the daemon's scheduler has: as much memory, where the young generation is three semi-spaces, and
- * a collector that the ring's thread has set up for the whole process.
+ * Node.js flags that reproduce the conditions of the daemon's scheduler: the same memory limits (the young generation
+ * is three semi-spaces), and the garbage collector settings that the ring thread applies to the whole process.
  */
 const DAEMON_FLAGS = [
   RING_GC_FLAG,
@@ -24,7 +24,7 @@ const DAEMON_FLAGS = [
   `--max-semi-space-size=${maxYoungGenerationSizeMb / 3}`,
 ];
 
-/** Runs `bench-child.js` on the file: the median of its warm calculations. */
+/** Runs `bench-child.js` on the file and returns the medians of its runs after warm-up. */
 export function measureEngine(child: string, file: string, runs: number): Measured {
   const done = spawnSync(process.execPath, [...DAEMON_FLAGS, child, file, String(runs)], {
     encoding: 'utf8',
@@ -40,7 +40,7 @@ export function hasReference(): boolean {
   );
 }
 
-/** One run of the reference under `time`; undefined where either is not there, or it fails. */
+/** Runs `crm_simulate` once under `time`. Returns undefined if either program is missing or the run fails. */
 export function measureReference(file: string): Measured | undefined {
   const startedAt = performance.now();
   const done = spawnSync(

@@ -1,4 +1,4 @@
-/** What is promised of the time and memory of a calculation, against what was measured. */
+/** Checks the measured time and memory use of the scheduler against the performance targets. */
 import { type BenchSize, isChain } from './bench-input.ts';
 import type { Measured } from './bench-measure.ts';
 
@@ -13,13 +13,13 @@ export type Growth = {
   readonly exponent: number;
 };
 
-/** CPU of a warm calculation over the reference's, by size. */
+/** Maximum ratio of the CPU time of a warm run to Pacemaker's, by cluster size. */
 const CPU_RATIO_MAX = [
   { n: 1000, nodes: 8, ratioMax: 0.5 },
   { n: 5000, nodes: 8, ratioMax: 0.2 },
 ];
 const CHAIN_RATIO_MAX = 0.5;
-/** Resources times nodes: beyond it the reference takes long, and is asked only where a promise needs it. */
+/** Limit on resources times nodes. Above it, Pacemaker is slow and is run only if a target requires it. */
 const COMPARED_MAX = 8000;
 
 export function isComparedSize(size: BenchSize): boolean {
@@ -36,10 +36,10 @@ const EXPONENT_MAX = 1.15;
 const EXPONENT_FROM = 100;
 const SMALL_MS_MAX = 2;
 const SMALL = 10;
-/** The size of clusters that the promises on growth and small ones are about. */
+/** Number of nodes to which the targets for growth and for small clusters apply. */
 const NODES = 8;
 
-/** The slope of log(CPU) over log(resources), from 100 resources on: least squares. */
+/** Returns the least-squares slope of log(CPU) against log(resources), for 100 resources or more. */
 export function exponents(rows: readonly Row[]): readonly Growth[] {
   const kinds = new Map<string, Row[]>();
   for (const row of rows) {
@@ -64,7 +64,7 @@ function slope(points: readonly (readonly [x: number, y: number])[]): number {
   return over / points.reduce((sum, [x]) => sum + (x - meanX) ** 2, 0);
 }
 
-/** One sentence for each promise that is not held. */
+/** Returns one sentence for each missed target. */
 export function broken(rows: readonly Row[]): readonly string[] {
   const sentences: string[] = [];
   for (const row of rows) {

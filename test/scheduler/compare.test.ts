@@ -1,4 +1,7 @@
-/** What the comparison with the installed `crm_simulate` rests on; the comparison itself is a program. */
+/**
+ * Tests the building blocks of the comparison with the installed `crm_simulate`. The comparison itself is a separate
+ * program.
+ */
 import t from 'tap';
 import { formatXml } from '@holdfast/cib';
 import type { Base } from './compare/bases.ts';
@@ -25,15 +28,15 @@ function cluster(): Base {
   return { name: 'small', root, examplesOf: undefined };
 }
 
-void t.test('a seed draws the same input again, and another seed another one', (t) => {
+void t.test('the same seed generates the same input, and different seeds different inputs', (t) => {
   const text = (seed: number): string => formatXml(tighten(changed(cluster(), draw(seed, 6))));
   t.equal(text(7), text(7));
-  t.ok(new Set([1, 2, 3, 4, 5, 6, 7, 8].map(text)).size > 4, 'most seeds differ');
+  t.ok(new Set([1, 2, 3, 4, 5, 6, 7, 8].map(text)).size > 4, 'most seeds give different inputs');
   t.end();
 });
 
 void t.test(
-  'what only one of them does is told with who does it; newer words are no difference',
+  'a difference names the scheduler that has it, and newer wording is not a difference',
   (t) => {
     const outcome = (action: string, summary: string) => ({
       dot: `digraph "g" {\n"${action}" [ style=bold color="green" fontcolor="black"]\n}`,
@@ -50,13 +53,16 @@ void t.test(
   },
 );
 
-void t.test('a smallest input has only what the difference needs', async (t) => {
-  const root = tree('a', tree('b', tree('c'), tree('d')), tree('e', tree('f')), tree('g'));
-  const smallest = await fewerElements(root, (each) =>
-    Promise.resolve(below(each).some((found) => found.tree.name === 'd')),
-  );
-  t.same(
-    below(smallest).map((found) => found.tree.name),
-    ['b', 'd'],
-  );
-});
+void t.test(
+  'a minimized input contains only what is needed to reproduce the difference',
+  async (t) => {
+    const root = tree('a', tree('b', tree('c'), tree('d')), tree('e', tree('f')), tree('g'));
+    const smallest = await fewerElements(root, (each) =>
+      Promise.resolve(below(each).some((found) => found.tree.name === 'd')),
+    );
+    t.same(
+      below(smallest).map((found) => found.tree.name),
+      ['b', 'd'],
+    );
+  },
+);

@@ -1,11 +1,14 @@
-/** Recorded cases that are decided otherwise on purpose: each is named, and may differ by what is said here alone. */
+/**
+ * Recorded cases in which Holdfast deliberately deviates from Pacemaker. Each is listed by name and may differ only
+ * as described here.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { simulate } from '@holdfast/scheduler';
 import { CASES } from './places.ts';
 
 /**
- * A service under a virtual machine stops only after the machine has migrated away, also where the order
+ * A service on which a virtual machine depends stops only after the machine has migrated away, even if the ordering
  * between them is optional (B10.7.2 of docs/spec/scheduler-b.md).
  */
 export const WAITS_FOR_MIGRATION: ReadonlySet<string> = new Set([
@@ -15,12 +18,15 @@ export const WAITS_FOR_MIGRATION: ReadonlySet<string> = new Set([
   'novell-252693',
 ]);
 
-/** What the wait changes: edges, and the order in which things are done. */
+/** The comparison levels that the wait affects: edges and execution order. */
 const CHANGED: ReadonlySet<string> = new Set(['L2', 'L2c', 'L4', 'L4c', 'L5', 'L5s']);
 
 export type CaseScore = { readonly L: Readonly<Record<string, boolean>>; readonly pass: boolean };
 
-/** Its score with the deliberate difference taken for right; undefined: there is none, or another one. */
+/**
+ * Returns the case's score with the deliberate difference counted as correct, or undefined if there is no difference
+ * or an unexpected one.
+ */
 export function excused(name: string, score: CaseScore): CaseScore | undefined {
   if (score.pass || !WAITS_FOR_MIGRATION.has(name)) return undefined;
   const others = Object.entries(score.L).filter(([level]) => !CHANGED.has(level));

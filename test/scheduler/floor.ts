@@ -1,4 +1,6 @@
-/** How much of the recorded cases is matched, by group and level, and what it may not fall below. */
+/**
+ * Counts the matched recorded cases by group and level, and maintains the floor below which the counts must not fall.
+ */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,22 +8,22 @@ import { join } from 'node:path';
 import { type CaseScore, excused } from './deliberate.ts';
 import { CASES, SCHEDULER, SCORER } from './places.ts';
 
-/** Counts by group, then by level; `cases` is how many there are. */
+/** Counts by group, then by level. `cases` is the number of cases in the group. */
 export type Tally = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 export type Scored = {
   readonly tally: Tally;
-  /** Over all cases. */
+  /** Counts over all cases. */
   readonly total: Readonly<Record<string, number>>;
-  /** What the scorer printed. */
+  /** Output of the scorer. */
   readonly printed: string;
-  /** Cases that differ from the recorded answer on purpose; they count as matched. */
+  /** Cases that deliberately differ from the recorded result. They count as matched. */
   readonly deliberate: readonly string[];
 };
 
 type CaseEntry = { readonly name: string; readonly group: string };
 
-/** Runs the scorer on the built engine; rejects where it does not end well. */
+/** Runs the scorer on the built scheduler. Rejects if the scorer fails. */
 export async function runScorer(): Promise<Scored> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-score-'));
   const file = join(folder, 'scores.json');
@@ -78,7 +80,7 @@ function count(
   return { tally, total };
 }
 
-/** One sentence for each count that is lower than it was. */
+/** Returns one message for each count that is below the floor. */
 export function fallen(floor: Tally, now: Tally): readonly string[] {
   return Object.entries(floor).flatMap(([group, levels]) =>
     Object.entries(levels).flatMap(([level, least]) => {
@@ -88,7 +90,7 @@ export function fallen(floor: Tally, now: Tally): readonly string[] {
   );
 }
 
-/** The floor, raised where more is matched now; never lowered. */
+/** Returns the floor, raised to the current counts if they are higher. It is never lowered. */
 export function raised(floor: Tally, now: Tally): Tally {
   const result: Record<string, Record<string, number>> = {};
   for (const [group, levels] of Object.entries(now)) {

@@ -1,6 +1,6 @@
 /**
- * `npm run fuzz:scheduler`: mutated CIBs, each decided or refused in words.
- * The work is done in a thread, so that an endless loop is seen and its input kept.
+ * Entry point of `npm run fuzz:scheduler`. Every mutated CIB must be either scheduled or rejected with an error
+ * message. The work runs in a worker thread, so that an infinite loop can be detected and its input saved.
  */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ type Told =
   | { readonly kind: 'end'; readonly end: Fuzzed };
 
 const CHECK_MS = 1000;
-/** On a clock, not of CPU: a loaded machine is slow. */
+/** The limit is generous because it is wall-clock time, not CPU time, and a loaded machine is slow. */
 const SILENCE_MS_MAX = DECISION_MS_MAX * 12;
 
 function keep(text: string): string {
@@ -30,7 +30,7 @@ function keep(text: string): string {
   return file;
 }
 
-/** Resolves when the thread has ended: true where every input was decided or refused in words. */
+/** Runs the worker thread. Resolves to true if every input was scheduled or rejected with an error message. */
 function watch(runs: number, seed: number): Promise<boolean> {
   const worker = new Worker(fileURLToPath(import.meta.url), { workerData: { runs, seed } });
   let [last, heardAt] = ['', Date.now()];

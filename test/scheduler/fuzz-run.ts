@@ -1,4 +1,4 @@
-/** Strange CIBs, decided: each must be refused in words or come to a decision, in bounded time. */
+/** Schedules mutated CIBs. Each must be rejected with an error message or scheduled within a time limit. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -8,18 +8,18 @@ import { schedule } from '@holdfast/scheduler';
 import { type Mutation, mutate, mutation } from './fuzz-mutate.ts';
 import { COLLECTIONS } from './places.ts';
 
-/** CPU time that one decision may take; the largest case takes a tenth of it cold. */
+/** CPU time limit for one scheduler run. The largest case takes a tenth of it without warm-up. */
 export const DECISION_MS_MAX = 5000;
 
 export type Fuzzed = {
   readonly runs: number;
   readonly refused: number;
-  /** One sentence for the first wrong one, undefined: there is none. */
+  /** Description of the first failure, or undefined if there was none. */
   readonly wrong: string | undefined;
   readonly slowestMs: number;
 };
 
-/** The trees of all recorded CIBs that are here. */
+/** Returns the trees of all recorded CIBs that are available. */
 function recordedTrees(): readonly XmlElement[] {
   return COLLECTIONS.flatMap(({ folder, skip }) => (skip === false ? treesIn(folder) : []));
 }
@@ -37,11 +37,11 @@ export function treesIn(folder: string): readonly XmlElement[] {
 type Plan = {
   readonly runs: number;
   readonly seed: number;
-  /** What is mutated; all recorded CIBs where it is not said. */
+  /** The CIBs to mutate. Defaults to all recorded CIBs. */
   readonly trees?: readonly XmlElement[];
 };
 
-/** Decides `runs` mutated CIBs drawn from `seed`; `begin` is told each text before it is looked at. */
+/** Schedules `runs` mutated CIBs generated from `seed`. Calls `begin` with each text before it is parsed. */
 export function fuzz(
   { runs, seed, trees = recordedTrees() }: Plan,
   begin: (text: string) => void = () => undefined,

@@ -1,4 +1,4 @@
-/** A decision does not depend on the order of what has none. */
+/** Tests that the scheduler's result does not depend on the order of elements whose order has no meaning. */
 import t from 'tap';
 import { prng } from '@holdfast/base';
 import { formatXml, type XmlElement } from '@holdfast/cib';
@@ -7,7 +7,7 @@ import { treesIn } from './fuzz-run.ts';
 import { COLLECTIONS } from './places.ts';
 import { shuffle } from './shuffle.ts';
 
-/** Actions, edges and scores, in an order of their own. */
+/** Returns the actions, edges and scores in sorted order. */
 function decided(tree: XmlElement): readonly string[] {
   const { dot, scores } = simulate(formatXml(tree));
   return [...new Set(dot.split('\n'))].sort().concat(scores.split('\n').sort());
@@ -15,13 +15,13 @@ function decided(tree: XmlElement): readonly string[] {
 
 for (const { name, folder, skip } of COLLECTIONS) {
   void t.test(
-    `every ${name} case is decided the same with its parts in another order`,
+    `every ${name} case gives the same result with its elements shuffled`,
     { skip },
     (t) => {
       const chance = prng(1);
       const trees = treesIn(folder).map((tree) => ({ tree, other: shuffle(tree, chance) }));
       const changed = trees.filter(({ tree, other }) => formatXml(tree) !== formatXml(other));
-      t.ok(changed.length > trees.length * 0.9, 'most of them have something to shuffle');
+      t.ok(changed.length > trees.length * 0.9, 'shuffling changes most of the cases');
       const wrong = changed.flatMap(({ tree, other }) => {
         const [before, after] = [decided(tree), decided(other)];
         const at = before.findIndex((line, index) => line !== after[index]);

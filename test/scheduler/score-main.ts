@@ -1,4 +1,7 @@
-/** `npm run score:scheduler`: the table of the recorded cases by group, then `passed N of M`. */
+/**
+ * Entry point of `npm run score:scheduler`. Prints a table of the recorded cases by group, followed by `passed N of
+ * M`.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ProgramOptions } from '@holdfast/base';
 import { COUNT, runTool } from '../command.ts';

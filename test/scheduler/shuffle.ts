@@ -1,23 +1,29 @@
 /**
- * The same CIB with its parts in another order, wherever order says nothing.
+ * Reorders the parts of a CIB wherever their order has no meaning.
  *
- * Order says nothing: of attributes; of the sections of `<cib>`, `<configuration>` and a node's state;
- * of `<node>` (the list is kept in the order of names); of pairs in a set, operations of a resource, tags,
- * unless two have the same name: there the first counts; of histories on a node, unless a clone, a bundle
- * or a removed resource is there: instances get their numbers, removed resources their place in the
- * order they are met.
+ * Order is irrelevant for:
+ * - attributes;
+ * - the sections of `<cib>`, `<configuration>` and a node's state;
+ * - `<node>` elements, which are kept sorted by name;
+ * - pairs in a set, operations of a resource, and tags, unless two have the same name (the first wins);
+ * - the histories on a node, unless there is a clone, a bundle or a removed resource (instances are numbered, and
+ *   removed resources are listed, in the order encountered).
  *
- * Order says something, and is kept: of resources (assigned in that order) and members of a group;
- * of constraints (read, and applied, in it); of sets of pairs (among equal scores the later wins); of members
- * of sets and tags; of conditions of a rule (tried one after the other); of node states (histories are read in
- * that order: instances are numbered by it, places of a resource listed by it); of entries of one history
- * (it decides where nothing else says which is older).
+ * Order matters, and is preserved, for:
+ * - resources, which are assigned in that order, and the members of a group;
+ * - constraints, which are read and applied in that order;
+ * - sets of pairs (the later one wins if their scores are equal);
+ * - the members of resource sets and tags;
+ * - the conditions of a rule, which are evaluated in sequence;
+ * - node states (histories are read in that order, which determines instance numbers and the order of a resource's
+ *   nodes);
+ * - the entries of one history (the order decides which is older if nothing else does).
  */
 import type { Prng } from '@holdfast/base';
 import type { XmlElement, XmlNode } from '@holdfast/cib';
 
 const UNORDERED: ReadonlySet<string> = new Set(['cib', 'configuration', 'node_state', 'tags']);
-/** By element: what must differ between its children. */
+/** For each element, the key that must be unique among its children for them to be shuffled. */
 const UNLESS_TWICE: ReadonlyMap<string, (child: XmlElement) => string> = new Map([
   ['nodes', ({ attributes }) => (attributes['uname'] ?? '').toLowerCase()],
   ['instance_attributes', nameOf],
@@ -31,7 +37,7 @@ function nameOf({ attributes }: XmlElement): string {
   return attributes['name'] ?? attributes['id-ref'] ?? '';
 }
 
-/** The same tree in another order, drawn from `chance`. */
+/** Returns the same tree in a random order determined by `chance`. */
 export function shuffle(root: XmlElement, chance: Prng): XmlElement {
   const isCounted = mayNumber(root);
   const within = (element: XmlElement): XmlElement => {
@@ -54,7 +60,7 @@ function isUnordered({ name, children }: XmlElement, isCounted: boolean): boolea
   return new Set(names).size === names.length;
 }
 
-/** Are there instances, or resources that only a history knows? */
+/** Returns true if the CIB has clone instances, or resources that appear only in a history. */
 function mayNumber(root: XmlElement): boolean {
   const all = everyBelow(root);
   const known = new Set(

@@ -1,4 +1,4 @@
-/** Inputs that once ended a calculation, or held it up. */
+/** Regression tests for inputs that once crashed or stalled the scheduler. */
 import t from 'tap';
 import { epochMs } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
@@ -50,10 +50,10 @@ const table: readonly { readonly why: string; readonly text: string }[] = [
   },
 ];
 
-void t.test('each comes to a decision', (t) => {
+void t.test('every input is scheduled without an exception', (t) => {
   for (const { why, text } of table) {
     const read = readCib(text);
-    t.ok(read.ok, `${why}: is read`);
+    t.ok(read.ok, `${why}: is parsed`);
     if (!read.ok) continue;
     const { cib } = read.value;
     t.doesNotThrow(() => schedule({ cib, now: epochMs(1_700_000_000_000) }), why);

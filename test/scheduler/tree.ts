@@ -1,4 +1,4 @@
-/** A document's tree that can be changed in place: for inputs made from recorded ones. */
+/** A mutable XML tree, used to derive new inputs from recorded ones. */
 import type { XmlElement, XmlNode } from '@holdfast/cib';
 
 export type Tree = {
@@ -26,14 +26,14 @@ export function tighten({ name, attributes, children }: Tree): XmlElement {
   };
 }
 
-/** Every element below `parent`, outer ones first, in the order of the document. */
+/** Returns all descendant elements of `parent` in document order, with parents before their children. */
 export function below(parent: Tree): readonly Found[] {
   return parent.children.flatMap((child) =>
     'kind' in child ? [] : [{ tree: child, parent }, ...below(child)],
   );
 }
 
-/** The children that are elements, of one name where it is given. */
+/** Returns the child elements, filtered by `name` if it is given. */
 export function elements(parent: Tree, name?: string): readonly Tree[] {
   return parent.children.filter(
     (child): child is Tree => !('kind' in child) && (name === undefined || child.name === name),

@@ -1,4 +1,4 @@
-/** `npm run fuzz:shell`: damaged lines and files for everything that the shell reads. */
+/** Entry point of `npm run fuzz:shell`. Feeds corrupted lines and files to every parser in the shell. */
 import { FUZZED_KINDS, fuzzShellInputs } from '@holdfast/crm/test/fuzz/run.js';
 import { COUNT, runTool, SEED } from '../command.ts';
 

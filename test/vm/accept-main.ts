@@ -1,4 +1,4 @@
-/** `npm run accept:vm`: the pair of the DRBD guide on two emulated machines. */
+/** Entry point of `npm run accept:vm`. Tests the two-node cluster from the DRBD guide on two emulated machines. */
 import { runMachineRows } from './machine-rows.ts';
 import { GuidePair } from './pair.ts';
 import { guideRows, ROWS_COUNT } from './rows.ts';

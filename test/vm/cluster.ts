@@ -1,4 +1,4 @@
-/** What every cluster on the emulated machines needs. */
+/** Helpers shared by all clusters on the emulated machines. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,18 +8,18 @@ import { BMC_ADDRESS, bmcPort, labAddress, untilSeen, type VirtualLab } from './
 
 const CHECKOUT = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Emulated machines are slow, and the ring has to wait for them. */
+/** A long token timeout, because emulated machines are slow. */
 export const TOKEN_MS = 10_000;
-/** Pacemaker's own commands may be in /usr/sbin. */
+/** Directory of Holdfast's compatible commands. The full path is needed because Pacemaker's own may be in /usr/sbin. */
 const TOOLS = '/usr/lib/holdfast/bin';
 
-/** Both machines are on, and members of one cluster. */
+/** Powers on both machines and waits until they are members of the same cluster. */
 export async function untilMachinesMeet(lab: VirtualLab): Promise<void> {
   for (const name of MACHINE_NAMES) await lab.switchOn(name);
   await untilSeen('both machines are members', async () => {
     for (const name of MACHINE_NAMES) {
       const { said } = await lab.run(name, `${TOOLS}/crm_node -p`);
-      // Whoever was first in the cluster is named first.
+      // Members are listed in the order in which they joined, so sort them.
       if (said.split(' ').sort().join(' ') !== MACHINE_NAMES.join(' ')) return `${name}: ${said}`;
     }
     return true;
@@ -30,7 +30,10 @@ export async function untilClusterRests(lab: VirtualLab): Promise<void> {
   await lab.must('haone', `${TOOLS}/crm_resource --wait`);
 }
 
-/** For `crm configure`. A cut cable costs hatwo, which has no delay. */
+/**
+ * Returns `crm configure` lines for the BMC fence devices. hatwo has no fencing delay, so it loses if the cable is
+ * cut.
+ */
 export function bmcFenceDevices(): string {
   const devices = MACHINE_NAMES.map((name) => {
     const login = `ip=${BMC_ADDRESS} ipport=${bmcPort(name)} username=admin password=secret cipher=3`;
@@ -40,7 +43,7 @@ export function bmcFenceDevices(): string {
   return [...devices, 'property stonith-timeout=120s'].join('\n');
 }
 
-/** For `bundle.sh`: this checkout as a folder that needs Node alone. */
+/** Builds this checkout into the share, as a bundle that needs only Node.js, for `bundle.sh` to install. */
 export function shareBundle({ share }: VirtualLab): void {
   const words = [join(CHECKOUT, '.ci/bundle.mjs'), '--to', join(share, 'holdfast')];
   execFileSync(process.execPath, words, { stdio: ['ignore', 'ignore', 'inherit'] });
@@ -48,7 +51,7 @@ export function shareBundle({ share }: VirtualLab): void {
     copyFileSync(join(CHECKOUT, 'test/vm', name), join(share, name));
 }
 
-/** A corosync.conf for both machines, and its key. */
+/** Writes a corosync.conf for both machines, and its key, to the share. */
 export function shareMembership({ share }: VirtualLab): void {
   const key = join(share, 'authkey');
   rmSync(key, { force: true });

@@ -1,4 +1,4 @@
-/** The pieces of the two-node DRBD guide, taken out of its text as they stand there. */
+/** Extracts the configuration snippets of the two-node DRBD guide verbatim from its text. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '@holdfast/base/test/needs.js';
@@ -7,16 +7,16 @@ const FOLDER = join(SHARED, 'seeds');
 const CONFIGURE = /^sudo crm configure <<EOF\n.*?^EOF$/gms;
 
 export type DrbdGuide = {
-  /** `sudo crm configure <<EOF …`, in order: the disk with its file system, then the service. */
+  /** The `sudo crm configure <<EOF …` blocks in order: first the disk and its file system, then the service. */
   readonly configure: readonly string[];
   readonly corosyncConf: string;
   /** DRBD's resource r0. */
   readonly resource: string;
-  /** The unit that the cluster starts: it restarts the service proper. */
+  /** The unit that the cluster starts, which restarts the actual service. */
   readonly failoverUnit: string;
 };
 
-/** Addresses of the guide's machines, by the names of its places. */
+/** Addresses of the guide's machines, keyed by placeholder name. */
 export type GuideAddresses = Readonly<Record<'HAONE_ADDR' | 'HATWO_ADDR' | 'netaddr', string>>;
 
 export function readDrbdGuide(addresses: GuideAddresses): DrbdGuide {

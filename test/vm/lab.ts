@@ -1,7 +1,7 @@
 /**
- * Two emulated machines, each with systemd, a watchdog device, a disk for DRBD and a BMC on a supply of
- * its own. The scripts of ../shared/lab/fence start them; their working copy, with the image that all
- * disks begin as, stays in a folder of its own.
+ * Two emulated machines, each with systemd, a watchdog device, a disk for DRBD, and a BMC with an independent power
+ * supply. The scripts in ../shared/lab/fence start them. A separate directory keeps a working copy of the scripts and
+ * the base image for all disks.
  */
 import { spawn } from 'node:child_process';
 import {
@@ -23,22 +23,22 @@ import { SHARED } from '@holdfast/base/test/needs.js';
 import { type Ended, MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
 
 const SCRIPTS = 'lab/fence';
-/** The scripts' network: the host has the last address of it, and with it the BMCs. */
+/** Command prefix that enters the scripts' network. The host, and therefore the BMCs, use its last address. */
 export const IN_LAB_NETWORK = ['ip', 'netns', 'exec', 'fencelab'] as const;
 export const LAB_NETWORK = '10.77.0.0';
 export const BMC_ADDRESS = '10.77.0.254';
 const DISK_BYTES = 64 * 1024 * 1024;
-/** Emulated machines are some ten times slower than real ones: one boots for minutes where the host is busy. */
+/** Emulated machines are about ten times slower than real ones, and take minutes to boot on a busy host. */
 const PATIENCE_MS = 400_000;
 const POLL_MS = 4000;
-/** On a busy host a machine that waits for its turn would look dead to the other one. */
+/** On a busy host, a machine that is starved of CPU would appear dead to its peer. */
 const HIGH_PRIORITY = ['nice', '-n', '-10'] as const;
-/** An emulated processor takes longer to compile a program than to interpret it. */
+/** Disables JIT, because compiling a program takes longer than interpreting it on an emulated CPU. */
 const COMMAND_PREFIX = 'exec 2>&1; export NODE_OPTIONS=--jitless';
 
 export type Tell = (progress: string) => void;
 
-/** As the scripts call a machine: by its number. */
+/** Returns the numbered name that the scripts use for a machine. */
 function labName(name: MachineName): string {
   return `vm${MACHINE_NAMES.indexOf(name) + 1}`;
 }
@@ -51,7 +51,7 @@ export function bmcPort(name: MachineName): number {
   return 9011 + MACHINE_NAMES.indexOf(name);
 }
 
-/** Asks a machine now and then: each question takes time that it needs for its work. */
+/** Polls at long intervals, because every query takes CPU time from the machine's actual work. */
 export function untilSeen(
   what: string,
   ask: () => Promise<boolean | string>,
@@ -61,12 +61,12 @@ export function untilSeen(
 }
 
 export class VirtualLab {
-  /** What the machines see as /host. */
+  /** Directory that the machines see as /host. */
   readonly share: string;
-  /** Lets root in on every machine. */
+  /** SSH key for root on every machine. */
   readonly keyFile: string;
   readonly #folder: string;
-  /** The program that has booted the machines. */
+  /** Path of the file that names the program that booted the machines. */
   readonly #owner: string;
   readonly #tell: Tell;
   #ending: Promise<void> | undefined;
@@ -79,7 +79,7 @@ export class VirtualLab {
     this.keyFile = join(folder, 'vm/keys/id_ed25519');
   }
 
-  /** The scripts as they are today; the image is built once. */
+  /** Copies the current scripts, and builds the image unless it already exists. */
   async prepare(): Promise<void> {
     mkdirSync(this.#folder, { recursive: true });
     cpSync(join(SHARED, SCRIPTS), this.#folder, { recursive: true });
@@ -93,14 +93,17 @@ export class VirtualLab {
     writeFileSync(ready, '');
   }
 
-  /** The program whose machines were left running. */
+  /** Returns the program whose machines were left running, or undefined if none are running. */
   async owner(): Promise<string | undefined> {
     if (!existsSync(this.#owner)) return undefined;
     const answers = await Promise.all(MACHINE_NAMES.map((name) => this.hasPower(name)));
     return answers.includes(true) ? readFileSync(this.#owner, 'utf8') : undefined;
   }
 
-  /** Both, from new disks, for that program. Each has a disk of its own, or both reach one. */
+  /**
+   * Boots both machines from fresh disks on behalf of `program`. Each gets its own data disk unless `isDiskShared` is
+   * set.
+   */
   async boot(program: string, isDiskShared = false): Promise<void> {
     this.#tell('boots both machines');
     writeFileSync(this.#owner, program);
@@ -114,7 +117,7 @@ export class VirtualLab {
       const login = ['-a', BMC_ADDRESS, '-p', String(bmcPort(name)), '-u', 'admin', '-P', 'secret'];
       const bmc = [...HIGH_PRIORITY, ...IN_LAB_NETWORK, './start-ipmi-sim.sh', '-n', vm, ...login];
       if ((await this.#script(bmc)) !== 0) throw new Error(`the BMC of ${name} did not start`);
-      // The last of several names on the kernel's command line counts.
+      // If the kernel command line sets the name more than once, the last one wins.
       const machine = ['--init', 'systemd', '--wd', 'i6300esb', '--mem', '768', '--disk', disk];
       await this.#vm(['up', vm, ...machine, '--kopt', `lab.name=${name}`, '--fresh', '--nowait']);
     }
@@ -134,32 +137,32 @@ export class VirtualLab {
     await this.#closeSsh(name);
   }
 
-  /** Nothing happens where it is on already. */
+  /** Powers the machine on. Does nothing if it is already on. */
   async switchOn(name: MachineName): Promise<void> {
     await this.#vm(['up', labName(name), '--nowait']);
   }
 
-  /** The plug of its only network cable. It is back when the power was off. */
+  /** Unplugs the machine's only network cable. A power cycle reconnects it. */
   async pullCable(name: MachineName): Promise<void> {
     await this.#vm(['link', labName(name), 'off']);
   }
 
-  /** How often QEMU has told that the machine's watchdog fired. */
+  /** Returns how many times QEMU has reported that the machine's watchdog fired. */
   watchdogResets(name: MachineName): number {
     return (this.#read('run/vm', name, 'events').match(/ WATCHDOG /g) ?? []).length;
   }
 
-  /** How often its BMC was told to switch it off. */
+  /** Returns how many power-off requests the machine's BMC has received. */
   fences(name: MachineName): number {
     return (this.#read('run/power', name, 'events').match(/ request off by=ipmi$/gm) ?? []).length;
   }
 
-  /** What the machine has written to its serial line, over all boots. */
+  /** Returns the machine's serial console output from all boots. */
   console(name: MachineName): string {
     return this.#read('run/vm', name, 'console.log');
   }
 
-  /** Runs a command as root; one that does not end in time is given up. */
+  /** Runs a command as root, and kills it if it exceeds `limitMs`. */
   async run(name: MachineName, command: string, limitMs = PATIENCE_MS): Promise<Ended> {
     this.#mustGoOn();
     const [program = '', ...login] = this.#login(name);
@@ -173,7 +176,7 @@ export class VirtualLab {
     return { code: await ended, said: said.trim() };
   }
 
-  /** The same, and it must succeed. */
+  /** Like `run`, but returns only the output and throws if the command fails. */
   async must(name: MachineName, command: string, limitMs = PATIENCE_MS): Promise<string> {
     const { code, said } = await this.run(name, command, limitMs);
     if (code === 0) return said;
@@ -181,14 +184,14 @@ export class VirtualLab {
     throw new Error(`${name}: ${command}: ${how}: ${said}`);
   }
 
-  /** A socket of the machine can be talked to at `local` on this host, until the machine ends. */
+  /** Forwards a socket on the machine to the path `local` on this host, until the machine stops. */
   async forwardSocket(name: MachineName, remote: string, local: string): Promise<void> {
     await this.must(name, `test -S ${remote}`);
     const words = [...this.#login(name), '-O', 'forward', '-L', `${local}:${remote}`];
     if ((await this.#script(words)) !== 0) throw new Error(`${name}: ${remote} is not forwarded`);
   }
 
-  /** Copies of the machines' logs; answers where they are. */
+  /** Copies the machines' logs and returns the directory that contains them. */
   async keepLogs(subject: string): Promise<string> {
     const folder = join(this.#folder, 'logs', subject);
     rmSync(folder, { recursive: true, force: true });
@@ -205,7 +208,7 @@ export class VirtualLab {
     return folder;
   }
 
-  /** Ends machines, BMCs and network; the image stays. Nothing can be asked of this lab any more. */
+  /** Shuts down the machines, BMCs and network, but keeps the image. The lab cannot be used afterwards. */
   stop(): Promise<void> {
     this.#ending ??= this.#end();
     return this.#ending;
@@ -221,7 +224,10 @@ export class VirtualLab {
     await this.#script(['./vm.sh', 'net-down']);
   }
 
-  /** A login takes an emulated machine some seconds, so commands share one. */
+  /**
+   * Returns the SSH command. Commands share one connection because a login takes several seconds on an emulated
+   * machine.
+   */
   #login(name: MachineName): readonly string[] {
     const options = [
       ...['StrictHostKeyChecking=no', 'UserKnownHostsFile=/dev/null', 'LogLevel=ERROR'],
@@ -231,7 +237,10 @@ export class VirtualLab {
     return [...IN_LAB_NETWORK, 'ssh', '-i', this.keyFile, ...options, `root@${labAddress(name)}`];
   }
 
-  /** The login of a machine that is gone would be waited for. */
+  /**
+   * Closes the shared SSH connection. Otherwise later commands would hang on the connection to a machine that is
+   * gone.
+   */
   async #closeSsh(name: MachineName): Promise<void> {
     await this.#script([...this.#login(name), '-O', 'exit']);
   }
@@ -241,7 +250,7 @@ export class VirtualLab {
     return existsSync(path) ? readFileSync(path, 'utf8') : '';
   }
 
-  /** Whoever waits for a machine would boot it again. */
+  /** Throws once the lab is stopping. Otherwise code that waits for a machine would boot it again. */
   #mustGoOn(): void {
     if (this.#ending !== undefined) throw new Error('the machines were stopped');
   }
@@ -253,7 +262,10 @@ export class VirtualLab {
       throw new Error(`vm.sh ${words.join(' ')} failed; see ${log}`);
   }
 
-  /** What it starts may outlive it, so its output goes to a file and never to a pipe. */
+  /**
+   * Runs a lab script. Its output goes to a file and never to a pipe, because the processes that it starts may
+   * outlive it.
+   */
   #script(words: readonly string[], log = join(this.#folder, 'scripts.log')): Promise<number> {
     const [program = '', ...rest] = words;
     const output = openSync(log, 'a');

@@ -1,4 +1,4 @@
-/** What programs of this folder have in common: rows that are acted out one after the other on the two machines. */
+/** Shared runner for the programs in this directory, which run their rows sequentially on the two machines. */
 import { resolve } from 'node:path';
 import { errorMessage } from '@holdfast/base';
 import { judge, type Verdict } from '../acceptance/judge.ts';
@@ -7,14 +7,14 @@ import { runTool } from '../command.ts';
 import { type Tell, VirtualLab } from './lab.ts';
 import { missingForMachines } from './missing.ts';
 
-/** Where the machines' image is kept. */
+/** Directory that holds the machines' image. */
 export const VIRTUAL_LAB_FOLDER = '/var/tmp/holdfast-vm';
 
 export type MachineRows = {
-  /** As `npm run` knows it. */
+  /** Name of the npm script. */
   readonly program: string;
   readonly count: number;
-  /** Makes machines that have just been booted ready for the rows. */
+  /** Prepares freshly booted machines for the rows. */
   readonly install: (lab: VirtualLab, tell: Tell) => Promise<void>;
   readonly rows: (lab: VirtualLab, tell: Tell) => readonly Row[];
 };
@@ -92,7 +92,7 @@ async function actOut(
     print(verdict);
     if (verdict.is === 'passed') continue;
     tell(`logs of both machines: ${await lab.keepLogs(`${list.program}-row-${row.number}`)}`);
-    // The others need what it sets up.
+    // The other rows depend on the setup performed by row 1.
     if (row.number === 1) break;
   }
   const passed = verdicts.filter(({ is }) => is === 'passed').length;
@@ -112,7 +112,7 @@ function print({ number, name, is, why, tookMs }: Verdict): void {
   process.stdout.write(`${String(number).padStart(4)}  ${is}  ${name} (${took})${reason}\n`);
 }
 
-/** Machines do not end with this program, unless it is told to end. */
+/** Stops the machines on SIGINT or SIGTERM. Otherwise they would outlive this program. */
 export function stopLabWhenInterrupted(lab: VirtualLab, tell: Tell): void {
   const stop = (): void => {
     tell('stops the machines');

@@ -1,8 +1,8 @@
-/** What the emulated machines need beside Node. */
+/** Checks the prerequisites of the emulated machines other than Node.js. */
 import { existsSync } from 'node:fs';
 import { missing } from '@holdfast/base/test/needs.js';
 
-/** Debian packages that no test of the gate uses, and a file of each. */
+/** Debian packages that the regular test suite does not use, each mapped to one of its files. */
 const PACKAGES = {
   cpio: '/usr/bin/cpio',
   debootstrap: '/usr/sbin/debootstrap',
@@ -13,7 +13,7 @@ const PACKAGES = {
   'qemu-utils': '/usr/bin/qemu-img',
 } as const;
 
-/** One sentence with the way out; undefined where everything is there. */
+/** Returns a message that names what is missing and how to fix it, or undefined if all prerequisites are met. */
 export function missingForMachines(): string | undefined {
   const others = missing({
     root: true,

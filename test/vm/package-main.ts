@@ -1,4 +1,4 @@
-/** `npm run accept:package`: Debian's packages on two emulated machines with systemd. */
+/** Entry point of `npm run accept:package`. Tests the Debian packages on two emulated machines with systemd. */
 import { runMachineRows } from './machine-rows.ts';
 import { PACKAGE_ROWS_COUNT, packageRows } from './package-rows.ts';
 import { PackagedPair } from './packaged-pair.ts';

@@ -1,4 +1,4 @@
-/** What Debian's packages promise on machines with systemd, acted out one after the other. */
+/** Acceptance rows for the Debian packages on machines with systemd. They run sequentially. */
 import assert from 'node:assert/strict';
 import type { Row } from '../acceptance/row.ts';
 import { MACHINE_NAMES, type MachineName } from '../agents-debian/machines.ts';
@@ -49,7 +49,7 @@ async function comesBackAfterReboot(pair: PackagedPair): Promise<void> {
 async function reboot({ lab }: PackagedPair, name: MachineName): Promise<void> {
   const life = 'cat /proc/sys/kernel/random/boot_id';
   const before = await lab.must(name, life);
-  // The login ends with the machine.
+  // Ignore the result, because the reboot closes the SSH session.
   await lab.run(name, 'systemctl reboot');
   await untilSeen(`${name} has booted again`, async () => {
     const { code, said } = await lab.run(name, life);

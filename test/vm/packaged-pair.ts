@@ -1,4 +1,7 @@
-/** The two machines with Debian's packages of Holdfast, and a service on each that shows whether it was ever restarted. */
+/**
+ * The two machines with Holdfast's Debian packages installed. Each runs a service that reveals whether it was ever
+ * restarted.
+ */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +16,7 @@ import {
 import { type Tell, untilSeen, type VirtualLab } from './lab.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../../', import.meta.url));
-/** The service that belongs on each machine is a process that lives for ever. */
+/** The service command of each machine, a process that runs indefinitely. */
 export const SERVICE_COMMANDS = {
   haone: '/usr/bin/sleep 1000001',
   hatwo: '/usr/bin/sleep 1000002',
@@ -34,7 +37,7 @@ export class PackagedPair {
     await Promise.all(MACHINE_NAMES.map((name) => this.lab.must(name, 'sh /host/package.sh')));
   }
 
-  /** A service on each machine, and fencing. */
+  /** Configures fencing and one service for each machine. */
   async configure(): Promise<void> {
     const lines = [
       'op_defaults timeout=120s',
@@ -48,7 +51,7 @@ export class PackagedPair {
     await this.lab.must('haone', `crm configure <<'END'\n${lines.join('\n')}\ncommit\nEND`);
   }
 
-  /** Each service runs where it belongs, once, and nothing is left to do. */
+  /** Waits until each service runs exactly once, on its own machine, and the cluster is idle. */
   async settled(): Promise<void> {
     await untilMachinesMeet(this.lab);
     await untilSeen('each service runs on its machine', async () => {
@@ -59,19 +62,19 @@ export class PackagedPair {
     await untilClusterRests(this.lab);
   }
 
-  /** The services' processes on each machine, with their ids. */
+  /** Returns the service processes on each machine, with their PIDs. */
   async processes(): Promise<Readonly<Record<MachineName, string>>> {
     const ask = async (name: MachineName): Promise<string> =>
       (await this.lab.run(name, 'ps -C sleep -o pid=,args= | grep 100000 | sort')).said;
     return { haone: await ask('haone'), hatwo: await ask('hatwo') };
   }
 
-  /** How often machines were switched off by the cluster. */
+  /** Returns how many times the cluster has powered off a machine. */
   fences(): number {
     return MACHINE_NAMES.reduce((sum, name) => sum + this.lab.fences(name), 0);
   }
 
-  /** The packages of this checkout, those of the next release, and what belongs into /etc. */
+  /** Writes the packages of this checkout, those of a next release, and the files for /etc to the share. */
   #fillShare(): void {
     this.tell('makes the packages of this version and of a next one');
     const { share } = this.lab;
@@ -92,7 +95,7 @@ function isOnly(home: MachineName, running: string): boolean {
   return running.split('\n').length === 1 && running.endsWith(SERVICE_COMMANDS[home]);
 }
 
-/** What `holdfastd --version` says after the upgrade. */
+/** Returns the version that `holdfastd --version` reports after the upgrade. */
 export function nextVersion(): string {
   const manifest = readFileSync(join(CHECKOUT, 'packages/base/package.json'), 'utf8');
   const { version } = JSON.parse(manifest) as { readonly version: string };

@@ -1,4 +1,4 @@
-/** The pair of the DRBD guide on two emulated machines: set up as it says, asked what it does. */
+/** Sets up the cluster from the DRBD guide on two emulated machines, following the guide, and queries its state. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -19,7 +19,7 @@ const FAILOVER_UNIT = 'two-node-ha-k8s-failover';
 export const MOUNT_POINT = '/mnt/drbd0';
 
 const HANDLER = '/usr/lib/holdfast/bin/holdfast-exec /usr/lib/drbd';
-/** With these, DRBD asks the cluster to keep a lost peer from being promoted before it goes on. */
+/** With these settings, DRBD asks the cluster to prevent the promotion of a lost peer before it resumes I/O. */
 const DRBD_FENCING = `resource r0 {
   disk { fencing resource-and-stonith; }
   handlers {
@@ -29,7 +29,7 @@ const DRBD_FENCING = `resource r0 {
 `;
 
 const EQUAL_DISKS = / ds:UpToDate\/UpToDate [^]* oos:0\b/;
-/** Stops at the first that is not as it should be: every command takes an emulated machine a while. */
+/** Stops at the first failing check, because every command is slow on an emulated machine. */
 const ASK_STATE = `grep '^ 0:' /proc/drbd && tail -n 1 ${MOUNT_POINT}/served-by && systemctl is-active ${FAILOVER_UNIT}`;
 
 export class GuidePair {
@@ -47,7 +47,7 @@ export class GuidePair {
     });
   }
 
-  /** Holdfast, DRBD and units on both machines; the cluster has no resources yet. */
+  /** Installs Holdfast, DRBD and the units on both machines. The cluster has no resources yet. */
   async install(): Promise<void> {
     const { lab } = this;
     this.tell('installs the bundle, DRBD and the units on both machines');
@@ -55,7 +55,7 @@ export class GuidePair {
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, 'sh /host/machine.sh')));
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, 'drbdadm up r0')));
     await this.#untilBothSay('DRBD is connected', /cs:Connected .* ds:Inconsistent\/Inconsistent /);
-    // Both disks are empty, and so equal: nothing needs to be copied.
+    // Both disks are empty and therefore identical, so skip the initial synchronization.
     await lab.must('haone', 'drbdadm -- --clear-bitmap new-current-uuid r0');
     await this.#untilBothSay('both disks are equal', EQUAL_DISKS);
     await lab.must(
@@ -68,7 +68,7 @@ export class GuidePair {
     await untilMachinesMeet(this.lab);
   }
 
-  /** One machine may know of a change before the other does. */
+  /** Waits until /proc/drbd matches on both machines, because one may see a change before the other. */
   async #untilBothSay(what: string, wanted: RegExp): Promise<void> {
     await untilSeen(what, async () => {
       const answers = await Promise.all(
@@ -80,7 +80,7 @@ export class GuidePair {
     });
   }
 
-  /** The guide's own words, in a shell as its reader would type them. */
+  /** Runs the guide's commands verbatim in a shell, as a reader would. */
   async configureAsGuideSays(): Promise<void> {
     const { lab } = this;
     await untilMachinesMeet(this.lab);
@@ -95,7 +95,7 @@ export class GuidePair {
     }
   }
 
-  /** Fencing by the BMCs, or none, as the guide has it. */
+  /** Enables fencing through the BMCs, or disables fencing as the guide does. */
   async setFencing(isOn: boolean): Promise<void> {
     const { lab } = this;
     if (isOn && !(await lab.must('haone', 'crm configure show')).includes('bmc-haone')) {
@@ -107,14 +107,20 @@ export class GuidePair {
     await lab.must('haone', `crm configure property stonith-enabled=${isOn}`);
   }
 
-  /** The service's unit runs there, on the mounted disk, which is promoted: `true`, or what is there. */
+  /**
+   * Returns `true` if the machine has the disk promoted and mounted and runs the service's unit, or else a
+   * description of its state.
+   */
   async serves(name: MachineName): Promise<true | string> {
     const { said } = await this.lab.run(name, ASK_STATE, 20_000);
     const [disk = '', last, unit] = said.split('\n');
     return (/ ro:Primary\//.test(disk) && unit === 'active' && last === name) || `${name}: ${said}`;
   }
 
-  /** Both machines are there, the disks are equal, one of them serves, and nothing is left to do; it is answered. */
+  /**
+   * Waits until both machines are members, the disks are in sync, one machine runs the service, and the cluster is
+   * idle. Returns that machine.
+   */
   async settled(): Promise<MachineName> {
     await untilMachinesMeet(this.lab);
     let active: MachineName | undefined;
@@ -130,7 +136,7 @@ export class GuidePair {
     return active;
   }
 
-  /** Waits until that machine serves; tells how long it took. */
+  /** Waits until the machine runs the service, and reports how long that took. */
   async takesOver(name: MachineName, since: string): Promise<void> {
     const from = performance.now();
     await untilSeen(`${name} serves after ${since}`, () => this.serves(name));

@@ -1,4 +1,4 @@
-/** The state folders that 0.1.0 left, on machines where the package is installed. */
+/** Tests the state directories written by 0.1.0 on machines with the package installed. */
 import assert from 'node:assert/strict';
 import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
@@ -40,7 +40,7 @@ function shareReleasedState({ share }: VirtualLab): void {
   copyFileSync(join(CHECKOUT, 'test/vm/released.sh'), join(share, 'released.sh'));
 }
 
-/** As the gate reads it from daemons on this host. */
+/** Reads the state in the same way as the regular test suite does from local daemons. */
 async function readState(lab: VirtualLab): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'hf-released-'));
   const pair: Pair = { checkout: CHECKOUT, folder, daemons: new Map() };

@@ -1,4 +1,4 @@
-/** What a pair is for, acted out one after the other: each row leaves a pair that is whole again. */
+/** The main scenarios for a two-node cluster. They run sequentially, and each row leaves the cluster healthy again. */
 import assert from 'node:assert/strict';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import type { Row } from '../acceptance/row.ts';
@@ -58,7 +58,7 @@ async function isSetUp(pair: GuidePair): Promise<void> {
   pair.tell(`${active} serves`);
 }
 
-/** The pair as the guide has it, and who serves. */
+/** Configures the cluster as in the guide, and returns the machine that runs the service. */
 async function guidePair(pair: GuidePair): Promise<MachineName> {
   await pair.configureAsGuideSays();
   return pair.settled();
@@ -74,7 +74,7 @@ async function takesOver(pair: GuidePair): Promise<void> {
   await synced.isAllOn(survivor);
 }
 
-/** It goes on where row 2 has ended; by itself, it cuts the power first. */
+/** Continues from the state that row 2 leaves. If run on its own, it first cuts the power itself. */
 async function comesBack(pair: GuidePair): Promise<void> {
   let lost: MachineName | undefined;
   for (const name of MACHINE_NAMES) if (!(await pair.lab.hasPower(name))) lost = name;
@@ -101,7 +101,7 @@ async function comesBack(pair: GuidePair): Promise<void> {
 async function watchdogResets(pair: GuidePair): Promise<void> {
   const { lab } = pair;
   const passive = otherMachine(await guidePair(pair));
-  // The other one would be faster than the watchdog.
+  // Disable fencing, or the peer would fence the node before its watchdog fires.
   await pair.setFencing(false);
   const settings = 'SBD_WATCHDOG_DEV=/dev/watchdog\\nSBD_WATCHDOG_TIMEOUT=30\\n';
   await lab.must(passive, `printf '${settings}' >/etc/holdfast/sbd && systemctl restart holdfast`);
@@ -150,7 +150,7 @@ async function outdatedStaysBehind(pair: GuidePair): Promise<void> {
 
   pair.tell(`cuts the power of ${active}`);
   await lab.cutPower(active);
-  // Its BMC is told to switch it on again; until then nobody may serve.
+  // Fencing powers the machine on again through its BMC. Until then, neither machine may run the service.
   await pair.takesOver(active, 'the power cut');
   await synced.isAllOn(active);
   assert.equal(await promotions(), before, `the outdated disk of ${outdated} was promoted`);
@@ -167,7 +167,7 @@ async function outdatedStaysBehind(pair: GuidePair): Promise<void> {
   );
 }
 
-/** What is in memory alone stays there. */
+/** Disables writeback, so that unsynced data stays in memory. */
 const KEEP_IN_MEMORY = 'sysctl -qw vm.dirty_writeback_centisecs=0 vm.dirty_expire_centisecs=360000';
 
 async function isFenced(pair: GuidePair): Promise<void> {

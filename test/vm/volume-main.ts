@@ -1,4 +1,7 @@
-/** `npm run accept:volume`: Holdfast's own agents for a replicated disk on two emulated machines, with real DRBD 8.4. */
+/**
+ * Entry point of `npm run accept:volume`. Tests Holdfast's own agents for a replicated disk on two emulated machines
+ * with real DRBD 8.4.
+ */
 import { runMachineRows } from './machine-rows.ts';
 import { VolumePair } from './volume-pair.ts';
 import { VOLUME_ROWS_COUNT, volumeRows } from './volume-rows.ts';

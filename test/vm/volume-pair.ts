@@ -1,4 +1,4 @@
-/** The pair of the DRBD guide with Holdfast's agents, as examples/drbd-kubernetes configures it. */
+/** The cluster from the DRBD guide with Holdfast's agents, configured as in examples/drbd-kubernetes. */
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,7 +17,7 @@ export class VolumePair extends GuidePair {
     await this.#letMachinesLogIn();
   }
 
-  /** `crm volume` asks the other node over ssh. All machines have the key of the image. */
+  /** Sets up SSH between the machines, which `crm volume` uses to query the peer. All machines use the image's key. */
   async #letMachinesLogIn(): Promise<void> {
     const { lab } = this;
     copyFileSync(lab.keyFile, join(lab.share, 'login-key'));
@@ -32,7 +32,7 @@ export class VolumePair extends GuidePair {
     await Promise.all(MACHINE_NAMES.map((name) => lab.must(name, `${install} && ${known}`)));
   }
 
-  /** The example's own file, and what is particular to this lab. */
+  /** Applies the example's configuration file and the settings specific to this lab. */
   async configure(): Promise<void> {
     const { lab } = this;
     await untilMachinesMeet(lab);
@@ -44,7 +44,7 @@ export class VolumePair extends GuidePair {
     await lab.must('haone', `crm configure <<'END'\n${lines}\ncommit\nEND`);
   }
 
-  /** Without any fencing, so that a cut network makes two primaries. */
+  /** Disables or enables all fencing. Without it, a network partition produces two primaries. */
   async setUnsafe(isUnsafe: boolean): Promise<void> {
     const { lab } = this;
     const lines = `property stonith-enabled=${!isUnsafe}`;
@@ -53,7 +53,7 @@ export class VolumePair extends GuidePair {
     await lab.must('haone', `crm resource param disk set allow_data_loss ${isUnsafe}`);
     for (const name of MACHINE_NAMES)
       await lab.must(name, `cp /host/${resource} /etc/drbd.d/r0.res && drbdadm adjust r0`);
-    // The changed parameter restarts the disk, maybe on the other machine.
+    // The parameter change restarts the disk resource, possibly on the other machine.
     await untilClusterRests(lab);
   }
 }

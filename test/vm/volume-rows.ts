@@ -1,4 +1,4 @@
-/** A replicated disk through what costs data elsewhere. */
+/** Tests a replicated disk under failures that commonly cause data loss. */
 import assert from 'node:assert/strict';
 import type { Row } from '../acceptance/row.ts';
 import { MACHINE_NAMES, otherMachine } from '../agents-debian/machines.ts';
@@ -9,7 +9,10 @@ import type { VolumePair } from './volume-pair.ts';
 import { writeSynced } from './writer.ts';
 
 export const VOLUME_ROWS_COUNT = 4;
-/** Its ssh client needs WebAssembly, which the interpreter that commands in the machines run with has not. */
+/**
+ * Clears `NODE_OPTIONS`, because the SSH client needs WebAssembly, which is unavailable in the interpreter-only mode
+ * used on the machines.
+ */
 const CRM_VOLUME = 'NODE_OPTIONS= crm volume';
 
 export function volumeRows(pair: VolumePair): readonly Row[] {
@@ -61,7 +64,10 @@ async function takesOver(pair: VolumePair): Promise<void> {
   assert.equal(await pair.settled(), survivor, 'the service stays where it is');
 }
 
-/** `peer`: everything to and from that machine; without one, DRBD's port alone. */
+/**
+ * Returns a command that drops all traffic to and from `peer`, or only the traffic on DRBD's port if `peer` is
+ * omitted.
+ */
 function cutNetwork(peer?: string): string {
   const [source, target] =
     peer === undefined
@@ -86,7 +92,7 @@ async function staysBehind(pair: VolumePair): Promise<void> {
   const synced = await writeSynced(lab, active);
   pair.tell(`cuts the power of ${active}`);
   await lab.cutPower(active);
-  // Its BMC is told to switch it on again; until then nobody may serve.
+  // Fencing powers the machine on again through its BMC. Until then, neither machine may run the service.
   await pair.takesOver(active, 'the power cut');
   await synced.isAllOn(active);
   await lab.must(outdated, MEND_NETWORK);
@@ -112,7 +118,7 @@ async function endsSplitBrain(pair: VolumePair): Promise<void> {
   await untilMachinesMeet(lab);
   let kept = active;
   await untilSeen('one machine serves, and the other one does not', async () => {
-    // Until then both may be restarting the service.
+    // Until the cluster is idle, both machines may still be restarting the service.
     await untilClusterRests(lab);
     const answers = await Promise.all(MACHINE_NAMES.map((name) => pair.serves(name)));
     kept = answers[0] === true ? 'haone' : 'hatwo';

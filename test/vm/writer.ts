@@ -1,18 +1,24 @@
-/** A program that writes numbered lines to the replicated disk, each with fsync, until its machine ends. */
+/**
+ * Runs a program that writes numbered lines to the replicated disk, each followed by fsync, until its machine goes
+ * down.
+ */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT, type MachineName } from '../agents-debian/machines.ts';
 import { MOUNT_POINT } from './pair.ts';
 import type { VirtualLab } from './lab.ts';
 
 export type SyncedLines = {
-  /** Rejects where a line is missing that was acknowledged before the machine ended. */
+  /** Rejects if a line that was acknowledged before the machine went down is missing on `name`. */
   readonly isAllOn: (name: MachineName) => Promise<void>;
 };
 
-/** Enough to know that lines are written one after the other. */
+/** Enough lines to confirm that the writer is making progress. */
 const FIRST_LINES = 5;
 
-/** Goes on in the background once the first lines are acknowledged. They are, on the serial line, which no power cut can take back. */
+/**
+ * Starts the writer in the background and returns once the first lines are acknowledged. Acknowledgments go to the
+ * serial console, where a power loss cannot erase them.
+ */
 export async function writeSynced(lab: VirtualLab, on: MachineName): Promise<SyncedLines> {
   const mark = `synced-${process.pid}-${Math.round(performance.now())}`;
   const file = `${MOUNT_POINT}/${mark}`;

@@ -1,24 +1,24 @@
-/** Records calls of chosen functions, as they happen, in code that knows nothing of it. */
+/** Records calls to selected functions without modifying the traced code. */
 import { Session } from 'node:inspector';
 
-/** A function that a file below `packages/` exports: `schedule` of `scheduler/src/schedule.ts`. */
+/** A function exported by a file under `packages/`, such as `schedule` in `scheduler/src/schedule.ts`. */
 export type ExportedFunction = { readonly name: string; readonly file: string };
 
 export type CallTrace = {
-  /** Functions that their files do not export. */
+  /** Functions that are not exported by their files. */
   readonly missing: readonly string[];
-  /** Names, in the order of their first calls since `begin`. */
+  /** Returns the function names in the order of their first calls since `begin`. */
   readonly calls: () => readonly string[];
   readonly begin: () => void;
   readonly end: () => void;
 };
 
-/** Where the breakpoints leave their notes: their conditions see nothing but what is global. */
+/** Global state for the breakpoints, whose conditions can access only global variables. */
 type Shared = { tracedFunction?: unknown; tracedCalls?: Set<string> };
 
 /**
- * A breakpoint on each function, whose condition writes down the call and is never true: nothing stops,
- * and calls inside a file are seen as well as those from outside.
+ * Sets a breakpoint on each function, with a condition that records the call and is always false. Execution never
+ * pauses, and calls from within the same file are seen as well as those from outside.
  */
 export async function traceCalls(functions: readonly ExportedFunction[]): Promise<CallTrace> {
   const shared = globalThis as Shared;

@@ -1,4 +1,4 @@
-/** What the walks of docs/architecture.md tell, done by real code in virtual time. */
+/** Runs the walkthroughs in docs/architecture.md with the real code in virtual time. */
 import { shellFor } from '@holdfast/crm/test/support/crm.js';
 import { serveNode } from '@holdfast/daemon/test/support/api.js';
 import { agent } from '@holdfast/dummy';
@@ -8,7 +8,7 @@ import { device, two } from '@holdfast/node/test/support/fencing.js';
 import { simulatedPair } from '@holdfast/simulator/test/support/pair.js';
 import type { Test } from 'tap';
 
-/** `begin` is called where the walk begins; what was called before does not count. */
+/** A scenario calls `begin` at the point where the walkthrough starts. Earlier calls are ignored. */
 export type Scenario = (t: Test, begin: () => void) => void | Promise<void>;
 
 export const lostToken: Scenario = (t, begin) => {
@@ -20,7 +20,7 @@ export const lostToken: Scenario = (t, begin) => {
   begin();
   first.powerOff();
   runUntil('web runs on the second node', () => second.services.running().includes('web'));
-  t.pass('web runs on the node that is left');
+  t.pass('web runs on the surviving node');
 };
 
 export const newPrimitive: Scenario = async (t, begin) => {

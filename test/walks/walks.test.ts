@@ -1,4 +1,6 @@
-/** The walks of docs/architecture.md name functions that exist, in the order in which they are called. */
+/**
+ * Tests that the walkthroughs in docs/architecture.md name existing functions, in the order in which they are called.
+ */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
 import { type ExportedFunction, traceCalls } from './call-trace.js';
@@ -12,7 +14,7 @@ const WALKS: readonly (readonly [string, Scenario])[] = [
   ['From a failed monitor to a restart', failedMonitor],
 ];
 
-/** The rows of the table below a heading: `| name | file | what happens |`. */
+/** Returns the rows of the table under a heading, which have the form `| name | file | what happens |`. */
 function walkOf(page: string, heading: string): readonly ExportedFunction[] {
   const [, below = ''] = page.split(`\n### ${heading}\n`);
   const [section = ''] = below.split('\n#');
@@ -24,7 +26,7 @@ function walkOf(page: string, heading: string): readonly ExportedFunction[] {
 for (const [heading, scenario] of WALKS) {
   void t.test(heading, async (t) => {
     const walk = walkOf(PAGE, heading);
-    t.ok(walk.length > 10, 'the page tells it');
+    t.ok(walk.length > 10, 'the page contains the walkthrough');
     const trace = await traceCalls(walk);
     t.teardown(trace.end);
     t.same(trace.missing, [], 'every function is exported by its file');
@@ -32,12 +34,12 @@ for (const [heading, scenario] of WALKS) {
     t.same(
       trace.calls(),
       walk.map(({ name }) => name),
-      'in this order they are called first',
+      'the functions are first called in the documented order',
     );
   });
 }
 
-void t.test('a function that is not there, and calls in another order, are noticed', async (t) => {
+void t.test('a missing function and a different call order are detected', async (t) => {
   const file = 'node/src/deadline.ts';
   const page = `\n### A\n| \`nodeDeadline\` | \`${file}\` | x |\n| \`noSuch\`  | \`${file}\` | y |\n## B\n| \`c\` | \`d\` |\n`;
   const walk = walkOf(page, 'A');

@@ -5,12 +5,12 @@ import t from 'tap';
 
 type Network = {
   readonly host: AgentTestHost;
-  /** Prefix by address; all on eth0. */
+  /** Maps each address to its prefix length. All addresses are on eth0. */
   readonly addresses: Map<string, string>;
-  /** Another host answers for the address. */
+  /** Whether another host already uses the address. */
   isTaken: boolean;
   isPerlMissing?: boolean;
-  /** As files below /sys/class/net/eth0. */
+  /** Sets the link state in the files under /sys/class/net/eth0. */
   readonly setLink: (state: 'up' | 'down', changes: number) => void;
   readonly announced: () => number;
 };
@@ -22,7 +22,7 @@ nodelist.node.1.ring0_addr (str) = hatwo.example
 nodelist.node.1.ring1_addr (str) = FD00:0::2
 `;
 
-/** One interface in the network 10.0.0.0/24. */
+/** Simulates a host with one interface in the network 10.0.0.0/24. */
 function network(): Network {
   const addresses = new Map<string, string>();
   const sys = '/sys/class/net/eth0';
@@ -85,7 +85,7 @@ function ask(
   return agent.perform({ task, resource: 'vip', parameters }, host);
 }
 
-void t.test('an address comes alone, is announced, and goes', async (t) => {
+void t.test('start adds and announces a host address, and stop removes it', async (t) => {
   const net = network();
   t.match(await ask(net, 'monitor'), { code: 7 });
   t.match(await ask(net, 'stop'), { code: 0 });
@@ -98,7 +98,7 @@ void t.test('an address comes alone, is announced, and goes', async (t) => {
   t.equal(net.addresses.size, 0);
 });
 
-void t.test('an address that another host has is not taken', async (t) => {
+void t.test('start fails if another host uses the address', async (t) => {
   for (const ip of ['10.0.0.9', 'fd00::9']) {
     const net = network();
     net.isTaken = true;
@@ -111,17 +111,17 @@ void t.test('an address that another host has is not taken', async (t) => {
   }
 });
 
-void t.test('it is announced again after a cut, and from time to time', async (t) => {
+void t.test('the address is announced again after a link failure, and periodically', async (t) => {
   const net = network();
   await ask(net, 'start');
   const look = (more = {}): Promise<Outcome> =>
     ask(net, 'monitor', { CRM_meta_interval: '10000', ...more });
   await look();
-  t.equal(net.announced(), 1, 'nothing has happened');
+  t.equal(net.announced(), 1, 'no announcement if nothing has changed');
   net.setLink('down', 2);
-  t.match(await look(), { code: 0 }, 'the address is there');
+  t.match(await look(), { code: 0 }, 'the address is still configured');
   t.match(await look({ watch_link: 'true' }), { code: 1, reason: 'eth0 has no link' });
-  t.equal(net.announced(), 1, 'nobody would hear it');
+  t.equal(net.announced(), 1, 'no announcement while the link is down');
   net.setLink('up', 3);
   await look();
   await look();
@@ -134,7 +134,7 @@ void t.test('it is announced again after a cut, and from time to time', async (t
   t.equal(net.announced(), 3);
 });
 
-void t.test('a wrong place or address is named', async (t) => {
+void t.test('an invalid address or interface is reported', async (t) => {
   const table = [
     { given: { ip: '10.0.0.900' }, outcome: { code: 6, reason: /not an IPv4 or IPv6 address/ } },
     { given: { cidr_netmask: '64' }, outcome: { code: 6, reason: /the maximum for IPv4 is 32/ } },
@@ -150,7 +150,7 @@ void t.test('a wrong place or address is named', async (t) => {
   });
 });
 
-void t.test('addresses that cannot be read are not taken for none', async (t) => {
+void t.test('a failure to read the addresses is an error, not an empty list', async (t) => {
   const { host } = network();
   const blind = {
     ...host,
@@ -162,7 +162,7 @@ void t.test('addresses that cannot be read are not taken for none', async (t) =>
   }
 });
 
-void t.test('a ring address of any node is refused, and never removed', async (t) => {
+void t.test("a node's ring address is rejected and never removed", async (t) => {
   for (const [ip, node] of [
     ['10.0.0.1', 'haone'],
     ['10.0.0.2', 'hatwo'],

@@ -1,4 +1,6 @@
-/** Two hosts in namespaces of this one, and a cable between them: what the kernel and a neighbour make of it. */
+/**
+ * Tests the agent against the real kernel and neighbor cache, using two network namespaces connected by a veth pair.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +36,7 @@ function connectHosts(): void {
   }
 }
 
-void t.test('an address moves between hosts, and is on one at a time', { skip }, (t) => {
+void t.test('an address moves between hosts and is active on only one at a time', { skip }, (t) => {
   const folder = t.testdir();
   t.teardown(() => {
     for (const host of HOSTS) spawnSync('ip', ['netns', 'del', spaceOf(host)]);
@@ -48,7 +50,7 @@ void t.test('an address moves between hosts, and is on one at a time', { skip },
     const { status, stderr } = spawnSync('ip', words, { env, encoding: 'utf8' });
     return { code: status, said: stderr };
   };
-  /** Whom this host takes for the owner of the address. */
+  /** Returns the host's neighbor cache entry for the address. */
   const neighbour = (host: HostName, address: string): string =>
     ip('-n', spaceOf(host), 'neigh', 'show', address);
   for (const address of ['10.77.0.9', 'fd77::9']) {
@@ -60,7 +62,7 @@ void t.test('an address moves between hosts, and is on one at a time', { skip },
     t.match(ask('b', 'monitor', address), { code: 7 });
     t.match(ask('a', 'stop', address), { code: 0, said: '' });
     t.match(ask('a', 'monitor', address), { code: 7 });
-    // The neighbour remembers the wrong host, until it is told.
+    // The neighbor keeps a stale MAC address until it receives the announcement.
     const wrong = ['lladdr', '02:00:00:00:00:01', 'dev', 'eth0', 'nud', 'stale'];
     ip('-n', spaceOf('a'), 'neigh', 'replace', address, ...wrong);
     t.match(ask('b', 'start', address), { code: 0, said: '' });

@@ -1,4 +1,4 @@
-/** The programs as the daemon runs them, against a file and servers of this test. */
+/** Runs the alert programs as the daemon does, against a temporary file and local test servers. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ async function run(name: string, env: Readonly<Record<string, string>>): Promise
   return { code: child.exitCode ?? -1, stderr: stderr.trim() };
 }
 
-/** On loopback, until the test ends. */
+/** Listens on the loopback interface until the test ends, and returns the port. */
 async function listen(t: Test, server: Server): Promise<number> {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -65,14 +65,17 @@ void t.test('alert_webhook posts JSON', async (t) => {
   t.same(good, { code: 0, stderr: '' });
   t.equal(got[0]?.token, 'Bearer abc');
   t.match(got[0]?.body, { text: SUMMARY, kind: 'resource', rsc: 'web' });
-  t.notOk('recipient' in (got[0]?.body ?? {}), 'the address may be a secret');
+  t.notOk(
+    'recipient' in (got[0]?.body ?? {}),
+    'the URL is omitted because it may contain a secret',
+  );
   const away = await run('alert_webhook', { CRM_alert_recipient: `${hook}/gone` });
   t.same(away, { code: 1, stderr: `127.0.0.1:${port} returned HTTP 404` });
   const none = await run('alert_webhook', { CRM_alert_recipient: 'ops' });
   t.match(none.stderr, /set one as the alert recipient/);
 });
 
-/** What it answers to each word of SMTP; it keeps every line it is told. */
+/** The mock server's response to each SMTP command. The server records every line that it receives. */
 const ANSWERS: Readonly<Record<string, string>> = {
   EHLO: '250-here\r\n250 AUTH PLAIN',
   AUTH: '235 welcome',

@@ -3,7 +3,7 @@ import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { agent } from '@holdfast/dummy';
 import t from 'tap';
 
-void t.test('the dummy says which parameters it has, and finds misspelt ones', (t) => {
+void t.test('the dummy agent lists its parameters and detects misspelled ones', (t) => {
   t.same(Object.keys(agent.parameters), [
     'state',
     'delay',

@@ -2,7 +2,7 @@ import type { FenceOutcome, Ran, AgentContext } from '@holdfast/agent';
 import { agent } from '@holdfast/fence-heuristics-ping';
 import t from 'tap';
 
-/** A network in which each address gives so many of three answers. */
+/** Simulates a network in which each address replies to the given number of three pings. */
 function network(answers: Readonly<Record<string, number>>): {
   world: AgentContext;
   ran: string[];
@@ -44,7 +44,7 @@ function network(answers: Readonly<Record<string, number>>): {
 
 const ping_targets = '192.0.2.1,192.0.2.2';
 
-void t.test('a level goes on only where the network answers', async (t) => {
+void t.test('a fencing level continues only if the ping targets respond', async (t) => {
   const rows: readonly [string, Record<string, number>, Record<string, string>, number, RegExp][] =
     [
       ['both answer', { '192.0.2.1': 3, '192.0.2.2': 2 }, {}, 0, /off/],
@@ -79,7 +79,7 @@ void t.test('a level goes on only where the network answers', async (t) => {
   }
 });
 
-void t.test('it says of itself that it switches nothing', async (t) => {
+void t.test('the description warns that the agent does not switch power', async (t) => {
   const { world, ran } = network({ '192.0.2.1': 3 });
   t.match(agent.longdesc, /ALONE IN A LEVEL/);
   t.match(await agent.perform({ action: 'monitor', ping_targets }, world), {
@@ -89,7 +89,7 @@ void t.test('it says of itself that it switches nothing', async (t) => {
     code: 1,
     output: /ping_targets is required/,
   });
-  t.equal(ran.length, 0, 'neither needs the network');
+  t.equal(ran.length, 0, 'neither action sends a ping');
   await agent.perform({ action: 'off', plug: 'a', ping_targets: 'inet6:2001:db8::1' }, world);
   t.equal(ran[0], 'ping -6 -n -q -c 3 -i 0.2 -W 1 2001:db8::1');
 });

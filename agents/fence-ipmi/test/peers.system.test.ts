@@ -1,4 +1,4 @@
-/** The agent against BMCs nobody here wrote: Debian's ipmi_sim, and pyghmi's. */
+/** Tests the agent against two third-party BMC simulators: Debian's ipmi_sim and pyghmi. */
 import t, { type Test } from 'tap';
 import { ipmiSim, type Peer, pyghmi, skip } from './peers.ts';
 
@@ -37,7 +37,7 @@ function simTests(): void {
     t.match(await peer.run({ action: 'status' }), { code: 2, output: 'Status: OFF' });
   });
 
-  void t.test('ipmi_sim: what it refuses is told apart', { skip }, async (t) => {
+  void t.test('ipmi_sim: each kind of rejection has its own message', { skip }, async (t) => {
     const peer = await ipmiSim();
     t.teardown(peer.stop);
     const off = { action: 'off' };
@@ -97,7 +97,7 @@ function simTests(): void {
     t.equal(peer.power(), 'off');
   });
 
-  void t.test('ipmi_sim: stuck, broken and slow', { skip }, async (t) => {
+  void t.test('ipmi_sim: stuck, failing and slow BMCs', { skip }, async (t) => {
     const peer = await ipmiSim();
     t.teardown(peer.stop);
     const off = { action: 'off', power_timeout: '1s' };
@@ -111,56 +111,64 @@ function simTests(): void {
     await check(t, peer, [{ why: 'fails', given: off, code: 1, output: /refused|not confirmed/ }]);
     t.equal(peer.power(), 'on');
     peer.plant('ipmi-fail', undefined);
-    // Every call takes this long, and meanwhile the whole BMC hears nobody.
+    // Every call takes this many seconds, during which the BMC handles no other requests.
     peer.plant('ipmi-delay', '1.2');
     const patient = { action: 'off', power_timeout: '30s', login_timeout: '20s' };
     t.match(await peer.act(patient), { code: 0 }, 'slow');
     t.equal(peer.power(), 'off');
   });
 
-  void t.test('ipmi_sim: one session a user', { skip }, async (t) => {
+  void t.test('ipmi_sim: a user limited to one session', { skip }, async (t) => {
     const peer = await ipmiSim();
     t.teardown(peer.stop);
     const only = { username: 'onlyone', password: 'one', login_timeout: '15s' };
     for (let round = 0; round < 3; round += 1) {
-      t.match(await peer.act({ action: 'status', ...only }), { code: 0 }, 'it left the last time');
+      t.match(
+        await peer.act({ action: 'status', ...only }),
+        { code: 0 },
+        'the previous session was closed',
+      );
     }
   });
 }
 
 function pyghmiTests(): void {
-  void t.test('pyghmi: has suite 3 only, whatever is asked for', { skip }, async (t) => {
-    const peer = await pyghmi();
-    t.teardown(peer.stop);
-    t.match(await peer.act({ action: 'status' }), { code: 0 }, 'auto comes to 3');
-    t.match(await peer.act({ action: 'off', cipher: '3' }), { code: 0 });
-    t.equal(peer.power(), 'off');
-    t.match(await peer.run({ action: 'status' }), { code: 2, output: 'Status: OFF' });
-    t.match(await peer.run({ action: 'reboot' }), { code: 0, output: /on again/ });
-    t.equal(peer.power(), 'on');
-    const quick = { login_timeout: '1500ms', action: 'off' };
-    await check(t, peer, [
-      {
-        why: 'a suite it does not have',
-        given: { ...quick, cipher: '17' },
-        code: 1,
-        output: /rejects cipher suite 17/,
-      },
-      {
-        why: 'a wrong password',
-        given: { ...quick, password: 'guess' },
-        code: 1,
-        output: /wrong password/,
-      },
-      {
-        why: 'an unknown user is met with silence',
-        given: { ...quick, username: 'nobody' },
-        code: 1,
-        output: /no response .* to the login .* unknown users \(nobody\)/,
-      },
-    ]);
-    t.equal(peer.power(), 'on', 'and nobody has switched');
-  });
+  void t.test(
+    'pyghmi: supports only cipher suite 3, regardless of the request',
+    { skip },
+    async (t) => {
+      const peer = await pyghmi();
+      t.teardown(peer.stop);
+      t.match(await peer.act({ action: 'status' }), { code: 0 }, 'auto selects suite 3');
+      t.match(await peer.act({ action: 'off', cipher: '3' }), { code: 0 });
+      t.equal(peer.power(), 'off');
+      t.match(await peer.run({ action: 'status' }), { code: 2, output: 'Status: OFF' });
+      t.match(await peer.run({ action: 'reboot' }), { code: 0, output: /on again/ });
+      t.equal(peer.power(), 'on');
+      const quick = { login_timeout: '1500ms', action: 'off' };
+      await check(t, peer, [
+        {
+          why: 'a suite it does not have',
+          given: { ...quick, cipher: '17' },
+          code: 1,
+          output: /rejects cipher suite 17/,
+        },
+        {
+          why: 'a wrong password',
+          given: { ...quick, password: 'guess' },
+          code: 1,
+          output: /wrong password/,
+        },
+        {
+          why: 'an unknown user is met with silence',
+          given: { ...quick, username: 'nobody' },
+          code: 1,
+          output: /no response .* to the login .* unknown users \(nobody\)/,
+        },
+      ]);
+      t.equal(peer.power(), 'on', 'the power state is unchanged');
+    },
+  );
 
   void t.test('pyghmi: a group key', { skip }, async (t) => {
     const peer = await pyghmi('groupkey');

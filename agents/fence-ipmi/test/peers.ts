@@ -1,4 +1,4 @@
-/** Two BMCs that others wrote, started by the scripts of the lab beside the project. */
+/** Starts two third-party BMC simulators, using the scripts in the shared lab directory. */
 import { spawn, spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -18,20 +18,20 @@ const PYTHON = '/usr/bin/python3';
 const LAUNCHER = fileURLToPath(new URL('../../sbin/fence_holdfast_ipmi', import.meta.url));
 const MACHINE = 'n1';
 
-/** Why a test with either BMC is skipped. */
+/** The reason for skipping tests that need either BMC, if any. */
 export const skip = missing({ packages: ['openipmi', 'python3-pyghmi'], shared: [GIVEN] });
 
 export type Given = Readonly<Record<string, string>>;
 
 export type Peer = {
   readonly port: string;
-  /** As a plugin. */
+  /** Runs the agent as a plugin. */
   readonly act: (given: Given) => Promise<FenceOutcome>;
-  /** As an executable. */
+  /** Runs the agent as an executable. */
   readonly run: (given: Given) => Promise<FenceOutcome>;
-  /** What the lab's power switch says, whatever the BMC says. */
+  /** Returns the state of the lab's power switch, regardless of what the BMC reports. */
   readonly power: () => string;
-  /** A fault is a file of this name; an empty one is taken away by undefined. */
+  /** Injects a fault by creating a file with this name. Undefined `content` removes the fault. */
   readonly plant: (fault: string, content: string | undefined) => void;
   readonly stop: () => Promise<void>;
 };
@@ -41,7 +41,7 @@ const world = hostAgentContext(
   { env: {}, stateFolder: '/nowhere', log: () => undefined },
 );
 
-/** Debian's ipmi_sim; its machine is on. */
+/** Starts Debian's ipmi_sim, with its machine powered on. */
 export async function ipmiSim(kg?: string): Promise<Peer> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-ipmi-sim-'));
   const port = await freePort();
@@ -58,7 +58,7 @@ export async function ipmiSim(kg?: string): Promise<Peer> {
   });
 }
 
-/** pyghmi's BMC; its machine is on. */
+/** Starts pyghmi's BMC, with its machine powered on. */
 export async function pyghmi(kg?: string): Promise<Peer> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-pyghmi-'));
   const port = await freePort();
@@ -74,7 +74,7 @@ export async function pyghmi(kg?: string): Promise<Peer> {
     child.kill('SIGKILL');
     await ended;
   });
-  // It is ready when it answers.
+  // Wait until the BMC responds.
   for (let tries = 0; tries < 60; tries += 1) {
     const answer = await made.act({ action: 'monitor', kg: kg ?? '', login_timeout: '500ms' });
     if (answer.code === 0) return made;
@@ -108,7 +108,7 @@ function peer(folder: string, port: string, end: () => Promise<void>): Peer {
 function scripts(folder: string): (name: string, ...args: readonly string[]) => string {
   const env = { ...process.env, FENCE_LAB_RUN: folder };
   return (name, ...args) => {
-    // Whoever stays in the background must not hold our pipes open.
+    // Background processes started by the script must not keep these pipes open.
     const ran = spawnSync(join(SCRIPTS, name), args, { env, encoding: 'utf8' });
     if (ran.status !== 0) throw new Error(`${name}: ${ran.stdout}${ran.stderr}`);
     return ran.stdout.trim();

@@ -1,4 +1,4 @@
-/** The agent that stands for a person, as an executable. */
+/** Tests the manual fence agent as an executable. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
@@ -10,14 +10,17 @@ function run(input: string): { readonly code: number | null; readonly said: stri
   return { code: done.status, said: done.stdout + done.stderr };
 }
 
-void t.test('it is well, and never calls anything off: it tells what to do', (t) => {
-  t.match(run('action=monitor\n'), { code: 0 });
-  t.match(run('action=metadata\n'), { code: 0, said: /<resource-agent name="fence-manual"/ });
-  for (const action of ['off', 'reboot', 'on', 'status'])
-    t.match(
-      run(`action=${action}\nplug=haone\n`),
-      { code: 1, said: /then run: crm fence confirm haone/ },
-      action,
-    );
-  t.end();
-});
+void t.test(
+  'monitor succeeds, and power actions fail with instructions for the administrator',
+  (t) => {
+    t.match(run('action=monitor\n'), { code: 0 });
+    t.match(run('action=metadata\n'), { code: 0, said: /<resource-agent name="fence-manual"/ });
+    for (const action of ['off', 'reboot', 'on', 'status'])
+      t.match(
+        run(`action=${action}\nplug=haone\n`),
+        { code: 1, said: /then run: crm fence confirm haone/ },
+        action,
+      );
+    t.end();
+  },
+);

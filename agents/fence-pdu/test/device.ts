@@ -1,4 +1,4 @@
-/** A small PDU on a loopback port: three outlets, and the ways in which devices disappoint. */
+/** A simulated PDU on a loopback port, with three outlets and configurable misbehavior. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import snmp, { type Agent, type Mib, type MibRequest } from 'net-snmp';
@@ -11,7 +11,7 @@ const COMMAND = 4;
 export type Device = {
   readonly port: number;
   readonly sets: string[];
-  /** What happens to a command: it is obeyed at once, after so many ms, or never. */
+  /** Delay before a command takes effect: 0 means immediately, and undefined means never. */
   obeysAfterMs: number | undefined;
   readonly put: (outlet: number, value: number) => void;
   readonly value: (outlet: number) => unknown;
@@ -100,7 +100,7 @@ function onRequest(made: Device, request: MibRequest): void {
   request.done();
   if (operation !== snmp.PduType.SetRequest || instanceNode === undefined) return;
   const outlet = Number(instanceNode.oid.split('.').at(-1));
-  // net-snmp calls twice for one command: once to try it, once to do it.
+  // net-snmp calls the handler twice for each command: once to test it and once to commit it.
   const set = `${outlet}=${String(setValue)}`;
   if (made.sets.at(-1) !== set) made.sets.push(set);
   const { obeysAfterMs } = made;

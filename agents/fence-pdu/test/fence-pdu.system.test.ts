@@ -1,4 +1,7 @@
-/** The agent in both its forms against a device on a real socket: their answers must be the same. */
+/**
+ * Tests the agent as a plugin and as an executable against a device on a real socket. Both forms must give the same
+ * results.
+ */
 import { spawn } from 'node:child_process';
 import * as fs from 'node:fs/promises';
 import { join } from 'node:path';
@@ -55,20 +58,24 @@ function asked(pdu: Device, act: Act, more: Readonly<Record<string, string>> = {
 }
 
 for (const [form, perform] of Object.entries(FORMS)) {
-  void t.test(`outlets are switched and the switch is proven, as ${form}`, async (t) => {
+  void t.test(`outlets are switched and their state is confirmed (${form})`, async (t) => {
     const pdu = await device();
     const act = asked(pdu, perform);
     t.same(await act({ action: 'status', plug: '1' }), { code: 0, output: 'Status: ON' });
     t.match(await act({ action: 'off', plug: '1' }), { code: 0, output: /powered off/ });
     t.equal(pdu.value(1), 2);
-    t.equal(pdu.value(2), 1, 'and no other');
+    t.equal(pdu.value(2), 1, 'other outlets are unchanged');
     t.same(await act({ action: 'status', port: '1' }), { code: 2, output: 'Status: OFF' });
-    t.match(await act({ action: 'off', plug: '1' }), { code: 0 }, 'off again is off');
+    t.match(await act({ action: 'off', plug: '1' }), { code: 0 }, 'off is idempotent');
     t.match(await act({ action: 'on', plug: '1' }), { code: 0 });
     pdu.sets.length = 0;
     t.match(await act({ action: 'reboot', plug: '1,2' }), { code: 0 });
-    t.same(pdu.sets, ['1=2', '2=2', '1=1', '2=1'], 'all off before any is on');
-    t.match(await act({ action: 'off', plug: 'hatwo' }), { code: 0 }, 'by the name the PDU knows');
+    t.same(pdu.sets, ['1=2', '2=2', '1=1', '2=1'], 'all outlets are off before any is switched on');
+    t.match(
+      await act({ action: 'off', plug: 'hatwo' }),
+      { code: 0 },
+      'an outlet can be selected by its name on the PDU',
+    );
     t.equal(pdu.value(2), 2);
     t.same(await act({ action: 'list' }), { code: 0, output: '1,haone\n2,hatwo\n3,twin' });
     t.match(await act({ action: 'monitor' }), { code: 0 });
@@ -80,7 +87,7 @@ for (const [form, perform] of Object.entries(FORMS)) {
     await pdu.close();
   });
 
-  void t.test(`what is not proven off is an error, as ${form}`, async (t) => {
+  void t.test(`off fails unless the outlet is confirmed off (${form})`, async (t) => {
     const pdu = await device();
     const act = asked(pdu, perform);
     pdu.obeysAfterMs = undefined;
@@ -90,7 +97,11 @@ for (const [form, perform] of Object.entries(FORMS)) {
       output: /outlet 1 was not confirmed off within 400 ms: the device reports on/,
     });
     pdu.obeysAfterMs = 300;
-    t.match(await act({ action: 'off', plug: '1' }), { code: 0 }, 'slow is waited for');
+    t.match(
+      await act({ action: 'off', plug: '1' }),
+      { code: 0 },
+      'the agent waits for a slow device',
+    );
     pdu.obeysAfterMs = 0;
     pdu.put(2, 7);
     t.match(await act({ action: 'status', plug: '2' }), { code: 1, output: /state 7/ });
@@ -134,16 +145,25 @@ for (const [form, perform] of Object.entries(FORMS)) {
     await pdu.close();
   });
 
-  void t.test(`a device that is not there is an error, never off, as ${form}`, async (t) => {
-    const ipport = String(await freePort());
-    const given = { ip: '127.0.0.1', ipport, snmp_timeout: '100ms', snmp_retries: '0', plug: '1' };
-    for (const action of ['status', 'off', 'reboot', 'monitor', 'list']) {
-      t.match(await perform({ ...given, action }), { code: 1, output: /no response/ }, action);
-    }
-    t.match(await perform({ ...given, ip: 'no-such-host.invalid', action: 'off' }), { code: 1 });
-  });
+  void t.test(
+    `an unreachable device is an error and is never reported as off (${form})`,
+    async (t) => {
+      const ipport = String(await freePort());
+      const given = {
+        ip: '127.0.0.1',
+        ipport,
+        snmp_timeout: '100ms',
+        snmp_retries: '0',
+        plug: '1',
+      };
+      for (const action of ['status', 'off', 'reboot', 'monitor', 'list']) {
+        t.match(await perform({ ...given, action }), { code: 1, output: /no response/ }, action);
+      }
+      t.match(await perform({ ...given, ip: 'no-such-host.invalid', action: 'off' }), { code: 1 });
+    },
+  );
 
-  void t.test(`it says what it is, as ${form}`, async (t) => {
+  void t.test(`the agent prints its metadata (${form})`, async (t) => {
     const { code, output } = await perform({ action: 'metadata' });
     t.equal(code, 0);
     t.match(output, '<resource-agent name="fence-pdu"');
@@ -152,7 +172,7 @@ for (const [form, perform] of Object.entries(FORMS)) {
   });
 }
 
-void t.test('a misspelt parameter is found before it matters', (t) => {
+void t.test('validation detects a misspelled parameter', (t) => {
   const faults = checkParameters(agent, {
     ip: 'x',
     comunity: 'y',

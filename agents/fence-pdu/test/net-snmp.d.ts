@@ -1,4 +1,4 @@
-/** The agent side of net-snmp, as far as the test's device uses it. */
+/** Type declarations for the parts of net-snmp's agent API that the simulated PDU uses. */
 declare module 'net-snmp' {
   export type MibRequest = {
     readonly operation: number;

@@ -11,7 +11,7 @@ function element(tag: number, ...parts: Buffer[]): Buffer {
 
 const bytes = (...values: number[]): Buffer => Buffer.from(values);
 
-/** A version 3 message as RFC 3412 lays it out, with these flags around a PDU of this kind. */
+/** Builds an SNMPv3 message (RFC 3412) with the given flags and PDU type. */
 function message(flags: number, pdu: number, padding = 4): Buffer {
   const header = [
     element(2, bytes(7)),
@@ -32,7 +32,7 @@ function message(flags: number, pdu: number, padding = 4): Buffer {
 const REPORT = 0xa8;
 const RESPONSE = 0xa2;
 
-void t.test('an answer weaker than its question is no answer', (t) => {
+void t.test('a response with a lower security level than its request is rejected', (t) => {
   const sealed = message(3, 0x04);
   const rows: readonly [string, Buffer, 0 | 1 | 3, boolean][] = [
     ['a sealed answer to a sealed question', sealed, 3, true],
@@ -57,7 +57,7 @@ void t.test('an answer weaker than its question is no answer', (t) => {
   t.end();
 });
 
-void t.test('a family is told by what the device calls itself', (t) => {
+void t.test("the family is detected from the device's sysObjectID", (t) => {
   const rows: readonly [string, string][] = [
     ['1.3.6.1.4.1.318.1.3.4.5', 'apc-rpdu'],
     ['1.3.6.1.4.1.318.1.3.4.5.1', 'apc-rpdu'],
@@ -76,14 +76,14 @@ void t.test('a family is told by what the device calls itself', (t) => {
   t.match(
     unknown.ok ? '' : unknown.fault,
     /318\.1\.3\.4\.50.*no known family/,
-    'no number begins another',
+    'OID components must match completely, not by prefix',
   );
   t.equal(oidOf('1.2.{n-1}', { unit: 1, bank: 1, outlet: 3 }), '1.2.2');
   t.equal(oidOf('1.2.{u}.9.{n+1}.0', { unit: 4, bank: 1, outlet: 3 }), '1.2.4.9.4.0');
   t.equal(
     oidOf('.1.2', { unit: 1, bank: 1, outlet: 3 }),
     '1.2.3',
-    'an id without a place for the outlet gets it at the end',
+    'the outlet number is appended to an OID without a placeholder',
   );
   t.notOk(PDU_FAMILIES.some(({ name }) => name === (GENERIC_FAMILY as string)));
   t.end();

@@ -1,4 +1,4 @@
-/** The agent against net-snmp's own snmpd: an SNMP engine nobody here wrote, in all three versions. */
+/** Tests the agent against a third-party SNMP engine, net-snmp's snmpd, with all three protocol versions. */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -70,35 +70,39 @@ function user(name: string, more: Readonly<Record<string, string>>): Record<stri
 
 const skip = missing({ packages: ['snmpd'], shared: [GIVEN] });
 
-void t.test("snmpd's outlets are switched by every version and user", { skip }, async (t) => {
-  const peer = await snmpd('apc');
-  t.teardown(peer.stop);
-  for (const [why, given] of Object.entries(USERS)) {
-    t.match(await peer.act({ ...given, action: 'off', plug: '1' }), { code: 0 }, `${why}: off`);
-    t.match(await peer.act({ ...given, action: 'status', plug: '1' }), { code: 2 }, why);
-    t.match(await peer.act({ ...given, action: 'on', plug: 'n1' }), { code: 0 }, `${why}: on`);
-  }
-  const v3 = user('lab-shaaes', {});
-  t.same(await peer.act({ ...v3, action: 'list' }), { code: 0, output: '1,n1\n2,n2' });
-  const table: readonly [string, Record<string, string>, RegExp][] = [
-    ['wrong password', { ...v3, password: 'wrongpass' }, /login denied: wrong password/],
-    ['unknown user', { ...v3, username: 'nobody' }, /login denied: unknown user/],
-    [
-      'wrong privacy key',
-      { ...v3, snmp_priv_passwd: 'wrongpass' },
-      /no response.*privacy password/,
-    ],
-    ['unknown community', { community: 'guess' }, /no response.*wrong community/],
-    ['may only read', { community: 'public' }, /permission denied/],
-    ['no such outlet', { ...v3, plug: '9' }, /could not switch/],
-  ];
-  for (const [why, given, output] of table) {
-    const fast = { action: 'off', plug: '1', snmp_timeout: '400ms', snmp_retries: '0' };
-    t.match(await peer.act({ ...fast, ...given }), { code: 1, output }, why);
-  }
-  t.match(await peer.act({ ...v3, action: 'status', plug: '9' }), { code: 1, output: /has no/ });
-  t.match(await peer.act({ ...v3, action: 'status', plug: '1' }), { code: 0 }, 'still on');
-});
+void t.test(
+  "snmpd's outlets can be switched with every SNMP version and user",
+  { skip },
+  async (t) => {
+    const peer = await snmpd('apc');
+    t.teardown(peer.stop);
+    for (const [why, given] of Object.entries(USERS)) {
+      t.match(await peer.act({ ...given, action: 'off', plug: '1' }), { code: 0 }, `${why}: off`);
+      t.match(await peer.act({ ...given, action: 'status', plug: '1' }), { code: 2 }, why);
+      t.match(await peer.act({ ...given, action: 'on', plug: 'n1' }), { code: 0 }, `${why}: on`);
+    }
+    const v3 = user('lab-shaaes', {});
+    t.same(await peer.act({ ...v3, action: 'list' }), { code: 0, output: '1,n1\n2,n2' });
+    const table: readonly [string, Record<string, string>, RegExp][] = [
+      ['wrong password', { ...v3, password: 'wrongpass' }, /login denied: wrong password/],
+      ['unknown user', { ...v3, username: 'nobody' }, /login denied: unknown user/],
+      [
+        'wrong privacy key',
+        { ...v3, snmp_priv_passwd: 'wrongpass' },
+        /no response.*privacy password/,
+      ],
+      ['unknown community', { community: 'guess' }, /no response.*wrong community/],
+      ['may only read', { community: 'public' }, /permission denied/],
+      ['no such outlet', { ...v3, plug: '9' }, /could not switch/],
+    ];
+    for (const [why, given, output] of table) {
+      const fast = { action: 'off', plug: '1', snmp_timeout: '400ms', snmp_retries: '0' };
+      t.match(await peer.act({ ...fast, ...given }), { code: 1, output }, why);
+    }
+    t.match(await peer.act({ ...v3, action: 'status', plug: '9' }), { code: 1, output: /has no/ });
+    t.match(await peer.act({ ...v3, action: 'status', plug: '1' }), { code: 0 }, 'still on');
+  },
+);
 
 for (const [kind, family] of [
   ['apcms6', 'auto'],
@@ -107,7 +111,7 @@ for (const [kind, family] of [
   ['eaton', 'eaton-g3'],
   ['raritan', 'auto'],
 ] as const) {
-  void t.test(`snmpd as ${kind}, taken for ${family}`, { skip }, async (t) => {
+  void t.test(`snmpd emulating ${kind}, with family=${family}`, { skip }, async (t) => {
     const peer = await snmpd(kind);
     t.teardown(peer.stop);
     const given = { family, plug: '1' };

@@ -1,4 +1,4 @@
-/** A node fenced through a disk, with the classic interface of fence agents. */
+/** Tests fencing through shared disks, using the standard fence agent interface. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ function run(parameters: Readonly<Record<string, string>>): Ran {
   return { code: done.status, said: done.stdout + done.stderr, tookMs: Date.now() - since };
 }
 
-void t.test('off is said after msgwait, and not where the disks are lost', async (t) => {
+void t.test('off succeeds after msgwait, and fails if most disks are lost', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'hf-fence-sbd-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });
@@ -49,10 +49,18 @@ void t.test('off is said after msgwait, and not where the disks are lost', async
   t.match(run({ ...all, action: 'status' }), { code: 0, said: /ON/ });
   rmSync(three);
   const off = run({ ...all, action: 'off' });
-  t.match(off, { code: 0, said: /powered off/ }, 'two of three disks will do');
+  t.match(off, { code: 0, said: /powered off/ }, 'two of three disks are sufficient');
   t.ok(off.tookMs >= MSGWAIT_MS, `after ${off.tookMs} ms`);
-  t.match(run({ ...all, action: 'status' }), { code: 2, said: /OFF/ }, 'until it starts anew');
-  t.match(run({ ...all, action: 'on' }), { code: 0 }, 'a clear slot lets it start');
+  t.match(
+    run({ ...all, action: 'status' }),
+    { code: 2, said: /OFF/ },
+    'the status is off until the node restarts',
+  );
+  t.match(
+    run({ ...all, action: 'on' }),
+    { code: 0 },
+    'on clears the slot so that the node can start',
+  );
   t.match(run({ ...all, action: 'status' }), { code: 0, said: /ON/ });
   const wordAfter = async (asked: Readonly<Record<string, string>>): Promise<string> => {
     t.match(run({ ...all, ...asked }), { code: 0 }, JSON.stringify(asked));
@@ -62,20 +70,28 @@ void t.test('off is said after msgwait, and not where the disks are lost', async
     await disk.value.close();
     return slots.ok ? (slots.value[0]?.mail?.word ?? 'none') : slots.fault;
   };
-  t.equal(await wordAfter({ action: 'reboot' }), 'reset', 'one message, left for the node to read');
-  t.equal(await wordAfter({ action: 'off' }), 'off', 'an off stays off');
-  t.equal(await wordAfter({ action: 'reboot', plug: 'HAone' }), 'reset', 'names in any case');
+  t.equal(
+    await wordAfter({ action: 'reboot' }),
+    'reset',
+    'reboot leaves a single reset message for the node',
+  );
+  t.equal(await wordAfter({ action: 'off' }), 'off', 'off leaves an off message');
+  t.equal(
+    await wordAfter({ action: 'reboot', plug: 'HAone' }),
+    'reset',
+    'node names are case-insensitive',
+  );
   t.equal(
     await wordAfter({ action: 'off', message: 'reset' }),
     'reset',
-    'the message that is said',
+    'the message parameter overrides the action',
   );
   t.match(run({ ...all, action: 'off', plug: 'hatwo' }), { code: 1, said: /hatwo has no slot/ });
   rmSync(two);
   t.match(
     run({ ...all, action: 'off' }),
     { code: 1, said: /two: ENOENT/ },
-    'one of three will not',
+    'one of three disks is not sufficient',
   );
   t.match(run({ ...all, action: 'monitor' }), { code: 1 });
   t.match(run({ ...all, devices: `${one},${one}`, action: 'monitor' }), {

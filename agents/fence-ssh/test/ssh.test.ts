@@ -5,12 +5,14 @@ import t from 'tap';
 type Mood = keyof typeof ANSWERS;
 type Host = {
   mood: Mood;
-  /** What it answers after it took the order, one question after the other; then it is silent. */
+  /**
+   * The host's successive responses after it accepts the power-off command. After the last one, it stops responding.
+   */
   lastWords: Mood[];
   readonly told: string[];
 };
 
-/** As OpenSSH says it. */
+/** Exit codes and error messages of OpenSSH. */
 const ANSWERS = {
   obeys: { code: 0 },
   denies: { code: 255, stderr: 'root@haone: Permission denied (publickey).\n' },
@@ -27,7 +29,7 @@ const ANSWERS = {
   },
 } as const satisfies Readonly<Record<string, Partial<Ran> & Pick<Ran, 'code'>>>;
 
-/** One node behind ssh, a clock that only sleep moves, and a folder in memory. */
+/** Simulates one node reachable by SSH, with a virtual clock and in-memory files. */
 function laboratory(): {
   world: AgentContext;
   host: Host;
@@ -80,34 +82,38 @@ function laboratory(): {
 }
 
 void t.test(
-  'a node counts as off only where it took the order and has not answered since',
+  'a node is off only if it accepted the command and has not responded since',
   async (t) => {
     const { world, host, pass, warned } = laboratory();
     const ask = (action: string) =>
       agent.perform({ action, plug: 'haone', power_timeout: '1s' }, world);
-    t.match(await ask('status'), { code: 0 }, 'it answers: on');
-    t.match(await ask('off'), { code: 0 }, 'it took the order and is gone');
+    t.match(await ask('status'), { code: 0 }, 'a responding node is on');
+    t.match(await ask('off'), { code: 0 }, 'the node accepted the command and stopped responding');
     t.match(host.told[1], /sysrq-trigger/);
     t.match(warned[0], /test clusters only/);
     t.match(await ask('status'), { code: 2 });
-    t.match(await ask('off'), { code: 0 }, 'a second time: it is gone still');
+    t.match(await ask('off'), { code: 0 }, 'a repeated off succeeds while the node is still down');
     host.mood = 'denies';
-    t.match(await ask('status'), { code: 0 }, 'whoever denies a login is alive');
+    t.match(await ask('status'), { code: 0 }, 'a node that denies a login is alive');
     host.mood = 'silent';
     t.match(
       await ask('status'),
       { code: 1, output: /so it cannot be confirmed off/ },
-      'the old order is void',
+      'the earlier command no longer counts',
     );
     t.match(await ask('off'), { code: 1, output: /could not switch/ });
     host.mood = 'obeys';
     t.match(await ask('off'), { code: 0 });
     pass(61_000);
-    t.match(await ask('status'), { code: 1 }, 'after a minute it may have come back and hang');
+    t.match(
+      await ask('status'),
+      { code: 1 },
+      'after a minute, the node may have rebooted and hung',
+    );
   },
 );
 
-void t.test('silence is never off, and nobody is switched on', async (t) => {
+void t.test('an unresponsive node is not reported as off, and on is not supported', async (t) => {
   const { world, host } = laboratory();
   host.mood = 'silent';
   t.match(await agent.perform({ action: 'status', plug: 'haone' }, world), { code: 1 });
@@ -119,31 +125,34 @@ void t.test('silence is never off, and nobody is switched on', async (t) => {
   t.match(
     await agent.perform({ action: 'off', plug: '-oProxyCommand=x' }, world),
     { code: 1, output: /not a valid address or host name/ },
-    'a plug is no option',
+    'a plug cannot inject an ssh option',
   );
   t.match(agent.longdesc, /FOR TEST CLUSTERS ONLY/);
 });
 
-void t.test('a host that refuses, resets or hangs is alive, and is waited for', async (t) => {
-  for (const mood of ['refuses', 'closes', 'resets', 'hangs', 'denies'] as const) {
-    const { world, host } = laboratory();
-    host.mood = mood;
-    t.match(await agent.perform({ action: 'status', plug: 'haone' }, world), { code: 0 }, mood);
-    host.mood = 'obeys';
-    host.lastWords = Array<Mood>(100).fill(mood);
-    const off = { action: 'off', plug: 'haone', power_timeout: '2s' };
-    t.match(await agent.perform(off, world), { code: 1, output: /not confirmed off/ }, mood);
-  }
-});
+void t.test(
+  'a host that refuses, resets or hangs counts as alive, and off times out',
+  async (t) => {
+    for (const mood of ['refuses', 'closes', 'resets', 'hangs', 'denies'] as const) {
+      const { world, host } = laboratory();
+      host.mood = mood;
+      t.match(await agent.perform({ action: 'status', plug: 'haone' }, world), { code: 0 }, mood);
+      host.mood = 'obeys';
+      host.lastWords = Array<Mood>(100).fill(mood);
+      const off = { action: 'off', plug: 'haone', power_timeout: '2s' };
+      t.match(await agent.perform(off, world), { code: 1, output: /not confirmed off/ }, mood);
+    }
+  },
+);
 
-void t.test('a node may go on answering for a while after it took the order', async (t) => {
+void t.test('a node may keep responding for a while after it accepts the command', async (t) => {
   const { world, host } = laboratory();
   host.lastWords = ['obeys', 'obeys', 'refuses', 'absent'];
   t.match(await agent.perform({ action: 'off', plug: 'haone' }, world), { code: 0 });
   t.match(await agent.perform({ action: 'status', plug: 'haone' }, world), { code: 2 });
 });
 
-void t.test('where this node could not ask, silence means nothing', async (t) => {
+void t.test('a local network or DNS error does not confirm that the node is off', async (t) => {
   for (const mood of ['cutOff', 'unknown'] as const) {
     const { world, host } = laboratory();
     host.lastWords = Array<Mood>(100).fill(mood);
@@ -153,11 +162,14 @@ void t.test('where this node could not ask, silence means nothing', async (t) =>
   }
 });
 
-void t.test('a wall clock that is set back makes no order younger', async (t) => {
-  const { world, host, pass, setClock } = laboratory();
-  t.match(await agent.perform({ action: 'off', plug: 'haone' }, world), { code: 0 });
-  setClock(-3_600_000);
-  pass(61_000);
-  host.mood = 'silent';
-  t.match(await agent.perform({ action: 'status', plug: 'haone' }, world), { code: 1 });
-});
+void t.test(
+  'setting the wall clock back does not extend the validity of an off command',
+  async (t) => {
+    const { world, host, pass, setClock } = laboratory();
+    t.match(await agent.perform({ action: 'off', plug: 'haone' }, world), { code: 0 });
+    setClock(-3_600_000);
+    pass(61_000);
+    host.mood = 'silent';
+    t.match(await agent.perform({ action: 'status', plug: 'haone' }, world), { code: 1 });
+  },
+);

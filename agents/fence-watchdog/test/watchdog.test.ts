@@ -1,4 +1,4 @@
-/** The agent that stands for a watchdog, as a plugin and as an executable. */
+/** Tests the watchdog fence agent as an executable. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
@@ -10,7 +10,7 @@ function run(input: string): { readonly code: number | null; readonly said: stri
   return { code: done.status, said: done.stdout + done.stderr };
 }
 
-void t.test('it is well, is described, and never calls anything off', (t) => {
+void t.test('monitor and metadata succeed, and power actions fail', (t) => {
   t.match(run('action=monitor\n'), { code: 0 });
   t.match(run('action=metadata\n'), { code: 0, said: /<resource-agent name="fence-watchdog"/ });
   for (const action of ['off', 'reboot', 'on', 'status'])

@@ -1,4 +1,4 @@
-/** A host with one device, whose commands mount and unmount it, and users that keep it. */
+/** Simulates a host with one device, its mount and unmount commands, and processes that keep it busy. */
 import type { Ran } from '@holdfast/agent';
 import { type AgentTestHost, createAgentTestHost } from '@holdfast/agent/test-host';
 import { readMounts, visibleMount } from '#src/mounts.js';
@@ -7,11 +7,11 @@ const MOUNTS = '/proc/self/mountinfo';
 
 export type FakeMounts = {
   readonly host: AgentTestHost;
-  /** Processes that use the directory; they end by the signal that stands there. */
+  /** Maps the PID of each process that uses the directory to the signal that terminates it. */
   readonly users: Map<number, 'SIGTERM' | 'SIGKILL' | 'never'>;
-  /** What these programs answer from now on. */
+  /** Overrides the results of the given programs. */
   readonly answers: Map<string, Partial<Ran>>;
-  /** Devices that are not there, or no longer. */
+  /** Devices that do not exist or have disappeared. */
   readonly gone: Set<string>;
   readonly mountedOn: (directory: string) => string | undefined;
   readonly mount: (source: string, directory: string, options?: string, type?: string) => void;
@@ -102,7 +102,7 @@ export function fakeMounts(): FakeMounts {
   };
 }
 
-/** What links lead to. */
+/** Maps each symbolic link or alias to its device. */
 const LINKS: Readonly<Record<string, string>> = {
   '/dev/drbd/by-res/r0/0': '/dev/drbd0',
   'UUID=17': '/dev/drbd0',
@@ -114,7 +114,7 @@ function realName(device: string): string {
   return LINKS[device] ?? device;
 }
 
-/** `mount` tells the kernel another name of a logical volume than its links lead to. */
+/** For a logical volume, `mount` passes the /dev/mapper name to the kernel instead of the link target. */
 function mountedName(device: string): string {
   const name = realName(device);
   return name === '/dev/dm-3' ? '/dev/mapper/vg-data' : name;

@@ -14,26 +14,29 @@ function ask(
   return agent.perform({ task, resource: 'data', parameters: { ...GIVEN, ...more } }, host);
 }
 
-void t.test('it is mounted once, checked before, and unmounted once', async (t) => {
-  const fake = fakeMounts();
-  t.match(await ask(fake, 'monitor'), { code: 7 });
-  t.match(await ask(fake, 'stop'), { code: 0 }, 'what is not mounted is stopped');
-  t.match(await ask(fake, 'start', { options: 'noatime' }), { code: 0 });
-  t.equal(fake.mountedOn('/srv/data'), '/dev/drbd0');
-  t.same(fake.host.commands.slice(-3), [
-    'fsck.ext4 -p /dev/drbd0',
-    'mkdir -p /srv/data',
-    'mount -t ext4 -o noatime /dev/drbd0 /srv/data',
-  ]);
-  t.match(await ask(fake, 'start'), { code: 0 }, 'twice');
-  t.match(await ask(fake, 'monitor'), { code: 0 });
-  for (const device of ['UUID=17', '/dev/drbd/by-res/r0/0'])
-    t.match(await ask(fake, 'monitor', { device }), { code: 0 }, `${device} is the same`);
-  t.match(await ask(fake, 'stop'), { code: 0 });
-  t.equal(fake.mountedOn('/srv/data'), undefined);
-});
+void t.test(
+  'start checks and mounts the filesystem, stop unmounts it, and both are idempotent',
+  async (t) => {
+    const fake = fakeMounts();
+    t.match(await ask(fake, 'monitor'), { code: 7 });
+    t.match(await ask(fake, 'stop'), { code: 0 }, 'stop succeeds if nothing is mounted');
+    t.match(await ask(fake, 'start', { options: 'noatime' }), { code: 0 });
+    t.equal(fake.mountedOn('/srv/data'), '/dev/drbd0');
+    t.same(fake.host.commands.slice(-3), [
+      'fsck.ext4 -p /dev/drbd0',
+      'mkdir -p /srv/data',
+      'mount -t ext4 -o noatime /dev/drbd0 /srv/data',
+    ]);
+    t.match(await ask(fake, 'start'), { code: 0 }, 'twice');
+    t.match(await ask(fake, 'monitor'), { code: 0 });
+    for (const device of ['UUID=17', '/dev/drbd/by-res/r0/0'])
+      t.match(await ask(fake, 'monitor', { device }), { code: 0 }, `${device} is the same device`);
+    t.match(await ask(fake, 'stop'), { code: 0 });
+    t.equal(fake.mountedOn('/srv/data'), undefined);
+  },
+);
 
-void t.test('what somebody else has mounted there is left alone', async (t) => {
+void t.test('another device mounted on the directory is left alone', async (t) => {
   const fake = fakeMounts();
   fake.mount('/dev/sdb1', '/srv/data');
   t.match(await ask(fake, 'monitor'), { code: 7 });
@@ -45,30 +48,30 @@ void t.test('what somebody else has mounted there is left alone', async (t) => {
   t.equal(fake.mountedOn('/srv/data'), '/dev/sdb1');
 });
 
-void t.test('a device is known by each of its names, and when it is gone', async (t) => {
+void t.test('a device is recognized by any of its names, even after it disappears', async (t) => {
   const fake = fakeMounts();
   const volume = { device: '/dev/vg/data' };
   t.match(await ask(fake, 'start', volume), { code: 0 });
   t.equal(fake.mountedOn('/srv/data'), '/dev/mapper/vg-data');
   t.match(await ask(fake, 'monitor', volume), { code: 0 });
   for (const name of ['/dev/vg/data', '/dev/mapper/vg-data']) fake.gone.add(name);
-  t.match(await ask(fake, 'monitor', volume), { code: 0 }, 'it is mounted');
+  t.match(await ask(fake, 'monitor', volume), { code: 0 }, 'the device is still mounted');
   t.match(await ask(fake, 'stop', volume), { code: 0 });
-  t.equal(fake.mountedOn('/srv/data'), undefined, 'a stop that leaves it would lie');
+  t.equal(fake.mountedOn('/srv/data'), undefined, 'a successful stop must unmount the device');
 
   const adopted = fakeMounts();
   adopted.mount('/dev/mapper/vg-data', '/srv/data');
-  t.match(await ask(adopted, 'monitor', volume), { code: 0 }, 'somebody has mounted it by hand');
+  t.match(await ask(adopted, 'monitor', volume), { code: 0 }, 'a manual mount is detected');
 });
 
-void t.test('a host that does not say what is mounted has not stopped anything', async (t) => {
+void t.test('actions fail if the mount table cannot be read', async (t) => {
   const fake = fakeMounts();
   fake.host.fileTexts.clear();
   for (const task of ['monitor', 'stop', 'start'])
     t.match(await ask(fake, task), { code: 1, reason: /what is mounted is unknown/ }, task);
 });
 
-void t.test('users are asked to end, then killed, and never left with the data', async (t) => {
+void t.test('stop terminates and then kills users, and fails if any remain', async (t) => {
   const polite = fakeMounts();
   await ask(polite, 'start');
   polite.users.set(812, 'SIGTERM');
@@ -93,7 +96,11 @@ void t.test('users are asked to end, then killed, and never left with the data',
     reason:
       '/srv/data cannot be unmounted: umount: /srv/data: target is busy; it is used by exited (7)',
   });
-  t.equal(hanging.mountedOn('/srv/data'), '/dev/drbd0', 'the cluster must know that it is there');
+  t.equal(
+    hanging.mountedOn('/srv/data'),
+    '/dev/drbd0',
+    'the filesystem is still mounted, so the stop must fail',
+  );
 
   const spared = fakeMounts();
   await ask(spared, 'start');
@@ -102,7 +109,7 @@ void t.test('users are asked to end, then killed, and never left with the data',
   t.ok(spared.users.has(8));
 });
 
-void t.test('what is mounted below goes first', async (t) => {
+void t.test('submounts are unmounted first', async (t) => {
   const fake = fakeMounts();
   await ask(fake, 'start');
   fake.mount('proc', '/srv/data/root/proc');
@@ -115,7 +122,7 @@ void t.test('what is mounted below goes first', async (t) => {
   ]);
 });
 
-void t.test('a start that cannot be says why, and harms nothing', async (t) => {
+void t.test('a failed start reports the reason and changes nothing', async (t) => {
   const table: readonly {
     readonly why: string;
     readonly program: string;
@@ -157,10 +164,10 @@ void t.test('a start that cannot be says why, and harms nothing', async (t) => {
   t.notOk(elsewhere.host.commands.some((command) => command.startsWith('fsck')));
   const repaired = fakeMounts();
   repaired.answers.set('fsck.ext4', { code: 1 });
-  t.match(await ask(repaired, 'start'), { code: 0 }, 'what was repaired is good');
+  t.match(await ask(repaired, 'start'), { code: 0 }, 'start succeeds after fsck repairs errors');
 });
 
-void t.test('a deep monitor writes, and finds a device that takes nothing any more', async (t) => {
+void t.test('a deep monitor writes to the device and detects write failures', async (t) => {
   const fake = fakeMounts();
   await ask(fake, 'start');
   const deep = { OCF_CHECK_LEVEL: '20', CRM_meta_interval: '120000' };
@@ -170,7 +177,7 @@ void t.test('a deep monitor writes, and finds a device that takes nothing any mo
   t.match(await ask(fake, 'monitor', deep), { code: 0, warnings: [{ code: 'filesystem-full' }] });
   fake.answers.set('sh', { code: 1, stderr: 'dd: Input/output error\n' });
   t.match(await ask(fake, 'monitor', deep), { code: 1, reason: /cannot be written: dd: Input/ });
-  t.match(await ask(fake, 'monitor'), { code: 0 }, 'a shallow one does not look');
+  t.match(await ask(fake, 'monitor'), { code: 0 }, 'a shallow monitor does not write');
 
   const readOnly = fakeMounts();
   readOnly.mount('/dev/drbd0', '/srv/data', 'ro');
@@ -178,16 +185,22 @@ void t.test('a deep monitor writes, and finds a device that takes nothing any mo
   t.match(await ask(readOnly, 'monitor', { options: 'ro', ...deep }), { code: 0 });
 });
 
-void t.test('changed options need no unmount; wrong parameters are named', async (t) => {
-  const fake = fakeMounts();
-  await ask(fake, 'start');
-  t.match(await ask(fake, 'reload-agent', { options: 'noatime' }), { code: 0 });
-  t.equal(fake.host.commands.at(-1), 'mount -o remount,noatime /srv/data');
-  t.match(await ask(fake, 'validate-all', { options: 'a, b' }), { code: 6, reason: /commas/ });
-  t.match(await ask(fake, 'validate-all', { directory: 'srv' }), { code: 6, reason: /directory=/ });
-});
+void t.test(
+  'changed options are applied by remounting, and invalid parameters are reported',
+  async (t) => {
+    const fake = fakeMounts();
+    await ask(fake, 'start');
+    t.match(await ask(fake, 'reload-agent', { options: 'noatime' }), { code: 0 });
+    t.equal(fake.host.commands.at(-1), 'mount -o remount,noatime /srv/data');
+    t.match(await ask(fake, 'validate-all', { options: 'a, b' }), { code: 6, reason: /commas/ });
+    t.match(await ask(fake, 'validate-all', { directory: 'srv' }), {
+      code: 6,
+      reason: /directory=/,
+    });
+  },
+);
 
-void t.test('names with blanks are read as they are', (t) => {
+void t.test('escaped spaces and backslashes in the mount table are decoded', (t) => {
   const line = String.raw`40 29 0:35 / /srv/my\040data ro - nfs4 haone:/a\134b rw`;
   t.match(readMounts(line), [
     { directory: '/srv/my data', source: 'haone:/a\\b', type: 'nfs4', options: ['ro', 'rw'] },

@@ -1,4 +1,4 @@
-/** Reads keys and makes new ones, as the API server of Kubernetes does. */
+/** A minimal etcd client that reads and creates keys like the Kubernetes API server. */
 import { callEtcd } from '#src/etcd-call.js';
 import {
   decodeCreateResponse,
@@ -10,17 +10,20 @@ import {
 
 const LIMIT_MS = 1000;
 
-/** All below `folder`, which ends with a slash. Rejects where it is not answered, as the others do. */
+/**
+ * Returns all keys under `folder`, which must end with a slash. Like the other functions here, it rejects if the
+ * request fails.
+ */
 export async function readEtcdKeys(
   address: string,
   folder: string,
 ): Promise<readonly EtcdKeyValue[]> {
-  // The character after the slash.
+  // "0" is the character that follows "/" in ASCII.
   const end = folder.replace(/\/$/, '0');
   return decodeRangeResponse(await askEtcd(address, 'KV/Range', encodeRangeRequest(folder, end)));
 }
 
-/** False: there is such a key already. */
+/** Creates a key. Returns false if the key already exists. */
 export async function createEtcdKey(address: string, pair: EtcdKeyValue): Promise<boolean> {
   return decodeCreateResponse(await askEtcd(address, 'KV/Txn', encodeCreateRequest(pair)));
 }

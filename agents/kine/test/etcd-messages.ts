@@ -1,15 +1,15 @@
-/** As much of etcd's messages as Kubernetes' reads and first writes need, in the wire format of Protocol Buffers. */
+/** Protocol Buffers encoding of the etcd messages that Kubernetes needs to read and create keys. */
 
 export type EtcdKeyValue = { readonly key: string; readonly value: string };
 
-/** Fields by number, each as often as it was sent. */
+/** Maps each field number to all of its values. */
 type Fields = ReadonlyMap<number, readonly (number | Buffer)[]>;
 
 const VARINT = 0;
 const FIXED64 = 1;
 const BYTES = 2;
 
-/** `rangeEnd`: all keys from `key` up to it; without it, that key alone. */
+/** Requests the keys from `key` up to `rangeEnd`, or only `key` if `rangeEnd` is omitted. */
 export function encodeRangeRequest(key: string, rangeEnd = ''): Buffer {
   return Buffer.concat([bytesField(1, key), bytesField(2, rangeEnd)]);
 }
@@ -33,14 +33,16 @@ export function decodeRangeResponse(message: Buffer): readonly EtcdKeyValue[] {
   }));
 }
 
-/** Kubernetes makes an object so: written if the key was never modified. */
+/**
+ * Encodes the transaction with which Kubernetes creates an object: write the key only if it has never been modified.
+ */
 export function encodeCreateRequest({ key, value }: EtcdKeyValue): Buffer {
   const neverModified = Buffer.concat([numberField(2, 2), bytesField(3, key), numberField(6, 0)]);
   const put = bytesField(2, Buffer.concat([bytesField(1, key), bytesField(2, value)]));
   return Buffer.concat([bytesField(1, neverModified), bytesField(2, put)]);
 }
 
-/** Undefined: it is another transaction. */
+/** Returns the key and value, or undefined if the transaction is not a create request. */
 export function decodeCreateRequest(message: Buffer): EtcdKeyValue | undefined {
   const fields = decodeFields(message);
   const [operation] = messagesOf(fields, 2);
@@ -57,7 +59,7 @@ export function decodeCreateResponse(message: Buffer): boolean {
   return decodeFields(message).get(2)?.[0] === 1;
 }
 
-/** Zero and nothing are not sent, but for the number that a comparison needs. */
+/** Unlike an empty bytes field, a zero is always encoded, because comparisons need it. */
 function numberField(field: number, value: number): Buffer {
   return Buffer.concat([varint(field * 8 + VARINT), varint(value)]);
 }

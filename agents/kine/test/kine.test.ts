@@ -1,4 +1,4 @@
-/** Against servers that are ill in known ways, and a host whose time passes by sleeping alone. */
+/** Tests the agent against servers with known faults, on a simulated host whose clock advances only through `sleep`. */
 import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Outcome } from '@holdfast/agent';
@@ -23,7 +23,7 @@ function launches({ commands }: AgentTestHost): readonly string[] {
   return commands.filter((each) => each.startsWith('kine '));
 }
 
-/** For a port at which nobody listens any more. */
+/** Runs the teardown immediately, to obtain a closed port. */
 function endAtOnce(end: () => void): void {
   end();
 }
@@ -40,7 +40,7 @@ async function listenOn(t: Test, server: Server): Promise<string> {
   return `127.0.0.1:${port}`;
 }
 
-/** An etcd server that answers every call with this status. */
+/** Starts a mock etcd server that responds to every call with the given gRPC status. */
 function etcdWith(t: Test, status: () => number): Promise<string> {
   const server = createHttp2Server();
   server.on('stream', (stream: ServerHttp2Stream) => {
@@ -50,7 +50,7 @@ function etcdWith(t: Test, status: () => number): Promise<string> {
   return listenOn(t, server);
 }
 
-void t.test('a database that fails over is waited for, and not for ever', async (t) => {
+void t.test('monitor tolerates a database failover until database_timeout expires', async (t) => {
   let status = 0;
   const host = createAgentTestHost();
   const at = { listen_address: await etcdWith(t, () => status), database_timeout: '20s' };
@@ -59,7 +59,7 @@ void t.test('a database that fails over is waited for, and not for ever', async 
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 });
 
   status = 14;
-  t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 }, 'it may come back');
+  t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 }, 'the database may recover');
   await host.sleep(19_000);
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), {
     code: 0,
@@ -68,15 +68,19 @@ void t.test('a database that fails over is waited for, and not for ever', async 
   await host.sleep(1000);
   const reason = 'Kine has been unable to read keys for 20 s: no database';
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 1, reason });
-  t.match(await ask(host, 'monitor', at), { code: 0 }, 'a shallow one does not ask');
+  t.match(await ask(host, 'monitor', at), { code: 0 }, 'a shallow monitor does not query Kine');
 
   status = 0;
   t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 });
   status = 14;
-  t.match(await ask(host, 'monitor', { ...at, ...DEEP }), { code: 0 }, 'it counts anew');
+  t.match(
+    await ask(host, 'monitor', { ...at, ...DEEP }),
+    { code: 0 },
+    'the timeout restarts after a successful read',
+  );
 });
 
-void t.test('a start without a database says so before its time is over', async (t) => {
+void t.test('start reports an unavailable database before the operation times out', async (t) => {
   const host = createAgentTestHost();
   const at = { listen_address: await etcdWith(t, () => 14) };
   const reason = `Kine is running, but no key can be read at ${at.listen_address}: no database`;
@@ -86,7 +90,7 @@ void t.test('a start without a database says so before its time is over', async 
   t.equal(host.running.size, 0);
 });
 
-void t.test('Kine is started again where its database refused it at first', async (t) => {
+void t.test('start retries Kine if the database initially refuses connections', async (t) => {
   const host = createAgentTestHost();
   let refusals = 2;
   const at = {
@@ -105,15 +109,15 @@ void t.test('Kine is started again where its database refused it at first', asyn
 
   refusals = Infinity;
   t.match(await ask(host, 'start', at), { code: 1, reason: /^Kine exited/ });
-  t.ok(launches(host).length < 30, 'it gives up long before the time is over');
+  t.ok(launches(host).length < 30, 'start gives up well before the timeout');
   t.equal(host.running.size, 0);
 });
 
-void t.test('what speaks no gRPC is a failure at once', async (t) => {
+void t.test('monitor fails immediately if the port does not respond with gRPC', async (t) => {
   const host = createAgentTestHost();
   const good = { listen_address: await etcdWith(t, () => 0) };
   t.match(await ask(host, 'start', good), { code: 0 });
-  // Something else took the port.
+  // Another service has taken over the port.
   const other = createServer((socket) => socket.end('220 mail\r\n'));
   const closed = await listenOn({ teardown: endAtOnce }, createServer());
   const failures = { [await listenOn(t, other)]: '.', [closed]: 'connect ECONNREFUSED' };
@@ -125,7 +129,7 @@ void t.test('what speaks no gRPC is a failure at once', async (t) => {
   }
 });
 
-void t.test('Kine gets its own options; wrong parameters are named', async (t) => {
+void t.test('options are passed to Kine, and invalid parameters are reported', async (t) => {
   const host = createAgentTestHost();
   const at = { listen_address: await etcdWith(t, () => 0) };
   const common = `kine --endpoint=${GIVEN.endpoint} --listen-address=${at.listen_address}`;
@@ -148,11 +152,15 @@ void t.test('Kine gets its own options; wrong parameters are named', async (t) =
     t.equal(code, 6, reason);
     t.match(reason, new RegExp(Object.keys(given).join()));
     t.notMatch(reason, /secret/);
-    t.match(await ask(host, 'stop', given), { code: 0 }, 'a stop does not need them');
+    t.match(
+      await ask(host, 'stop', given),
+      { code: 0 },
+      'stop succeeds despite invalid parameters',
+    );
   }
 });
 
-void t.test('an open listener and a database that is not synchronous are warnings', async (t) => {
+void t.test('an open listener and asynchronous replication cause warnings', async (t) => {
   let row = 'on|\n';
   const host = createAgentTestHost({ run: ([program]) => (program === 'psql' ? row : undefined) });
   const at = { listen_address: await etcdWith(t, () => 0) };

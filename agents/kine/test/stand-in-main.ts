@@ -1,6 +1,7 @@
 /**
- * In the place of Kine, where there is none: the same options, and as much of etcd's API as tests and
- * examples use. It reads keys and makes new ones, and keeps them in PostgreSQL or, with `memory://`, nowhere.
+ * A substitute for Kine on hosts that do not have it. It accepts the same options and implements the part of the etcd
+ * API that the tests and examples use: reading and creating keys. Keys are stored in PostgreSQL, or only in memory
+ * with `memory://`.
  */
 import { rmSync } from 'node:fs';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
@@ -14,7 +15,7 @@ import {
 } from './etcd-messages.js';
 import { memoryStore, postgresStore } from './stand-in-store.js';
 
-/** Numbers of gRPC. */
+/** gRPC status codes. */
 const UNIMPLEMENTED = 12;
 const UNAVAILABLE = 14;
 
@@ -64,7 +65,7 @@ async function answer(stream: ServerHttp2Stream, path: string): Promise<void> {
   }
 }
 
-// As Kine does: without its database it does not begin.
+// Like Kine, fail at startup if the database is unavailable.
 await store.read('health', 'health\u0001');
 const server = createServer();
 server.on('stream', (stream, headers) => {

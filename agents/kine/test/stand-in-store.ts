@@ -1,13 +1,13 @@
-/** Where the stand-in keeps its keys: PostgreSQL, through one long-lived `psql`, or memory. */
+/** Key storage for the Kine stand-in: PostgreSQL, through one long-lived `psql` process, or memory. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { EtcdKeyValue } from './etcd-messages.js';
 
-/** Each rejects where the database does not do it. */
+/** Each method rejects if the database operation fails. */
 export type KeyStore = {
-  /** Keys from `first` up to `end`, which is not among them. */
+  /** Returns the keys from `first` (inclusive) to `end` (exclusive). */
   readonly read: (first: string, end: string) => Promise<readonly EtcdKeyValue[]>;
-  /** False: there is such a key already. */
+  /** Creates a key. Returns false if the key already exists. */
   readonly create: (pair: EtcdKeyValue) => Promise<boolean>;
 };
 
@@ -56,12 +56,12 @@ export function postgresStore(endpoint: string): KeyStore {
   };
 }
 
-/** Whatever is in the text, it stays text. */
+/** Encodes text as a hexadecimal SQL expression, so that it cannot be interpreted as SQL. */
 function literal(text: string): string {
   return `convert_from('\\x${Buffer.from(text).toString('hex')}', 'UTF8')`;
 }
 
-/** Said after each answer, with the error's code; 00000 is none. */
+/** Marker printed after each result, followed by the SQLSTATE code (00000 means success). */
 const END = 'end of answer';
 
 type Waiting = {
@@ -77,7 +77,7 @@ class SqlSession {
 
   constructor(endpoint: string) {
     const words = ['--no-psqlrc', '--quiet', '--tuples-only', '--no-align', '--field-separator=\t'];
-    // It would keep its answers until there are many.
+    // Force line buffering; otherwise psql would hold back its results.
     this.#psql = spawn('stdbuf', ['--output=L', 'psql', ...words, endpoint]);
     createInterface({ input: this.#psql.stdout }).on('line', (line) => {
       this.#take(line);

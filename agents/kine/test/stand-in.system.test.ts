@@ -1,4 +1,4 @@
-/** The agent as an executable, and the stand-in of Kine as a real process: with Node alone. */
+/** Tests the agent as an executable, with the Kine stand-in as a real process. Requires only Node.js. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,8 +10,8 @@ import { askEtcd, createEtcdKey, readEtcdKeys } from './etcd-client.js';
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const KINE = fileURLToPath(new URL('../test/kine', import.meta.url));
 
-void t.test('Kine runs, hangs, is killed and started again', async (t) => {
-  // A socket's path must be short.
+void t.test('Kine is started, detected as hung or killed, and restarted', async (t) => {
+  // The length of a Unix socket path is limited.
   const folder = mkdtempSync(join(tmpdir(), 'hf-kine-'));
   const address = `unix://${folder}/etcd.sock`;
   const given = {
@@ -48,7 +48,7 @@ void t.test('Kine runs, hangs, is killed and started again', async (t) => {
   await t.rejects(askEtcd(address, 'KV/Compact', Buffer.alloc(0)), { message: reason });
 
   process.kill(pid(), 'SIGSTOP');
-  t.match(ask('monitor'), { code: 0 }, 'the process is there');
+  t.match(ask('monitor'), { code: 0 }, 'the process still exists');
   t.match(ask('monitor', deep), {
     code: 1,
     said: /does not respond at .*: no response within 5 s/,

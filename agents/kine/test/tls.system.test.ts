@@ -1,4 +1,4 @@
-/** TLS and client certificates against a real gRPC server: Debian's etcd, behind Kine's options. */
+/** Tests TLS and client certificates against a real gRPC server: Debian's etcd, wrapped to accept Kine's options. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import t from 'tap';
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const skip = missing({ root: true, packages: ['etcd-server', 'openssl'] });
 
-/** With IGNORE_CA set, it behaves like a Kine that does not check its clients. */
+/** If IGNORE_CA is set, the wrapper behaves like a Kine that does not verify client certificates. */
 const WRAPPER = `#!/bin/sh
 for word; do
   case $word in

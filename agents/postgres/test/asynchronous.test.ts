@@ -3,7 +3,7 @@ import { changedPostgresLagStates, trackUnconfirmedWal } from '#src/asynchronous
 import type { PostgresDataState } from '#src/election.js';
 
 type Given = {
-  /** Of hatwo; undefined: it does not follow. */
+  /** The lag of hatwo, or undefined if it is not streaming. */
   readonly lagBytes?: number;
   readonly states?: Record<string, PostgresDataState>;
   readonly isMember?: boolean;
@@ -23,22 +23,34 @@ function changed({ lagBytes, states, isMember = true, overdue = [] }: Given): ob
   return Object.fromEntries(changes);
 }
 
-void t.test('only a standby that is close behind may take over', (t) => {
+void t.test('only a standby within the lag limit may take over', (t) => {
   const complete = { hatwo: 'complete' } as const;
   const outdated = { hatwo: 'outdated' } as const;
-  t.same(changed({ lagBytes: 0 }), complete, 'it is new');
+  t.same(changed({ lagBytes: 0 }), complete, 'a new standby');
   t.same(changed({ lagBytes: 100, states: complete }), {});
   t.same(changed({ lagBytes: 101, states: complete }), outdated);
-  t.same(changed({ states: complete }), outdated, 'it does not follow');
-  t.same(changed({ lagBytes: 0, states: complete, isMember: false }), outdated, 'its node is gone');
-  t.same(changed({ lagBytes: 0, isMember: false }), {}, 'somebody copies who is no node');
-  t.same(changed({ lagBytes: 51, states: outdated }), {}, 'it may soon be too far again');
+  t.same(changed({ states: complete }), outdated, 'the standby is not streaming');
+  t.same(
+    changed({ lagBytes: 0, states: complete, isMember: false }),
+    outdated,
+    'its node has left',
+  );
+  t.same(
+    changed({ lagBytes: 0, isMember: false }),
+    {},
+    'a replication client that is not a cluster member',
+  );
+  t.same(
+    changed({ lagBytes: 51, states: outdated }),
+    {},
+    'the lag is still too close to the limit',
+  );
   t.same(changed({ lagBytes: 50, states: outdated }), complete);
   t.same(changed({ states: outdated }), {});
   t.end();
 });
 
-void t.test('after a split, a primary that is not on record leaves the record alone', (t) => {
+void t.test('after a split brain, an outdated primary does not change the data states', (t) => {
   t.same(changed({ states: { haone: 'outdated', hatwo: 'complete' } }), {});
   t.end();
 });

@@ -3,7 +3,7 @@ import { formatPostgresRole, nodeStateOf, parsePostgresRole } from '#src/cluster
 import type { PostgresRole } from '#src/election.js';
 import { readPostgresAddresses } from '#src/settings.js';
 
-void t.test('what an instance tells the others is read as it was said', (t) => {
+void t.test('a published role survives a round trip through format and parse', (t) => {
   const roles: readonly (readonly [string, PostgresRole])[] = [
     ['primary 3', { kind: 'primary', timeline: 3 }],
     ['standby', { kind: 'standby', position: undefined }],
@@ -18,7 +18,7 @@ void t.test('what an instance tells the others is read as it was said', (t) => {
   t.end();
 });
 
-void t.test('a node that is away is down only when that is proven', (t) => {
+void t.test('an absent node counts as down only when that is confirmed', (t) => {
   const rows = [
     [{ in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' }, 'member'],
     [{ in_ccm: '1701000000', crmd: '1701000000', expected: 'member' }, 'member'],
@@ -33,7 +33,7 @@ void t.test('a node that is away is down only when that is proven', (t) => {
   t.end();
 });
 
-void t.test('addresses may have colons themselves', (t) => {
+void t.test('addresses may contain colons', (t) => {
   t.same(
     [...readPostgresAddresses('haone:192.0.2.1  hatwo:2001:db8::2')],
     [

@@ -1,4 +1,4 @@
-/** A server that comes back with commits which the primary lacks: whether its data is kept. */
+/** Tests whether the data of a rejoining server is saved if it has commits that the primary lacks. */
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { agent } from '@holdfast/postgres';
 import t from 'tap';
@@ -19,9 +19,9 @@ const KEPT = '1-0-3000148';
 
 type Left = {
   readonly segment: string;
-  /** In what is left of the log. */
+  /** The number of commits in the remaining WAL. */
   readonly commits: number;
-  /** It led, and commits did not wait for another node. */
+  /** Whether the server ran as primary without a synchronous standby. */
   readonly hasLedAlone: boolean;
   readonly isSynchronous: boolean;
   readonly hasWeakCommits?: boolean;

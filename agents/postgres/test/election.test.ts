@@ -38,28 +38,40 @@ void t.test('the newest data has the highest score', (t) => {
       states: new Map(Object.entries(states)),
     });
   t.equal(score({ kind: 'empty' }), undefined, 'there is nothing to promote');
-  t.equal(score(standby()), 100, 'it follows a primary');
+  t.equal(score(standby()), 100, 'a standby that follows a primary');
   t.equal(score(standby(1, 5n), { haone: standby(1, 5n) }), 100, 'equals');
-  t.equal(score(standby(1, 5n), { haone: standby(1, 6n) }), 90, 'the other has more');
-  t.equal(score(standby(1, 9n), { haone: standby(2, 6n) }), 90, 'the other was promoted later');
+  t.equal(score(standby(1, 5n), { haone: standby(1, 6n) }), 90, 'the other standby is ahead');
+  t.equal(
+    score(standby(1, 9n), { haone: standby(2, 6n) }),
+    90,
+    'the other standby has a newer timeline',
+  );
   t.equal(
     score(standby(1, 5n), { haone: standby(1, 6n) }, { haone: 'outdated', hatwo: 'complete' }),
     100,
-    'the other has more, and not what counts',
+    'the other standby is ahead but outdated',
   );
   t.equal(score(standby(1, 9n), {}, { haone: 'complete', hatwo: 'outdated' }), undefined);
   t.equal(score(primary(2)), 1000);
-  t.equal(score(primary(2), { haone: primary(1) }), 1000, 'after a split: the later one');
-  t.equal(score(primary(1), { haone: primary(2) }), 500, 'after a split: the earlier one');
+  t.equal(
+    score(primary(2), { haone: primary(1) }),
+    1000,
+    'after a split brain: the primary that was promoted later',
+  );
+  t.equal(
+    score(primary(1), { haone: primary(2) }),
+    500,
+    'after a split brain: the primary that was promoted earlier',
+  );
   t.equal(
     score(primary(2), { haone: primary(1) }, { haone: 'complete', hatwo: 'outdated' }),
     undefined,
-    'after a split: the configuration that went on knows who is complete',
+    'after a split brain: the surviving configuration determines which node is complete',
   );
   t.end();
 });
 
-void t.test('who is ahead, and whom to follow', (t) => {
+void t.test('finds the standbys that are ahead and the primary to follow', (t) => {
   const others = new Map([
     ['haone', standby(2, 7n)],
     ['hathree', standby(2, 5n)],

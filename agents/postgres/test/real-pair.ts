@@ -1,4 +1,7 @@
-/** Two real servers on this host, each with an address of its own, and a cluster that consists of its attributes. */
+/**
+ * Test fixture with two real servers on this host, each with its own address, and a fake cluster that consists only
+ * of attributes.
+ */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +25,7 @@ const BINDIR = process.env['PG_BIN'] ?? `${DEBIAN}/${NEWEST}/bin`;
 export type NodeName = keyof typeof ADDRESSES;
 export const NODE_NAMES: readonly NodeName[] = ['haone', 'hatwo'];
 
-/** What members agree on. After a split there are two of them. */
+/** The state shared by the members of a partition. A split brain uses two of these. */
 export type FakeCluster = {
   readonly host: AgentTestHost;
   readonly members: Set<string>;
@@ -47,7 +50,8 @@ export class RealPair {
   }
 
   async open(): Promise<void> {
-    // Saving diverged data flushes the whole file system: what a build has left unwritten must not count then.
+    // Saving diverged data flushes the whole filesystem. Flush now so that dirty pages left by a build do not slow
+    // down that step.
     await runProgram(['sync', '--file-system', this.folder]);
     await this.#must(['chown', 'postgres', this.folder]);
     for (const name of NODE_NAMES)
@@ -60,7 +64,7 @@ export class RealPair {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** For a test that has waited in vain: what the agents and servers have said, and what still runs. */
+  /** Returns the agent and server logs and the running processes, for diagnosing a test that timed out. */
   async diagnostics(): Promise<string> {
     const script =
       'tail -n 15 "$0"/*/main.log; ps -u postgres -o stat,etime,wchan:20,args | cut -c -160';
@@ -134,7 +138,7 @@ export class RealPair {
     rmSync(join(this.folder, node, 'state'), { recursive: true, force: true });
   }
 
-  /** By the server's own address, as a client does. */
+  /** Runs SQL through the server's own address, as a client would. */
   async sql(node: NodeName, sql: string, port = PORT): Promise<string> {
     const connection = `host=${ADDRESSES[node]} port=${port} user=postgres dbname=postgres`;
     const words = ['--no-psqlrc', '--tuples-only', '--no-align', '--quiet'];
@@ -157,7 +161,7 @@ export class RealPair {
         this.logged.push(`${node} ${severity}: ${text}`);
       },
     });
-    // Both have the same port, so each needs an address and a folder for its socket.
+    // Both servers use the same port, so each needs its own address and socket directory.
     const own = `-c listen_addresses=${ADDRESSES[node]} -c unix_socket_directories=${join(this.folder, node)}`;
     const placed = (words: readonly string[]): readonly string[] =>
       words.map((word) => word.replace(' -c hot_standby=on', ` ${own} -c hot_standby=on`));

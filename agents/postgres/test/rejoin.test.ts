@@ -1,4 +1,4 @@
-/** What is done to the data of a server that went on alone, with programs that are not PostgreSQL's. */
+/** Tests how the rejoin script handles the data of a diverged server, using stubs for the PostgreSQL programs. */
 import {
   existsSync,
   mkdirSync,
@@ -20,7 +20,7 @@ type Programs = Readonly<
   Record<'psql' | 'pg_rewind' | 'pg_basebackup' | 'pg_controldata' | 'postgres', string>
 >;
 
-/** The database, and scripts in the place of the programs; `$DATA` is its folder. */
+/** A data directory, with stub scripts in place of the PostgreSQL programs. `$DATA` is the path of the directory. */
 class Bench {
   readonly folder: string;
   readonly data: string;
@@ -39,7 +39,7 @@ class Bench {
       writeFileSync(join(this.folder, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 
-  /** Answers with the exit code. */
+  /** Runs the rejoin script and returns its exit code. */
   async rejoin(more: Partial<PostgresRejoin> = {}): Promise<number | null> {
     const settings = { data: this.data, binaries: join(this.folder, 'bin') } as PostgresSettings;
     const asked: PostgresRejoin = {
@@ -52,7 +52,7 @@ class Bench {
   }
 }
 
-void t.test('what is saved has its own log and tablespaces', async (t) => {
+void t.test('saved data has its own copy of the WAL and tablespaces', async (t) => {
   const rewind = 'echo new >"$DATA/pg_wal/1"; echo new >"$DATA/pg_tblspc/16385/table"';
   const bench = new Bench(t, { pg_rewind: rewind });
   for (const [place, link, file] of [
@@ -75,8 +75,8 @@ void t.test('what is saved has its own log and tablespaces', async (t) => {
   t.notOk(existsSync(`${bench.data}.incomplete`));
 });
 
-void t.test('a new copy has the tablespaces where they were', async (t) => {
-  // The real one insists on an empty folder, too.
+void t.test('a new copy keeps the tablespace locations', async (t) => {
+  // The real pg_basebackup also requires an empty directory.
   const copy = `for word; do case $word in --tablespace-mapping=*) to="\${word##*=}" ;; esac; done
 test ! -e "$to"
 mkdir -p "$to/PG_15" "$DATA.copy/pg_tblspc"
@@ -94,16 +94,19 @@ ln -s "$to" "$DATA.copy/pg_tblspc/16385"`;
   t.notOk(existsSync(`${bench.data}.incomplete`));
 });
 
-void t.test('a primary that is gone before anything was changed leaves whole data', async (t) => {
-  const gone = new Bench(t, { psql: 'exit 2', pg_rewind: 'exit 1' });
-  t.not(await gone.rejoin(), 0);
-  t.notOk(existsSync(`${gone.data}.incomplete`), 'it can be promoted');
-  const cut = new Bench(t, { pg_rewind: 'exit 1' });
-  t.not(await cut.rejoin(), 0);
-  t.ok(existsSync(`${cut.data}.incomplete`), 'pg_rewind may have done half of it');
-});
+void t.test(
+  'the data stays intact if the primary is lost before anything was changed',
+  async (t) => {
+    const gone = new Bench(t, { psql: 'exit 2', pg_rewind: 'exit 1' });
+    t.not(await gone.rejoin(), 0);
+    t.notOk(existsSync(`${gone.data}.incomplete`), 'the server can still be promoted');
+    const cut = new Bench(t, { pg_rewind: 'exit 1' });
+    t.not(await cut.rejoin(), 0);
+    t.ok(existsSync(`${cut.data}.incomplete`), 'pg_rewind may have partially modified the data');
+  },
+);
 
-void t.test('a job starts the server again while a dead one holds its lock', async (t) => {
+void t.test('a job retries the start while a dead server still holds the lock', async (t) => {
   const starts = async (status: string): Promise<string> => {
     const control =
       'for name in connections worker_processes wal_senders prepared_xacts locks_per_xact; do echo "max_$name setting: 1"; done';
@@ -118,8 +121,8 @@ void t.test('a job starts the server again while a dead one holds its lock', asy
     );
     return readFileSync(join(folder, 'bin/pg_ctl.starts'), 'utf8');
   };
-  t.equal((await starts('3')).length, 3, 'until it runs');
-  t.equal((await starts('0')).length, 1, 'one that still recovers is left alone');
+  t.equal((await starts('3')).length, 3, 'retries until the server runs');
+  t.equal((await starts('0')).length, 1, 'a server that is still in recovery is not started again');
 });
 
 /** A pg_basebackup that writes one file to the data directory and one to the WAL directory. */

@@ -32,66 +32,77 @@ const streaming = (node: string, more: Partial<PostgresStandby> = {}): PostgresS
 
 const WITHOUT_TWO = { kind: 'go-on-without', nodes: ['hatwo'], required: [] };
 
-void t.test('a standby that is back: commits wait first, then it is complete', (t) => {
-  t.same(next({ states: { hatwo: 'outdated' } }), undefined, 'it does not stream yet');
+void t.test('a returning standby is made synchronous before it is marked complete', (t) => {
+  t.same(next({ states: { hatwo: 'outdated' } }), undefined, 'the standby is not streaming yet');
   const far = [streaming('hatwo', { lagBytes: 1e9 })];
-  t.same(next({ standbys: far }), undefined, 'nobody waits for one that is far behind');
+  t.same(
+    next({ standbys: far }),
+    undefined,
+    'commits do not wait for a standby that is far behind',
+  );
   const standbys = [streaming('hatwo')];
   t.same(next({ standbys, states: { hatwo: 'outdated' } }), {
     kind: 'wait-for',
     required: ['hatwo'],
   });
   const required = ['hatwo'];
-  t.same(next({ standbys, required }), undefined, 'the server does not count it yet');
+  t.same(
+    next({ standbys, required }),
+    undefined,
+    'the primary does not treat it as synchronous yet',
+  );
   const counted = [streaming('hatwo', { isSynchronous: true })];
   t.same(next({ standbys: counted, required }), { kind: 'complete', node: 'hatwo' });
   t.same(next({ standbys: counted, required, states: { hatwo: 'complete' } }), undefined);
   t.end();
 });
 
-void t.test('a standby that is gone is outdated before commits go on without it', (t) => {
+void t.test('a lost standby is marked outdated before commits continue without it', (t) => {
   const required = ['hatwo'];
   const states = { hatwo: 'complete' } as const;
-  t.same(next({ required, states }), WITHOUT_TWO, 'its server has ended');
+  t.same(next({ required, states }), WITHOUT_TWO, 'the standby server has exited');
   const hanging = [streaming('hatwo', { isSynchronous: true })];
   t.same(
     next({ required, states, standbys: hanging, nodes: { hatwo: 'unclean' } }),
     { kind: 'blocked', nodes: ['hatwo'] },
-    'it may be promoted instead, so commits wait',
+    'the unclean standby may be promoted, so commits wait',
   );
   t.same(
     next({ required, states, standbys: hanging, nodes: { hatwo: 'down' } }),
     WITHOUT_TWO,
-    'the connection looks alive for a minute',
+    'the node is down, although its connection appears alive for a minute',
   );
-  t.same(next({ states }), WITHOUT_TWO, 'on record as complete, and nobody waits for it');
+  t.same(next({ states }), WITHOUT_TWO, 'recorded as complete, but commits do not wait for it');
   t.end();
 });
 
-void t.test('after a split, a primary that is not on record leaves the record alone', (t) => {
+void t.test('after a split brain, an outdated primary does not change the data states', (t) => {
   const states = { haone: 'outdated', hatwo: 'complete' } as const;
   t.same(next({ states }), undefined);
   t.same(next({ states, required: ['hatwo'] }), undefined);
   t.end();
 });
 
-void t.test('of three nodes, one may go while the other stays', (t) => {
-  const standbys = [streaming('hathree', { isSynchronous: true })];
-  const states = { hatwo: 'complete', hathree: 'complete' } as const;
-  const nodes = { hathree: 'member', hatwo: 'down' } as const;
-  const required = ['hatwo', 'hathree'];
-  t.same(next({ required, standbys, states, nodes }), {
-    ...{ kind: 'go-on-without', nodes: ['hatwo'], required: ['hathree'] },
-  });
-  t.same(
-    next({ required, states, nodes: { hathree: 'unclean', hatwo: 'down' } }),
-    { kind: 'go-on-without', nodes: ['hatwo'], required: ['hathree'] },
-    'and the third is waited for',
-  );
-  t.end();
-});
+void t.test(
+  'with three nodes, one standby can be dropped while the other stays synchronous',
+  (t) => {
+    const standbys = [streaming('hathree', { isSynchronous: true })];
+    const states = { hatwo: 'complete', hathree: 'complete' } as const;
+    const nodes = { hathree: 'member', hatwo: 'down' } as const;
+    const required = ['hatwo', 'hathree'];
+    t.same(next({ required, standbys, states, nodes }), {
+      ...{ kind: 'go-on-without', nodes: ['hatwo'], required: ['hathree'] },
+    });
+    t.same(
+      next({ required, states, nodes: { hathree: 'unclean', hatwo: 'down' } }),
+      { kind: 'go-on-without', nodes: ['hatwo'], required: ['hathree'] },
+      'commits still wait for the unclean third node',
+    );
+    t.end();
+  },
+);
 
-void t.test('names are written so that all of them are waited for', (t) => {
+void t.test('synchronous_standby_names makes commits wait for all listed standbys', (t) => {
   t.equal(synchronousStandbyNames([]), '');
   const names = ['ha-one', 'ha"two'];
   const text = synchronousStandbyNames(names);

@@ -15,7 +15,7 @@ const at = (timeline: number, text: string) => ({
   location: parseWalLocation(text) ?? 0n,
 });
 
-void t.test('locations are read and written as PostgreSQL does', (t) => {
+void t.test("WAL locations are parsed and formatted in PostgreSQL's notation", (t) => {
   t.equal(parseWalLocation('0/3000148'), 0x3000148n);
   t.equal(parseWalLocation('16/B374D848\n'), 0x16b374d848n);
   t.equal(parseWalLocation('16'), undefined);
@@ -25,14 +25,17 @@ void t.test('locations are read and written as PostgreSQL does', (t) => {
   t.end();
 });
 
-void t.test('the timeline counts before the location', (t) => {
+void t.test('the timeline takes precedence over the location', (t) => {
   t.ok(isNewerWalPosition(at(2, '0/10'), at(1, '5/0')));
-  t.ok(isNewerWalPosition(at(2, '10/0'), at(2, '9/FFFFFFFF')), 'not as text');
+  t.ok(
+    isNewerWalPosition(at(2, '10/0'), at(2, '9/FFFFFFFF')),
+    'locations are compared as numbers, not as text',
+  );
   t.notOk(isNewerWalPosition(at(2, '0/10'), at(2, '0/10')));
   t.end();
 });
 
-void t.test('two ways part where the first of them left the common one', (t) => {
+void t.test('two histories diverge where the first of them left the common timeline', (t) => {
   const first = readWalHistory(1, undefined);
   const second = readWalHistory(2, '1\t0/3000148\tno recovery target specified\n');
   const third = readWalHistory(3, '1\t0/3000148\tx\n2\t0/5000000\tx\n');
@@ -58,12 +61,12 @@ void t.test('two ways part where the first of them left the common one', (t) => 
   t.end();
 });
 
-void t.test('only what was written past the fork is lost', (t) => {
+void t.test('only WAL written after the fork point is lost', (t) => {
   const fork = at(1, '0/3000148');
   t.notOk(isNewerWalPosition(at(1, '0/3000148'), fork));
-  t.notOk(isNewerWalPosition(at(1, '0/2000000'), fork), 'it lags behind');
+  t.notOk(isNewerWalPosition(at(1, '0/2000000'), fork), 'the server is behind the fork point');
   t.ok(isNewerWalPosition(at(1, '0/3000180'), fork));
-  t.ok(isNewerWalPosition(at(2, '0/3000148'), fork), 'it was promoted there');
+  t.ok(isNewerWalPosition(at(2, '0/3000148'), fork), 'the server was promoted at the fork point');
   const twice = readWalHistory(3, '1\t0/4000000\tx\n2\t0/5000000\tx\n');
   t.same(walRangesSince(twice, fork), [
     { timeline: 1, from: 0x3000148n, to: 0x4000000n },
@@ -73,14 +76,14 @@ void t.test('only what was written past the fork is lost', (t) => {
   t.end();
 });
 
-void t.test('segments are named after timeline and place', (t) => {
+void t.test('segment names are derived from the timeline and location', (t) => {
   const MIB16 = 16 * 1024 * 1024;
   t.equal(walSegmentName(at(2, '0/3000148'), MIB16), '000000020000000000000003');
   t.equal(walSegmentName(at(1, '16/B374D848'), MIB16), '0000000100000016000000B3');
   t.equal(
     newestWalTimeline(['000000010000000000000003', '0000000A0000000000000003', '0000000B.history']),
     10,
-    'a history may come from the primary alone',
+    'a history file may have come from the primary without any segments',
   );
   t.equal(newestWalTimeline([]), undefined);
   t.end();

@@ -1,4 +1,4 @@
-/** The log of a service, the reasons for its failures, and its user. */
+/** Tests the service agent's log, its failure reasons, and the `user` parameter. */
 import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -107,7 +107,7 @@ void t.test('the log is private and bounded', async (t) => {
 });
 
 void t.test(
-  'a log that cannot be written neither blocks the service nor hides its reason',
+  'an unwritable log neither blocks the service nor hides the failure reason',
   async (t) => {
     const host = realHost(t);
     symlinkSync('/no/such', `${host.directory}/logs`);
@@ -126,7 +126,7 @@ void t.test(
   },
 );
 
-void t.test('a service survives the death of its keeper, and is logged again', async (t) => {
+void t.test('a service survives the death of its keeper, and logging resumes', async (t) => {
   const host = realHost(t);
   const parameters = {
     command: host.script(`${host.sleep}; echo later; touch ${host.directory}/wrote; ${host.sleep}`),
@@ -161,11 +161,11 @@ void t.test('a start waits for monitor_command, and warns if it keeps failing', 
 
 for (const hidden of [/^$/, /\/perl$/]) {
   void t.test(
-    `user= has its groups and variables, hiding ${String(hidden)}`,
+    `user= sets the groups and environment, with ${String(hidden)} hidden`,
     { skip: missing({ root: true }) },
     async (t) => {
       const host = realHost(t, hidden);
-      // The test has a mount namespace of its own.
+      // The test runs in its own mount namespace.
       const group = `${host.directory}/group`;
       writeFileSync(group, `${readFileSync('/etc/group', 'utf8')}holdfast-test:x:64123:nobody\n`);
       await host.context.run(['mount', '--bind', group, '/etc/group']);

@@ -37,7 +37,7 @@ export type RealHost = {
 
 let hostCount = 0;
 
-/** `hidden` matches paths that the agent must find missing, such as cgroups or Perl. */
+/** `hidden` matches paths that appear missing to the agent, such as cgroups or Perl. */
 export function realHost(t: Test, hidden = /^$/): RealHost {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-service-'));
   chmodSync(directory, 0o777);

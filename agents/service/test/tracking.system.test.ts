@@ -1,4 +1,7 @@
-/** A stop leaves no process of the service, a probe finds it whoever started it, and other processes survive. */
+/**
+ * Tests process tracking: a stop terminates every process of the service and no others, and a probe finds the service
+ * regardless of how it was started.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { findServiceProcess } from '@holdfast/agent';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -51,27 +54,33 @@ for (const [mode, hidden] of [
   }
 }
 
-void t.test('a service whose main process dies is failed while others remain', async (t) => {
-  const host = realHost(t);
-  const parameters = { command: host.script(`${host.sleep} & echo ready; wait`) };
-  await host.perform('start', parameters);
-  const [worker] = await host.waitForSleepers(1);
-  const pidFile = `${host.context.stateFolder}/service-web.pid`;
-  process.kill(Number.parseInt(readFileSync(pidFile, 'utf8')), 'SIGKILL');
-  const result = await eventuallyValue(
-    'a failure',
-    () => host.perform('monitor', parameters),
-    ({ code }) => code !== 0,
-  );
-  t.match(result, {
-    code: 1,
-    reason: /signal 9 \(SIGKILL\): ready; process \d+ \(sleep\) still running/,
-  });
-  t.match(await findServiceProcess(host.context, { pidFile }), { pid: worker });
-  await t.rejects(findServiceProcess({ ...host.context, task: 'monitor' }, { pidFile }), /SIGKILL/);
-  t.match(await host.perform('start', parameters), { code: 0 });
-  t.not((await host.waitForSleepers(1))[0], worker, 'a start replaces what was left');
-});
+void t.test(
+  'a service is reported as failed if its main process dies while others remain',
+  async (t) => {
+    const host = realHost(t);
+    const parameters = { command: host.script(`${host.sleep} & echo ready; wait`) };
+    await host.perform('start', parameters);
+    const [worker] = await host.waitForSleepers(1);
+    const pidFile = `${host.context.stateFolder}/service-web.pid`;
+    process.kill(Number.parseInt(readFileSync(pidFile, 'utf8')), 'SIGKILL');
+    const result = await eventuallyValue(
+      'a failure',
+      () => host.perform('monitor', parameters),
+      ({ code }) => code !== 0,
+    );
+    t.match(result, {
+      code: 1,
+      reason: /signal 9 \(SIGKILL\): ready; process \d+ \(sleep\) still running/,
+    });
+    t.match(await findServiceProcess(host.context, { pidFile }), { pid: worker });
+    await t.rejects(
+      findServiceProcess({ ...host.context, task: 'monitor' }, { pidFile }),
+      /SIGKILL/,
+    );
+    t.match(await host.perform('start', parameters), { code: 0 });
+    t.not((await host.waitForSleepers(1))[0], worker, 'a start replaces the leftover processes');
+  },
+);
 
 void t.test('a service is found after its state files are lost', async (t) => {
   const host = realHost(t, NO_CGROUP);
@@ -81,7 +90,11 @@ void t.test('a service is found after its state files are lost', async (t) => {
   writeFileSync(`${host.context.stateFolder}/service-web.pid`, 'garbage');
   t.match(await host.perform('monitor', parameters), { code: 0 });
   rmSync(host.context.stateFolder, { recursive: true });
-  t.match(await host.perform('monitor', parameters), { code: 1 }, 'in doubt it is failed');
+  t.match(
+    await host.perform('monitor', parameters),
+    { code: 1 },
+    'an uncertain state is reported as failed',
+  );
   t.match(await host.perform('stop', parameters), { code: 0 });
   t.same(host.sleepers(), []);
 });

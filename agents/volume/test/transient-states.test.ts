@@ -1,10 +1,10 @@
-/** States that pass by themselves, the warnings of a running volume, and a name that means all resources. */
+/** Tests transient DRBD states, the warnings for a running volume, and the reserved resource name `all`. */
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
 import { agent } from '@holdfast/volume';
 import t from 'tap';
 
-/** `hatwo` has lost its primary. Its disk is `Consistent` until `upToDateAtMs`. */
+/** Sets up `hatwo` after it has lost its primary. Its disk is `Consistent` until `upToDateAtMs`. */
 function survivor(upToDateAtMs: number, options = {}) {
   const drbd = new FakeDrbdPair({ version: 9, ...options });
   drbd.run('hatwo', ['drbdadm', 'up', 'r0']);
@@ -20,7 +20,7 @@ function survivor(upToDateAtMs: number, options = {}) {
   return { drbd, host, ask, score: () => host.nodeAttributes.get('master-disk')?.get('hatwo') };
 }
 
-void t.test('a moment of Consistent costs neither the score nor the promotion', async (t) => {
+void t.test('a briefly Consistent disk keeps its score and can be promoted', async (t) => {
   const monitored = survivor(300);
   t.match(await monitored.ask('monitor'), { code: 0 });
   t.equal(monitored.score(), '1000');
@@ -29,7 +29,7 @@ void t.test('a moment of Consistent costs neither the score nor the promotion', 
   t.equal(promoted.drbd.node('hatwo').role, 'Primary');
 });
 
-void t.test('a disk that stays Consistent is refused before the timeout', async (t) => {
+void t.test('promote fails before the timeout if the disk stays Consistent', async (t) => {
   const { ask, host, score } = survivor(Infinity);
   t.match(await ask('promote', { CRM_meta_timeout: '10000' }), { code: 1, reason: /peer is back/ });
   t.ok(host.monotonicNow() < 10_000);
@@ -62,12 +62,16 @@ void t.test('the last known settings apply while the common section cannot be re
   t.match(await agent.perform(asked, { ...host, run }), { code: 0 });
 });
 
-void t.test('drbd_resource=all touches nothing', async (t) => {
+void t.test('drbd_resource=all runs no commands', async (t) => {
   const { ask, host } = survivor(0);
   const all = { drbd_resource: 'all' };
   t.match(await ask('monitor', all), { code: 7 });
   t.match(await ask('start', all), { code: 6, reason: /every DRBD resource/ });
   t.match(await ask('stop', all), { code: 0 });
-  t.match(await ask('stop', { drbd_resource: '--help' }), { code: 0 }, 'nor does an invalid name');
+  t.match(
+    await ask('stop', { drbd_resource: '--help' }),
+    { code: 0 },
+    'stop succeeds with an invalid name',
+  );
   t.same(host.commands, []);
 });

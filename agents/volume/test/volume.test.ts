@@ -1,4 +1,4 @@
-/** The agent on a pair of nodes that do not exist, through what costs data elsewhere. */
+/** Tests the agent on a simulated DRBD pair, in scenarios that can cause data loss. */
 import { OCF, type Outcome } from '@holdfast/agent';
 import { type AgentTestHost, createAgentTestHost } from '@holdfast/agent/test-host';
 import { type DrbdAloneTime, drbdAloneTimesPath } from '@holdfast/drbd';
@@ -14,7 +14,7 @@ type Bench = {
     task: string,
     more?: Readonly<Record<string, string>>,
   ) => Promise<Outcome>;
-  /** Undefined: it is never promoted. */
+  /** Returns the node's promotion score, or undefined if the node cannot be promoted. */
   readonly score: (node: 'haone' | 'hatwo') => string | undefined;
 };
 
@@ -39,17 +39,17 @@ const NODES = ['haone', 'hatwo'] as const;
 const RECORD = drbdAloneTimesPath('r0');
 const DONE = { code: OCF.ok };
 
-/** What is so already stays so. */
+/** Runs an action twice, to check that it is idempotent. */
 async function twice(ask: () => Promise<Outcome>): Promise<readonly Outcome[]> {
   return [await ask(), await ask()];
 }
 
 for (const version of [8, 9] as const) {
-  void t.test(`DRBD ${version}: the life of a copy`, async (t) => {
+  void t.test(`DRBD ${version}: start, promote, demote and stop`, async (t) => {
     const { ask, score, drbd } = bench({ version });
     for (const node of NODES) {
       t.match(await ask(node, 'monitor'), { code: OCF.notRunning });
-      t.match(await ask(node, 'stop'), { code: OCF.ok }, 'what is down is stopped');
+      t.match(await ask(node, 'stop'), { code: OCF.ok }, 'stop succeeds if the resource is down');
     }
     for (const node of NODES) t.match(await twice(() => ask(node, 'start')), [DONE, DONE]);
     t.equal(drbd.commands.filter((command) => command.endsWith('drbdadm up r0')).length, 2);
@@ -62,7 +62,11 @@ for (const version of [8, 9] as const) {
     t.match(await twice(() => ask('haone', 'stop')), [DONE, DONE]);
     t.equal(score('haone'), undefined);
     t.match(await ask('haone', 'monitor'), { code: OCF.notRunning });
-    t.match(await ask('haone', 'demote'), DONE, 'as after a start that has failed');
+    t.match(
+      await ask('haone', 'demote'),
+      DONE,
+      'demote succeeds if the resource is down, as after a failed start',
+    );
   });
 }
 
@@ -76,12 +80,12 @@ void t.test('after a power cut the other node has every write', async (t) => {
   t.same(drbd.node('hatwo').writes, ['a']);
   drbd.write('hatwo', 'b');
   t.match(await ask('haone', 'start'), { code: 0 });
-  t.same(drbd.node('haone').writes, ['a', 'b'], 'it takes over what it has missed');
+  t.same(drbd.node('haone').writes, ['a', 'b'], 'the returning node resynchronizes');
   await ask('haone', 'monitor');
   t.equal(score('haone'), '10000');
 });
 
-void t.test('a peer that has just died is waited for', async (t) => {
+void t.test('promote waits until DRBD notices that the peer has died', async (t) => {
   const { ask, drbd, hosts } = bench();
   for (const node of NODES) await ask(node, 'start');
   await ask('haone', 'promote');
@@ -99,7 +103,7 @@ void t.test('a peer that has just died is waited for', async (t) => {
   t.equal(drbd.node('hatwo').role, 'Primary');
 });
 
-void t.test('what could lose writes is not started, unless that is wanted', async (t) => {
+void t.test('an unsafe configuration is rejected unless allow_data_loss is set', async (t) => {
   const { ask } = bench({ isGuarded: false });
   for (const task of ['start', 'validate-all'])
     t.match(await ask('haone', task), {
@@ -107,15 +111,15 @@ void t.test('what could lose writes is not started, unless that is wanted', asyn
       reason: /r0 could lose writes: set "fencing resource-and-stonith"/,
     });
   t.match(await ask('haone', 'start', { allow_data_loss: 'yes' }), { code: 0 });
-  t.match(await ask('haone', 'stop'), { code: 0 }, 'a stop does not ask for more');
+  t.match(await ask('haone', 'stop'), { code: 0 }, 'stop does not check the configuration');
 });
 
-void t.test('after a split brain nobody is promoted who lacks data', async (t) => {
+void t.test('after a split brain, a node that lacks data is not promoted', async (t) => {
   const { ask, score, drbd, hosts } = bench({ isGuarded: false }, true);
   for (const node of NODES) await ask(node, 'start');
   await ask('haone', 'promote');
   drbd.cutLink();
-  t.match(await ask('hatwo', 'promote'), { code: 0 }, 'somebody wanted it so');
+  t.match(await ask('hatwo', 'promote'), { code: 0 }, 'allow_data_loss permits the promotion');
   for (const node of NODES) drbd.write(node, node);
   await ask('haone', 'monitor');
   drbd.mendLink();
@@ -123,24 +127,32 @@ void t.test('after a split brain nobody is promoted who lacks data', async (t) =
   await hosts.hatwo.sleep(60_000);
   t.match(await ask('hatwo', 'demote'), { code: 0 });
   const [time] = JSON.parse(hosts.hatwo.fileTexts.get(RECORD) ?? '') as readonly DrbdAloneTime[];
-  t.equal(Date.parse(time?.to ?? ''), before + 60_000, 'it was alone to the end');
+  t.equal(
+    Date.parse(time?.to ?? ''),
+    before + 60_000,
+    'the disconnected period lasts until the demotion',
+  );
   for (const node of NODES) await ask(node, 'monitor');
   t.same(NODES.map(score), ['10000', undefined]);
   t.match(await ask('hatwo', 'promote'), {
     code: OCF.error,
     reason: /cannot promote r0: it is not replicating with haone/,
   });
-  t.same(drbd.node('hatwo').writes, ['hatwo'], 'nothing was dropped');
+  t.same(drbd.node('hatwo').writes, ['hatwo'], 'no data was discarded');
   for (const node of NODES) t.match(hosts[node].fileTexts.get(RECORD), /"from":"1970/, node);
 });
 
-void t.test('a disk that is lost is a failure, and a restart tries it again', async (t) => {
+void t.test('a lost disk is a failure, and a restart retries it', async (t) => {
   const { ask, score, drbd } = bench();
   for (const node of NODES) await ask(node, 'start');
   await ask('haone', 'promote');
   drbd.node('haone').disk = 'Diskless';
-  t.match(await ask('haone', 'monitor'), { code: OCF.promoted }, 'it serves from the other disk');
-  t.equal(score('haone'), undefined, 'and the other one takes over');
+  t.match(
+    await ask('haone', 'monitor'),
+    { code: OCF.promoted },
+    "the primary continues on the peer's disk",
+  );
+  t.equal(score('haone'), undefined, 'the score is removed so that the peer takes over');
   await ask('haone', 'demote');
   t.match(await ask('haone', 'monitor'), {
     code: OCF.error,
@@ -149,7 +161,7 @@ void t.test('a disk that is lost is a failure, and a restart tries it again', as
   t.match(await ask('haone', 'start'), { code: OCF.error, reason: /Diskless/ });
 });
 
-void t.test('a device that is still open is waited for, and named', async (t) => {
+void t.test('demote and stop wait for a device that is still open, then report it', async (t) => {
   const { ask, drbd } = bench();
   await ask('haone', 'start');
   await ask('haone', 'promote');
@@ -163,21 +175,24 @@ void t.test('a device that is still open is waited for, and named', async (t) =>
   t.equal(drbd.node('haone').role, 'Primary');
 });
 
-void t.test('a node without this resource runs nothing of it', async (t) => {
-  const { ask } = bench();
-  const other = { drbd_resource: 'r7' };
-  t.match(await ask('haone', 'monitor', other), {
-    code: OCF.notInstalled,
-    reason: /'r7' not defined/,
-  });
-  t.match(await ask('haone', 'start', other), { code: OCF.notInstalled });
-  t.match(await ask('haone', 'stop', other), { code: OCF.ok });
-});
+void t.test(
+  'a resource that is not defined on the node is reported as not installed',
+  async (t) => {
+    const { ask } = bench();
+    const other = { drbd_resource: 'r7' };
+    t.match(await ask('haone', 'monitor', other), {
+      code: OCF.notInstalled,
+      reason: /'r7' not defined/,
+    });
+    t.match(await ask('haone', 'start', other), { code: OCF.notInstalled });
+    t.match(await ask('haone', 'stop', other), { code: OCF.ok });
+  },
+);
 
-void t.test('a notification rates the copy anew', async (t) => {
+void t.test('a notification updates the promotion score', async (t) => {
   const { ask, score, drbd } = bench();
   await ask('haone', 'start');
-  t.equal(score('haone'), '1000', 'its peer is unknown');
+  t.equal(score('haone'), '1000', "the peer's state is unknown");
   drbd.run('hatwo', ['drbdadm', 'up', 'r0']);
   const told = { CRM_meta_notify_type: 'post', CRM_meta_notify_operation: 'start' };
   t.match(await ask('haone', 'notify', told), { code: 0 });
@@ -186,7 +201,7 @@ void t.test('a notification rates the copy anew', async (t) => {
 
 for (const version of [8, 9] as const) {
   void t.test(
-    `DRBD ${version}: what runs is watched and stopped without a drbd.conf`,
+    `DRBD ${version}: a running resource is monitored and stopped despite a broken drbd.conf`,
     async (t) => {
       const { ask, hosts, drbd } = bench({ version });
       await ask('haone', 'start');
@@ -215,29 +230,32 @@ for (const version of [8, 9] as const) {
       drbd.run('haone', ['drbdadm', 'primary', 'r0']);
       haone.fileTexts.set('/run/resource-agents/volume-r0.json', '{"name":');
       t.match(await perform('monitor'), { code: OCF.promoted }, 'promoted by hand, damaged cache');
-      t.match(await perform('stop'), { code: OCF.ok }, 'also where nothing is known of it');
+      t.match(await perform('stop'), { code: OCF.ok }, 'stop succeeds without cached information');
       t.notOk(drbd.node('haone').isUp);
     },
   );
 }
 
-void t.test('a stop succeeds without DRBD, and not where DRBD cannot be asked', async (t) => {
-  for (const [errno, code] of [
-    ['ENOENT', OCF.ok],
-    ['EAGAIN', OCF.error],
-  ] as const) {
-    const host = createAgentTestHost({
-      run: ([program = '']) =>
-        errno === 'ENOENT' && !program.startsWith('drbd')
-          ? { code: 1, stderr: 'Datei oder Verzeichnis nicht gefunden' }
-          : { code: undefined, failure: `spawn ${program} ${errno}` },
-    });
-    const asked = { task: 'stop', resource: 'disk', parameters: { drbd_resource: 'r0' } };
-    t.match(await agent.perform(asked, host), { code }, errno);
-  }
-});
+void t.test(
+  'stop succeeds if DRBD is not installed, but fails if it cannot be queried',
+  async (t) => {
+    for (const [errno, code] of [
+      ['ENOENT', OCF.ok],
+      ['EAGAIN', OCF.error],
+    ] as const) {
+      const host = createAgentTestHost({
+        run: ([program = '']) =>
+          errno === 'ENOENT' && !program.startsWith('drbd')
+            ? { code: 1, stderr: 'Datei oder Verzeichnis nicht gefunden' }
+            : { code: undefined, failure: `spawn ${program} ${errno}` },
+      });
+      const asked = { task: 'stop', resource: 'disk', parameters: { drbd_resource: 'r0' } };
+      t.match(await agent.perform(asked, host), { code }, errno);
+    }
+  },
+);
 
-void t.test('a cluster that takes no score ends no service, and fences nobody', async (t) => {
+void t.test('a failure to set the promotion score does not fail monitor or stop', async (t) => {
   const { ask, hosts, drbd } = bench();
   await ask('haone', 'start');
   await ask('haone', 'promote');
@@ -261,7 +279,7 @@ void t.test('a cluster that takes no score ends no service, and fences nobody', 
   t.match(haone.logged, [{ text: /not in a membership/ }, { text: /not in a membership/ }]);
 });
 
-void t.test('a disk without metadata is told what makes them', async (t) => {
+void t.test('the error for a disk without metadata explains how to create it', async (t) => {
   const { haone } = bench().hosts;
   const host: AgentTestHost = {
     ...haone,

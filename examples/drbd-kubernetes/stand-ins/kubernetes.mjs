@@ -1,5 +1,5 @@
-// `kubernetes.mjs FILE`: in the place of Kubernetes, something that keeps what clients tell it. POST adds a line to the
-// file and answers when the disk has it; GET shows all lines.
+// `kubernetes.mjs FILE`: a stand-in for Kubernetes that stores the data that clients send. POST appends a line to the
+// file and responds once the line is flushed to disk. GET returns all lines.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';

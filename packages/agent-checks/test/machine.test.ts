@@ -21,7 +21,7 @@ type Answer = {
   readonly how?: AgentTestCallEnd['how'];
 };
 
-/** An agent in memory that does everything right, but for what `wrong` answers. */
+/** An in-memory agent that behaves correctly, except for the results that `wrong` overrides. */
 class AgentInMemory {
   readonly running = new Set<string>();
   readonly calls: string[] = [];
@@ -96,7 +96,7 @@ function test(agent: AgentInMemory): AgentTestReport {
 const faultsOf = ({ checks }: AgentTestReport): readonly string[] =>
   checks.flatMap(({ faults }) => faults);
 
-void t.test('an agent that does everything right passes every check', (t) => {
+void t.test('a correct agent passes every check', (t) => {
   const report = test(new AgentInMemory());
   t.same(faultsOf(report), []);
   t.equal(report.outcome, 'passed');
@@ -104,7 +104,7 @@ void t.test('an agent that does everything right passes every check', (t) => {
   t.end();
 });
 
-void t.test('a service that runs already is not touched', (t) => {
+void t.test('a service that is already running is not touched', (t) => {
   const agent = new AgentInMemory(({ action }) => (action === 'monitor' ? { code: 0 } : undefined));
   const report = test(agent);
   t.equal(report.outcome, 'failed');
@@ -113,7 +113,7 @@ void t.test('a service that runs already is not touched', (t) => {
   t.end();
 });
 
-void t.test('where the probe gives no answer, nothing is stopped either', (t) => {
+void t.test('nothing is stopped if the probe times out', (t) => {
   const agent = new AgentInMemory(({ action }) =>
     action === 'monitor' ? { code: 0, how: { kind: 'timed-out' } } : undefined,
   );
@@ -122,7 +122,7 @@ void t.test('where the probe gives no answer, nothing is stopped either', (t) =>
   t.end();
 });
 
-void t.test('what the host lacks is no fault of the agent', (t) => {
+void t.test('missing software on the host is not counted against the agent', (t) => {
   const report = test(
     new AgentInMemory(({ action }) => (action === 'monitor' ? { code: 5 } : undefined)),
   );
@@ -133,7 +133,7 @@ void t.test('what the host lacks is no fault of the agent', (t) => {
   t.end();
 });
 
-void t.test('a demote that waits for a service that hangs is named', (t) => {
+void t.test('a demote that blocks on a hung service is reported', (t) => {
   const more = ['promote', 'demote']
     .map((name) => `<action name="${name}" timeout="9s"/>`)
     .join('');
@@ -165,7 +165,7 @@ void t.test('a demote that waits for a service that hangs is named', (t) => {
   t.end();
 });
 
-void t.test('a start that fails is stopped again, and told once', (t) => {
+void t.test('a failed start is followed by a stop and reported once', (t) => {
   const agent = new AgentInMemory(({ action }) => (action === 'start' ? { code: 1 } : undefined));
   const report = test(agent);
   t.match(faultsOf(report), [/^start exited with 1 \(error\): make it print the reason/]);

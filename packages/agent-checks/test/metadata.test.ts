@@ -104,7 +104,7 @@ for (const { why, text, script, faults } of TABLE) {
   });
 }
 
-void t.test('what is no metadata is refused with its place', (t) => {
+void t.test('invalid metadata is rejected with the location of the error', (t) => {
   t.match(readTestedMetadata('Loading\n<resource-agent/>'), {
     ok: false,
     fault: /prints "Loading" before the XML/,

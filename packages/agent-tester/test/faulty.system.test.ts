@@ -7,7 +7,7 @@ import { assert } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
 
-/** From dist-test. */
+/** The path is relative to dist-test. */
 const folder = fileURLToPath(new URL('../test/faulty/', import.meta.url));
 
 const place = mkdtempSync(join(tmpdir(), 'holdfast-faulty-'));
@@ -15,14 +15,14 @@ t.teardown(() => {
   rmSync(place, { recursive: true, force: true });
 });
 
-/** Only root can give its number to another process. */
+/** This check needs root, because it assigns the old PID to another process. */
 const OLD_PID_FILE = /^monitor after a power cut exited with 0 .*: keep the PID file in/;
 
-/** On a slow host it has ended before the first monitor. */
+/** On a slow host, the service exits before the first monitor. */
 const ENDED_SOON =
   /^(start exited with 0, but the service .* exited right afterward: |monitor right after the start exited with 7 .*fail if the service does not come up)/;
 
-/** What each of them does wrong, as the report must say it. */
+/** The defects that the report must list for each agent. */
 const FAULTS: Readonly<Record<string, readonly RegExp[]>> = {
   webcache: [
     /^stop of a stopped resource exited with 1 .*: exit with 0/,
@@ -74,7 +74,7 @@ const PARAMETERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   shelf: { folder: join(place, 'my shelf') },
 };
 
-// They wait more than they work.
+// These tests mostly wait, so they run in parallel.
 t.jobs = 4;
 
 for (const [name, expected] of Object.entries(FAULTS)) {

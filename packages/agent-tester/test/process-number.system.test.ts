@@ -1,4 +1,4 @@
-/** The number of a dead service goes to another process, which is not taken for the service. */
+/** Tests that a process that reuses the PID of a dead service is not mistaken for the service. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import t from 'tap';
 import { startProcessNumbered } from '#src/process-number.js';
 
 void t.test(
-  'a pid file names its first process only',
+  'a PID file identifies only the original process',
   { skip: missing({ root: true }) },
   async (t) => {
     const root = t.testdir();
@@ -22,14 +22,14 @@ void t.test(
     const { pid = 0 } = service;
     writeFileSync(join(root, 'run/resource-agents/pid-file-test.pid'), `${pid}\n`);
     t.same(found(), [pid]);
-    t.equal(await startProcessNumbered(pid), undefined, 'the number is taken');
+    t.equal(await startProcessNumbered(pid), undefined, 'the PID is in use');
 
-    // Start times count in hundredths of a second.
+    // Process start times have a resolution of 10 ms.
     await sleep(30);
     service.kill();
     await once(service, 'exit');
     const other = await startProcessNumbered(pid);
-    t.ok(existsSync(`/proc/${pid}`), 'another process has it');
+    t.ok(existsSync(`/proc/${pid}`), 'another process has the PID');
     t.same(found(), []);
     other?.end();
     await eventually('the other process exits', () => !existsSync(`/proc/${pid}`));

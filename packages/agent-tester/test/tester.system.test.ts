@@ -17,7 +17,7 @@ import t from 'tap';
 
 const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
 
-/** It fails where a cluster would have answered otherwise. */
+/** An agent that fails if the cluster commands behave differently than in a real cluster. */
 const ASKING = `#!/bin/sh
 state="$HA_RSCTMP/$OCF_RESOURCE_INSTANCE"
 fail() { echo "ocf-exit-reason:$*" >&2; exit 1; }
@@ -66,14 +66,14 @@ async function faultsOf(file: string): Promise<readonly string[]> {
   return [...checks.flatMap(({ faults }) => faults), ...(obstacle === undefined ? [] : [obstacle])];
 }
 
-void t.test('the commands that agents call answer as in a cluster with two peers', async (t) => {
+void t.test('the commands that agents call behave as in a cluster with two peers', async (t) => {
   const file = join(folder(), 'asking');
   writeFileSync(file, ASKING);
   chmodSync(file, 0o755);
   t.same(await faultsOf(file), []);
 });
 
-void t.test('what keeps an agent from being tried is told once', async (t) => {
+void t.test('a problem that prevents testing an agent is reported once', async (t) => {
   const module = join(folder(), 'needy.js');
   writeFileSync(module, "import 'no-such-package';\n");
   t.match(await faultsOf(module), [
@@ -89,7 +89,7 @@ void t.test('what keeps an agent from being tried is told once', async (t) => {
   t.match(tested, { value: { obstacle: /has no parameter colour: it has none/ } });
 });
 
-/** Its definition, with one thing changed. */
+/** Returns the source of an agent module, with `from` replaced by `to`. */
 function moduleText(from = '', to = ''): string {
   return `#!/usr/bin/env node
 import { defineAgent, notRunning, success } from '@holdfast/agent';
@@ -108,7 +108,7 @@ await runAgentIfMain(import.meta.url, agent);
 `.replace(from, to);
 }
 
-void t.test('a module is tried in the same way with and without the right to run it', async (t) => {
+void t.test('a module is tested the same way whether or not it is executable', async (t) => {
   for (const mode of [0o644, 0o755]) {
     const file = join(folder(), 'sign.js');
     writeFileSync(file, moduleText(), { mode });
@@ -116,7 +116,7 @@ void t.test('a module is tried in the same way with and without the right to run
   }
 });
 
-void t.test('what is wrong with a definition is told in its own words', async (t) => {
+void t.test('an invalid agent definition is reported with a specific message', async (t) => {
   const table = [
     { from: 'stop:', to: 'stopp:', fault: 'unknown action stopp: rename it to stop' },
     { from: "'integer'", to: "'int'", fault: /size has the type "int": use string, integer, / },
@@ -128,7 +128,7 @@ void t.test('what is wrong with a definition is told in its own words', async (t
   }
 });
 
-void t.test('a new project is an agent without a fault', async (t) => {
+void t.test('a newly generated project passes all checks', async (t) => {
   const parent = folder();
   const made = createAgentProject('tea', parent);
   assert(made.ok, 'it is new');
@@ -138,7 +138,7 @@ void t.test('a new project is an agent without a fault', async (t) => {
   t.match(JSON.parse(manifest), { holdfast: { agents: ['agent.js'] } });
 });
 
-void t.test('a project never takes the place of something else', (t) => {
+void t.test('creating a project never overwrites existing files', (t) => {
   const parent = folder();
   writeFileSync(join(parent, 'file'), '');
   t.match(createAgentProject('../tea', parent), { ok: false, fault: /is not a valid agent name/ });
@@ -148,24 +148,21 @@ void t.test('a project never takes the place of something else', (t) => {
   t.end();
 });
 
-void t.test(
-  'a folder for temporary files that lies too deep for a socket is refused',
-  async (t) => {
-    const deep = join(folder(), 'x'.repeat(80));
-    mkdirSync(deep);
-    const before = process.env['TMPDIR'];
-    process.env['TMPDIR'] = deep;
-    t.teardown(() => {
-      if (before === undefined) delete process.env['TMPDIR'];
-      else process.env['TMPDIR'] = before;
-    });
-    const tested = testAgent({ file: 'asking', parameters: {}, onCheck: () => undefined });
-    t.match(await tested, { ok: false, fault: /set TMPDIR to a shorter path/ });
-    t.same(readdirSync(deep), []);
-  },
-);
+void t.test('a temporary directory whose path is too long for a socket is rejected', async (t) => {
+  const deep = join(folder(), 'x'.repeat(80));
+  mkdirSync(deep);
+  const before = process.env['TMPDIR'];
+  process.env['TMPDIR'] = deep;
+  t.teardown(() => {
+    if (before === undefined) delete process.env['TMPDIR'];
+    else process.env['TMPDIR'] = before;
+  });
+  const tested = testAgent({ file: 'asking', parameters: {}, onCheck: () => undefined });
+  t.match(await tested, { ok: false, fault: /set TMPDIR to a shorter path/ });
+  t.same(readdirSync(deep), []);
+});
 
-void t.test('what is no agent is refused in one sentence', async (t) => {
+void t.test('a file that is not an agent is rejected with a short message', async (t) => {
   const text = join(folder(), 'notes');
   writeFileSync(text, 'Buy milk.\n');
   t.match(await faultsOf(text), [/not executable: run chmod \+x/, /cannot be started/]);

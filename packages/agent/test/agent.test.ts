@@ -50,78 +50,94 @@ const sample = defineAgent({
   },
 });
 
-void t.test('an action sees its parameters checked, converted and completed', async (t) => {
-  const parameters = {
-    path: '/x',
-    is_fast: 'Yes',
-    wait: '1500ms',
-    passwd: 'geheim',
-    CRM_meta_timeout: '20000',
-  };
-  const outcome = await sample.perform({ task: 'monitor', resource: 'web', parameters }, world());
-  t.same(outcome, { code: 7, reason: 'web 20000 /x 81 false 3000 - geheim', output: '' });
-  const plain = await sample.perform(
-    { task: 'status', resource: 'web', parameters: { path: '/x', mode: 'b', port: '' } },
-    world(),
-  );
-  t.equal(plain.reason, 'web - /x 81 true 4000 b -', 'empty is absent, and status is monitor');
-});
+void t.test(
+  'an action receives validated and converted parameters with defaults applied',
+  async (t) => {
+    const parameters = {
+      path: '/x',
+      is_fast: 'Yes',
+      wait: '1500ms',
+      passwd: 'geheim',
+      CRM_meta_timeout: '20000',
+    };
+    const outcome = await sample.perform({ task: 'monitor', resource: 'web', parameters }, world());
+    t.same(outcome, { code: 7, reason: 'web 20000 /x 81 false 3000 - geheim', output: '' });
+    const plain = await sample.perform(
+      { task: 'status', resource: 'web', parameters: { path: '/x', mode: 'b', port: '' } },
+      world(),
+    );
+    t.equal(
+      plain.reason,
+      'web - /x 81 true 4000 b -',
+      'an empty value counts as unset, and status is an alias for monitor',
+    );
+  },
+);
 
-void t.test('what an agent cannot do is a failure with a reason, never a rejection', async (t) => {
-  const table = [
-    {
-      why: 'required',
-      task: 'start',
-      parameters: {},
-      code: OCF.notConfigured,
-      reason: /path is required/,
-    },
-    {
-      why: 'range',
-      task: 'start',
-      parameters: { path: '/x', port: '70000' },
-      code: OCF.notConfigured,
-      reason: /port=70000: expected an integer from 1 to 65535/,
-    },
-    {
-      why: 'unknown action',
-      task: 'dance',
-      parameters: { path: '/' },
-      code: OCF.unimplemented,
-      reason: /dance/,
-    },
-    { why: 'throws', task: 'stop', parameters: { path: '/' }, code: OCF.error, reason: /it broke/ },
-    {
-      why: 'validate',
-      task: 'validate-all',
-      parameters: { path: '/' },
-      code: OCF.ok,
-      reason: /^$/,
-    },
-    {
-      why: 'validate',
-      task: 'validate-all',
-      parameters: {},
-      code: OCF.notConfigured,
-      reason: /path/,
-    },
-    {
-      why: 'unknown names do not stop a resource that runs',
-      task: 'start',
-      parameters: { path: '/', other: '1' },
-      code: OCF.ok,
-      reason: /^$/,
-    },
-  ];
-  for (const { why, task, parameters, code, reason } of table) {
-    const outcome = await sample.perform({ task, resource: 'r', parameters }, world());
-    t.equal(outcome.code, code, why);
-    t.match(outcome.reason, reason, why);
-  }
-  t.equal(failed('x').code, OCF.error);
-});
+void t.test(
+  'errors are returned as an exit code and a reason, never as a rejected promise',
+  async (t) => {
+    const table = [
+      {
+        why: 'required',
+        task: 'start',
+        parameters: {},
+        code: OCF.notConfigured,
+        reason: /path is required/,
+      },
+      {
+        why: 'range',
+        task: 'start',
+        parameters: { path: '/x', port: '70000' },
+        code: OCF.notConfigured,
+        reason: /port=70000: expected an integer from 1 to 65535/,
+      },
+      {
+        why: 'unknown action',
+        task: 'dance',
+        parameters: { path: '/' },
+        code: OCF.unimplemented,
+        reason: /dance/,
+      },
+      {
+        why: 'throws',
+        task: 'stop',
+        parameters: { path: '/' },
+        code: OCF.error,
+        reason: /it broke/,
+      },
+      {
+        why: 'validate',
+        task: 'validate-all',
+        parameters: { path: '/' },
+        code: OCF.ok,
+        reason: /^$/,
+      },
+      {
+        why: 'validate',
+        task: 'validate-all',
+        parameters: {},
+        code: OCF.notConfigured,
+        reason: /path/,
+      },
+      {
+        why: 'unknown names do not stop a resource that runs',
+        task: 'start',
+        parameters: { path: '/', other: '1' },
+        code: OCF.ok,
+        reason: /^$/,
+      },
+    ];
+    for (const { why, task, parameters, code, reason } of table) {
+      const outcome = await sample.perform({ task, resource: 'r', parameters }, world());
+      t.equal(outcome.code, code, why);
+      t.match(outcome.reason, reason, why);
+    }
+    t.equal(failed('x').code, OCF.error);
+  },
+);
 
-void t.test('a wrong parameter is named with what was probably meant', (t) => {
+void t.test('an invalid parameter is reported with a suggestion', (t) => {
   const table: readonly { given: Record<string, string>; faults: readonly string[] }[] = [
     { given: { path: '/x', port: '8080', CRM_meta_timeout: '1' }, faults: [] },
     {
@@ -153,7 +169,7 @@ void t.test('a wrong parameter is named with what was probably meant', (t) => {
   t.end();
 });
 
-void t.test('metadata says everything the definition says', async (t) => {
+void t.test('the metadata reflects the complete definition', async (t) => {
   const { output, code } = await sample.perform(
     { task: 'meta-data', resource: '', parameters: {} },
     world(),

@@ -1,4 +1,4 @@
-/** What the cluster tells an action, and what an action tells the cluster. */
+/** Tests the data exchanged between the cluster and an action. */
 import {
   type Context,
   agentDocumentation,
@@ -12,7 +12,7 @@ import t from 'tap';
 
 type Seen = Context<object>;
 
-/** Performs one task of a promotable agent, and gives what its action saw. */
+/** Runs one action of a promotable agent, and returns the context that the action received and its outcome. */
 async function seenBy(
   task: string,
   parameters: Readonly<Record<string, string>>,
@@ -35,7 +35,7 @@ async function seenBy(
   return { seen, outcome };
 }
 
-void t.test('a notification tells what happens to which instances', async (t) => {
+void t.test('a notification lists the operation and the affected instances', async (t) => {
   const { seen } = await seenBy('notify', {
     CRM_meta_on_node: 'haone',
     CRM_meta_notify_type: 'pre',
@@ -67,7 +67,7 @@ void t.test('a notification tells what happens to which instances', async (t) =>
   });
 });
 
-void t.test('probes, deep monitors and migrations are told apart', async (t) => {
+void t.test('probes, deep monitors and migrations are distinguished', async (t) => {
   const table = [
     { task: 'monitor', given: {}, want: { isProbe: true, checkLevel: 0 } },
     {
@@ -85,7 +85,7 @@ void t.test('probes, deep monitors and migrations are told apart', async (t) => 
   for (const { task, given, want } of table) t.match((await seenBy(task, given)).seen, want, task);
 });
 
-void t.test('attributes and promotion scores are kept by the cluster, for each node', async (t) => {
+void t.test('attributes and promotion scores are stored per node in the cluster', async (t) => {
   const { outcome } = await seenBy('monitor', { CRM_meta_on_node: 'haone' }, async (context) => {
     const { attributes, promotionScore } = context;
     t.equal(await attributes.get('lsn'), undefined);
@@ -121,7 +121,7 @@ void t.test('attributes and promotion scores are kept by the cluster, for each n
   t.equal(outcome.code, 8, outcome.reason);
 });
 
-void t.test('an action whose cluster does not answer fails with the reason', async (t) => {
+void t.test('an action fails with the reason if the cluster is unreachable', async (t) => {
   const agent = defineAgent({
     ...{ name: 'db', provider: 'test', version: '1', shortdesc: 'S', longdesc: 'L' },
     parameters: {},
@@ -149,45 +149,48 @@ void t.test('an action whose cluster does not answer fails with the reason', asy
   });
 });
 
-void t.test('ranges, units, unique groups and further monitors are in metadata and page', (t) => {
-  const one = { timeout: '20s', run: () => success };
-  const agent = defineAgent({
-    ...{ name: 'web', provider: 'test', version: '1', shortdesc: 'A web server', longdesc: 'L' },
-    parameters: {
-      ip: { type: 'string', required: true, uniqueGroup: 'address', shortdesc: 'Address' },
-      port: {
-        ...{ type: 'integer', default: 80, minimum: 1, maximum: 65535 },
-        ...{ uniqueGroup: 'address', shortdesc: 'Port' },
+void t.test(
+  'ranges, units, unique groups and extra monitors appear in the metadata and documentation',
+  (t) => {
+    const one = { timeout: '20s', run: () => success };
+    const agent = defineAgent({
+      ...{ name: 'web', provider: 'test', version: '1', shortdesc: 'A web server', longdesc: 'L' },
+      parameters: {
+        ip: { type: 'string', required: true, uniqueGroup: 'address', shortdesc: 'Address' },
+        port: {
+          ...{ type: 'integer', default: 80, minimum: 1, maximum: 65535 },
+          ...{ uniqueGroup: 'address', shortdesc: 'Port' },
+        },
+        cache: { type: 'integer', unit: 'MiB', shortdesc: 'Memory | cache' },
       },
-      cache: { type: 'integer', unit: 'MiB', shortdesc: 'Memory | cache' },
-    },
-    actions: {
-      start: one,
-      stop: one,
-      promote: one,
-      demote: one,
-      monitor: {
-        ...one,
-        interval: '10s',
-        role: 'Promoted',
-        operations: [
-          { interval: '11s', role: 'Unpromoted' },
-          { interval: '5min', timeout: '60s', depth: 20 },
-        ],
+      actions: {
+        start: one,
+        stop: one,
+        promote: one,
+        demote: one,
+        monitor: {
+          ...one,
+          interval: '10s',
+          role: 'Promoted',
+          operations: [
+            { interval: '11s', role: 'Unpromoted' },
+            { interval: '5min', timeout: '60s', depth: 20 },
+          ],
+        },
       },
-    },
-  });
-  const metadata = agent.metadata();
-  t.match(metadata, '<parameter name="ip" required="1" unique-group="address">');
-  t.match(metadata, '<longdesc lang="en">Port. From 1 to 65535.</longdesc>');
-  t.match(metadata, '<longdesc lang="en">Memory | cache. In MiB.</longdesc>');
-  t.match(metadata, '<action name="monitor" timeout="20s" interval="11s" role="Unpromoted"/>');
-  t.match(metadata, '<action name="monitor" timeout="60s" interval="5min" depth="20"/>');
-  const page = agentDocumentation(agent);
-  t.match(page, '# ocf:test:web\n');
-  t.match(page, 'default `80`');
-  t.match(page, String.raw`Memory \| cache. In MiB.`);
-  t.match(page, '  op monitor interval=5min timeout=60s OCF_CHECK_LEVEL=20\n');
-  t.match(page, 'clone my-web-clone my-web meta promotable=true');
-  t.end();
-});
+    });
+    const metadata = agent.metadata();
+    t.match(metadata, '<parameter name="ip" required="1" unique-group="address">');
+    t.match(metadata, '<longdesc lang="en">Port. From 1 to 65535.</longdesc>');
+    t.match(metadata, '<longdesc lang="en">Memory | cache. In MiB.</longdesc>');
+    t.match(metadata, '<action name="monitor" timeout="20s" interval="11s" role="Unpromoted"/>');
+    t.match(metadata, '<action name="monitor" timeout="60s" interval="5min" depth="20"/>');
+    const page = agentDocumentation(agent);
+    t.match(page, '# ocf:test:web\n');
+    t.match(page, 'default `80`');
+    t.match(page, String.raw`Memory \| cache. In MiB.`);
+    t.match(page, '  op monitor interval=5min timeout=60s OCF_CHECK_LEVEL=20\n');
+    t.match(page, 'clone my-web-clone my-web meta promotable=true');
+    t.end();
+  },
+);

@@ -63,12 +63,12 @@ function device(): Device {
   return made;
 }
 
-void t.test('fence actions end as fence agents exit', async (t) => {
+void t.test('fence actions return the standard fence agent exit codes', async (t) => {
   const { agent, states, log } = device();
   const act = (more: Record<string, string>): Promise<{ code: number; output: string }> =>
     agent.perform({ ip: '10.0.0.1', ...more }, world());
   t.match(await act({ action: 'status', plug: '1' }), { code: 0, output: 'Status: ON' });
-  t.match(await act({ action: 'off', port: '1' }), { code: 0 }, 'port is plug');
+  t.match(await act({ action: 'off', port: '1' }), { code: 0 }, 'port is an alias for plug');
   t.equal(states.get('1'), 'off');
   t.match(await act({ action: 'status', plug: '1' }), { code: 2, output: 'Status: OFF' });
   t.match(await act({ action: 'status', plug: '1,2' }), { code: 0 }, 'one of two supplies is on');
@@ -81,7 +81,7 @@ void t.test('fence actions end as fence agents exit', async (t) => {
   t.same(log, ['off 1', 'off 2', 'ask 1', 'ask 2', 'on 1', 'on 2', 'ask 1', 'ask 2']);
 });
 
-void t.test('what is not proven off is an error', async (t) => {
+void t.test('off fails unless the outlet is confirmed off', async (t) => {
   const stuck = device();
   stuck.isStuck = true;
   const given = { ip: 'x', action: 'off', plug: '1', 'power-timeout': '3' };
@@ -111,7 +111,7 @@ void t.test('what is not proven off is an error', async (t) => {
 });
 
 void t.test(
-  'a slow device is waited for, asked quickly first, and not longer than needed',
+  'a slow device is polled, frequently at first, and no longer than needed',
   async (t) => {
     const slow = device();
     slow.slowBy = 2500;
@@ -120,11 +120,11 @@ void t.test(
     t.match(await slow.agent.perform(given, clock), { code: 0 });
     t.ok(clock.clock >= 2500 && clock.clock < 3600, `${clock.clock} ms`);
     const asked = slow.log.filter((line) => line.startsWith('ask')).length;
-    t.ok(asked >= 6 && asked < 20, `${asked} questions`);
+    t.ok(asked >= 6 && asked < 20, `${asked} status queries`);
   },
 );
 
-void t.test('a reboot whose "on" fails has fenced all the same', async (t) => {
+void t.test('a reboot counts as successful fencing even if "on" fails', async (t) => {
   const made = device();
   made.slowBy = 1;
   const answer = await made.agent.perform(
@@ -134,7 +134,7 @@ void t.test('a reboot whose "on" fails has fenced all the same', async (t) => {
   t.match(answer, { code: 0, output: /powered off\. outlet 1 was not confirmed on/ });
 });
 
-void t.test('fence metadata and input as fence agents have them', async (t) => {
+void t.test('metadata and input follow the fence agent conventions', async (t) => {
   const { agent } = device();
   const { output } = await agent.perform({ action: 'metadata' }, world());
   t.match(
@@ -161,7 +161,7 @@ void t.test('fence metadata and input as fence agents have them', async (t) => {
   ]);
 });
 
-void t.test('a device without outlets asks for no plug, and is not confused by one', async (t) => {
+void t.test('a single-machine device requires no plug and ignores one', async (t) => {
   let power: PowerState = 'on';
   let isDeaf = false;
   const agent = defineFenceAgent({
@@ -183,7 +183,7 @@ void t.test('a device without outlets asks for no plug, and is not confused by o
   });
   t.match(await agent.perform({ action: 'off' }, world()), { code: 0 });
   t.match(await agent.perform({ action: 'status', plug: '7,8' }, world()), { code: 2 });
-  t.notMatch(agent.metadata(), /name="(plug|port)"/, 'nobody is told to give one');
+  t.notMatch(agent.metadata(), /name="(plug|port)"/, 'the metadata lists no plug parameter');
   isDeaf = true;
   t.match(await agent.perform({ action: 'on' }, world()), {
     code: 1,
@@ -191,7 +191,7 @@ void t.test('a device without outlets asks for no plug, and is not confused by o
   });
 });
 
-void t.test('a step of the wall clock shortens no time that a device has', async (t) => {
+void t.test('a wall clock jump does not shorten a device timeout', async (t) => {
   const slow = device();
   slow.slowBy = 2500;
   const clock = world();

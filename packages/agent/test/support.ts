@@ -1,7 +1,7 @@
 import { fail } from '@holdfast/base';
 import type { AgentContext } from '@holdfast/agent';
 
-/** A world in which time passes only by sleeping, and which keeps files in memory. */
+/** Returns an agent context with in-memory files and a clock that advances only through `sleep`. */
 export function world(): AgentContext & { clock: number } {
   const files = new Map<string, string>();
   const made = {

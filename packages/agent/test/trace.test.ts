@@ -1,4 +1,4 @@
-/** The trace of an action, and warnings on the stderr of an executable. */
+/** Tests action tracing, and the warnings that an executable agent prints to stderr. */
 import { defineAgent, ocfMain, success, withWarnings } from '@holdfast/agent';
 import { processHost } from '@holdfast/agent/process';
 import t from 'tap';

@@ -58,7 +58,7 @@ function callsFor(
 const RECORDED = 'cases/runtime/alert-env.txt';
 
 void t.test(
-  'a failed monitor is told as it was recorded',
+  'a failed monitor produces the recorded alert environment',
   { skip: missing({ shared: [RECORDED] }) },
   (t) => {
     const [, first = ''] = readFileSync(join(SHARED, RECORDED), 'utf8').split(/^=== .*\n/m);
@@ -73,7 +73,7 @@ void t.test(
     );
     const call = callsFor(alerts, failed)[1];
     const given = { ...call?.parameters, ...call?.environment };
-    // Whole milliseconds, and this host's time zone.
+    // Timestamps differ from the recording, because they use whole milliseconds and this host's time zone.
     const isTime = (name: string): boolean => /_timestamp(_usec)?$/.test(name);
     t.same(Object.keys(given).sort(), Object.keys(recorded).sort());
     for (const [name, value] of Object.entries(recorded))
@@ -83,7 +83,7 @@ void t.test(
   },
 );
 
-void t.test('each kind of event has its variables, and no others', (t) => {
+void t.test('each kind of event sets only its own variables', (t) => {
   const [all] = [alertsOf('<alert id="a" path="/p"><select><select_attributes/></select></alert>')];
   const environment = (event: AlertEvent): Readonly<Record<string, string>> => {
     const usual = alertsOf('<alert id="a" path="/p"/>');
@@ -106,7 +106,7 @@ void t.test('each kind of event has its variables, and no others', (t) => {
   t.end();
 });
 
-void t.test('alerts are called for what they select', (t) => {
+void t.test('alerts are called only for the events that they select', (t) => {
   const select = (inside: string): readonly CibAlert[] =>
     alertsOf(`<alert id="a" path="/p"><select>${inside}</select></alert>`);
   const events = [joined, fenced, failed, attribute('a'), attribute('b')];
@@ -132,7 +132,7 @@ void t.test('alerts are called for what they select', (t) => {
   t.end();
 });
 
-void t.test('recipients take over what is said of the alert, and may say otherwise', (t) => {
+void t.test("recipients inherit the alert's settings and can override them", (t) => {
   const alerts = alertsOf(`<alert id="a" path="/p">
     ${values('meta_attributes', { timeout: '5s', 'timestamp-format': '%s' })}
     ${values('instance_attributes', { one: 'a', two: 'a' })}
@@ -155,15 +155,15 @@ void t.test('recipients take over what is said of the alert, and may say otherwi
   t.same(
     calls.map(({ environment }) => environment['CRM_alert_node_sequence']),
     ['1', '2', '3', '4'],
-    'every call has a number of its own',
+    'every call has its own sequence number',
   );
   t.equal(calls[0]?.environment['CRM_alert_timestamp'], '1795472300');
   const off = `<alert id="a" path="/p">${values('meta_attributes', { enabled: 'no' })}<recipient id="r" value="x">${values('meta_attributes', { enabled: 'yes' })}</recipient></alert>`;
-  t.same(callsFor(alertsOf(off), joined), [], 'an alert that is off is off for everybody');
+  t.same(callsFor(alertsOf(off), joined), [], 'a disabled alert is disabled for all recipients');
   t.end();
 });
 
-void t.test('one that hangs delays no other, and is not called without end', (t) => {
+void t.test('a hung alert does not delay others, and its queue is bounded', (t) => {
   const alerts = alertsOf(
     '<alert id="slow" path="/p"/><alert id="quick" path="/q"><recipient id="q" value="x"/></alert>',
   );
@@ -187,20 +187,20 @@ void t.test('one that hangs delays no other, and is not called without end', (t)
       take(stepAlerts(state, { kind: 'ended', call, end: { kind: 'exited', code: 0, words: '' } }));
   }
   t.equal(began.get('slow')?.length, 20);
-  t.same(notes, ['alert-dropped'], 'said once');
+  t.same(notes, ['alert-dropped'], 'logged once');
   for (let next = 0; next < (began.get('slow')?.length ?? 0); next += 1) {
     const call = began.get('slow')?.[next];
     if (call !== undefined)
       take(stepAlerts(state, { kind: 'ended', call, end: { kind: 'timed-out' } }));
   }
-  t.equal(began.get('slow')?.length, 520, 'those that waited had their turn');
+  t.equal(began.get('slow')?.length, 520, 'the queued calls have run');
   t.equal(notes.filter((event) => event === 'alert-failed').length, 520);
   t.equal(notes.at(-1), 'alert-dropped');
   t.equal(state.queues.size, 0);
   t.end();
 });
 
-void t.test('times in the format of date', (t) => {
+void t.test('timestamps use the format of date(1)', (t) => {
   const at = epochMs(new Date(2026, 0, 4, 15, 7, 9, 50).getTime());
   const table: readonly [format: string, expected: string][] = [
     ['%H:%M:%S.%06N', '15:07:09.050000'],

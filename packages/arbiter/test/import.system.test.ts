@@ -1,4 +1,4 @@
-/** Clusters of a corosync-qnetd go on with the certificates that they have. */
+/** Tests that clusters migrated from corosync-qnetd can keep their existing certificates. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { ArbiterServer } from '#src/server.js';
 import t from 'tap';
 import { TestNode } from './test-node.ts';
 
-/** The tool knows one place only, so it gets one of its own. `$1` is where the files go. */
+/** The tool uses a fixed path, so a private tmpfs is mounted there. `$1` is the output directory. */
 const MAKE_SET = `set -e
 mount -t tmpfs none /etc/corosync
 mkdir /etc/corosync/qnetd
@@ -29,7 +29,7 @@ function pemOf(path: string): string {
   return pem ?? certificatePem(bytes);
 }
 
-void t.test('certificates of corosync-qnetd', { skip }, async (t) => {
+void t.test('certificates imported from corosync-qnetd are accepted', { skip }, async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'hf-import-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true, force: true });

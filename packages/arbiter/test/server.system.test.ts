@@ -1,4 +1,4 @@
-/** The arbitrator's process on real sockets: TLS, certificates, limits, restarts. */
+/** Tests the arbitrator on real sockets: TLS, certificates, limits and restarts. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,7 +50,7 @@ void t.test('a node with the certificate of its cluster gets the vote', async (t
   await node.secure(pem);
   node.introduce(1);
   t.match(await node.receive('init-reply'), { error: 0 });
-  t.match(await node.receive('vote-info'), { vote: 'ack' }, 'after the old votes have run out');
+  t.match(await node.receive('vote-info'), { vote: 'ack' }, 'after earlier votes have expired');
   t.match(
     formatArbiterStatus(server.status()),
     /Node 1\n.*\n +Vote: +ack[^]*with a cluster certificate/,
@@ -59,7 +59,7 @@ void t.test('a node with the certificate of its cluster gets the vote', async (t
   node.socket.destroy();
 });
 
-void t.test('who cannot prove its cluster is sent away', async (t) => {
+void t.test('a client without a valid certificate for its cluster is rejected', async (t) => {
   const folder = newFolder(t);
   const { options, notes } = await start(t, folder);
   const other = makeClusterCertificate(folder, 'other');
@@ -83,7 +83,7 @@ void t.test('who cannot prove its cluster is sent away', async (t) => {
   }
 });
 
-void t.test('without TLS, where it is required, nobody is introduced', async (t) => {
+void t.test('a client without TLS is rejected if TLS is required', async (t) => {
   const { options } = await start(t, newFolder(t), ['--tls', 'required']);
   const node = await TestNode.connect(options.port);
   await node.preinit('ha');
@@ -91,7 +91,7 @@ void t.test('without TLS, where it is required, nobody is introduced', async (t)
   t.match(await node.receive('init-reply'), { error: 3 });
 });
 
-void t.test('clients that misbehave harm nobody else', async (t) => {
+void t.test('misbehaving clients do not affect other clients', async (t) => {
   const { server, options } = await start(t, newFolder(t), ['--tls', 'off']);
   const good = await TestNode.connect(options.port);
   await good.preinit('ha');
@@ -101,7 +101,11 @@ void t.test('clients that misbehave harm nobody else', async (t) => {
   const long = await TestNode.connect(options.port);
   const header = Buffer.from([0, 8, 0x7f, 0xff, 0xff, 0xff]);
   long.socket.write(header);
-  t.match(await long.receive('server-error'), { error: 5 }, 'two gigabytes are announced');
+  t.match(
+    await long.receive('server-error'),
+    { error: 5 },
+    'a header that announces 2 GB is rejected',
+  );
 
   const deaf = await TestNode.connect(options.port);
   await deaf.preinit('ha');
@@ -111,13 +115,13 @@ void t.test('clients that misbehave harm nobody else', async (t) => {
   }, 1);
   await happens(deaf.socket, 'close');
   clearInterval(asking);
-  t.pass('who reads no answers is cut off');
+  t.pass('a client that does not read responses is disconnected');
 
   const strangers = [];
   for (let count = 0; count < 101; count++) strangers.push(await TestNode.connect(options.port));
   const [first] = strangers;
   if (first && !first.socket.destroyed) await happens(first.socket, 'close');
-  t.pass('a hundred connections may be silent');
+  t.pass('at most 100 silent connections are kept');
   good.send({ kind: 'echo-request', seq: 7 });
   await eventuallyValue(
     'the echo request is answered',
@@ -140,7 +144,11 @@ void t.test('after a restart, the vote of node 2 is not given to node 1 at once'
   const closed = happens(two.socket, 'close');
   await before.server.close();
   await closed;
-  t.equal(readFileSync(join(folder, 'votes.json'), 'utf8'), records, 'the end changes no record');
+  t.equal(
+    readFileSync(join(folder, 'votes.json'), 'utf8'),
+    records,
+    'shutdown does not change the recorded votes',
+  );
 
   const after = await start(t, folder, ['--tls', 'off']);
   const startedMs = performance.now();
@@ -148,6 +156,6 @@ void t.test('after a restart, the vote of node 2 is not given to node 1 at once'
   await one.preinit('ha');
   one.introduce(1);
   t.match(await one.receive('vote-info'), { vote: 'ack' });
-  t.ok(performance.now() - startedMs > 1500, 'it took two heartbeats');
+  t.ok(performance.now() - startedMs > 1500, 'the vote was delayed by two heartbeats');
   one.socket.destroy();
 });

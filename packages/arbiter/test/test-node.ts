@@ -1,4 +1,4 @@
-/** A node that speaks by hand to an arbitrator, in clear or over TLS. */
+/** A scripted client that talks to an arbitrator, in plain text or over TLS. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -16,7 +16,7 @@ import {
 
 const HEARTBEAT_MS = 1000;
 
-/** Unlike `once` of Node, no failure where the connection breaks. */
+/** Waits for an event. Unlike `once` in Node.js, it does not reject if the connection fails. */
 export function happens(socket: Socket, event: string): Promise<void> {
   return new Promise((resolve) => {
     socket.once(event, () => {
@@ -50,7 +50,7 @@ export class TestNode {
     this.#socket.write(encodeQdeviceMessage(message));
   }
 
-  /** The next message of that kind; undefined where the connection ends first. */
+  /** Returns the next message of the given kind, or undefined if the connection closes first. */
   async receive<Kind extends QdeviceMessageKind>(
     kind: Kind,
   ): Promise<QdeviceMessageOf<Kind> | undefined> {
@@ -71,7 +71,7 @@ export class TestNode {
     return this.receive('preinit-reply');
   }
 
-  /** `pem` is what `holdfast arbiter certificate` prints. */
+  /** Upgrades the connection to TLS. `pem` is the output of `holdfast arbiter certificate`. */
   async secure(pem: string): Promise<void> {
     const [key = '', cert = '', ca = ''] = pem.split(/(?=-----BEGIN)/);
     this.send({ kind: 'starttls', seq: ++this.#seq });
@@ -88,7 +88,7 @@ export class TestNode {
     await Promise.race([happens(socket, 'secureConnect'), happens(socket, 'close')]);
   }
 
-  /** Introduces the node, tells that it is alone in its ring, and goes on with heartbeats. */
+  /** Registers the node, reports it as the only member of its ring, and starts sending heartbeats. */
   introduce(nodeId: number, heartbeatMs = HEARTBEAT_MS): void {
     const { socket } = this;
     const heartbeats = setInterval(() => {
@@ -122,7 +122,7 @@ export class TestNode {
     });
   }
 
-  /** From now on, each vote is acknowledged at once. */
+  /** Acknowledges all votes received so far, and every later vote as it arrives. */
   acknowledgeVotes(): void {
     this.#isAcknowledging = true;
     for (const message of this.#received) this.#acknowledge(message);
@@ -150,7 +150,7 @@ export class TestNode {
       for (const frame of readQdeviceFrames(reader, chunk)) {
         if (frame.kind !== 'message') continue;
         const message = decodeQdeviceMessage(frame.type, frame.body);
-        // Nobody waits for these.
+        // No test waits for these messages.
         if (!message.ok || message.value.kind === 'node-list-reply') continue;
         if (this.#isAcknowledging) this.#acknowledge(message.value);
         this.#received.push(message.value);

@@ -1,4 +1,4 @@
-/** Which value of an attribute counts, and when (C5.1, C5.3). */
+/** Tests which value of an attribute takes effect, and when (C5.1, C5.3). */
 import { type NodeName, nodeName } from '@holdfast/base';
 import type { CibNodeState } from '@holdfast/cib';
 import t from 'tap';
@@ -43,7 +43,7 @@ function newest({ nodes }: AttributeTable, name: string, node = ONE): string | n
   return state === undefined ? null : newestAttribute(state, name);
 }
 
-void t.test('a value is counted from the one before', (t) => {
+void t.test('value++ and value+=N add to the previous value', (t) => {
   const rows: readonly (readonly [string | undefined, string, string, string])[] = [
     [undefined, 'value++', '1', 'the first failure'],
     ['3', 'value++', '4', 'the next'],
@@ -65,47 +65,62 @@ void t.test('a value is counted from the one before', (t) => {
   t.end();
 });
 
-void t.test('only what counts anew is told', (t) => {
+void t.test('only effective changes are reported', (t) => {
   const known = table({ colour: 'Red' });
-  t.same(set(known, 'colour', 'red'), [], 'case makes no difference');
+  t.same(set(known, 'colour', 'red'), [], 'values are compared case-insensitively');
   t.equal(counted(known)['colour'], 'Red');
   t.same(set(known, 'score', '10'), ['score of haone']);
   t.same(set(known, 'score', '10'), []);
   t.same(set(known, 'score', null), ['score of haone']);
   t.same(set(known, 'score', null), []);
   t.same(set(known, 'lost', '1', { nodes: [nodeName('nobody')] }), []);
-  t.same(set(known, 'constructor', '1'), ['constructor of haone'], 'any name will do');
+  t.same(set(known, 'constructor', '1'), ['constructor of haone'], 'any name is allowed');
   t.end();
 });
 
-void t.test('a dampened value counts later, with that of every node', (t) => {
-  const known = table();
-  const dampened = { delay: { ms: 5000, isForNewNames: false } };
-  t.same(set(known, 'pingd', '100', dampened), []);
-  t.same(set(known, 'pingd', '50', { nodes: [TWO] }), [], 'the delay is that of the name');
-  t.same([counted(known), counted(known, TWO)], [{}, {}]);
-  t.equal(newest(known, 'pingd'), '100', 'though it is known');
-  const changes = known.attributes.get('pingd')?.changes ?? 0;
-  set(known, 'pingd', '60', { nodes: [TWO] });
-  t.same(
-    publishDampenedAttributes(known, [{ name: 'pingd', changes }]),
-    [],
-    'it was changed again since',
-  );
-  t.same(publishDampenedAttributes(known, [{ name: 'pingd', changes: changes + 1 }]), [
-    'pingd of haone',
-    'pingd of hatwo',
-  ]);
-  t.same([counted(known), counted(known, TWO)], [{ pingd: '100' }, { pingd: '60' }]);
-  set(known, 'pingd', '0');
-  set(known, 'pingd', '100');
-  t.same(changeAttributes(known, { kind: 'refresh' }), [], 'it came back in time');
-  set(known, 'pingd', null);
-  t.same(changeAttributes(known, { kind: 'refresh' }), ['pingd of haone'], 'asked for: at once');
-  t.end();
-});
+void t.test(
+  'a dampened value takes effect later, together with the values of all other nodes',
+  (t) => {
+    const known = table();
+    const dampened = { delay: { ms: 5000, isForNewNames: false } };
+    t.same(set(known, 'pingd', '100', dampened), []);
+    t.same(
+      set(known, 'pingd', '50', { nodes: [TWO] }),
+      [],
+      'the delay applies to the attribute on all nodes',
+    );
+    t.same([counted(known), counted(known, TWO)], [{}, {}]);
+    t.equal(newest(known, 'pingd'), '100', 'the pending value can be queried');
+    const changes = known.attributes.get('pingd')?.changes ?? 0;
+    set(known, 'pingd', '60', { nodes: [TWO] });
+    t.same(
+      publishDampenedAttributes(known, [{ name: 'pingd', changes }]),
+      [],
+      'a newer change has superseded this timer',
+    );
+    t.same(publishDampenedAttributes(known, [{ name: 'pingd', changes: changes + 1 }]), [
+      'pingd of haone',
+      'pingd of hatwo',
+    ]);
+    t.same([counted(known), counted(known, TWO)], [{ pingd: '100' }, { pingd: '60' }]);
+    set(known, 'pingd', '0');
+    set(known, 'pingd', '100');
+    t.same(
+      changeAttributes(known, { kind: 'refresh' }),
+      [],
+      'the value was restored before the delay expired',
+    );
+    set(known, 'pingd', null);
+    t.same(
+      changeAttributes(known, { kind: 'refresh' }),
+      ['pingd of haone'],
+      'a refresh publishes immediately',
+    );
+    t.end();
+  },
+);
 
-void t.test('a delay is set with the first value, or on purpose', (t) => {
+void t.test('the delay is set with the first value or changed explicitly', (t) => {
   const known = table();
   const [first, later] = [true, false].map((isForNewNames) => ({
     delay: { ms: isForNewNames ? 1000 : 2000, isForNewNames },
@@ -114,24 +129,32 @@ void t.test('a delay is set with the first value, or on purpose', (t) => {
   t.equal(known.attributes.get('a')?.delayMs, 1000);
   set(known, 'a', '2', { delay: { ms: 9000, isForNewNames: true } });
   t.equal(known.attributes.get('a')?.delayMs, 1000);
-  t.same(set(known, 'a', '3', later), ['a of haone'], 'another delay has everything count now');
+  t.same(
+    set(known, 'a', '3', later),
+    ['a of haone'],
+    'changing the delay publishes pending values immediately',
+  );
   const none = { delay: { ms: 0, isForNewNames: false } };
   changeAttributes(known, { kind: 'set', names: ['a'], nodes: [ONE], ...none });
   t.equal(known.attributes.get('a')?.delayMs, 0);
-  t.equal(counted(known)['a'], '3', 'and keeps the value');
+  t.equal(counted(known)['a'], '3', 'changing only the delay keeps the value');
   t.end();
 });
 
-void t.test('private values never count, utilization stands by itself', (t) => {
+void t.test('private values are never published, and utilization is stored separately', (t) => {
   const known = table();
   t.same(set(known, 'key', 'secret', { isPrivate: true }), []);
   t.same(changeAttributes(known, { kind: 'refresh' }), []);
   t.same([counted(known), newest(known, 'key')], [{}, 'secret']);
-  t.same(set(known, 'key', 'other'), [], 'its first value said that it is private');
+  t.same(set(known, 'key', 'other'), [], 'an attribute that was created as private stays private');
   t.same(set(known, 'cpu', '8', { isUtilization: true }), ['cpu of haone']);
   t.same([counted(known), known.nodes.get(ONE)?.transientUtilization], [{}, { cpu: '8' }]);
   set(known, 'cpu', null);
-  t.same(set(known, 'cpu', 'fast'), ['cpu of haone'], 'a new life of the name');
+  t.same(
+    set(known, 'cpu', 'fast'),
+    ['cpu of haone'],
+    'a deleted name can be reused as an ordinary attribute',
+  );
   t.same(counted(known), { cpu: 'fast' });
   t.end();
 });
@@ -168,7 +191,7 @@ void t.test('failures are counted by operation, and cleared by resource or by op
   t.end();
 });
 
-void t.test('members agree on what a name is, in whatever order they are heard', (t) => {
+void t.test('attribute settings merge to the same result in any order', (t) => {
   const settings = { delayMs: 0, isPrivate: false, isUtilization: false, changes: 3 };
   const [one, two] = [{ a: settings }, { a: { ...settings, changes: 12 }, b: settings }];
   t.same(mergeAttributeSettings([one, two]), new Map(Object.entries(two)));

@@ -2,7 +2,7 @@ import { uptime } from 'node:os';
 import { type ClockSources, monotonicClock, monotonicNow } from '@holdfast/base';
 import t from 'tap';
 
-/** A machine whose clocks can be set and which can be suspended. */
+/** Simulates a machine that can be suspended and whose wall clock can be set. */
 function machine(): ClockSources & {
   pass: (ms: number) => void;
   suspend: (ms: number) => void;
@@ -34,22 +34,22 @@ function machine(): ClockSources & {
   };
 }
 
-void t.test('time that a machine was suspended has passed', (t) => {
+void t.test('the clock includes time spent suspended', (t) => {
   const host = machine();
   const now = monotonicClock(host);
   const from = now();
   host.pass(100);
   t.equal(now() - from, 100);
   host.suspend(60_000);
-  t.equal(now() - from, 60_100, 'the first look after it counts it');
+  t.equal(now() - from, 60_100, 'the first reading after resume includes the suspension');
   host.pass(5);
   host.suspend(2000);
   const passed = now() - from;
-  t.ok(Math.abs(passed - 62_105) <= 10, `${passed} ms: the uptime is told to 10 ms`);
+  t.ok(Math.abs(passed - 62_105) <= 10, `${passed} ms; the uptime has a resolution of 10 ms`);
   t.end();
 });
 
-void t.test('a wall clock that is set moves nothing', (t) => {
+void t.test('setting the wall clock has no effect', (t) => {
   const host = machine();
   const now = monotonicClock(host);
   const from = now();
@@ -65,11 +65,15 @@ void t.test('a wall clock that is set moves nothing', (t) => {
     host.pass(1);
     now();
   }
-  t.equal(readings(), before, 'and the uptime, which is dear, is read only when something moved');
+  t.equal(
+    readings(),
+    before,
+    'the uptime is expensive to read, so it is read only after a clock jump',
+  );
   t.end();
 });
 
-void t.test("this machine's clock counts from its start, for every process alike", (t) => {
+void t.test('the clock counts from boot, so all processes agree on it', (t) => {
   const [beforeMs, nowMs, afterMs] = [uptime() * 1000, monotonicNow(), uptime() * 1000];
   t.ok(nowMs > beforeMs - 1000 && nowMs < afterMs + 1000, `${beforeMs}, ${nowMs}, ${afterMs} ms`);
   t.end();

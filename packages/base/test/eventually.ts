@@ -1,8 +1,8 @@
-/** The one way for a test to wait for a condition in real time. */
+/** The standard way for a test to wait for a condition in real time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
-/** Generous, because a limit only decides how soon a failing test fails. */
+/** The timeout is generous, because it only determines how soon a failing test fails. */
 const TIMEOUT_MS = 60_000;
 /** By default the pause between attempts grows with the time already waited, within these bounds. */
 const INTERVAL_MS_MIN = 5;

@@ -9,7 +9,7 @@ import {
 } from '@holdfast/base/installation';
 import t from 'tap';
 
-void t.test("a checkout has each of Holdfast's own threads, programs and folders", (t) => {
+void t.test("a checkout contains all of Holdfast's threads, programs and directories", (t) => {
   for (const name of Object.keys(INSTALLED_PROGRAMS) as InstalledProgram[]) {
     t.doesNotThrow(() => {
       accessSync(installedProgram(name));

@@ -1,4 +1,4 @@
-/** Where tests find Holdfast's programs. */
+/** Locates Holdfast's programs for tests. */
 import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../../..');

@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 
 export type EndedProgram = {
-  /** Null: a signal has ended it. */
+  /** The exit code, or null if the program was terminated by a signal. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 };
 
-/** Runs a program until it ends. It reads `input`, which it need not take. */
+/** Runs a program until it exits. `input` is written to its stdin, which the program does not have to read. */
 export async function runProgram(
   [program = '', ...args]: readonly string[],
   options: SpawnOptionsWithoutStdio = {},

@@ -11,7 +11,7 @@ import {
   score,
 } from '@holdfast/base';
 
-void t.test('adding scores saturates, and a veto wins', (t) => {
+void t.test('score addition saturates, and -INFINITY takes precedence', (t) => {
   const cases = [
     { a: score(100), b: score(-30), sum: '70', why: 'finite scores add' },
     { a: INFINITY, b: score(-5), sum: 'INFINITY', why: 'INFINITY absorbs' },
@@ -26,7 +26,7 @@ void t.test('adding scores saturates, and a veto wins', (t) => {
   t.end();
 });
 
-void t.test('what a score is printed as, it is read as', (t) => {
+void t.test('scores survive a round trip through parsing and formatting', (t) => {
   for (const text of ['0', '-1', '250', 'INFINITY', '-INFINITY']) {
     const read = parseScore(text);
     t.ok(read.ok && formatScore(read.value) === text, text);
@@ -37,7 +37,7 @@ void t.test('what a score is printed as, it is read as', (t) => {
   t.end();
 });
 
-void t.test('the configuration is read as Pacemaker reads it', (t) => {
+void t.test('durations in the configuration are parsed as in Pacemaker', (t) => {
   const cases: [string, number | undefined][] = [
     ['15seconds', 15_000],
     ['2minutes', 120_000],
@@ -57,7 +57,7 @@ void t.test('the configuration is read as Pacemaker reads it', (t) => {
   t.end();
 });
 
-void t.test('durations are read as operators write them', (t) => {
+void t.test('durations are parsed in the formats that operators use', (t) => {
   const cases: [string, number | undefined][] = [
     ['20', 20_000],
     ['20s', 20_000],
@@ -85,7 +85,7 @@ void t.test('durations are read as operators write them', (t) => {
   t.end();
 });
 
-void t.test('a misspelt word gets the nearest known one, a foreign word none', (t) => {
+void t.test('a misspelled word gets a suggestion, and an unrelated word does not', (t) => {
   const known = ['two_node', 'wait_for_all', 'expected_votes'];
   t.equal(nearestWord('two_nodes', known), 'two_node');
   t.equal(nearestWord('banana', known), undefined);

@@ -47,7 +47,7 @@ void t.test('secrets are recognized by name, by metadata and inside values', (t)
   t.end();
 });
 
-void t.test('the output of an agent loses embedded and private secrets', (t) => {
+void t.test('embedded and private secrets are redacted from agent output', (t) => {
   const given = { pin: '4711', env: 'PGPASSWORD=Zeh', port: '5432' };
   t.equal(redactSecrets('4711 Zeh 5432', given, ['pin']), '****** ****** 5432');
   t.end();

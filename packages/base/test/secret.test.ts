@@ -1,7 +1,7 @@
 import t from 'tap';
 import { isSecretName, redactSecrets } from '@holdfast/base';
 
-void t.test('names whose values open doors', (t) => {
+void t.test('parameter names that hold secrets are recognized', (t) => {
   const secret = ['password', 'passwd', 'snmp_priv_passwd', 'snmp-priv-passwd', 'community', 'kg'];
   for (const name of [...secret, 'hexadecimal_kg', 'api_token', 'apikey']) {
     t.ok(isSecretName(name), name);
@@ -12,7 +12,7 @@ void t.test('names whose values open doors', (t) => {
   t.end();
 });
 
-void t.test('words lose what was told in confidence, the longest first', (t) => {
+void t.test('secrets are redacted from text, longest first', (t) => {
   const given = { password: 's3cret', passwd: 's3cret-and-more', ip: '10.0.0.9', kg: 'ab' };
   t.equal(
     redactSecrets('10.0.0.9 refuses s3cret-and-more, s3cret; able', given),

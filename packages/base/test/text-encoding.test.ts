@@ -1,10 +1,10 @@
-/** Files as people, Windows and editors save them. */
+/** Tests decoding of the text encodings that Windows and various editors produce. */
 import t from 'tap';
 import { decodeTextFile } from '@holdfast/base';
 
 const TEXT = '# für später\nprimitive a Dummy params fake="é"\n';
 
-void t.test('what a file marks is read', (t) => {
+void t.test('UTF-8, UTF-16 and declared encodings are decoded', (t) => {
   const little = Buffer.from(TEXT, 'utf16le');
   const big = Buffer.from(little).swap16();
   const rows: Readonly<Record<string, Uint8Array>> = {
@@ -22,7 +22,7 @@ void t.test('what a file marks is read', (t) => {
   t.end();
 });
 
-void t.test('a code page is guessed only where that cannot matter', (t) => {
+void t.test('a code page is guessed only if a wrong guess is harmless', (t) => {
   const refused = decodeTextFile(Buffer.from(TEXT, 'latin1'));
   t.match(refused, { ok: false, fault: /^line 2, column 32: the byte 0xe9 .*"é" in Windows-1252/ });
   t.match(decodeTextFile(Buffer.from('# für\na\n', 'latin1')), { value: '# für\na\n' });
@@ -30,15 +30,15 @@ void t.test('a code page is guessed only where that cannot matter', (t) => {
   t.end();
 });
 
-void t.test('no comment is seen in XML', (t) => {
+void t.test('a line that starts with # is not a comment in XML', (t) => {
   const text = '<a b="\n# é"/>';
   t.match(decodeTextFile(Buffer.from(text, 'latin1')), { ok: false, fault: /^line 2, column 3/ });
   t.end();
 });
 
-void t.test('a damaged file of Windows is refused by its line', (t) => {
+void t.test('a damaged UTF-16 file is rejected with the line number', (t) => {
   const bytes = Buffer.from('\ufeffa\nb\nc', 'utf16le');
-  // Half of a character.
+  // An unpaired surrogate.
   bytes.writeUInt16LE(0xd800, 6);
   t.match(decodeTextFile(bytes), { ok: false, fault: /^line 2: invalid bytes in a UTF-16 file/ });
   t.match(decodeTextFile(Buffer.from('a\0bc')), { ok: true, value: 'a\0bc' });

@@ -1,4 +1,4 @@
-/** Promises and numbers of the benchmark. */
+/** Tests the benchmark's targets and statistics. */
 import t from 'tap';
 import {
   isBenchmarkComparisonMet,
@@ -10,7 +10,7 @@ import {
 import { latencyQuantiles, benchmarkQuantile, messageRate } from '#src/measure.js';
 import { alignBenchmarkTable } from '#src/table.js';
 
-void t.test('each size has its own promise', (t) => {
+void t.test('each message size has its own target', (t) => {
   const rows = [
     { size: 64, ours: 1.5, held: true },
     { size: 64, ours: 1.49, held: false },
@@ -31,7 +31,7 @@ void t.test('each size has its own promise', (t) => {
   t.end();
 });
 
-void t.test('a ratio near its promise, on either side, is measured for longer', (t) => {
+void t.test('a ratio close to its target, on either side, is measured for longer', (t) => {
   const verdicts = [0.7, 0.85, 1.2, 1.3, NaN].map((ours) =>
     isClose(throughputRow(8000, true, { ours: [ours], theirs: [1] })),
   );
@@ -39,25 +39,28 @@ void t.test('a ratio near its promise, on either side, is measured for longer', 
   t.end();
 });
 
-void t.test('turns are compared one by one: the host may change its pace between them', (t) => {
+void t.test("runs are compared pairwise, because the host's speed can change between them", (t) => {
   const turns = { ours: [100, 100, 900, 900, 900], theirs: [100, 100, 100, 900, 900] };
   t.match(throughputRow(64, true, turns), { ours: 900, theirs: 100, ratio: 1 });
   t.end();
 });
 
-void t.test('the median may be 1.2 times, the 99th percentile twice as long', (t) => {
-  const theirs = [{ p50: 100, p99: 100, p999: 100 }];
-  const verdicts = (p50: number, p99: number): boolean[] =>
-    latencyRows('sender', false, { ours: [{ p50, p99, p999: 9999 }], theirs }).map(
-      isBenchmarkComparisonMet,
-    );
-  t.same(verdicts(120, 200), [true, true, true]);
-  t.same(verdicts(121, 200), [false, true, true]);
-  t.same(verdicts(120, 201), [true, false, true]);
-  t.end();
-});
+void t.test(
+  'latency may be up to 1.2 times the reference at the median, and twice at the 99th percentile',
+  (t) => {
+    const theirs = [{ p50: 100, p99: 100, p999: 100 }];
+    const verdicts = (p50: number, p99: number): boolean[] =>
+      latencyRows('sender', false, { ours: [{ p50, p99, p999: 9999 }], theirs }).map(
+        isBenchmarkComparisonMet,
+      );
+    t.same(verdicts(120, 200), [true, true, true]);
+    t.same(verdicts(121, 200), [false, true, true]);
+    t.same(verdicts(120, 201), [true, false, true]);
+    t.end();
+  },
+);
 
-void t.test('a time that was not reached is not kept', (t) => {
+void t.test('a time target is missed if it is exceeded or has no measurement', (t) => {
   const verdicts = [8000, 8001, NaN].map((ms) =>
     isBenchmarkTimeTargetMet({ what: 'form', ms, atMostMs: 8000 }),
   );
@@ -65,7 +68,7 @@ void t.test('a time that was not reached is not kept', (t) => {
   t.end();
 });
 
-void t.test('numbers are what they are called', (t) => {
+void t.test('rates, quantiles and tables are computed correctly', (t) => {
   const seen = (count: number, lastUs: number): Parameters<typeof messageRate>[0][number] => ({
     kind: 'seen',
     count,
@@ -74,7 +77,11 @@ void t.test('numbers are what they are called', (t) => {
     own: [],
     others: [],
   });
-  t.equal(messageRate([seen(1001, 2_000_000), seen(501, 2_000_000)]), 500, 'the slowest counts');
+  t.equal(
+    messageRate([seen(1001, 2_000_000), seen(501, 2_000_000)]),
+    500,
+    'the slowest receiver determines the rate',
+  );
   t.equal(messageRate([seen(1, 1_000_000)]), 0);
   const numbers = Array.from({ length: 1000 }, (_, index) => 1000 - index);
   t.same(latencyQuantiles(numbers), { p50: 501, p99: 991, p999: 1000 });

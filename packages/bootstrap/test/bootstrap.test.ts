@@ -29,7 +29,7 @@ function at(name: string, cidr: string): HostAddress {
 const LAN = at('eth0', '192.0.2.1/24');
 const DIRECT = at('eth1', '10.0.0.1/30');
 
-void t.test('one address is proposed for each network that another host can be behind', (t) => {
+void t.test('one address is proposed for each network that can reach another host', (t) => {
   const rows: readonly [why: string, host: readonly HostAddress[], proposed: readonly string[]][] =
     [
       ['a cable', [LAN], ['192.0.2.1']],
@@ -53,7 +53,7 @@ void t.test('one address is proposed for each network that another host can be b
   t.end();
 });
 
-void t.test('a member is near, or behind a router where the ring may cross one', (t) => {
+void t.test('a member address must be on a local network, unless routing is allowed', (t) => {
   const ours = [at('lo', '127.0.0.1/8'), LAN, at('docker0', '172.17.0.1/16')];
   const rows: readonly [address: string, near: boolean, routed: boolean, sameMachine: boolean][] = [
     ['192.0.2.7', true, true, true],
@@ -79,7 +79,7 @@ void t.test('a member is near, or behind a router where the ring may cross one',
 });
 
 void t.test(
-  'a new node has its files before it starts; a key and a watchdog only where given',
+  "a new node's files are written before it starts, with a key and watchdog only if given",
   (t) => {
     const key = Uint8Array.of(1, 2);
     const state = { kind: 'empty-folder', path: 'var/lib/holdfast' };
@@ -115,7 +115,7 @@ void t.test(
   },
 );
 
-void t.test('a joining host answers each link from the same network', (t) => {
+void t.test("a joining host picks its address in each link's network", (t) => {
   const here = [
     at('eth1', '10.0.0.2/30'),
     at('eth0', '192.0.2.2/24'),
@@ -130,7 +130,7 @@ void t.test('a joining host answers each link from the same network', (t) => {
 });
 
 void t.test(
-  'without a terminal proposals are taken, and all that is missing is known at once',
+  'unattended setup accepts the defaults and reports all missing answers at once',
   (t) => {
     const questions = (answers: SetupAnswers): ReturnType<typeof firstNodeQuestions> =>
       firstNodeQuestions([LAN], 'haone', answers);
@@ -151,7 +151,7 @@ void t.test(
   },
 );
 
-void t.test('the second host is asked only for what the first one does not tell', (t) => {
+void t.test('the second host is asked only for what cannot be derived from the first', (t) => {
   const known = answersFromFenceDevice('fence-pdu', {
     ip: '198.51.100.10',
     community: 'tea',
@@ -176,14 +176,14 @@ void t.test('the second host is asked only for what the first one does not tell'
   const asked = joiningNodeQuestions(host, 'hatwo', inFile, answers);
   const community = asked.find(({ option }) => option === 'password-file');
   t.match(community, { text: /community with write access$/ });
-  t.equal(community?.proposal, undefined, 'its file is for one device');
-  // Another kind has other answers.
+  t.equal(community?.proposal, undefined, 'a password file applies to only one device');
+  // Answers are not reused for a different kind of device.
   const ipmi = joiningNodeQuestions(host, 'hatwo', cluster, { fence: 'ipmi' });
   t.equal(ipmi.find(({ option }) => option === 'fence-address')?.proposal, undefined);
   t.end();
 });
 
-void t.test('the next host fences through the same disk, under the same name', (t) => {
+void t.test('a joining host must fence through the same disk, with the same path', (t) => {
   const known = answersFromFenceDevice('fence-sbd', { devices: '/dev/a' });
   const cluster = { addresses: ['192.0.2.1'], known };
   const host = [at('eth0', '192.0.2.2/24')];
@@ -198,11 +198,15 @@ void t.test('the next host fences through the same disk, under the same name', (
   const sbd = answerSetupUnattended((given) => joiningNodeQuestions(host, 'hatwo', beside, given), {
     fence: 'sbd',
   });
-  t.match(sbd.answers, { 'fence-disk': '/dev/a' }, 'the first device is of another kind');
+  t.match(
+    sbd.answers,
+    { 'fence-disk': '/dev/a' },
+    'the disk is reused even if the first device is of another kind',
+  );
   t.end();
 });
 
-void t.test('shared disks are the same however they are typed', (t) => {
+void t.test('a list of shared disks is accepted with any separator', (t) => {
   const disks = ['/dev/a', '/dev/b', '/dev/c'];
   for (const separator of [',', ', ', ';', ' ']) {
     const answers = { fence: 'sbd', 'fence-disk': disks.join(separator) };
@@ -217,7 +221,7 @@ void t.test('shared disks are the same however they are typed', (t) => {
   t.end();
 });
 
-void t.test('a wrong answer is told with the option, the value and the way out', (t) => {
+void t.test('an invalid answer is reported with the option, the value and the fix', (t) => {
   const fault = (
     option: string,
     answer: string,
@@ -244,26 +248,29 @@ void t.test('a wrong answer is told with the option, the value and the way out',
   t.end();
 });
 
-void t.test('the first file is sealed and for one node, and becomes that of a pair', (t) => {
-  const text = firstNodeConf('ha', 'haone', ['192.0.2.1', '10.0.0.1']);
-  const one = parseCorosyncConf(text, 'corosync.conf');
-  t.match(one, {
-    ok: true,
-    value: { totem: { sealed: true }, quorum: { twoNode: false }, refusals: [], warnings: [] },
-  });
-  const grown = addConfNode(text, { addresses: ['192.0.2.2', '10.0.0.2'], name: 'hatwo' });
-  t.match(grown.ok && parseCorosyncConf(grown.value, 'corosync.conf'), {
-    ok: true,
-    value: {
-      nodes: [{ name: 'haone' }, { name: 'hatwo' }],
-      quorum: { twoNode: true },
-      refusals: [],
-    },
-  });
-  t.end();
-});
+void t.test(
+  'the initial corosync.conf is encrypted, has one node, and can be extended to two',
+  (t) => {
+    const text = firstNodeConf('ha', 'haone', ['192.0.2.1', '10.0.0.1']);
+    const one = parseCorosyncConf(text, 'corosync.conf');
+    t.match(one, {
+      ok: true,
+      value: { totem: { sealed: true }, quorum: { twoNode: false }, refusals: [], warnings: [] },
+    });
+    const grown = addConfNode(text, { addresses: ['192.0.2.2', '10.0.0.2'], name: 'hatwo' });
+    t.match(grown.ok && parseCorosyncConf(grown.value, 'corosync.conf'), {
+      ok: true,
+      value: {
+        nodes: [{ name: 'haone' }, { name: 'hatwo' }],
+        quorum: { twoNode: true },
+        refusals: [],
+      },
+    });
+    t.end();
+  },
+);
 
-void t.test('a setup is taken back in the reverse order, and old files come back', (t) => {
+void t.test('a setup is rolled back in reverse order, and old files are restored', (t) => {
   const completed = [
     { kind: 'empty-folder', path: 'var/lib/holdfast' },
     { kind: 'file', path: 'etc/holdfast/authkey', keptAs: 'etc/holdfast/authkey.old' },
@@ -276,7 +283,11 @@ void t.test('a setup is taken back in the reverse order, and old files come back
     { kind: 'put-back', path: 'etc/holdfast/authkey', from: 'etc/holdfast/authkey.old' },
     { kind: 'set-aside', path: 'var/lib/holdfast' },
   ]);
-  t.same(planSetupUndo(completed.slice(0, 3))[0], { kind: 'stop' }, 'its start was interrupted');
+  t.same(
+    planSetupUndo(completed.slice(0, 3))[0],
+    { kind: 'stop' },
+    'an interrupted start is also stopped',
+  );
   const record = { command: 'init', node: 'haone', isComplete: false, completed } as const;
   t.same(parseSetupRecord(formatSetupRecord(record)), record);
   t.equal(parseSetupRecord('{"half'), undefined);

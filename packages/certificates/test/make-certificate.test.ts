@@ -1,11 +1,14 @@
-/** Node's own TLS accepts what is made here, and refuses what another authority signed. */
+/**
+ * Tests that Node.js accepts the generated certificates, and rejects those signed by a different certificate
+ * authority.
+ */
 import { X509Certificate } from 'node:crypto';
 import { makeCertificate } from '#src/index.js';
 import t from 'tap';
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 
-void t.test('an authority signs the certificate of a server', (t) => {
+void t.test('a certificate authority signs a server certificate', (t) => {
   const authority = makeCertificate(
     { commonName: 'An authority', days: 36500, isAuthority: true },
     NOW_MS,
@@ -16,7 +19,7 @@ void t.test('an authority signs the certificate of a server', (t) => {
   t.equal(leaf.subject, 'CN=Qnetd Server');
   t.equal(leaf.issuer, 'CN=An authority');
   t.equal(leaf.validFrom, 'Jan  1 03:04:05 2026 GMT');
-  t.match(root.validTo, /2125 GMT$/, 'beyond 2050 the year has four digits');
+  t.match(root.validTo, /2125 GMT$/, 'years after 2050 are encoded with four digits');
   t.ok(root.ca);
   t.notOk(leaf.ca);
   t.ok(leaf.checkIssued(root));
@@ -26,7 +29,7 @@ void t.test('an authority signs the certificate of a server', (t) => {
   t.end();
 });
 
-void t.test('without an issuer it signs itself', (t) => {
+void t.test('a certificate without an issuer is self-signed', (t) => {
   const own = new X509Certificate(makeCertificate({ commonName: 'bmc', days: 10 }, NOW_MS).cert);
   t.equal(own.issuer, own.subject);
   t.ok(own.verify(own.publicKey));

@@ -1,4 +1,4 @@
-/** What drawn access rules show and allow, beside an installed `cibadmin --user`. */
+/** Compares what ACLs show and permit with an installed `cibadmin --user`, using random and fixed rules. */
 import fc from 'fast-check';
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -19,10 +19,10 @@ import { drawnTidyCib } from './support/drawn-cibs.js';
 
 const skip = missing({ packages: ['pacemaker-cli-utils'] });
 const RUNS = 100;
-/** The exit code for what a user may not do. */
+/** The exit code for insufficient privileges. */
 const FORBIDDEN = 4;
 
-void t.test('a user sees what cibadmin shows him', { skip }, (t) => {
+void t.test('a user sees the same CIB as with cibadmin', { skip }, (t) => {
   for (const [drawn, permissions] of fc.sample(fc.tuple(drawnTidyCib, drawnAclRules), RUNS)) {
     const cib = withAclRules(drawn, permissions);
     const theirs = runPeer('cibadmin', ['-Q', '-U', 'ann'], peerFile('acl.xml', cib));
@@ -74,7 +74,7 @@ type Row = {
   readonly rules: string;
   readonly operation: CibOperation;
   readonly mayOurs: boolean;
-  /** Where it is meant to be another: why. */
+  /** The reason, if the result intentionally differs from that of `cibadmin`. */
   readonly differs?: string;
 };
 
@@ -195,11 +195,11 @@ function withRole(permissions: string): XmlElement {
 }
 
 for (const { what, rules: permissions, operation, mayOurs, differs } of ROWS) {
-  void t.test(`may ann? ${what}`, { skip }, (t) => {
+  void t.test(`write permission: ${what}`, { skip }, (t) => {
     const cib = withRole(permissions);
     const changed = changeCib(cib, [operation]);
     if (!changed.ok) throw new Error(JSON.stringify(changed.fault));
-    // The version counts by itself.
+    // The version is incremented automatically, so it is excluded from the check.
     const after = { ...changed.value, attributes: cib.attributes };
     const refusal = aclRefusalOf(cib, after, aclPermissionsFor(cib, ANN));
     t.equal(refusal === undefined, mayOurs, JSON.stringify(refusal));

@@ -1,4 +1,4 @@
-/** What a user sees whom access rules hold for, and what becomes of his edits. */
+/** Tests what a user who is subject to ACLs can see, and how that user's edits are applied. */
 import fc from 'fast-check';
 import t from 'tap';
 import {
@@ -16,7 +16,7 @@ import { parsed as xml } from './support/cases.js';
 import { ANN, drawnAclRules, withAclRules } from './support/drawn-acls.js';
 import { drawnTidyCib } from './support/drawn-cibs.js';
 
-void t.test('who sends back what he saw changes nothing, whatever was hidden', (t) => {
+void t.test('writing back the filtered CIB changes nothing, including hidden elements', (t) => {
   for (const [drawn, rules] of fc.sample(fc.tuple(drawnTidyCib, drawnAclRules), 300)) {
     const cib = withAclRules(drawn, rules);
     const permissions = aclPermissionsFor(cib, ANN);
@@ -39,26 +39,29 @@ function cibWith(permissions: string, holders: string): XmlElement {
 
 const TARGET = '<acl_target id="ann"><role id="r"/></acl_target>';
 
-void t.test('a password is shown to those who may write it, and survives the others', (t) => {
-  const shown = (permissions: string): string => {
-    const cib = cibWith(permissions, TARGET);
-    const seen = aclVisibleCib(cib, aclPermissionsFor(cib, ANN));
-    return seen === undefined ? '' : formatXml(seen);
-  };
-  const read = '<acl_permission id="p" kind="read" xpath="/cib"/>';
-  const address = `${read}<acl_permission id="q" kind="write" reference="i-2"/>`;
-  t.match(shown('<acl_permission id="p" kind="write" xpath="/cib"/>'), /open-sesame/);
-  t.notMatch(shown(address), /open-sesame/);
-  const cib = cibWith(address, TARGET);
-  const edited = xml(shown(address).replace('10.0.0.1', '10.0.0.2'));
-  const changed = changeCibWithAcl(cib, aclPermissionsFor(cib, ANN), edited);
-  const after = changed.ok ? formatXml(changed.value) : '';
-  t.match(after, /open-sesame/);
-  t.match(after, /10\.0\.0\.2/);
-  t.end();
-});
+void t.test(
+  "a password is shown only to users who may write it, and survives other users' edits",
+  (t) => {
+    const shown = (permissions: string): string => {
+      const cib = cibWith(permissions, TARGET);
+      const seen = aclVisibleCib(cib, aclPermissionsFor(cib, ANN));
+      return seen === undefined ? '' : formatXml(seen);
+    };
+    const read = '<acl_permission id="p" kind="read" xpath="/cib"/>';
+    const address = `${read}<acl_permission id="q" kind="write" reference="i-2"/>`;
+    t.match(shown('<acl_permission id="p" kind="write" xpath="/cib"/>'), /open-sesame/);
+    t.notMatch(shown(address), /open-sesame/);
+    const cib = cibWith(address, TARGET);
+    const edited = xml(shown(address).replace('10.0.0.1', '10.0.0.2'));
+    const changed = changeCibWithAcl(cib, aclPermissionsFor(cib, ANN), edited);
+    const after = changed.ok ? formatXml(changed.value) : '';
+    t.match(after, /open-sesame/);
+    t.match(after, /10\.0\.0\.2/);
+    t.end();
+  },
+);
 
-void t.test('the first thing that is not allowed is named', (t) => {
+void t.test('the first forbidden change is reported', (t) => {
   const cib = cibWith('<acl_permission id="p" kind="read" xpath="/cib"/>', TARGET);
   const permissions = aclPermissionsFor(cib, ANN);
   const refusalOf = (from: string, to: string): string => {
@@ -80,7 +83,7 @@ void t.test('the first thing that is not allowed is named', (t) => {
   t.end();
 });
 
-void t.test('whom a rule is for', (t) => {
+void t.test('a role applies only to the matching user or group', (t) => {
   const rule = '<acl_permission id="p" kind="read" xpath="/cib"/>';
   const rows: readonly [string, boolean][] = [
     ['<acl_target id="ann"><role id="r"/></acl_target>', true],
@@ -98,7 +101,7 @@ void t.test('whom a rule is for', (t) => {
   t.end();
 });
 
-void t.test('a rule that nobody can read denies everything, or allows nothing', (t) => {
+void t.test('an invalid deny rule denies everything, and an invalid allow rule is ignored', (t) => {
   const all = '<acl_permission id="p" kind="write" xpath="/cib"/>';
   const rightWith = (broken: string): string => {
     const cib = cibWith(`${all}${broken}`, TARGET);
@@ -109,7 +112,7 @@ void t.test('a rule that nobody can read denies everything, or allows nothing', 
   t.end();
 });
 
-void t.test('what is wrong with a rule is said before it holds', (t) => {
+void t.test('verification reports invalid ACL rules', (t) => {
   const rows: readonly [string, string, RegExp][] = [
     ['<acl_permission id="p" kind="red" xpath="/cib"/>', TARGET, /p: kind="red": expected read/],
     ['<acl_permission id="p" kind="read"/>', TARGET, /expected one of xpath, reference/],

@@ -1,4 +1,4 @@
-/** A change made on a document that others have changed meanwhile. */
+/** Tests applying a change to a document that has been modified concurrently. */
 import fc from 'fast-check';
 import t from 'tap';
 import {
@@ -18,7 +18,10 @@ import { drawnTidyCib } from './support/drawn-cibs.js';
 
 const read = (inside: string): XmlElement => parsed(`<configuration>${inside}</configuration>`);
 
-/** The change as other members get it; and a client sends only what has changed. */
+/**
+ * Returns the change as other members receive it, and checks that the changed parts alone, which are all that a
+ * client sends, yield the same change.
+ */
 function changeFrom(before: XmlElement, after: XmlElement): CibChange {
   const change = cibChangeBetween(before, after);
   const parts = changedCibParts({ before, after });
@@ -39,7 +42,7 @@ const GROUP = (ids: string, attributes = ''): string =>
   `<resources><group id="g"${attributes}>${members(ids)}</group></resources>`;
 const RESOURCES = (ids: string): string => `<resources>${members(ids)}</resources>`;
 
-void t.test('what one of two has touched is kept, what both have touched is named', (t) => {
+void t.test('independent changes are merged, and conflicts are reported', (t) => {
   const rows: readonly {
     why: string;
     was: string;
@@ -146,7 +149,7 @@ void t.test('what one of two has touched is kept, what both have touched is name
   t.end();
 });
 
-void t.test('changes that do not go together are found by their ids', (t) => {
+void t.test('dangling references and duplicate IDs from concurrent changes are detected', (t) => {
   const START = '<resources><primitive id="a"/><primitive id="b"/></resources><constraints/>';
   const order = (first: string): string =>
     `<constraints><rsc_order id="o" first="${first}" then="b"/></constraints>`;
@@ -186,7 +189,7 @@ void t.test('changes that do not go together are found by their ids', (t) => {
   t.end();
 });
 
-void t.test('nodes and targets of access rules may be called like resources', (t) => {
+void t.test('nodes and ACL targets may have the same ID as a resource', (t) => {
   const START = `${RESOURCES('ab')}<constraints><rsc_order id="o" first="a" then="b"/></constraints>`;
   const NODE = '<nodes><node id="a" uname="a"/></nodes>';
   const rows: readonly (readonly [string, string, string, string | undefined])[] = [
@@ -214,7 +217,7 @@ void t.test('nodes and targets of access rules may be called like resources', (t
   t.end();
 });
 
-void t.test('a small change of a large configuration is sent as a small text', (t) => {
+void t.test('a small change to a large configuration produces a small message', (t) => {
   const ids = Array.from({ length: 2000 }, (_, index) => `<primitive id="r${index}" type="x"/>`);
   const before = read(`<resources>${ids.join('')}</resources>`);
   const after = read(
@@ -225,14 +228,14 @@ void t.test('a small change of a large configuration is sent as a small text', (
   t.end();
 });
 
-void t.test('elements that are all alike are told apart in a moment', (t) => {
+void t.test('many identical elements are compared quickly', (t) => {
   const alike = (count: number): XmlElement => read('<a/>'.repeat(count));
   const change = cibChangeBetween(alike(100_000), alike(100_001));
   t.match(change, { children: [{ kind: 'add', child: 'a  100001' }] });
   t.end();
 });
 
-void t.test('with nobody else, a change is what it was', (t) => {
+void t.test('without concurrent edits, applying a change reproduces the edited document', (t) => {
   const leadsTo = (before: XmlElement, after: XmlElement): boolean => {
     const changed = applyCibChange(before, changeFrom(before, after));
     return changed.ok && sameXml(changed.value, after);

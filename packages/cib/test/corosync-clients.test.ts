@@ -1,4 +1,4 @@
-/** Resources that need Corosync's C libraries are reported. */
+/** Tests that resources that need Corosync's C libraries are reported. */
 import { describeCibFault, parseXml, verifyConfiguration } from '@holdfast/cib';
 import t from 'tap';
 

@@ -1,4 +1,4 @@
-/** Differences of drawn CIBs, beside an installed `crm_diff`. */
+/** Compares diffs of random CIBs with those of an installed `crm_diff`. */
 import fc from 'fast-check';
 import t from 'tap';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -8,24 +8,23 @@ import { drawnTidyCib } from './support/drawn-cibs.js';
 
 const skip = missing({ packages: ['pacemaker-cli-utils'] });
 
-void t.test(
-  'differences are written as crm_diff writes them, and lead to the same',
-  { skip },
-  (t) => {
-    for (const [before, drawn] of fc.sample(fc.tuple(drawnTidyCib, drawnTidyCib), 40)) {
-      const after = withAttributes(drawn, { epoch: '6' });
-      const diff = writeCibDiff(before, after, { withVersion: true });
-      const theirs = runPeer('crm_diff', [
-        ...['-o', peerFile('before.xml', before)],
-        ...['-n', peerFile('after.xml', after)],
-      ]);
-      if (!t.same(diff === undefined ? '' : formatXml(diff), theirs.text, formatXml(before))) break;
-      if (diff === undefined) continue;
-      const applied = applyCibDiff(before, diff);
-      t.ok(applied.ok && formatXml(applied.value) === formatXml(after), 'ours leads there');
-      const patched = changedByPeer(before, { kind: 'patch', diff });
-      t.equal(patched.code, 0);
-    }
-    t.end();
-  },
-);
+void t.test('diffs match the output of crm_diff and can be applied', { skip }, (t) => {
+  for (const [before, drawn] of fc.sample(fc.tuple(drawnTidyCib, drawnTidyCib), 40)) {
+    const after = withAttributes(drawn, { epoch: '6' });
+    const diff = writeCibDiff(before, after, { withVersion: true });
+    const theirs = runPeer('crm_diff', [
+      ...['-o', peerFile('before.xml', before)],
+      ...['-n', peerFile('after.xml', after)],
+    ]);
+    if (!t.same(diff === undefined ? '' : formatXml(diff), theirs.text, formatXml(before))) break;
+    if (diff === undefined) continue;
+    const applied = applyCibDiff(before, diff);
+    t.ok(
+      applied.ok && formatXml(applied.value) === formatXml(after),
+      'applying the diff yields the new CIB',
+    );
+    const patched = changedByPeer(before, { kind: 'patch', diff });
+    t.equal(patched.code, 0);
+  }
+  t.end();
+});

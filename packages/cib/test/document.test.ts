@@ -27,7 +27,7 @@ import { cibWith, parsed } from './support/cases.js';
 
 const haone = nodeName('haone');
 
-void t.test('what is on disk is what was written, or it is said that it is not', (t) => {
+void t.test('a CIB file is read back unchanged, and corruption is detected', (t) => {
   const root = setCibClusterProperty(emptyCib(), 'cluster-name', 'two & two');
   const text = encodeCibFile({ root, term: 6 });
   t.match(text, /^<!-- holdfast term="6" sha256="[0-9a-f]{64}" -->\n<cib /);
@@ -52,7 +52,7 @@ void t.test('what is on disk is what was written, or it is said that it is not',
   t.end();
 });
 
-void t.test('a CIB of another origin is taken as it is', (t) => {
+void t.test('a CIB file without a Holdfast header is accepted as is', (t) => {
   const plain = '<?xml version="1.0"?>\n<!-- by hand -->\n<cib epoch="4"><configuration/></cib>';
   t.match(decodeCibFile(plain), {
     ok: true,
@@ -61,13 +61,13 @@ void t.test('a CIB of another origin is taken as it is', (t) => {
   t.end();
 });
 
-void t.test('the cluster edits only what it means to', (t) => {
+void t.test('edits of nodes and properties change nothing else', (t) => {
   const empty = emptyCib();
   const joined = ensureCibNodeEntry(empty, { id: '1', name: haone });
   t.equal(
     ensureCibNodeEntry(joined, { id: '1', name: haone }),
     joined,
-    'nothing to do, nothing changed',
+    'a no-op returns the same tree',
   );
   const standby = { node: haone, id: '1', name: 'standby' };
   const on = setNodeAttribute(joined, { ...standby, value: 'on' });
@@ -79,8 +79,8 @@ void t.test('the cluster edits only what it means to', (t) => {
   };
   t.strictSame(attributes(on), ['nodes-1', { standby: 'on' }]);
   t.strictSame(attributes(off), ['nodes-1', { standby: 'off' }]);
-  t.strictSame(attributes(gone), [undefined, {}], 'its set goes with its last pair');
-  t.strictSame(attributes(joined), [undefined, {}], 'the old tree is as it was');
+  t.strictSame(attributes(gone), [undefined, {}], 'the set is removed with its last pair');
+  t.strictSame(attributes(joined), [undefined, {}], 'the original tree is unchanged');
   const set = setCibClusterProperty(
     setCibClusterProperty(empty, 'batch-limit', '3'),
     'batch-limit',
@@ -96,7 +96,7 @@ void t.test('the cluster edits only what it means to', (t) => {
   t.end();
 });
 
-void t.test('an option that is only shown stays as it is written, or is its default', (t) => {
+void t.test('an option is displayed as written, or as its default', (t) => {
   const read = (values: Record<string, string>): string => {
     const pairs = Object.entries(values).map(
       ([each, value]) => `<nvpair id="${each}" name="${each}" value="${value}"/>`,
@@ -108,14 +108,18 @@ void t.test('an option that is only shown stays as it is written, or is its defa
   t.equal(read({}), '60s');
   t.equal(read({ 'fencing-timeout': '5s' }), '5s', 'the newer name');
   t.equal(read({ 'stonith-timeout': '6s', 'fencing-timeout': '5s' }), '5s', 'both');
-  t.equal(read({ 'stonith-timeout': 'soon' }), '60s', 'no length of time');
+  t.equal(
+    read({ 'stonith-timeout': 'soon' }),
+    '60s',
+    'an invalid duration falls back to the default',
+  );
   t.end();
 });
 
-void t.test('every option has a name of its own, a default of its type and a meaning', (t) => {
+void t.test('every option has a unique name, a valid default and a description', (t) => {
   for (const table of [CLUSTER_PROPERTIES, META_ATTRIBUTES, OP_ATTRIBUTES]) {
     const spellings = table.flatMap((option) => option.spellings);
-    t.equal(new Set(spellings).size, spellings.length, 'no spelling twice');
+    t.equal(new Set(spellings).size, spellings.length, 'no duplicate spellings');
     for (const option of table) {
       t.ok(option.meaning.length > 5, `${option.name}: ${option.meaning}`);
       for (const spelling of option.spellings)
@@ -125,7 +129,7 @@ void t.test('every option has a name of its own, a default of its type and a mea
   const { configuration } = readConfiguration(emptyCib());
   for (const { name, fallback } of CLUSTER_PROPERTIES) {
     const value = clusterOption(configuration, name);
-    t.equal(value === undefined, fallback === '', `${name}: its default is of its type`);
+    t.equal(value === undefined, fallback === '', `${name}: the default is valid for its type`);
   }
   t.end();
 });

@@ -1,7 +1,7 @@
 import t from 'tap';
 import { lastCibChange } from '@holdfast/cib';
 
-void t.test('who changed it last, with a long command cut short', (t) => {
+void t.test('the last change shows the user and the client, truncated if long', (t) => {
   const change = (client: string): string => {
     const attributes = { 'update-user': 'ann', 'update-client': client };
     const { user, client: shown } = lastCibChange({ attributes });

@@ -1,4 +1,4 @@
-/** Expressions and patches whose cost the client chooses are refused at a stated limit. */
+/** Tests that expressions and patches, whose cost is controlled by the client, are rejected above a fixed limit. */
 import t from 'tap';
 import {
   aclPermissionsFor,

@@ -1,9 +1,9 @@
-/** Numbers, scores and lengths of time as they are written in a CIB. */
+/** Tests parsing of numbers, scores and durations in a CIB. */
 import { parseDurationLeniently } from '@holdfast/base';
 import { parseCibScore } from '@holdfast/cib';
 import t from 'tap';
 
-void t.test('scores and lengths of time are read as leniently as ever', (t) => {
+void t.test('scores and durations are parsed leniently', (t) => {
   const scores: readonly [string | undefined, number | undefined][] = [
     ['INFINITY', 1_000_000],
     ['+INFINITY', 1_000_000],
@@ -38,6 +38,6 @@ void t.test('scores and lengths of time are read as leniently as ever', (t) => {
     [undefined, undefined],
   ];
   for (const [text, ms] of durations)
-    t.equal(parseDurationLeniently(text), ms, `length ${text ?? 'none'}`);
+    t.equal(parseDurationLeniently(text), ms, `duration ${text ?? 'none'}`);
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Constraints that `resource move` and `ban` leave behind. */
+/** Tests removal of the constraints that `resource move` and `ban` create. */
 import t from 'tap';
 import { formatXml, removeCibConstraints } from '@holdfast/cib';
 import { parsed } from './support/cases.js';
@@ -10,6 +10,10 @@ void t.test('constraints are removed by id', (t) => {
   const left = formatXml(removeCibConstraints(cib, ['a']));
   t.match(left, 'id="b"');
   t.notMatch(left, 'id="a"');
-  t.equal(removeCibConstraints(cib, []), cib, 'the same tree where there is none to remove');
+  t.equal(
+    removeCibConstraints(cib, []),
+    cib,
+    'the same tree is returned if there is nothing to remove',
+  );
   t.end();
 });

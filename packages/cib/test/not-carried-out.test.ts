@@ -1,4 +1,4 @@
-/** Whatever the cluster takes and does not carry out is named. */
+/** Tests that every setting that the cluster accepts but does not implement is reported. */
 import { readFileSync } from 'node:fs';
 import { describeCibFault, verifyConfiguration } from '@holdfast/cib';
 import { NOT_CARRIED_OUT } from '#src/verify-not-carried-out.js';
@@ -7,10 +7,10 @@ import { cibWith, COLLECTIONS, parsed, primitive } from './support/cases.js';
 
 const ROADMAP = new URL('../../../docs/roadmap.md', import.meta.url);
 
-/** Rows about what no CIB holds. */
+/** Roadmap rows for features that are not configured in the CIB. */
 const ELSEWHERE = ['in the shell', 'metrics'];
 
-void t.test('whatever docs/roadmap.md calls missing is in the table, and nothing else', (t) => {
+void t.test('the table of unimplemented features matches docs/roadmap.md', (t) => {
   const rows = readFileSync(ROADMAP, 'utf8')
     .split('\n')
     .flatMap((line) => /^\| ([^|]*?) *\|/.exec(line)?.[1] ?? [])
@@ -88,7 +88,7 @@ const NAMED: readonly [configuration: string, fault: RegExp][] = [
   ],
 ];
 
-void t.test('each is named once, with its place and the way out', (t) => {
+void t.test('each unimplemented setting is reported once, with its location and a fix', (t) => {
   for (const [configuration, fault] of NAMED) {
     const faults = verifyConfiguration(cibWith(configuration)).map(describeCibFault);
     t.equal(faults.filter((each) => fault.test(each)).length, 1, `${fault}: ${faults.join('\n')}`);
@@ -97,12 +97,12 @@ void t.test('each is named once, with its place and the way out', (t) => {
   for (const { what } of NOT_CARRIED_OUT)
     t.ok(
       told.flat().some((fault) => fault.what === what),
-      `the cases have: ${what}`,
+      `a test case covers: ${what}`,
     );
   t.end();
 });
 
-void t.test('what is as it would be anyway, or carried out, is not named', (t) => {
+void t.test('default values and implemented settings are not reported', (t) => {
   const quiet = [
     properties({ 'dc-deadtime': '20', 'shutdown-lock': 'no', 'enable-acl': 'false' }),
     device('fence_scsi', pairs('meta_attributes', { provides: 'unfencing' })),
@@ -128,7 +128,7 @@ const MISSPELT: readonly [configuration: string, fault: RegExp][] = [
   ],
 ];
 
-void t.test('a constraint that is to hold for a time, and always holds, is named', (t) => {
+void t.test('an ignored constraint lifetime is reported', (t) => {
   const lifetime =
     '<lifetime id="lt"><rule id="r" score="0"><date_expression id="d" operation="lt" end="2030-01-01"/></rule></lifetime>';
   const both = resources(primitive('a'), primitive('b'));
@@ -138,7 +138,7 @@ void t.test('a constraint that is to hold for a time, and always holds, is named
   t.end();
 });
 
-void t.test('attributes that are not read are named', (t) => {
+void t.test('unknown attributes are reported', (t) => {
   for (const [configuration, fault] of MISSPELT) {
     const faults = verifyConfiguration(cibWith(configuration)).map(describeCibFault);
     t.equal(faults.filter((each) => fault.test(each)).length, 1, `${fault}: ${faults.join('\n')}`);
@@ -147,7 +147,7 @@ void t.test('attributes that are not read are named', (t) => {
 });
 
 for (const { name: collection, skip, cases } of COLLECTIONS) {
-  void t.test(`whatever stands in ${collection} CIBs is known`, { skip }, (t) => {
+  void t.test(`all attributes in the ${collection} CIBs are known`, { skip }, (t) => {
     const unread = cases().flatMap(({ name, text }) =>
       verifyConfiguration(parsed(text))
         .filter(({ what }) => what.includes('ignores this attribute'))

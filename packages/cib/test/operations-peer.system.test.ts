@@ -1,6 +1,6 @@
 /**
- * Drawn operations on drawn CIBs, beside an installed `cibadmin`. The differences that are meant have a
- * name here; Pacemaker 2.1.5 is the one that was compared.
+ * Applies random operations to random CIBs and compares the results with an installed `cibadmin`. Intentional
+ * differences are listed here; they were determined against Pacemaker 2.1.5.
  */
 import fc from 'fast-check';
 import t from 'tap';
@@ -38,7 +38,7 @@ function changedByUs(cib: XmlElement, operation: CibOperation): Outcome {
   return changed.ok ? { cib: changed.value, code: 0 } : { cib, code: CODES[changed.fault.kind] };
 }
 
-/** A difference that is meant; undefined: there is none, or it is a mistake. */
+/** Describes an intentional difference, or returns undefined if the results must match. */
 function meantDifference(
   operation: CibOperation,
   ours: Outcome,
@@ -60,7 +60,7 @@ const content = ({ cib }: Outcome): string => formatXml({ ...cib, attributes: {}
 const version = ({ cib }: Outcome): string => JSON.stringify(cib.attributes);
 const lines = (outcome: Outcome): string => content(outcome).split('\n').sort().join('\n');
 
-void t.test('operations lead where cibadmin leads', { skip }, (t) => {
+void t.test('operations give the same results as cibadmin', { skip }, (t) => {
   const versions = { same: 0, uncounted: 0 };
   const meant = new Set<string>();
   for (const [cib, operation] of fc.sample(fc.tuple(drawnCib, drawnOperation), RUNS)) {
@@ -73,7 +73,8 @@ void t.test('operations lead where cibadmin leads', { skip }, (t) => {
     }
     const question = `${JSON.stringify(operation)}\n${formatXml(cib)}`;
     if (!t.same([ours.code, content(ours)], [theirs.code, content(theirs)], question)) break;
-    // The reference counts no step, or a smaller one, for much that is added (C8.2.3).
+    // For many additions, the reference does not increment the version, or increments only a less significant field
+    // (C8.2.3).
     if (version(ours) === version(theirs)) versions.same += 1;
     else versions.uncounted += 1;
   }

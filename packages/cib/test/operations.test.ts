@@ -22,7 +22,7 @@ const CIB = parsed(`<cib crm_feature_set="3.16.1" admin_epoch="0" epoch="5" num_
 
 const at = (name: string): { kind: 'section'; name: string } => ({ kind: 'section', name });
 
-/** Version and constraints after the operations, or the fault in words. */
+/** Returns the version and the constraints after the operations, or the error message. */
 function after(...operations: readonly CibOperation[]): string {
   const changed = changeCib(CIB, operations);
   if (!changed.ok) return describeCibOperationFault(changed.fault);
@@ -35,18 +35,22 @@ function after(...operations: readonly CibOperation[]): string {
 const L1 = '<rsc_location id="l1" rsc="r1" node="node1" score="50"/>';
 const location = parsed('<rsc_location id="l2" rsc="r1" node="node2" score="1"/>');
 
-void t.test('one step of the version for each change (C8.2)', (t) => {
+void t.test('each change increments the version once (C8.2)', (t) => {
   const create: CibOperation = { kind: 'create', scope: at('constraints'), data: location };
   t.equal(after(create), `0.6.0 ${L1} ${formatXml(location).trim()}`);
   const erase: CibOperation = { kind: 'delete', scope: at('constraints'), data: location };
-  t.equal(after(create, erase), `0.5.3 ${L1}`, 'together they change nothing');
+  t.equal(
+    after(create, erase),
+    `0.5.3 ${L1}`,
+    'operations that cancel out leave the version unchanged',
+  );
   t.equal(after({ kind: 'bump' }), `0.6.4 ${L1}`);
   t.equal(after({ kind: 'erase' }), '1.6.0');
   t.equal(after(create, create), '<rsc_location id="l2"> already exists: modify or replace it');
   t.end();
 });
 
-void t.test('adding creates what was missing, and counts as a change of the configuration', (t) => {
+void t.test('modify can create a missing element, which counts as a configuration change', (t) => {
   const data = parsed('<alert id="a" path="/bin/true"/>');
   t.equal(after({ kind: 'modify', scope: at('alerts'), data, mayCreate: true }), `0.6.0 ${L1}`);
   t.equal(
@@ -56,7 +60,7 @@ void t.test('adding creates what was missing, and counts as a change of the conf
   t.end();
 });
 
-void t.test('raising admin_epoch makes a copy win; lowering it is refused', (t) => {
+void t.test('admin_epoch can be raised, and an older version is rejected', (t) => {
   const set = (data: string): CibOperation => ({
     kind: 'modify',
     scope: at('cib'),
@@ -71,7 +75,7 @@ void t.test('raising admin_epoch makes a copy win; lowering it is refused', (t) 
   t.end();
 });
 
-void t.test('a difference fits the version it was made from, and no other', (t) => {
+void t.test('a diff applies only to the version that it was made from', (t) => {
   const changed = changeCib(CIB, [{ kind: 'create', scope: at('constraints'), data: location }]);
   if (!changed.ok) throw new Error(changed.fault.kind);
   const diff = writeCibDiff(CIB, changed.value, { withVersion: true });
@@ -86,7 +90,7 @@ void t.test('a difference fits the version it was made from, and no other', (t) 
   t.end();
 });
 
-void t.test('an unknown section is named with those there are', (t) => {
+void t.test('the error for an unknown section lists the valid ones', (t) => {
   const answer = queryCib(CIB, at('resource'));
   t.match(
     answer.ok ? '' : describeCibOperationFault(answer.fault),

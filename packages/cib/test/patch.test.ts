@@ -13,7 +13,7 @@ import {
 } from '@holdfast/cib';
 import { cibWith, COLLECTIONS, parsed } from './support/cases.js';
 
-/** What a patch becomes on its way to the other members. */
+/** Serializes and parses a patch, as when it is sent to the other members. */
 function sent(patch: CibPatch): CibPatch {
   return JSON.parse(JSON.stringify(patch)) as CibPatch;
 }
@@ -24,7 +24,7 @@ function leadsTo(before: XmlElement, after: XmlElement): boolean {
 }
 
 for (const { name, skip, countMin, cases } of COLLECTIONS) {
-  void t.test(`a patch leads from each ${name} configuration to the next`, { skip }, (t) => {
+  void t.test(`a patch transforms each ${name} configuration into the next`, { skip }, (t) => {
     const every = cases()
       .filter((_, at) => at % 4 === 0)
       .map(({ text }) => parsed(text));
@@ -60,7 +60,7 @@ const { tree } = fc.letrec<{ tree: XmlElement; node: XmlNode }>((tie) => ({
   ),
 }));
 
-void t.test('a patch leads from any tree to any other of the same name', (t) => {
+void t.test('a patch transforms any tree into any other with the same root name', (t) => {
   fc.assert(
     fc.property(tree, tree, (before, other) => leadsTo(before, { ...other, name: before.name })),
     { numRuns: 1000 },
@@ -68,7 +68,7 @@ void t.test('a patch leads from any tree to any other of the same name', (t) => 
   t.end();
 });
 
-/** One random edit: a child removed, doubled, moved to the front, or changed inside. */
+/** Applies one random edit: removes a child, duplicates it, moves it to the front, or edits it recursively. */
 function edit(element: XmlElement, choices: readonly number[]): XmlElement {
   const [what = 0, at = 0, ...rest] = choices;
   const { children } = element;
@@ -92,7 +92,7 @@ function edit(element: XmlElement, choices: readonly number[]): XmlElement {
   }
 }
 
-void t.test('small edits of a real configuration are small patches', (t) => {
+void t.test('small edits of a real configuration produce small patches', (t) => {
   const [large] = (COLLECTIONS[0]?.cases() ?? [])
     .map(({ text }) => firstChild(parsed(text), 'configuration'))
     .filter((each) => each !== undefined)
@@ -107,11 +107,14 @@ void t.test('small edits of a real configuration are small patches', (t) => {
     { numRuns: 100 },
   );
   const one = edit(large, [3, 0, 3, 0, 3, 0]);
-  t.ok(JSON.stringify(diffCib(large, one)).length < whole / 10, 'one change costs little');
+  t.ok(
+    JSON.stringify(diffCib(large, one)).length < whole / 10,
+    'a single change is under a tenth of the document',
+  );
   t.end();
 });
 
-void t.test('a patch says what it does, in the fewest words', (t) => {
+void t.test('a patch contains only the necessary steps', (t) => {
   const before = cibWith(
     '<resources><primitive id="a"/><primitive id="b"/><primitive id="c"/></resources>',
   );
@@ -140,7 +143,7 @@ void t.test('a patch says what it does, in the fewest words', (t) => {
   t.end();
 });
 
-void t.test('a patch for another tree is refused, and nothing is changed', (t) => {
+void t.test('a patch for a different tree is rejected', (t) => {
   const tree = parsed('<a><b/>text</a>');
   const table: readonly [patch: CibPatch, at: number][] = [
     [{ set: {}, remove: [], children: [{ kind: 'keep', from: 1, count: 2 }] }, 2],

@@ -1,4 +1,4 @@
-/** Patterns of resource names: what they find, and that none of them takes long. */
+/** Tests the results and the running time of regular expressions for resource names. */
 import t from 'tap';
 import { compilePosixRegex, searchPattern } from '@holdfast/cib';
 
@@ -33,7 +33,7 @@ const table: readonly {
   { pattern: '('.repeat(60) + ')'.repeat(60), text: '', found: 'unreadable', why: 'too deep' },
 ];
 
-void t.test('what a pattern finds', (t) => {
+void t.test('patterns match the expected text and groups', (t) => {
   for (const { pattern, text, found, why } of table) {
     const compiled = compilePosixRegex(pattern);
     const result =
@@ -43,11 +43,11 @@ void t.test('what a pattern finds', (t) => {
   t.end();
 });
 
-void t.test('no pattern takes a number of steps that grows faster than the text', (t) => {
+void t.test('matching takes time linear in the length of the text', (t) => {
   for (const pattern of ['(a+)+$', '((a*)*)*b', '(.*)*(.*)*x', '^(a|a?)+$', '(a|aa)+$']) {
     const compiled = compilePosixRegex(pattern);
     t.ok(compiled !== undefined, pattern);
-    // With backtracking, each of these would be at it for longer than the world has stood.
+    // With backtracking, each of these would take exponential time.
     if (compiled !== undefined) searchPattern(compiled, `${'a'.repeat(2000)}!`);
   }
   t.end();

@@ -29,7 +29,7 @@ function pairs(tag: string, id: string, values: Record<string, string>, attribut
 }
 
 for (const { name: collection, skip, countMin, cases } of COLLECTIONS) {
-  void t.test(`every ${collection} CIB is read, resource for resource`, { skip }, (t) => {
+  void t.test(`every ${collection} CIB is parsed completely`, { skip }, (t) => {
     const all = cases();
     for (const { name, text } of all) {
       const got = readCib(text);
@@ -40,16 +40,17 @@ for (const { name: collection, skip, countMin, cases } of COLLECTIONS) {
       const { root, cib } = got.value;
       const { configuration, status } = cib;
       const written = [...text.matchAll(/<node [^>]*uname=/g)].length;
-      if (configuration.nodes.length !== written) t.fail(`${name}: ${written} nodes are written`);
+      if (configuration.nodes.length !== written) t.fail(`${name}: the XML has ${written} nodes`);
       const again = readCibStatus({ ...root, children: [statusToXml(status)] });
-      if (JSON.stringify(again) !== JSON.stringify(status)) t.fail(`${name}: status changes`);
+      if (JSON.stringify(again) !== JSON.stringify(status))
+        t.fail(`${name}: the status changes in a round trip`);
     }
     t.ok(all.length >= countMin, `${all.length} CIBs`);
     t.end();
   });
 }
 
-void t.test('a primitive stands over its template', (t) => {
+void t.test('a primitive overrides its template', (t) => {
   const { resources } = read(`<resources>
     <template id="T" class="ocf" provider="heartbeat" type="IPaddr2">
       ${pairs('instance_attributes', 'T-i', { ip: '10.0.0.1', nic: 'eth0' })}
@@ -67,7 +68,7 @@ void t.test('a primitive stands over its template', (t) => {
     </primitive></resources>`);
   const [ip] = resources;
   if (ip?.kind !== 'primitive') {
-    t.fail('no primitive');
+    t.fail('expected a primitive');
     t.end();
     return;
   }
@@ -80,12 +81,12 @@ void t.test('a primitive stands over its template', (t) => {
   t.strictSame(
     ip.operations.map(({ id }) => id),
     ['ip-mon', 'T-start', 'T-mon-p'],
-    'name and role decide which op it replaces, not the interval',
+    'an op replaces a template op with the same name and role, regardless of interval',
   );
   t.end();
 });
 
-void t.test('references to sets, pairs, rules and operations lead to what they name', (t) => {
+void t.test('references to sets, pairs, rules and operations are resolved', (t) => {
   const configuration = read(`<resources>
     ${primitive(
       'a',
@@ -104,7 +105,7 @@ void t.test('references to sets, pairs, rules and operations lead to what they n
     </constraints>`);
   const [, b] = configuration.resources;
   if (b?.kind !== 'primitive') {
-    t.fail('no primitive');
+    t.fail('expected a primitive');
     t.end();
     return;
   }
@@ -118,7 +119,7 @@ void t.test('references to sets, pairs, rules and operations lead to what they n
   t.end();
 });
 
-void t.test('old syntax means what it always meant', (t) => {
+void t.test('legacy syntax keeps its meaning', (t) => {
   const configuration = read(`
     <crm_config>${pairs('cluster_property_set', 'cib-bootstrap-options', {
       no_quorum_policy: 'freeze',
@@ -148,7 +149,7 @@ void t.test('old syntax means what it always meant', (t) => {
   t.equal(clusterOption(configuration, 'stonith-enabled'), false);
   const [ms, fence] = configuration.resources;
   if (ms?.kind !== 'clone' || ms.child.kind !== 'primitive') {
-    t.fail('no clone');
+    t.fail('expected a clone');
     t.end();
     return;
   }
@@ -158,7 +159,7 @@ void t.test('old syntax means what it always meant', (t) => {
   const [op] = ms.child.operations;
   t.strictSame(Object.fromEntries(mergeNvSets(op?.instance ?? [])), { depth: '1' });
   if (fence?.kind !== 'primitive') {
-    t.fail('no device');
+    t.fail('expected a fence device');
     t.end();
     return;
   }
@@ -166,7 +167,7 @@ void t.test('old syntax means what it always meant', (t) => {
     pcmk_off_action: 'cut',
     pcmk_host_argument: 'plug',
   });
-  t.equal(configuration.resources.length, 2, 'agents of a class that is gone are left out');
+  t.equal(configuration.resources.length, 2, 'resources of a removed agent class are ignored');
   t.strictSame(
     configuration.nodes.map(({ name, kind }) => `${name} ${kind}`),
     ['n1 member', 'gw member'],
@@ -182,23 +183,31 @@ void t.test('old syntax means what it always meant', (t) => {
   t.end();
 });
 
-void t.test('of several sets the one with the higher score counts, then the later one', (t) => {
+void t.test('the set with the higher score takes precedence, then the later set', (t) => {
   const set = (id: string, value: string, score = ''): string =>
     pairs('meta_attributes', id, { priority: value }, score);
   const value = (...sets: string[]): string | undefined => {
     const [resource] = read(`<resources>${primitive('a', sets.join(''))}</resources>`).resources;
     return mergeNvSets(resource?.meta ?? []).get('priority');
   };
-  t.equal(value(set('x', '1'), set('y', '2')), '2', 'the later');
-  t.equal(value(set('x', '1', 'score="3"'), set('y', '2')), '1', 'the higher score');
-  t.equal(value(set('x', '#default'), set('y', '2')), undefined, '#default takes back');
-  t.equal(value(set('x', '2'), set('y', '#default')), '2', 'but only what counted before it');
+  t.equal(value(set('x', '1'), set('y', '2')), '2', 'the later set wins');
+  t.equal(value(set('x', '1', 'score="3"'), set('y', '2')), '1', 'the higher score wins');
+  t.equal(
+    value(set('x', '#default'), set('y', '2')),
+    undefined,
+    '#default removes the value of a higher-precedence set',
+  );
+  t.equal(
+    value(set('x', '2'), set('y', '#default')),
+    '2',
+    '#default does not remove the value of a lower-precedence set',
+  );
   t.equal(
     value(
       '<meta_attributes id="x"><nvpair id="1" name="priority" value="1"/><nvpair id="2" name="priority" value="2"/></meta_attributes>',
     ),
     '1',
-    'in one set the first',
+    'within a set, the first pair wins',
   );
   t.equal(
     value(
@@ -206,17 +215,21 @@ void t.test('of several sets the one with the higher score counts, then the late
       '<meta_attributes id="y"><nvpair id="n" name="priority"/></meta_attributes>',
     ),
     '1',
-    'a pair without a value says nothing',
+    'a pair without a value is ignored',
   );
   const bootstrap = read(`<crm_config>
       ${pairs('cluster_property_set', 'cib-bootstrap-options', { 'batch-limit': '1' })}
       ${pairs('cluster_property_set', 'other', { 'batch-limit': '2' }, 'score="INFINITY"')}
     </crm_config>`);
-  t.equal(clusterOption(bootstrap, 'batch-limit'), 1, 'cib-bootstrap-options before all');
+  t.equal(
+    clusterOption(bootstrap, 'batch-limit'),
+    1,
+    'cib-bootstrap-options has the highest precedence',
+  );
   t.end();
 });
 
-void t.test('a set whose rule cannot be read counts for nothing', (t) => {
+void t.test('a set with an invalid rule is ignored', (t) => {
   const rules = [
     '<rule id="r"><strange id="s"/></rule>',
     '<rule id="r" boolean-op="xor"/>',
@@ -228,7 +241,7 @@ void t.test('a set whose rule cannot be read counts for nothing', (t) => {
     const cib = `<resources>${primitive('a', set)}</resources>`;
     const [resource] = read(cib).resources;
     t.equal(mergeNvSets(resource?.meta ?? []).get('priority'), undefined, rule);
-    t.ok(faultsOf(cib).length > 0, `${rule}: said`);
+    t.ok(faultsOf(cib).length > 0, `${rule}: reported`);
   }
   t.end();
 });

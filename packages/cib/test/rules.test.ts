@@ -21,7 +21,7 @@ function ruleOf(inside: string, attributes = ''): Rule {
   return rule;
 }
 
-/** A moment as UTC says it; the tests may use the machine's calendar, the rules may not. */
+/** Returns a rule context for a UTC time. Tests may use `Date`, but the rule code may not. */
 function at(utc: string): RuleContext {
   return { now: epochMs(Date.parse(utc)) };
 }
@@ -39,7 +39,7 @@ const NODE: RuleContext = {
   meta: new Map([['target-role', 'Started']]),
 };
 
-void t.test('an expression about a node attribute', (t) => {
+void t.test('node attribute expressions are evaluated', (t) => {
   const table: readonly [expression: string, holds: boolean, why: string][] = [
     ['attribute="#uname" operation="eq" value="HAONE"', true, 'text in any case'],
     ['attribute="site" operation="defined"', false, 'names are exact'],
@@ -81,7 +81,7 @@ void t.test('an expression about a node attribute', (t) => {
   t.end();
 });
 
-void t.test('conditions are joined by and, or, and rules in rules', (t) => {
+void t.test('conditions are combined with and, or, and nested rules', (t) => {
   const yes = '<expression id="y" attribute="load" operation="defined"/>';
   const no = '<expression id="n" attribute="load" operation="not_defined"/>';
   const table: readonly [inside: string, attributes: string, holds: boolean][] = [
@@ -99,7 +99,7 @@ void t.test('conditions are joined by and, or, and rules in rules', (t) => {
   t.end();
 });
 
-void t.test('an operation or a resource is asked for', (t) => {
+void t.test('operation and resource expressions are evaluated', (t) => {
   const context: RuleContext = {
     op: { name: 'monitor', intervalMs: 10_000 },
     resource: { class: 'ocf', provider: 'heartbeat', type: 'IPaddr2' },
@@ -115,7 +115,7 @@ void t.test('an operation or a resource is asked for', (t) => {
   ];
   for (const [expression, holds] of table) {
     t.equal(ruleMatches(ruleOf(expression), context), holds, expression);
-    t.equal(ruleMatches(ruleOf(expression), {}), false, `${expression}: nothing to ask`);
+    t.equal(ruleMatches(ruleOf(expression), {}), false, `${expression}: false without a context`);
   }
   t.end();
 });
@@ -234,13 +234,13 @@ void t.test('dates', (t) => {
       utcOffsetSeconds: 7200,
     }),
     true,
-    'local hours',
+    'hours are in local time',
   );
-  t.equal(ruleMatches(ruleOf(spec('')), {}), false, 'no time is known');
+  t.equal(ruleMatches(ruleOf(spec('')), {}), false, 'false if the current time is unknown');
   t.end();
 });
 
-void t.test('the calendar agrees with the machine on every day of four centuries', (t) => {
+void t.test('the calendar agrees with Date on days sampled from four centuries', (t) => {
   const spec = (date: Date): string =>
     `<date_expression id="d" operation="date_spec"><date_spec id="s" years="${date.getUTCFullYear()}" months="${date.getUTCMonth() + 1}" monthdays="${date.getUTCDate()}" weekdays="${((date.getUTCDay() + 6) % 7) + 1}"/></date_expression>`;
   let wrong = 0;
@@ -255,7 +255,7 @@ void t.test('the calendar agrees with the machine on every day of four centuries
   t.end();
 });
 
-void t.test('it is known when a date will say something else', (t) => {
+void t.test("the next change of a date rule's result is predicted", (t) => {
   const rule = ruleOf(
     '<rule id="i"><date_expression id="d" start="2024-01-01" end="2024-01-02"/></rule><date_expression id="g" operation="gt" start="2023-01-01"/>',
   );
@@ -264,8 +264,12 @@ void t.test('it is known when a date will say something else', (t) => {
     return moment === undefined ? 'never' : new Date(moment).toISOString().slice(0, 19);
   };
   t.equal(next('2023-06-01T00:00:00Z'), '2024-01-01T00:00:00');
-  t.equal(next('2024-01-01T12:00:00Z'), '2024-01-02T00:00:01', 'at its end it still holds');
-  t.equal(next('2024-01-02T00:00:00Z'), '2024-01-02T00:00:01', 'the second after its end');
+  t.equal(next('2024-01-01T12:00:00Z'), '2024-01-02T00:00:01', 'the end of the range is inclusive');
+  t.equal(
+    next('2024-01-02T00:00:00Z'),
+    '2024-01-02T00:00:01',
+    'the result changes one second after the end',
+  );
   t.equal(next('2024-01-03T00:00:00Z'), 'never');
   t.end();
 });

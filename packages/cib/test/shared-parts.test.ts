@@ -1,4 +1,4 @@
-/** After a small change most parts of a configuration are the same, and known: the result must be as without that. */
+/** Tests that caching the unchanged parts of a configuration gives the same results as processing it from scratch. */
 import fc from 'fast-check';
 import t from 'tap';
 import {
@@ -31,7 +31,7 @@ const drawnEdits = fc.array(
   { minLength: 1, maxLength: 3 },
 );
 
-/** One object of one section is another one, and everything else the very same. */
+/** Changes one object in one section. All other objects keep their identity. */
 function edited(cib: XmlElement, { section, object, kind }: Edit): XmlElement {
   return changeChild(cib, 'configuration', (configuration) => {
     const sections = childElements(configuration);
@@ -64,7 +64,7 @@ function readingOf(cib: XmlElement): string {
 
 for (const { name: collection, skip, cases } of COLLECTIONS) {
   void t.test(
-    `${collection} CIBs are read, verified and written alike after changes`,
+    `caching does not affect reading, verifying or formatting edited ${collection} CIBs`,
     { skip },
     (t) => {
       const all = cases().filter(({ text }) => text.length < 40_000);
@@ -89,7 +89,7 @@ for (const { name: collection, skip, cases } of COLLECTIONS) {
   );
 }
 
-void t.test('what refers to others is read anew when they change', (t) => {
+void t.test('an object is read again when an object that it references changes', (t) => {
   const set = (value: string): string =>
     `<primitive id="a" class="ocf" provider="p" type="D"><meta_attributes id="m"><nvpair id="n" name="priority" value="${value}"/></meta_attributes></primitive>`;
   const before = cibWith(

@@ -2,7 +2,7 @@ import t from 'tap';
 import { formatXml, readCibStatus, statusToXml } from '@holdfast/cib';
 import { cibWith, parsed } from './support/cases.js';
 
-void t.test('the status section says what is written, and writes it again', (t) => {
+void t.test('the status section is parsed and survives a round trip', (t) => {
   const cib = cibWith(
     '',
     `<node_state id="1" uname="n1" in_ccm="1700000000" crmd="online" join="member" expected="member">
@@ -21,7 +21,7 @@ void t.test('the status section says what is written, and writes it again', (t) 
   t.strictSame(
     status.nodes.map(({ name, inCluster }) => `${name} ${String(inCluster)}`),
     ['n1 true', '2 undefined'],
-    'a name may be missing, an id not',
+    'a node needs an ID, but not a name',
   );
   const [n1] = status.nodes;
   t.equal(n1?.inClusterSince, 1_700_000_000);
@@ -32,7 +32,7 @@ void t.test('the status section says what is written, and writes it again', (t) 
   t.match(
     a?.ops[1],
     { rc: -1, opStatus: -2, callId: -1, lastRcChange: 0 },
-    'no result is no success',
+    'a missing result does not count as success',
   );
   const again = readCibStatus({ ...cib, children: [parsed(formatXml(statusToXml(status)))] });
   t.strictSame(JSON.parse(JSON.stringify(again)), JSON.parse(JSON.stringify(status)));

@@ -28,7 +28,7 @@ const cloned = (id: string): string => `<clone id="${id}">${primitive(`${id}-x`)
 const unit = (id: string, type: string): string =>
   `<primitive id="${id}" class="systemd" type="${type}"/>`;
 
-/** Options beside others, and where resources may run. */
+/** Cases for combinations of options and for resource placement. */
 const MORE: readonly [configuration: string, fault: RegExp][] = [
   [property({ 'shutdown-lock-limit': '5min' }), /has effect only with shutdown-lock=true/],
   [property({ 'node-health-red': '-5' }), /node-health-strategy=progressive or custom/],
@@ -69,7 +69,7 @@ const MORE: readonly [configuration: string, fault: RegExp][] = [
   [resources(unit('a', 'nginx'), unit('b', 'nginx.service')), /^b: .*a manages the same service/],
 ];
 
-void t.test('what is legal and can only be a mistake is named', (t) => {
+void t.test('valid settings that are almost certainly mistakes cause a warning', (t) => {
   const table: [configuration: string, fault: RegExp][] = [
     [
       web(ops('<op id="m" name="monitor" interval="0" timeout="30s"/>')),
@@ -154,7 +154,7 @@ void t.test('what is legal and can only be a mistake is named', (t) => {
   t.end();
 });
 
-void t.test('nothing is said of what is usual', (t) => {
+void t.test('common configurations cause no warnings', (t) => {
   const watched = `${MONITOR}<op id="p" name="monitor" interval="11s" role="Promoted" on-fail="demote"/>
     <op id="s" name="start" interval="0s" timeout="1min"/><op id="z" name="stop" interval="0" timeout="90" on-fail="fence"/>`;
   const usual = `${resources(
@@ -179,7 +179,7 @@ void t.test('nothing is said of what is usual', (t) => {
   t.end();
 });
 
-void t.test('an element that nobody reads is refused where it stands', (t) => {
+void t.test('a misplaced element is rejected with its location', (t) => {
   const faults = (place: string, attributes = ''): readonly string[] => {
     const text = `<cib ${attributes}><configuration><crm_config/><nodes><node id="1" uname="a"/></nodes><resources>
 <primitive id="r" class="ocf" provider="p" type="Dummy"><operations><op id="m" name="monitor" interval="10s"/></operations></primitive>

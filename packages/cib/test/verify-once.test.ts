@@ -1,4 +1,4 @@
-/** What was found in objects that stayed is remembered, and is what a look at the whole document finds. */
+/** Tests that cached verification results for unchanged objects match a full verification of the document. */
 import {
   applyCibChange,
   changeChild,
@@ -67,7 +67,7 @@ const STEPS: readonly (readonly [string, Parts])[] = [
   ['opt-in', { properties: 'symmetric-cluster=false', resources: A + B }],
 ];
 
-void t.test('after each change the faults are those of the document', (t) => {
+void t.test('incremental verification matches full verification after each change', (t) => {
   let current = cibOf({});
   for (const [what, parts] of STEPS) {
     const next = cibOf(parts);

@@ -9,7 +9,7 @@ import {
 } from '@holdfast/cib';
 import { cibWith, primitive } from './support/cases.js';
 
-void t.test('what is wrong is named, and reading goes on', (t) => {
+void t.test('errors are reported, and parsing continues', (t) => {
   const dummy = primitive('a');
   const table: readonly [configuration: string, fault: RegExp][] = [
     [`<resources>${dummy}${dummy}</resources>`, /^a: id="a": is used twice/],
@@ -77,11 +77,15 @@ void t.test('what is wrong is named, and reading goes on', (t) => {
       <rsc_location id="bad" rsc="a" node="n" score="x"/><rsc_location id="good" rsc="a" node="n" score="10abc"/></constraints>`),
   );
   t.equal(configuration.resources.length, 1);
-  t.match(configuration.constraints, [{ id: 'good', score: 10 }], 'the bad one is left out');
+  t.match(
+    configuration.constraints,
+    [{ id: 'good', score: 10 }],
+    'the invalid constraint is ignored',
+  );
   t.end();
 });
 
-void t.test('rules that refer to each other without end are cut, not followed', (t) => {
+void t.test('runaway expansion of rule references is cut off', (t) => {
   const rule = (n: number): string =>
     `<rule id="r${n}">${`<rule id-ref="r${n + 1}"/>`.repeat(10)}</rule>`;
   const location = (n: number): string =>
@@ -97,7 +101,7 @@ void t.test('rules that refer to each other without end are cut, not followed', 
 
 const FENCED = '<primitive id="shot" class="stonith" type="fence_x"/>';
 
-void t.test('what is probably not meant is said, with the way out', (t) => {
+void t.test('likely mistakes are reported with a fix', (t) => {
   const property = (name: string, value: string): string =>
     `<crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="p" name="${name}" value="${value}"/></cluster_property_set></crm_config>`;
   const web = (inside: string): string =>
@@ -190,23 +194,26 @@ void t.test('what is probably not meant is said, with the way out', (t) => {
   t.end();
 });
 
-void t.test('a sound configuration has no faults, and what cannot be written has', (t) => {
-  t.strictSame(verifyConfiguration(emptyCib()), []);
-  const sound = `<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>${FENCED}
+void t.test(
+  'a valid configuration has no errors, and characters invalid in XML are reported',
+  (t) => {
+    t.strictSame(verifyConfiguration(emptyCib()), []);
+    const sound = `<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>${FENCED}
     <primitive id="two" class="stonith" type="fence_x"><instance_attributes id="i">
       <nvpair id="d" name="pcmk_delay_base" value="a:5s;b:0"/></instance_attributes></primitive>
     <group id="g">${primitive('web')}</group></resources>
     <tags><tag id="all"><obj_ref id="g"/></tag></tags>
     <constraints><rsc_location id="l" rsc="all" node="A" score="INFINITY"/></constraints>`;
-  t.strictSame(verifyConfiguration(cibWith(sound)), []);
-  const odd = setCibClusterProperty(emptyCib(), 'cluster-name', 'a\u0000b');
-  t.match(verifyConfiguration(odd).map(describeCibFault), [
-    /contains characters that are not allowed in XML/,
-  ]);
-  t.end();
-});
+    t.strictSame(verifyConfiguration(cibWith(sound)), []);
+    const odd = setCibClusterProperty(emptyCib(), 'cluster-name', 'a\u0000b');
+    t.match(verifyConfiguration(odd).map(describeCibFault), [
+      /contains characters that are not allowed in XML/,
+    ]);
+    t.end();
+  },
+);
 
-void t.test('instances and replicas that will not be made are named', (t) => {
+void t.test('instances and replicas above the limit are reported', (t) => {
   const clone = (max: number): string =>
     `<resources><clone id="c"><meta_attributes id="m"><nvpair id="x" name="clone-max" value="${max}"/></meta_attributes>${primitive('a')}</clone></resources>`;
   const bundle = (replicas: number): string =>
@@ -225,7 +232,7 @@ void t.test('instances and replicas that will not be made are named', (t) => {
   t.end();
 });
 
-void t.test('what is left out or misread is known to the status, too', (t) => {
+void t.test('ignored or misinterpreted values are listed for the status display', (t) => {
   const rows: readonly [inside: string, fault: RegExp][] = [
     [
       '<nodes><node id="1" uname="haone"><instance_attributes id="n"><nvpair id="s" name="standby" value="maybe"/></instance_attributes></node></nodes>',
@@ -260,12 +267,12 @@ void t.test('what is left out or misread is known to the status, too', (t) => {
     const cib = cibWith(inside);
     const [found] = unreadableOptionValues(cib).map(describeCibFault);
     t.match(found, fault);
-    t.equal(unreadableOptionValues(cib), unreadableOptionValues(cib), 'looked for once');
+    t.equal(unreadableOptionValues(cib), unreadableOptionValues(cib), 'the result is cached');
   }
   t.end();
 });
 
-void t.test('a bundle that nobody can reach is an error, since it is left out', (t) => {
+void t.test('an unreachable bundle is an error, because it is ignored', (t) => {
   const bundle = (network: string): string =>
     `<resources><bundle id="b"><podman image="i"/>${network}${primitive('a')}</bundle></resources>`;
   const errors = (network: string): readonly string[] =>

@@ -1,4 +1,4 @@
-/** Does `xmllint` find the same document in what we write as in what we read? */
+/** Uses `xmllint` to check that parsing and formatting preserve a document. */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { COLLECTIONS, parsed } from './support/cases.js';
 
 const peer = missing({ packages: ['libxml2-utils'] });
 
-/** The canonical form, without the blanks between tags and what stands in front of the root. */
+/** Returns the canonical XML of each text, without whitespace between tags or content before the root element. */
 function canonical(folder: string, texts: readonly string[]): readonly string[] {
   const files = texts.map((text, index) => {
     const path = join(folder, `${index}.xml`);
@@ -22,7 +22,7 @@ function canonical(folder: string, texts: readonly string[]): readonly string[] 
 }
 
 for (const { name, skip, cases } of COLLECTIONS) {
-  void t.test(`every ${name} CIB is the same document`, { skip: peer || skip }, (t) => {
+  void t.test(`every ${name} CIB keeps its canonical form`, { skip: peer || skip }, (t) => {
     const all = cases();
     const before = canonical(
       t.testdir(),
@@ -32,7 +32,7 @@ for (const { name, skip, cases } of COLLECTIONS) {
       t.testdirName,
       all.map(({ text }) => formatXml(parsed(text))),
     );
-    t.equal(before.length, all.length + 1, 'each was read');
+    t.equal(before.length, all.length + 1, 'every file was read');
     t.same(
       all.filter((_, index) => before[index] !== after[index]).map((each) => each.name),
       [],

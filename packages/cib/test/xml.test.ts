@@ -4,7 +4,7 @@ import { formatXml, parseXml, sameXml, type XmlElement, type XmlNode } from '@ho
 import { COLLECTIONS, parsed } from './support/cases.js';
 
 for (const { name, skip, countMin, cases } of COLLECTIONS) {
-  void t.test(`every ${name} CIB is the same after writing and reading`, { skip }, (t) => {
+  void t.test(`every ${name} CIB survives a round trip`, { skip }, (t) => {
     const all = cases();
     const altered = all.filter(({ text }) => {
       const tree = parsed(text);
@@ -19,7 +19,7 @@ for (const { name, skip, countMin, cases } of COLLECTIONS) {
   });
 }
 
-void t.test('it is written one tag a line, two blanks a level', (t) => {
+void t.test('output has one tag per line and is indented by two spaces', (t) => {
   const text = '<cib a="1 &lt; 2"><status/><!-- kept --><longdesc>two\nlines</longdesc></cib>';
   t.equal(
     formatXml(parsed(text)),
@@ -36,7 +36,7 @@ void t.test('it is written one tag a line, two blanks a level', (t) => {
   t.end();
 });
 
-void t.test('what stands between text is content, and kept to the blank', (t) => {
+void t.test('mixed content is preserved, including whitespace', (t) => {
   for (const text of [
     '<a>x <b/> y</a>',
     '<a>  x  </a>',
@@ -71,7 +71,7 @@ const char = fc.constantFrom(
 );
 const text = fc.array(char, { maxLength: 8 }).map((chars) => chars.join(''));
 
-/** Trees as the parser gives them: no two texts side by side, no text of blanks only. */
+/** Generates trees in the form that the parser produces: no adjacent text nodes and no whitespace-only text. */
 const { tree } = fc.letrec<{ tree: XmlElement; node: XmlNode }>((tie) => ({
   tree: fc.record({
     kind: fc.constant('element' as const),
@@ -95,7 +95,7 @@ const { tree } = fc.letrec<{ tree: XmlElement; node: XmlNode }>((tie) => ({
   ),
 }));
 
-void t.test('any tree is the same after writing and reading', (t) => {
+void t.test('any tree survives a round trip', (t) => {
   fc.assert(
     fc.property(tree, (each) => sameXml(parsed(formatXml(each)), each)),
     { numRuns: 300 },
@@ -103,7 +103,7 @@ void t.test('any tree is the same after writing and reading', (t) => {
   t.end();
 });
 
-void t.test('what is not well-formed is refused where it goes wrong', (t) => {
+void t.test('malformed XML is rejected with the location of the error', (t) => {
   const table: readonly [text: string, line: number, what: RegExp, why: string][] = [
     ['', 1, /root element/, 'an empty file'],
     ['just words', 1, /text data outside/, 'no element'],
@@ -132,7 +132,7 @@ void t.test('what is not well-formed is refused where it goes wrong', (t) => {
   for (const [input, line, what, why] of table) {
     const read = parseXml(input);
     if (read.ok) {
-      t.fail(`${why}: was read`);
+      t.fail(`${why}: was accepted`);
       continue;
     }
     t.equal(read.fault.line, line, `${why}: line`);
@@ -143,20 +143,23 @@ void t.test('what is not well-formed is refused where it goes wrong', (t) => {
   t.end();
 });
 
-void t.test('characters that XML has not are replaced, so that the file can be read again', (t) => {
-  const odd: XmlElement = {
-    kind: 'element',
-    name: 'a',
-    attributes: { b: 'red \u001b[31m', c: '\ud800' },
-    children: [{ kind: 'text', text: 'x\u0000' }],
-  };
-  const again = parsed(formatXml(odd));
-  t.strictSame({ ...again.attributes }, { b: 'red \ufffd[31m', c: '\ufffd' });
-  t.match(again.children, [{ text: 'x\ufffd' }]);
-  t.end();
-});
+void t.test(
+  'characters that are invalid in XML are replaced, so that the output can be parsed',
+  (t) => {
+    const odd: XmlElement = {
+      kind: 'element',
+      name: 'a',
+      attributes: { b: 'red \u001b[31m', c: '\ud800' },
+      children: [{ kind: 'text', text: 'x\u0000' }],
+    };
+    const again = parsed(formatXml(odd));
+    t.strictSame({ ...again.attributes }, { b: 'red \ufffd[31m', c: '\ufffd' });
+    t.match(again.children, [{ text: 'x\ufffd' }]);
+    t.end();
+  },
+);
 
-void t.test('a document longer than the limit is not even looked at', (t) => {
+void t.test('a document that exceeds the length or depth limit is rejected', (t) => {
   const read = parseXml('<a/>', { lengthMax: 3, depthMax: 9 });
   t.match(read, { ok: false, fault: { what: 'longer than 3 characters' } });
   t.match(parseXml('<a><b/></a>', { lengthMax: 99, depthMax: 1 }), { ok: false });

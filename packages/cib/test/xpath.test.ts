@@ -10,7 +10,7 @@ const TREE = parsed(`<cib>
   <nodes><node id="1" uname="node1" score="5"/><node id="2" uname="node2"/></nodes>
 </cib>`);
 
-/** The ids of what is found; elements without one by name. */
+/** Returns the IDs of the matching elements, or the path of an element that has no ID. */
 function found(expression: string): string {
   const paths = queryCibPaths(TREE, expression);
   if (!paths.ok) return paths.fault.kind;
@@ -52,13 +52,13 @@ const ROWS: readonly (readonly [expression: string, ids: string, why: string])[]
   ['//a:b', 'not-an-xpath', 'CIBs have no namespaces'],
 ];
 
-void t.test('what an XPath finds', (t) => {
+void t.test('XPath expressions select the expected elements', (t) => {
   for (const [expression, ids, why] of ROWS)
     t.equal(found(expression), ids, `${expression}: ${why}`);
   t.end();
 });
 
-void t.test('a mistake is told with its place', (t) => {
+void t.test('a syntax error is reported with its position', (t) => {
   const answer = selectXml(TREE, '//node[@id=]');
   t.same(
     answer.ok ? undefined : answer.fault.what,
@@ -67,7 +67,7 @@ void t.test('a mistake is told with its place', (t) => {
   t.end();
 });
 
-void t.test('brackets without end do not end the program', (t) => {
+void t.test('deeply nested parentheses do not crash the parser', (t) => {
   t.notOk(selectXml(TREE, `${'('.repeat(100_000)}1`).ok);
   t.end();
 });

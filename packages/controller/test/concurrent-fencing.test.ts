@@ -1,4 +1,4 @@
-/** Two members at one outlet, a node that hears of its own end, and words of another view. */
+/** Tests concurrent fencing of one target, a node that learns that it was fenced, and commands from an earlier view. */
 import { instant, type NodeName, nodeName } from '@holdfast/base';
 import t from 'tap';
 import { applyClusterCommand } from '#src/apply-command.js';
@@ -18,23 +18,30 @@ function begin(
   };
 }
 
-void t.test('one member at a time is at an outlet: a second order goes to the first', (t) => {
-  const state = member();
-  const victim = nodeName('hathree');
-  state.replica.incarnations.set(HAONE, 'haone-1').set(HATWO, 'hatwo-1');
-  onFenceBegin(state, begin('f1', victim, HATWO));
-  onFenceBegin(state, begin('f2', victim, HAONE));
-  t.same(
-    pendingFences(state.replica).map(({ id, origin }) => `${id} ${origin}`),
-    ['f1 hatwo', 'f2 hatwo'],
-  );
-  t.notOk(taken(state).some(({ kind }) => kind === 'fence-request'));
-  onFenceBegin(state, { ...begin('f3', victim, HAONE), action: 'on' });
-  t.match(taken(state), [{ kind: 'note' }, { kind: 'fence-request', id: 'f3' }], 'another action');
-  t.end();
-});
+void t.test(
+  'a second fencing request for the same target goes to the member that runs the first',
+  (t) => {
+    const state = member();
+    const victim = nodeName('hathree');
+    state.replica.incarnations.set(HAONE, 'haone-1').set(HATWO, 'hatwo-1');
+    onFenceBegin(state, begin('f1', victim, HATWO));
+    onFenceBegin(state, begin('f2', victim, HAONE));
+    t.same(
+      pendingFences(state.replica).map(({ id, origin }) => `${id} ${origin}`),
+      ['f1 hatwo', 'f2 hatwo'],
+    );
+    t.notOk(taken(state).some(({ kind }) => kind === 'fence-request'));
+    onFenceBegin(state, { ...begin('f3', victim, HAONE), action: 'on' });
+    t.match(
+      taken(state),
+      [{ kind: 'note' }, { kind: 'fence-request', id: 'f3' }],
+      'a different action is not redirected',
+    );
+    t.end();
+  },
+);
 
-void t.test('a node that is proven off, and runs, ends', (t) => {
+void t.test('a running node exits when it is confirmed off', (t) => {
   const state = member();
   state.replica.incarnations.set(HAONE, 'haone-1').set(HATWO, 'hatwo-1');
   const end = (target: NodeName): readonly string[] => {
@@ -46,16 +53,16 @@ void t.test('a node that is proven off, and runs, ends', (t) => {
     });
     return taken(state).map(({ kind }) => kind);
   };
-  t.notOk(end(HATWO).includes('fenced-alive'), 'another one is off');
-  t.ok(end(HAONE).includes('fenced-alive'), 'everybody counts on it being off');
+  t.notOk(end(HATWO).includes('fenced-alive'), 'no effect if another node was fenced');
+  t.ok(end(HAONE).includes('fenced-alive'), 'the other members rely on this node being off');
   t.end();
 });
 
-void t.test('what was said in another view is void', (t) => {
+void t.test('a command sent in another view is ignored', (t) => {
   const state = member();
   const command = begin('f', nodeName('hathree'), HAONE);
   applyClusterCommand(state, TWO, { view: '1.0', tag: undefined, command }, instant(0));
-  t.same(pendingFences(state.replica), [], 'its reasons may no longer hold');
+  t.same(pendingFences(state.replica), [], 'the reason for fencing may no longer apply');
   applyClusterCommand(state, TWO, { view: '1.4', tag: undefined, command }, instant(0));
   t.match(pendingFences(state.replica), [{ id: 'f' }]);
   t.end();

@@ -1,4 +1,4 @@
-/** The history of fences: bounded, merged alike everywhere, and read back from whatever a disk holds. */
+/** Tests that the fencing history is bounded, merges identically on all members, and tolerates a damaged file. */
 import t from 'tap';
 import { nodeName } from '@holdfast/base';
 import type { FenceHistoryEntry, ReplicatedFenceProof } from '@holdfast/controller';
@@ -47,27 +47,30 @@ function ids({ fences }: ReplicatedState): string[] {
   return fences.map(({ id }) => id);
 }
 
-void t.test('more than 500 ended fences: the older half goes, pending ones stay', (t) => {
-  const state = newReplicatedState();
-  recordFenceBegin(state, entry('open'));
-  for (let count = 0; count < 502; count += 1) {
-    recordFenceBegin(state, entry(`f${count}`));
-    recordFenceEnds(state, [`f${count}`], {
-      state: 'done',
-      detail: '',
-      devices: [],
-      endedAtMs: count,
-    });
-  }
-  const kept = ids(state);
-  t.ok(kept.includes('open'));
-  t.ok(kept.includes('f501'));
-  t.notOk(kept.includes('f0'));
-  t.ok(kept.length > 250 && kept.length <= 502, `${kept.length}`);
-  t.end();
-});
+void t.test(
+  'above 500 finished operations, the older half is dropped and pending ones are kept',
+  (t) => {
+    const state = newReplicatedState();
+    recordFenceBegin(state, entry('open'));
+    for (let count = 0; count < 502; count += 1) {
+      recordFenceBegin(state, entry(`f${count}`));
+      recordFenceEnds(state, [`f${count}`], {
+        state: 'done',
+        detail: '',
+        devices: [],
+        endedAtMs: count,
+      });
+    }
+    const kept = ids(state);
+    t.ok(kept.includes('open'));
+    t.ok(kept.includes('f501'));
+    t.notOk(kept.includes('f0'));
+    t.ok(kept.length > 250 && kept.length <= 502, `${kept.length}`);
+    t.end();
+  },
+);
 
-void t.test('two histories merge to the same, whichever comes to whom', (t) => {
+void t.test('two histories merge to the same result in either order', (t) => {
   const mine = newReplicatedState();
   mine.fences = [entry('m1', 10), entry('m2', 30)];
   const theirs = newReplicatedState();
@@ -82,11 +85,11 @@ void t.test('two histories merge to the same, whichever comes to whom', (t) => {
   mergeFenceRecords(right, mine, a);
   t.same(ids(left), ['m1', 't1', 'm2']);
   t.same(ids(right), ids(left));
-  t.equal(left.proofs[0]?.atMs, 9, 'the newer proof counts');
+  t.equal(left.proofs[0]?.atMs, 9, 'the newer path check wins');
   t.end();
 });
 
-void t.test('of fences that are pending, only those of the one who tells are taken', (t) => {
+void t.test('pending operations are merged only from the member that runs them', (t) => {
   const state = newReplicatedState();
   mergeFenceRecords(state, { fences: [entry('p')], proofs: [] }, a);
   t.same(ids(state), []);
@@ -95,7 +98,7 @@ void t.test('of fences that are pending, only those of the one who tells are tak
   t.end();
 });
 
-void t.test('a failed proof does not make the good one forgotten', (t) => {
+void t.test('a failed path check keeps the time of the last successful one', (t) => {
   const state = newReplicatedState();
   recordFenceProof(state, proof(5, true));
   recordFenceProof(state, proof(9, false));
@@ -103,7 +106,7 @@ void t.test('a failed proof does not make the good one forgotten', (t) => {
   t.end();
 });
 
-void t.test('what is written is read; what is damaged is nothing, and throws nothing', (t) => {
+void t.test('the history survives a round trip, and a damaged file is read as empty', (t) => {
   const state = newReplicatedState();
   state.fences = [entry('m1', 10), entry('open')];
   recordFenceProof(state, proof(5, true));
@@ -111,7 +114,7 @@ void t.test('what is written is read; what is damaged is nothing, and throws not
   t.same(
     again.fences.map(({ id }) => id),
     ['m1'],
-    'what was pending is over with the daemon',
+    'pending operations do not survive a daemon restart',
   );
   t.same(again.proofs, state.proofs);
   for (const text of [
@@ -128,7 +131,7 @@ void t.test('what is written is read; what is damaged is nothing, and throws not
   t.end();
 });
 
-void t.test('pauses grow to ten seconds, and an end is set to trying', (t) => {
+void t.test('retry delays grow to ten seconds, and the number of attempts is limited', (t) => {
   t.same(
     [1, 2, 3, 4, 5, 6, 50].map(fenceRetryDelay),
     [500, 1000, 2000, 4000, 8000, 10_000, 10_000],

@@ -1,4 +1,7 @@
-/** A proof that a node is off is worth something for one life of that node; and who wins a new view. */
+/**
+ * Tests that a fencing result applies to only one incarnation of a node, and which member's configuration wins in a
+ * new view.
+ */
 import { instant, milliseconds, type NodeId } from '@holdfast/base';
 import t from 'tap';
 import type { ClusterCommand, ViewOffer } from '#src/commands.js';
@@ -10,7 +13,10 @@ import { markMember, isNodeProvenDown, markNodeAbsent } from '#src/view/replica.
 import type { ControllerState } from '#src/state.js';
 import { HAONE, HATWO, member, ONE, said, taken, TWO } from './support/member.ts';
 
-/** hatwo was lost, a fence was ordered against its first life; it lives its second one since. */
+/**
+ * Returns a state in which fencing of hatwo's first incarnation is pending, and hatwo has since rejoined and been
+ * lost again.
+ */
 function restarted(): ControllerState {
   const state = member([ONE]);
   const own = { history: [], transientAttributes: {} };
@@ -32,34 +38,40 @@ function proof(life: string | null): ClusterCommand & { kind: 'fence-end' } {
   };
 }
 
-void t.test('an "off" of an older life is no proof for the one that followed', (t) => {
+void t.test('an "off" result for an older incarnation does not apply to the next one', (t) => {
   for (const life of ['hatwo-1', null]) {
     const state = restarted();
     onFenceEnd(state, HAONE, proof(life));
-    t.notOk(isNodeProvenDown(state.replica, HATWO), `proven of ${life ?? 'no life'}`);
+    t.notOk(
+      isNodeProvenDown(state.replica, HATWO),
+      `result for ${life ?? 'an unknown incarnation'}`,
+    );
     const notes = taken(state).filter(({ kind }) => kind === 'note');
     t.match(notes, [{ event: 'fence-stale' }]);
   }
   const state = restarted();
   onFenceEnd(state, HAONE, proof('hatwo-2'));
-  t.ok(isNodeProvenDown(state.replica, HATWO), 'its devices were asked about the second life');
+  t.ok(isNodeProvenDown(state.replica, HATWO), 'a result for the second incarnation applies');
   t.end();
 });
 
-void t.test('a device asked before a new life was seen says nothing of that life', (t) => {
-  const state = restarted();
-  state.local.incarnationsSince = instant(100);
-  const ended = (provingSince: number): readonly ClusterCommand[] => {
-    const about = { ids: ['f'], target: HATWO, action: 'off', devices: ['pdu'] } as const;
-    const proven = { by: 'device', provingSince: instant(provingSince) } as const;
-    const tookMs = milliseconds(5);
-    onFencerResult(state, { kind: 'fenced', ...about, ...proven, tookMs }, instant(200));
-    return said(state);
-  };
-  t.match(ended(99), [{ kind: 'fence-end', life: null }]);
-  t.match(ended(101), [{ kind: 'fence-end', life: 'hatwo-2' }]);
-  t.end();
-});
+void t.test(
+  'a device query that began before a new incarnation was seen does not apply to it',
+  (t) => {
+    const state = restarted();
+    state.local.incarnationsSince = instant(100);
+    const ended = (provingSince: number): readonly ClusterCommand[] => {
+      const about = { ids: ['f'], target: HATWO, action: 'off', devices: ['pdu'] } as const;
+      const proven = { by: 'device', provingSince: instant(provingSince) } as const;
+      const tookMs = milliseconds(5);
+      onFencerResult(state, { kind: 'fenced', ...about, ...proven, tookMs }, instant(200));
+      return said(state);
+    };
+    t.match(ended(99), [{ kind: 'fence-end', life: null }]);
+    t.match(ended(101), [{ kind: 'fence-end', life: 'hatwo-2' }]);
+    t.end();
+  },
+);
 
 type Brought = Partial<Pick<ViewOffer, 'term' | 'version' | 'previous'>> & { isQuorate?: boolean };
 
@@ -81,11 +93,26 @@ function winner(first: Brought, second: Brought): NodeId | undefined {
   );
 }
 
-void t.test('whose configuration wins: term, quorum, version, company, and the id last', (t) => {
-  t.equal(winner({ version: '0.9.0' }, { term: 2 }), TWO, 'what was acknowledged cannot lose');
-  t.equal(winner({ version: '0.9.0' }, { isQuorate: true }), TWO, 'a quorate member knows more');
-  t.equal(winner({ previous: '' }, { version: '0.6.0' }), TWO, 'the newer version');
-  t.equal(winner({ previous: '' }, {}), TWO, 'who has just started knows nothing of fences');
-  t.equal(winner({}, {}), ONE);
-  t.end();
-});
+void t.test(
+  'the winning configuration is chosen by term, quorum, version, prior membership, then node ID',
+  (t) => {
+    t.equal(
+      winner({ version: '0.9.0' }, { term: 2 }),
+      TWO,
+      'acknowledged changes must not be lost',
+    );
+    t.equal(
+      winner({ version: '0.9.0' }, { isQuorate: true }),
+      TWO,
+      'a quorate member wins over a newer version',
+    );
+    t.equal(winner({ previous: '' }, { version: '0.6.0' }), TWO, 'the newer version wins');
+    t.equal(
+      winner({ previous: '' }, {}),
+      TWO,
+      'a member that has just started has no current fencing state',
+    );
+    t.equal(winner({}, {}), ONE);
+    t.end();
+  },
+);

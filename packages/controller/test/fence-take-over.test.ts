@@ -1,4 +1,4 @@
-/** A fence that one member could not carry out is another's: the first one's failure counts once. */
+/** Tests that when another member takes over a failed fencing operation, the first failure is counted only once. */
 import { nodeName } from '@holdfast/base';
 import t from 'tap';
 import { FENCE_ORIGIN_PROTOCOL } from '#src/command-codec.js';
@@ -16,7 +16,7 @@ const FAILURE: ClusterCommand & { kind: 'fence-end' } = {
   ...{ devices: [], detail: 'no answer', isHopeless: false, tookMs: 0, atMs: 9 },
 };
 
-/** haone has failed, and hatwo runs the fence. */
+/** Returns a state in which haone has failed to fence the target and hatwo has taken over. */
 function takenOver(): ControllerState {
   const state = member();
   state.protocol = FENCE_ORIGIN_PROTOCOL;
@@ -31,18 +31,22 @@ function takenOver(): ControllerState {
   return state;
 }
 
-void t.test('a failure that is said again is not that of the member who runs it now', (t) => {
+void t.test('a repeated failure is not attributed to the member that took over', (t) => {
   const state = takenOver();
   state.expectedFenceEnds.add('f');
   onFenceEnd(state, HAONE, FAILURE);
-  t.match(pendingFences(state.replica), [{ origin: HATWO, tried: [HAONE] }], 'it goes on');
-  t.equal(state.expectedFenceEnds.size, 0, 'and nobody waits for the old end');
+  t.match(
+    pendingFences(state.replica),
+    [{ origin: HATWO, tried: [HAONE] }],
+    'the operation continues',
+  );
+  t.equal(state.expectedFenceEnds.size, 0, 'the earlier result is no longer awaited');
   onFenceEnd(state, HATWO, FAILURE);
-  t.same(pendingFences(state.replica), [], 'its own failure ends it');
+  t.same(pendingFences(state.replica), [], 'a failure on the current member ends the operation');
   t.end();
 });
 
-void t.test('a failure that the new view knows of is not said again', (t) => {
+void t.test('a failure that the new view already knows about is not resent', (t) => {
   const state = takenOver();
   state.local.deliveredFenceEnds = [FAILURE];
   restoreFences(state, new Map(), 10);

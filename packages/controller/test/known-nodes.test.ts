@@ -1,10 +1,10 @@
-/** A node that was lost takes part in decisions, even where the configuration does not name it. */
+/** Tests that the scheduler considers a lost node even if the configuration does not list it. */
 import t from 'tap';
 import { cibSnapshot } from '#src/dc/cib-snapshot.js';
 import { markMember, markNodeAbsent, markNodeDown } from '#src/view/replica.js';
 import { HAONE, HATWO, member, ONE, TWO } from './support/member.ts';
 
-void t.test('the scheduler knows every node that may run something', (t) => {
+void t.test('the scheduler sees every node that may be running resources', (t) => {
   const state = member([ONE]);
   const names = (): readonly string[] =>
     cibSnapshot(state).configuration.nodes.map(({ name }) => name);
@@ -12,7 +12,7 @@ void t.test('the scheduler knows every node that may run something', (t) => {
   markMember(state.replica, { id: ONE, name: HAONE, incarnation: 'haone-1' }, own);
   markMember(state.replica, { id: TWO, name: HATWO, incarnation: 'hatwo-1' }, own);
   markNodeAbsent(state.replica, HATWO);
-  t.same(names(), ['haone', 'hatwo'], 'it crashed before its entry was written again');
+  t.same(names(), ['haone', 'hatwo'], 'hatwo crashed before its node entry was recreated');
   markNodeDown(state.replica, { id: '2', name: HATWO });
   t.same(names(), ['haone']);
   t.end();

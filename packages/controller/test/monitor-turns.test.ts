@@ -1,4 +1,4 @@
-/** While many resources start, their monitors wait, but not for longer than a minute. */
+/** Tests that recurring monitors are deferred while many resources start, but for at most one minute. */
 import { type Instant, instant, milliseconds, resourceId } from '@holdfast/base';
 import type { GraphAction } from '@holdfast/transition';
 import t from 'tap';
@@ -22,7 +22,10 @@ function action(id: number, task: string, intervalMs: number): GraphAction {
   };
 }
 
-/** The tasks that are ordered at once, on a node that runs one operation at a time. */
+/**
+ * Starts a transition and returns the actions that are dispatched immediately, on a node that runs one operation at a
+ * time.
+ */
 function begin(state: ControllerState, actions: readonly GraphAction[], now: Instant): string[] {
   const seq = state.transitionRunner.lastSeq;
   state.transitionRunner.phase = { kind: 'scheduling', seq };
@@ -32,19 +35,20 @@ function begin(state: ControllerState, actions: readonly GraphAction[], now: Ins
   return said(state).flatMap((each) => (each.kind === 'execute' ? [each.action.task] : []));
 }
 
-void t.test(
-  'a transition that takes the place of another one does not begin the wait anew',
-  (t) => {
-    const state = member();
-    state.cores.set(HAONE, 1);
-    const both = [action(1, 'monitor', 10_000), action(2, 'start', 0)];
-    t.same(begin(state, both, instant(0)), ['start']);
-    t.same(begin(state, both, instant(50_000)), ['start'], 'the first one was aborted');
-    t.same(begin(state, both, instant(70_000)), ['monitor'], 'and the second one');
-    t.same(begin(state, [], instant(80_000)), [], 'all has started');
-    t.same(begin(state, both, instant(90_000)), ['start']);
-    abandonDcTransition(state);
-    t.same(begin(state, both, instant(200_000)), ['start']);
-    t.end();
-  },
-);
+void t.test('a transition that replaces an aborted one does not restart the wait', (t) => {
+  const state = member();
+  state.cores.set(HAONE, 1);
+  const both = [action(1, 'monitor', 10_000), action(2, 'start', 0)];
+  t.same(begin(state, both, instant(0)), ['start']);
+  t.same(begin(state, both, instant(50_000)), ['start'], 'after the first transition was aborted');
+  t.same(
+    begin(state, both, instant(70_000)),
+    ['monitor'],
+    'after the second transition was aborted',
+  );
+  t.same(begin(state, [], instant(80_000)), [], 'all resources have started');
+  t.same(begin(state, both, instant(90_000)), ['start']);
+  abandonDcTransition(state);
+  t.same(begin(state, both, instant(200_000)), ['start']);
+  t.end();
+});

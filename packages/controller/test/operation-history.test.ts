@@ -1,4 +1,4 @@
-/** What is on record of an operation when it has ended. */
+/** Tests the history entry that is recorded when an operation finishes. */
 import { epochMs, milliseconds, nodeName, OCF } from '@holdfast/base';
 import type { HistoryEntry, ResourceHistory } from '@holdfast/cib';
 import t from 'tap';
@@ -32,7 +32,7 @@ function historyOf(...operations: readonly Ran[]): ResourceHistory | undefined {
   return history[0];
 }
 
-void t.test('an instance keeps its role when it takes new parameters', (t) => {
+void t.test('an instance keeps its role when it reloads its parameters', (t) => {
   const promoted = { rc: OCF.promoted, intervalMs: 2000 };
   const rows: readonly (readonly [string, readonly Ran[], string])[] = [
     ['it was promoted', [{ task: 'start' }, { task: 'promote' }], 'promote'],
@@ -51,7 +51,7 @@ void t.test('an instance keeps its role when it takes new parameters', (t) => {
   t.end();
 });
 
-void t.test('a reason is kept where there is something to complain of', (t) => {
+void t.test('an exit reason is kept only for a failed or degraded result', (t) => {
   t.equal(ended({ task: 'monitor' }).exitReason, '');
   t.equal(ended({ task: 'monitor', rc: OCF.degraded }).exitReason, 'a reason');
   t.equal(ended({ task: 'monitor', rc: OCF.error }).exitReason, 'a reason');

@@ -1,4 +1,4 @@
-/** What the ring does not take in one piece arrives whole all the same. */
+/** Tests that payloads larger than a ring message are split and reassembled. */
 import { instant, nodeId } from '@holdfast/base';
 import { RING_PAYLOAD_BYTES_MAX } from '@holdfast/totem';
 import t from 'tap';
@@ -7,12 +7,12 @@ import { stepController } from '#src/machine.js';
 import { type CollectedParts, collectPayload, splitPayload } from '#src/payload-parts.js';
 import { member, ONE, taken, TWO } from './support/member.js';
 
-/** Comparing them as values takes the test library minutes. */
+/** Compares two byte arrays. A deep comparison by the test library would take minutes. */
 function isEqual(one: Uint8Array | undefined, other: Uint8Array): boolean {
   return one !== undefined && Buffer.compare(one, other) === 0;
 }
 
-void t.test('parts of several senders are put together, whatever lies between them', (t) => {
+void t.test('interleaved parts from several senders are reassembled', (t) => {
   const bytes = (length: number, from: number): Uint8Array =>
     Uint8Array.from({ length }, (_, index) => (index + from) % 251);
   const [long, other, short] = [bytes(3_000_001, 123), bytes(600_000, 65), bytes(20, 123)];
@@ -31,13 +31,13 @@ void t.test('parts of several senders are put together, whatever lies between th
   t.equal(
     put(1, ofOne.at(-1)),
     undefined,
-    'the rest of what began before a member came is nothing',
+    'the remainder of a payload that began before the member joined is ignored',
   );
   t.equal(collected.size, 0);
   t.end();
 });
 
-void t.test('a large command is applied once its last part is there', (t) => {
+void t.test('a large command is applied when its last part arrives', (t) => {
   const state = member();
   state.protocol = 3;
   const value = 'x'.repeat(1_500_000);
@@ -57,6 +57,6 @@ void t.test('a large command is applied once its last part is there', (t) => {
     name: 'note',
     value,
   });
-  t.equal(taken(state).length, 1, 'older members know no parts');
+  t.equal(taken(state).length, 1, 'payloads are not split for older protocol versions');
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Commands are said only where all members know them. */
+/** Tests that a command is multicast only if all members support it. */
 import t from 'tap';
 import {
   decodeClusterCommand,
@@ -8,7 +8,7 @@ import {
 import type { ControllerState } from '#src/state.js';
 import { multicastClusterCommand } from '#src/emit-effects.js';
 
-/** What is multicast by a member of a view that speaks that version. */
+/** Returns the effects of sending a command in a view that uses the given protocol version. */
 function said(protocol: number): readonly string[] {
   const state = {
     view: { kind: 'agreed', id: '1.4', members: [1, 2] },
@@ -20,18 +20,18 @@ function said(protocol: number): readonly string[] {
   return state.effects.map((effect) => (effect.kind === 'note' ? effect.text : effect.kind));
 }
 
-void t.test('a command is not sent to members that do not know it', (t) => {
+void t.test('a command is not sent to members that do not support it', (t) => {
   t.same(said(2), ['multicast']);
   t.same(said(3), ['multicast']);
   t.match(said(1), [/"begin-term" is not sent: .* protocol version 1; upgrade Holdfast/]);
   t.ok(
     isCommandSupported(2, { kind: 'goodbye', node: 'a' as never }),
-    'every command of 0.1.0 is known',
+    'the commands of 0.1.0 are supported',
   );
   t.end();
 });
 
-void t.test('an unknown command is no command, and unknown fields are ignored', (t) => {
+void t.test('unknown commands and unknown fields are ignored', (t) => {
   const encode = (command: object): Uint8Array =>
     encodeClusterCommand({ view: '1.4', command } as unknown as Parameters<
       typeof encodeClusterCommand

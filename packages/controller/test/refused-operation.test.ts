@@ -1,4 +1,4 @@
-/** A node that leaves starts nothing more, and says so (C2.4.1). */
+/** Tests that a node that is shutting down refuses to start resources, and reports the refusal (C2.4.1). */
 import { instant, milliseconds } from '@holdfast/base';
 import type { ResourceGraphAction } from '@holdfast/transition';
 import t from 'tap';
@@ -30,11 +30,15 @@ function apply(state: ControllerState, command: ClusterCommand): void {
   applyClusterCommand(state, ONE, { view: '1.4', command }, instant(5));
 }
 
-void t.test('a start is refused, and forgotten everywhere', (t) => {
+void t.test('a start is refused and removed from the history', (t) => {
   const state = leaving(3);
   apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action('start') });
   const history = (): unknown => state.replica.nodes.get(HAONE)?.history;
-  t.match(history(), [{ resource: 'web', ops: [{ task: 'start' }] }], 'it was on record as begun');
+  t.match(
+    history(),
+    [{ resource: 'web', ops: [{ task: 'start' }] }],
+    'the start was recorded as pending',
+  );
   const [refusal] = said(state);
   t.match(refusal, { kind: 'operation-refused', transitionKey: '3:1:0:x', resource: 'web' });
   if (refusal !== undefined) apply(state, refusal);
@@ -43,14 +47,17 @@ void t.test('a start is refused, and forgotten everywhere', (t) => {
   t.end();
 });
 
-void t.test('what ends it is done, and older members are not left waiting', (t) => {
-  for (const [protocol, task] of [
-    [3, 'stop'],
-    [2, 'start'],
-  ] as const) {
-    const state = leaving(protocol);
-    apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action(task) });
-    t.match(taken(state), [{ kind: 'execute', op: { task } }]);
-  }
-  t.end();
-});
+void t.test(
+  'a stop is still executed, and so is a start if older members cannot handle a refusal',
+  (t) => {
+    for (const [protocol, task] of [
+      [3, 'stop'],
+      [2, 'start'],
+    ] as const) {
+      const state = leaving(protocol);
+      apply(state, { kind: 'execute', transitionKey: '3:1:0:x', action: action(task) });
+      t.match(taken(state), [{ kind: 'execute', op: { task } }]);
+    }
+    t.end();
+  },
+);

@@ -1,4 +1,4 @@
-/** How often the DC asks the scheduler about a configuration that changes again and again. */
+/** Tests how often the DC runs the scheduler while the configuration changes repeatedly. */
 import { type Instant, instant } from '@holdfast/base';
 import type { ControllerEffect, ControllerInput } from '#src/inputs-and-effects.js';
 import t from 'tap';
@@ -24,21 +24,21 @@ function answerAt(state: ControllerState, now: Instant): boolean {
   return effects.some(({ kind }) => kind === 'schedule');
 }
 
-void t.test('the first change is looked at at once, those that follow together', (t) => {
+void t.test('the first change is scheduled immediately, and later ones are batched', (t) => {
   const state = member([ONE]);
   t.ok(changeAt(state, instant(1000)));
-  t.notOk(changeAt(state, instant(1005)), 'it is being calculated');
-  t.notOk(answerAt(state, instant(1010)), 'the result is out of date, and the scheduler rests');
+  t.notOk(changeAt(state, instant(1005)), 'the scheduler is still running');
+  t.notOk(answerAt(state, instant(1010)), 'the result is out of date, and the next run is delayed');
   t.notOk(changeAt(state, instant(1050)));
   const due = dcDeadline(state);
-  t.equal(due, 1100, 'nine times as long as it worked');
+  t.equal(due, 1100, 'the delay is nine times the run time');
   t.ok(changeAt(state, instant(1100)));
   t.notOk(answerAt(state, instant(1110)));
-  t.ok(changeAt(state, instant(5000)), 'at once again, after a while');
+  t.ok(changeAt(state, instant(5000)), 'a change after an idle period is scheduled immediately');
   t.end();
 });
 
-void t.test('while changes keep coming the rests grow, and after a pause they are short', (t) => {
+void t.test('the delay grows while changes continue, and is reset after a pause', (t) => {
   const state = member([ONE]);
   const rests: number[] = [];
   let now = 1000;
@@ -66,7 +66,10 @@ const ONE_STEP = {
   ],
 };
 
-/** Each change comes as soon as the one before is acknowledged; everything takes a millisecond, the scheduler 20. */
+/**
+ * Submits each change as soon as the previous one is acknowledged, and returns their number. The scheduler takes 20
+ * ms and every other step 1 ms.
+ */
 function changeWithoutPause(state: ControllerState, untilMs: number): number {
   const due: { readonly at: number; readonly input: ControllerInput }[] = [];
   let changes = 0;
@@ -101,18 +104,18 @@ function changeWithoutPause(state: ControllerState, untilMs: number): number {
   return changes;
 }
 
-void t.test('decisions go on while changes come without a pause', (t) => {
+void t.test('continuous changes do not starve the scheduler', (t) => {
   const state = member([ONE]);
   state.protocol = 5;
   state.stored.set(ONE, { term: 1, version: replicatedCibVersion(state.store) });
   const changes = changeWithoutPause(state, 5000);
   const { lastTransition: decisions } = state.transitionRunner;
   t.ok(decisions >= 5, `${decisions} decisions`);
-  t.ok(changes > 500, `and ${changes} changes`);
+  t.ok(changes > 500, `${changes} changes`);
   t.end();
 });
 
-void t.test('whatever else happens is looked at at once', (t) => {
+void t.test('other events are scheduled immediately', (t) => {
   const state = member([ONE]);
   changeAt(state, instant(1000));
   answerAt(state, instant(1100));
@@ -120,6 +123,9 @@ void t.test('whatever else happens is looked at at once', (t) => {
   state.transitionRunner.dirty = 'a resource failed';
   scheduleTransitionIfNeeded(state, instant(1120));
   t.ok(taken(state).some(({ kind }) => kind === 'schedule'));
-  t.notOk(state.transitionRunner.isConfigurationNew, 'together with the changes');
+  t.notOk(
+    state.transitionRunner.isConfigurationNew,
+    'pending changes are included in the same run',
+  );
   t.end();
 });

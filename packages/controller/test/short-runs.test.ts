@@ -5,7 +5,10 @@ import t from 'tap';
 import { countShortRun, failingResources, resetShortRuns } from '#src/short-runs.js';
 import type { ControllerState } from '#src/state.js';
 
-/** `events`: `start@0 fail@10 …`, in seconds, with a monitor every 10 s. */
+/**
+ * Returns the failure count at the given time. `events` has the form `start@0 fail@10 …`, in seconds, with a monitor
+ * every 10 s.
+ */
 function failuresAt(events: string, seconds: number): number {
   const state = { runs: new Map() } as ControllerState;
   for (const event of events.split(' ')) {
@@ -33,7 +36,7 @@ function failuresAt(events: string, seconds: number): number {
 
 const TWICE = 'start@0 fail@10 stop@10 start@10 fail@20 stop@20 start@20';
 
-void t.test('short runs', (t) => {
+void t.test('repeated failures soon after a start mark a resource as failing', (t) => {
   const rows: readonly (readonly [why: string, events: string, at: number, failures: number])[] = [
     ['one failure is not a pattern', 'start@0 fail@10 stop@10 start@10', 11, 0],
     ['two short runs are, also between two monitors', TWICE, 25, 2],

@@ -1,18 +1,21 @@
-/** While the DC waits for its term, it asks for no tick that has nothing to do. */
+/** Tests that the DC requests no unnecessary ticks while it waits for its term to be stored. */
 import { instant } from '@holdfast/base';
 import t from 'tap';
 import { dcDeadline } from '#src/dc/dc-deadline.js';
 import { scheduleTransitionIfNeeded } from '#src/dc/transition-runner.js';
 import { member } from './support/member.ts';
 
-void t.test('a transition-delay that ends during the wait for the disks is no deadline', (t) => {
-  const state = member();
-  const { transitionRunner, termStorage } = state;
-  Object.assign(termStorage, { view: '1.4', until: instant(10_000) });
-  transitionRunner.phase = { kind: 'delayed', why: 'a start', until: instant(1000) };
-  t.equal(dcDeadline(state), 1000);
-  transitionRunner.dirty = 'quorum changed';
-  scheduleTransitionIfNeeded(state, instant(2000));
-  t.equal(dcDeadline(state), undefined);
-  t.end();
-});
+void t.test(
+  'a transition-delay that expires while the term is being stored sets no deadline',
+  (t) => {
+    const state = member();
+    const { transitionRunner, termStorage } = state;
+    Object.assign(termStorage, { view: '1.4', until: instant(10_000) });
+    transitionRunner.phase = { kind: 'delayed', why: 'a start', until: instant(1000) };
+    t.equal(dcDeadline(state), 1000);
+    transitionRunner.dirty = 'quorum changed';
+    scheduleTransitionIfNeeded(state, instant(2000));
+    t.equal(dcDeadline(state), undefined);
+    t.end();
+  },
+);

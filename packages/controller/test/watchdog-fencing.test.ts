@@ -1,4 +1,4 @@
-/** When the silence of a node with a watchdog is worth a proof. */
+/** Tests when a lost node can be assumed to have been reset by its watchdog. */
 import { milliseconds, nodeId, nodeName } from '@holdfast/base';
 import { emptyCib, setCibClusterProperty } from '@holdfast/cib';
 import { newReplicatedCibStore } from '#src/store/cib-store.js';
@@ -7,7 +7,10 @@ import { lostMemberResetMs } from '#src/fencing/watchdog-promises.js';
 import type { ControllerState } from '#src/state.js';
 import { HATWO, member, ONE } from './support/member.ts';
 
-/** haone has lost hatwo, whose watchdog resets it after 5 s; the cluster gives it 10 s. */
+/**
+ * Returns a state in which haone has lost hatwo. The watchdog of hatwo resets it after 5 s, and the cluster waits 10
+ * s.
+ */
 function lost({ nodes = 3, policy = 'stop', isQuorate = true, isArmed = true }): ControllerState {
   const state = member([ONE]);
   const root = setCibClusterProperty(emptyCib(), 'stonith-watchdog-timeout', '10s');
@@ -24,24 +27,28 @@ function lost({ nodes = 3, policy = 'stop', isQuorate = true, isArmed = true }):
   return state;
 }
 
-void t.test('a watchdog ends a node that loses its quorum, and proves nothing elsewhere', (t) => {
+void t.test('watchdog fencing is assumed only if the lost node must have lost quorum', (t) => {
   t.equal(lostMemberResetMs(lost({}), HATWO), 10_000);
-  t.equal(lostMemberResetMs(lost({ nodes: 2 }), HATWO), null, 'of two nodes, both go on');
+  t.equal(
+    lostMemberResetMs(lost({ nodes: 2 }), HATWO),
+    null,
+    'in a two-node cluster, both nodes keep running',
+  );
   t.equal(
     lostMemberResetMs(lost({ isQuorate: false }), HATWO),
     null,
-    'we may be the ones that lost it',
+    'the local partition may be the one without quorum',
   );
-  t.equal(lostMemberResetMs(lost({ policy: 'ignore' }), HATWO), null, 'nobody minds the quorum');
+  t.equal(lostMemberResetMs(lost({ policy: 'ignore' }), HATWO), null, 'quorum loss is ignored');
   t.equal(
     lostMemberResetMs(lost({ isArmed: false }), HATWO),
     null,
-    'it never said that it has one',
+    'the node never reported a watchdog',
   );
   t.end();
 });
 
-void t.test('a node that notices late that it is lost is given that time too', (t) => {
+void t.test('the wait includes the time that a node needs to detect its isolation', (t) => {
   const rows = [
     [{ tokenMs: milliseconds(3000) }, 10_000],
     [{ tokenMs: milliseconds(20_000) }, 25_000],

@@ -1,4 +1,4 @@
-/** When a change is in force, when it is acknowledged, and what is promised of it. */
+/** Tests when a change is committed, when it is acknowledged, and what its receipt guarantees. */
 import { instant, nodeName } from '@holdfast/base';
 import { diffCib, ensureCibNodeEntry, formatCibVersion } from '@holdfast/cib';
 import { replicatedCibVersion } from '#src/store/cib-store.js';
@@ -15,7 +15,7 @@ import { HATWO, member, ONE, said, taken, TWO } from './support/member.ts';
 
 const NOW = instant(0);
 
-/** A member that waits until its change is on every disk. */
+/** Returns a member that is waiting for its change to be stored on every disk. */
 function storing(members = [ONE, TWO]): {
   readonly state: ControllerState;
   readonly version: string;
@@ -26,12 +26,12 @@ function storing(members = [ONE, TWO]): {
   return { state, version: formatCibVersion(version) };
 }
 
-void t.test('a change is acknowledged when every disk has it, and not before', (t) => {
+void t.test('a change is acknowledged only when it is on every disk', (t) => {
   const { state, version } = storing();
   onCibStored(state, ONE, { kind: 'stored', term: 1, version }, NOW);
   t.same(taken(state), [], 'one disk is not enough');
   onCibStored(state, TWO, { kind: 'stored', term: 0, version }, NOW);
-  t.same(taken(state), [], 'nor is the same version of an older term');
+  t.same(taken(state), [], 'the same version in an older term is not enough');
   onCibStored(state, TWO, { kind: 'stored', term: 1, version }, NOW);
   t.match(taken(state), [
     { kind: 'answer', answer: { kind: 'receipt', receipt: { durable: true, warnings: [] } } },
@@ -39,7 +39,7 @@ void t.test('a change is acknowledged when every disk has it, and not before', (
   t.end();
 });
 
-void t.test('what could still lose is not called durable', (t) => {
+void t.test('a change that could still be lost is not reported as durable', (t) => {
   const { state, version } = storing([ONE]);
   if (state.view.kind === 'agreed') state.view.authoritative = false;
   onCibStored(state, ONE, { kind: 'stored', term: 1, version }, NOW);
@@ -49,7 +49,7 @@ void t.test('what could still lose is not called durable', (t) => {
   t.end();
 });
 
-/** A change on its way to the disks; `isInForce` tells whether that has come since the last time. */
+/** Proposes a change. `isInForce` returns whether it has been committed since the previous call. */
 function proposed(state: ControllerState): { readonly isInForce: () => boolean } {
   const { root } = state.store;
   const patch = diffCib(root, ensureCibNodeEntry(root, { id: '7', name: nodeName('new') }));
@@ -60,17 +60,17 @@ function proposed(state: ControllerState): { readonly isInForce: () => boolean }
   return { isInForce: () => taken(state).some(({ kind }) => kind === 'in-force') };
 }
 
-void t.test('a change is in force when every member has it on disk beside the old one', (t) => {
+void t.test('a change is committed when every member has prepared it', (t) => {
   const state = member();
   const { isInForce } = proposed(state);
   onCibPrepared(state, ONE, { kind: 'prepared', id: 'p', fault: undefined }, NOW);
-  t.notOk(isInForce(), 'the other disk may refuse it still');
+  t.notOk(isInForce(), 'the other member can still fail to prepare');
   onCibPrepared(state, TWO, { kind: 'prepared', id: 'p', fault: undefined }, NOW);
   t.ok(isInForce());
   t.end();
 });
 
-void t.test('nothing is in force in a term that a member has not on its disk', (t) => {
+void t.test('no change is committed until every member has stored the term', (t) => {
   const state = member();
   state.protocol = 5;
   const version = formatCibVersion(replicatedCibVersion(state.store));
@@ -84,23 +84,26 @@ void t.test('nothing is in force in a term that a member has not on its disk', (
   t.end();
 });
 
-void t.test('half of the votes begin a term only when the other half is proven down', (t) => {
-  const state = member([ONE]);
-  if (state.view.kind === 'agreed') state.view.authoritative = false;
-  markNodeAbsent(state.replica, HATWO);
-  beginTermIfAllowed(state);
-  t.same(said(state), [], 'the other one may go on, too');
-  markNodeDown(state.replica, { id: '2', name: HATWO });
-  beginTermIfAllowed(state);
-  t.match(said(state), [{ kind: 'begin-term', term: 2 }]);
-  t.end();
-});
+void t.test(
+  'a partition with half of the votes starts a term only if the other half is confirmed down',
+  (t) => {
+    const state = member([ONE]);
+    if (state.view.kind === 'agreed') state.view.authoritative = false;
+    markNodeAbsent(state.replica, HATWO);
+    beginTermIfAllowed(state);
+    t.same(said(state), [], 'the other node may also be running');
+    markNodeDown(state.replica, { id: '2', name: HATWO });
+    beginTermIfAllowed(state);
+    t.match(said(state), [{ kind: 'begin-term', term: 2 }]);
+    t.end();
+  },
+);
 
-void t.test('an asker whose words were lost with the old view is told so, once', (t) => {
+void t.test('a client whose request was lost in a view change gets one error', (t) => {
   const { state } = storing();
   state.waiting.set('lost', { kind: 'sent' });
   answerLostRequests(state, NOW);
   t.match(taken(state), [{ kind: 'answer', id: 'lost', answer: { fault: { code: 'lost' } } }]);
-  t.same([...state.waiting.keys()], ['ask'], 'what is in force goes on to the disks');
+  t.same([...state.waiting.keys()], ['ask'], 'a committed change still waits to be stored');
   t.end();
 });

@@ -1,11 +1,11 @@
-/** Legal values that can only be mistakes: each is named in one sentence, and sane files in none. */
+/** Tests that valid but almost certainly mistaken values each cause a warning, and that sound files cause none. */
 import t from 'tap';
 import { describeConfFault, corosyncConfFaultsOnHost } from '@holdfast/corosync-conf';
 import { conf, faults, nodelist, read, SEED } from './support/conf.ts';
 
 const KNET = 'transport: knet\ncrypto_cipher: aes256\ncrypto_hash: sha256';
 
-/** Two nodes with these addresses on each link. */
+/** Returns node entries, given each node's address on each link. */
 function nodes(...all: readonly (readonly string[])[]): string {
   return all
     .map((addresses, index) => {
@@ -21,7 +21,7 @@ function said(text: string): readonly string[] {
     .filter((one) => !/has a single link|does not select the algorithm|was already set/.test(one));
 }
 
-void t.test('what people get wrong is named, with the way out', (t) => {
+void t.test('common mistakes are reported with a fix', (t) => {
   const rows: readonly (readonly [string, RegExp])[] = [
     [conf({ totem: 'token: 220' }), /token "220" is 220ms: .*use 220000 for 220 seconds/],
     [
@@ -100,7 +100,7 @@ void t.test('what people get wrong is named, with the way out', (t) => {
   t.end();
 });
 
-void t.test('nothing is said of sane files', (t) => {
+void t.test('sound files cause no warnings', (t) => {
   const twoLinks = nodes(['10.0.0.1', '10.0.1.1'], ['10.0.0.2', '10.0.1.2']);
   for (const text of [
     conf({}),
@@ -119,7 +119,7 @@ void t.test('nothing is said of sane files', (t) => {
   t.end();
 });
 
-void t.test('what cannot be right on this host is named there', (t) => {
+void t.test('settings that cannot work on this host are reported', (t) => {
   const file = read(conf({ nodes: nodes(['n1'], ['n2']) }));
   const at = (n1: string, n2: string, own: string): readonly string[] =>
     corosyncConfFaultsOnHost(file, {
@@ -131,7 +131,7 @@ void t.test('what cannot be right on this host is named there', (t) => {
       ]),
     }).map(describeConfFault);
   t.same(at('10.0.0.1', '10.0.0.2', '10.0.0.1'), []);
-  t.same(at('127.0.1.1', '127.0.0.1', '10.0.0.1'), [], 'all on one host');
+  t.same(at('127.0.1.1', '127.0.0.1', '10.0.0.1'), [], 'all nodes on one host');
   t.match(at('127.0.1.1', '10.0.0.2', '10.0.0.1'), [
     /^c:9: nodelist\.node\.ring0_addr "n1" resolves to the loopback address 127\.0\.1\.1 on this host, .*correct \/etc\/hosts\.$/,
   ]);
@@ -139,10 +139,14 @@ void t.test('what cannot be right on this host is named there', (t) => {
   t.end();
 });
 
-void t.test('files are read as editors save them', (t) => {
+void t.test('a byte-order mark and CRLF are accepted, and UTF-16 and CR are rejected', (t) => {
   const names = (text: string): readonly string[] => read(text).nodes.map(({ name }) => name);
   t.same(names(`\uFEFF${SEED}`), ['haone', 'hatwo'], 'a byte-order mark');
-  t.same(names(`\uFEFF${SEED.replaceAll('\n', '\r\n')}`), ['haone', 'hatwo'], 'and CRLF');
+  t.same(
+    names(`\uFEFF${SEED.replaceAll('\n', '\r\n')}`),
+    ['haone', 'hatwo'],
+    'a byte-order mark and CRLF',
+  );
   const utf16 = Buffer.from(`\uFEFF${SEED}`, 'utf16le').toString('utf8');
   t.same(faults(utf16), ['c:1: the file is saved as UTF-16; save it as plain text in UTF-8.']);
   t.same(faults(SEED.replaceAll('\n', '\r')), [
@@ -151,7 +155,7 @@ void t.test('files are read as editors save them', (t) => {
   t.end();
 });
 
-void t.test('logging takes what the examples that Corosync ships say', (t) => {
+void t.test("the logging section accepts the values in Corosync's examples", (t) => {
   const logging = (...lines: readonly string[]): string =>
     `${conf({})}\nlogging {\n${lines.join('\n')}\n}`;
   for (const key of ['to_stderr', 'to_syslog', 'fileline', 'function_name', 'blackbox'])
@@ -163,7 +167,7 @@ void t.test('logging takes what the examples that Corosync ships say', (t) => {
   t.end();
 });
 
-void t.test('what follows from a key is held against the others too', (t) => {
+void t.test('derived values are checked against the other keys', (t) => {
   t.match(faults(conf({ totem: 'join: 4000' })), [
     /^c:\d+: totem\.join "4000" is more than consensus, which is 1\.2 × token \(3600 ms\); lower join/,
   ]);

@@ -3,7 +3,7 @@ import { nodeId } from '@holdfast/base';
 import { describeConfFault, effectiveQuorumConf, findLocalConfNode } from '@holdfast/corosync-conf';
 import { conf, faults, nodelist, read, SEED } from './support/conf.ts';
 
-void t.test("the seed's configuration is read as it stands, and its doubts are said", (t) => {
+void t.test('the sample configuration is parsed unchanged, with warnings', (t) => {
   const seed = read(SEED);
   t.match(seed.totem, {
     clusterName: 'ha',
@@ -54,7 +54,7 @@ void t.test("the seed's configuration is read as it stands, and its doubts are s
   t.end();
 });
 
-void t.test('blanks, tabs, CRLF, comments and a last line without end are read', (t) => {
+void t.test('spaces, tabs, CRLF, comments and a missing final newline are accepted', (t) => {
   const text = `# mine\r\n${SEED.replaceAll('  ', '\t').replaceAll('\n', '\r\n').trimEnd()}`;
   t.same(
     read(text).nodes.map(({ name }) => name),
@@ -63,7 +63,7 @@ void t.test('blanks, tabs, CRLF, comments and a last line without end are read',
   t.end();
 });
 
-void t.test('keys of the reference that have no effect here are accepted and named', (t) => {
+void t.test('Corosync keys that have no effect are accepted with a warning', (t) => {
   const { warnings } = read(
     conf({ totem: 'threads: 0\nrrp_mode: none\nknet_compression_level: 1' }),
   );
@@ -74,7 +74,7 @@ void t.test('keys of the reference that have no effect here are accepted and nam
   t.end();
 });
 
-void t.test('three nodes: the token grows, and two_node is refused', (t) => {
+void t.test('with three nodes, the token timeout grows and two_node is rejected', (t) => {
   const three = read(conf({ nodes: nodelist(3) }));
   t.match(three.totem, {
     effectiveTokenMs: 3650,
@@ -89,7 +89,7 @@ void t.test('three nodes: the token grows, and two_node is refused', (t) => {
   t.end();
 });
 
-void t.test('two links have a port each, and want knet and names', (t) => {
+void t.test('two links use separate ports and require knet and node names', (t) => {
   const two = nodelist(2).replaceAll(/ring0_addr: 10.0.0.(\d)/g, '$&\nring1_addr: 10.1.0.$1');
   const knet = conf({ nodes: two }).replace('udpu', 'knet');
   t.match(read(knet), { totem: { linkPorts: [5405, 5406] } });
@@ -103,7 +103,7 @@ void t.test('two links have a port each, and want knet and names', (t) => {
   t.end();
 });
 
-void t.test('the matrix of options that exclude each other', (t) => {
+void t.test('combinations of quorum options yield the expected settings', (t) => {
   const cases = [
     {
       quorum: 'two_node: 1',
@@ -202,7 +202,7 @@ void t.test('the matrix of options that exclude each other', (t) => {
   t.end();
 });
 
-void t.test('what the reference exits on at start is refused at start', (t) => {
+void t.test('configurations on which Corosync exits at startup are rejected', (t) => {
   const cases = [
     {
       quorum: 'two_node: 1\ndevice {\nmodel: net\nvotes: 1\n}',

@@ -1,6 +1,6 @@
 /**
- * The matrix of options that exclude each other (rule T5.41), row by row: `refused` is what the
- * reference exits on, `adjusted` what it counts otherwise than written; neither is ever silent.
+ * Tests each row of the matrix of conflicting options (rule T5.41). A combination is either rejected, if Corosync
+ * exits on it, or adjusted, if Corosync uses other values than those written. Both cases must be reported.
  */
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
@@ -16,9 +16,9 @@ type Row = {
   readonly nodes?: number;
   readonly votes?: readonly number[];
   readonly quorum: string;
-  /** What is said, as a warning or as the reason of a refusal. */
+  /** The expected warning or rejection message. */
   readonly says: RegExp | undefined;
-  /** What is counted with; undefined: the daemon does not start. */
+  /** The expected effective settings, or undefined if the daemon must not start. */
   readonly counts: Partial<EffectiveQuorumConf> | undefined;
 };
 
@@ -191,9 +191,9 @@ for (const { row, nodes = 2, votes, quorum, says, counts } of ROWS) {
     const text = conf({ nodes: nodelist(nodes, votes), quorum });
     const file = read(text);
     const said = file.warnings.map(describeConfFault).filter((one) => one.includes(' quorum.'));
-    if (says === undefined) t.same(said, [], 'nothing to say');
+    if (says === undefined) t.same(said, [], 'no warnings');
     else t.match(said.join('\n'), says);
-    t.equal(file.refusals.length > 0, counts === undefined, 'refused or not');
+    t.equal(file.refusals.length > 0, counts === undefined, 'rejected only if expected');
     const effective = effectiveQuorumConf(file, nodeId(1));
     t.equal(effective.ok, counts !== undefined);
     if (effective.ok && counts !== undefined) t.match(effective.value, counts);

@@ -1,6 +1,6 @@
 /**
- * Recorded configurations, held against the verdict of the real `corosync -t`. Every verdict is the
- * same; what we say beyond it is in the tables below.
+ * Compares the parser with the recorded verdicts of `corosync -t`. All verdicts match; the tables below list
+ * Holdfast's additional messages.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ const skip = missing({ shared: [GIVEN] });
 
 type Case = { readonly id: string; readonly conf: string; readonly rc: number };
 
-/** Read as the reference reads it; the daemon does not start with it, and says this. */
+/** Files that parse as in Corosync, but with which the daemon refuses to start, and the expected error. */
 const REFUSED: Readonly<Record<string, RegExp>> = {
   'coro-unknown-totem-key': /totem\.tokenn is not a known key in totem; did you mean "token"\?/,
   'coro-unknown-section': /quorumm is not a known top-level section; did you mean "quorum"\?/,
@@ -28,7 +28,7 @@ const REFUSED: Readonly<Record<string, RegExp>> = {
   'coro-qdevice-two_node': /quorum\.device and two_node are mutually exclusive/,
 };
 
-/** Accepted by the reference; accepted here, and the doubt is said. */
+/** Files that both Corosync and Holdfast accept, and the expected warning. */
 const WARNED: Readonly<Record<string, RegExp>> = {
   'coro-two_node-atb': /quorum\.two_node is overridden by auto_tie_breaker/,
   'coro-expected-votes-zero': /quorum\.expected_votes "0" means unset/,
@@ -39,7 +39,7 @@ const WARNED: Readonly<Record<string, RegExp>> = {
   'coro-seed-s4': /bindnetaddr "127\.0\.0\.0" is ignored: the addresses in nodelist/,
 };
 
-/** Line and wording of the refusals that the reference prints with a line. */
+/** The exact messages for errors that Corosync reports with a line number. */
 const SAID: Readonly<Record<string, string>> = {
   'coro-token-text':
     'cc.conf:4: totem.token "fast" is not a whole number from 0 to 4294967295; use digits only.',
@@ -55,7 +55,7 @@ const SAID: Readonly<Record<string, string>> = {
     'cc.conf:4: totem.ip_version "ipv5" is not a valid value (ipv4, ipv6, ipv4-6, ipv6-4); did you mean "ipv4"?',
 };
 
-/** The machine the verdicts were recorded on: it resolves localhost, and has no key. */
+/** Emulates the host on which the verdicts were recorded: it resolves only localhost and has no key file. */
 function isThere({ names, key }: ConfExternalNeeds): boolean {
   return names.every(({ name }) => name === 'localhost') && (key === undefined || key.inline);
 }
@@ -64,14 +64,14 @@ function casesIn(path: string): readonly Case[] {
   return JSON.parse(readFileSync(path, 'utf8')) as Case[];
 }
 
-/** Would our daemon start with it, as far as the reference judges that? */
+/** Returns whether the file passes the checks that `corosync -t` also performs, and any errors. */
 function verdict(conf: string): { readonly isAccepted: boolean; readonly said: string } {
   const result = parseCorosyncConf(conf, 'cc.conf');
   const said = result.ok ? '' : result.fault.map(describeConfFault).join('\n');
   return { isAccepted: result.ok && isThere(confExternalNeeds(result.value)), said };
 }
 
-void t.test('golden files: what the reference accepts is read, the rest refused', (t) => {
+void t.test('golden files are accepted or rejected as by Corosync', (t) => {
   const cases = casesIn(join(GOLDEN, 'corosync.json'));
   t.ok(cases.length > 30, `${cases.length} files`);
   for (const { id, conf, rc } of cases) {
@@ -81,7 +81,7 @@ void t.test('golden files: what the reference accepts is read, the rest refused'
   t.end();
 });
 
-void t.test('given files: what the reference accepts is read, the rest refused', { skip }, (t) => {
+void t.test('shared cases are accepted or rejected as by Corosync', { skip }, (t) => {
   for (const { id, conf, rc } of casesIn(join(SHARED, GIVEN))) {
     const { isAccepted, said } = verdict(conf);
     t.equal(isAccepted, rc === 0, `${id}: ${said}`);
@@ -103,7 +103,7 @@ void t.test('given files: what the reference accepts is read, the rest refused',
   t.end();
 });
 
-void t.test('every exception named here is a given case', { skip }, (t) => {
+void t.test('every listed exception refers to an existing shared case', { skip }, (t) => {
   const ids = new Set(casesIn(join(SHARED, GIVEN)).map(({ id }) => id));
   for (const id of [REFUSED, WARNED, SAID].flatMap((table) => Object.keys(table))) {
     t.ok(ids.has(id), id);

@@ -1,4 +1,4 @@
-/** An arbitrator comes into a file, and the file stays one that a daemon starts with. */
+/** Tests that corosync.conf remains valid when an arbitrator is added. */
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
 import {
@@ -28,7 +28,7 @@ const ARBITRATOR = {
   tieBreaker: undefined,
 };
 
-void t.test('a pair gives up two_node, and still waits for all after a start', (t) => {
+void t.test('adding an arbitrator removes two_node and keeps wait_for_all', (t) => {
   const rows = [
     { quorum: '  two_node: 1\n', waitForAll: true },
     { quorum: '  two_node: 1\n  wait_for_all: 0\n', waitForAll: false },
@@ -47,7 +47,7 @@ void t.test('a pair gives up two_node, and still waits for all after a start', (
   t.end();
 });
 
-void t.test('a reload keeps the waiting that followed from two_node, and needs no restart', (t) => {
+void t.test('a reload keeps the wait_for_all implied by two_node, and needs no restart', (t) => {
   const before = conf('  two_node: 1\n');
   const after = setConfArbitrator(before, ARBITRATOR);
   const [running, read] = [before, after.ok ? after.value : ''].map((text) =>
@@ -61,7 +61,7 @@ void t.test('a reload keeps the waiting that followed from two_node, and needs n
   t.end();
 });
 
-void t.test('another arbitrator takes the place of the first one', (t) => {
+void t.test('a new arbitrator replaces the previous one', (t) => {
   const first = setConfArbitrator(conf('  two_node: 1\n'), ARBITRATOR);
   if (!first.ok) throw new Error(first.fault);
   const second = setConfArbitrator(first.value, { ...ARBITRATOR, host: 'other', port: 5500 });
@@ -72,7 +72,7 @@ void t.test('another arbitrator takes the place of the first one', (t) => {
   t.end();
 });
 
-void t.test('an algorithm stays unless another is named, and its votes follow', (t) => {
+void t.test('the algorithm is kept unless another is given, and determines the votes', (t) => {
   let text = conf('', 3);
   for (const [algorithm, expected, votes] of [
     ['ffsplit', 'ffsplit', 1],
@@ -88,23 +88,20 @@ void t.test('an algorithm stays unless another is named, and its votes follow', 
   t.end();
 });
 
-void t.test(
-  'times that leave the arbitrator no time are refused, with a number that would do',
-  (t) => {
-    const rows = [
-      { times: 'timeout: 10000\n sync_timeout: 12000', says: /sync_timeout.*use 13000 or more/ },
-      { times: 'timeout: 10000\n sync_timeout: 13000', says: undefined },
-      { times: 'net {\n tie_breaker: first\n }', says: /tie_breaker.*lowest, highest, 1, 2/ },
-      { times: 'timeout: 1000', says: /timeout.*use a value from 1250 to 150000/ },
-    ];
-    for (const { times, says } of rows) {
-      const quorum = `  device {\n model: net\n votes: 1\n ${times}\n net {\n host: q\n }\n }\n`;
-      const parsed = parseCorosyncConf(conf(quorum), 'c');
-      const refusals = parsed.ok ? parsed.value.refusals : parsed.fault;
-      const words = refusals.map(({ key, what, wayOut }) => `${key} ${what}; ${wayOut}`).join();
-      if (says === undefined) t.equal(words, '');
-      else t.match(words, says);
-    }
-    t.end();
-  },
-);
+void t.test('invalid device settings are rejected with a suggested value', (t) => {
+  const rows = [
+    { times: 'timeout: 10000\n sync_timeout: 12000', says: /sync_timeout.*use 13000 or more/ },
+    { times: 'timeout: 10000\n sync_timeout: 13000', says: undefined },
+    { times: 'net {\n tie_breaker: first\n }', says: /tie_breaker.*lowest, highest, 1, 2/ },
+    { times: 'timeout: 1000', says: /timeout.*use a value from 1250 to 150000/ },
+  ];
+  for (const { times, says } of rows) {
+    const quorum = `  device {\n model: net\n votes: 1\n ${times}\n net {\n host: q\n }\n }\n`;
+    const parsed = parseCorosyncConf(conf(quorum), 'c');
+    const refusals = parsed.ok ? parsed.value.refusals : parsed.fault;
+    const words = refusals.map(({ key, what, wayOut }) => `${key} ${what}; ${wayOut}`).join();
+    if (says === undefined) t.equal(words, '');
+    else t.match(words, says);
+  }
+  t.end();
+});

@@ -1,4 +1,4 @@
-/** One value changed in a file: everything else stays as its owner wrote it. */
+/** Tests that editing one value leaves the rest of the file unchanged. */
 import t from 'tap';
 import {
   addConfLink,
@@ -64,7 +64,7 @@ void t.test('a value is read by its path', (t) => {
 });
 
 void t.test(
-  'a value is set where it stands, or added in its section with its neighbours’ indent',
+  'a value is replaced in place, or added to its section with matching indentation',
   (t) => {
     const rows = [
       { path: 'totem.token', value: '5000', says: ['-\ttoken: 1000', '+\ttoken: 5000'] },
@@ -83,19 +83,19 @@ void t.test(
       const after = set(path, value, index);
       t.same(difference(after), says, path);
       t.same(getConfValues(after, path), { ok: true, value: [value] }, `${path} is read back`);
-      t.ok(read(after).nodes.length === 2, `${path}: the file is still one`);
+      t.ok(read(after).nodes.length === 2, `${path}: the file is still valid`);
     }
     const second = set('nodelist.node.quorum_votes', '2', 1);
     t.same(
       read(second).nodes.map(({ votes }) => votes),
       [1, 2],
-      'the second node of the file',
+      'index 1 selects the second node',
     );
     t.end();
   },
 );
 
-void t.test('what cannot be set is refused, with the way out', (t) => {
+void t.test('an invalid edit is rejected with a fix', (t) => {
   const rows = [
     { path: 'nodelist.node.quorum_votes', says: /there are 2 nodelist\.node sections; select one/ },
     {
@@ -138,11 +138,11 @@ void t.test('a link is added to every node, changed, and removed again', (t) => 
     totem: { links: [{ port: 5405 }, { port: 7000, priority: 7 }] },
   });
   const removed = removeConfLink(changed.value, 1);
-  t.equal(removed.ok && removed.value, FILE, 'nothing of it is left');
+  t.equal(removed.ok && removed.value, FILE, 'the original file is restored');
   t.end();
 });
 
-void t.test('a node is added behind the others, and taken out again; the votes follow', (t) => {
+void t.test('a node is appended and removed again, and two_node is adjusted', (t) => {
   const added = addConfNode(FILE, { addresses: ['10.0.0.9'], name: 'three' });
   if (!added.ok) throw new Error(added.fault);
   const three = read(added.value);
@@ -152,7 +152,7 @@ void t.test('a node is added behind the others, and taken out again; the votes f
   const removed = removeConfNode(added.value, '10.0.0.9');
   if (!removed.ok) throw new Error(removed.fault);
   t.equal(read(removed.value).nodes.length, 2);
-  t.equal(read(removed.value).quorum.twoNode, true, 'a pair outlives the loss of one');
+  t.equal(read(removed.value).quorum.twoNode, true, 'two remaining nodes get two_node');
   for (const decided of ['auto_tie_breaker: 1', 'device {\n    model: net\n  }']) {
     const written = added.value.replace('quorum {', `quorum {\n  two_node: 0\n  ${decided}`);
     const pair = removeConfNode(written, '10.0.0.9');
@@ -177,7 +177,7 @@ void t.test('a node is added behind the others, and taken out again; the votes f
   t.end();
 });
 
-void t.test('links that cannot be are refused', (t) => {
+void t.test('invalid link changes are rejected', (t) => {
   const one = new Map([['one', '10.1.0.1']]);
   t.match(addConfLink(FILE, one, new Map()), { fault: /^no address on the new link for two;/ });
   t.match(addConfLink(FILE, new Map([...one, ['two', 'x'], ['three', 'y']]), new Map()), {

@@ -1,7 +1,7 @@
 import t from 'tap';
 import { conf, faults, nodelist } from './support/conf.ts';
 
-void t.test('a wrong file is refused with file, line, value and the way out', (t) => {
+void t.test('an invalid file is rejected with the file name, line, value and fix', (t) => {
   const cases: readonly { readonly text: string; readonly says: readonly string[] }[] = [
     {
       text: conf({ totem: 'tokn: 1000' }),
@@ -113,7 +113,7 @@ void t.test('a wrong file is refused with file, line, value and the way out', (t
   t.end();
 });
 
-void t.test('every fault is reported, in the order of the file', (t) => {
+void t.test('all errors are reported in file order', (t) => {
   const said = faults(
     conf({ totem: 'tokenn: 1\nmerge: 5', quorum: 'two_node: 300\nwaitforall: 1' }),
   );

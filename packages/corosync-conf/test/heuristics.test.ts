@@ -1,4 +1,4 @@
-/** The section quorum.device.heuristics: read, refused, compared, and written by `cluster init qdevice`. */
+/** Tests how quorum.device.heuristics is parsed, validated, compared, and written by `cluster init qdevice`. */
 import t from 'tap';
 import {
   compareConf,
@@ -30,7 +30,7 @@ function saidOf(text: string, kind: 'refusals' | 'warnings'): string {
   return faults.map(describeConfFault).join('\n');
 }
 
-void t.test('a command is split at blanks; backslashes and double quotes keep it together', (t) => {
+void t.test('a command is split at spaces, except when escaped or in double quotes', (t) => {
   const rows = [
     ['/bin/ping -q  -c 1 "www.example.org"', ['/bin/ping', '-q', '-c', '1', 'www.example.org']],
     ['/bin/sh -c "test -e /a > /dev/null; x"', ['/bin/sh', '-c', 'test -e /a > /dev/null; x']],
@@ -45,7 +45,7 @@ void t.test('a command is split at blanks; backslashes and double quotes keep it
   t.end();
 });
 
-void t.test('what cannot work is refused, and what does nothing is told', (t) => {
+void t.test('invalid settings are rejected, and ineffective ones cause a warning', (t) => {
   const many = Array.from({ length: 33 }, (_, index) => `exec_${index}: /bin/true`).join('\n');
   const rows = [
     [
@@ -73,23 +73,26 @@ void t.test('what cannot work is refused, and what does nothing is told', (t) =>
   t.end();
 });
 
-void t.test('sync_timeout covers token and heuristics, and the number named will do', (t) => {
-  const on = 'mode: on\nexec_a: /bin/x';
-  const rows = [
-    ['', 30_000, 31_000],
-    [on, 20_000, 42_000],
-    [`${on}\nsync_timeout: 28000`, 3000, 32_000],
-  ] as const;
-  for (const [section, token, least] of rows) {
-    const said = (ms: number): string =>
-      saidOf(textWith(section, { token, device: `sync_timeout: ${ms}` }), 'refusals');
-    t.match(said(least - 1), new RegExp(`sync_timeout.*totem.token.*use ${least} or more`));
-    t.equal(said(least), '');
-  }
-  t.end();
-});
+void t.test(
+  'sync_timeout must cover the token and heuristics, and the suggested value is accepted',
+  (t) => {
+    const on = 'mode: on\nexec_a: /bin/x';
+    const rows = [
+      ['', 30_000, 31_000],
+      [on, 20_000, 42_000],
+      [`${on}\nsync_timeout: 28000`, 3000, 32_000],
+    ] as const;
+    for (const [section, token, least] of rows) {
+      const said = (ms: number): string =>
+        saidOf(textWith(section, { token, device: `sync_timeout: ${ms}` }), 'refusals');
+      t.match(said(least - 1), new RegExp(`sync_timeout.*totem.token.*use ${least} or more`));
+      t.equal(said(least), '');
+    }
+    t.end();
+  },
+);
 
-void t.test('a reload takes them over, and each node may have its own', (t) => {
+void t.test('heuristics are reloadable and may differ between nodes', (t) => {
   const [before, after] = [read(textWith('')), read(textWith('mode: sync\nexec_a: /bin/x'))];
   const to = 'sync, sync_timeout 15000, exec_a /bin/x';
   t.same(compareConf(before, after), [
@@ -99,7 +102,7 @@ void t.test('a reload takes them over, and each node may have its own', (t) => {
   t.end();
 });
 
-void t.test('they are written as crmsh writes them, in the place of those that were there', (t) => {
+void t.test("heuristics are written in crmsh's format and replace the previous ones", (t) => {
   const edit = (text: string, more: Partial<ConfArbitrator>): unknown => {
     const unset = { port: undefined, algorithm: undefined, tls: undefined, tieBreaker: undefined };
     const edited = setConfArbitrator(text, { host: 'q', ...unset, ...more });

@@ -1,4 +1,4 @@
-/** Links: addresses, ports, heartbeats, and how several share the traffic. */
+/** Tests link settings: addresses, ports, heartbeats and the link mode. */
 import t from 'tap';
 import { describeConfFault } from '@holdfast/corosync-conf';
 import { conf, faults, nodelist, read } from './support/conf.ts';
@@ -18,7 +18,7 @@ function warned(text: string): string[] {
     .filter((one) => one.includes('totem.'));
 }
 
-void t.test('eight links, each with its port and the heartbeats that the token makes', (t) => {
+void t.test('eight links get separate ports, and heartbeat times derived from the token', (t) => {
   const { totem, nodes } = read(linked(8));
   t.equal(nodes[1]?.addresses.length, 8);
   t.same(
@@ -38,7 +38,7 @@ void t.test('eight links, each with its port and the heartbeats that the token m
   t.end();
 });
 
-void t.test('an interface section speaks for its link alone', (t) => {
+void t.test('an interface section applies only to its own link', (t) => {
   const { totem } = read(
     linked(
       2,
@@ -67,7 +67,7 @@ knet_pong_count: 3
   t.end();
 });
 
-void t.test('what cannot work on a link is refused or named', (t) => {
+void t.test('invalid link settings are rejected or cause a warning', (t) => {
   const one = 'interface {\nknet_link_priority: 5\n}';
   t.match(faults(conf({ totem: one })), [/knet_link_priority "5" needs transport knet/]);
   t.match(faults(linked(2, 'interface {\nlinknumber: 8\n}')), [/from 0 to 7/]);
@@ -89,7 +89,7 @@ void t.test('what cannot work on a link is refused or named', (t) => {
   t.end();
 });
 
-void t.test('ciphers of an existing configuration are read', (t) => {
+void t.test('the cipher settings of an existing configuration are parsed', (t) => {
   const rows = [
     { says: '', crypto: { cipher: 'aes256', hash: 'sha256', isWeak: false }, sealed: true },
     {
@@ -106,18 +106,22 @@ void t.test('ciphers of an existing configuration are read', (t) => {
   ];
   for (const { says, crypto, sealed } of rows)
     t.match(read(linked(1, says)).totem, { crypto, sealed }, says);
-  t.match(faults(linked(1, 'crypto_hash: none')), [/needs a crypto_hash/], 'secauth has a cipher');
+  t.match(
+    faults(linked(1, 'crypto_hash: none')),
+    [/needs a crypto_hash/],
+    'secauth implies a cipher',
+  );
   t.end();
 });
 
-void t.test('a cipher wants a hash, and knet', (t) => {
+void t.test('a cipher requires a hash and the knet transport', (t) => {
   t.match(faults(linked(1, 'crypto_cipher: aes256\ncrypto_hash: none')), [/needs a crypto_hash/]);
   t.match(faults(conf({ totem: 'crypto_cipher: aes256' })), [/requires transport knet/]);
   t.same(faults(conf({ totem: 'crypto_cipher: none\ncrypto_hash: none' })), []);
   t.end();
 });
 
-void t.test('timers that get in each other’s way are named', (t) => {
+void t.test('conflicting timers cause a warning', (t) => {
   const rows = [
     {
       says: 'token_retransmit: 900',

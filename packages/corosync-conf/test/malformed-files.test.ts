@@ -1,4 +1,4 @@
-/** Files that somebody broke: whatever is in them, they are read to an answer, and quickly. */
+/** Tests that the parser handles randomly corrupted files without crashing or hanging. */
 import t from 'tap';
 import { type Prng, prng } from '@holdfast/base';
 import {
@@ -44,33 +44,33 @@ function mutate(text: string, dice: Prng): string {
   return mutated;
 }
 
-void t.test('every broken file is read or refused, with a line and a sentence', (t) => {
-  const dice = prng(4711);
-  const base = parseCorosyncConf(SEED, 'c');
-  let accepted = 0;
-  for (let count = 0; count < COUNT; count += 1) {
-    const text = mutate(SEED, dice);
-    const result = parseCorosyncConf(text, 'c');
-    const said = result.ok ? result.value.warnings : result.fault;
-    const lines = text.split('\n').length;
-    const isSaid = said.every(
-      (one) => one.line >= 1 && one.line <= lines && describeConfFault(one).length > 8,
-    );
-    if (!isSaid || (!result.ok && said.length === 0)) t.fail(JSON.stringify(text));
-    if (result.ok && base.ok) {
-      accepted += 1;
-      compareConf(base.value, result.value);
-      confSectionDigests(result.value);
+void t.test(
+  'every corrupted file is accepted, or rejected with a line number and a message',
+  (t) => {
+    const dice = prng(4711);
+    const base = parseCorosyncConf(SEED, 'c');
+    let accepted = 0;
+    for (let count = 0; count < COUNT; count += 1) {
+      const text = mutate(SEED, dice);
+      const result = parseCorosyncConf(text, 'c');
+      const said = result.ok ? result.value.warnings : result.fault;
+      const lines = text.split('\n').length;
+      const isSaid = said.every(
+        (one) => one.line >= 1 && one.line <= lines && describeConfFault(one).length > 8,
+      );
+      if (!isSaid || (!result.ok && said.length === 0)) t.fail(JSON.stringify(text));
+      if (result.ok && base.ok) {
+        accepted += 1;
+        compareConf(base.value, result.value);
+        confSectionDigests(result.value);
+      }
     }
-  }
-  t.ok(
-    accepted > COUNT / 20 && accepted < COUNT,
-    `${accepted} of ${COUNT} were still configurations`,
-  );
-  t.end();
-});
+    t.ok(accepted > COUNT / 20 && accepted < COUNT, `${accepted} of ${COUNT} were still valid`);
+    t.end();
+  },
+);
 
-void t.test('what is set in a broken file is read back, or it is refused', (t) => {
+void t.test('setting a value in a corrupted file either fails or can be read back', (t) => {
   const dice = prng(1204);
   let set = 0;
   for (let count = 0; count < COUNT; count += 1) {

@@ -1,4 +1,4 @@
-/** What a member answers to a host that joins. */
+/** Tests a member's responses to a joining host. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result } from '@holdfast/base';
@@ -48,54 +48,63 @@ function fileStep(steps: readonly SetupStep[], path: string): SetupStep | undefi
   return steps.find((step) => 'path' in step && step.path === path);
 }
 
-void t.test('the key reaches the new node where its corosync.conf looks for it', async (t) => {
-  const elsewhere = join(temporaryRoot(t), 'cluster.key');
-  const rows: readonly (readonly [
-    why: string,
-    totem: string,
-    key: string | undefined,
-    path: string | undefined,
-    confMode: number,
-  ])[] = [
-    [
-      'a key beside the file',
-      '  secauth: on\n',
-      PLACE.replace('corosync.conf', 'authkey'),
-      'etc/holdfast/authkey',
-      0o644,
-    ],
-    ['a key elsewhere', `  secauth: on\n  keyfile: ${elsewhere}\n`, elsewhere, elsewhere, 0o644],
-    ['a key in the file itself', `  secauth: on\n  key: ${INLINE}\n`, undefined, undefined, 0o600],
-    ['nothing is sealed', '  secauth: off\n', undefined, undefined, 0o644],
-  ];
-  for (const [why, totem, key, path, confMode] of rows) {
-    const { ask, root } = await memberWith(t, confOf(totem));
-    if (key !== undefined) {
-      const file = key.startsWith('/') ? key : join(root, key);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, 'tea');
+void t.test(
+  'the key is installed on the new node at the path that corosync.conf specifies',
+  async (t) => {
+    const elsewhere = join(temporaryRoot(t), 'cluster.key');
+    const rows: readonly (readonly [
+      why: string,
+      totem: string,
+      key: string | undefined,
+      path: string | undefined,
+      confMode: number,
+    ])[] = [
+      [
+        'a key beside the file',
+        '  secauth: on\n',
+        PLACE.replace('corosync.conf', 'authkey'),
+        'etc/holdfast/authkey',
+        0o644,
+      ],
+      ['a key elsewhere', `  secauth: on\n  keyfile: ${elsewhere}\n`, elsewhere, elsewhere, 0o644],
+      [
+        'a key in the file itself',
+        `  secauth: on\n  key: ${INLINE}\n`,
+        undefined,
+        undefined,
+        0o600,
+      ],
+      ['nothing is sealed', '  secauth: off\n', undefined, undefined, 0o644],
+    ];
+    for (const [why, totem, key, path, confMode] of rows) {
+      const { ask, root } = await memberWith(t, confOf(totem));
+      if (key !== undefined) {
+        const file = key.startsWith('/') ? key : join(root, key);
+        mkdirSync(dirname(file), { recursive: true });
+        writeFileSync(file, 'tea');
+      }
+      const prepared = await ask({ kind: 'prepare', ...NEWCOMER });
+      if (!prepared.ok) {
+        t.fail(`${why}: ${prepared.fault}`);
+        continue;
+      }
+      const shell = { options: { root: '/' } } as Parameters<typeof joiningNodeSteps>[0];
+      const steps = joiningNodeSteps(shell, prepared.value, undefined);
+      const files = steps.ok ? steps.value : [];
+      t.match(fileStep(files, PLACE), { mode: confMode }, why);
+      const keys = files.filter((step) => step.kind === 'file' && step.path !== PLACE);
+      const wanted = {
+        kind: 'file',
+        path: path?.replace(/^\//, ''),
+        mode: 0o400,
+        content: Buffer.from('tea'),
+      };
+      t.strictSame(keys, path === undefined ? [] : [wanted], why);
     }
-    const prepared = await ask({ kind: 'prepare', ...NEWCOMER });
-    if (!prepared.ok) {
-      t.fail(`${why}: ${prepared.fault}`);
-      continue;
-    }
-    const shell = { options: { root: '/' } } as Parameters<typeof joiningNodeSteps>[0];
-    const steps = joiningNodeSteps(shell, prepared.value, undefined);
-    const files = steps.ok ? steps.value : [];
-    t.match(fileStep(files, PLACE), { mode: confMode }, why);
-    const keys = files.filter((step) => step.kind === 'file' && step.path !== PLACE);
-    const wanted = {
-      kind: 'file',
-      path: path?.replace(/^\//, ''),
-      mode: 0o400,
-      content: Buffer.from('tea'),
-    };
-    t.strictSame(keys, path === undefined ? [] : [wanted], why);
-  }
-});
+  },
+);
 
-void t.test('a key that is not there is a sentence, and no end of the program', async (t) => {
+void t.test('a missing key is reported as an error instead of crashing', async (t) => {
   const { ask } = await memberWith(t, confOf('  secauth: on\n'));
   const answer = await ask({ kind: 'prepare', ...NEWCOMER });
   t.match(answer, { ok: false, fault: /no such file.*etc\/holdfast\/authkey/ });
@@ -109,7 +118,7 @@ function cibWith(crmConfig: string, resources = ''): XmlElement {
   return parsed.ok ? parsed.value : emptyCib();
 }
 
-void t.test('what is known of the fencing is proposed to the next node', async (t) => {
+void t.test("the cluster's fencing settings are proposed to the joining node", async (t) => {
   const enabled = (value: string): string =>
     `<nvpair id="s" name="stonith-enabled" value="${value}"/>`;
   const device = (type: string, name: string, value: string): string =>
@@ -146,11 +155,11 @@ void t.test('what is known of the fencing is proposed to the next node', async (
     const answer = await ask({ kind: 'look' });
     t.strictSame(answer.ok && answer.value.known, known);
     const needsWatchdog = known['fence-disk'] !== undefined;
-    t.match(answer, { value: { needsWatchdog } }, 'the first device or another');
+    t.match(answer, { value: { needsWatchdog } }, 'a watchdog is required if any device is SBD');
   }
 });
 
-void t.test('a member takes the corosync.conf of its own cluster alone', async (t) => {
+void t.test('a member accepts only a corosync.conf for its own cluster', async (t) => {
   const { ask, shell, daemon, root } = await memberWith(t, confOf(''));
   const path = join(root, PLACE);
   const before = shell.files.get(path) ?? '';
@@ -172,7 +181,7 @@ void t.test('a member takes the corosync.conf of its own cluster alone', async (
   t.equal(shell.files.get(path), grown);
   t.notOk(
     daemon.asked.some(({ method }) => method === 'corosync.reload'),
-    'the first member reloads',
+    'reloading is left to the first member',
   );
   t.strictSame(
     await ask({ kind: 'take-conf', conf: before, isReloaded: true }),
@@ -181,32 +190,29 @@ void t.test('a member takes the corosync.conf of its own cluster alone', async (
   t.ok(daemon.asked.some(({ method }) => method === 'corosync.reload'));
 });
 
-void t.test(
-  'a host whose join was interrupted does not take a name that another has by now',
-  async (t) => {
-    const grown = addConfNode(confOf('  secauth: off\n'), {
-      name: 'hatwo',
-      addresses: ['192.0.2.2'],
-    });
-    if (!grown.ok) throw new Error(grown.fault);
-    const { ask } = await memberWith(t, grown.value);
-    const again = { ...NEWCOMER, isRepeated: true };
-    t.match(await ask({ kind: 'prepare', ...again }), { ok: true }, 'that is this host itself');
-    t.match(await ask({ kind: 'prepare', ...again, addresses: ['192.0.2.9'] }), {
-      ok: false,
-      fault: /hatwo is already a cluster member at 192\.0\.2\.2; give this host another name/,
-    });
-  },
-);
+void t.test('a resumed join cannot take a name that another host has taken since', async (t) => {
+  const grown = addConfNode(confOf('  secauth: off\n'), {
+    name: 'hatwo',
+    addresses: ['192.0.2.2'],
+  });
+  if (!grown.ok) throw new Error(grown.fault);
+  const { ask } = await memberWith(t, grown.value);
+  const again = { ...NEWCOMER, isRepeated: true };
+  t.match(await ask({ kind: 'prepare', ...again }), { ok: true }, 'the same host may resume');
+  t.match(await ask({ kind: 'prepare', ...again, addresses: ['192.0.2.9'] }), {
+    ok: false,
+    fault: /hatwo is already a cluster member at 192\.0\.2\.2; give this host another name/,
+  });
+});
 
-void t.test('a --replace that was interrupted goes on with the same addresses', async (t) => {
+void t.test('an interrupted --replace can be resumed with the same addresses', async (t) => {
   const grown = addConfNode(confOf('  secauth: off\n'), {
     name: 'hatwo',
     addresses: ['192.0.2.2'],
   });
   if (!grown.ok) throw new Error(grown.fault);
   const { ask, daemon } = await memberWith(t, grown.value);
-  t.ok(daemon.status.ring.members.includes('hatwo'), 'the new node is in the ring already');
+  t.ok(daemon.status.ring.members.includes('hatwo'), 'the new node is already in the ring');
   const first = { ...NEWCOMER, isReplacement: true };
   const isThere = {
     ok: false,
@@ -220,7 +226,7 @@ void t.test('a --replace that was interrupted goes on with the same addresses', 
 });
 
 void t.test(
-  'a member whose disk is full says so, and keeps its corosync.conf',
+  'a member with a full disk reports it and keeps its corosync.conf',
   { skip: missing({ root: true }) },
   async (t) => {
     const root = temporaryRoot(t);

@@ -1,4 +1,4 @@
-/** Ordinary lines against what Debian's agents say about themselves. */
+/** Checks typical resource definitions against the metadata of Debian's agents. */
 import { execFileSync } from 'node:child_process';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
@@ -40,7 +40,7 @@ const skip = missing({
   packages: ['fence-agents', 'resource-agents', 'pacemaker-resource-agents'],
 });
 
-void t.test('ordinary lines', { skip }, (t) => {
+void t.test('typical definitions are validated against agent metadata', { skip }, (t) => {
   const said = new Map<string, ShellAgentMetadata>();
   for (const [line, fault] of ROWS) {
     const words = splitCommandLine(`primitive d ${line}`);
@@ -56,7 +56,7 @@ void t.test('ordinary lines', { skip }, (t) => {
   t.end();
 });
 
-void t.test('a renamed parameter as the OCF standard 1.1 marks it', (t) => {
+void t.test('a parameter renamed with OCF 1.1 markup is recognized', (t) => {
   const parameter = (attributes: string, inside = ''): string =>
     `<parameter ${attributes}>${inside}<content type="string"/></parameter>`;
   const old = parameter(

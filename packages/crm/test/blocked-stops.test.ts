@@ -1,4 +1,4 @@
-/** Every stop that the scheduler blocks is named with its cause. */
+/** Tests that every stop that the scheduler blocks is reported with its cause. */
 import { parseXml } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import { eventually } from '@holdfast/base/test/eventually.js';
@@ -17,7 +17,7 @@ function primitive(id: string, meta = ''): string {
 const started = (id: string): string =>
   `<lrm_resource id="${id}" ${AGENT}><lrm_rsc_op id="${id}_last_0" operation="start" operation_key="${id}_start_0" call-id="1" rc-code="0" op-status="0" interval="0" transition-key="1:1:0:x"/></lrm_resource>`;
 
-/** disk, db and app run on haone, which is leaving. */
+/** Starts a fake daemon on which disk, db and app run on haone, which is shutting down. */
 function leavingNode(t: Test, resources: string, constraints = ''): Promise<FakeDaemon> {
   const cib =
     parseXml(`<cib have-quorum="1" admin_epoch="0" epoch="7" num_updates="0"><configuration>
@@ -53,7 +53,7 @@ const ROWS: readonly (readonly [
   ['a loop of orders', separate(''), order('disk', 'db') + order('db', 'disk'), /form a loop/],
 ];
 
-void t.test('crm explain stop names each blocked stop', async (t) => {
+void t.test('crm explain stop reports each blocked stop', async (t) => {
   for (const [why, resources, constraints, cause] of ROWS) {
     const daemon = await leavingNode(t, resources, constraints);
     for (const id of ['disk', 'db']) {
@@ -62,12 +62,12 @@ void t.test('crm explain stop names each blocked stop', async (t) => {
       t.match(out, cause, why);
     }
   }
-  // Outside a group, an order to an unmanaged resource does not block the stop.
+  // Outside a group, an ordering constraint with an unmanaged resource does not block the stop.
   const free = await leavingNode(t, separate('is-managed=false'), order('db', 'app'));
   t.match((await crm(free, ['explain', 'stop'])).out, /no stop is blocked/);
 });
 
-void t.test('crm cluster stop names it while it waits', async (t) => {
+void t.test('crm cluster stop reports a blocked stop while it waits', async (t) => {
   const daemon = await leavingNode(t, group('maintenance=true'));
   daemon.stopping.push({ waitsFor: [], escalatesInMs: 60_000 });
   const { shell } = (await shellFor(daemon, false, '/nonexistent')).place;

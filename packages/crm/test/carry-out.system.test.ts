@@ -1,4 +1,4 @@
-/** Steps of a setup on a real folder: what is repeated, what is kept, and what is taken back. */
+/** Tests resuming and rolling back setup steps in a real directory. */
 import {
   existsSync,
   mkdirSync,
@@ -55,10 +55,10 @@ async function hostWith(
   return { shell: place.shell, at };
 }
 
-/** Without the last two, which start a daemon. */
+/** The last two steps are omitted because they start a daemon. */
 const STEPS = newNodeSteps({ key: 'new', conf: 'totem {}', watchdog: undefined }).slice(0, -2);
 
-void t.test('a setup goes on where it was interrupted, and is taken back whole', async (t) => {
+void t.test('an interrupted setup resumes, and can be rolled back completely', async (t) => {
   const { shell, at } = await hostWith(t, { [CONF]: 'old', 'var/lib/holdfast/cib.xml': '<cib/>' });
   t.strictSame(foreignSetupFiles(shell, STEPS, undefined), [at('var/lib/holdfast'), at(CONF)]);
   const first = await carryOutSetup(shell, STEPS.slice(0, 2), NOTHING);
@@ -67,7 +67,10 @@ void t.test('a setup goes on where it was interrupted, and is taken back whole',
   const begun = interruptedSetupRecord(shell) ?? NOTHING;
   t.strictSame(foreignSetupFiles(shell, STEPS, begun), [at(CONF)]);
   const done = await carryOutSetup(shell, STEPS, begun);
-  t.ok(readFileSync(at(KEY)).equals(key), 'the key stays: another host may have it');
+  t.ok(
+    readFileSync(at(KEY)).equals(key),
+    'the key is kept, because another host may already have it',
+  );
   t.equal(readFileSync(at(CONF), 'utf8'), 'totem {}');
   if (!done.ok) throw new Error(done.fault);
   t.match(await runSetupUndo(shell, done.value), { ok: true });
@@ -77,7 +80,7 @@ void t.test('a setup goes on where it was interrupted, and is taken back whole',
 });
 
 void t.test(
-  'a setup that is repeated with other answers leaves nothing of the old ones',
+  'repeating a setup with different answers removes the effects of the old ones',
   async (t) => {
     const { shell, at } = await hostWith(t, {});
     const watchdog = { device: 'stand-in', disks: [] };
@@ -89,15 +92,19 @@ void t.test(
     t.ok(existsSync(at('etc/holdfast/sbd')));
     const key = readFileSync(at(KEY));
     const again = await carryOutSetup(shell, STEPS, started as SetupRecord);
-    t.notOk(existsSync(at('etc/holdfast/sbd')), 'no watchdog is armed that nobody wants');
+    t.notOk(existsSync(at('etc/holdfast/sbd')), 'the unwanted watchdog configuration is removed');
     t.ok(readFileSync(at(KEY)).equals(key));
     const kinds = interruptedSetupRecord(shell)?.completed.map(({ kind }) => kind);
-    t.strictSame(kinds, ['empty-folder', 'file', 'file'], 'the daemon has the old files');
+    t.strictSame(
+      kinds,
+      ['empty-folder', 'file', 'file'],
+      'the start step must be repeated, because the daemon read the old files',
+    );
     t.strictSame(again.ok && again.value, interruptedSetupRecord(shell));
   },
 );
 
-void t.test('the files of a node that was set up before are never overwritten', async (t) => {
+void t.test('the files of a completed setup are never overwritten', async (t) => {
   const { shell, at } = await hostWith(t, {});
   const done = await carryOutSetup(shell, STEPS, NOTHING);
   if (!done.ok) throw new Error(done.fault);
@@ -107,7 +114,7 @@ void t.test('the files of a node that was set up before are never overwritten', 
 });
 
 void t.test(
-  'an undo that was interrupted, or whose old file is gone, comes to its end',
+  'an undo completes even if it was interrupted or the backup file is missing',
   async (t) => {
     const { shell, at } = await hostWith(t, { [CONF]: 'mine' });
     const completed = [{ kind: 'file', path: CONF, keptAs: `${CONF}.old` }] as const;
@@ -121,7 +128,7 @@ void t.test(
 );
 
 void t.test(
-  'the state of a cluster may lie on a volume of its own',
+  'the state directory can be a mount point',
   { skip: missing({ root: true }) },
   async (t) => {
     const { at } = await hostWith(t, { 'etc/hosts': '' });
@@ -138,7 +145,7 @@ ${process.execPath} ${MAIN} --root ${at('')} cluster init --undo && cat cib.xml 
   },
 );
 
-void t.test('a step that cannot be carried out or put on record leaves the old file', async (t) => {
+void t.test('a step that cannot be performed or recorded keeps the old file', async (t) => {
   const steps = STEPS.filter((step) => 'path' in step && step.path === CONF);
   for (const blocked of [`${CONF}.new`, 'var/lib/holdfast/bootstrap.json.new']) {
     const { shell, at } = await hostWith(t, { [CONF]: 'old' });
@@ -156,7 +163,7 @@ const PAIR = addConfNode(firstNodeConf('ha', 'haone', ['127.0.0.1']), {
 });
 
 void t.test(
-  'a first node that others have joined is set up, whatever was left to do',
+  'the setup of a first node counts as complete once another node has joined',
   async (t) => {
     const { shell, at } = await hostWith(t, {});
     await writeSetupRecord(shell, NOTHING);
@@ -174,7 +181,7 @@ void t.test(
   },
 );
 
-void t.test('an interrupted setup is gone on with by its own command alone', async (t) => {
+void t.test('an interrupted setup can be resumed only by the same command', async (t) => {
   const { shell, at } = await hostWith(t, {});
   await writeSetupRecord(shell, { ...NOTHING, command: 'join', node: 'hatwo' });
   const init = ['init', '--node', 'hatwo', '--address', '127.0.0.2', '--fence', 'manual'];
@@ -197,7 +204,7 @@ function runCluster(root: string, ...words: readonly string[]): ReturnType<typeo
   return runProgram([process.execPath, MAIN, '--root', root, 'cluster', ...words]);
 }
 
-void t.test('what the system refuses is a sentence, and leaves the old file whole', async (t) => {
+void t.test('a system error is reported as a message and leaves the old file intact', async (t) => {
   const { at } = await hostWith(t, { [CONF]: 'old' });
   const write = (path: string): ReturnType<typeof catchHostFault> =>
     catchHostFault(async () => {

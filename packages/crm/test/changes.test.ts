@@ -5,7 +5,7 @@ import { crm, shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 import { FIRST, RUNNING } from './support/guide.js';
 
-void t.test('what is wrong is refused with a way out, and changes nothing', async (t) => {
+void t.test('invalid input is rejected with a fix and changes nothing', async (t) => {
   const rows = [
     { line: 'primitve a Dummy', says: 'no command "primitve". Did you mean primitive?' },
     {
@@ -71,7 +71,7 @@ void t.test('what is wrong is refused with a way out, and changes nothing', asyn
   shell.place.shell.client?.close();
 });
 
-void t.test('somebody else was faster', async (t) => {
+void t.test('concurrent changes are merged unless they conflict', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   const other = await shellFor(daemon);
@@ -86,14 +86,14 @@ void t.test('somebody else was faster', async (t) => {
   for (const line of ['primitive c Dummy params fake=1', 'commit', 'set c.fake 2'])
     await shell.run(line);
   await other.run('configure set c.fake 3');
-  t.equal(await shell.run('commit'), 103, 'both changed one value: nothing is guessed');
+  t.equal(await shell.run('commit'), 103, 'conflicting changes to one value are rejected');
   t.match(shell.said.err, 'c-instance_attributes-fake was also changed by another client');
   t.match(JSON.stringify(findCrmObject(daemon.cib, 'c')), '"value":"3"');
   shell.place.shell.client?.close();
   other.place.shell.client?.close();
 });
 
-void t.test('what is unchanged in a draft is what is in force', async (t) => {
+void t.test('unchanged parts of a draft follow the live configuration', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure', 'primitive', 'a', 'Dummy']);
   const script = 'configure show a\nresource stop a\nconfigure property no-quorum-policy=freeze\n';
@@ -107,7 +107,7 @@ void t.test('what is unchanged in a draft is what is in force', async (t) => {
   shell.place.shell.client?.close();
 });
 
-void t.test('a young cluster writes down who has joined: no conflict with a change', async (t) => {
+void t.test('node entries added by a new cluster do not conflict with a commit', async (t) => {
   const daemon = await fakeDaemon(t, emptyCib());
   daemon.beforeReplace = () => {
     daemon.cib = withNodes(daemon.cib, 'haone', 'hatwo');
@@ -119,7 +119,7 @@ void t.test('a young cluster writes down who has joined: no conflict with a chan
   t.equal(cibSectionElements(daemon.cib, 'nodes').length, 2);
 });
 
-void t.test('a change that could be lost is never acknowledged silently', async (t) => {
+void t.test('a change that is not durable causes a warning', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.isDurable = false;
   const changed = await crm(daemon, ['configure', 'primitive', 'a', 'Dummy']);
@@ -131,7 +131,7 @@ void t.test('a change that could be lost is never acknowledged silently', async 
   t.match((await crm(daemon, ['node', 'standby', 'hatwo'])).err, 'is not safe from loss yet');
 });
 
-void t.test('secrets are masked wherever they are shown', async (t) => {
+void t.test('secrets are masked in all output', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   await shell.run('configure primitive i stonith:fence_ipmilan params ip=10.0.9.1 password=s3cret');
@@ -157,11 +157,11 @@ void t.test('secrets are masked wherever they are shown', async (t) => {
   t.match(shell.said.out, 'password="******"');
   t.notMatch(shell.said.out, /s3cret|pr1vate|gr0up|6772/);
   t.notMatch(shell.said.err, /s3cret|pr1vate|gr0up|6772/);
-  t.match(JSON.stringify(findCrmObject(daemon.cib, 'i')), 's3cret', 'but stored as they are');
+  t.match(JSON.stringify(findCrmObject(daemon.cib, 'i')), 's3cret', 'secrets are stored unmasked');
   shell.place.shell.client?.close();
 });
 
-void t.test('what can do harm is not done without a human or force', async (t) => {
+void t.test('dangerous commands require confirmation or force', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], FIRST);
   daemon.cib = withStatus(daemon.cib, RUNNING);
@@ -203,14 +203,14 @@ void t.test('only fence confirm clears a node that left with active resources', 
   forced.place.shell.client?.close();
 });
 
-void t.test('without a daemon the answer names the socket', async (t) => {
+void t.test('if no daemon is running, the error names the socket', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone'));
   const { code, err } = await crm({ ...daemon, path: `${daemon.path}.none` }, ['status']);
   t.equal(code, 102);
   t.match(err, /Cannot connect to the daemon at .*a\.sock\.none: is holdfastd running\?/);
 });
 
-void t.test('what was saved is loaded again, whatever characters a value has', async (t) => {
+void t.test('values with special characters survive save and load', async (t) => {
   const daemon = await fakeDaemon(t);
   const lines = [
     'primitive a Dummy params fake="1\\\\',
@@ -227,7 +227,7 @@ void t.test('what was saved is loaded again, whatever characters a value has', a
   t.match(nowhere, { code: 1, out: '', err: /expected save \[xml\] \[ID …\] FILE/ });
 });
 
-void t.test('a file may name an agent often: it is asked once', async (t) => {
+void t.test('metadata is requested only once for each agent in a file', async (t) => {
   const daemon = await fakeDaemon(t);
   const many = Array.from(
     { length: 20 },
@@ -242,7 +242,7 @@ void t.test('a file may name an agent often: it is asked once', async (t) => {
   );
 });
 
-void t.test('load takes all of a file or nothing of it', async (t) => {
+void t.test('load is atomic', async (t) => {
   const daemon = await fakeDaemon(t);
   const bad = await crm(
     daemon,

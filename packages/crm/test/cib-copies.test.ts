@@ -1,4 +1,4 @@
-/** Changes tried on a copy of the configuration. */
+/** Tests changes to shadow copies of the configuration. */
 import { execFileSync } from 'node:child_process';
 import {
   mkdirSync,
@@ -27,7 +27,7 @@ type Copies = {
   readonly daemon: FakeDaemon;
   readonly folder: string;
   readonly shell: InProcess;
-  /** Runs a line that must succeed; its output. */
+  /** Runs a command that must succeed, and returns its output. */
   readonly run: (line: string) => Promise<string>;
 };
 
@@ -55,16 +55,20 @@ async function withCopies(t: Test): Promise<Copies> {
   return { daemon, folder: join(root, 'var/lib/pacemaker/cib'), shell, run };
 }
 
-void t.test('what is done in a copy reaches the cluster with its commit', async (t) => {
+void t.test('changes to a shadow copy reach the cluster when it is committed', async (t) => {
   const { daemon, folder, shell, run } = await withCopies(t);
   const other = await shellFor(daemon);
   await run('configure primitive a Dummy params fake=1');
   await run('cib new trial');
-  t.equal(statSync(join(folder, 'shadow.trial')).mode & 0o777, 0o600, 'it may hold passwords');
+  t.equal(
+    statSync(join(folder, 'shadow.trial')).mode & 0o777,
+    0o600,
+    'the file is private because it may contain passwords',
+  );
   await run('configure set a.fake 2');
   await run('configure primitive b Dummy');
   await run('node standby haone');
-  t.notOk(findCrmObject(daemon.cib, 'b'), 'not yet');
+  t.notOk(findCrmObject(daemon.cib, 'b'), 'the cluster is unchanged before the commit');
   t.equal(await shell.run('resource cleanup a'), 3, 'the cluster is not touched');
   t.match(shell.said.err, 'is a copy of the configuration; switch back with "cib use live"');
   t.equal(await other.run('configure primitive c Dummy'), 0);
@@ -83,17 +87,23 @@ void t.test('what is done in a copy reaches the cluster with its commit', async 
   );
   await run('cib commit');
   t.match(JSON.stringify(findCrmObject(daemon.cib, 'a')), '"value":"2"');
-  t.ok(findCrmObject(daemon.cib, 'b') && findCrmObject(daemon.cib, 'c'), 'beside what others did');
-  t.equal(await run('cib diff'), '', 'the copy goes on from there');
+  t.ok(
+    findCrmObject(daemon.cib, 'b') && findCrmObject(daemon.cib, 'c'),
+    'concurrent changes are kept',
+  );
+  t.equal(await run('cib diff'), '', 'the copy is updated by the commit');
 
   t.equal(await run('cib list'), 'trial\n');
   await run('cib delete trial');
   t.same(readdirSync(folder), []);
   await run('configure primitive d Dummy');
-  t.ok(findCrmObject(daemon.cib, 'd'), 'without the copy it is the cluster again');
+  t.ok(
+    findCrmObject(daemon.cib, 'd'),
+    'after the copy is deleted, commands apply to the cluster again',
+  );
 });
 
-void t.test('where both changed the same, the copy waits for a decision', async (t) => {
+void t.test('committing a copy with conflicting changes requires force', async (t) => {
   const { daemon, shell, run } = await withCopies(t);
   await run('configure primitive a Dummy params fake=1');
   await run('cib new trial');
@@ -106,38 +116,49 @@ void t.test('where both changed the same, the copy waits for a decision', async 
   t.match(JSON.stringify(findCrmObject(daemon.cib, 'a')), '"value":"2"');
 });
 
-void t.test('a pending draft keeps what a copy of the same version has', async (t) => {
-  const { daemon, shell, run } = await withCopies(t);
-  await run('cib new trial');
-  await run('configure primitive kept Dummy');
-  await run('cib use live');
-  daemon.epoch = 1;
-  await run('configure');
-  await run('primitive a Dummy');
-  await run('cib use trial');
-  await run('commit');
-  t.match(await run('show'), /primitive a Dummy[^]*primitive kept Dummy/);
-  t.notOk(findCrmObject(daemon.cib, 'a'), 'the cluster is not touched');
+void t.test(
+  'committing a pending draft to a copy with the same version keeps the content of the copy',
+  async (t) => {
+    const { daemon, shell, run } = await withCopies(t);
+    await run('cib new trial');
+    await run('configure primitive kept Dummy');
+    await run('cib use live');
+    daemon.epoch = 1;
+    await run('configure');
+    await run('primitive a Dummy');
+    await run('cib use trial');
+    await run('commit');
+    t.match(await run('show'), /primitive a Dummy[^]*primitive kept Dummy/);
+    t.notOk(findCrmObject(daemon.cib, 'a'), 'the cluster is not touched');
 
-  await run('cib new blank empty');
-  await run('cib use live');
-  await run('primitive b Dummy');
-  await run('cib use blank');
-  await run('commit');
-  t.equal(await run('show type:node'), '', 'nor does a new copy become that of the cluster');
+    await run('cib new blank empty');
+    await run('cib use live');
+    await run('primitive b Dummy');
+    await run('cib use blank');
+    await run('commit');
+    t.equal(
+      await run('show type:node'),
+      '',
+      "an empty copy does not receive the cluster's configuration",
+    );
 
-  await run('cib new again');
-  await run('primitive c Dummy');
-  const other = await shellFor(daemon);
-  t.equal(await other.run('configure primitive theirs Dummy'), 0);
-  other.place.shell.client?.close();
-  await run('cib reset again');
-  await run('commit');
-  t.match(await run('show'), /primitive c Dummy[^]*primitive theirs Dummy/, 'a copy made anew');
-  t.equal(shell.place.shell.cibFile?.path.endsWith('shadow.again'), true);
-});
+    await run('cib new again');
+    await run('primitive c Dummy');
+    const other = await shellFor(daemon);
+    t.equal(await other.run('configure primitive theirs Dummy'), 0);
+    other.place.shell.client?.close();
+    await run('cib reset again');
+    await run('commit');
+    t.match(
+      await run('show'),
+      /primitive c Dummy[^]*primitive theirs Dummy/,
+      'the draft is merged into a copy that was reset',
+    );
+    t.equal(shell.place.shell.cibFile?.path.endsWith('shadow.again'), true);
+  },
+);
 
-void t.test('a copy has names, and what runs in the cluster does not run in it', async (t) => {
+void t.test('copy names are validated, and runtime commands are rejected in a copy', async (t) => {
   const { daemon, folder, shell, run } = await withCopies(t);
   await run('configure primitive fs_res Dummy');
   daemon.cib = withStatus(daemon.cib, RUNNING);
@@ -172,12 +193,12 @@ void t.test('a copy has names, and what runs in the cluster does not run in it',
   writeFileSync(join(folder, 'old.xml'), formatXml(withNodes(emptyCib(), 'haone')));
   await run(`cib import ${join(folder, 'old.xml')}`);
   t.equal(await run('configure show type:node'), 'node 1: haone\n');
-  t.equal(await shell.run('cib commit'), 107, 'it would replace everything');
+  t.equal(await shell.run('cib commit'), 107, 'committing an imported copy requires force');
   await run('cib commit old force');
   t.notOk(findCrmObject(daemon.cib, 'fs_res'));
 });
 
-void t.test('a copy that could not be renewed takes nothing back in the cluster', async (t) => {
+void t.test('a copy whose reset failed cannot revert changes in the cluster', async (t) => {
   const { daemon, folder, shell, run } = await withCopies(t);
   await run('cib new trial');
   await run('cib use live');
@@ -189,7 +210,7 @@ void t.test('a copy that could not be renewed takes nothing back in the cluster'
   t.ok(findCrmObject(daemon.cib, 'a'));
 });
 
-void t.test('a script for a copy that cannot be had leaves the cluster alone', async (t) => {
+void t.test('a script stops without changing the cluster if its copy is unavailable', async (t) => {
   const { daemon, shell, run } = await withCopies(t);
   await run('cib new trial');
   await run('cib use live');
@@ -205,10 +226,10 @@ void t.test('a script for a copy that cannot be had leaves the cluster alone', a
   }
   const fresh = ['cib delete none', 'cib new other', 'configure primitive a Dummy', 'cib commit'];
   await runCrmScript(shell.place, fresh.join('\n'), shell.place.root);
-  t.ok(findCrmObject(daemon.cib, 'a'), 'other failures do not end it');
+  t.ok(findCrmObject(daemon.cib, 'a'), 'other failures do not stop the script');
 });
 
-void t.test('the commit of a copy leaves a pending draft whole', async (t) => {
+void t.test('committing a copy leaves a pending draft intact', async (t) => {
   const { daemon, shell, run } = await withCopies(t);
   const lastWords = (): unknown =>
     daemon.asked.findLast(({ method }) => method === 'cib.change')?.params;
@@ -231,19 +252,22 @@ void t.test('the commit of a copy leaves a pending draft whole', async (t) => {
   t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
   t.ok(findCrmObject(daemon.cib, 'more'));
   t.match(shell.said.err, 'nothing was committed because line 3 failed');
-  t.notOk(findCrmObject(daemon.cib, 'b'), 'the line after it is missing');
+  t.notOk(findCrmObject(daemon.cib, 'b'), 'the draft with the invalid line is not committed');
 });
 
-void t.test('nothing undoes a change of a copy, and none is made for a time', async (t) => {
-  const { shell, run } = await withCopies(t);
-  await run('cib new trial');
-  const lines = ['configure', 'primitive a Dummy', 'commit confirmed 5m'];
-  t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
-  t.match(shell.said.err, 'a copy of the configuration and does not support automatic rollback');
-  t.notMatch(await run('configure show'), 'primitive a');
-});
+void t.test(
+  'commit confirmed is rejected in a copy, because nothing would roll it back',
+  async (t) => {
+    const { shell, run } = await withCopies(t);
+    await run('cib new trial');
+    const lines = ['configure', 'primitive a Dummy', 'commit confirmed 5m'];
+    t.equal(await runCrmScript(shell.place, lines.join('\n'), shell.place.root), 1);
+    t.match(shell.said.err, 'a copy of the configuration and does not support automatic rollback');
+    t.notMatch(await run('configure show'), 'primitive a');
+  },
+);
 
-void t.test('an agent that nobody could ask is asked with the commit', async (t) => {
+void t.test('an agent that could not be checked earlier is checked at commit', async (t) => {
   const { shell, run } = await withCopies(t);
   const { shell: own } = shell.place;
   await run('cib new trial');
@@ -257,7 +281,7 @@ void t.test('an agent that nobody could ask is asked with the commit', async (t)
   t.match(shell.said.err, 'there is no agent ocf:heartbeat:Nothing');
 });
 
-void t.test('crm -c, CIB_shadow and CIB_file', async (t) => {
+void t.test('crm -c, CIB_shadow and CIB_file select a copy', async (t) => {
   const { daemon, folder, run } = await withCopies(t);
   await run('cib new trial');
   await run('configure primitive tried ocf:pacemaker:Dummy');
@@ -280,24 +304,28 @@ void t.test('crm -c, CIB_shadow and CIB_file', async (t) => {
 });
 
 const skip = missing({ packages: ['pacemaker-cli-utils'] });
-void t.test("Pacemaker's commands know the copies, and we know theirs", { skip }, async (t) => {
-  const { folder, run } = await withCopies(t);
-  await run('cib new trial');
-  await run('configure primitive tried ocf:pacemaker:Dummy');
-  const tool = (copy: string, name: string, ...words: readonly string[]): string =>
-    execFileSync(name, words, {
-      encoding: 'utf8',
-      env: { ...process.env, CIB_shadow_dir: folder, CIB_shadow: copy },
-    });
-  t.match(tool('trial', 'cibadmin', '--query'), '<primitive id="tried"');
-  tool('theirs', 'crm_shadow', '--batch', '--create-empty', 'theirs');
-  t.equal(await run('cib list'), 'theirs\ntrial\n');
-  await run('cib use theirs');
-  await run('configure property maintenance-mode=true');
-  t.match(readFileSync(join(folder, 'shadow.theirs'), 'utf8'), 'maintenance-mode');
-});
+void t.test(
+  "shadow copies are interchangeable with those of Pacemaker's tools",
+  { skip },
+  async (t) => {
+    const { folder, run } = await withCopies(t);
+    await run('cib new trial');
+    await run('configure primitive tried ocf:pacemaker:Dummy');
+    const tool = (copy: string, name: string, ...words: readonly string[]): string =>
+      execFileSync(name, words, {
+        encoding: 'utf8',
+        env: { ...process.env, CIB_shadow_dir: folder, CIB_shadow: copy },
+      });
+    t.match(tool('trial', 'cibadmin', '--query'), '<primitive id="tried"');
+    tool('theirs', 'crm_shadow', '--batch', '--create-empty', 'theirs');
+    t.equal(await run('cib list'), 'theirs\ntrial\n');
+    await run('cib use theirs');
+    await run('configure property maintenance-mode=true');
+    t.match(readFileSync(join(folder, 'shadow.theirs'), 'utf8'), 'maintenance-mode');
+  },
+);
 
-void t.test('programs of the host mean the cluster, whatever copy is in use here', async (t) => {
+void t.test('host programs do not inherit the selected shadow copy', async (t) => {
   const names = ['CIB_shadow', 'CIB_shadow_dir', 'CIB_file'];
   t.teardown(() => {
     for (const name of names) Reflect.deleteProperty(process.env, name);

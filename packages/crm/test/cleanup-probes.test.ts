@@ -1,19 +1,19 @@
-/** `resource cleanup` ends when the cluster has looked again. */
+/** Tests that `resource cleanup` waits until the cluster has probed the resource again. */
 import { setTimeout } from 'node:timers/promises';
 import t from 'tap';
 import { crm } from './support/crm.js';
 import { fakeDaemon, withStatus } from './support/fake-daemon.js';
 import { FIRST, RUNNING } from './support/guide.js';
 
-void t.test('what comes after a cleanup sees what it has found', async (t) => {
+void t.test('cleanup returns only after the probes have finished', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], FIRST);
   const known = withStatus(daemon.cib, RUNNING);
   daemon.cib = known;
-  // Another node is the DC, and still decides: this one has nothing to do.
+  // Another node is the DC and is still scheduling, so the local controller is idle.
   daemon.status = { ...daemon.status, dc: 'hatwo', controller: 'idle' };
   let isBack = false;
-  // The history is gone when the daemon answers; the agents take their time.
+  // The history is already cleared when the daemon responds, but the probes finish later.
   const { asked } = daemon;
   asked.push = (...calls) => {
     if (calls.some(({ method }) => method === 'resource.cleanup')) {
@@ -29,7 +29,7 @@ void t.test('what comes after a cleanup sees what it has found', async (t) => {
   t.ok(isBack);
 });
 
-void t.test('a daemon that was started before an upgrade understands it, too', async (t) => {
+void t.test('cleanup and refresh also work with a daemon started before an upgrade', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure', 'primitive', 'a', 'ocf:heartbeat:Dummy']);
   daemon.isOld = true;

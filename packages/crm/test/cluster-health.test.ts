@@ -1,4 +1,4 @@
-/** `crm cluster health`: what is wrong with a cluster that seems well, from what its nodes have told. */
+/** Tests that `crm cluster health` finds latent problems in the facts that the nodes report. */
 import { type Configuration, emptyCib, parseXml, readConfiguration } from '@holdfast/cib';
 import type { FencePath } from '@holdfast/ipc';
 import type { NodeHealthFacts } from '#src/cluster-tools/health-facts.js';
@@ -25,7 +25,7 @@ function configurationWith(agent: string, watchdogSeconds: number): Configuratio
   return readConfiguration(parsed.ok ? parsed.value : emptyCib()).configuration;
 }
 
-void t.test('each thing that is not well is named with its way out', (t) => {
+void t.test('each problem is reported with its fix', (t) => {
   const path = { target: 'haone', device: 'pdu', executor: 'hatwo' };
   const good: FencePath = { ...path, goodAtMs: 99 * DAY_MS, last: null };
   const target = { node: 'haone', levels: [['pdu']], attempts: null, isHeld: false, budgetMs: 1 };

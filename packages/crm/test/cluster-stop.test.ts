@@ -2,7 +2,7 @@ import t from 'tap';
 import { crm } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-void t.test('a stop that takes its time tells what it waits for', async (t) => {
+void t.test('a slow stop reports what it is waiting for', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.stopMs = 2600;
   daemon.stopping.push({

@@ -1,4 +1,6 @@
-/** Commands for all nodes at once. The other nodes are folders, and commands there run here. */
+/**
+ * Tests commands that act on all nodes. The other nodes are simulated by directories, and their commands run locally.
+ */
 import { spawnSync } from 'node:child_process';
 import {
   existsSync,
@@ -21,7 +23,7 @@ import { crm, shellFor } from './support/crm.js';
 import { CONF, NAMES, nodesBench, nodesCib } from './support/several-nodes.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-void t.test('a command runs on every node, and each line says where', async (t) => {
+void t.test('a command runs on every node, and each output line names its node', async (t) => {
   const { shell } = await nodesBench(t);
   t.equal(await shell.runCommand('cluster', 'run', 'echo "I am $ON_NODE"'), 0);
   t.equal(shell.said.out, 'haone: I am \nhatwo: I am hatwo\nhathree: I am hathree\n');
@@ -34,7 +36,7 @@ void t.test('a command runs on every node, and each line says where', async (t) 
   t.match(shell.said.err, 'unknown node hafour; known nodes: haone, hatwo, hathree');
 });
 
-void t.test('a file is compared with the others, and copied to them', async (t) => {
+void t.test('a file is compared with the other nodes and copied to them', async (t) => {
   const { shell, at, path } = await nodesBench(t);
   writeFileSync(path, CONF.replace('cluster_name: ha', 'cluster_name: other'));
   t.equal(await shell.runCommand('cluster', 'diff', path), 1);
@@ -61,7 +63,7 @@ void t.test('a cluster is renamed on all nodes or on none', async (t) => {
 });
 
 void t.test(
-  'a node is removed: stopped, forgotten everywhere, and left without a key',
+  'a removed node is stopped, deleted from all configurations, and loses its key',
   async (t) => {
     const { shell, daemon, at, path, ran } = await nodesBench(t, true);
     const key = path.replace('corosync.conf', 'authkey');
@@ -74,15 +76,22 @@ void t.test(
     mkdirSync(join(state, 'cib'), { recursive: true });
     writeFileSync(join(state, 'cib/cib.xml'), '<cib/>');
     t.equal(await shell.runCommand('cluster', 'remove', 'HATHREE'), 0, shell.said.err);
-    t.strictSame(readdirSync(state), [], 'emptied: it may be a mounted volume');
+    t.strictSame(
+      readdirSync(state),
+      [],
+      'the state directory is emptied but kept, because it may be a mount point',
+    );
     t.match(ran[0], /^hathree: --force --root \S+ cluster stop$/);
     t.notOk(existsSync(at('hathree', path)));
     t.notOk(existsSync(at('hathree', key)));
-    t.notOk(existsSync(at('hathree', watchdog)), 'it would look at the disks of this cluster');
+    t.notOk(
+      existsSync(at('hathree', watchdog)),
+      "the SBD configuration is removed, so that the node no longer uses the cluster's disks",
+    );
     t.ok(existsSync(at('hatwo', key)));
     t.ok(existsSync(at('hatwo', watchdog)));
     t.notMatch(readFileSync(at('hatwo', path), 'utf8'), 'hathree');
-    t.match(readFileSync(at('hatwo', path), 'utf8'), 'two_node: 1', 'a pair is left');
+    t.match(readFileSync(at('hatwo', path), 'utf8'), 'two_node: 1', 'two nodes remain');
     t.equal(readFileSync(at('hatwo', path), 'utf8'), shell.files.get(path));
     const cib = formatXml(daemon.cib);
     t.notMatch(cib, 'uname="hathree"');
@@ -92,7 +101,7 @@ void t.test(
   },
 );
 
-void t.test('what would leave an unsafe pair is refused', async (t) => {
+void t.test('a removal that would leave two nodes without fencing is refused', async (t) => {
   const { shell, ran } = await nodesBench(t, false, false);
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 107);
   t.match(shell.said.err, 'two nodes would remain with fencing disabled');
@@ -100,7 +109,7 @@ void t.test('what would leave an unsafe pair is refused', async (t) => {
   t.strictSame(describeNodeRemovalRisks(nodesCib(true), 'hathree'), []);
 });
 
-void t.test('it is said when no delay keeps the pair apart that is left', async (t) => {
+void t.test('a warning is printed if the two remaining nodes have no fencing delay', async (t) => {
   const { shell, daemon } = await nodesBench(t, true);
   const changed = parseXml(formatXml(daemon.cib).replaceAll('"5s"', '"0s"'));
   if (!changed.ok) throw new Error(changed.fault.what);
@@ -109,7 +118,7 @@ void t.test('it is said when no delay keeps the pair apart that is left', async 
   t.match(shell.said.err, /no fence device has a delay: if the link fails, both nodes/);
 });
 
-void t.test('a node that cannot be reached is removed only if it is known to be off', async (t) => {
+void t.test('an unreachable node is removed only if it is known to be off', async (t) => {
   const { daemon, path } = await nodesBench(t);
   const shell = await shellFor(daemon, true, dirname(dirname(dirname(path))), {
     connect: () => Promise.resolve(fail('no route')),
@@ -125,12 +134,12 @@ void t.test('a node that cannot be reached is removed only if it is known to be 
   t.equal(
     await shell.runCommand('cluster', 'remove', 'hathree'),
     107,
-    'the CIB has it in capitals',
+    'the node name is uppercase in the CIB',
   );
   t.equal(shell.files.get(path), CONF);
 });
 
-void t.test('of a removed node nothing is left, or it is said what', async (t) => {
+void t.test("a removed node's files are deleted, and any that remain are reported", async (t) => {
   const { shell, at, path, ends, daemon } = await nodesBench(t, true);
   const key = path.replace('corosync.conf', 'keys/cluster');
   const conf = CONF.replace(
@@ -150,10 +159,10 @@ void t.test('of a removed node nothing is left, or it is said what', async (t) =
     writeFileSync(file, 'of this cluster');
   }
   t.equal(await shell.runCommand('cluster', 'remove', 'hathree'), 0, shell.said.err);
-  t.notOk(existsSync(at('hathree', key)), 'a key elsewhere goes, too');
+  t.notOk(existsSync(at('hathree', key)), 'a key at a custom path is also deleted');
   t.notOk(
     inherited.some((file) => existsSync(file)),
-    'nor at the place that this node does not use',
+    'unused files in the Corosync directory are also deleted',
   );
   t.ok(existsSync(at('hatwo', key)));
 
@@ -164,11 +173,15 @@ void t.test('of a removed node nothing is left, or it is said what', async (t) =
     shell.said.err,
     `WARNING: hathree has left, but still has the key (it went wrong): delete ${path},`,
   );
-  t.notMatch(formatXml(daemon.cib), 'uname="hathree"', 'it is out of the cluster all the same');
+  t.notMatch(
+    formatXml(daemon.cib),
+    'uname="hathree"',
+    'the node is removed from the cluster anyway',
+  );
 });
 
 void t.test(
-  'a node stays where its services may run, or the rest would lose its quorum',
+  'a node is not removed if its services may be running or the others would lose quorum',
   async (t) => {
     const { shell, path, ends, daemon } = await nodesBench(t, true);
     daemon.status = { ...daemon.status, ring: { ...daemon.status.ring, members: NAMES } };
@@ -191,7 +204,7 @@ function cibWithState(cib: XmlElement, crmd: string): XmlElement {
   return parsed.ok ? parsed.value : cib;
 }
 
-void t.test('health asks this node, and answers machines', async (t) => {
+void t.test("health --local --json prints this node's facts", async (t) => {
   const { shell } = await nodesBench(t);
   await shell.runCommand('cluster', 'health', '--local', '--json');
   const { nodes } = JSON.parse(shell.said.out) as { readonly nodes: readonly NodeHealthFacts[] };
@@ -199,13 +212,13 @@ void t.test('health asks this node, and answers machines', async (t) => {
   t.ok(nodes[0]?.digests['nodelist']);
 });
 
-void t.test('a program that asks several things at once comes to its end', async (t) => {
+void t.test('a command that sends concurrent requests exits', async (t) => {
   const daemon = await fakeDaemon(t);
   const { out } = await crm(daemon, ['cluster', 'health', '--local', '--json']);
   t.match(out, '"members"');
 });
 
-void t.test('a node is waited for until it is in its cluster', async (t) => {
+void t.test('wait_for_startup waits until the node has joined its cluster', async (t) => {
   const { shell, daemon } = await nodesBench(t);
   t.equal(await shell.runCommand('cluster', 'wait_for_startup'), 0);
   daemon.status = { ...daemon.status, controller: 'joining' };
@@ -213,16 +226,19 @@ void t.test('a node is waited for until it is in its cluster', async (t) => {
   t.match(shell.said.err, 'has not joined its cluster yet: it is joining');
 });
 
-void t.test('crm on another host is looked for in /usr/sbin, too, first as holdfast-crm', (t) => {
-  const bin = mkdtempSync(join(tmpdir(), 'holdfast-bin-'));
-  t.teardown(() => {
-    rmSync(bin, { recursive: true });
-  });
-  for (const name of ['crm', 'holdfast-crm'])
-    writeFileSync(join(bin, name), '#!/bin/sh\necho "${0##*/} $* $PATH"\n', { mode: 0o755 });
-  const path = `${bin}:/usr/bin:/bin`;
-  const [file = '', ...words] = crmOnHost(['node', "it's"]);
-  const { stdout } = spawnSync(file, words, { env: { PATH: path } });
-  t.equal(stdout.toString(), `holdfast-crm node it's ${path}:/usr/sbin:/sbin\n`);
-  t.end();
-});
+void t.test(
+  'on a remote host, holdfast-crm is preferred to crm, and /usr/sbin is searched too',
+  (t) => {
+    const bin = mkdtempSync(join(tmpdir(), 'holdfast-bin-'));
+    t.teardown(() => {
+      rmSync(bin, { recursive: true });
+    });
+    for (const name of ['crm', 'holdfast-crm'])
+      writeFileSync(join(bin, name), '#!/bin/sh\necho "${0##*/} $* $PATH"\n', { mode: 0o755 });
+    const path = `${bin}:/usr/bin:/bin`;
+    const [file = '', ...words] = crmOnHost(['node', "it's"]);
+    const { stdout } = spawnSync(file, words, { env: { PATH: path } });
+    t.equal(stdout.toString(), `holdfast-crm node it's ${path}:/usr/sbin:/sbin\n`);
+    t.end();
+  },
+);

@@ -2,7 +2,7 @@ import t from 'tap';
 import { defineShellCommand } from '#src/levels/level.js';
 import { openShell, type CrmShell } from '#src/shell/shell.js';
 
-/** Runs a command and tells what it was given, or what the user is told. */
+/** Defines a command, and returns a function that runs it and returns the parsed input or the error. */
 function typed(
   definition: Omit<Parameters<typeof defineShellCommand>[0], 'run' | 'names' | 'help'>,
 ): (...words: readonly string[]) => Promise<unknown> {
@@ -26,7 +26,7 @@ function typed(
   };
 }
 
-void t.test('arguments and options have their names and types', async (t) => {
+void t.test('arguments and options are parsed into named, typed values', async (t) => {
   const command = typed({
     arguments: [
       { name: 'NODE', kind: 'node' },
@@ -60,11 +60,15 @@ void t.test('arguments and options have their names and types', async (t) => {
     hostKey: '-x',
     force: true,
   });
-  t.same(await command('force'), { node: 'force', ...none }, 'a name is not taken for an option');
+  t.same(
+    await command('force'),
+    { node: 'force', ...none },
+    'a required argument is not mistaken for an option',
+  );
   t.same(await command('--', '--force'), { node: '--force', ...none });
 });
 
-void t.test('wrong use is told in one sentence, with the usage', async (t) => {
+void t.test('a usage error is reported in one line, followed by the usage', async (t) => {
   const command = typed({
     arguments: [
       { name: 'NODE', kind: 'node', help: 'the node to watch' },
@@ -90,7 +94,7 @@ void t.test('wrong use is told in one sentence, with the usage', async (t) => {
   }
 });
 
-void t.test('a repeated argument leaves the last words to what stands behind it', async (t) => {
+void t.test('a repeated argument leaves the last values for the arguments after it', async (t) => {
   const command = typed({
     arguments: [
       { name: 'ID', kind: 'object', isOptional: true, isRepeated: true },
@@ -102,7 +106,7 @@ void t.test('a repeated argument leaves the last words to what stands behind it'
   t.match(await command(), /FILE is missing/);
 });
 
-void t.test('text may look like an option', async (t) => {
+void t.test('a text argument may look like an option', async (t) => {
   const command = typed({
     arguments: [
       { name: 'ACTION', kind: ['set', 'show'] },

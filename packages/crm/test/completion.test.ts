@@ -6,7 +6,7 @@ import { completeShellLine } from '#src/completion/complete-line.js';
 import { crm, crmProcess, shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
-void t.test('each place has its words', async (t) => {
+void t.test('completions depend on the position in the line', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], 'primitive web Dummy\nprimitive db Dummy\ngroup all web db\n');
   const shell = await shellFor(daemon);
@@ -41,17 +41,23 @@ void t.test('each place has its words', async (t) => {
   }
 });
 
-void t.test('bash and zsh ask the program, which is silent without a daemon', async (t) => {
-  const daemon = await fakeDaemon(t);
-  const found = await crm(daemon, ['--complete', '-F -D plain node standby hat']);
-  t.same(found, { code: 0, out: 'hatwo\t\n', err: '' });
-  const options = await crm(daemon, ['--complete', '--fo']);
-  t.equal(options.out, '--force\tdo not ask for confirmation\n');
-  const absent = await crm({ ...daemon, path: '/nowhere/there' }, ['--complete', 'node standby ']);
-  t.same({ ...absent, out: '' }, { code: 0, out: '', err: '' });
-});
+void t.test(
+  '--complete prints candidates for bash and zsh, and no error without a daemon',
+  async (t) => {
+    const daemon = await fakeDaemon(t);
+    const found = await crm(daemon, ['--complete', '-F -D plain node standby hat']);
+    t.same(found, { code: 0, out: 'hatwo\t\n', err: '' });
+    const options = await crm(daemon, ['--complete', '--fo']);
+    t.equal(options.out, '--force\tdo not ask for confirmation\n');
+    const absent = await crm({ ...daemon, path: '/nowhere/there' }, [
+      '--complete',
+      'node standby ',
+    ]);
+    t.same({ ...absent, out: '' }, { code: 0, out: '', err: '' });
+  },
+);
 
-void t.test('words are those of the cluster or copy that is worked on', async (t) => {
+void t.test('completions come from the selected cluster or shadow copy', async (t) => {
   const daemon = await fakeDaemon(t);
   const other = await fakeDaemon(t, withNodes(emptyCib(), 'elsewhere'));
   const folder = t.testdir();

@@ -1,4 +1,4 @@
-/** The configuration through an editor, a program, and a file of many objects. */
+/** Tests changing the configuration with an editor, a filter program, or a file with many objects. */
 import { ok, type Result } from '@holdfast/base';
 import { emptyCib } from '@holdfast/cib';
 import t, { type Test } from 'tap';
@@ -9,7 +9,7 @@ import { type FakeDaemon, fakeDaemon, withNodes } from './support/fake-daemon.js
 
 type Changer = (text: string) => string;
 
-/** A shell whose editor is a function, and whose filters are real programs. */
+/** Opens a shell whose editor is a function and whose filters are real programs. */
 async function open(
   t: Test,
   edit: Changer = (text) => text,
@@ -43,16 +43,16 @@ async function shown(shell: InProcess, ...words: readonly string[]): Promise<str
   return shell.said.out;
 }
 
-void t.test('a program changes what it is given, adds and deletes', async (t) => {
+void t.test('a filter can change, add and delete objects', async (t) => {
   const { shell } = await open(t);
   t.equal(await shell.run("filter 'sed s/fake=1/fake=2/' a"), 0, shell.said.err);
   t.match(await shown(shell, 'a'), 'fake=2');
   t.equal(await shell.run('filter \'sed "/group/s/a b/b c/"\''), 0, shell.said.err);
-  t.equal(await shown(shell, 'g'), 'group g b c\n', 'a group in its clone');
+  t.equal(await shown(shell, 'g'), 'group g b c\n', 'a group inside a clone is changed');
   t.equal(await shown(shell, 'k', 'l'), 'clone k g\nlocation l k 100: haone\n');
   t.equal(await shell.run('filter \'sed "/^clone/d"\''), 0, shell.said.err);
   t.match(shell.said.err, 'constraint l was deleted along with k');
-  t.equal(await shown(shell, 'g'), 'group g b c\n', 'what it held stays');
+  t.equal(await shown(shell, 'g'), 'group g b c\n', 'the group of a deleted clone is kept');
   t.equal(await shell.run("filter 'echo clone n c; echo primitive c Dummy' c"), 1);
   t.match(shell.said.err, 'c is already in g');
   t.equal(await shell.run("filter 'exit 3' a"), 1);
@@ -60,7 +60,7 @@ void t.test('a program changes what it is given, adds and deletes', async (t) =>
   t.equal(await shell.run('commit'), 0, shell.said.err);
 });
 
-void t.test('members change places in one go', async (t) => {
+void t.test('group members can be swapped in one edit', async (t) => {
   const { shell } = await open(t);
   await shell.run('group h c');
   t.equal(
@@ -71,7 +71,7 @@ void t.test('members change places in one go', async (t) => {
   t.equal(await shown(shell, 'g', 'h'), 'group g c b\ngroup h a\n');
 });
 
-void t.test('what is wrong in an edited text changes nothing and names its lines', async (t) => {
+void t.test('errors in edited text are reported by line and change nothing', async (t) => {
   const { daemon, shell } = await open(t, (text) => `${text}primitive d Dumy\nprimtive e Dummy\n`);
   const before = JSON.stringify(daemon.cib);
   t.equal(await shell.run('edit a'), 1);
@@ -80,7 +80,7 @@ void t.test('what is wrong in an edited text changes nothing and names its lines
   t.equal(JSON.stringify(daemon.cib), before);
 });
 
-void t.test('an edited text comes back with its faults until it is right', async (t) => {
+void t.test('the editor is reopened with the errors until the text is valid', async (t) => {
   const seen: string[] = [];
   const { shell } = await open(t, (text) => {
     seen.push(text);
@@ -95,7 +95,7 @@ void t.test('an edited text comes back with its faults until it is right', async
   t.equal(await shown(shell, 'a'), 'primitive a Dummy \\\n\tparams fake=5\n');
 });
 
-void t.test('a file may name what comes later in it', async (t) => {
+void t.test('a file may refer to objects that it defines later', async (t) => {
   const { daemon, shell } = await open(t);
   shell.files.set('f', '# both\ngroup n x y\nprimitive y Dummy\nprimitive x Dummy\n');
   t.equal(await shell.run('load update f'), 0, shell.said.err);
@@ -107,25 +107,22 @@ void t.test('a file may name what comes later in it', async (t) => {
   t.equal(await shown(shell, 'a', 'd'), 'primitive a Dummy\nrsc_defaults d: \\\n\tpriority=1\n');
   t.equal(await shell.run('commit'), 0, shell.said.err);
   t.equal(cibSectionElements(daemon.cib, 'resources').length, 3, 'the clone, the group, and c');
-  t.ok(findCrmObject(daemon.cib, 'b'), 'what the file does not name stays');
+  t.ok(findCrmObject(daemon.cib, 'b'), 'objects that are not in the file are kept');
 });
 
-void t.test(
-  'a person is told what a commit does, and asked where a service feels it',
-  async (t) => {
-    const { daemon, shell } = await open(t);
-    const asked: string[] = [];
-    const io = {
-      ...shell.place.shell.io,
-      confirm: (question: string): Promise<boolean> => {
-        asked.push(question);
-        return Promise.resolve(false);
-      },
-    };
-    Object.assign(shell.place.shell, { io });
-    for (const line of ['property stonith-enabled=false no-quorum-policy=ignore', 'commit'])
-      await shell.run(line);
-    t.same(asked, [], 'nothing runs, nothing is asked');
-    t.ok(findCrmObject(daemon.cib, 'a'));
-  },
-);
+void t.test('a commit asks for no confirmation if no running service is affected', async (t) => {
+  const { daemon, shell } = await open(t);
+  const asked: string[] = [];
+  const io = {
+    ...shell.place.shell.io,
+    confirm: (question: string): Promise<boolean> => {
+      asked.push(question);
+      return Promise.resolve(false);
+    },
+  };
+  Object.assign(shell.place.shell, { io });
+  for (const line of ['property stonith-enabled=false no-quorum-policy=ignore', 'commit'])
+    await shell.run(line);
+  t.same(asked, [], 'no confirmation is requested if nothing is running');
+  t.ok(findCrmObject(daemon.cib, 'a'));
+});

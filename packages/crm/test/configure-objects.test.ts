@@ -1,11 +1,11 @@
-/** Which objects a word of `configure` means. */
+/** Tests which objects the arguments of `configure` commands select. */
 import { emptyCib } from '@holdfast/cib';
 import t from 'tap';
 import { cibSectionElements, findCrmObject } from '#src/draft/cib-objects.js';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
-void t.test('a choice is made from left to right', async (t) => {
+void t.test('selectors are evaluated from left to right', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
   for (const line of [
     'configure',
@@ -35,7 +35,7 @@ void t.test('a choice is made from left to right', async (t) => {
   shell.place.shell.client?.close();
 });
 
-void t.test('a resource is called like its remote node', async (t) => {
+void t.test('a resource may have the same name as its remote node', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone'));
   const shell = await shellFor(daemon, true);
   for (const line of [
@@ -52,11 +52,15 @@ void t.test('a resource is called like its remote node', async (t) => {
   t.match(shell.said.out, /^node far:remote[^]*^primitive far /m, 'both are shown');
   t.equal(await shell.run('delete far'), 0);
   await shell.run('up');
-  t.equal(findCrmObject(daemon.cib, 'far')?.name, 'node', 'the resource goes first');
+  t.equal(
+    findCrmObject(daemon.cib, 'far')?.name,
+    'node',
+    'delete removes the resource and keeps the node',
+  );
   shell.place.shell.client?.close();
 });
 
-void t.test('the fencing topology is deleted by its name', async (t) => {
+void t.test('the fencing topology can be deleted by name', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon, true);
   for (const line of [
@@ -69,17 +73,21 @@ void t.test('the fencing topology is deleted by its name', async (t) => {
   ])
     t.equal(await shell.run(line), 0, `${line}: ${shell.said.err}`);
   t.same(cibSectionElements(daemon.cib, 'fencing-topology'), []);
-  t.equal(await shell.run('delete fencing_topology'), 1, 'there is none any more');
+  t.equal(await shell.run('delete fencing_topology'), 1, 'a second delete fails');
   shell.place.shell.client?.close();
 });
 
-void t.test('a move for a limited time is cleared for its node', async (t) => {
+void t.test('a move with a lifetime is cleared by naming its node', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon, true);
   await shell.run('configure primitive a Dummy');
   t.equal(await shell.run('resource move a haone PT1H'), 0, shell.said.err);
   t.equal(await shell.run('resource clear a hatwo'), 0);
-  t.equal(cibSectionElements(daemon.cib, 'constraints').length, 1, 'not for another');
+  t.equal(
+    cibSectionElements(daemon.cib, 'constraints').length,
+    1,
+    'clearing another node keeps the constraint',
+  );
   t.equal(await shell.run('resource clear a haone'), 0);
   t.equal(cibSectionElements(daemon.cib, 'constraints').length, 0);
   shell.place.shell.client?.close();

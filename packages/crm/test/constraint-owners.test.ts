@@ -1,9 +1,9 @@
-/** Constraints follow a resource into a group or clone, and out of it. */
+/** Tests that constraints follow a resource into and out of a group or clone. */
 import t from 'tap';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-void t.test('what was said of a member is said of its group', async (t) => {
+void t.test('constraints on a member are moved to its group', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
   t.teardown(() => shell.place.shell.client?.close());
   const constraints = async (...lines: readonly string[]): Promise<string> => {
@@ -25,7 +25,7 @@ void t.test('what was said of a member is said of its group', async (t) => {
       'group g a b',
     ),
     'location here g 100: haone\norder after c g\norder inside a b\n',
-    'but for what holds between members',
+    'constraints between members are kept',
   );
   t.match(shell.said.err, 'INFO: constraint here now applies to g');
   t.match(await constraints('clone k g'), /^location here k 100: haone\norder after c k\n/);

@@ -1,4 +1,4 @@
-/** The levels `corosync` and `quorum`: the file, the reload, and an operator's word. */
+/** Tests the `corosync` and `quorum` levels: editing the file, reloading it, and manual overrides. */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ async function play(t: Test, text: string | undefined, rows: readonly Row[]): Pr
   return shell.files.get(PATH) ?? '';
 }
 
-void t.test('a file that cannot be read is not passed over for another', async (t) => {
+void t.test('an unreadable file is an error and does not fall back to another', async (t) => {
   const shell = await shellFor(await fakeDaemon(t), false, '/', {
     readFile: (path) =>
       path === PATH ? Promise.resolve(FILE) : Promise.reject(new Error('it is no text')),
@@ -62,47 +62,44 @@ void t.test('a file that cannot be read is not passed over for another', async (
   t.match(shell.said.err, '/etc/holdfast/corosync.conf cannot be read: it is no text');
 });
 
-void t.test(
-  'values are shown and set, and a file that would not start is not written',
-  async (t) => {
-    const after = await play(t, FILE, [
-      { line: 'corosync show', code: 0, out: /^totem \{\n {2}version: 2/ },
-      { line: 'corosync get totem.token', code: 0, out: /^1000\n$/ },
-      { line: 'corosync get nodelist.node.name', code: 0, out: /^haone\nhatwo\n$/ },
-      { line: 'corosync get totem.tokn', code: 1, err: /did you mean "token"/ },
-      { line: 'corosync set totem.token 2000', code: 0, err: /wrote .*crm corosync reload/ },
-      {
-        line: 'corosync set totem.token fast',
-        code: 78,
-        err: /nothing was written.*\n.*"fast" is not a whole number/,
-      },
-      { line: 'corosync set quorum.two_nodes 1', code: 1, err: /did you mean "two_node"/ },
-      {
-        line: 'corosync set quorum.expected_votes 3',
-        code: 78,
-        err: /two_node requires two nodes/,
-      },
-      {
-        line: 'corosync set nodelist.node.quorum_votes 1',
-        code: 1,
-        err: /select one with an index/,
-      },
-      { line: 'corosync set nodelist.node.quorum_votes 1 1', code: 0 },
-      { line: 'corosync set totem.token 1 x', code: 64, err: /expected INDEX, a whole number/ },
-      {
-        line: 'corosync set quorum.last_man_standing 1',
-        code: 0,
-        err: /WARNING: .*has no effect with two_node/,
-      },
-    ]);
-    t.equal(
-      after,
-      FILE.replace('token: 1000', 'token: 2000')
-        .replace('nodeid: 2\n', 'nodeid: 2\n    quorum_votes: 1\n')
-        .replace('two_node: 1\n', 'two_node: 1\n  last_man_standing: 1\n'),
-    );
-  },
-);
+void t.test('values are shown and set, and an invalid file is not written', async (t) => {
+  const after = await play(t, FILE, [
+    { line: 'corosync show', code: 0, out: /^totem \{\n {2}version: 2/ },
+    { line: 'corosync get totem.token', code: 0, out: /^1000\n$/ },
+    { line: 'corosync get nodelist.node.name', code: 0, out: /^haone\nhatwo\n$/ },
+    { line: 'corosync get totem.tokn', code: 1, err: /did you mean "token"/ },
+    { line: 'corosync set totem.token 2000', code: 0, err: /wrote .*crm corosync reload/ },
+    {
+      line: 'corosync set totem.token fast',
+      code: 78,
+      err: /nothing was written.*\n.*"fast" is not a whole number/,
+    },
+    { line: 'corosync set quorum.two_nodes 1', code: 1, err: /did you mean "two_node"/ },
+    {
+      line: 'corosync set quorum.expected_votes 3',
+      code: 78,
+      err: /two_node requires two nodes/,
+    },
+    {
+      line: 'corosync set nodelist.node.quorum_votes 1',
+      code: 1,
+      err: /select one with an index/,
+    },
+    { line: 'corosync set nodelist.node.quorum_votes 1 1', code: 0 },
+    { line: 'corosync set totem.token 1 x', code: 64, err: /expected INDEX, a whole number/ },
+    {
+      line: 'corosync set quorum.last_man_standing 1',
+      code: 0,
+      err: /WARNING: .*has no effect with two_node/,
+    },
+  ]);
+  t.equal(
+    after,
+    FILE.replace('token: 1000', 'token: 2000')
+      .replace('nodeid: 2\n', 'nodeid: 2\n    quorum_votes: 1\n')
+      .replace('two_node: 1\n', 'two_node: 1\n  last_man_standing: 1\n'),
+  );
+});
 
 void t.test('links are shown, added, changed and removed', async (t) => {
   const after = await play(t, FILE, [
@@ -145,7 +142,7 @@ void t.test('links are shown, added, changed and removed', async (t) => {
   t.match(after, /ring1_addr: 198\.51\.100\.9/);
 });
 
-void t.test('nodes come and go in the file, and two_node with them', async (t) => {
+void t.test('adding and removing nodes adjusts two_node', async (t) => {
   const after = await play(t, FILE, [
     {
       line: 'corosync add-node 192.0.2.2',
@@ -164,7 +161,7 @@ void t.test('nodes come and go in the file, and two_node with them', async (t) =
   forced.place.shell.client?.close();
 });
 
-void t.test('verify says what is wrong with its line, and what would be in force', async (t) => {
+void t.test('verify reports errors by line and prints the effective settings', async (t) => {
   await play(t, FILE, [
     {
       line: 'corosync verify',
@@ -208,7 +205,7 @@ void t.test('verify says what is wrong with its line, and what would be in force
   await play(t, undefined, [{ line: 'corosync verify', code: 66, err: /neither .* exists under/ }]);
 });
 
-void t.test('a key is right where the daemon reads it, and as it reads it', async (t) => {
+void t.test("verify checks the key's path and mode as the daemon does", async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-verify-'));
   t.teardown(() => {
     rmSync(root, { recursive: true });
@@ -235,32 +232,35 @@ void t.test('a key is right where the daemon reads it, and as it reads it', asyn
   shell.place.shell.client?.close();
 });
 
-void t.test('a reload tells what is in force and what waits for a restart', async (t) => {
-  const daemon = await fakeDaemon(t);
-  const shell = await shellFor(daemon);
-  t.equal(await shell.run('corosync reload'), 0);
-  t.equal(shell.said.out, 'reloaded\nNo differences from the running configuration.\n');
-  daemon.reload = {
-    outcome: '',
-    warnings: ['c:1: something.'],
-    changes: [
-      { key: 'totem.token', from: '1000', to: '5000', effect: 'restart' },
-      { key: 'quorum.expected_votes', from: '', to: '5', effect: 'now' },
-    ],
-  };
-  shell.said.out = '';
-  t.equal(await shell.run('corosync reload --dry-run'), 0);
-  t.equal(
-    shell.said.out,
-    'nothing was changed\nEffective immediately:\n  quorum.expected_votes: (none) → 5\nEffective after holdfastd is restarted on every node:\n  totem.token: 1000 → 5000\n',
-  );
-  t.match(shell.said.err, /WARNING: c:1: something\./);
-  t.same(daemon.asked.at(-1)?.params, { dry: true, user: 'root' });
-  t.equal(await shell.run('corosync reload now'), 64);
-  shell.place.shell.client?.close();
-});
+void t.test(
+  'a reload reports which changes take effect immediately and which need a restart',
+  async (t) => {
+    const daemon = await fakeDaemon(t);
+    const shell = await shellFor(daemon);
+    t.equal(await shell.run('corosync reload'), 0);
+    t.equal(shell.said.out, 'reloaded\nNo differences from the running configuration.\n');
+    daemon.reload = {
+      outcome: '',
+      warnings: ['c:1: something.'],
+      changes: [
+        { key: 'totem.token', from: '1000', to: '5000', effect: 'restart' },
+        { key: 'quorum.expected_votes', from: '', to: '5', effect: 'now' },
+      ],
+    };
+    shell.said.out = '';
+    t.equal(await shell.run('corosync reload --dry-run'), 0);
+    t.equal(
+      shell.said.out,
+      'nothing was changed\nEffective immediately:\n  quorum.expected_votes: (none) → 5\nEffective after holdfastd is restarted on every node:\n  totem.token: 1000 → 5000\n',
+    );
+    t.match(shell.said.err, /WARNING: c:1: something\./);
+    t.same(daemon.asked.at(-1)?.params, { dry: true, user: 'root' });
+    t.equal(await shell.run('corosync reload now'), 64);
+    shell.place.shell.client?.close();
+  },
+);
 
-void t.test('unblocking and fewer votes need a human, or --force', async (t) => {
+void t.test('unblocking and lowering expected votes require confirmation or --force', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.status = {
     ...daemon.status,
@@ -276,7 +276,7 @@ void t.test('unblocking and fewer votes need a human, or --force', async (t) => 
   t.notOk(asked().includes('quorum.unblock'));
   t.equal(await shell.run('quorum expected 1'), 107);
   t.match(shell.said.err, /expected votes remain 2/);
-  t.equal(await shell.run('quorum expected 3'), 0, 'more is safe');
+  t.equal(await shell.run('quorum expected 3'), 0, 'raising expected votes is safe');
   t.equal(await shell.run('quorum expected none'), 64);
   t.equal(await shell.run('quorum status'), 0);
   t.match(shell.said.out, /Quorate: +No\n[^]*Waiting for: +hatwo\n/);
@@ -288,29 +288,32 @@ void t.test('unblocking and fewer votes need a human, or --force', async (t) => 
   forced.place.shell.client?.close();
 });
 
-void t.test('status is of the ring, of the votes, or of both; strangers are named', async (t) => {
-  const daemon = await fakeDaemon(t);
-  const { quorum } = daemon.status;
-  daemon.status = {
-    ...daemon.status,
-    quorum: {
-      ...quorum,
-      strangers: [{ node: 'hatwo', sections: ['totem', 'quorum'] }],
-      device: { votes: 1, counted: false },
-    },
-  };
-  const shell = await shellFor(daemon);
-  t.equal(await shell.run('corosync status ring'), 0);
-  t.match(
-    shell.said.out,
-    /^Ring: +1\.8 operational\nMembers: +haone hatwo\nLink 0 to hatwo: +up, 0\.21 ms round trip, was down once\nCounters:\n$/,
-  );
-  shell.said.out = '';
-  t.equal(await shell.run('corosync status quorum'), 0);
-  t.match(
-    shell.said.out,
-    /Quorum device: +1 votes, not counted\nDiffers: +hatwo \(totem, quorum\)\n$/,
-  );
-  t.equal(await shell.run('corosync status weather'), 64);
-  shell.place.shell.client?.close();
-});
+void t.test(
+  'status shows the ring or the quorum, including members with a different corosync.conf',
+  async (t) => {
+    const daemon = await fakeDaemon(t);
+    const { quorum } = daemon.status;
+    daemon.status = {
+      ...daemon.status,
+      quorum: {
+        ...quorum,
+        strangers: [{ node: 'hatwo', sections: ['totem', 'quorum'] }],
+        device: { votes: 1, counted: false },
+      },
+    };
+    const shell = await shellFor(daemon);
+    t.equal(await shell.run('corosync status ring'), 0);
+    t.match(
+      shell.said.out,
+      /^Ring: +1\.8 operational\nMembers: +haone hatwo\nLink 0 to hatwo: +up, 0\.21 ms round trip, was down once\nCounters:\n$/,
+    );
+    shell.said.out = '';
+    t.equal(await shell.run('corosync status quorum'), 0);
+    t.match(
+      shell.said.out,
+      /Quorum device: +1 votes, not counted\nDiffers: +hatwo \(totem, quorum\)\n$/,
+    );
+    t.equal(await shell.run('corosync status weather'), 64);
+    shell.place.shell.client?.close();
+  },
+);

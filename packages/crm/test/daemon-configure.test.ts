@@ -1,4 +1,7 @@
-/** What the daemon does of `crm configure` ends as it does in a shell of its own, or is left to that one. */
+/**
+ * Tests that the daemon either runs a `crm configure` command with the same result as the standalone shell, or leaves
+ * it to the shell.
+ */
 import { ok } from '@holdfast/base';
 import { formatXml } from '@holdfast/cib';
 import { newCibFaults } from '@holdfast/fencing';
@@ -18,7 +21,7 @@ type InDaemon = {
   readonly run: (...words: readonly string[]) => Promise<CrmConfigureResult | undefined>;
   readonly environment: Record<string, string>;
   readonly files: Map<string, string>;
-  /** The caller ends while he is asked for a file. */
+  /** Makes the client disconnect when the daemon next requests a file. */
   readonly leave: () => void;
 };
 
@@ -92,12 +95,12 @@ const LINES = [
   'show xml g',
 ];
 
-void t.test('both say the same, and leave the same behind', async (t) => {
+void t.test('the daemon and the shell produce the same output and configuration', async (t) => {
   const [one, other] = [await fakeDaemon(t), await fakeDaemon(t)];
   const daemon = await inDaemon(t, other);
   for (const line of LINES) {
     const words = ['configure', ...line.split(' ')];
-    // A program of its own for each.
+    // Use a new shell for each command.
     const shell = await shellFor(one);
     for (const [path, text] of Object.entries(FILES)) shell.files.set(path, text);
     const code = await shell.runCommand(...words);
@@ -105,10 +108,10 @@ void t.test('both say the same, and leave the same behind', async (t) => {
     t.same(await daemon.run(...words), { code, stdout, stderr }, line);
     t.equal(formatXml(other.cib), formatXml(one.cib), `${line}: the configuration`);
   }
-  t.match(formatXml(one.cib), /"first"[^]*"f2"/, 'something was configured');
+  t.match(formatXml(one.cib), /"first"[^]*"f2"/, 'the commands changed the configuration');
 });
 
-void t.test('what it does not do, it has not begun', async (t) => {
+void t.test('a command that the daemon leaves to the shell has no effect', async (t) => {
   const fake = await fakeDaemon(t);
   const { run, environment, files } = await inDaemon(t, fake);
   const before = fake.cib;
@@ -126,19 +129,23 @@ void t.test('what it does not do, it has not begun', async (t) => {
   ];
   for (const line of left) t.equal(await run(...line.split(' ')), undefined, line);
   files.set('/home/one/.config/crm/crm.conf', '[core]\nwait = yes\n');
-  t.equal(await run('configure', 'property', 'no-quorum-policy=stop'), undefined, 'it waits');
+  t.equal(
+    await run('configure', 'property', 'no-quorum-policy=stop'),
+    undefined,
+    'wait = yes in crm.conf requires the shell',
+  );
   environment['XDG_CONFIG_HOME'] = '/elsewhere';
   t.equal(fake.cib, before);
   t.match(await run('configure', 'property', 'no-quorum-policy=stop'), { code: 0 });
   t.not(fake.cib, before);
 });
 
-void t.test('a caller who ends before all is read has changed nothing', async (t) => {
+void t.test('nothing changes if the client disconnects before its input is read', async (t) => {
   const fake = await fakeDaemon(t);
   const { run, files, leave } = await inDaemon(t, fake);
   await run('configure', 'primitive', 'a', 'ocf:heartbeat:Dummy');
   const before = fake.cib;
-  // What the socket has of the standard input of somebody who is gone.
+  // The standard input of a disconnected client appears empty.
   files.set('-', '');
   leave();
   await run('configure', 'load', 'replace', '-');
@@ -146,7 +153,7 @@ void t.test('a caller who ends before all is read has changed nothing', async (t
   t.match(formatXml(before), /<primitive id="a"/);
 });
 
-void t.test('standard input is not left to a shell, which would find it empty', async (t) => {
+void t.test('a command that has consumed standard input is not passed to the shell', async (t) => {
   const fake = await fakeDaemon(t);
   const { run, files } = await inDaemon(t, fake);
   const before = fake.cib;
@@ -160,7 +167,7 @@ void t.test('standard input is not left to a shell, which would find it empty', 
   t.equal(await run('configure', 'load', 'update', 'long.crm'), undefined);
 });
 
-void t.test('with -F it is done all the same, and a terminal has colors', async (t) => {
+void t.test('-F forces the change, and output to a terminal is colored', async (t) => {
   const fake = await fakeDaemon(t);
   const { run, environment } = await inDaemon(t, fake);
   const words = ['configure', 'property', 'no-quorum-policy=ignor'];

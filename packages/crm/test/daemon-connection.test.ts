@@ -1,10 +1,10 @@
-/** A shell that stays open finds the daemon again. */
+/** Tests that an open shell reconnects to the daemon. */
 import { callDaemonFromShell } from '#src/shell/shell.js';
 import t, { type Test } from 'tap';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-void t.test('after a restart of the daemon the next command reaches the new one', async (t) => {
+void t.test('the next command reconnects after a daemon restart', async (t) => {
   const ends: (() => unknown)[] = [];
   const forSomeTime = { teardown: (end: () => unknown) => ends.push(end) } as unknown as Test;
   const first = await fakeDaemon(forSomeTime);

@@ -1,4 +1,4 @@
-/** Configurations that were shown to people, and come back: nothing of them is lost, and no mask is stored. */
+/** Tests that editing a displayed configuration loses nothing and never stores a secret mask. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import t from 'tap';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
-void t.test('a group that was edited as XML keeps its members, and takes no mask', async (t) => {
+void t.test('a group edited as XML keeps its members, and masks are not stored', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone'));
   const questions: string[] = [];
   let change: (text: string) => string = (text) => text.replace('value="one"', 'value="two"');
@@ -35,7 +35,7 @@ void t.test('a group that was edited as XML keeps its members, and takes no mask
   const stored = formatXml(daemon.cib);
   t.match(stored, /<group id="g">[^]*<primitive id="a"[^]*value="two"[^]*<primitive id="b"/);
   t.match(stored, 'value="tea"');
-  t.strictSame(questions, [], 'a script is not asked before a commit');
+  t.strictSame(questions, [], 'a script is not prompted before a commit');
 
   change = (text) => text.replace('value="tea"', `value="${SECRET_MASK}"`);
   await shell.run('edit xml g');
@@ -51,12 +51,12 @@ void t.test('a group that was edited as XML keeps its members, and takes no mask
   );
 });
 
-void t.test('a comment never takes the next line along', (t) => {
+void t.test('a trailing backslash in a comment does not continue the line', (t) => {
   t.equal(showComment(' one\\\n two\\\\ \n three'), '# one\n# two\n# three\n');
   t.end();
 });
 
-void t.test('what may hold a secret is not kept for the next shell', (t) => {
+void t.test('lines that may contain a secret are not saved in the history', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });

@@ -1,4 +1,7 @@
-/** `crm explain` about fences, quorum, stops and commits, and how the end of `crm status` tells the same. */
+/**
+ * Tests `crm explain` for fencing, quorum, stops and commits, and the matching problem list at the end of `crm
+ * status`.
+ */
 import { completeShellLine } from '#src/completion/complete-line.js';
 import { rootLevel } from '#src/levels/root.js';
 import t from 'tap';
@@ -209,12 +212,12 @@ for (const [why, situation, line, wanted] of ROWS)
     t.equal(code, 0, err);
     t.match(out, wanted);
     const lines = out.trimEnd().split('\n');
-    t.ok(lines.length <= 6, 'six lines at most');
+    t.ok(lines.length <= 6, 'at most six lines');
     t.match(JSON.parse((await ask(`explain ${line} --json`)).out), { answer: lines });
     t.ok((await ask(`explain ${line} --all`)).out.startsWith(`${lines.slice(0, 2).join('\n')}\n`));
   });
 
-void t.test('the status tells each trouble once, with its time and its ways out', async (t) => {
+void t.test('status reports each problem once, with its start time and fixes', async (t) => {
   const problems = async (situation: Situation): Promise<string> =>
     (await (await given(t, situation)).ask('status')).out.split('What Is Wrong:\n')[1] ?? '';
   t.equal(await problems({ ops: STARTED }), '');
@@ -247,20 +250,17 @@ void t.test('the status tells each trouble once, with its time and its ways out'
   }
 });
 
-void t.test(
-  'a resource that is called like a topic stays reachable, and so does the topic',
-  async (t) => {
-    const { ask } = await given(t, { device: 'fence' });
-    t.match(await ask('explain fence'), {
-      out: /^fence is stopped/,
-      err: 'crm explain --topic fence',
-    });
-    t.match(await ask('explain --topic fence'), { out: /^no fencing has been recorded/ });
-    t.match(await ask('explain fence hatwo'), { out: /^no fencing of hatwo/ });
-  },
-);
+void t.test('a resource and a topic with the same name can both be explained', async (t) => {
+  const { ask } = await given(t, { device: 'fence' });
+  t.match(await ask('explain fence'), {
+    out: /^fence is stopped/,
+    err: 'crm explain --topic fence',
+  });
+  t.match(await ask('explain --topic fence'), { out: /^no fencing has been recorded/ });
+  t.match(await ask('explain fence hatwo'), { out: /^no fencing of hatwo/ });
+});
 
-void t.test('wrong words get one sentence', async (t) => {
+void t.test('invalid arguments produce a one-line error', async (t) => {
   const { ask } = await given(t, {});
   const rows = [
     ['quorom', 1, /no resource, node or topic quorom.*quorum/],
@@ -279,7 +279,7 @@ void t.test('wrong words get one sentence', async (t) => {
   }
 });
 
-void t.test('topics and their names are completed', async (t) => {
+void t.test('topics and their arguments are completed', async (t) => {
   const { shell } = await given(t, {});
   const words = async (line: string): Promise<string> =>
     (await completeShellLine(shell, rootLevel, line)).candidates.map(({ word }) => word).join(' ');

@@ -1,4 +1,4 @@
-/** Failovers, read from the log of one node. */
+/** Tests reconstructing failovers from the log of one node. */
 import { findFailovers } from '#src/history/failovers.js';
 import t from 'tap';
 
@@ -28,7 +28,7 @@ const LOST: Line = [3200, 'node-lost', 'hatwo is lost; it ran web, db (promoted)
 const FENCED: Line = [3300, 'fence-confirmed', 'hatwo is fenced: hatwo is off, proven in 90 ms'];
 const BACK: Line = [9000, 'membership', 'membership changed; members: haone, hatwo'];
 
-void t.test('each step has its time, and only what had to move counts', (t) => {
+void t.test('each step is timed, and only resources that had to move are listed', (t) => {
   const [failover, ...others] = failoversIn(
     [10, 'op-done', 'web start on hatwo: exit code 0'],
     NOTICED,
@@ -59,22 +59,22 @@ void t.test('each step has its time, and only what had to move counts', (t) => {
   t.end();
 });
 
-void t.test('what did not end in a recovery', (t) => {
+void t.test('failovers without a normal recovery are recognized', (t) => {
   const laterStart: Line = [9500, 'op-done', 'web start on haone: exit code 0'];
   t.match(
     failoversIn(NOTICED, LOST, BACK, laterStart),
     [{ returnedMs: 9000, resources: [{ atMs: null }] }],
-    'it came back',
+    'the node returned',
   );
   t.match(
     failoversIn(NOTICED, LOST, [8000, 'start', 'holdfastd'], laterStart),
     [{ isAbandoned: true }],
-    'this node lost the race',
+    'the local node lost the fencing race',
   );
   t.match(
     failoversIn(NOTICED, [2500, 'start', 'holdfastd'], LOST),
     [{ noticedMs: null }],
-    'an earlier daemon noticed something else',
+    'a loss detected by an earlier daemon is ignored',
   );
   const byHand: Line = [7000, 'fence-by-hand', 'root confirmed by hand that hatwo is off'];
   t.match(failoversIn(LOST, byHand), [{ fencedMs: 7000, isConfirmedByHand: true }]);

@@ -1,4 +1,4 @@
-/** Parameters of a fence device against what its agent says of itself. */
+/** Tests validation of fence device parameters against the agent's metadata. */
 import t from 'tap';
 import { parseXml, type XmlElement } from '@holdfast/cib';
 import { checkResourceParameters } from '#src/levels/parameters.js';
@@ -26,7 +26,7 @@ function agentWith(name: string, ...actions: readonly string[]): ShellAgentMetad
   };
 }
 
-void t.test('an agent that cannot tell a status is refused until somebody vouches for it', (t) => {
+void t.test('an agent without a status action requires pcmk_trust_exit_code', (t) => {
   const trust = { pcmk_trust_exit_code: 'true' };
   const rows = [
     { agent: agentWith('fence_ovh', 'on', 'off'), given: {}, is: /cannot report .*add pcmk_trust/ },
@@ -45,16 +45,16 @@ void t.test('an agent that cannot tell a status is refused until somebody vouche
   t.end();
 });
 
-void t.test("a unit behind an agent's seconds would end it at once", (t) => {
+void t.test('a time unit is rejected if the agent expects plain seconds', (t) => {
   const delay = { delay: '5s' };
   const said = (name: string): readonly string[] =>
     checkResourceParameters(deviceWith(delay), agentWith(name, 'off', 'status'), false);
   t.same(said('fence_apc'), ['d: delay="5s": expected a whole number']);
-  t.same(said('fence-pdu'), [], 'our own read it');
+  t.same(said('fence-pdu'), [], "Holdfast's own agents accept units");
   t.end();
 });
 
-void t.test('an integer whose default is a time may be a time', (t) => {
+void t.test('an integer parameter accepts a duration if its default is a duration', (t) => {
   const said = (fallback: string): readonly string[] => {
     const parameter = { name: 'dampen', isRequired: false, type: 'integer', fallback };
     const agent = { ...agentWith('x'), name: 'ocf:pacemaker:ping' };

@@ -1,4 +1,4 @@
-/** The fence device that a new node brings, and what becomes of those that are there. */
+/** Tests how a joining node's fence device is configured, and how existing devices are affected. */
 import { nodeName } from '@holdfast/base';
 import { fenceKindNamed } from '@holdfast/bootstrap';
 import { changeChild, emptyCib, formatXml, parseXml, readConfiguration } from '@holdfast/cib';
@@ -9,7 +9,7 @@ import t from 'tap';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
-void t.test('a node that joins without a device leaves the fencing of the others on', async (t) => {
+void t.test('a node that joins without a device leaves fencing enabled', async (t) => {
   const rows = [
     ['none', true, /name="stonith-enabled" value="false"/],
     ['none', false, undefined],
@@ -27,7 +27,7 @@ void t.test('a node that joins without a device leaves the fencing of the others
   }
 });
 
-void t.test('a node that joins leaves the device of all nodes as it is', async (t) => {
+void t.test('a joining node leaves an existing shared device unchanged', async (t) => {
   const board =
     '<primitive id="fence-haone" class="stonith" type="fence-ipmi"><instance_attributes id="b"><nvpair id="b1" name="ip" value="192.0.2.9"/><nvpair id="b2" name="pcmk_host_list" value="haone"/><nvpair id="b3" name="pcmk_delay_base" value="20s"/></instance_attributes></primitive>';
   const disk =
@@ -52,7 +52,7 @@ type DelayRow = {
   readonly why: string;
   readonly kind: string;
   readonly others: readonly string[];
-  /** Devices that are there: id, agent and parameters. */
+  /** Existing devices: ID, agent and parameters. */
   readonly devices?: readonly (readonly [string, string, Readonly<Record<string, string>>])[];
   readonly properties?: string;
   readonly delays: Readonly<Record<string, string | undefined>>;
@@ -61,7 +61,7 @@ type DelayRow = {
 const ANSWERS = { 'fence-disk': '/dev/a', 'fence-plug': '2', 'fence-address': '198.51.100.1' };
 const HAONE = { pcmk_host_list: 'haone' };
 
-/** For `hatwo`, unless it is the first. */
+/** Each row configures fencing for `hatwo`, which is the first node if `others` is empty. */
 const DELAYS: readonly DelayRow[] = [
   { why: 'the first node', kind: 'pdu', others: [], delays: { 'fence-hatwo': '10s' } },
   { why: 'the same, one disk', kind: 'sbd', others: [], delays: { 'fence-sbd': 'hatwo:10s' } },
@@ -127,39 +127,42 @@ const DELAYS: readonly DelayRow[] = [
   },
 ];
 
-void t.test('of two nodes one is fenced later, whoever has brought the device', async (t) => {
-  for (const { why, kind: word, others, devices = [], properties = '', delays } of DELAYS) {
-    const primitives = devices.map(([id, agent, parameters]) => {
-      const pairs = Object.entries(parameters).map(
-        ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
+void t.test(
+  'one node of a pair gets a fencing delay, regardless of which node added the device',
+  async (t) => {
+    for (const { why, kind: word, others, devices = [], properties = '', delays } of DELAYS) {
+      const primitives = devices.map(([id, agent, parameters]) => {
+        const pairs = Object.entries(parameters).map(
+          ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
+        );
+        return `<primitive id="${id}" class="stonith" type="${agent}"><instance_attributes id="${id}-i">${pairs.join('')}</instance_attributes></primitive>`;
+      });
+      const configuration = parseXml(
+        `<configuration><crm_config><cluster_property_set id="o">${properties}</cluster_property_set></crm_config><nodes/><resources>${primitives.join('')}</resources><constraints/></configuration>`,
       );
-      return `<primitive id="${id}" class="stonith" type="${agent}"><instance_attributes id="${id}-i">${pairs.join('')}</instance_attributes></primitive>`;
-    });
-    const configuration = parseXml(
-      `<configuration><crm_config><cluster_property_set id="o">${properties}</cluster_property_set></crm_config><nodes/><resources>${primitives.join('')}</resources><constraints/></configuration>`,
-    );
-    if (!configuration.ok) throw new Error(configuration.fault.what);
-    const cib = changeChild(emptyCib(), 'configuration', () => configuration.value);
-    const daemon = await fakeDaemon(t, withNodes(cib, ...others, 'hatwo'));
-    const { place, said } = await shellFor(daemon, true);
-    const kind = fenceKindNamed(word);
-    if (kind === undefined) throw new Error(word);
-    const code = await configureFencing(place.shell, {
-      kind,
-      node: 'hatwo',
-      answers: ANSWERS,
-      others,
-    });
-    t.equal(code, 0, `${why}: ${said.err}`);
-    const found = Object.keys(delays).map((id) => {
-      const device = findResourceElement(daemon.cib, id);
-      return [id, device && nvpairValue(device, 'instance_attributes', 'pcmk_delay_base')];
-    });
-    t.strictSame(Object.fromEntries(found), delays, why);
-    if (others.length !== 1 || properties !== '') continue;
-    const { configuration: now } = readConfiguration(daemon.cib);
-    const [haone, hatwo] = [nodeName('haone'), nodeName('hatwo')];
-    const apartMs = Math.abs(fenceHeadStartMs(now, haone, hatwo));
-    t.ok(apartMs >= 10_000, `${why}: ${apartMs} ms between both`);
-  }
-});
+      if (!configuration.ok) throw new Error(configuration.fault.what);
+      const cib = changeChild(emptyCib(), 'configuration', () => configuration.value);
+      const daemon = await fakeDaemon(t, withNodes(cib, ...others, 'hatwo'));
+      const { place, said } = await shellFor(daemon, true);
+      const kind = fenceKindNamed(word);
+      if (kind === undefined) throw new Error(word);
+      const code = await configureFencing(place.shell, {
+        kind,
+        node: 'hatwo',
+        answers: ANSWERS,
+        others,
+      });
+      t.equal(code, 0, `${why}: ${said.err}`);
+      const found = Object.keys(delays).map((id) => {
+        const device = findResourceElement(daemon.cib, id);
+        return [id, device && nvpairValue(device, 'instance_attributes', 'pcmk_delay_base')];
+      });
+      t.strictSame(Object.fromEntries(found), delays, why);
+      if (others.length !== 1 || properties !== '') continue;
+      const { configuration: now } = readConfiguration(daemon.cib);
+      const [haone, hatwo] = [nodeName('haone'), nodeName('hatwo')];
+      const apartMs = Math.abs(fenceHeadStartMs(now, haone, hatwo));
+      t.ok(apartMs >= 10_000, `${why}: the delays differ by ${apartMs} ms`);
+    }
+  },
+);

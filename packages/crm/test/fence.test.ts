@@ -1,11 +1,11 @@
-/** The level `fence`: what is shown of fencing, and what is asked before power is cut. */
+/** Tests the `fence` level: status output, and confirmation before power is cut. */
 import type { FencePath, FencingStatus } from '@holdfast/ipc';
 import t from 'tap';
 import { formatAge, fenceProofSentence } from '#src/levels/fence-text.js';
 import { fakeDaemon, type FakeDaemon } from './support/fake-daemon.js';
 import { shellFor } from './support/crm.js';
 
-/** What the shell takes for now. */
+/** The current time as seen by the test shell. */
 const NOW = Date.UTC(2026, 10, 25);
 const DAY = 24 * 3_600_000;
 
@@ -30,7 +30,7 @@ async function withDevices(daemon: FakeDaemon): Promise<void> {
   await shell.run('configure primitive bmc2 stonith:fence_ipmilan params ip=10.0.9.2');
 }
 
-void t.test('fence status tells levels, proofs, failures and what is held', async (t) => {
+void t.test('fence status shows levels, path checks, failures and held nodes', async (t) => {
   const daemon = await fakeDaemon(t);
   await withDevices(daemon);
   daemon.fencing = {
@@ -103,15 +103,15 @@ void t.test('fence status tells levels, proofs, failures and what is held', asyn
   const said = one.said.out;
   one.said.out = '';
   t.equal(await one.run('fence status HATWO --json'), 0);
-  t.equal(one.said.out, said, 'in any case');
+  t.equal(one.said.out, said, 'node names are case-insensitive');
   t.equal(await one.run('fence status hatow'), 105);
 });
 
-void t.test('status tells the age of the oldest proof', async (t) => {
+void t.test('status shows the age of the oldest path check', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   t.equal(await shell.run('status'), 0);
-  t.notMatch(shell.said.out, /Fencing:/, 'nothing to prove without devices');
+  t.notMatch(shell.said.out, /Fencing:/, 'no fencing line without devices');
   daemon.fencing = {
     targets: [TARGET],
     paths: [path('a', NOW - DAY, good(NOW - DAY)), path('b', NOW - 9 * DAY, good(NOW - 9 * DAY))],
@@ -127,7 +127,7 @@ void t.test('status tells the age of the oldest proof', async (t) => {
   );
 });
 
-void t.test('an age is one figure', (t) => {
+void t.test('an age is shown in a single unit', (t) => {
   const rows = [
     { age: 0, is: 'just now' },
     { age: 59_000, is: 'just now' },
@@ -140,7 +140,7 @@ void t.test('an age is one figure', (t) => {
   t.end();
 });
 
-void t.test('race prints each cut, and its exit code says whether all end well', async (t) => {
+void t.test('race prints each partition scenario, and fails if any is unsafe', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.race = {
     cuts: [
@@ -191,29 +191,36 @@ void t.test('race prints each cut, and its exit code says whether all end well',
   t.match(shell.said.out, /DANGER: BOTH MAY GO DOWN/);
 });
 
-void t.test('a drill asks; in earnest it asks a human first, and uses each device', async (t) => {
-  const daemon = await fakeDaemon(t);
-  daemon.fencing = { targets: [TARGET], paths: [path('bmc2', null), path('pdu1', null)] };
-  const shell = await shellFor(daemon);
-  t.equal(await shell.run('fence drill hatwo'), 0);
-  t.equal(await shell.run('fence drill HaTwo --device pdu1'), 0);
-  t.match(shell.said.out, /hatwo by every device: asked\nhatwo by pdu1: asked/);
-  t.equal(await shell.run('fence drill hatwo --really'), 107, 'nobody is there to ask');
-  t.equal(await shell.run('fence drill hatwo --realy'), 64);
-  t.match(shell.said.err, /unknown option --realy; did you mean --really\?/);
-  t.equal(await shell.run('fence drill hatwo --device'), 64);
-  t.equal(await shell.run('fence drill hathree'), 105);
-  const asked = daemon.asked.filter(({ method }) => method === 'fence.drill');
-  t.equal(asked.length, 2);
-  const forced = await shellFor(daemon, true);
-  t.equal(await forced.run('fence drill hatwo --really'), 0);
-  t.equal(
-    forced.said.out,
-    'hatwo via bmc2: hatwo by bmc2: cycled\nhatwo via pdu1: hatwo by pdu1: cycled\n',
-  );
-});
+void t.test(
+  'a drill queries status, and --really requires confirmation and uses each device',
+  async (t) => {
+    const daemon = await fakeDaemon(t);
+    daemon.fencing = { targets: [TARGET], paths: [path('bmc2', null), path('pdu1', null)] };
+    const shell = await shellFor(daemon);
+    t.equal(await shell.run('fence drill hatwo'), 0);
+    t.equal(await shell.run('fence drill HaTwo --device pdu1'), 0);
+    t.match(shell.said.out, /hatwo by every device: asked\nhatwo by pdu1: asked/);
+    t.equal(
+      await shell.run('fence drill hatwo --really'),
+      107,
+      'confirmation is impossible without a terminal',
+    );
+    t.equal(await shell.run('fence drill hatwo --realy'), 64);
+    t.match(shell.said.err, /unknown option --realy; did you mean --really\?/);
+    t.equal(await shell.run('fence drill hatwo --device'), 64);
+    t.equal(await shell.run('fence drill hathree'), 105);
+    const asked = daemon.asked.filter(({ method }) => method === 'fence.drill');
+    t.equal(asked.length, 2);
+    const forced = await shellFor(daemon, true);
+    t.equal(await forced.run('fence drill hatwo --really'), 0);
+    t.equal(
+      forced.said.out,
+      'hatwo via bmc2: hatwo by bmc2: cycled\nhatwo via pdu1: hatwo by pdu1: cycled\n',
+    );
+  },
+);
 
-void t.test('reboot and off need a human, on does not', async (t) => {
+void t.test('reboot and off require confirmation, but on does not', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   t.equal(await shell.run('fence reboot hatwo'), 107);
@@ -230,7 +237,7 @@ void t.test('reboot and off need a human, on does not', async (t) => {
   );
 });
 
-void t.test('verify names what a live cluster should not be left with', async (t) => {
+void t.test('verify warns about risky fencing configurations', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   await shell.run(

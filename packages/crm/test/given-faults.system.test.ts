@@ -1,4 +1,4 @@
-/** Small inputs that users had trouble with: what is wrong is said, and what is right is done. */
+/** Regression tests for small inputs that caused trouble for users. */
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
 import t from 'tap';

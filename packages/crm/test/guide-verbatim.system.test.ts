@@ -1,4 +1,4 @@
-/** The two-node guide's blocks as they are printed, typed into a shell of the system. */
+/** Runs the command blocks of the two-node guide verbatim in a system shell. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
@@ -18,7 +18,7 @@ import {
 const GUIDE = 'spec/features-and-seed-tests.md';
 const skip = missing({ shared: [GUIDE, GIVEN_CASES] });
 
-/** The first block behind the title `AT-n`. */
+/** Returns the first code block after the heading `AT-n`. */
 function blockOf(title: string): string {
   const text = readFileSync(join(SHARED, GUIDE), 'utf8');
   const [, block] = new RegExp(`\\*\\*${title} [^]*?\`\`\`\\n([^]*?)\`\`\``).exec(text) ?? [];
@@ -28,7 +28,7 @@ function blockOf(title: string): string {
 
 type Terminal = (text: string) => Promise<EndedProgram>;
 
-/** `crm` is ours, and nobody needs a password for `sudo`. */
+/** Returns a shell in which `crm` is Holdfast's and `sudo` needs no password. */
 function openTerminal(t: Test, daemon: FakeDaemon): Terminal {
   const folder = join(t.testdir(), 'bin');
   mkdirSync(folder);
@@ -49,7 +49,7 @@ function openTerminal(t: Test, daemon: FakeDaemon): Terminal {
   return (text) => runProgram(['sh'], { env, cwd: t.testdirName }, text);
 }
 
-void t.test('both blocks of configuration', { skip }, async (t) => {
+void t.test("the guide's two configuration blocks are accepted", { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const type = openTerminal(t, daemon);
   const first = await type(blockOf('AT-4'));
@@ -76,7 +76,7 @@ void t.test('both blocks of configuration', { skip }, async (t) => {
   t.ok(findCrmObject(daemon.cib, 'ha_k8s_failover_service'));
 });
 
-void t.test('moving, and what its script asks', { skip }, async (t) => {
+void t.test("the guide's move commands and script queries work", { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const type = openTerminal(t, daemon);
   await type(blockOf('AT-4') + blockOf('AT-6'));
@@ -101,13 +101,13 @@ void t.test('moving, and what its script asks', { skip }, async (t) => {
   t.match(await type(`${standby}\n${online}`), { code: 0 });
   t.equal(cleaning.length, 2);
   for (const line of cleaning) {
-    // The other two are abbreviated there.
+    // The guide abbreviates the other two commands.
     const whole = line.replace(/\(.*/, '').replaceAll('…', line.split(/ +(?=ha_k8s)/)[0] ?? '');
     t.match(await type(`set -e\n${whole}`), { code: 0 }, whole);
   }
 });
 
-void t.test('its corosync.conf is read, with what is doubtful in it', { skip }, async (t) => {
+void t.test("the guide's corosync.conf is accepted with warnings", { skip }, async (t) => {
   const type = openTerminal(t, await fakeDaemon(t));
   const { code, err } = await type(
     `cat >corosync.conf <<EOF\n${blockOf('AT-3')}EOF\ncrm corosync verify corosync.conf`,

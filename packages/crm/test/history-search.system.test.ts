@@ -13,9 +13,9 @@ const key = (sequence: string): { readonly name: string; readonly sequence: stri
   sequence,
 });
 
-void t.test('Ctrl-R finds what has the typed words, and then what is older', (t) => {
+void t.test('Ctrl-R finds the newest matching command, then older ones', (t) => {
   const search = new HistorySearch(COMMANDS);
-  t.equal(search.press(key('x'), ''), undefined, 'nobody searches yet');
+  t.equal(search.press(key('x'), ''), undefined, 'no search is active yet');
   t.same(search.press(R, 'half a line'), {
     prompt: '(not found: half a line) ',
     text: 'half a line',
@@ -33,12 +33,12 @@ void t.test('Ctrl-R finds what has the typed words, and then what is older', (t)
     prompt: undefined,
     text: undefined,
   });
-  t.equal(search.press(key('s'), ''), undefined, 'it is over');
+  t.equal(search.press(key('s'), ''), undefined, 'the search has ended');
   t.end();
 });
 
 const skip = missing({ packages: ['tmux'] });
-void t.test('what was found is run with Enter', { skip }, async (t) => {
+void t.test('Enter runs the command that was found', { skip }, async (t) => {
   const home = t.testdir();
   mkdirSync(join(home, 'crm'));
   writeFileSync(join(home, 'crm/history'), 'help quorum\nls\nhelp node\n');

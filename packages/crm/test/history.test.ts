@@ -1,4 +1,4 @@
-/** `crm history`: what several nodes know becomes one story, and a decision is made again without a cause. */
+/** Tests `crm history`: merging the histories of several nodes, and replaying a decision without one of its causes. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +15,9 @@ import t, { type Test } from 'tap';
 import { type InProcess, shellFor } from './support/crm.js';
 import { fakeDaemon, type FakeDaemon } from './support/fake-daemon.js';
 
-/** As `shellFor` has it. */
+/** The current time used by `shellFor`. */
 const NOW = Date.UTC(2026, 10, 25);
-/** A quarter of an hour before. */
+/** Fifteen minutes before `NOW`. */
 const START = NOW - 900_000;
 
 const line = (node: string, atMs: number, event: string, text: string): DaemonLogLine => ({
@@ -31,7 +31,7 @@ const decision = (number: number, atMs: number, more: Partial<DecisionRecord>): 
   ...more,
 });
 
-/** haone decides; the clock of hatwo is 40 s ahead, and it is lost at the end. */
+/** haone is the DC. The clock of hatwo is 40 s ahead, and hatwo is lost at the end. */
 const ONE: NodeHistory = {
   node: 'haone',
   missing: [],
@@ -60,7 +60,7 @@ const TWO: NodeHistory = {
   ],
 };
 
-void t.test('clocks that differ do not spoil the order, and nothing is told twice', (t) => {
+void t.test('events are ordered correctly despite clock skew, and duplicates are merged', (t) => {
   const { events, decisions } = mergeNodeHistories([ONE, TWO]);
   t.same(
     events.map(({ event, nodes, atMs }) => [event, nodes.join(), atMs - START]),
@@ -84,7 +84,7 @@ void t.test('clocks that differ do not spoil the order, and nothing is told twic
   t.end();
 });
 
-void t.test('a decision is told with what led to it and what it caused', (t) => {
+void t.test('a decision is shown with its causes and effects', (t) => {
   const history = mergeNodeHistories([ONE, TWO]);
   const found = findDecision(history.decisions, undefined);
   if (!found.ok) throw new Error(found.fault);
@@ -104,7 +104,7 @@ void t.test('a decision is told with what led to it and what it caused', (t) => 
   t.end();
 });
 
-void t.test('a decision is found by its name, and by the time', (t) => {
+void t.test('a decision is found by name or by time', (t) => {
   const { decisions } = mergeNodeHistories([ONE, TWO]);
   t.match(findDecision(decisions, '2'), { ok: true, value: { name: '2' } });
   t.match(findDecision(decisions, '1@hatwo'), { ok: true, value: { node: 'hatwo' } });
@@ -114,8 +114,8 @@ void t.test('a decision is found by its name, and by the time', (t) => {
   t.match(findDecision(decisions, '9'), { fault: /the newest are 1@hatwo, 1@haone, 2$/ });
   t.match(findDecision([], undefined), { fault: 'no decisions have been recorded' });
   const at = (ago: string) => findDecisionAt(decisions, { at: ago, subject: 'web' }, NOW);
-  t.match(at('5m'), { value: { name: '2' } }, 'the last one before');
-  t.match(at('15m'), { value: { name: '1@haone' } }, 'the one of that minute');
+  t.match(at('5m'), { value: { name: '2' } }, 'the last decision before that time');
+  t.match(at('15m'), { value: { name: '1@haone' } }, 'the decision made in that minute');
   t.match(at('1h'), { fault: /^no decision was recorded before .*; the oldest is from / });
   t.match(at('soon'), { fault: /"soon" is not a valid time/ });
   t.end();
@@ -125,7 +125,7 @@ const CIB = `<cib have-quorum="1" validate-with="pacemaker-3.7"><configuration><
 
 type Given = { readonly daemon: FakeDaemon; readonly shell: InProcess };
 
-/** A node with a log, and a decision that put web nowhere. */
+/** Sets up a node with a log, and a decision that could not place web. */
 async function given(t: Test): Promise<Given> {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
   mkdirSync(join(root, 'var/log/holdfast'), { recursive: true });
@@ -147,7 +147,7 @@ async function given(t: Test): Promise<Given> {
   return { daemon, shell };
 }
 
-void t.test('the commands of the level', async (t) => {
+void t.test('the history commands produce the expected output', async (t) => {
   const { shell } = await given(t);
   const shown = async (...words: readonly string[]): Promise<string> => {
     shell.said.out = '';
@@ -167,9 +167,9 @@ void t.test('the commands of the level', async (t) => {
   t.match(
     shell.said.err,
     'WARNING: could not query the other nodes: ',
-    'nobody is left out in silence',
+    'nodes that were not queried cause a warning',
   );
-  t.equal(await shown('--local'), listed, 'an option goes to the list');
+  t.equal(await shown('--local'), listed, 'an option without a command applies to list');
   t.equal(shell.said.err, '');
   t.match(await shown('transitions', '1', '--local'), '1 older: crm history list 2');
   t.match(await shown('show', '1', '--local'), 'web start on hatwo: exit code 0');
@@ -187,7 +187,7 @@ void t.test('the commands of the level', async (t) => {
   t.equal(await shell.runCommand('history', 'list', '--from', 'soon'), 64);
 });
 
-void t.test('wrong words get one sentence', async (t) => {
+void t.test('invalid arguments produce a one-line error', async (t) => {
   const { shell } = await given(t);
   const rows = [
     ['list 0', /^ERROR: list: .*1.*"0"/],
@@ -201,10 +201,10 @@ void t.test('wrong words get one sentence', async (t) => {
     t.not(await shell.run(`history ${line}`), 0, line);
     t.match(shell.said.err, wanted);
   }
-  t.equal(await shell.run('history list --from 2d --local'), 0, 'days are a time, too');
+  t.equal(await shell.run('history list --from 2d --local'), 0, 'days are accepted as a unit');
 });
 
-void t.test('why it was so then', async (t) => {
+void t.test('explain --at explains a past decision', async (t) => {
   const { shell } = await given(t);
   t.equal(await shell.runCommand('explain', '--at', '5m', 'web'), 0, shell.said.err);
   t.match(
@@ -215,7 +215,7 @@ void t.test('why it was so then', async (t) => {
   t.equal(await shell.runCommand('explain', '--at', '5m', 'wob'), 105);
 });
 
-void t.test('other nodes are asked over ssh, and those that cannot tell are named', async (t) => {
+void t.test('other nodes are queried over SSH, and those that fail are reported', async (t) => {
   const { daemon, shell } = await given(t);
   daemon.status = {
     ...daemon.status,
@@ -258,23 +258,31 @@ void t.test('other nodes are asked over ssh, and those that cannot tell are name
   t.match(shell.said.err, 'the history of hatwo is missing: it runs an older Holdfast version');
 });
 
-void t.test('before its first event a node was there, unless it has just come', (t) => {
-  const joined = line(
-    'haone',
-    START + 5000,
-    'membership',
-    'membership changed; members: haone, hatwo',
-  );
-  const linked = line('haone', START + 4000, 'link-up', 'link 0 to node 2 is up (1 ms round trip)');
-  const nodes = ['haone', 'hatwo'].map((name, at) => ({
-    name,
-    id: String(at + 1),
-    isOnline: true,
-  }));
-  const subjects = { nodes, resources: [], fences: [], devices: [], links: [] };
-  const history = mergeNodeHistories([{ ...ONE, decisions: [], events: [linked, joined] }]);
-  const { lanes } = makeTimeline(history, subjects, { fromMs: START, toMs: START + 10_000 });
-  const begins = lanes.slice(0, 2).map(({ spans }) => (spans[0]?.fromMs ?? 0) - START);
-  t.same(begins, [0, 5000]);
-  t.end();
-});
+void t.test(
+  'a node is shown as present before its first event, unless that event is its join',
+  (t) => {
+    const joined = line(
+      'haone',
+      START + 5000,
+      'membership',
+      'membership changed; members: haone, hatwo',
+    );
+    const linked = line(
+      'haone',
+      START + 4000,
+      'link-up',
+      'link 0 to node 2 is up (1 ms round trip)',
+    );
+    const nodes = ['haone', 'hatwo'].map((name, at) => ({
+      name,
+      id: String(at + 1),
+      isOnline: true,
+    }));
+    const subjects = { nodes, resources: [], fences: [], devices: [], links: [] };
+    const history = mergeNodeHistories([{ ...ONE, decisions: [], events: [linked, joined] }]);
+    const { lanes } = makeTimeline(history, subjects, { fromMs: START, toMs: START + 10_000 });
+    const begins = lanes.slice(0, 2).map(({ spans }) => (spans[0]?.fromMs ?? 0) - START);
+    t.same(begins, [0, 5000]);
+    t.end();
+  },
+);

@@ -1,10 +1,10 @@
-/** What the host's interfaces say of a link that is down. */
+/** Tests diagnosing a failed link from the state of the host's interfaces. */
 import { wayOutText } from '#src/explain/answer.js';
 import { interfaceFault } from '#src/explain/links.js';
 import { parseHostInterfaces } from '#src/host/interfaces.js';
 import t from 'tap';
 
-void t.test('the host tells why its end of a link is down', (t) => {
+void t.test('the local cause of a link failure is reported', (t) => {
   const told = (flags: readonly string[], local = '10.0.0.1'): string => {
     const json = JSON.stringify([{ ifname: 'eth0', flags, addr_info: [{ local }] }]);
     const fault = interfaceFault(parseHostInterfaces(json) ?? [], '10.0.0.1', 'haone');

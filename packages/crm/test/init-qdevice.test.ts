@@ -1,4 +1,4 @@
-/** `cluster init qdevice`: the file of all nodes, and their certificate. */
+/** Tests that `cluster init qdevice` installs corosync.conf and the certificate on all nodes. */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
@@ -15,7 +15,7 @@ async function listen(server: Server): Promise<number> {
   return typeof address === 'object' && address !== null ? address.port : 0;
 }
 
-void t.test('all nodes get an arbitrator and its certificate, or none does', async (t) => {
+void t.test('either all nodes get the arbitrator and its certificate, or none does', async (t) => {
   const { shell, daemon, at, path } = await nodesBench(t);
   const pem = join(dirname(path), 'qdevice/cluster.pem');
   for (const node of NAMES) mkdirSync(dirname(at(node, pem)), { recursive: true });
@@ -40,7 +40,7 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   daemon.status = { ...daemon.status, ring: { ...daemon.status.ring, members: NAMES } };
   t.equal(await init(closedPort), 1);
   t.match(shell.said.err, `hatwo: cannot connect to 127.0.0.1, port ${closedPort}`);
-  t.equal(await init(port), 1, 'there is no holdfast');
+  t.equal(await init(port), 1, 'the holdfast command is missing');
   t.match(shell.said.err, 'could not get a certificate from');
   t.equal(readFileSync(at('hatwo', path), 'utf8'), CONF);
   writeFileSync(join(programs, 'holdfast'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 });
@@ -52,7 +52,7 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   );
   const taken = `#!/bin/sh\necho "  Node 1"; echo "    Address:   192.0.2.7 port 4711"\n`;
   writeFileSync(join(programs, 'holdfast'), taken);
-  t.equal(await init(port), 1, 'the name is in use');
+  t.equal(await init(port), 1, 'the cluster name is in use');
   t.match(
     shell.said.err,
     'another cluster named "ha" uses the arbitrator 127.0.0.1 (from 192.0.2.7)',
@@ -68,13 +68,17 @@ void t.test('all nodes get an arbitrator and its certificate, or none does', asy
   t.match(shell.files.get(path), 'host: 127.0.0.1');
   t.ok(daemon.asked.some(({ method }) => method === 'corosync.reload'));
 
-  // As after a command that was interrupted.
+  // Simulate an interrupted run.
   writeFileSync(at('hathree', path), CONF);
-  t.equal(await init(port), 0, `it is repeated: ${shell.said.err}`);
+  t.equal(await init(port), 0, `the command can be repeated: ${shell.said.err}`);
   const again = (...more: readonly string[]): Promise<number> =>
     shell.runCommand('cluster', 'init', 'qdevice', '--qnetd-hostname=127.0.0.1', ...more);
   t.equal(await again('--qdevice-heuristics=/no/such/check'), 1);
   t.match(shell.said.err, 'hatwo: heuristics program /no/such/check is missing or not executable');
-  t.equal(await again('--qdevice-heuristics=/bin/sh -c true'), 0, 'the port is that of the file');
+  t.equal(
+    await again('--qdevice-heuristics=/bin/sh -c true'),
+    0,
+    'the port is taken from the file',
+  );
   t.match(readFileSync(at('hathree', path), 'utf8'), /mode: sync\s+exec_sh0: \/bin\/sh -c true/);
 });

@@ -1,4 +1,4 @@
-/** Joining by codes: who is called with which, and what happens when a member hangs up. */
+/** Tests joining with join codes: which code is used for which member, and what happens when a member disconnects. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:tls';
 import { formatJoinCode, JOIN_SECRET_BYTES } from '@holdfast/bootstrap';
@@ -17,7 +17,7 @@ function shellWith(io: Partial<CrmShell['io']>): CrmShell {
   return { io, options: { root: '/one/of/several' } } as unknown as CrmShell;
 }
 
-void t.test('each member is called with its own code', async (t) => {
+void t.test('each member is contacted with its own code', async (t) => {
   const codes = ['192.0.2.1', '192.0.2.3', '192.0.2.2'].map((address) => codeOf(address));
   const fromInput = shellWith({ readFile: () => Promise.resolve(`${codes.join('\n')}\n`) });
   for (const [shell, given] of [
@@ -47,19 +47,22 @@ void t.test('each member is called with its own code', async (t) => {
   ]);
 });
 
-void t.test('a code that names a place where no member can be calls nobody', async (t) => {
-  const rows = [
-    ['198.51.100.7', false, /refers to 198\.51\.100\.7, .*check for typos, .*--address/],
-    ['169.254.1.1', true, /refers to 169\.254\.1\.1/],
-    ['0.0.0.0', true, /refers to 0\.0\.0\.0/],
-  ] as const;
-  for (const [address, isRouted, fault] of rows) {
-    const take = await openJoinCodes(shellWith({}), [codeOf(address)], isRouted);
-    t.match(await take(), { ok: false, fault }, address);
-  }
-});
+void t.test(
+  'a code with an impossible member address is rejected without connecting',
+  async (t) => {
+    const rows = [
+      ['198.51.100.7', false, /refers to 198\.51\.100\.7, .*check for typos, .*--address/],
+      ['169.254.1.1', true, /refers to 169\.254\.1\.1/],
+      ['0.0.0.0', true, /refers to 0\.0\.0\.0/],
+    ] as const;
+    for (const [address, isRouted, fault] of rows) {
+      const take = await openJoinCodes(shellWith({}), [codeOf(address)], isRouted);
+      t.match(await take(), { ok: false, fault }, address);
+    }
+  },
+);
 
-/** Answers the first request, then hangs up. */
+/** Starts a server that responds to the first request and then closes the connection. */
 async function hangsUp(t: Test): Promise<Server> {
   const server = createServer({ ...INVITATION_TLS, pskCallback: () => SECRET }, (socket) => {
     socket.on('error', () => undefined);
@@ -71,7 +74,7 @@ async function hangsUp(t: Test): Promise<Server> {
   return server;
 }
 
-void t.test('after a member has hung up, the next request is answered at once', async (t) => {
+void t.test('requests fail immediately after the member has disconnected', async (t) => {
   const server = await hangsUp(t);
   const place = server.address();
   const port = typeof place === 'object' && place !== null ? place.port : 0;
@@ -85,7 +88,7 @@ void t.test('after a member has hung up, the next request is answered at once', 
       ok: false,
       fault: /closed the connection; run crm cluster invite there to get a new code/,
     });
-    t.notMatch(answer, { fault: /did not respond/ }, 'the request has not run into its timeout');
+    t.notMatch(answer, { fault: /did not respond/ }, 'the request did not time out');
   }
   host.value.end();
 });

@@ -1,4 +1,4 @@
-/** What a host that joins makes of the members' answers. */
+/** Tests how a joining host handles the members' responses. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@holdfast/base';
@@ -33,33 +33,30 @@ function fakeMember(
   return { asked, member: member as unknown as AdmittingMember };
 }
 
-void t.test(
-  'after a failed join every member has its old file, and the ring follows',
-  async (t) => {
-    const host = fakeMember('haone', () => fail('they did not meet'));
-    const others = ['hatwo', 'hathree'].map((name) =>
-      fakeMember(name, () => ok({ conf: `old of ${name}` })),
-    );
-    const admitted = await admitEverywhere(
-      host.member,
-      others.map(({ member }) => member),
-      NEWCOMER,
-      'new',
-    );
-    t.strictSame(admitted, fail('they did not meet'));
-    const back = (name: string, isReloaded: boolean): readonly object[] => [
-      { kind: 'take-conf', conf: 'new', isDry: true },
-      { kind: 'take-conf', conf: 'new' },
-      { kind: 'take-conf', conf: `old of ${name}`, isReloaded },
-    ];
-    t.strictSame(
-      others.map(({ asked }) => asked),
-      [back('hatwo', false), back('hathree', true)],
-    );
-  },
-);
+void t.test('a failed join restores the old file on every member and reloads it', async (t) => {
+  const host = fakeMember('haone', () => fail('they did not meet'));
+  const others = ['hatwo', 'hathree'].map((name) =>
+    fakeMember(name, () => ok({ conf: `old of ${name}` })),
+  );
+  const admitted = await admitEverywhere(
+    host.member,
+    others.map(({ member }) => member),
+    NEWCOMER,
+    'new',
+  );
+  t.strictSame(admitted, fail('they did not meet'));
+  const back = (name: string, isReloaded: boolean): readonly object[] => [
+    { kind: 'take-conf', conf: 'new', isDry: true },
+    { kind: 'take-conf', conf: 'new' },
+    { kind: 'take-conf', conf: `old of ${name}`, isReloaded },
+  ];
+  t.strictSame(
+    others.map(({ asked }) => asked),
+    [back('hatwo', false), back('hathree', true)],
+  );
+});
 
-void t.test('a member whose answer was lost has its old file back, too', async (t) => {
+void t.test('the old file is also restored on a member whose response was lost', async (t) => {
   let file = 'old';
   const host = fakeMember('haone', () => fail('never asked'));
   const other = fakeMember('hatwo', (request) => {
@@ -74,7 +71,7 @@ void t.test('a member whose answer was lost has its old file back, too', async (
   t.strictSame(host.asked, []);
 });
 
-void t.test('it is said when the old file did not come back everywhere', async (t) => {
+void t.test('a failure to restore the old file is reported', async (t) => {
   const host = fakeMember('haone', () => fail('they did not meet'));
   const other = fakeMember('hatwo', (request) =>
     'isReloaded' in request ? fail('hatwo: the disk is full') : ok({ conf: 'old' }),
@@ -99,7 +96,7 @@ const JOIN: JoinInput = {
   force: false,
 };
 
-/** A cluster of haone and hatwo, as a host that joins sees it. */
+/** Returns a fake member of a cluster of haone and hatwo, as a joining host sees it. */
 function pair(known: SetupAnswers, needsWatchdog?: boolean): Asked {
   return fakeMember('haone', ({ kind }) => {
     const nodes = ['haone', 'hatwo'].map((name) => ({ name, addresses: ['127.0.0.1'] }));
@@ -117,7 +114,7 @@ function pair(known: SetupAnswers, needsWatchdog?: boolean): Asked {
   });
 }
 
-void t.test('a host that takes the place of a node takes its name and its watchdog', async (t) => {
+void t.test("a replacement host takes over the node's name and watchdog setup", async (t) => {
   const root = temporaryRoot(t);
   const file = join(root, 'etc/holdfast/sbd');
   mkdirSync(dirname(file), { recursive: true });
@@ -131,20 +128,17 @@ void t.test('a host that takes the place of a node takes its name and its watchd
   t.match(shell.said.err, `files of another cluster: ${file};`);
 });
 
-void t.test(
-  'a watchdog looks at the shared disk, whatever the first fence device is',
-  async (t) => {
-    const root = temporaryRoot(t);
-    const disk = join(root, 'no-such-disk');
-    const shell = await shellFor({ path: join(root, 'nobody.sock') }, false, root);
-    const { member } = pair({ fence: 'ipmi', 'fence-disk': disk }, true);
-    const input = { ...JOIN, fence: undefined, replace: 'hatwo' };
-    t.equal(await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member))), 1);
-    t.match(shell.said.err, disk);
-  },
-);
+void t.test('the shared disk is checked regardless of the first fence device', async (t) => {
+  const root = temporaryRoot(t);
+  const disk = join(root, 'no-such-disk');
+  const shell = await shellFor({ path: join(root, 'nobody.sock') }, false, root);
+  const { member } = pair({ fence: 'ipmi', 'fence-disk': disk }, true);
+  const input = { ...JOIN, fence: undefined, replace: 'hatwo' };
+  t.equal(await joinCluster(shell.place.shell, input, () => Promise.resolve(ok(member))), 1);
+  t.match(shell.said.err, disk);
+});
 
-void t.test('a host that has begun a cluster of its own is told, and joins nothing', async (t) => {
+void t.test('a host that already has its own cluster cannot join another', async (t) => {
   const root = temporaryRoot(t);
   const daemon = await fakeDaemon(t);
   daemon.status = {
@@ -162,7 +156,7 @@ void t.test('a host that has begun a cluster of its own is told, and joins nothi
   t.strictSame(asked, []);
 });
 
-void t.test('nothing is begun while another member cannot be reached', async (t) => {
+void t.test('a join does not start while another member is unreachable', async (t) => {
   const root = temporaryRoot(t);
   const shell = await shellFor({ path: join(root, 'nobody.sock') }, false, root);
   const { asked, member } = pair({});

@@ -21,7 +21,7 @@ type ElementCase = {
 const GIVEN = 'cases/crmsh/elements.json';
 const skip = missing({ shared: [GIVEN] });
 
-/** Lines the reference takes and we refuse, each with what is wrong with it. */
+/** Lines that crmsh accepts and Holdfast intentionally rejects, each with the reason. */
 const REFUSED_ON_PURPOSE: Readonly<Record<string, string>> = {
   'group group-1 params a=b': 'a group of nothing',
 };
@@ -35,7 +35,10 @@ function apply(cib: XmlElement, line: string): XmlElement {
   return must(putCrmObject(cib, must(parseCrmObject(must(splitCommandLine(line))))));
 }
 
-/** Attributes sorted, members of collections left out, nvpairs of a set sorted: what cases compare. */
+/**
+ * Returns the form in which cases are compared: attributes and nvpairs are sorted, and members of groups and clones
+ * are omitted.
+ */
 function canonical(object: XmlElement, isRoot = true): unknown {
   const attributes = Object.entries(object.attributes).sort(([a], [b]) => (a < b ? -1 : 1));
   const children = childElements(object)
@@ -47,7 +50,7 @@ function canonical(object: XmlElement, isRoot = true): unknown {
   return [object.name, attributes, ...children];
 }
 
-/** The element a line makes, in a configuration where everything it names exists. */
+/** Returns the element that a line creates, in a configuration that contains everything the line refers to. */
 function made(line: string, prior: readonly string[]): XmlElement | undefined {
   let cib = emptyCib();
   for (const each of prior) cib = apply(cib, each);
@@ -87,7 +90,7 @@ function made(line: string, prior: readonly string[]): XmlElement | undefined {
 const cases =
   skip === false ? (JSON.parse(readFileSync(join(SHARED, GIVEN), 'utf8')) as ElementCase[]) : [];
 
-void t.test('every recorded line makes the element it is recorded with', { skip }, (t) => {
+void t.test('every recorded line produces its recorded element', { skip }, (t) => {
   let count = 0;
   for (const each of cases.filter(({ expect }) => expect === 'accept')) {
     if (REFUSED_ON_PURPOSE[each.input] !== undefined) continue;
@@ -104,7 +107,7 @@ void t.test('every recorded line makes the element it is recorded with', { skip 
   t.end();
 });
 
-void t.test('every line the reference refuses is refused with a reason', { skip }, (t) => {
+void t.test('every line that crmsh rejects is rejected', { skip }, (t) => {
   for (const each of cases.filter(({ expect }) => expect === 'reject')) {
     const words = splitCommandLine(each.input);
     const parsed = words.ok ? parseCrmObject(words.value) : words;
@@ -113,7 +116,7 @@ void t.test('every line the reference refuses is refused with a reason', { skip 
   t.end();
 });
 
-void t.test('what is shown makes the same object again', { skip }, (t) => {
+void t.test('the output of show recreates the same object', { skip }, (t) => {
   for (const each of cases.filter(({ expect }) => expect === 'accept')) {
     if (
       REFUSED_ON_PURPOSE[each.input] !== undefined ||
@@ -134,7 +137,7 @@ void t.test('what is shown makes the same object again', { skip }, (t) => {
   t.end();
 });
 
-void t.test('objects are shown as the reference shows them', { skip }, (t) => {
+void t.test('objects are shown as in crmsh', { skip }, (t) => {
   let same = 0;
   let all = 0;
   const different: string[] = [];
@@ -164,7 +167,7 @@ void t.test('objects are shown as the reference shows them', { skip }, (t) => {
     if (text === each.expected_show.replaceAll(/ {2,}/g, ' ')) same += 1;
     else different.push(`${each.expected_show}\n      ${text}`);
   }
-  t.ok(same >= all - 10, `${String(same)} of ${String(all)} are the same word for word`);
+  t.ok(same >= all - 10, `${String(same)} of ${String(all)} are identical`);
   if (process.env['SHOW_DIFFERENT'] !== undefined) for (const each of different) t.comment(each);
   t.end();
 });

@@ -1,9 +1,9 @@
-/** A refusal names the line that is to be mended, also where only the whole shows the fault. */
+/** Tests that an error names the line to fix, even if it is detected only when the whole configuration is checked. */
 import t from 'tap';
 import { crm } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-void t.test('a fault that the commit finds is one of the line that made it', async (t) => {
+void t.test('an error found at commit names the line that caused it', async (t) => {
   const daemon = await fakeDaemon(t);
   const script = [
     'primitive a Dummy',
@@ -20,7 +20,7 @@ void t.test('a fault that the commit finds is one of the line that made it', asy
   t.match(err, /^ERROR: line 6: nothing was committed$/m);
 });
 
-void t.test('an element of a file is found again', async (t) => {
+void t.test('an invalid element in an XML file is reported with its line', async (t) => {
   const daemon = await fakeDaemon(t);
   const xml = `<cib><configuration>
   <resources>
@@ -35,7 +35,7 @@ void t.test('an element of a file is found again', async (t) => {
 
 const SMILE = '<operations \u{1f642}="1"/>';
 
-void t.test('what has no id is found by what is around it', async (t) => {
+void t.test('an element without an ID is located through its parent', async (t) => {
   const daemon = await fakeDaemon(t);
   const primitive = (id: string, inside: string): string =>
     `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy">${inside}</primitive>`;
@@ -52,7 +52,7 @@ void t.test('what has no id is found by what is around it', async (t) => {
   t.notMatch(err, 'line 3: ');
 });
 
-void t.test('a fault that shows in the commit names the line of the file', async (t) => {
+void t.test('an error found at commit names the line of the loaded file', async (t) => {
   const daemon = await fakeDaemon(t);
   const text = 'primitive a Dummy\n\norder o aa a\n';
   const loaded = await crm(daemon, ['configure', 'load', 'update', '-'], text);
@@ -66,7 +66,7 @@ void t.test('a fault that shows in the commit names the line of the file', async
   t.match(replaced, { code: 1, err: /^ERROR: -: line 5: o: first="aa": there is no resource/m });
 });
 
-void t.test('a name that XML cannot hold is a fault of its line', async (t) => {
+void t.test('a name that is invalid in XML is reported with its line', async (t) => {
   const daemon = await fakeDaemon(t);
   const before = daemon.cib;
   const script =

@@ -1,4 +1,4 @@
-/** Scripts and saved configurations, cut into commands. */
+/** Tests splitting scripts and saved configurations into commands. */
 import t from 'tap';
 import { unquotePastedWord } from '#src/language/odd-characters.js';
 import { parseCrmObject } from '#src/language/parse.js';
@@ -39,7 +39,7 @@ for (const { why, text, want } of ROWS) {
   });
 }
 
-void t.test('a quote that nobody closes spoils its own line only', (t) => {
+void t.test('an unclosed quote affects only its own line', (t) => {
   const lines = joinContinuedLines("a\nb it's\nc\nd");
   t.same(
     lines.map(({ text }) => text),
@@ -49,7 +49,7 @@ void t.test('a quote that nobody closes spoils its own line only', (t) => {
   t.end();
 });
 
-void t.test('what cannot be read is named with its place', (t) => {
+void t.test('unusable characters are reported with their position', (t) => {
   const rows = [
     ['p x=“1 2', 'column 5: “ is not a valid quote here; enclose the value in "'],
     ['p x="1\u00002"', 'found the invisible character U+0000 in "12"; delete it'],
@@ -62,14 +62,14 @@ void t.test('what cannot be read is named with its place', (t) => {
   t.end();
 });
 
-void t.test('a unit of time without its value ends the list of units', (t) => {
+void t.test('a time unit without a value ends the list of units', (t) => {
   const words = ['location', 'l', 'a', 'rule', 'date', 'spec'];
   t.match(parseCrmObject([...words, 'weekdays1']), { fault: /expected a unit of time/ });
   t.match(parseCrmObject([...words, 'hours=9', 'hours1']), { fault: /unexpected "hours1"/ });
   t.end();
 });
 
-void t.test("quotes of a web page on the system's command line", (t) => {
+void t.test('typographic quotes in command-line arguments are removed or reported', (t) => {
   t.same(unquotePastedWord('x=“freeze”'), { ok: true, value: 'x=freeze' });
   t.same(unquotePastedWord('‘a’'), { ok: true, value: 'a' });
   t.same(unquotePastedWord('x=“a” b'), { ok: true, value: 'x=“a” b' });
@@ -77,7 +77,7 @@ void t.test("quotes of a web page on the system's command line", (t) => {
   t.end();
 });
 
-void t.test('commands are numbered by the line they begin in', (t) => {
+void t.test('commands are numbered by their first line', (t) => {
   const numbers = joinContinuedLines('a \\\n b\nc "1\n2"\nd').map(({ number }) => number);
   t.same(numbers, [1, 3, 5]);
   t.end();

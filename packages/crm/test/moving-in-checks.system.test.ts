@@ -1,4 +1,4 @@
-/** `--from-pacemaker` refuses a host on which Holdfast would not work, already in its dry run. */
+/** Tests that `--from-pacemaker`, including its dry run, rejects a host on which Holdfast would not work. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
@@ -25,7 +25,7 @@ async function createDisk({ root }: Host, watchdogMs: number): Promise<void> {
   });
 }
 
-/** As SUSE's guides set it up. */
+/** Creates a host with SBD configured as in SUSE's guides. */
 async function suseHost(t: Test): Promise<Host & { readonly text: string }> {
   const host = await pacemakerHost(t);
   const device = '<primitive id="pow" class="stonith" type="external/sbd"/>';
@@ -36,7 +36,7 @@ async function suseHost(t: Test): Promise<Host & { readonly text: string }> {
   return { ...host, text };
 }
 
-void t.test('/etc/sysconfig/sbd and external/sbd are taken over', async (t) => {
+void t.test('/etc/sysconfig/sbd and external/sbd are imported', async (t) => {
   const { root, crm, text } = await suseHost(t);
   const { code, out, err } = await crm(...SWITCH);
   t.equal(code, 0, err);
@@ -59,7 +59,7 @@ function remove(path: string): Change {
   };
 }
 
-void t.test('the dry run and the switch make the checks of a start', async (t) => {
+void t.test("the dry run and the migration perform the daemon's startup checks", async (t) => {
   const rows: readonly [Change, RegExp][] = [
     [remove(SYSCONFIG), /uses SBD \(fence device pow\), but neither/],
     [sbdFile(() => '', 'etc/default/sbd'), /differ/],

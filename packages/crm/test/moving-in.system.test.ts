@@ -1,4 +1,4 @@
-/** A host of Debian's Pacemaker becomes one of Holdfast, and is taken back. */
+/** Tests migrating a Debian Pacemaker host to Holdfast and back. */
 import {
   existsSync,
   lstatSync,
@@ -26,7 +26,7 @@ import { PACEMAKER_CIB, pacemakerHost, put, RECORDED, WANTS } from './support/pa
 
 const SWITCHED = ['etc/holdfast/corosync.conf', 'etc/holdfast/authkey', 'var/lib/holdfast/cib.xml'];
 
-/** Every file that people or Pacemaker have a say in, with its mode. */
+/** Returns the mode and content of every file that belongs to the administrator or to Pacemaker. */
 function filesOf(root: string): Readonly<Record<string, string>> {
   const names = readdirSync(root, { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())
@@ -47,7 +47,7 @@ function cibAt(root: string, path: string): XmlElement {
   return read.value.root;
 }
 
-void t.test('a dry run tells what is different and changes nothing', async (t) => {
+void t.test('a dry run reports the differences and changes nothing', async (t) => {
   const { root, crm } = await pacemakerHost(t);
   const cib = readFileSync(join(RECORDED, 'cib.xml'), 'utf8').replace('fence_sim', 'fence_none');
   put(root, PACEMAKER_CIB, cib);
@@ -62,7 +62,7 @@ void t.test('a dry run tells what is different and changes nothing', async (t) =
 });
 
 void t.test(
-  'the schedulers of both agree on what to start',
+  'both schedulers agree on what to start',
   { skip: missing({ packages: ['pacemaker-cli-utils'] }) },
   async (t) => {
     const { crm } = await pacemakerHost(t);
@@ -71,7 +71,7 @@ void t.test(
   },
 );
 
-void t.test('a host with a resource that still runs is not switched over', async (t) => {
+void t.test('a host with a running resource is not migrated', async (t) => {
   const { root, crm } = await pacemakerHost(t);
   put(root, 'b.runs', '');
   const { code, err } = await crm('--force', 'cluster', 'init', '--from-pacemaker');
@@ -80,7 +80,7 @@ void t.test('a host with a resource that still runs is not switched over', async
   t.notOk(existsSync(join(root, 'etc/holdfast')));
 });
 
-void t.test('a secret that is not on this host is named', async (t) => {
+void t.test('a secret that is missing on this host is reported', async (t) => {
   const { root, crm } = await pacemakerHost(t);
   const secret =
     '<instance_attributes id="s"><nvpair id="s-1" name="passwd" value="lrm://"/></instance_attributes>';
@@ -95,7 +95,7 @@ void t.test('a secret that is not on this host is named', async (t) => {
   t.match(out, /\* a: Unable to load CIB secrets: .*lrm\/secrets\/a\/passwd/);
 });
 
-void t.test('nobody is switched over without a yes', async (t) => {
+void t.test('migration requires confirmation', async (t) => {
   const { root, crm } = await pacemakerHost(t);
   const { code, err } = await crm('cluster', 'init', '--from-pacemaker');
   t.equal(code, 107);
@@ -103,7 +103,7 @@ void t.test('nobody is switched over without a yes', async (t) => {
   t.notOk(existsSync(join(root, 'etc/holdfast')));
 });
 
-void t.test('a CIB that was changed by hand is refused, as Pacemaker refuses it', async (t) => {
+void t.test('a manually edited CIB is rejected, as in Pacemaker', async (t) => {
   const { root, crm } = await pacemakerHost(t);
   const path = join(root, PACEMAKER_CIB);
   writeFileSync(path, readFileSync(path, 'utf8').replace('value="100"', 'value="200"'));
@@ -113,7 +113,7 @@ void t.test('a CIB that was changed by hand is refused, as Pacemaker refuses it'
 });
 
 void t.test(
-  'switched over and back, everything is as it was',
+  'migrating and reverting restores the original state',
   { skip: missing({ packages: ['systemd'] }) },
   async (t) => {
     const { root, crm } = await pacemakerHost(t);
@@ -122,7 +122,7 @@ void t.test(
     t.equal(there.code, 0, there.err);
     for (const path of SWITCHED) t.ok(existsSync(join(root, path)), path);
     const conf = readFileSync(join(root, 'etc/holdfast/corosync.conf'), 'utf8');
-    t.match(conf, 'name: node2', 'the node has the name that the CIB knows');
+    t.match(conf, 'name: node2', 'the node name is taken from the CIB');
     const wanted = readdirSync(join(root, WANTS));
     t.strictSame(wanted, ['holdfast.service']);
     t.ok(sameXml(cibAt(root, 'var/lib/holdfast/cib.xml'), cibAt(root, PACEMAKER_CIB)));
@@ -135,12 +135,12 @@ void t.test(
     t.strictSame(units, ['corosync.service', 'pacemaker.service']);
     t.strictSame(filesOf(root), before);
     const anew = await crm('--force', 'cluster', 'init', '--from-pacemaker');
-    t.equal(anew.code, 0, 'it can be switched over again');
+    t.equal(anew.code, 0, 'the host can be migrated again');
   },
 );
 
 void t.test(
-  'a change that a killed daemon had not renamed goes back to Pacemaker too',
+  'a change that a killed daemon left in a side file is also returned to Pacemaker',
   async (t) => {
     const { root, crm } = await pacemakerHost(t);
     await crm('--force', 'cluster', 'init', '--from-pacemaker');
@@ -158,25 +158,28 @@ void t.test(
   },
 );
 
-void t.test('changes made under Holdfast go back to Pacemaker, or stay behind', async (t) => {
-  for (const changes of ['keep', 'drop']) {
-    const { root, crm } = await pacemakerHost(t);
-    const own = 'var/lib/holdfast/cib.xml';
-    await crm('--force', 'cluster', 'init', '--from-pacemaker');
-    const old = cibAt(root, own);
-    const changed = setCibClusterProperty(old, 'cluster-delay', '77s');
-    put(root, own, encodeCibFile({ root: changed, term: 3 }));
-    const unsaid = await crm('cluster', 'init', '--back-to-pacemaker');
-    t.equal(unsaid.code, 64);
-    t.match(unsaid.out, 'cib-bootstrap-options-cluster-delay');
-    const said = await crm('cluster', 'init', '--back-to-pacemaker', '--changes', changes);
-    t.equal(said.code, 0, said.err);
-    const now = cibAt(root, PACEMAKER_CIB);
-    t.equal(readFileSync(join(root, `${PACEMAKER_CIB}.sig`), 'utf8'), cibFileDigest(now));
-    if (changes === 'drop') t.ok(sameXml(now, old));
-    else {
-      t.strictSame(firstChild(now, 'configuration'), firstChild(changed, 'configuration'));
-      t.ok(readCibVersion(now).epoch > readCibVersion(old).epoch, 'newer than any other');
+void t.test(
+  'changes made under Holdfast are kept or dropped when reverting to Pacemaker',
+  async (t) => {
+    for (const changes of ['keep', 'drop']) {
+      const { root, crm } = await pacemakerHost(t);
+      const own = 'var/lib/holdfast/cib.xml';
+      await crm('--force', 'cluster', 'init', '--from-pacemaker');
+      const old = cibAt(root, own);
+      const changed = setCibClusterProperty(old, 'cluster-delay', '77s');
+      put(root, own, encodeCibFile({ root: changed, term: 3 }));
+      const unsaid = await crm('cluster', 'init', '--back-to-pacemaker');
+      t.equal(unsaid.code, 64);
+      t.match(unsaid.out, 'cib-bootstrap-options-cluster-delay');
+      const said = await crm('cluster', 'init', '--back-to-pacemaker', '--changes', changes);
+      t.equal(said.code, 0, said.err);
+      const now = cibAt(root, PACEMAKER_CIB);
+      t.equal(readFileSync(join(root, `${PACEMAKER_CIB}.sig`), 'utf8'), cibFileDigest(now));
+      if (changes === 'drop') t.ok(sameXml(now, old));
+      else {
+        t.strictSame(firstChild(now, 'configuration'), firstChild(changed, 'configuration'));
+        t.ok(readCibVersion(now).epoch > readCibVersion(old).epoch, 'the epoch is increased');
+      }
     }
-  }
-});
+  },
+);

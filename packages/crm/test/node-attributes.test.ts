@@ -1,4 +1,4 @@
-/** `crm node status-attr` tells the value that counts, and a newer one beside it. */
+/** Tests that `crm node status-attr` shows the effective value and any newer pending one. */
 import { emptyCib } from '@holdfast/cib';
 import t from 'tap';
 import { crm } from './support/crm.js';
@@ -8,7 +8,7 @@ const STATUS = `<status><node_state id="1" uname="haone"><transient_attributes i
 
 const RECORD = { name: 'pingd', delayMs: 5000, isPrivate: false, isUtilization: false };
 
-void t.test('a dampened value is told beside the one that counts', async (t) => {
+void t.test('a dampened value is reported along with the effective one', async (t) => {
   const daemon = await fakeDaemon(t, withStatus(withNodes(emptyCib(), 'haone'), STATUS));
   const show = (name: string): ReturnType<typeof crm> =>
     crm(daemon, ['node', 'status-attr', 'haone', 'show', name]);

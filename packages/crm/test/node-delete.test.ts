@@ -4,7 +4,7 @@ import { cibSectionElements } from '#src/draft/cib-objects.js';
 import { crm } from './support/crm.js';
 import { fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 
-void t.test('a lost node is forgotten when somebody confirms that it is off', async (t) => {
+void t.test('a lost node is deleted only after confirmation that it is off', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.status = { ...daemon.status, ring: { ...daemon.status.ring, members: ['haone'] } };
   const stateOf = (join: string, expected: string): string =>
@@ -20,7 +20,11 @@ void t.test('a lost node is forgotten when somebody confirms that it is off', as
   t.match(await crm(daemon, ['--force', 'node', 'delete', 'hatwo']), { code: 0 });
   t.equal(confirmations(), 1);
   daemon.cib = withStatus(withNodes(emptyCib(), 'haone', 'hatwo'), stateOf('down', 'down'));
-  t.match(await crm(daemon, ['node', 'delete', 'hatwo']), { code: 0 }, 'it was shut down');
+  t.match(
+    await crm(daemon, ['node', 'delete', 'hatwo']),
+    { code: 0 },
+    'a node that was shut down needs no confirmation',
+  );
   t.equal(confirmations(), 1);
   t.notMatch(JSON.stringify(cibSectionElements(daemon.cib, 'nodes')), 'hatwo');
 });

@@ -1,4 +1,4 @@
-/** An option's old and new names are one setting. */
+/** Tests that the old and new names of an option refer to the same setting. */
 import {
   clusterOption,
   describeCibFault,

@@ -5,7 +5,7 @@ import t from 'tap';
 import { loadShellPreferences, replaceCoreValues } from '#src/shell/preferences.js';
 import { shellFor } from './support/crm.js';
 
-void t.test('options are changed, shown, and kept for the next session', async (t) => {
+void t.test('options are changed, shown, and saved for the next session', async (t) => {
   const home = mkdtempSync(join(tmpdir(), 'holdfast-options-'));
   process.env['XDG_CONFIG_HOME'] = home;
   t.teardown(() => {
@@ -24,7 +24,11 @@ void t.test('options are changed, shown, and kept for the next session', async (
   await second.run('options wait');
   await second.run('options show manage-children');
   t.equal(second.said.out, 'yes\nnever\n');
-  t.equal(await second.run('options sort-elements no'), 0, 'old scripts set it');
+  t.equal(
+    await second.run('options sort-elements no'),
+    0,
+    'accepted for compatibility with old scripts',
+  );
   t.equal(await second.run('options wiat no'), 1);
   t.equal(await second.run('options wait perhaps'), 1);
   t.match(
@@ -35,7 +39,7 @@ void t.test('options are changed, shown, and kept for the next session', async (
   t.equal(second.place.shell.waits, false);
 });
 
-void t.test('what else is in crm.conf stays', (t) => {
+void t.test('other content of crm.conf is preserved', (t) => {
   const before = '# mine\n[core]\nuser = hacluster\nwait = no\n\n[color]\nerror = red\n';
   const after = '# mine\n[core]\nwait = yes\nuser = hacluster\n\n[color]\nerror = red\n';
   t.equal(replaceCoreValues(before, new Map([['wait', 'yes']])), after);

@@ -15,7 +15,7 @@ const parsed =
 if (!parsed.ok) throw new Error(parsed.fault.what);
 const CIB = parsed.value;
 
-void t.test('show masks them, and a masked value cannot be committed', async (t) => {
+void t.test('show masks secrets, and a masked value cannot be committed', async (t) => {
   const daemon = await fakeDaemon(t, CIB);
   for (const line of ['configure show', 'configure show xml', 'resource param shop show pin']) {
     const { out } = await crm(daemon, line.split(' '));
@@ -50,7 +50,7 @@ void t.test('--force does not overwrite a secret with an edited mask', async (t)
   t.match(formatXml(daemon.cib), 'shop:ZehUrl@db');
 });
 
-void t.test('reports and the recorded command do not contain them', async (t) => {
+void t.test('reports and the recorded command contain no secrets', async (t) => {
   const { shell } = (await shellFor(await fakeDaemon(t, CIB), false, '/nonexistent')).place;
   t.teardown(() => shell.client?.close());
   shell.typed = describeTypedCommand('resource', ['param', 'shop', 'set', 'pin', 'ZehPin']);

@@ -1,4 +1,4 @@
-/** The arbitrator's host is asked over SSH; here its commands run in a folder of stand-ins. */
+/** Tests querying the arbitrator's host over SSH. The remote commands are stubs in a local directory. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ quorum {
 }
 `;
 
-void t.test('crm corosync status qnetd', async (t) => {
+void t.test('crm corosync status qnetd queries the arbitrator over SSH', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'hf-qnetd-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });

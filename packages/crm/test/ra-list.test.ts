@@ -2,7 +2,7 @@ import t from 'tap';
 import { crm } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
-void t.test('a list of agents ends with those that are broken, and says why', async (t) => {
+void t.test('ra list warns about broken agents, with the reason', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.brokenAgents = [{ path: '/etc/holdfast/agents/web.js', reason: 'it exports no agent' }];
   const listed = await crm(daemon, ['ra', 'list', 'ocf']);

@@ -1,4 +1,4 @@
-/** `crm ra test` from the command line; what it finds is tested in its own rooms. */
+/** Tests `crm ra test` from the command line. Its checks are tested in their own packages. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ meta-data) echo '<resource-agent name="sleeper"><parameters/><actions/></resourc
 esac
 `;
 
-/** Empty where it has ended. */
+/** Returns the command line of a process, or an empty string if it has exited. */
 function commandOf(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
@@ -25,8 +25,8 @@ function commandOf(pid: string): string {
   }
 }
 
-void t.test('a reader who has seen enough leaves nothing running behind', async (t) => {
-  // Short: a socket lies below it.
+void t.test('closing the output pipe early leaves no processes or files behind', async (t) => {
+  // The path must be short, because it will contain a Unix socket.
   const place = mkdtempSync(join(tmpdir(), 'crm-'));
   t.teardown(() => {
     rmSync(place, { recursive: true, force: true });
@@ -40,5 +40,5 @@ void t.test('a reader who has seen enough leaves nothing running behind', async 
   const { out } = await runProgram(['sh', '-c', command], { env });
   t.match(out, /monitor right after the start/);
   t.same(readdirSync(env.TMPDIR), []);
-  t.equal(commandOf(readFileSync(pidFile, 'utf8').trim()), '', 'the service is gone');
+  t.equal(commandOf(readFileSync(pidFile, 'utf8').trim()), '', 'the service has exited');
 });

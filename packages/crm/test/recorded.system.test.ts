@@ -1,4 +1,4 @@
-/** Work recorded with crmsh, done again. */
+/** Replays sessions that were recorded with crmsh. */
 import { missing } from '@holdfast/base/test/needs.js';
 import { emptyCib } from '@holdfast/cib';
 import t from 'tap';
@@ -27,33 +27,33 @@ const skip = missing({ shared: [GIVEN_CASES] });
 
 const sessions = skip === false ? (readGivenFile('recorded.json') as readonly Session[]) : [];
 
-void t.test(
-  'whole sessions end in the configuration they are recorded with',
-  { skip },
-  async (t) => {
-    for (const session of sessions) {
-      if (session.rc !== 0 || INTENDED_DIFFERENCES[session.id] !== undefined) continue;
-      const daemon = await fakeDaemon(t, emptyCib());
-      const shell = await shellFor(daemon);
-      await shell.run('configure');
-      let failed = false;
-      for (const line of session.input) failed = (await shell.run(line)) !== 0 || failed;
-      const ended = configurationOf(daemon.cib) ?? daemon.cib;
-      t.same(
-        canonicalCib(ended),
-        canonicalCib(givenConfiguration(session.expected_xml)),
-        `${session.id}: the CIB (${shell.said.err})`,
-      );
-      t.notOk(failed, `${session.id}: every line was taken`);
-      shell.said.out = '';
-      await shell.run('show');
-      t.equal(shell.said.out.trim(), session.expected_show.trim(), `${session.id}: what is shown`);
-      shell.place.shell.client?.close();
-    }
-  },
-);
+void t.test('recorded sessions produce the recorded configuration', { skip }, async (t) => {
+  for (const session of sessions) {
+    if (session.rc !== 0 || INTENDED_DIFFERENCES[session.id] !== undefined) continue;
+    const daemon = await fakeDaemon(t, emptyCib());
+    const shell = await shellFor(daemon);
+    await shell.run('configure');
+    let failed = false;
+    for (const line of session.input) failed = (await shell.run(line)) !== 0 || failed;
+    const ended = configurationOf(daemon.cib) ?? daemon.cib;
+    t.same(
+      canonicalCib(ended),
+      canonicalCib(givenConfiguration(session.expected_xml)),
+      `${session.id}: the CIB (${shell.said.err})`,
+    );
+    t.notOk(failed, `${session.id}: every line was accepted`);
+    shell.said.out = '';
+    await shell.run('show');
+    t.equal(
+      shell.said.out.trim(),
+      session.expected_show.trim(),
+      `${session.id}: the output of show`,
+    );
+    shell.place.shell.client?.close();
+  }
+});
 
-void t.test('a script of bad lines changes nothing by them', { skip }, async (t) => {
+void t.test('invalid lines in a recorded session have no effect', { skip }, async (t) => {
   for (const id of [
     'live-bad-keyword',
     'live-unknown-param',
@@ -69,20 +69,20 @@ void t.test('a script of bad lines changes nothing by them', { skip }, async (t)
     for (const line of session.input) codes.push(await shell.run(line));
     t.ok(
       codes.some((code) => code !== 0),
-      `${id}: refused`,
+      `${id}: rejected`,
     );
-    t.match(JSON.stringify(daemon.cib), 'stonith-enabled', `${id}: the good line is kept`);
+    t.match(JSON.stringify(daemon.cib), 'stonith-enabled', `${id}: the valid line is kept`);
     t.notMatch(
       JSON.stringify(daemon.cib),
       /netmask_bits|NoSuchAgent|"g2"/,
-      `${id}: the bad one is not`,
+      `${id}: the invalid line has no effect`,
     );
     shell.place.shell.client?.close();
   }
 });
 
 for (const kind of GIVEN_CASE_KINDS) {
-  void t.test(`${kind} end as they are recorded`, { skip }, async (t) => {
+  void t.test(`${kind} produce the recorded results`, { skip }, async (t) => {
     const results = await runGivenCases(t, kind);
     const different = results.filter(
       ({ id, difference }) => difference !== undefined && INTENDED_DIFFERENCES[id] === undefined,

@@ -22,7 +22,7 @@ const PROGRAM = {
   ],
 } as const;
 
-/** What a reader sees, 80 columns wide, and what the formatter complains of. */
+/** Returns the page as rendered at 80 columns, and the formatter's warnings. */
 function render(page: string): { readonly text: string; readonly complaints: string } {
   const env = { ...process.env, MANWIDTH: '80', LC_ALL: 'C.UTF-8', MAN_KEEP_FORMATTING: '' };
   const options = { input: page, encoding: 'utf8', env } as const;
@@ -30,7 +30,7 @@ function render(page: string): { readonly text: string; readonly complaints: str
   return { text: done.stdout.replace(/.\x08/g, ''), complaints: done.stderr };
 }
 
-void t.test('the manual has every exit code and option that is promised', async (t) => {
+void t.test('the manual page lists every documented exit code and option', async (t) => {
   const page = formatManualPage(await crmManualPage());
   const promised = readFileSync(join(ROOT, 'docs/compatibility.md'), 'utf8');
   const [, table = ''] = /\n### Exit codes\n(.*?)\n###/s.exec(promised) ?? [];
@@ -45,7 +45,7 @@ void t.test('the manual has every exit code and option that is promised', async 
 });
 
 void t.test(
-  'manual pages read as they were meant',
+  'manual pages render correctly',
   { skip: missing({ packages: ['man-db'] }) },
   async (t) => {
     const crm = render(formatManualPage(await crmManualPage()));
@@ -64,7 +64,7 @@ void t.test(
   },
 );
 
-void t.test('completion scripts are right for bash', (t) => {
+void t.test('bash completion scripts have valid syntax', (t) => {
   for (const { path, text } of [...crmCompletionScripts(), ...programCompletionScripts(PROGRAM)]) {
     if (!path.startsWith('bash')) continue;
     const read = spawnSync('bash', ['-n'], { input: text, encoding: 'utf8' });

@@ -1,4 +1,4 @@
-/** Lines that cannot be taken: what becomes of a script around them, and which words are too many. */
+/** Tests how a rejected line affects its script, and that extra arguments are rejected. */
 import t from 'tap';
 import { cibSectionElements } from '#src/draft/cib-objects.js';
 import { loadShellLevel } from '#src/shell/levels.js';
@@ -7,7 +7,7 @@ import { crm, shellFor } from './support/crm.js';
 import { fakeDaemon } from './support/fake-daemon.js';
 
 void t.test(
-  'a script with a bad line changes nothing, unless its good lines are wanted',
+  'a script with an invalid line changes nothing, unless --keep-good is given',
   async (t) => {
     const daemon = await fakeDaemon(t);
     const ids = (): readonly (string | undefined)[] =>
@@ -20,9 +20,9 @@ void t.test(
     t.same(ids(), []);
     const midway = await crm(daemon, ['configure'], `${script}commit\nprimitive d Dummy\n`);
     t.equal(midway.code, 1);
-    t.same(ids(), [], 'nor does what follows a commit stand alone');
+    t.same(ids(), [], 'lines after a failed commit are not committed either');
     t.equal((await crm(daemon, ['--keep-good', 'configure'], script)).code, 1);
-    t.same(ids(), ['a', 'c'], 'the end of input commits');
+    t.same(ids(), ['a', 'c'], 'the valid lines are committed at the end of input');
     t.match(
       (await crm(daemon, ['configure', 'show', 'a'])).out,
       '# why it is here\nprimitive a Dummy\n',
@@ -30,7 +30,7 @@ void t.test(
   },
 );
 
-void t.test('any line that is refused keeps a script from being committed', async (t) => {
+void t.test('any failed command prevents a script from being committed', async (t) => {
   const daemon = await fakeDaemon(t);
   const configure = await loadShellLevel('configure');
   if (configure === undefined) throw new Error('there is no configure');
@@ -60,7 +60,7 @@ void t.test('any line that is refused keeps a script from being committed', asyn
   }
 });
 
-void t.test('words that nobody needs are refused, and nothing is done', async (t) => {
+void t.test('extra arguments are rejected without side effects', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon, true);
   for (const line of ['primitive a Dummy params fake=1', 'primitive b Dummy', 'group g a'])
@@ -90,7 +90,11 @@ void t.test('words that nobody needs are refused, and nothing is done', async (t
     t.equal(shell.place.isOver, false, line);
   }
   await shell.run('modgroup g ad b after a');
-  t.match(shell.said.err, 'expected modgroup GROUP add RESOURCE', 'no word is too many there');
+  t.match(
+    shell.said.err,
+    'expected modgroup GROUP add RESOURCE',
+    'a misspelled keyword is not reported as an extra argument',
+  );
   t.equal(await shell.run('up'), 0);
   t.equal(daemon.cib, before);
   for (const line of ['node status haone hatwo', 'options save all', 'options wait no 1'])
@@ -98,7 +102,7 @@ void t.test('words that nobody needs are refused, and nothing is done', async (t
   shell.place.shell.client?.close();
 });
 
-void t.test('a suggestion has something in common with what was typed', async (t) => {
+void t.test('a suggestion is made only if it resembles the input', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
   for (const [line, said] of [
     ['configure show t', 'object t does not exist.\n'],
@@ -112,7 +116,7 @@ void t.test('a suggestion has something in common with what was typed', async (t
   shell.place.shell.client?.close();
 });
 
-void t.test('words of crmsh that are not here say what to type', async (t) => {
+void t.test('unsupported crmsh commands suggest an alternative', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
   for (const [line, instead] of [
     ['history session list', 'crm report'],

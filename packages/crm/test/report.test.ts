@@ -1,4 +1,4 @@
-/** What a report gives away: everything that helps, and no secret. */
+/** Tests that a report contains the useful information and no secrets. */
 import { execFileSync } from 'node:child_process';
 import {
   mkdirSync,
@@ -21,7 +21,7 @@ import { fakeDaemon, withNodes } from './support/fake-daemon.js';
 
 const NOW = Date.UTC(2026, 10, 25);
 
-void t.test('a secret is masked in every spelling', (t) => {
+void t.test('a secret is masked in every encoding', (t) => {
   const clean = createRedactor(['p&ss "w"ord', 'hunter22', 'lrm://', 'abc']);
   const rows: readonly (readonly [text: string, clean: string])[] = [
     ['login with hunter22 failed', 'login with ****** failed'],
@@ -35,7 +35,7 @@ void t.test('a secret is masked in every spelling', (t) => {
   t.end();
 });
 
-void t.test('what stands behind the name of a secret is masked, known or not', (t) => {
+void t.test('a value that follows a secret name is masked, even if it is unknown', (t) => {
   const clean = createRedactor([]);
   const rows: readonly (readonly [text: string, clean: string])[] = [
     ['password=old1,x ip=10.0.0.1', 'password=****** ip=10.0.0.1'],
@@ -71,7 +71,7 @@ void t.test('what stands behind the name of a secret is masked, known or not', (
   t.end();
 });
 
-void t.test('the window is told by ages and by dates', (t) => {
+void t.test('the time window accepts ages and dates', (t) => {
   const at = (text: string): number => new Date(text).getTime();
   const noon = at('2026-11-25T12:00:00');
   t.strictSame(
@@ -90,7 +90,7 @@ void t.test('the window is told by ages and by dates', (t) => {
   t.end();
 });
 
-/** Each planted where one kind of file has it. */
+/** Each secret is injected into a different kind of file. */
 const PLANTED = {
   device: 'pLaNtEd-device',
   former: 'pLaNtEd-former',
@@ -155,7 +155,7 @@ function plantedHost(t: Test): string {
   return root;
 }
 
-void t.test('no planted secret is in any file of a report', async (t) => {
+void t.test('no file of a report contains an injected secret', async (t) => {
   const root = plantedHost(t);
   const parsed = parseXml(CIB);
   const live = withNodes(parsed.ok ? parsed.value : emptyCib(), 'haone', 'hatwo');
@@ -164,7 +164,7 @@ void t.test('no planted secret is in any file of a report', async (t) => {
   shell.files.set(join(root, 'etc/holdfast/corosync.conf'), CONF);
   const archive = join(root, 'report.tar.gz');
   t.equal(await shell.runCommand('report', archive), 0, shell.said.err);
-  t.match(shell.said.err, 'no data collected from hatwo', 'what is missing is said');
+  t.match(shell.said.err, 'no data collected from hatwo', 'the missing node is reported');
 
   t.equal(statSync(archive).mode & 0o777, 0o600);
   const [first = ''] = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8' }).split('\n');
@@ -172,7 +172,7 @@ void t.test('no planted secret is in any file of a report', async (t) => {
   const opened = join(root, 'opened');
   mkdirSync(opened);
   execFileSync('tar', ['-xzf', archive, '-C', opened]);
-  t.equal(readdirSync(opened).length, 1, 'one folder');
+  t.equal(readdirSync(opened).length, 1, 'one top-level directory');
   const files = readdirSync(opened, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));

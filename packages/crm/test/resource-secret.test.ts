@@ -1,4 +1,4 @@
-/** Secrets in files on all nodes. The other node is a folder. */
+/** Tests storing secrets in files on all nodes. The other node is simulated by a directory. */
 import { mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fail, md5, ok } from '@holdfast/base';
@@ -30,7 +30,7 @@ const FILE = 'var/lib/pacemaker/lrm/secrets/pdu/community';
 type Pair = {
   readonly daemon: FakeDaemon;
   readonly shell: InProcess;
-  /** The folder of a node. */
+  /** Returns the root directory of a node. */
   readonly on: (node: string) => string;
   /** Whether hatwo can be reached. */
   readonly other: { isUp: boolean };
@@ -81,47 +81,44 @@ async function pair(t: Test, isForced = false, confirm?: ShellIo['confirm']): Pr
   return { daemon, shell, on, other, parameter };
 }
 
-void t.test(
-  'a secret leaves the configuration for files on all nodes, and comes back',
-  async (t) => {
-    const { shell, on, parameter } = await pair(t);
-    const run = async (line: string): Promise<void> => {
-      t.equal(await shell.run(`resource secret pdu ${line}`), 0, `${line}: ${shell.said.err}`);
-    };
-    await run('stash community');
-    t.equal(parameter(), 'lrm://');
-    for (const node of ['haone', 'hatwo']) {
-      const path = join(on(node), FILE);
-      t.equal(readFileSync(path, 'utf8'), 'hush');
-      t.equal(readFileSync(`${path}.sign`, 'utf8'), '588d39bce7c5fcae6a8529c3997387ea');
-      t.equal(statSync(path).mode & 0o777, 0o600);
-      t.equal(statSync(dirname(path)).mode & 0o777, 0o700);
-    }
-    await run('check community');
-    await run('show community');
-    t.notMatch(shell.said.out + shell.said.err, 'hush', 'nothing shows it');
-    writeFileSync(join(on('hatwo'), FILE), 'another');
-    t.equal(await shell.run('resource secret pdu check community'), 1);
-    t.match(shell.said.out, 'haone: ok\n');
-    t.match(shell.said.err, 'hatwo: ');
-    writeFileSync(`${join(on('hatwo'), FILE)}.sign`, 'b32d73e56ec99bc5ec8f83871cde708a');
-    t.equal(await shell.run('resource secret pdu check community'), 1);
-    t.match(shell.said.err, 'hatwo: differs from the other nodes');
-    await run('sync community');
-    await run('check community');
-    await run('set community other');
-    t.equal(readFileSync(join(on('hatwo'), FILE), 'utf8'), 'other');
-    await run('unstash community');
-    t.equal(parameter(), 'other');
-    t.equal(statSync(join(on('hatwo'), FILE), { throwIfNoEntry: false }), undefined);
-    await run('stash community');
-    await run('delete community');
-    t.equal(parameter(), undefined);
-    t.equal(await shell.run('resource secret pdu set ../x y'), 1);
-  },
-);
+void t.test('stash moves a secret to files on all nodes, and unstash moves it back', async (t) => {
+  const { shell, on, parameter } = await pair(t);
+  const run = async (line: string): Promise<void> => {
+    t.equal(await shell.run(`resource secret pdu ${line}`), 0, `${line}: ${shell.said.err}`);
+  };
+  await run('stash community');
+  t.equal(parameter(), 'lrm://');
+  for (const node of ['haone', 'hatwo']) {
+    const path = join(on(node), FILE);
+    t.equal(readFileSync(path, 'utf8'), 'hush');
+    t.equal(readFileSync(`${path}.sign`, 'utf8'), '588d39bce7c5fcae6a8529c3997387ea');
+    t.equal(statSync(path).mode & 0o777, 0o600);
+    t.equal(statSync(dirname(path)).mode & 0o777, 0o700);
+  }
+  await run('check community');
+  await run('show community');
+  t.notMatch(shell.said.out + shell.said.err, 'hush', 'the secret is never printed');
+  writeFileSync(join(on('hatwo'), FILE), 'another');
+  t.equal(await shell.run('resource secret pdu check community'), 1);
+  t.match(shell.said.out, 'haone: ok\n');
+  t.match(shell.said.err, 'hatwo: ');
+  writeFileSync(`${join(on('hatwo'), FILE)}.sign`, 'b32d73e56ec99bc5ec8f83871cde708a');
+  t.equal(await shell.run('resource secret pdu check community'), 1);
+  t.match(shell.said.err, 'hatwo: differs from the other nodes');
+  await run('sync community');
+  await run('check community');
+  await run('set community other');
+  t.equal(readFileSync(join(on('hatwo'), FILE), 'utf8'), 'other');
+  await run('unstash community');
+  t.equal(parameter(), 'other');
+  t.equal(statSync(join(on('hatwo'), FILE), { throwIfNoEntry: false }), undefined);
+  await run('stash community');
+  await run('delete community');
+  t.equal(parameter(), undefined);
+  t.equal(await shell.run('resource secret pdu set ../x y'), 1);
+});
 
-void t.test('where a node would not know it, the configuration stays as it is', async (t) => {
+void t.test('the configuration is unchanged if a node cannot receive the secret', async (t) => {
   const { shell, on, other, parameter } = await pair(t);
   other.isUp = false;
   t.equal(await shell.run('resource secret pdu stash community'), 107);
@@ -141,7 +138,7 @@ void t.test('where a node would not know it, the configuration stays as it is', 
   t.equal(forced.parameter(), 'lrm://');
 });
 
-void t.test('a copy of the configuration leaves the files of the cluster alone', async (t) => {
+void t.test("secret commands in a shadow copy do not touch the cluster's files", async (t) => {
   const { daemon, shell, on } = await pair(t);
   t.equal(await shell.run('resource secret pdu stash community'), 0, shell.said.err);
   const copy = join(on('haone'), 'var/lib/pacemaker/cib/shadow.trial');
@@ -161,7 +158,7 @@ void t.test('a copy of the configuration leaves the files of the cluster alone',
 });
 
 void t.test(
-  'the history of the configuration does not tell a secret, whatever its name',
+  'the configuration history does not reveal a secret, regardless of its name',
   async (t) => {
     const { daemon, shell } = await pair(t);
     t.equal(await shell.run('resource secret pdu set ip 192.0.2.77'), 0, shell.said.err);
@@ -171,16 +168,20 @@ void t.test(
   },
 );
 
-void t.test('a blank or a line end behind a secret does no harm', async (t) => {
+void t.test('trailing whitespace in a secret is tolerated', async (t) => {
   const { shell, parameter } = await pair(t);
   t.equal(await shell.run('resource secret pdu set community "hush "'), 0, shell.said.err);
   t.equal(await shell.run('resource secret pdu check community'), 0, shell.said.err);
   await shell.run('resource param pdu set community ""');
-  t.equal(await shell.run('resource secret pdu stash community'), 105, 'an empty file is refused');
+  t.equal(
+    await shell.run('resource secret pdu stash community'),
+    105,
+    'an empty secret is rejected',
+  );
   t.equal(parameter(), '');
 });
 
-/** It stays on its node, so that only its parameters restart it. */
+/** Configures a sticky resource, so that only a parameter change restarts it. */
 async function configureDatabase(shell: InProcess): Promise<void> {
   await shell.run('configure property no-quorum-policy=ignore');
   await shell.run(
@@ -188,7 +189,7 @@ async function configureDatabase(shell: InProcess): Promise<void> {
   );
 }
 
-/** `db` runs on haone, and was started with this password. */
+/** Returns a status section in which `db` runs on haone and was started with this password. */
 function runningWith(passwd: string): string {
   const digest = md5(` <parameters passwd="${passwd}"/>\n`);
   return `<status>
@@ -199,7 +200,7 @@ function runningWith(passwd: string): string {
 </status>`;
 }
 
-void t.test('a restart is told, and a person asked, before anything is changed', async (t) => {
+void t.test('a restart is announced and confirmed before anything changes', async (t) => {
   const person = { agrees: false, asked: 0 };
   const { daemon, shell, on } = await pair(t, false, () => {
     person.asked += 1;
@@ -221,8 +222,8 @@ void t.test('a restart is told, and a person asked, before anything is changed',
       t.equal(await shell.run(`resource secret db ${action} passwd`), 107, action);
       t.match(shell.said.out, /The cluster will then:\n(.*\n)* {2}restart db \(haone\)/);
       t.equal(person.asked, 1);
-      t.equal(daemon.cib, cib, 'the configuration is as it was');
-      t.equal(isThere(), action === 'unstash', 'and so are the files');
+      t.equal(daemon.cib, cib, 'the configuration is unchanged');
+      t.equal(isThere(), action === 'unstash', 'the files are unchanged');
       person.agrees = true;
       t.equal(await shell.run(`resource secret db ${action} passwd`), 0, shell.said.err);
       t.equal(isThere(), action === 'stash');
@@ -230,7 +231,7 @@ void t.test('a restart is told, and a person asked, before anything is changed',
   }
 });
 
-void t.test('a script is told of a restart, and goes on', async (t) => {
+void t.test('a script is notified of the restart and continues', async (t) => {
   const { daemon, shell } = await pair(t);
   await configureDatabase(shell);
   daemon.cib = withStatus(daemon.cib, runningWith('hush'));
@@ -248,7 +249,7 @@ void t.test('a secret file that cannot be deleted is reported', async (t) => {
   t.equal(statSync(join(on('haone'), FILE), { throwIfNoEntry: false }), undefined);
 });
 
-void t.test('a folder for secrets that cannot be made is reported', async (t) => {
+void t.test('a secrets directory that cannot be created is reported', async (t) => {
   const { shell, on, parameter } = await pair(t);
   mkdirSync(join(on('hatwo'), dirname(dirname(FILE))), { recursive: true });
   symlinkSync('nowhere', join(on('hatwo'), dirname(FILE)));
@@ -257,7 +258,7 @@ void t.test('a folder for secrets that cannot be made is reported', async (t) =>
   t.equal(parameter(), 'hush');
 });
 
-void t.test('the members of a sealed ring need no ssh', async (t) => {
+void t.test('an encrypted ring distributes secrets without SSH', async (t) => {
   const { daemon, shell, other, parameter } = await pair(t, true);
   other.isUp = false;
   daemon.takesSecrets = true;

@@ -1,11 +1,11 @@
-/** Smaller commands that guides and crmsh's users know. */
+/** Tests minor commands that are familiar from crmsh and its guides. */
 import { emptyCib } from '@holdfast/cib';
 import t from 'tap';
 import { shellFor } from './support/crm.js';
 import { fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
 import { RUNNING } from './support/guide.js';
 
-void t.test('what a resource is held by, and what was done with it', async (t) => {
+void t.test("a resource's constraints, operations and scores are shown", async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
   const shell = await shellFor(daemon, true);
   for (const line of [
@@ -36,11 +36,15 @@ void t.test('what a resource is held by, and what was done with it', async (t) =
   shell.place.shell.client?.close();
 });
 
-void t.test('maintenance of the cluster, and of one resource', async (t) => {
+void t.test('maintenance mode is set for the cluster or for one resource', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   await shell.run('configure primitive a Dummy');
-  t.equal(await shell.run('maintenance action a monitor'), 107, 'the cluster would interfere');
+  t.equal(
+    await shell.run('maintenance action a monitor'),
+    107,
+    'an action on a managed resource is refused',
+  );
   t.match(
     shell.said.err,
     'a is managed, so the cluster would interfere; run "crm maintenance on a" first',
@@ -53,7 +57,7 @@ void t.test('maintenance of the cluster, and of one resource', async (t) => {
   shell.place.shell.client?.close();
 });
 
-void t.test('an agent is asked before it is configured', async (t) => {
+void t.test('ra validate checks parameters before a resource is configured', async (t) => {
   const root = t.testdir();
   const shell = await shellFor(await fakeDaemon(t), false, root);
   t.equal(await shell.run('ra validate IPaddr2 ip=192.0.2.1'), 0, shell.said.err);

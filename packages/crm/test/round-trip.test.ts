@@ -1,4 +1,4 @@
-/** What is shown or saved is read again as the same configuration: every recorded CIB, and what is rare in them. */
+/** Tests that shown or saved configurations load back unchanged, using all recorded CIBs and some rare constructs. */
 import { missing } from '@holdfast/base/test/needs.js';
 import { formatXml, parseXml, type XmlElement } from '@holdfast/cib';
 import t from 'tap';
@@ -15,7 +15,7 @@ function read(xml: string): XmlElement {
   return parsed.value;
 }
 
-/** What every object means, whatever the order they stand in. */
+/** Returns the normal form of every object, sorted so that order does not matter. */
 function meaning(cib: XmlElement): readonly string[] {
   return everyCrmObject(cib).map(shellNormalForm).sort();
 }
@@ -30,15 +30,19 @@ function isKept(cib: XmlElement): boolean {
   );
 }
 
-void t.test('all recorded CIBs', { skip: missing({ shared: [ALL_CASES] }) }, (t) => {
-  const all = givenCibs();
-  t.ok(all.length > 600, `${all.length} CIBs`);
-  t.same(
-    all.filter(({ root }) => !isKept(root)).map(({ name }) => name),
-    [],
-  );
-  t.end();
-});
+void t.test(
+  'all recorded CIBs survive a round trip',
+  { skip: missing({ shared: [ALL_CASES] }) },
+  (t) => {
+    const all = givenCibs();
+    t.ok(all.length > 600, `${all.length} CIBs`);
+    t.same(
+      all.filter(({ root }) => !isKept(root)).map(({ name }) => name),
+      [],
+    );
+    t.end();
+  },
+);
 
 const DUMMY = (id: string, inside = ''): string =>
   `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy">${inside}</primitive>`;
@@ -59,7 +63,7 @@ const RARE: Readonly<Record<string, string>> = {
   'a level left out': LEVEL('1', 'n1', 3, 'a'),
 };
 
-void t.test('what is rare', (t) => {
+void t.test('rare constructs survive a round trip', (t) => {
   const rows: Readonly<Record<string, string>> = {
     ...Object.fromEntries(
       Object.entries(RARE).map(([why, levels]) => [
@@ -83,14 +87,14 @@ two --><operations><!--three--><op id="o" name="monitor" interval="9s"/></operat
   t.end();
 });
 
-void t.test('a comment may have any hyphens, though XML forbids some', (t) => {
+void t.test('a comment may contain consecutive hyphens, although XML forbids them', (t) => {
   const text = '#---- web ---\nprimitive a Dummy\n';
   const cib = loadConfiguration(read('<cib><configuration/></cib>'), text);
   t.equal(showConfiguration(read(formatXml(cib))), text);
   t.end();
 });
 
-void t.test('a secret is hidden in raw XML, too', (t) => {
+void t.test('a secret is also masked in raw XML', (t) => {
   const cib = read(
     `<cib><configuration><resources><primitive id="a" class="ocf" provider="p" type="T" odd="1"><instance_attributes id="i"><nvpair id="n" name="password" value="s3cret"/></instance_attributes></primitive></resources></configuration></cib>`,
   );

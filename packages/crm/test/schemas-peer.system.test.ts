@@ -1,4 +1,4 @@
-/** What we write is the XML that others read: `xmllint` compares it, and checks it with Pacemaker's schemas. */
+/** Uses `xmllint` to validate the XML that the shell produces against Pacemaker's schemas. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { loadConfiguration, showConfiguration } from './support/configuration-li
 import { ALL_CASES, givenCibs } from './support/given-cibs.js';
 
 const SCHEMAS = '/usr/share/pacemaker';
-/** For those that name none, or one that is not installed. */
+/** The schema for CIBs that name none, or one that is not installed. */
 const NEWEST = 'pacemaker-3.9';
 
 const skip = missing({
@@ -20,7 +20,7 @@ const skip = missing({
 
 type Written = { readonly name: string; readonly schema: string; readonly path: string };
 
-/** One file for each, called by its number: names of cases have blanks and slashes. */
+/** Writes each document to a numbered file, because case names contain spaces and slashes. */
 function writeAll(
   folder: string,
   documents: readonly (readonly [string, string])[],
@@ -34,7 +34,7 @@ function writeAll(
   });
 }
 
-/** The names of those that the schema they name finds right. */
+/** Returns the names of the documents that are valid against their schema. */
 function validOf(files: readonly Written[]): readonly string[] {
   return [...new Set(files.map(({ schema }) => schema))].flatMap((schema) => {
     const alike = files.filter((file) => file.schema === schema);
@@ -49,12 +49,12 @@ function validOf(files: readonly Written[]): readonly string[] {
   });
 }
 
-/** The same cluster, typed anew from what the shell shows. */
+/** Rebuilds the configuration from the output of `show`. */
 function throughTheShell(cib: XmlElement): XmlElement {
   return loadConfiguration(eraseDraft(cib, true), showConfiguration(cib));
 }
 
-void t.test('what was valid is valid after it went through the shell', { skip }, (t) => {
+void t.test('a valid CIB is still valid after a round trip through the shell', { skip }, (t) => {
   const all = givenCibs();
   const before = validOf(
     writeAll(

@@ -33,7 +33,7 @@ function questionsFor({ fence }: SetupAnswers): readonly SetupQuestion[] {
   return fence === 'pdu' ? [...QUESTIONS, password] : QUESTIONS;
 }
 
-/** Somebody who types these lines; undefined is Ctrl-D. */
+/** Simulates a user who types these lines. Undefined stands for Ctrl-D. */
 function personAt(lines: readonly (string | undefined)[]): {
   shell: CrmShell;
   screen: () => string;
@@ -56,21 +56,24 @@ function personAt(lines: readonly (string | undefined)[]): {
   return { shell: openShell(io as unknown as CrmShell['io'], options), screen: () => screen };
 }
 
-void t.test('a question is asked until its answer is good; Enter takes the proposal', async (t) => {
-  const { shell, screen } = personAt(['', 'apc', '1', 'tea']);
-  const answers = await askSetupQuestions(shell, questionsFor, {});
-  t.same(answers, {
-    ok: true,
-    value: { node: 'haone', address: '192.0.2.1', fence: 'pdu', 'password-file': 'tea' },
-  });
-  t.match(screen(), /Address \[192\.0\.2\.1\]: \n/);
-  t.match(screen(), / {2}2 {2}manual {2}a person\n/);
-  t.match(screen(), /apc: choose one of pdu, manual\n/);
-  t.notMatch(screen(), /tea|Its name/);
-});
+void t.test(
+  'a question is repeated until the answer is valid, and Enter accepts the default',
+  async (t) => {
+    const { shell, screen } = personAt(['', 'apc', '1', 'tea']);
+    const answers = await askSetupQuestions(shell, questionsFor, {});
+    t.same(answers, {
+      ok: true,
+      value: { node: 'haone', address: '192.0.2.1', fence: 'pdu', 'password-file': 'tea' },
+    });
+    t.match(screen(), /Address \[192\.0\.2\.1\]: \n/);
+    t.match(screen(), / {2}2 {2}manual {2}a person\n/);
+    t.match(screen(), /apc: choose one of pdu, manual\n/);
+    t.notMatch(screen(), /tea|Its name/);
+  },
+);
 
 void t.test(
-  'what an option has answered is not asked, and whoever gives up changes nothing',
+  'a question answered by an option is skipped, and Ctrl-D cancels the setup',
   async (t) => {
     const { shell, screen } = personAt([undefined]);
     const answers = await askSetupQuestions(shell, questionsFor, { address: '192.0.2.1' });
@@ -79,7 +82,7 @@ void t.test(
   },
 );
 
-void t.test('a password is read from a file that Windows saved', async (t) => {
+void t.test('a password is read from a file with Windows line endings', async (t) => {
   const { shell } = personAt([]);
   const io = { ...shell.io, readFile: () => Promise.resolve('tea\r\n') };
   const answers = await givenSetupAnswers(

@@ -1,4 +1,4 @@
-/** Tab in bash and zsh, with the scripts that are installed. */
+/** Tests Tab completion in bash and zsh, using the packaged completion scripts. */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { missing } from '@holdfast/base/test/needs.js';
@@ -10,7 +10,7 @@ import { openTerminal } from './support/terminal.js';
 
 const skip = missing({ packages: ['tmux', 'zsh'] });
 
-/** What is typed, with a Tab and an `x` behind it. */
+/** Each row has the input, and the line expected after pressing Tab and then `x`. */
 const ROWS = [
   ['crm resource unman', 'crm resource unmanage x'],
   ['crm node standby hat', 'crm node standby hatwo x'],
@@ -18,7 +18,7 @@ const ROWS = [
   ['crm configure property no-quorum-policy=fr', 'property no-quorum-policy=freeze x'],
 ] as const;
 
-void t.test('a whole word is followed by a blank, an open one by nothing', { skip }, async (t) => {
+void t.test('a space is appended to a complete word, but not to a prefix', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const home = t.testdir();
   for (const { path, text } of crmCompletionScripts()) {
@@ -29,7 +29,7 @@ void t.test('a whole word is followed by a blank, an open one by nothing', { ski
   writeFileSync(crm, `#!/bin/sh\nexec '${process.execPath}' '${CRM_MAIN}' "$@"\n`);
   chmodSync(crm, 0o755);
   const bashrc = join(home, 'bashrc');
-  // tmux has a PATH of its own.
+  // tmux sets its own PATH.
   const path = `PATH='${home}':$PATH`;
   writeFileSync(bashrc, `${path}; PS1='% '; . '${home}/bash-completion/completions/crm'\n`);
   const zshrc = `${path}; PS1='%% '; fpath=('${home}/zsh/vendor-completions' $fpath); autoload -U compinit; compinit -u -D\n`;
@@ -40,7 +40,7 @@ void t.test('a whole word is followed by a blank, an open one by nothing', { ski
     await terminal.waitForText(/^%/m);
     for (const [typed, shown] of ROWS) {
       terminal.press(typed, 'Tab', 'x');
-      // Blanks at the end of a line say nothing: the x shows where the next word begins.
+      // Trailing spaces are invisible, so the x marks where the next word begins.
       t.match(await terminal.waitForText(/x *$/m), shown, program[0]);
       terminal.press('C-u');
       await terminal.waitForText(/^% *$/m);

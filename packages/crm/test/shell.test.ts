@@ -6,7 +6,7 @@ import { crm, shellFor } from './support/crm.js';
 import { fakeDaemon, withStatus } from './support/fake-daemon.js';
 import { FIRST, OP, RUNNING, SECOND } from './support/guide.js';
 
-void t.test('the two blocks of the guide, through standard input', async (t) => {
+void t.test("the guide's two blocks are accepted on standard input", async (t) => {
   const daemon = await fakeDaemon(t);
   const first = await crm(daemon, ['configure'], FIRST);
   t.equal(first.code, 0, first.err);
@@ -19,7 +19,7 @@ void t.test('the two blocks of the guide, through standard input', async (t) => 
   t.equal(
     daemon.asked.filter(({ method }) => method === 'cib.change').length,
     1,
-    'one commit, one change',
+    'one commit sends one change',
   );
   const second = await crm(daemon, ['configure'], SECOND);
   t.equal(second.code, 0, second.err);
@@ -31,11 +31,11 @@ void t.test('the two blocks of the guide, through standard input', async (t) => 
   t.equal(
     (await crm(copy, ['configure', 'show'])).out,
     second.out,
-    'what is shown can be loaded again',
+    'the output of show can be loaded again',
   );
 });
 
-void t.test('every level explains itself to --help and -h', async (t) => {
+void t.test('every level prints help for --help and -h', async (t) => {
   const shell = await shellFor(await fakeDaemon(t));
   for (const level of Object.keys(SHELL_LEVELS)) {
     for (const word of ['--help', '-h']) {
@@ -47,7 +47,7 @@ void t.test('every level explains itself to --help and -h', async (t) => {
   shell.place.shell.client?.close();
 });
 
-void t.test('moving there and back leaves nothing behind', async (t) => {
+void t.test('move followed by clear leaves no constraints', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], FIRST);
   daemon.cib = withStatus(daemon.cib, RUNNING);
@@ -62,7 +62,7 @@ void t.test('moving there and back leaves nothing behind', async (t) => {
   t.notMatch(JSON.stringify(daemon.cib), 'cli-');
 
   const shell = await shellFor(daemon);
-  t.equal(await shell.run('resource move fs_res'), 0, 'without a node it leaves the one it is on');
+  t.equal(await shell.run('resource move fs_res'), 0, 'move without a node bans the current node');
   t.ok(findCrmObject(daemon.cib, 'cli-ban-fs_res-on-haone'));
   t.equal(await shell.run('resource clear fs_res'), 0);
   t.equal(await shell.run('resource move fs_res hatwo 10m'), 0);
@@ -72,7 +72,7 @@ void t.test('moving there and back leaves nothing behind', async (t) => {
   shell.place.shell.client?.close();
 });
 
-void t.test('what the failover script of the guide asks and says', async (t) => {
+void t.test("the commands in the guide's failover script work", async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], FIRST);
   await crm(daemon, ['configure'], SECOND);
@@ -107,7 +107,7 @@ void t.test('what the failover script of the guide asks and says', async (t) => 
   t.notMatch(forgotten(), { params: { onlyFailed: true } });
 });
 
-void t.test('how often a resource failed is told, set, and forgotten', async (t) => {
+void t.test('fail counts are shown, set and deleted', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], FIRST);
   const failed = `<transient_attributes id="2"><instance_attributes id="status-2">
@@ -131,7 +131,7 @@ void t.test('how often a resource failed is told, set, and forgotten', async (t)
   t.match((await failcount('show', 'hatow')).err, 'there is no node hatow. Did you mean hatwo?');
 });
 
-void t.test('status shows who is there, what runs where, and what failed', async (t) => {
+void t.test('status shows nodes, resource locations and failures', async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], FIRST);
   daemon.cib = withStatus(daemon.cib, RUNNING.replace(OP('start', 5, 0), OP('start', 5, 1, 0)));
@@ -174,7 +174,7 @@ void t.test('status shows who is there, what runs where, and what failed', async
   t.match(
     JSON.parse(asProcess.out),
     { cluster: { node: 'haone' } },
-    'the same from the command line',
+    'the command line prints the same JSON',
   );
   t.match(JSON.parse(shell.said.out), {
     cluster: { dc: 'haone' },
@@ -183,7 +183,7 @@ void t.test('status shows who is there, what runs where, and what failed', async
   shell.place.shell.client?.close();
 });
 
-void t.test('a node that is gone without proof is unclean, one that left is offline', async (t) => {
+void t.test('a lost node is shown as unclean, and one that left cleanly as offline', async (t) => {
   const daemon = await fakeDaemon(t);
   daemon.cib = withStatus(
     daemon.cib,
@@ -219,7 +219,7 @@ void t.test('agents are listed and described', async (t) => {
   shell.place.shell.client?.close();
 });
 
-void t.test('verify names a service that systemd starts at boot as well', async (t) => {
+void t.test('verify reports a service that systemd also starts at boot', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon, true);
   t.teardown(() => shell.place.shell.client?.close());
@@ -229,22 +229,19 @@ void t.test('verify names a service that systemd starts at boot as well', async 
   shell.said.err = '';
   await shell.run('resource unmanage k');
   await shell.run('verify');
-  t.notMatch(shell.said.err, /systemctl disable/, 'what is left alone may start as it likes');
+  t.notMatch(shell.said.err, /systemctl disable/, 'an unmanaged service is not reported');
+});
+
+void t.test('crm -w does not wait for absent nodes', async (t) => {
+  const daemon = await fakeDaemon(t);
+  daemon.status = { ...daemon.status, controller: 'waiting' };
+  const change = ['-w', 'configure', 'property', 'maintenance-mode=true'];
+  const { code, err } = await crm(daemon, change);
+  t.equal(code, 0, err);
 });
 
 void t.test(
-  'crm -w waits for what the cluster does, not for nodes that are not there',
-  async (t) => {
-    const daemon = await fakeDaemon(t);
-    daemon.status = { ...daemon.status, controller: 'waiting' };
-    const change = ['-w', 'configure', 'property', 'maintenance-mode=true'];
-    const { code, err } = await crm(daemon, change);
-    t.equal(code, 0, err);
-  },
-);
-
-void t.test(
-  'crm -w tells failures that come with a change, and reads them for one alone',
+  'crm -w reports failures that follow a change, and checks only after changes',
   async (t) => {
     const daemon = await fakeDaemon(t);
     const shell = await shellFor(daemon, true);
@@ -260,7 +257,11 @@ void t.test(
       daemon.asked.map(({ method }) => method),
       ['cib.query'],
     );
-    t.equal(await shell.run('configure property maintenance-mode=true'), 0, 'it failed before');
+    t.equal(
+      await shell.run('configure property maintenance-mode=true'),
+      0,
+      'an earlier failure is ignored',
+    );
     daemon.beforeReplace = () => {
       daemon.cib = withStatus(
         daemon.cib,
@@ -272,14 +273,17 @@ void t.test(
   },
 );
 
-void t.test('a configuration of which a user may see nothing is shown as empty', async (t) => {
-  const daemon = await fakeDaemon(t, newXmlElement('cib', { epoch: '1' }));
-  const shell = await shellFor(daemon);
-  t.teardown(() => shell.place.shell.client?.close());
-  t.equal(await shell.runCommand('configure', 'show'), 0, shell.said.err);
-  t.same(
-    daemon.asked.map(({ method }) => method),
-    ['cib.query'],
-    'nothing is committed',
-  );
-});
+void t.test(
+  'a configuration that is completely hidden from the user is shown as empty',
+  async (t) => {
+    const daemon = await fakeDaemon(t, newXmlElement('cib', { epoch: '1' }));
+    const shell = await shellFor(daemon);
+    t.teardown(() => shell.place.shell.client?.close());
+    t.equal(await shell.runCommand('configure', 'show'), 0, shell.said.err);
+    t.same(
+      daemon.asked.map(({ method }) => method),
+      ['cib.query'],
+      'nothing is committed',
+    );
+  },
+);

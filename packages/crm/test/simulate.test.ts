@@ -1,4 +1,4 @@
-/** `crm simulate`: what it reads, what it pretends, what it says. */
+/** Tests `crm simulate`: input formats, injected events and output. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,14 +10,14 @@ import { fakeDaemon } from './support/fake-daemon.js';
 
 const EXAMPLES = join(import.meta.dirname, '../../../examples/explain');
 const MOVED = join(EXAMPLES, 'why-did-it-move.xml');
-/** An empty CIB, by bzip2. */
+/** An empty CIB, compressed with bzip2. */
 const BZIPPED =
   'QlpoOTFBWSZTWV2KpgsAAA9bgAAQUAPoBwAAv+/fgCAAhQ01NU9Gk3oU9RpkbFPUBqYkGnpD1NADQGqpKA0ZHG3eN0' +
   '8nsOsyJxEiEy3SdBmakGpN9qL99hRiw5XA2arnEZM/OFoR+Kz2mmqPHQjGEozx+cIfdxYRJ0iNpBkDAbaKrrzctJo8' +
   'B9dVwgQNDLK4lpK38XckU4UJBdiqYLA=';
 const MOVE_LINE = '  * Move       web   ( haone -> hatwo )';
 
-void t.test('a file, standard input and what is packed are decided the same', async (t) => {
+void t.test('input is read from a file, standard input or a compressed file', async (t) => {
   const daemon = await fakeDaemon(t);
   const plain = await crm(daemon, ['simulate', '--xml-file', MOVED, '--format', 'dot']);
   t.equal(plain.code, 0, plain.err);
@@ -36,7 +36,7 @@ void t.test('a file, standard input and what is packed are decided the same', as
   t.match(other.out, 'Current cluster status:');
 });
 
-void t.test('what is pretended is decided for, and can be kept', async (t) => {
+void t.test('injected events affect the plan, and the results can be saved', async (t) => {
   const daemon = await fakeDaemon(t);
   const file = ['simulate', '--xml-file', MOVED];
   t.match((await crm(daemon, file)).out, MOVE_LINE);
@@ -51,23 +51,23 @@ void t.test('what is pretended is decided for, and can be kept', async (t) => {
   const [output, dot] = [join(folder, 'after.xml'), join(folder, 'graph.dot')];
   await crm(daemon, [...file, '--save-output', output, '--save-dot', dot]);
   t.match(readFileSync(dot, 'utf8'), 'digraph');
-  t.ok(readCib(readFileSync(output, 'utf8')).ok, 'what is kept can be read again');
+  t.ok(readCib(readFileSync(output, 'utf8')).ok, 'the saved CIB is valid');
   const settled = await crm(daemon, ['simulate', '--xml-file', output]);
-  t.notMatch(settled.out, 'Move ', 'afterwards there is nothing left to move');
+  t.notMatch(settled.out, 'Move ', 'the saved CIB needs no further move');
 });
 
-void t.test('one resource is explained, and all forms come as JSON', async (t) => {
+void t.test('one resource is explained, and JSON output contains all formats', async (t) => {
   const daemon = await fakeDaemon(t);
   const why = await crm(daemon, ['simulate', '--xml-file', MOVED, '--explain', 'web']);
   t.match(why.out, 'constraint web-prefers-hatwo');
-  t.ok(why.out.trimEnd().split('\n').length <= 6, 'in a few lines');
+  t.ok(why.out.trimEnd().split('\n').length <= 6, 'the explanation is at most six lines');
   const json = await crm(daemon, ['simulate', '--xml-file', MOVED, '--format', 'json']);
   const all = JSON.parse(json.out) as Record<string, string>;
   t.same(Object.keys(all), ['summary', 'dot', 'scores', 'graph']);
   t.match(all['graph'], '<transition_graph');
 });
 
-void t.test('of the cluster itself it is told why, and what is on record', async (t) => {
+void t.test('explain shows the reasons and the recorded history for a live cluster', async (t) => {
   const read = parseXml(readFileSync(MOVED, 'utf8'));
   if (!read.ok) throw new Error('the example is a CIB');
   const daemon = await fakeDaemon(t, read.value);
@@ -78,7 +78,7 @@ void t.test('of the cluster itself it is told why, and what is on record', async
   t.match(wrong.err, 'there is no resource wbe. Did you mean web?');
 });
 
-void t.test('it is explained in a few lines, in full, and for machines', async (t) => {
+void t.test('explanations are available in short, full and JSON form', async (t) => {
   const read = parseXml(readFileSync(MOVED, 'utf8'));
   if (!read.ok) throw new Error('the example is a CIB');
   const daemon = await fakeDaemon(t, read.value);
@@ -100,12 +100,12 @@ void t.test('it is explained in a few lines, in full, and for machines', async (
   shell.place.shell.client?.close();
 });
 
-void t.test('what cannot be is refused in a sentence', async (t) => {
+void t.test('invalid input is rejected with a clear message', async (t) => {
   const daemon = await fakeDaemon(t);
   const refused = async (...words: readonly string[]): Promise<string> => {
     const { code, err } = await crm(daemon, ['simulate', ...words]);
     t.not(code, 0, words.join(' '));
-    t.notMatch(err, '    at ', 'a sentence, not a stack');
+    t.notMatch(err, '    at ', 'no stack trace');
     return err;
   };
   const file = ['--xml-file', MOVED];
@@ -125,7 +125,7 @@ void t.test('what cannot be is refused in a sentence', async (t) => {
   t.match(await refused('--xml-file', notPacked), 'cannot be decompressed');
 });
 
-void t.test('a small file that pretends to be endless is refused', async (t) => {
+void t.test('a decompression bomb is rejected', async (t) => {
   const daemon = await fakeDaemon(t);
   const file = join(mkdtempSync(join(tmpdir(), 'holdfast-simulate-')), 'endless.gz');
   writeFileSync(file, gzipSync(Buffer.alloc(300 * 1024 * 1024)));

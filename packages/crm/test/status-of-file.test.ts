@@ -1,4 +1,4 @@
-/** `CIB_file=FILE crm status` on a host without a daemon. */
+/** Tests `CIB_file=FILE crm status` on a host without a daemon. */
 import { join } from 'node:path';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { type EndedProgram, runProgram } from '@holdfast/base/test/run-program.js';
@@ -18,7 +18,7 @@ function status(file: string, ...words: readonly string[]): Promise<EndedProgram
   return runProgram([process.execPath, MAIN, '--root', root, 'status', ...words], { env });
 }
 
-void t.test('each format shows what the file says', async (t) => {
+void t.test('every output format shows the state in the file', async (t) => {
   const table = [
     [['-r'], /Current DC: haone .*partition with quorum[^]*Online: \[ haone \][^]*web\t.*Stopped/],
     [['xml'], /<node name="haone" id="1" online="true"/],
@@ -29,6 +29,6 @@ void t.test('each format shows what the file says', async (t) => {
   for (const [words, out] of table) t.match(await status('cib.xml', ...words), { code: 0, out });
 });
 
-void t.test('a file that is not there is named', async (t) => {
+void t.test('a missing file is reported', async (t) => {
   t.match(await status('none.xml'), { code: 1, err: /none\.xml cannot be read/ });
 });

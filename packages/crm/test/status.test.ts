@@ -1,4 +1,4 @@
-/** What `crm status` shows for the words of crmsh and the options of `crm_mon`. */
+/** Tests the output of `crm status` with crmsh keywords and `crm_mon` options. */
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import { emptyCib, formatXml } from '@holdfast/cib';
 import t, { type Test } from 'tap';
@@ -34,7 +34,7 @@ async function given(
   return { shell, shown };
 }
 
-void t.test('options of crm_mon show what they show there', async (t) => {
+void t.test('crm_mon options have the same effect as in crm_mon', async (t) => {
   const { shell, shown } = await given(t);
   for (const [line, text] of [
     ['status', 'Active Resources:\n  * web\t(ocf:heartbeat:Dummy):\t Started haone\n'],
@@ -54,28 +54,31 @@ void t.test('options of crm_mon show what they show there', async (t) => {
   t.match(shell.said.err, 'unknown option -z');
 });
 
-void t.test('a node that lacks an agent is named, unless its resource is kept away', async (t) => {
-  const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
-  const shell = await shellFor(daemon, true);
-  t.teardown(() => shell.place.shell.client?.close());
-  for (const id of ['web', 'shop']) await shell.run(`configure primitive ${id} Dummy`);
-  await shell.run('configure location away shop -inf: hatwo');
-  const missing = (id: string): string =>
-    STARTED(id)
-      .replaceAll('start', 'monitor')
-      .replace('rc-code="0"', 'rc-code="5" exit-reason="there is no Dummy"')
-      .replace('0:0;1:1:0', '0:5;1:1:7');
-  const nodes =
-    NODE(1, 'haone', STARTED('web') + STARTED('shop')) +
-    NODE(2, 'hatwo', missing('web') + missing('shop'));
-  daemon.cib = withStatus(daemon.cib, `<status>${nodes}</status>`);
-  t.equal(await shell.run('status'), 0);
-  t.match(
-    shell.said.out,
-    '  * web cannot run on hatwo: there is no Dummy. After fixing this, run: crm resource cleanup web\n',
-  );
-  t.notMatch(shell.said.out, 'shop cannot run');
-});
+void t.test(
+  'a node that lacks an agent is reported, unless the resource is banned from it',
+  async (t) => {
+    const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
+    const shell = await shellFor(daemon, true);
+    t.teardown(() => shell.place.shell.client?.close());
+    for (const id of ['web', 'shop']) await shell.run(`configure primitive ${id} Dummy`);
+    await shell.run('configure location away shop -inf: hatwo');
+    const missing = (id: string): string =>
+      STARTED(id)
+        .replaceAll('start', 'monitor')
+        .replace('rc-code="0"', 'rc-code="5" exit-reason="there is no Dummy"')
+        .replace('0:0;1:1:0', '0:5;1:1:7');
+    const nodes =
+      NODE(1, 'haone', STARTED('web') + STARTED('shop')) +
+      NODE(2, 'hatwo', missing('web') + missing('shop'));
+    daemon.cib = withStatus(daemon.cib, `<status>${nodes}</status>`);
+    t.equal(await shell.run('status'), 0);
+    t.match(
+      shell.said.out,
+      '  * web cannot run on hatwo: there is no Dummy. After fixing this, run: crm resource cleanup web\n',
+    );
+    t.notMatch(shell.said.out, 'shop cannot run');
+  },
+);
 
 void t.test('moves and bans are shown until they are cleared, with their age', async (t) => {
   const { shell, shown } = await given(t);
@@ -92,7 +95,7 @@ void t.test('moves and bans are shown until they are cleared, with their age', a
   t.notMatch(await shown('status'), 'web: moved');
 });
 
-void t.test('a status fits the terminal', (t) => {
+void t.test('status output is fitted to the terminal width', (t) => {
   const text = [
     'Active Resources:',
     '  * Resource Group: app:',
@@ -117,17 +120,20 @@ void t.test('a status fits the terminal', (t) => {
   t.end();
 });
 
-void t.test('a live status rests between looks, and ends with its reader', async (t) => {
-  t.equal(parseCrmStatusWords(['-i', '0'])?.everyMs, 200);
-  t.equal(parseCrmStatusWords(['live', '-i', '1'])?.everyMs, 1000);
-  const daemon = await fakeDaemon(t);
-  const env = { ...process.env, HOLDFAST_SOCKET: daemon.path };
-  const command = `"${process.execPath}" "${CRM_MAIN}" status live -i 1 | head -n 1`;
-  const ended = await runProgram(['sh', '-c', command], { env });
-  t.match(ended, { code: 0, out: 'Cluster Summary:\n', err: '' });
-});
+void t.test(
+  'live status has a minimum refresh interval, and exits when its pipe is closed',
+  async (t) => {
+    t.equal(parseCrmStatusWords(['-i', '0'])?.everyMs, 200);
+    t.equal(parseCrmStatusWords(['live', '-i', '1'])?.everyMs, 1000);
+    const daemon = await fakeDaemon(t);
+    const env = { ...process.env, HOLDFAST_SOCKET: daemon.path };
+    const command = `"${process.execPath}" "${CRM_MAIN}" status live -i 1 | head -n 1`;
+    const ended = await runProgram(['sh', '-c', command], { env });
+    t.match(ended, { code: 0, out: 'Cluster Summary:\n', err: '' });
+  },
+);
 
-void t.test('a restart that is interrupted leaves nothing behind', async (t) => {
+void t.test('an interrupted restart restores the configuration', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
   const seen: string[] = [];
   const onInterrupt = (run: () => void): (() => void) => {
@@ -148,46 +154,49 @@ void t.test('a restart that is interrupted leaves nothing behind', async (t) => 
   t.equal(formatXml(daemon.cib), before);
 });
 
-void t.test('a restart is over when all that stopped with it runs again', async (t) => {
-  const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
-  const shell = await shellFor(daemon, true);
-  t.teardown(() => shell.place.shell.client?.close());
-  await shell.run('configure primitive web Dummy');
-  await shell.run('configure primitive page Dummy');
-  const run = (...ids: readonly string[]): void => {
-    const status = `<status>${NODE(1, 'haone', ids.map(STARTED).join(''))}</status>`;
-    daemon.cib = withStatus(daemon.cib, status);
-  };
-  run('web', 'page');
-  let isWhole = false;
-  const changes = [
-    () => {
-      run();
-    },
-    () => {
-      run('web');
-      setTimeout(() => {
-        run('web', 'page');
-        isWhole = true;
-      }, 600);
-    },
-  ];
-  daemon.beforeReplace = () => changes.shift()?.();
-  t.equal(await shell.run('resource restart web'), 0, shell.said.err);
-  t.ok(isWhole);
-  shell.said.err = '';
-  const careful = await shellFor(daemon);
-  t.teardown(() => careful.place.shell.client?.close());
-  t.equal(await careful.run('configure delete web'), 107);
-  await careful.run('resource stop web');
-  t.equal(await careful.run('configure delete web'), 107);
-  t.match(
-    careful.said.err,
-    'web is still stopping; run "crm -w resource stop web" to wait for the stop',
-  );
-});
+void t.test(
+  'a restart waits until all resources that stopped with it are running again',
+  async (t) => {
+    const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
+    const shell = await shellFor(daemon, true);
+    t.teardown(() => shell.place.shell.client?.close());
+    await shell.run('configure primitive web Dummy');
+    await shell.run('configure primitive page Dummy');
+    const run = (...ids: readonly string[]): void => {
+      const status = `<status>${NODE(1, 'haone', ids.map(STARTED).join(''))}</status>`;
+      daemon.cib = withStatus(daemon.cib, status);
+    };
+    run('web', 'page');
+    let isWhole = false;
+    const changes = [
+      () => {
+        run();
+      },
+      () => {
+        run('web');
+        setTimeout(() => {
+          run('web', 'page');
+          isWhole = true;
+        }, 600);
+      },
+    ];
+    daemon.beforeReplace = () => changes.shift()?.();
+    t.equal(await shell.run('resource restart web'), 0, shell.said.err);
+    t.ok(isWhole);
+    shell.said.err = '';
+    const careful = await shellFor(daemon);
+    t.teardown(() => careful.place.shell.client?.close());
+    t.equal(await careful.run('configure delete web'), 107);
+    await careful.run('resource stop web');
+    t.equal(await careful.run('configure delete web'), 107);
+    t.match(
+      careful.said.err,
+      'web is still stopping; run "crm -w resource stop web" to wait for the stop',
+    );
+  },
+);
 
-void t.test('crm -w says what has failed since', async (t) => {
+void t.test('crm -w reports new failures', async (t) => {
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
   await crm(daemon, ['configure'], 'primitive web Dummy\n');
   const failed = STARTED('web').replace('rc-code="0"', 'rc-code="1" exit-reason="no disk"');
@@ -198,12 +207,12 @@ void t.test('crm -w says what has failed since', async (t) => {
   t.equal(first.code, 1);
   t.match(first.err, "ERROR: web start on haone returned 'error' (no disk)");
   const second = await crm(daemon, ['-w', 'resource', 'stop', 'web']);
-  t.equal(second.code, 0, 'what failed before is no news');
+  t.equal(second.code, 0, 'an earlier failure is not reported again');
 });
 
-void t.test('a status ends with what is wrong, and the way out', async (t) => {
+void t.test('status ends with a list of problems and their fixes', async (t) => {
   const { shell, shown } = await given(t);
-  t.notMatch(await shown('status'), 'What Is Wrong', 'all is well');
+  t.notMatch(await shown('status'), 'What Is Wrong', 'a healthy cluster has no problem list');
   const { place } = shell;
   const daemon = await fakeDaemon(t, withNodes(emptyCib(), 'haone', 'hatwo'));
   const broken = await shellFor(daemon, true);

@@ -1,4 +1,4 @@
-/** Some consoles and recorders do not tell how wide they are. */
+/** Tests output on consoles and session recorders that do not report their width. */
 import { existsSync } from 'node:fs';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
@@ -9,7 +9,7 @@ const MAIN = programPath('crm');
 
 const skip = !existsSync('/usr/bin/script') && 'needs Debian packages: bsdutils';
 
-void t.test('a terminal without a size is taken for a usual one', { skip }, async (t) => {
+void t.test('a terminal without a size gets the default width', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const env = { ...process.env, HOLDFAST_SOCKET: daemon.path };
   const command = `${process.execPath} ${MAIN} status`;

@@ -19,12 +19,12 @@ function home(t: Test): string {
   return folder;
 }
 
-void t.test('Tab completes commands, ids, agents and parameters', { skip }, async (t) => {
+void t.test('Tab completes commands, IDs, agents and parameters', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   await crm(daemon, ['configure'], 'primitive web Dummy\nprimitive worker Dummy\n');
   const terminal = openTerminal(t, daemon, { home: home(t), columns: 60 });
   await terminal.waitForText(`${PROMPT}#`);
-  // A person is slower than a paste, in which a Tab is a blank.
+  // Wait before pressing Tab. Otherwise the input would look like a paste, in which a Tab counts as a space.
   for (const [typed, shown] of [
     ['resou', 'resource'],
     ['sto', 'resource stop'],
@@ -37,7 +37,7 @@ void t.test('Tab completes commands, ids, agents and parameters', { skip }, asyn
   }
   terminal.press('C-c');
   await terminal.waitForText('^C');
-  t.equal(daemon.epoch, 2, 'what was typed is dropped');
+  t.equal(daemon.epoch, 2, 'Ctrl-C discards the input');
   terminal.press('configure primitive ip ocf:heartbeat:IPa');
   await terminal.waitForText('IPa');
   terminal.press('Tab');
@@ -47,7 +47,7 @@ void t.test('Tab completes commands, ids, agents and parameters', { skip }, asyn
   terminal.press('Tab');
   terminal.press('Tab');
   const listed = await terminal.waitForText('ip=');
-  t.match(listed, /^ip= +\(required\) about ip$/m, 'parameters come with their help');
+  t.match(listed, /^ip= +\(required\) about ip$/m, 'parameters are listed with their descriptions');
   t.match(listed, /^nic= +about nic$/m);
   terminal.press('ip=192.0.2.9 meta is-managed=');
   await terminal.waitForText('is-managed=');
@@ -56,7 +56,7 @@ void t.test('Tab completes commands, ids, agents and parameters', { skip }, asyn
   await terminal.waitForText(/is-managed=false +is-managed=true/);
 });
 
-void t.test('a pasted block is one command where it says so', { skip }, async (t) => {
+void t.test('continued lines in a pasted block form one command', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const terminal = openTerminal(t, daemon, { home: home(t), words: ['configure'] });
   await terminal.waitForText(`${PROMPT}configure#`);
@@ -69,7 +69,7 @@ void t.test('a pasted block is one command where it says so', { skip }, async (t
   t.ok(findCrmObject(daemon.cib, 'd'));
 });
 
-void t.test('changes are committed only by who says so', { skip }, async (t) => {
+void t.test('changes are committed only on explicit request', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const terminal = openTerminal(t, daemon, { home: home(t), words: ['configure'] });
   await terminal.waitForText(`${PROMPT}configure#`);
@@ -91,7 +91,7 @@ void t.test('changes are committed only by who says so', { skip }, async (t) => 
   t.notOk(findCrmObject(daemon.cib, 'a'));
 });
 
-void t.test('the history outlives the shell, without secrets', { skip }, async (t) => {
+void t.test('the history persists between sessions, without secrets', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const folder = home(t);
   const first = openTerminal(t, daemon, { home: folder });
@@ -109,7 +109,7 @@ void t.test('the history outlives the shell, without secrets', { skip }, async (
   await second.waitForText(`${PROMPT}# help  cluster`);
 });
 
-void t.test('colors are for terminals', { skip }, async (t) => {
+void t.test('colors are used only on terminals', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   for (const [words, environment, isColored] of [
     [['-D', 'color'], {}, true],
@@ -127,7 +127,7 @@ void t.test('colors are for terminals', { skip }, async (t) => {
   t.match(piped.err, /^ERROR: no command/);
 });
 
-void t.test('a status fits 60 columns, and is as it is in a pipe', { skip }, async (t) => {
+void t.test('status is wrapped on a 60-column terminal, but not in a pipe', { skip }, async (t) => {
   const daemon = await fakeDaemon(t);
   const warning = 'no fence device is in use: both nodes may start the same resources at once';
   daemon.status = { ...daemon.status, warnings: [warning] };
@@ -141,26 +141,22 @@ void t.test('a status fits 60 columns, and is as it is in a pipe', { skip }, asy
   t.match((await crm(daemon, ['status'])).out, `  * ${warning}\n`);
 });
 
-void t.test(
-  'a live status follows the cluster, keys and the size of the terminal',
-  { skip },
-  async (t) => {
-    const daemon = await fakeDaemon(t);
-    await crm(daemon, ['configure'], 'primitive old Dummy meta target-role=Stopped\n');
-    const terminal = openTerminal(t, daemon, { home: home(t), columns: 60 });
-    await terminal.waitForText(`${PROMPT}#`);
-    terminal.press('status live -i 1', 'Enter');
-    await terminal.waitForText('No active resources');
-    terminal.press('r');
-    await terminal.waitForText('Stopped (disabled)');
-    daemon.status = { ...daemon.status, warnings: [`somebody ${'really '.repeat(7)}has to look`] };
-    await terminal.waitForText(/\n +really has to look/);
-    terminal.resize(100);
-    await terminal.waitForText(/somebody (really ){7}has to look/);
-    terminal.press('q');
-    const after = await terminal.waitForText(/live -i 1 *\n\S+#\s*$/);
-    t.notMatch(after, 'Node List', 'what was there before comes back');
-    terminal.press('quit', 'Enter');
-    await terminal.waitForText('ended with 0');
-  },
-);
+void t.test('live status responds to cluster changes, keys and resizing', { skip }, async (t) => {
+  const daemon = await fakeDaemon(t);
+  await crm(daemon, ['configure'], 'primitive old Dummy meta target-role=Stopped\n');
+  const terminal = openTerminal(t, daemon, { home: home(t), columns: 60 });
+  await terminal.waitForText(`${PROMPT}#`);
+  terminal.press('status live -i 1', 'Enter');
+  await terminal.waitForText('No active resources');
+  terminal.press('r');
+  await terminal.waitForText('Stopped (disabled)');
+  daemon.status = { ...daemon.status, warnings: [`somebody ${'really '.repeat(7)}has to look`] };
+  await terminal.waitForText(/\n +really has to look/);
+  terminal.resize(100);
+  await terminal.waitForText(/somebody (really ){7}has to look/);
+  terminal.press('q');
+  const after = await terminal.waitForText(/live -i 1 *\n\S+#\s*$/);
+  t.notMatch(after, 'Node List', 'the previous screen is restored');
+  terminal.press('quit', 'Enter');
+  await terminal.waitForText('ended with 0');
+});

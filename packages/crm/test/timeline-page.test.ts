@@ -1,4 +1,4 @@
-/** The timeline as a page: what is too short to be seen in it gets a close-up. */
+/** Tests the timeline page, including the close-ups for changes that are too short to see at full scale. */
 import { timelineDetails } from '#src/history/timeline-details.js';
 import { timelinePage } from '#src/history/timeline-page.js';
 import type { Timeline, TimelineLane } from '#src/history/timeline-states.js';
@@ -30,30 +30,27 @@ const TIMELINE: Timeline = {
   ],
 };
 
-void t.test(
-  'each burst of changes has a close-up with the lanes that change, the newest first',
-  (t) => {
-    t.same(
-      timelineDetails(TIMELINE).map(({ fromMs, toMs, lanes }) => [
-        fromMs,
-        toMs,
-        lanes.map(({ name }) => name),
-      ]),
-      [
-        [5 * HOUR - 1000, 5 * HOUR + 1000, ['hatwo']],
-        [HOUR - 1000, HOUR + 3000, ['hatwo', 'web<']],
-      ],
-    );
-    t.same(
-      timelineDetails({ ...TIMELINE, fromMs: HOUR - 500, toMs: HOUR + 2500 }),
-      [],
-      'none of what is close already',
-    );
-    t.end();
-  },
-);
+void t.test('each burst of changes gets a close-up of the affected lanes, newest first', (t) => {
+  t.same(
+    timelineDetails(TIMELINE).map(({ fromMs, toMs, lanes }) => [
+      fromMs,
+      toMs,
+      lanes.map(({ name }) => name),
+    ]),
+    [
+      [5 * HOUR - 1000, 5 * HOUR + 1000, ['hatwo']],
+      [HOUR - 1000, HOUR + 3000, ['hatwo', 'web<']],
+    ],
+  );
+  t.same(
+    timelineDetails({ ...TIMELINE, fromMs: HOUR - 500, toMs: HOUR + 2500 }),
+    [],
+    'no close-ups if the timeline is already short',
+  );
+  t.end();
+});
 
-void t.test('the page has a legend, the close-ups, and no name that is read as markup', (t) => {
+void t.test('the page has a legend and close-ups, and escapes names', (t) => {
   const page = timelinePage(TIMELINE, 'shop');
   t.match(page, 'running on hatwo');
   t.equal(page.split('<h2>Close-up').length - 1, 2);
@@ -62,7 +59,7 @@ void t.test('the page has a legend, the close-ups, and no name that is read as m
 });
 
 void t.test(
-  'a node stays off until it is back, and a device shows the fences that it failed',
+  'a node is shown as off until it rejoins, and a device shows its failed fencing operations',
   (t) => {
     const event = (atMs: number, kind: string, text: string) => ({
       atMs,

@@ -1,4 +1,4 @@
-/** Earlier configurations: listed, compared, brought back. */
+/** Tests listing, comparing and restoring earlier configurations. */
 import { emptyCib, firstChild, type XmlElement } from '@holdfast/cib';
 import t, { type Test } from 'tap';
 import { findCrmObject } from '#src/draft/cib-objects.js';
@@ -7,7 +7,7 @@ import { type FakeDaemon, fakeDaemon, withNodes, withStatus } from './support/fa
 
 const WEB = 'primitive web ocf:heartbeat:IPaddr2 params ip=10.0.1.7 nic=eth0';
 
-/** A daemon that keeps these versions beside what is in force, the newest first. */
+/** Sets the daemon's stored configuration versions, newest first. */
 function keepVersions(daemon: FakeDaemon, ...cibs: readonly XmlElement[]): void {
   daemon.versions = cibs.map((cib, index) => ({
     cib,
@@ -34,7 +34,7 @@ async function changed(t: Test): Promise<{ readonly daemon: FakeDaemon }> {
   return { daemon };
 }
 
-void t.test('history says who changed what, when and where', async (t) => {
+void t.test('history shows who changed what, when and where', async (t) => {
   const { daemon } = await changed(t);
   const shell = await shellFor(daemon);
   t.equal(await shell.runCommand('configure', 'history', '2'), 0, shell.said.err);
@@ -59,14 +59,14 @@ void t.test('history says who changed what, when and where', async (t) => {
   }
 });
 
-void t.test('machines read all of the history', async (t) => {
+void t.test('history --json lists all versions', async (t) => {
   const { daemon } = await changed(t);
   const machine = await shellFor(daemon);
   await machine.runCommand('configure', 'history', '--json');
   t.match(JSON.parse(machine.said.out), [{ name: '3', user: 'ann' }, {}, { version: '0.1.0' }]);
 });
 
-void t.test('a difference is told in the language, line by line', async (t) => {
+void t.test('a diff is shown line by line in crm syntax', async (t) => {
   const { daemon } = await changed(t);
   const shell = await shellFor(daemon);
   t.equal(await shell.runCommand('configure', 'diff', '2'), 0, shell.said.err);
@@ -79,7 +79,11 @@ void t.test('a difference is told in the language, line by line', async (t) => {
   ]);
   const back = await shellFor(daemon);
   await back.runCommand('configure', 'diff', '3', '1');
-  t.match(back.said.out, /^-primitive log .*\n-primitive web/, 'between two, in either direction');
+  t.match(
+    back.said.out,
+    /^-primitive log .*\n-primitive web/,
+    'any two versions can be compared, in either direction',
+  );
   const machine = await shellFor(daemon);
   await machine.runCommand('configure', 'diff', '2', '--json');
   t.match(JSON.parse(machine.said.out), [
@@ -90,7 +94,7 @@ void t.test('a difference is told in the language, line by line', async (t) => {
   t.match(machine.said.err, /no version "9"/);
 });
 
-void t.test('a password that has changed is a difference, and is not shown', async (t) => {
+void t.test('a changed password appears in the diff, but is masked', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   const agent = ['ocf:pacemaker:Dummy', 'params'];
@@ -102,7 +106,7 @@ void t.test('a password that has changed is a difference, and is not shown', asy
   t.notMatch(shell.said.out, /one1|two2/);
 });
 
-void t.test('a commit may wait for its confirmation, and says with what words', async (t) => {
+void t.test('a commit can wait for confirmation, and records its commands', async (t) => {
   const daemon = await fakeDaemon(t);
   const shell = await shellFor(daemon);
   const changes = (): unknown =>
@@ -124,14 +128,14 @@ void t.test('a commit may wait for its confirmation, and says with what words', 
   daemon.isUnconfirmed = true;
   const { epoch } = daemon;
   t.equal(await shell.run('confirm'), 0);
-  t.equal(await shell.run('commit'), 0, 'a plain commit confirms, too');
+  t.equal(await shell.run('commit'), 0, 'a plain commit also confirms');
   t.equal(daemon.epoch, epoch + 2);
   await shell.run('up');
   await shell.run('resource param a set passwd other1');
   t.match(changes(), [{}, { words: 'resource param a set passwd ******' }]);
 });
 
-void t.test('a slip in "commit confirmed" commits nothing, and not for good', async (t) => {
+void t.test('a mistyped "commit confirmed" does not result in a permanent commit', async (t) => {
   const daemon = await fakeDaemon(t);
   for (const [slip, ...words] of [
     ['commit confirmd 5m'],
@@ -153,7 +157,7 @@ const ONLINE = ['haone', 'hatwo']
   )
   .join('');
 
-void t.test('an earlier version comes back whole, and its effects are told first', async (t) => {
+void t.test('revert restores an earlier version and shows its effects first', async (t) => {
   const { daemon } = await changed(t);
   const shell = await shellFor(daemon);
   await shell.runCommand('configure', 'property', 'stonith-enabled=false');

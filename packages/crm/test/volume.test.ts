@@ -1,4 +1,4 @@
-/** `crm volume` on two nodes whose DRBD does not exist; whatever else it runs there is only written down. */
+/** Tests `crm volume` on two nodes with a simulated DRBD. Other remote commands are recorded but not run. */
 import { fail, ok } from '@holdfast/base';
 import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
 import type { ShellIo } from '#src/shell/shell.js';
@@ -19,14 +19,14 @@ const ALONE = '[{"from":"2026-11-25T08:00:00.000Z","to":"2026-11-25T08:10:00.000
 type Bench = {
   readonly shell: InProcess;
   readonly drbd: FakeDrbdPair;
-  /** Commands that are not DRBD's. */
+  /** The recorded commands, other than those of DRBD. */
   readonly ran: string[];
-  /** What `df` says: free bytes, and all. */
+  /** The free space that `df` reports, in bytes. */
   readonly room: { free: number };
-  /** Done while a disk is copied. */
+  /** Callbacks that run while a disk is being copied. */
   readonly meanwhile: (() => void)[];
   readonly asked: string[];
-  /** Nodes that cannot be reached. */
+  /** Unreachable nodes. */
   readonly gone: Set<string>;
 };
 
@@ -46,7 +46,7 @@ async function bench(t: Test, answer?: boolean): Promise<Bench> {
     if (line.startsWith('cat /var/lib/holdfast-volumes/r0.json')) return { code: 0, stdout: ALONE };
     if (line.includes('df -B1'))
       return { code: 0, stdout: ` Avail Size\n${room.free} 20000000000\n` };
-    // The script and its name are left out.
+    // Omit the script and its name.
     ran.push(`${node}: ${words.slice(4).join(' ')}`);
     for (const act of meanwhile) act();
     return { code: 0, stdout: '' };
@@ -57,7 +57,7 @@ async function bench(t: Test, answer?: boolean): Promise<Bench> {
     return Promise.resolve(
       ok({
         target: { host, port: 22, user: 'root' },
-        // `sh -c SCRIPT sh` puts the programs of root into PATH.
+        // Skip the `sh -c SCRIPT sh` prefix, which adds root's directories to PATH.
         run: (words) => {
           const { code, stdout } = runOn(node, words.slice(4));
           return Promise.resolve(ok({ code, stdout: Buffer.from(stdout), stderr: '' }));
@@ -86,7 +86,7 @@ async function bench(t: Test, answer?: boolean): Promise<Bench> {
   return { shell, drbd, ran, room, meanwhile, asked, gone };
 }
 
-/** Both have written alone, and only haone still serves. */
+/** Creates a split brain: both nodes have written while disconnected, and only haone is still primary. */
 function split(drbd: FakeDrbdPair): void {
   drbd.cutLink();
   drbd.run('hatwo', ['drbdadm', 'primary', 'r0']);
@@ -96,7 +96,7 @@ function split(drbd: FakeDrbdPair): void {
   drbd.mendLink();
 }
 
-void t.test('the status says what is where, and names a split brain', async (t) => {
+void t.test('status shows the state of each copy and reports a split brain', async (t) => {
   const { shell, drbd } = await bench(t);
   t.equal(await shell.runCommand('volume', 'status'), 0);
   t.match(shell.said.out, /^r0: replicated\n {2}haone: Primary, UpToDate, Connected\n/);
@@ -120,7 +120,7 @@ void t.test('the status says what is where, and names a split brain', async (t) 
 });
 
 void t.test(
-  'a split brain ends with the data of the chosen node, and a copy of the other',
+  "resolve keeps the chosen node's data and backs up the other node's disk",
   async (t) => {
     const { shell, drbd, ran, asked } = await bench(t, true);
     split(drbd);
@@ -137,12 +137,12 @@ void t.test(
     t.same(ran, [`hatwo: /dev/lodrbd ${path} ${DISK_SECTORS * 512}`]);
     t.match(shell.said.out, `Copy: hatwo:${path}\nhatwo is resynchronizing from haone.\n`);
     for (const node of NODES) t.same(drbd.node(node).writes, ['kept'], node);
-    t.equal(drbd.node('haone').role, 'Primary', 'it has served all the time');
+    t.equal(drbd.node('haone').role, 'Primary', 'haone stayed primary');
   },
 );
 
 void t.test(
-  'nothing is dropped without consent, without room for a copy, or for no reason',
+  'no data is discarded without confirmation, space for a backup, and a split brain',
   async (t) => {
     const silent = await bench(t);
     split(silent.drbd);
@@ -172,7 +172,7 @@ void t.test(
   },
 );
 
-void t.test('what was written while the disk was copied is not dropped', async (t) => {
+void t.test('data written during the backup is not discarded', async (t) => {
   const { shell, drbd, meanwhile } = await bench(t);
   split(drbd);
   meanwhile.push(() => {
@@ -185,7 +185,7 @@ void t.test('what was written while the disk was copied is not dropped', async (
   t.same(drbd.node('hatwo').writes, ['dropped', 'too late for the copy']);
 });
 
-void t.test('while a node does not answer nothing is dropped, and it is said why', async (t) => {
+void t.test('resolve fails with a reason if a node is unreachable', async (t) => {
   const { shell, drbd, gone } = await bench(t);
   split(drbd);
   gone.add('hatwo');

@@ -1,4 +1,4 @@
-/** `crm history replay --unless`: the words of `crm explain` name what is left out. */
+/** Tests `crm history replay --unless`, which takes the cause to remove in the wording of `crm explain`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -80,7 +80,7 @@ const table: readonly (readonly [words: string, ...removals: CauseRemoval[]])[] 
 ];
 
 for (const [words, ...removals] of table) {
-  void t.test(`"${words}" leaves out exactly that`, (t) => {
+  void t.test(`"${words}" removes exactly that cause`, (t) => {
     const changed = withoutCause(CIB, words, now);
     t.strictSame(changed, { ok: true, value: cibWithout(CIB, removals) });
     t.strictNotSame(changed, { ok: true, value: CIB });
@@ -88,14 +88,14 @@ for (const [words, ...removals] of table) {
   });
 }
 
-void t.test('the reason of a fence stands for the nodes that have it', (t) => {
+void t.test('a fencing reason selects the nodes that it applies to', (t) => {
   const cib = cibWithout(CIB, [{ kind: 'property', name: 'stonith-enabled', value: 'true' }]);
   const changed = withoutCause(cib, 'peer is no longer part of the cluster', now);
   t.strictSame(changed, { ok: true, value: cibWithout(cib, [PRESENCE]) });
   t.end();
 });
 
-void t.test('what was not so, or is no cause, is refused', (t) => {
+void t.test('a cause that did not apply, or is unknown, is rejected', (t) => {
   for (const words of [
     'fail-count of web on hatwo',
     'hatwo is offline',
@@ -115,7 +115,7 @@ void t.test('what was not so, or is no cause, is refused', (t) => {
   t.end();
 });
 
-void t.test('every cause that is told of the recorded clusters is taken', (t) => {
+void t.test('every removable cause reported for the recorded clusters is accepted', (t) => {
   const folder = join(GOLDEN, 'scheduler/xml');
   const faults: string[] = [];
   let count = 0;

@@ -1,4 +1,4 @@
-/** Users who are not root: what they see and may do, through the shell and through Pacemaker's commands. */
+/** Tests what non-root users can see and do, through the shell and through the Pacemaker-compatible commands. */
 import {
   chmodSync,
   existsSync,
@@ -47,7 +47,7 @@ function run(
   return runProgram(words, { env, ...who });
 }
 
-/** Its number in `/etc/group` or `/etc/passwd`. */
+/** Returns the numeric ID of `name` in `/etc/group` or `/etc/passwd`. */
 function idIn(file: 'group' | 'passwd', name: string): number {
   const lines = readFileSync(`/etc/${file}`, 'utf8').split('\n');
   return Number(lines.find((each) => each.startsWith(`${name}:`))?.split(':')[2]);
@@ -64,12 +64,12 @@ type Who = { readonly uid?: number; readonly gid?: number };
 type Node = {
   readonly root: string;
   readonly client: Client;
-  /** A command line of the shell. */
+  /** Runs a `crm` command line. */
   readonly crm: (line: string, who?: Who) => Promise<EndedProgram>;
   readonly tool: (who: Who, name: string, ...words: readonly string[]) => Promise<EndedProgram>;
 };
 
-/** A cluster of one. */
+/** Starts a one-node cluster. */
 async function startNode(t: Test, path?: string): Promise<Node> {
   const place = newPlace();
   chmodSync(place.folder, 0o755);
@@ -99,48 +99,44 @@ async function startNode(t: Test, path?: string): Promise<Node> {
   };
 }
 
-void t.test(
-  'members of haclient look at the cluster, and do not change it',
-  { skip },
-  async (t) => {
-    const { client, crm, tool } = await startNode(t);
-    t.match(await crm(DEVICE), { code: 0 });
-    t.match(await client.call('cib.query', {}), { value: { xml: SECRET } }, 'root sees everything');
+void t.test('members of haclient can view the cluster but not change it', { skip }, async (t) => {
+  const { client, crm, tool } = await startNode(t);
+  t.match(await crm(DEVICE), { code: 0 });
+  t.match(await client.call('cib.query', {}), { value: { xml: SECRET } }, 'root sees everything');
 
-    const reader = { uid: NOBODY, gid: idIn('group', 'haclient') };
-    for (const line of [
-      'status',
-      'configure show',
-      'configure show xml',
-      'configure save -',
-      'explain power',
-      'fence status',
-      'fence history',
-      'ra info stonith:fence-pdu',
-    ]) {
-      const { code, out, err } = await crm(line, reader);
-      t.equal(code, 0, `${line}: ${err}`);
-      t.notMatch(`${out}${err}`, SECRET, line);
-    }
-    t.match(await crm('verify', reader), { code: 78, err: /all fence devices are disabled/ });
-    for (const line of ['resource start power', '-F fence confirm haone', 'cluster stop']) {
-      const { code, err } = await crm(line, reader);
-      t.equal(code, 77, line);
-      t.match(err, /Permission denied: you have read-only access to this cluster/, line);
-    }
-    const query = await tool(reader, 'cibadmin', '-Q');
-    t.match(query, { code: 0, out: /community/ });
-    t.notMatch(query.out, SECRET);
-    const change = await tool(reader, 'crm_attribute', '-n', 'a', '-v', '1');
-    t.match(change, { code: 4, err: /read-only access/ });
+  const reader = { uid: NOBODY, gid: idIn('group', 'haclient') };
+  for (const line of [
+    'status',
+    'configure show',
+    'configure show xml',
+    'configure save -',
+    'explain power',
+    'fence status',
+    'fence history',
+    'ra info stonith:fence-pdu',
+  ]) {
+    const { code, out, err } = await crm(line, reader);
+    t.equal(code, 0, `${line}: ${err}`);
+    t.notMatch(`${out}${err}`, SECRET, line);
+  }
+  t.match(await crm('verify', reader), { code: 78, err: /all fence devices are disabled/ });
+  for (const line of ['resource start power', '-F fence confirm haone', 'cluster stop']) {
+    const { code, err } = await crm(line, reader);
+    t.equal(code, 77, line);
+    t.match(err, /Permission denied: you have read-only access to this cluster/, line);
+  }
+  const query = await tool(reader, 'cibadmin', '-Q');
+  t.match(query, { code: 0, out: /community/ });
+  t.notMatch(query.out, SECRET);
+  const change = await tool(reader, 'crm_attribute', '-n', 'a', '-v', '1');
+  t.match(change, { code: 4, err: /read-only access/ });
 
-    const stranger = await crm('status', { uid: NOBODY, gid: NOBODY });
-    t.equal(stranger.code, 77);
-    t.match(stranger.err, /Permission denied for .*a member of the haclient group/);
-  },
-);
+  const stranger = await crm('status', { uid: NOBODY, gid: NOBODY });
+  t.equal(stranger.code, 77);
+  t.match(stranger.err, /Permission denied for .*a member of the haclient group/);
+});
 
-/** A host on which ann and bob are members of haclient, and ann is in staff too. */
+/** Returns a PATH with stubs that make ann and bob members of haclient, and ann also a member of staff. */
 function accountsOf(t: Test): string {
   const folder = mkdtempSync(join(tmpdir(), 'hfd-accounts-'));
   t.teardown(() => {
@@ -160,7 +156,7 @@ function accountsOf(t: Test): string {
 const ANN = 64001;
 const BOB = 64002;
 
-void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
+void t.test('ACLs are enforced for each user', { skip }, async (t) => {
   const { client, root, crm, tool } = await startNode(t, accountsOf(t));
   const gid = idIn('group', 'haclient');
   const [ann, bob] = [ANN, BOB].map((uid) => ({ uid, gid })) as [Who, Who];
@@ -172,10 +168,10 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
     'configure acl_target ann operator',
   ])
     t.match(await crm(line), { code: 0 }, line);
-  t.match(await crm('configure show db', bob), { code: 0 }, 'no rule is in force yet');
+  t.match(await crm('configure show db', bob), { code: 0 }, 'ACLs are not enabled yet');
   t.match(await crm('configure property enable-acl=true'), { code: 0 });
   const socket = join(root, `run/holdfast/holdfast-${ANN}.sock`);
-  // It is there a moment before it is hers.
+  // The socket is created shortly before its owner is set.
   await eventually('ann has a socket', () => existsSync(socket) && statSync(socket).uid === ANN);
   t.match(statSync(socket), { uid: ANN, mode: 0o140600 });
 
@@ -202,18 +198,26 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
     t.match(
       await crm(`explain ${topic}`, bob),
       { code: 77, out: /^$/ },
-      `bob is told nothing of ${topic}`,
+      `bob cannot explain ${topic}`,
     );
   const query = await tool(ann, 'cibadmin', '-Q');
   t.match(query, { code: 0, out: /community/ });
   t.notMatch(query.out, SECRET);
-  t.match(await client.call('cib.query', {}), { value: { xml: SECRET } }, 'it is still there');
+  t.match(
+    await client.call('cib.query', {}),
+    { value: { xml: SECRET } },
+    'the secret is still stored',
+  );
   t.match((await crm('status', ann)).out, /web/);
 
   t.match(await crm('status', bob), { code: 77, err: /no rule grants you read access/ });
   t.match(await tool(bob, 'cibadmin', '-Q'), { code: 4, err: /no rule grants you read access/ });
   const cluster = { uid: idIn('passwd', 'hacluster'), gid };
-  t.match(await tool(cluster, 'cibadmin', '-Q'), { code: 0, out: SECRET }, 'no rule for it');
+  t.match(
+    await tool(cluster, 'cibadmin', '-Q'),
+    { code: 0, out: SECRET },
+    'hacluster is exempt from ACLs',
+  );
 
   t.match(await crm('configure role blind deny ref:db read xpath:/cib'), { code: 0 });
   t.match(await crm('configure delete ann'), { code: 0 });
@@ -222,13 +226,21 @@ void t.test('access rules hold for whoever has a role', { skip }, async (t) => {
   t.match((await crm('explain commit')).out, 'db gone');
   const hidden = await crm('explain commit --all', ann);
   t.match(hidden, { code: 0, out: 'your ACLs hide the reason' });
-  t.notMatch(hidden.out, /\bdb\b/, 'a refusal does not show her what is denied');
+  t.notMatch(
+    hidden.out,
+    /\bdb\b/,
+    'the explanation of a rejected change does not reveal hidden objects',
+  );
 
   t.match(await crm('configure delete ann'), { code: 0 });
-  t.match(await crm('status', ann), { code: 77, err: /no rule grants you read access/ }, 'at once');
+  t.match(
+    await crm('status', ann),
+    { code: 77, err: /no rule grants you read access/ },
+    'access is revoked immediately',
+  );
   t.match(await crm('configure property enable-acl=false'), { code: 0 });
   await eventually('her socket is gone', () => !existsSync(socket));
-  t.match(await crm('status', ann), { code: 0 }, 'she may look as before');
+  t.match(await crm('status', ann), { code: 0 }, 'read access returns when ACLs are disabled');
 });
 
 void t.test('logs and warnings need read access to the whole resource', { skip }, async (t) => {

@@ -1,4 +1,4 @@
-/** Access rules hold for transient attributes as for whatever else is in the status. */
+/** Tests that ACLs apply to transient attributes like any other part of the status section. */
 import { nodeName } from '@holdfast/base';
 import { valueOf } from '@holdfast/base/test/value-of.js';
 import {
@@ -54,7 +54,10 @@ function refusalOf(reading: DaemonCibReading, method: MethodName): RpcFault | un
   return apiAccessRefusal(accessOf(reading), method, () => composeDaemonCib(reading));
 }
 
-/** Two attributes on each node; `color` waits for its delay, and is not in the CIB. */
+/**
+ * Returns a table with two published attributes on each node, and `color`, which is still dampened and not in the
+ * CIB.
+ */
 function tableOf({ cib }: DaemonCibReading) {
   const nodes = cib.status.nodes.map((state): CibNodeState => {
     const transientAttributes = { size: `big-${state.name}`, password: 'open-sesame' };
@@ -70,7 +73,7 @@ const STATUS = '/cib/status';
 const ON_HA2 = "//node_state[@uname='ha2']";
 const COLOR = "//status//nvpair[@name='color']";
 
-void t.test('who may change which attribute', (t) => {
+void t.test('attribute updates are checked against the ACLs', (t) => {
   const rows = [
     { rules: rule('write', STATUS), name: 'size', node: 'ha1', refused: undefined },
     { rules: rule('write', STATUS), name: 'new', node: 'ha1', refused: undefined },
@@ -125,19 +128,27 @@ void t.test('who may change which attribute', (t) => {
   t.end();
 });
 
-void t.test('an attribute without values may come back as another kind', (t) => {
-  const reading = readingOf(rule('write', STATUS) + rule('deny', '//status//utilization'));
-  const table = tableOf(reading);
-  table.attributes.set('gone', { delayMs: 0, changes: 2, isPrivate: false, isUtilization: false });
-  for (const isUtilization of [false, true]) {
-    const request = { kind: 'set', name: { exact: 'gone' }, value: '1', isUtilization } as const;
-    const refusal = attributeUpdateRefusal(accessOf(reading), reading, { table, request });
-    t.equal(refusal?.code, isUtilization ? 'forbidden' : undefined);
-  }
-  t.end();
-});
+void t.test(
+  'a deleted attribute that is recreated as utilization is checked as utilization',
+  (t) => {
+    const reading = readingOf(rule('write', STATUS) + rule('deny', '//status//utilization'));
+    const table = tableOf(reading);
+    table.attributes.set('gone', {
+      delayMs: 0,
+      changes: 2,
+      isPrivate: false,
+      isUtilization: false,
+    });
+    for (const isUtilization of [false, true]) {
+      const request = { kind: 'set', name: { exact: 'gone' }, value: '1', isUtilization } as const;
+      const refusal = attributeUpdateRefusal(accessOf(reading), reading, { table, request });
+      t.equal(refusal?.code, isUtilization ? 'forbidden' : undefined);
+    }
+    t.end();
+  },
+);
 
-void t.test('another delay is a change, too', (t) => {
+void t.test('changing the delay requires write access', (t) => {
   const delay = { ms: 1, isForNewNames: false };
   const request = { kind: 'set', name: { exact: 'size' }, delay } as const;
   for (const right of ['read', 'write']) {
@@ -149,7 +160,7 @@ void t.test('another delay is a change, too', (t) => {
   t.end();
 });
 
-void t.test('another delay is a change beside the value that is there, too', (t) => {
+void t.test('changing the delay requires write access even if the value is unchanged', (t) => {
   const rows = [
     { right: 'read', ms: 1, code: 'forbidden' },
     { right: 'read', ms: 0, code: undefined },
@@ -167,26 +178,33 @@ void t.test('another delay is a change beside the value that is there, too', (t)
   t.end();
 });
 
-void t.test('a delay holds for all nodes, and takes the right to change it on each', (t) => {
-  for (const [rules, ms, code] of [
-    [rule('write', ON_HA2), 5000, 'forbidden'],
-    [rule('write', ON_HA2), 0, undefined],
-    [rule('write', STATUS), 5000, undefined],
-  ] as const) {
-    const reading = readingOf(rules);
-    const delay = { ms, isForNewNames: false };
-    for (const value of [undefined, null, 'small']) {
-      const about = { name: { exact: 'size' }, node: nodeName('ha2'), delay };
-      const request = { kind: 'set', ...about, ...(value === undefined ? {} : { value }) } as const;
-      const table = tableOf(reading);
-      const refusal = attributeUpdateRefusal(accessOf(reading), reading, { table, request });
-      t.equal(refusal?.code, code, `${rules}, ${ms} ms, ${value ?? 'no value'}`);
+void t.test(
+  'changing the delay requires write access on all nodes, because it applies to all',
+  (t) => {
+    for (const [rules, ms, code] of [
+      [rule('write', ON_HA2), 5000, 'forbidden'],
+      [rule('write', ON_HA2), 0, undefined],
+      [rule('write', STATUS), 5000, undefined],
+    ] as const) {
+      const reading = readingOf(rules);
+      const delay = { ms, isForNewNames: false };
+      for (const value of [undefined, null, 'small']) {
+        const about = { name: { exact: 'size' }, node: nodeName('ha2'), delay };
+        const request = {
+          kind: 'set',
+          ...about,
+          ...(value === undefined ? {} : { value }),
+        } as const;
+        const table = tableOf(reading);
+        const refusal = attributeUpdateRefusal(accessOf(reading), reading, { table, request });
+        t.equal(refusal?.code, code, `${rules}, ${ms} ms, ${value ?? 'no value'}`);
+      }
     }
-  }
-  t.end();
-});
+    t.end();
+  },
+);
 
-void t.test('who may see nothing of the configuration changes nothing in it', (t) => {
+void t.test('a user who cannot see the configuration cannot change it', (t) => {
   const reading = readingOf(rule('write', STATUS));
   const parts = { access: accessOf(reading), root: reading.root, conf: PAIR_CONF };
   const replace = (xml: string) =>
@@ -216,13 +234,13 @@ void t.test('who may see nothing of the configuration changes nothing in it', (t
   const nothing = { ok: true, value: { change: {}, root } };
   t.strictSame(change({ before: empty, after: empty }), nothing);
   const same = replace(empty);
-  t.same(same.ok && same.value, root, 'what he does not see stays');
+  t.same(same.ok && same.value, root, 'hidden elements are kept');
   const guessed = { before: formatXml(root), after: empty };
-  t.strictSame(change(guessed), nothing, 'what he has guessed does not go');
+  t.strictSame(change(guessed), nothing, 'correctly guessed hidden elements are not deleted');
   t.end();
 });
 
-void t.test('a cleanup takes the right to all of the status', (t) => {
+void t.test('a cleanup requires write access to the whole status section', (t) => {
   for (const [rules, code] of [
     [rule('write', STATUS), undefined],
     [rule('write', STATUS) + rule('deny', ON_HA2), 'forbidden'],
@@ -233,7 +251,7 @@ void t.test('a cleanup takes the right to all of the status', (t) => {
   t.end();
 });
 
-void t.test('a pattern is as good as the names that it finds', (t) => {
+void t.test('a pattern is checked against every name that it matches', (t) => {
   const reading = readingOf(rule('write', STATUS) + rule('deny', COLOR));
   const about = (pattern: string) => ({
     table: tableOf(reading),
@@ -244,7 +262,7 @@ void t.test('a pattern is as good as the names that it finds', (t) => {
   t.end();
 });
 
-void t.test('lasting attributes have the same power', (t) => {
+void t.test('the restriction on terminate also applies to permanent attributes', (t) => {
   const reading = readingOf(rule('write', '/cib/configuration') + rule('write', STATUS));
   const access = accessOf(reading);
   const set = (name: string, lifetime: 'forever' | 'reboot') =>
@@ -272,7 +290,7 @@ void t.test('lasting attributes have the same power', (t) => {
   t.end();
 });
 
-void t.test('who sees which attribute', (t) => {
+void t.test('attribute queries are filtered by the ACLs', (t) => {
   const records = ['color', 'password', 'size'].map((name) => ({
     name,
     delayMs: 0,

@@ -1,4 +1,7 @@
-/** So many changes that not each becomes `cib.xml`: a daemon that starts finds the last one all the same. */
+/**
+ * Tests that a restarted daemon finds the last change, even if changes arrive too fast for each one to be renamed to
+ * `cib.xml`.
+ */
 import {
   cpSync,
   existsSync,
@@ -18,13 +21,13 @@ import { CibFiles, DAEMON_CIB_FILE } from '#src/cib-files.js';
 import { loadStateFolder } from '#src/load-state.js';
 import { StateDisk } from '#src/state-disk.js';
 
-/** Of another length each time, across the blocks of a disk. */
+/** Returns a CIB file whose length varies with the epoch and crosses disk block boundaries. */
 function textOf(epoch: number, term = 1): string {
   const attributes = { epoch: String(epoch), 'update-client': 'x'.repeat((epoch * 3301) % 9000) };
   return encodeCibFile({ root: withAttributes(emptyCib(), attributes), term });
 }
 
-/** What a daemon would begin with if this one were killed now. */
+/** Returns the epoch that a new daemon would load if this one were killed now. */
 function epochAfterKill(folder: string): number {
   const copy = `${folder}.copy`;
   rmSync(copy, { recursive: true, force: true });
@@ -37,7 +40,7 @@ const cibText = (folder: string): string => readFileSync(join(folder, DAEMON_CIB
 const preparedFiles = (folder: string): string[] =>
   readdirSync(folder).filter((name) => name.startsWith('cib.prepared'));
 
-/** Versions 1 to 3 were committed, and none was renamed. */
+/** Commits versions 1 to 3 without renaming any of them. */
 async function floodedFiles(folder: string): Promise<CibFiles> {
   const files = new CibFiles(folder);
   await files.store(textOf(0));
@@ -48,28 +51,31 @@ async function floodedFiles(folder: string): Promise<CibFiles> {
   return files;
 }
 
-void t.test('in any order of steps, a kill loses nothing and brings nothing back', async (t) => {
-  const folder = stateFolder(t);
-  const steps = ['commit', 'refuse', 'commit and checkpoint', 'checkpoint first', 'undecided'];
-  const files = await floodedFiles(folder);
-  let inForce = 3;
-  const wrong: string[] = [];
-  for (const step of steps.flatMap((a) => steps.flatMap((b) => ['commit', a, b]))) {
-    await files.prepare(textOf(inForce + 1), step !== 'undecided');
-    if (step === 'checkpoint first') await files.checkpoint();
-    if (step === 'refuse' || step === 'undecided') await files.discard();
-    else {
-      files.commit();
-      inForce += 1;
+void t.test(
+  'after any sequence of steps, a kill keeps committed changes and no discarded ones',
+  async (t) => {
+    const folder = stateFolder(t);
+    const steps = ['commit', 'refuse', 'commit and checkpoint', 'checkpoint first', 'undecided'];
+    const files = await floodedFiles(folder);
+    let inForce = 3;
+    const wrong: string[] = [];
+    for (const step of steps.flatMap((a) => steps.flatMap((b) => ['commit', a, b]))) {
+      await files.prepare(textOf(inForce + 1), step !== 'undecided');
+      if (step === 'checkpoint first') await files.checkpoint();
+      if (step === 'refuse' || step === 'undecided') await files.discard();
+      else {
+        files.commit();
+        inForce += 1;
+      }
+      if (step === 'commit and checkpoint') await files.checkpoint();
+      const found = epochAfterKill(folder);
+      if (found !== inForce) wrong.push(`${step}: ${found} instead of ${inForce}`);
     }
-    if (step === 'commit and checkpoint') await files.checkpoint();
-    const found = epochAfterKill(folder);
-    if (found !== inForce) wrong.push(`${step}: ${found} instead of ${inForce}`);
-  }
-  t.same(wrong, []);
-});
+    t.same(wrong, []);
+  },
+);
 
-void t.test('the next change never overwrites the only copy of what is in force', async (t) => {
+void t.test('preparing a change never overwrites the only copy of the committed CIB', async (t) => {
   const folder = stateFolder(t);
   const files = await floodedFiles(folder);
   await files.prepare(textOf(4));
@@ -82,14 +88,17 @@ void t.test('the next change never overwrites the only copy of what is in force'
   t.equal(epochAfterKill(folder), 3);
 });
 
-void t.test('an older version that wins a merge is not followed by the flood', async (t) => {
-  const folder = stateFolder(t);
-  await (await floodedFiles(folder)).store(textOf(1));
-  t.same(preparedFiles(folder), []);
-  t.equal(epochAfterKill(folder), 1);
-});
+void t.test(
+  'storing an older version after a merge removes the newer prepared files',
+  async (t) => {
+    const folder = stateFolder(t);
+    await (await floodedFiles(folder)).store(textOf(1));
+    t.same(preparedFiles(folder), []);
+    t.equal(epochAfterKill(folder), 1);
+  },
+);
 
-void t.test('what is in force is written anew where its files were removed', async (t) => {
+void t.test('the committed CIB is rewritten if its files were removed', async (t) => {
   const folder = stateFolder(t);
   const files = await floodedFiles(folder);
   for (const name of preparedFiles(folder)) rmSync(join(folder, name));
@@ -112,10 +121,10 @@ void t.test('a burst of changes is not throttled, and a flood is', (t) => {
   t.end();
 });
 
-/** Changes go on until one has not become `cib.xml`; `last` is that one. */
+/** Makes changes until one is not renamed to `cib.xml`. `last` is the epoch of that change. */
 async function floodedDisk(t: Test) {
   const folder = stateFolder(t);
-  // The throttle's clock stands still, so that a slow disk is flooded too.
+  // Freeze the throttle's clock, so that throttling also occurs on a slow disk.
   t.capture(performance, 'now', () => 0);
   const notes: string[] = [];
   const folders = { state: folder, run: join(folder, '..') };
@@ -139,19 +148,22 @@ async function floodedDisk(t: Test) {
   return { folder, disk, notes, last, prepare, change };
 }
 
-void t.test('the last change of a flood becomes cib.xml and a version by itself', async (t) => {
-  const { folder, disk, last } = await floodedDisk(t);
-  t.equal(last, 101);
-  await eventuallyValue(
-    'the last change is a version',
-    () => disk.versions.find(String(last)),
-    (found) => found.length > 0,
-  );
-  t.equal(cibText(folder), textOf(last));
-  t.same(preparedFiles(folder), []);
-});
+void t.test(
+  'the last change of a flood is eventually renamed to cib.xml and kept as a version',
+  async (t) => {
+    const { folder, disk, last } = await floodedDisk(t);
+    t.equal(last, 101);
+    await eventuallyValue(
+      'the last change is a version',
+      () => disk.versions.find(String(last)),
+      (found) => found.length > 0,
+    );
+    t.equal(cibText(folder), textOf(last));
+    t.same(preparedFiles(folder), []);
+  },
+);
 
-void t.test('and when the daemon ends', async (t) => {
+void t.test('the last change is renamed to cib.xml at shutdown', async (t) => {
   const { folder, disk, last, prepare } = await floodedDisk(t);
   await prepare(last + 1);
   void disk.carryOut({ kind: 'disk-commit', token: 0 });
@@ -159,14 +171,17 @@ void t.test('and when the daemon ends', async (t) => {
   t.equal(cibText(folder), textOf(last + 1));
 });
 
-void t.test('a folder that is removed in a flood has the next change at once', async (t) => {
-  const { folder, last, change } = await floodedDisk(t);
-  rmSync(folder, { recursive: true });
-  await change(last + 1);
-  t.equal(epochAfterKill(folder), last + 1);
-});
+void t.test(
+  'if the directory is removed during a flood, the next change is stored immediately',
+  async (t) => {
+    const { folder, last, change } = await floodedDisk(t);
+    rmSync(folder, { recursive: true });
+    await change(last + 1);
+    t.equal(epochAfterKill(folder), last + 1);
+  },
+);
 
-void t.test('a late rename does not show that a disk takes writes again', async (t) => {
+void t.test('a deferred rename does not clear the disk warning', async (t) => {
   const { folder, disk, notes, last, prepare } = await floodedDisk(t);
   const [free = ''] = PREPARED_CIB_FILES.filter((name) => !existsSync(join(folder, name)));
   mkdirSync(join(folder, free));
@@ -181,7 +196,7 @@ void t.test('a late rename does not show that a disk takes writes again', async 
   t.notMatch(notes.join('\n'), 'is writable again');
 });
 
-void t.test('the history has a change as soon as it is committed', async (t) => {
+void t.test('a change appears in the history as soon as it is committed', async (t) => {
   const folder = stateFolder(t);
   const ignore = (): void => undefined;
   const disk = new StateDisk({ state: folder, run: join(folder, '..') }, ignore, ignore);

@@ -28,7 +28,7 @@ function location(target: string) {
   return `<rsc_location id="l" ${target} node="a" score="1"/>`;
 }
 
-/** Checks the addition of a constraint. `during` runs whenever the thread is used. */
+/** Checks the addition of a constraint. `during` is called whenever the thread is used. */
 async function add(
   constraint: string,
   access: ApiAccess,
@@ -53,30 +53,33 @@ async function add(
   return { result, threadCalls };
 }
 
-void t.test('patterns and ACL rules are evaluated in the thread, and nothing else', async (t) => {
+void t.test('only patterns and ACL rules are evaluated in the thread', async (t) => {
   t.match(await add(location('rsc="web"'), FULL), { result: { ok: true }, threadCalls: 0 });
   t.match(await add(location('rsc-pattern="w.*"'), FULL), { result: { ok: true }, threadCalls: 1 });
   t.match(await add(location('rsc="web"'), RULES), {
     result: { fault: { code: 'forbidden' } },
     threadCalls: 1,
   });
-  t.ok(isCostlyToVerify(cib('', WEB.repeat(20_001))), 'a very large document too');
+  t.ok(isCostlyToVerify(cib('', WEB.repeat(20_001))), 'a very large document is also costly');
 });
 
-void t.test('a result counts only for the configuration that it was checked against', async (t) => {
-  const both = location('rsc-pattern="w.*"') + location('rsc="web"').replace('"l"', '"m"');
-  const withoutWeb = cib('', '');
-  const deleted = await add(both, FULL, (store) => {
-    store.root = withoutWeb;
-  });
-  t.match(deleted, { result: { fault: { code: 'invalid', message: /web/ } }, threadCalls: 2 });
-  const changing = (store: Store) => {
-    store.root = cib();
-  };
-  const stale = { fault: { code: 'stale' } };
-  t.match(await add(both, FULL, changing), { result: stale, threadCalls: 3 });
-  t.match(await add(both, RULES, changing), { result: stale, threadCalls: 1 });
-});
+void t.test(
+  'a result is valid only for the configuration that it was checked against',
+  async (t) => {
+    const both = location('rsc-pattern="w.*"') + location('rsc="web"').replace('"l"', '"m"');
+    const withoutWeb = cib('', '');
+    const deleted = await add(both, FULL, (store) => {
+      store.root = withoutWeb;
+    });
+    t.match(deleted, { result: { fault: { code: 'invalid', message: /web/ } }, threadCalls: 2 });
+    const changing = (store: Store) => {
+      store.root = cib();
+    };
+    const stale = { fault: { code: 'stale' } };
+    t.match(await add(both, FULL, changing), { result: stale, threadCalls: 3 });
+    t.match(await add(both, RULES, changing), { result: stale, threadCalls: 1 });
+  },
+);
 
 void t.test('a real thread returns the same result, and reports its time limit', async (t) => {
   const [worker, impatient] = [new DaemonToolWorker(10), new DaemonToolWorker(10, 1)];

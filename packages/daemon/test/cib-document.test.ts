@@ -1,4 +1,4 @@
-/** What tools are given of the CIB. */
+/** Tests the view of the CIB that tools receive. */
 import { nodeName } from '@holdfast/base';
 import { firstChild, formatXml, newXmlElement, readCib } from '@holdfast/cib';
 import t from 'tap';
@@ -10,25 +10,22 @@ const XML = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_
 <nvpair id="i-1" name="password" value="open-sesame"/><nvpair id="i-2" name="ip" value="10.0.0.1"/>
 </instance_attributes></primitive></resources><constraints/></configuration><status/></cib>`;
 
-void t.test(
-  'the way back from a change that waits for a confirmation is for members alone',
-  (t) => {
-    const marks =
-      'confirm-until="1766325600000" unconfirmed-commits="[{&quot;user&quot;:&quot;ann&quot;,&quot;origin&quot;:&quot;haone&quot;}]"';
-    const read = readCib(XML.replace('<cib ', `<cib ${marks} `));
-    if (!read.ok) throw new Error('the test writes no XML');
-    t.notMatch(formatXml(toolCib(read.value).root), /confirm/);
-    const [warning] = unconfirmedCommitWarnings(read.value.root);
-    t.match(
-      warning,
-      /^the changes by ann on haone will be rolled back at .* 2025 unless they are confirmed/,
-    );
-    t.same(unconfirmedCommitWarnings(toolCib(read.value).root), []);
-    t.end();
-  },
-);
+void t.test('rollback data for an unconfirmed commit is hidden from tools', (t) => {
+  const marks =
+    'confirm-until="1766325600000" unconfirmed-commits="[{&quot;user&quot;:&quot;ann&quot;,&quot;origin&quot;:&quot;haone&quot;}]"';
+  const read = readCib(XML.replace('<cib ', `<cib ${marks} `));
+  if (!read.ok) throw new Error('the test writes no XML');
+  t.notMatch(formatXml(toolCib(read.value).root), /confirm/);
+  const [warning] = unconfirmedCommitWarnings(read.value.root);
+  t.match(
+    warning,
+    /^the changes by ann on haone will be rolled back at .* 2025 unless they are confirmed/,
+  );
+  t.same(unconfirmedCommitWarnings(toolCib(read.value).root), []);
+  t.end();
+});
 
-void t.test('who may only look sees a password nowhere, neither as XML nor typed', (t) => {
+void t.test('a read-only user sees no passwords, in either the XML or the parsed CIB', (t) => {
   const read = readCib(XML);
   if (!read.ok) throw new Error('the test writes no XML');
   const open = toolCib(read.value);
@@ -47,14 +44,14 @@ void t.test('who may only look sees a password nowhere, neither as XML nor typed
   t.end();
 });
 
-void t.test('who sees a part of it knows the version, the quorum and the DC all the same', (t) => {
+void t.test('a user with partial access still sees the version, quorum and DC', (t) => {
   const read = readCib(XML.replace('<cib ', '<cib have-quorum="1" '));
   if (!read.ok) throw new Error('the test writes no XML');
   const { cib, root } = read.value;
   const rule = newXmlElement('acl_permission', { id: 'r', kind: 'read', reference: 'd' });
   const access = { kind: 'rules', permissions: [{ right: 'read', rule }] } as const;
   const seen = toolCibFor(access, { cib: { ...cib, dc: nodeName('haone') }, root });
-  t.equal(seen.root.attributes['epoch'], undefined, 'the rules do not show it');
+  t.equal(seen.root.attributes['epoch'], undefined, 'the ACLs hide the epoch attribute');
   t.match(seen.cib, { version: cib.version, quorate: true, dc: 'haone' });
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Earlier configurations on the disk: which are kept, and what they are called. */
+/** Tests which earlier configurations are kept on disk, and how they are named. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ function cibText(epoch: number, node = 'haone', colour = ''): string {
   return encodeCibFile({ root, term: 1 });
 }
 
-void t.test('whatever takes its place on the disk is kept, and found by its number', async (t) => {
+void t.test('every stored configuration is kept and can be found by its number', async (t) => {
   const folder = stateFolder(t);
   writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(6));
   const told: string[] = [];
@@ -40,46 +40,51 @@ void t.test('whatever takes its place on the disk is kept, and found by its numb
   const { versions } = disk;
   const names = async (): Promise<readonly string[]> =>
     (await versions.list()).map(({ name }) => name);
-  t.same(await names(), ['8', '7', '6'], 'also what an older release has left; nothing pending');
+  t.same(
+    await names(),
+    ['8', '7', '6'],
+    'the file from an older release is included, and the uncommitted change is not',
+  );
   t.same(await versions.find('7'), [{ name: '7', text: cibText(7) }]);
   t.same(await versions.find('0.8.0'), [{ name: '8', text: cibText(8) }]);
   t.same(await versions.find('70'), []);
   t.equal((await versions.list())[0]?.root.attributes['update-user'], 'ann>');
 
   await disk.carryOut({ kind: 'disk-store', token: 5, text: cibText(8, 'hatwo') });
-  t.same(await names(), ['8@hatwo', '8@haone', '7', '6'], 'two halves have made one each');
+  t.same(
+    await names(),
+    ['8@hatwo', '8@haone', '7', '6'],
+    'two partitions have each created version 8',
+  );
   t.equal((await versions.find('8')).length, 2);
   t.same(await versions.find('8@haone'), [{ name: '8@haone', text: cibText(8) }]);
   t.same(told, []);
 });
 
-void t.test(
-  'a version with a large change that waits for a confirmation is kept, too',
-  async (t) => {
-    const folder = stateFolder(t);
-    const disk = new StateDisk(
-      { state: folder, run: folder },
-      () => undefined,
-      () => undefined,
-    );
-    t.teardown(() => disk.close());
-    const undo = JSON.stringify([{ user: 'ann', undo: `<é>"${'x'.repeat(200_000)}"` }]);
-    const root = withAttributes(emptyCib(), { 'unconfirmed-commits': undo, epoch: '7' });
-    const text = encodeCibFile({ root, term: 1 });
-    await disk.carryOut({ kind: 'disk-store', token: 1, text: cibText(8), replaced: [text] });
-    t.match(disk.replacedWarnings, [/version 7@? was discarded/]);
-    await disk.carryOut({ kind: 'disk-store', token: 2, text: cibText(8), isReplacedSeen: true });
-    t.same(disk.replacedWarnings, []);
-    t.same(
-      (await disk.versions.list()).map(({ name }) => name),
-      ['8', '7'],
-    );
-    t.same(await disk.versions.find('7'), [{ name: '7', text }]);
-  },
-);
+void t.test('a version with a large unconfirmed commit is also kept', async (t) => {
+  const folder = stateFolder(t);
+  const disk = new StateDisk(
+    { state: folder, run: folder },
+    () => undefined,
+    () => undefined,
+  );
+  t.teardown(() => disk.close());
+  const undo = JSON.stringify([{ user: 'ann', undo: `<é>"${'x'.repeat(200_000)}"` }]);
+  const root = withAttributes(emptyCib(), { 'unconfirmed-commits': undo, epoch: '7' });
+  const text = encodeCibFile({ root, term: 1 });
+  await disk.carryOut({ kind: 'disk-store', token: 1, text: cibText(8), replaced: [text] });
+  t.match(disk.replacedWarnings, [/version 7@? was discarded/]);
+  await disk.carryOut({ kind: 'disk-store', token: 2, text: cibText(8), isReplacedSeen: true });
+  t.same(disk.replacedWarnings, []);
+  t.same(
+    (await disk.versions.list()).map(({ name }) => name),
+    ['8', '7'],
+  );
+  t.same(await disk.versions.find('7'), [{ name: '7', text }]);
+});
 
 void t.test(
-  'a node that makes a number again, after the first one has lost, has both',
+  'both versions are kept if a node reuses the number of a version that lost a merge',
   async (t) => {
     const folder = stateFolder(t);
     const disk = new StateDisk(
@@ -103,19 +108,22 @@ void t.test(
   },
 );
 
-void t.test('a version that cannot be kept does not refuse the change, and is told', async (t) => {
-  const folder = stateFolder(t);
-  writeFileSync(join(folder, 'versions'), 'no folder');
-  const told: string[] = [];
-  const versions = new CibVersions(folder, ({ text }) => told.push(text));
-  writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(7));
-  await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
-  await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
-  t.match(told, [/could not add this configuration to the history: .*EEXIST|ENOTDIR/]);
-  t.equal(told.length, 1);
-});
+void t.test(
+  'a failure to keep a version is logged once and does not fail the change',
+  async (t) => {
+    const folder = stateFolder(t);
+    writeFileSync(join(folder, 'versions'), 'no folder');
+    const told: string[] = [];
+    const versions = new CibVersions(folder, ({ text }) => told.push(text));
+    writeFileSync(join(folder, DAEMON_CIB_FILE), cibText(7));
+    await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
+    await versions.keep(join(folder, DAEMON_CIB_FILE), cibText(7));
+    t.match(told, [/could not add this configuration to the history: .*EEXIST|ENOTDIR/]);
+    t.equal(told.length, 1);
+  },
+);
 
-void t.test('the newest stay, and the last of each day before them', (t) => {
+void t.test('the newest versions are kept, plus the last one of each earlier day', (t) => {
   const day = 24 * 60 * 60 * 1000;
   const files = Array.from({ length: 400 }, (_, age) => ({
     file: String(age),
@@ -128,16 +136,20 @@ void t.test('the newest stay, and the last of each day before them', (t) => {
   t.same(
     kept.slice(100),
     kept.slice(100).filter((age) => age % 10 === 1),
-    'one of each day',
+    'one per day',
   );
-  t.equal(kept.length, 100 + 19, 'of 30 days, with those above');
+  t.equal(kept.length, 100 + 19, 'for 30 days, including the days of the newest versions');
   const large = files.map((each) => ({ ...each, bytes: 30_000_000 }));
-  t.equal(files.length - surplusCibVersions(large).length, 2, 'and no more than has room');
-  t.same(surplusCibVersions([{ file: 'a', bytes: 1e9, writtenMs: 0 }]), [], 'the newest stays');
+  t.equal(files.length - surplusCibVersions(large).length, 2, 'the total size is limited');
+  t.same(
+    surplusCibVersions([{ file: 'a', bytes: 1e9, writtenMs: 0 }]),
+    [],
+    'the newest version is always kept',
+  );
   t.end();
 });
 
-void t.test('a folder with many writes does not grow', async (t) => {
+void t.test('the versions directory stays bounded after many writes', async (t) => {
   const folder = stateFolder(t);
   const versions = new CibVersions(folder, () => undefined);
   for (let epoch = 1; epoch <= 400; epoch += 1) {

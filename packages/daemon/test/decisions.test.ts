@@ -1,4 +1,4 @@
-/** Decisions on the DC's disk: which are kept, and that each can be made again from what is kept of it. */
+/** Tests which decisions the DC keeps on disk, and that each can be replayed from its stored input. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ function stateFolder(t: Test): string {
   return folder;
 }
 
-void t.test('decisions are found again, also by the next daemon', async (t) => {
+void t.test('stored decisions survive a daemon restart', async (t) => {
   const folder = stateFolder(t);
   const told: string[] = [];
   const files = new DecisionFiles(folder, ({ text }) => told.push(text));
@@ -44,11 +44,11 @@ void t.test('decisions are found again, also by the next daemon', async (t) => {
   next.makeRoom();
   t.same(await next.list(), []);
   await next.keep(MADE, [], '<cib/>');
-  t.same((await next.list())[0]?.number, 3, 'no number stands for two');
+  t.same((await next.list())[0]?.number, 3, 'numbers are not reused');
   t.same(told, ['deleted the stored decisions because the disk is full']);
 });
 
-void t.test('a disk that refuses them is told of once, and holds up nothing', async (t) => {
+void t.test('a failure to store decisions is logged once and is not fatal', async (t) => {
   const folder = stateFolder(t);
   writeFileSync(join(folder, 'decisions'), 'no folder');
   const told: string[] = [];
@@ -60,14 +60,14 @@ void t.test('a disk that refuses them is told of once, and holds up nothing', as
   t.same(readdirSync(folder), ['decisions']);
 });
 
-void t.test('the oldest go, by their number and by their size', (t) => {
+void t.test('the oldest decisions are deleted to meet the count and size limits', (t) => {
   const kept = (count: number, bytes: number) =>
     Array.from({ length: count }, (_, index) => ({ number: index + 1, bytes }));
   t.equal(surplusDecisionCount([]), 0);
   t.equal(surplusDecisionCount(kept(500, 1000)), 0);
   t.equal(surplusDecisionCount(kept(503, 1000)), 3);
   t.equal(surplusDecisionCount(kept(20, 2 ** 21)), 4, '32 MiB');
-  t.equal(surplusDecisionCount(kept(1, 2 ** 30)), 0, 'the newest stays');
+  t.equal(surplusDecisionCount(kept(1, 2 ** 30)), 0, 'the newest decision is always kept');
   t.end();
 });
 
@@ -76,7 +76,7 @@ const STATE = (id: number, name: string, inside: string): string =>
 const FAILED = `<transient_attributes id="1"><instance_attributes id="s"><nvpair id="f" name="fail-count-web#monitor_10000" value="1"/></instance_attributes></transient_attributes><lrm id="1"><lrm_resources><lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op id="web_last_0" operation_key="web_start_0" operation="start" call-id="5" rc-code="0" op-status="0" interval="0" last-rc-change="1789999000" transition-key="1:1:0:a" transition-magic="0:0;1:1:0:a"/><lrm_rsc_op id="web_last_failure_0" operation_key="web_monitor_10000" operation="monitor" call-id="6" rc-code="7" op-status="0" interval="10000" last-rc-change="1789999900" transition-key="2:1:0:a" transition-magic="0:7;2:1:0:a"/></lrm_resource></lrm_resources></lrm>`;
 const DOCUMENT = `<cib admin_epoch="0" epoch="3" num_updates="0" have-quorum="0" validate-with="pacemaker-3.7"><configuration><crm_config/><nodes><node id="1" uname="haone"/></nodes><resources><primitive id="web" class="ocf" provider="pacemaker" type="Dummy"><operations><op id="m" name="monitor" interval="10s"/></operations></primitive></resources><constraints/></configuration><status/></cib>`;
 
-/** As the controller hands it over: with a member and a watchdog that the document does not name. */
+/** Returns scheduler input as the controller provides it, with a member and a watchdog that are not in the document. */
 function asked(): { readonly cib: Cib; readonly root: ReturnType<typeof rootOf> } {
   const root = rootOf(DOCUMENT);
   const live = readCib(
@@ -101,7 +101,7 @@ function rootOf(text: string) {
   return read.value.root;
 }
 
-void t.test('the same is decided again from what is kept', (t) => {
+void t.test('replaying the stored input gives the same decision', (t) => {
   const { cib, root } = asked();
   const now = epochMs(MADE.atMs);
   const text = decisionInputText({ cib, root }, formatXml(statusToXml(cib.status), 1), now);
@@ -110,42 +110,53 @@ void t.test('the same is decided again from what is kept', (t) => {
   const [first, second] = [cib, again.value.cib].map((each) => schedule({ cib: each, now }));
   t.ok((first?.graph.actions.length ?? 0) > 2);
   t.same(second, first);
-  t.equal(again.value.cib.attributes['execution-date'], '1790000000', 'as crm_simulate takes it');
+  t.equal(
+    again.value.cib.attributes['execution-date'],
+    '1790000000',
+    'the date is in the format that crm_simulate expects',
+  );
   t.end();
 });
 
-void t.test('what was done is kept, and what is held up once', async (t) => {
-  const kept: DecisionRecord[] = [];
-  const recorder = new DecisionRecorder('haone', {
-    keep: (made) => {
-      kept.push({ number: kept.length + 1, ...made });
-      return Promise.resolve();
-    },
-  });
-  const scheduler = { statusText: () => Promise.resolve('<status/>\n') };
-  const answer = async (seq: number, transition: number | null, ...summary: readonly string[]) => {
-    recorder.onQuestion({ seq, why: `reason ${seq}`, ...asked() });
-    const decision = { atMs: seq, summary, actions: [] };
-    await recorder.onAnswer({ seq, decision }, transition, scheduler);
-  };
-  await answer(1, 1, 'start web (haone)');
-  await answer(2, null);
-  await answer(3, null, 'start web (haone), due to no quorum (blocked)');
-  await answer(4, null, 'start web (haone), due to no quorum (blocked)');
-  await answer(5, null);
-  await answer(6, null, 'start web (haone), due to no quorum (blocked)');
-  recorder.onQuestion({ seq: 8, why: '', ...asked() });
-  await recorder.onAnswer(
-    { seq: 7, decision: { atMs: 7, summary: ['x'], actions: [] } },
-    null,
-    scheduler,
-  );
-  t.same(
-    kept.map(({ why, transition, version }) => [why, transition, version]),
-    [
-      ['reason 1', 1, '0.3.0'],
-      ['reason 3', null, '0.3.0'],
-      ['reason 6', null, '0.3.0'],
-    ],
-  );
-});
+void t.test(
+  'decisions with actions are kept, and a repeated blocked decision only once',
+  async (t) => {
+    const kept: DecisionRecord[] = [];
+    const recorder = new DecisionRecorder('haone', {
+      keep: (made) => {
+        kept.push({ number: kept.length + 1, ...made });
+        return Promise.resolve();
+      },
+    });
+    const scheduler = { statusText: () => Promise.resolve('<status/>\n') };
+    const answer = async (
+      seq: number,
+      transition: number | null,
+      ...summary: readonly string[]
+    ) => {
+      recorder.onQuestion({ seq, why: `reason ${seq}`, ...asked() });
+      const decision = { atMs: seq, summary, actions: [] };
+      await recorder.onAnswer({ seq, decision }, transition, scheduler);
+    };
+    await answer(1, 1, 'start web (haone)');
+    await answer(2, null);
+    await answer(3, null, 'start web (haone), due to no quorum (blocked)');
+    await answer(4, null, 'start web (haone), due to no quorum (blocked)');
+    await answer(5, null);
+    await answer(6, null, 'start web (haone), due to no quorum (blocked)');
+    recorder.onQuestion({ seq: 8, why: '', ...asked() });
+    await recorder.onAnswer(
+      { seq: 7, decision: { atMs: 7, summary: ['x'], actions: [] } },
+      null,
+      scheduler,
+    );
+    t.same(
+      kept.map(({ why, transition, version }) => [why, transition, version]),
+      [
+        ['reason 1', 1, '0.3.0'],
+        ['reason 3', null, '0.3.0'],
+        ['reason 6', null, '0.3.0'],
+      ],
+    );
+  },
+);

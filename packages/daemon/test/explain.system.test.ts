@@ -1,4 +1,7 @@
-/** `crm explain` on two real daemons: refused changes from any node, without secrets, and the time of a failover. */
+/**
+ * Tests `crm explain` on two real daemons: rejected changes are visible from any node and contain no secrets, and
+ * failovers are timed.
+ */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -20,7 +23,7 @@ import {
 const CRM = programPath('crm');
 const SECRET = 'open-sesame';
 
-void t.test('a pair explains refused changes and a failover', async (t) => {
+void t.test('a two-node cluster explains rejected changes and a failover', async (t) => {
   const place = newPlace();
   for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
   const [one, two] = [startDaemon(place, 'haone'), startDaemon(place, 'hatwo')];
@@ -70,9 +73,13 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
     after,
     user: 'script',
   });
-  t.match(sent, { fault: { code: 'invalid', message: SECRET } }, 'the sender is told everything');
+  t.match(
+    sent,
+    { fault: { code: 'invalid', message: SECRET } },
+    'the sender receives the full error',
+  );
   await eventually('a refusal of the daemon is known there too', () => isOnRecord('script'));
-  t.notOk(await isOnRecord(SECRET), 'a secret that never came into force is not kept');
+  t.notOk(await isOnRecord(SECRET), 'a secret from a rejected change is not recorded');
   t.notMatch(JSON.stringify(await second.call('attribute.query', {})), 'holdfast-report');
 
   const state = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
@@ -110,5 +117,5 @@ void t.test('a pair explains refused changes and a failover', async (t) => {
     steps.map(({ name }) => name),
     ['noticed', 'agreed', 'started'],
   );
-  t.ok((steps[0]?.ms ?? 0) >= 1000, 'nobody notices before the token time');
+  t.ok((steps[0]?.ms ?? 0) >= 1000, 'detection takes at least the token timeout');
 });

@@ -1,4 +1,4 @@
-/** Reasons, warnings, logs and alerts of one node, as the operator sees them on the other. */
+/** Tests that failure reasons, warnings, logs and alerts from one node are visible on the other. */
 import { spawn } from 'node:child_process';
 import {
   appendFileSync,
@@ -18,7 +18,7 @@ import { ocfScript, startDaemonPair } from './support/pair.ts';
 
 const SECRET = 'open-sesame';
 
-void t.test('a pair shows why things fail', async (t) => {
+void t.test('a two-node cluster reports the reasons for failures', async (t) => {
   const { place, crm, configure, waitFor, install } = await startDaemonPair(t);
   const flag = (name: string): string => join(place.folder, name);
 

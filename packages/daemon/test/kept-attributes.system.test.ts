@@ -1,4 +1,4 @@
-/** Attributes of a node outlive a daemon that is killed, and neither a goodbye nor the machine. */
+/** Tests that node attributes survive a killed daemon, but not a clean shutdown or a reboot. */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -14,7 +14,7 @@ import {
   writeConf,
 } from './support/daemons.js';
 
-void t.test('a killed daemon leaves its attributes to the next', async (t) => {
+void t.test('attributes are restored after the daemon is killed', async (t) => {
   const place = newPlace();
   writeConf(place, 'haone', conf(place));
   const file = join(rootOf(place, 'haone'), 'run/holdfast/attributes.json');
@@ -43,7 +43,7 @@ void t.test('a killed daemon leaves its attributes to the next', async (t) => {
       fault: { code: 'invalid', message: /not a valid extended regular expression/ },
     },
   });
-  t.equal(statSync(file).mode & 0o777, 0o600, 'private values are for root');
+  t.equal(statSync(file).mode & 0o777, 0o600, 'only root can read private values');
   await endDaemon(daemon, 'SIGKILL');
   daemon = startDaemon(place, 'haone');
   const before = { 'master-db': { haone: '10' }, key: { haone: 'hidden' } };
@@ -63,7 +63,7 @@ void t.test('a killed daemon leaves its attributes to the next', async (t) => {
     () => again.call('attribute.update', { name: 'new', node: 'haone', value: '1', user }),
     (seen) => seen.ok,
   );
-  t.same(await values(), { new: { haone: '1' } }, 'the machine was started anew');
+  t.same(await values(), { new: { haone: '1' } }, 'attributes from an earlier boot are discarded');
   t.match(await again.call('cluster.stop', { user }), { ok: true });
   await eventually('it takes them along when it leaves', () => !existsSync(file));
 });

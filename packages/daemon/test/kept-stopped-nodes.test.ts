@@ -1,4 +1,4 @@
-/** A daemon that stops cleanly hands its list of stopped nodes to the next daemon, and to no later one. */
+/** Tests that a daemon that stops cleanly passes its list of stopped nodes only to the next daemon. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeName } from '@holdfast/base';

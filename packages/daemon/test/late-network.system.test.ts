@@ -1,4 +1,4 @@
-/** A daemon in a network namespace of its own, whose only interface comes up after it. */
+/** Tests a daemon in its own network namespace, whose only interface comes up after the daemon starts. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ const NAMESPACE = ['--user', '--map-root-user', '--net'];
 const canUnshare = spawnSync('unshare', [...NAMESPACE, 'ip', 'link']).status === 0;
 
 void t.test(
-  'a daemon waits for its address, says so, and goes on when it is there',
+  'the daemon logs that it is waiting for its address, and continues when it appears',
   { skip: canUnshare ? false : 'needs network namespaces (unshare, ip)' },
   async (t) => {
     const place = newPlace();
@@ -53,7 +53,7 @@ void t.test(
   },
 );
 
-/** A daemon on a host of its own, with these files for `/etc/hosts` and `/etc/nsswitch.conf`. */
+/** Starts a daemon in its own namespaces, with private `/etc/hosts` and `/etc/nsswitch.conf` files. */
 function startNamed(
   t: Test,
   { network, sources }: { readonly network: string; readonly sources: string },
@@ -93,25 +93,29 @@ const LATE = [
 ];
 
 for (const { why, ...host } of LATE) {
-  void t.test(`${why}: the daemon waits, says so, and goes on`, { skip }, async (t) => {
-    const { child, place, hosts } = startNamed(t, host);
-    await eventuallyValue(
-      'it says what it waits for',
-      () => logOf(place, 'haone'),
-      (log) => /holdfast\.test\\" cannot be resolved.*is waiting for name resolution/.test(log),
-    );
-    t.equal(child.exitCode, null);
-    writeFileSync(hosts, `${place.net}.1 ${NAME}\n`);
-    await eventuallyValue(
-      'it goes on',
-      () => logOf(place, 'haone'),
-      (log) => log.includes('"event":"start"'),
-    );
-    t.equal(logOf(place, 'haone').match(/cannot be resolved/g)?.length, 1, 'said once');
-  });
+  void t.test(
+    `${why}: the daemon logs that it is waiting, and then continues`,
+    { skip },
+    async (t) => {
+      const { child, place, hosts } = startNamed(t, host);
+      await eventuallyValue(
+        'it says what it waits for',
+        () => logOf(place, 'haone'),
+        (log) => /holdfast\.test\\" cannot be resolved.*is waiting for name resolution/.test(log),
+      );
+      t.equal(child.exitCode, null);
+      writeFileSync(hosts, `${place.net}.1 ${NAME}\n`);
+      await eventuallyValue(
+        'it goes on',
+        () => logOf(place, 'haone'),
+        (log) => log.includes('"event":"start"'),
+      );
+      t.equal(logOf(place, 'haone').match(/cannot be resolved/g)?.length, 1, 'logged once');
+    },
+  );
 }
 
-void t.test('a name that does not exist is refused at once', { skip }, async (t) => {
+void t.test('a name that does not exist is rejected immediately', { skip }, async (t) => {
   const { child } = startNamed(t, { network: NETWORK, sources: 'files' });
   await eventuallyValue(
     'it ends',

@@ -1,4 +1,4 @@
-/** Ordinary mistakes: for each, `crm status` and `crm explain` alone name the cause. */
+/** Tests that `crm status` and `crm explain` are enough to find the cause of each common mistake. */
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';

@@ -11,25 +11,28 @@ const read =
 if (!read.ok) throw new Error('the CIB is not valid XML');
 const { root } = read.value;
 
-void t.test('all parameters are private until the metadata has been read, once', async (t) => {
-  const agents = { isLoaded: false, calls: 0 };
-  const xml =
-    '<resource-agent><parameters><parameter name="pin" private="1"/></parameters></resource-agent>';
-  const parameters = new PrivateParameters({
-    isLoading: () => !agents.isLoaded,
-    metadata: () => {
-      agents.calls += 1;
-      return Promise.resolve(agents.isLoaded ? xml : undefined);
-    },
-  });
-  await parameters.load(root);
-  t.same(parameters.namesIn(root), ['pin', 'port']);
-  agents.isLoaded = true;
-  await Promise.all([parameters.load(root), parameters.load(root)]);
-  await parameters.load(root);
-  t.same(parameters.namesIn(root), ['pin']);
-  t.equal(agents.calls, 2);
-});
+void t.test(
+  'all parameters are private until the metadata is loaded, which happens once',
+  async (t) => {
+    const agents = { isLoaded: false, calls: 0 };
+    const xml =
+      '<resource-agent><parameters><parameter name="pin" private="1"/></parameters></resource-agent>';
+    const parameters = new PrivateParameters({
+      isLoading: () => !agents.isLoaded,
+      metadata: () => {
+        agents.calls += 1;
+        return Promise.resolve(agents.isLoaded ? xml : undefined);
+      },
+    });
+    await parameters.load(root);
+    t.same(parameters.namesIn(root), ['pin', 'port']);
+    agents.isLoaded = true;
+    await Promise.all([parameters.load(root), parameters.load(root)]);
+    await parameters.load(root);
+    t.same(parameters.namesIn(root), ['pin']);
+    t.equal(agents.calls, 2);
+  },
+);
 
 void t.test('a huge request from a restricted user is refused before it is parsed', (t) => {
   const params = { xml: 'x'.repeat(2_000_000) };

@@ -1,9 +1,9 @@
-/** What a daemon does not hand on from the shell that has started it. */
+/** Tests which environment variables the daemon drops from the shell that started it. */
 import { join } from 'node:path';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 import t from 'tap';
 
-void t.test('a copy of the configuration that was in use is not that of the agents', async (t) => {
+void t.test('agents do not inherit a shadow copy selection', async (t) => {
   const file = join(import.meta.dirname, '../dist/process-state.js');
   const script = `import { resetDaemonProcess } from ${JSON.stringify(file)};
 resetDaemonProcess();

@@ -1,4 +1,4 @@
-/** What the client of the arbitrator finds on its node. */
+/** Tests the local configuration and certificate of the arbitrator client. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -21,7 +21,7 @@ function configWith(net: string): QdeviceClientConfig | undefined {
   return self && daemonQdeviceConfig(conf.value, self);
 }
 
-void t.test('another host or port is another arbitrator', (t) => {
+void t.test('a different host or port means a different arbitrator', (t) => {
   const before = configWith('host: one.example');
   t.same(configWith('host: one.example\nport: 5403'), before);
   t.notSame(configWith('host: other.example'), before);
@@ -29,7 +29,7 @@ void t.test('another host or port is another arbitrator', (t) => {
   t.end();
 });
 
-void t.test('heuristics are run at regular times in mode on only', (t) => {
+void t.test('heuristics run periodically only in mode on', (t) => {
   const withMode = (mode: string): unknown =>
     configWith(`host: q\n}\nheuristics {\nmode: ${mode}\nexec_a: /bin/true "a b"`)?.heuristics;
   const commands = [{ name: 'exec_a', words: ['/bin/true', 'a b'] }];
@@ -41,7 +41,7 @@ void t.test('heuristics are run at regular times in mode on only', (t) => {
 });
 
 void t.test(
-  'a certificate that is missing or damaged is a reason, and a new one counts',
+  'a missing or damaged certificate is reported, and a replacement is loaded',
   async (t) => {
     const root = mkdtempSync(join(tmpdir(), 'holdfast-qdevice-'));
     t.teardown(() => {

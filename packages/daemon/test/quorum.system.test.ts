@@ -1,4 +1,4 @@
-/** Two real daemons and their votes: an operator's word, another file, and a reload. */
+/** Tests quorum on two real daemons: manual unblocking, differing corosync.conf files, and reloading. */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { type Client } from '@holdfast/ipc';
@@ -21,7 +21,7 @@ async function quorumOf(client: Client) {
 }
 
 void t.test(
-  'a node alone is unblocked; a stranger is named; a reload is taken by both',
+  'a lone node is unblocked, a differing corosync.conf is reported, and both nodes reload',
   async (t) => {
     const place = newPlace();
     const byMajority = (text: string): string => text.replace('two_node: 1', 'two_node: 0');
@@ -59,7 +59,7 @@ void t.test(
       () => quorumOf(second),
       (seen) => seen.quorate,
     );
-    // Each member applies a message in its own time: a response from one says nothing of the other.
+    // Members apply messages independently, so a response from one does not imply that the other has caught up.
     await waitForMembers(first, ['haone', 'hatwo']);
     t.same((await quorumOf(first)).strangers, [{ node: 'hatwo', sections: ['totem'] }]);
     t.same((await quorumOf(second)).strangers, [{ node: 'haone', sections: ['totem'] }]);
@@ -101,7 +101,7 @@ void t.test(
       t.match(quorum, { quorate: true, needed: 2 });
       t.notOk(quorum.flags.includes('2Node'));
     }
-    t.same((await quorumOf(first)).strangers, [], 'nothing waits for a restart');
+    t.same((await quorumOf(first)).strangers, [], 'the files match without a restart');
     const logWith = (name: string, key: string): Promise<string> =>
       eventuallyValue(
         `${name} logs ${key}`,

@@ -1,4 +1,4 @@
-/** Nodes that come and go, and other times, while the daemons run: one reload, taken by all or by none. */
+/** Tests adding and removing nodes and changing timeouts at run time. A reload is applied by all members or by none. */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import type { Client } from '@holdfast/ipc';
@@ -21,7 +21,10 @@ async function members(client: Client): Promise<string> {
   return answer.ok ? answer.value.ring.members.join() : answer.fault.message;
 }
 
-/** Votes are counted after the ring has formed, and each member applies a reload in its own time. */
+/**
+ * Waits until the expected votes are counted. This happens after the ring has formed, and members apply a reload
+ * independently.
+ */
 function settledStatus(client: Client, expectedVotes: number): Promise<unknown> {
   return eventuallyValue(
     `the votes are counted, ${expectedVotes} expected`,
@@ -34,7 +37,7 @@ function settledStatus(client: Client, expectedVotes: number): Promise<unknown> 
   );
 }
 
-/** The pair's file with a third node, and a longer token time. */
+/** Returns the two-node configuration with a third node and a longer token timeout. */
 function withThird(place: Place): string {
   const third = `  node {\n    ring0_addr: ${place.net}.3\n    name: hathree\n    nodeid: 3\n  }\n`;
   return conf(place)
@@ -43,7 +46,7 @@ function withThird(place: Place): string {
     .replace('token: 1000', 'token: 1100');
 }
 
-void t.test('a third node is let in and out again by a reload, without a restart', async (t) => {
+void t.test('a third node is added and removed by reloading, without a restart', async (t) => {
   const place = newPlace();
   for (const name of PAIR) writeConf(place, name, conf(place));
   const pair = PAIR.map((name) => startDaemon(place, name));
@@ -71,7 +74,7 @@ void t.test('a third node is let in and out again by a reload, without a restart
       (answer) => answer.ok || answer.fault.code !== 'not-ready',
     );
   t.match(await reload(), { ok: false, fault: { message: /hatwo differs in totem/ } });
-  t.equal(await members(first), 'haone,hatwo', 'none took it over');
+  t.equal(await members(first), 'haone,hatwo', 'no member applied the change');
 
   writeConf(place, 'hatwo', withThird(place));
   t.match(await reload(), {

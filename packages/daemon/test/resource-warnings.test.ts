@@ -1,4 +1,4 @@
-/** When a node sends its resources' warnings to the other members. */
+/** Tests when a node sends its resource warnings to the other members. */
 import { instant, resourceId } from '@holdfast/base';
 import { executor } from '@holdfast/executor';
 import t from 'tap';
@@ -34,16 +34,19 @@ function publisher(initial?: MemberReport) {
   return { cluster, update };
 }
 
-void t.test('a new or cleared warning is sent at once, a new message later', (t) => {
-  const { cluster, update } = publisher();
-  t.same(update(0), []);
-  t.same(update(1000, '1 s'), ['1 s since 1000']);
-  t.same(update(2000, '2 s'), ['1 s since 1000']);
-  t.same(update(11_000, '11 s'), ['11 s since 1000']);
-  t.same(update(11_500), []);
-  t.equal(cluster.sent, 3);
-  t.end();
-});
+void t.test(
+  'a new or cleared warning is sent immediately, and a changed message after a delay',
+  (t) => {
+    const { cluster, update } = publisher();
+    t.same(update(0), []);
+    t.same(update(1000, '1 s'), ['1 s since 1000']);
+    t.same(update(2000, '2 s'), ['1 s since 1000']);
+    t.same(update(11_000, '11 s'), ['11 s since 1000']);
+    t.same(update(11_500), []);
+    t.equal(cluster.sent, 3);
+    t.end();
+  },
+);
 
 void t.test('a report that the cluster has lost is sent again', (t) => {
   const { cluster, update } = publisher();
@@ -53,7 +56,7 @@ void t.test('a report that the cluster has lost is sent again', (t) => {
   t.end();
 });
 
-void t.test("the previous daemon's report is withdrawn, and its ages are kept", (t) => {
+void t.test("the previous daemon's report is withdrawn, but its start times are kept", (t) => {
   const entries = [{ resource: 'db', code: 'lag', message: 'old', sinceMs: WALL_MS - 5000 }];
   const { update } = publisher({ entries });
   t.same(update(0), []);
@@ -63,7 +66,7 @@ void t.test("the previous daemon's report is withdrawn, and its ages are kept", 
   t.end();
 });
 
-void t.test('reports of absent nodes and malformed reports do no harm', (t) => {
+void t.test('reports from absent nodes and malformed reports are ignored', (t) => {
   const reports = new Map<string, MemberReport>([
     ['gone', { entries: [{ resource: 'db' }] }],
     ['odd', { entries: 7 }],

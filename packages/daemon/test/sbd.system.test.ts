@@ -1,4 +1,4 @@
-/** Nodes with a shared disk: what is written there is obeyed, and who cannot read it is reset. */
+/** Tests nodes with a shared SBD disk: they obey its messages, and are reset if they cannot read it. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { cutPower, firedAt, startGuarded, untilItRuns, writeGuarded } from './su
 const HOLDFAST = programPath('holdfast');
 const WATCHDOG_MS = 3000;
 const MSGWAIT_MS = 6000;
-/** A round of readings, and a process that has to wait for a processor on a busy machine. */
+/** Tolerance for one polling interval, plus scheduling delays on a busy machine. */
 const LATE_MS = 1000 + 2000;
 
 t.jobs = 2;
@@ -58,7 +58,7 @@ async function sharing(t: Test, names: readonly string[]): Promise<Shared> {
 }
 
 void t.test(
-  'a poison pill is taken; without a readable disk a node ends',
+  'a poison pill resets a node, and so does losing the disk without quorum',
   { buffered: true },
   async (t) => {
     const { place, disk } = await sharing(t, ['haone', 'hatwo']);
@@ -78,14 +78,18 @@ void t.test(
     const took = (firedAt(place, 'haone') ?? Infinity) - since;
     t.ok(took < MSGWAIT_MS, `reset ${took} ms after the message`);
     t.equal(sent.code, 0, sent.said);
-    t.ok(sent.tookMs >= MSGWAIT_MS, `the sender says so after ${sent.tookMs} ms`);
+    t.ok(sent.tookMs >= MSGWAIT_MS, `the sender reports success after ${sent.tookMs} ms`);
     t.match(
       await sbd(disk, 'list'),
       { said: /haone\treset/ },
-      'it stays there until the next start',
+      'the message remains until the next start',
     );
 
-    t.equal(firedAt(place, 'hatwo'), undefined, 'who can be fenced needs no quorum to live');
+    t.equal(
+      firedAt(place, 'hatwo'),
+      undefined,
+      'a node that can be fenced through the disk survives without quorum',
+    );
     const lostAt = Date.now();
     truncateSync(disk);
     await eventuallyValue(
@@ -99,7 +103,7 @@ void t.test(
 );
 
 void t.test(
-  'a cluster that vouches keeps a node without disk; exit leaves',
+  'a quorate node survives losing its disk, and leaves on an exit message',
   { buffered: true },
   async (t) => {
     const { place, disk, daemons } = await sharing(t, ['haone']);

@@ -1,4 +1,6 @@
-/** The scheduler's thread has the same CIB as the daemon, and is sent only what is new in it. */
+/**
+ * Tests that the scheduler thread receives the same CIB as the daemon has, although only the changed parts are sent.
+ */
 import { type Cib, readCib } from '@holdfast/cib';
 import t from 'tap';
 import { SchedulerCibPacker, SchedulerCibUnpacker } from '#src/scheduler-cib.js';
@@ -21,7 +23,7 @@ function cibOf(resources: readonly string[], histories: readonly (readonly strin
   return read.value.cib;
 }
 
-void t.test('each question arrives whole, whatever has changed since the last', (t) => {
+void t.test('every CIB is reconstructed completely, and only new parts are sent', (t) => {
   const packer = new SchedulerCibPacker();
   const unpacker = new SchedulerCibUnpacker();
   const first = cibOf(['a', 'b', 'c'], [['a', 'b'], [], ['c']]);

@@ -29,7 +29,7 @@ type Asked = {
   readonly close: () => Promise<void>;
 };
 
-/** A scheduler that is asked for a cluster of so many resources, one after the other. */
+/** Starts a scheduler worker. `ask` schedules a cluster with `count` resources, one request at a time. */
 function scheduler(t: Test, memory = SCHEDULER_MEMORY, limitMs?: number): Asked {
   let answer: (reply: ScheduleReply) => void = () => undefined;
   const worker = startSchedulerWorker(
@@ -50,22 +50,22 @@ function scheduler(t: Test, memory = SCHEDULER_MEMORY, limitMs?: number): Asked 
   };
 }
 
-void t.test('a calculation that takes too much memory ends nothing but itself', async (t) => {
+void t.test('a calculation that exceeds the memory limit does not affect later ones', async (t) => {
   const { ask, close } = scheduler(t, { maxOldGenerationSizeMb: 24, maxYoungGenerationSizeMb: 6 });
   const small = await ask(1, 2);
-  t.equal(small?.graph.actions.length, 6, 'each node is to look for each resource');
+  t.equal(small?.graph.actions.length, 6, 'each resource is probed on each node');
   const large = await ask(2, 20_000);
   t.equal(large?.seq, 2);
   t.same(large?.graph.actions, []);
   t.match(large?.notes[0]?.text, /more than 24 MB/);
   const again = await ask(3, 2);
-  t.equal(again?.graph.actions.length, 6, 'the next one is decided');
+  t.equal(again?.graph.actions.length, 6, 'the next calculation succeeds');
   await close();
 });
 
-void t.test('a calculation that takes too long ends nothing but itself', async (t) => {
+void t.test('a calculation that exceeds the time limit does not affect later ones', async (t) => {
   const { ask, close } = scheduler(t, SCHEDULER_MEMORY, 500);
-  // The clock is simulated: it passes the limit before the thread can reply, and then stands still.
+  // The simulated clock passes the limit before the thread can reply, and then stops.
   mock.timers.enable({ apis: ['setTimeout'] });
   const late = ask(1, 2);
   for (let elapsedMs = 0; elapsedMs < 600; elapsedMs += 1) mock.timers.tick(1);
@@ -75,11 +75,11 @@ void t.test('a calculation that takes too long ends nothing but itself', async (
   });
   t.match(large, { seq: 1, graph: { actions: [] }, recheckInMs: 60_000 });
   t.match(large?.notes[0]?.text, /did not finish within 500ms/);
-  t.equal(again?.graph.actions.length, 6, 'the next one is decided');
+  t.equal(again?.graph.actions.length, 6, 'the next calculation succeeds');
   await close();
 });
 
-void t.test('a finished move is told with the configuration it was found in', async (t) => {
+void t.test('a finished move is reported with the CIB version in which it was found', async (t) => {
   const state = `<node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="1"><lrm_resources><lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op id="web_last_0" operation_key="web_start_0" operation="start" call-id="5" rc-code="0" op-status="0" interval="0" transition-key="1:1:0:a" transition-magic="0:0;1:1:0:a" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/></lrm_resource></lrm_resources></lrm></node_state>`;
   const read = readCib(
     `<cib admin_epoch="0" epoch="7" num_updates="3" have-quorum="1" validate-with="pacemaker-3.7"><configuration><crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes><node id="1" uname="n1"/></nodes><resources><primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints><rsc_location id="cli-prefer-web" rsc="web" node="n1" score="INFINITY"><!-- by root at 2026-11-24T23:00:00Z, until done --></rsc_location></constraints></configuration><status>${state}</status></cib>`,
@@ -97,7 +97,7 @@ void t.test('a finished move is told with the configuration it was found in', as
   t.same(reply.finishedMoves, { ids: ['cli-prefer-web'], base: '0.7.3' });
 });
 
-void t.test('the thread writes down the status that it has decided on', async (t) => {
+void t.test('the thread serializes the status that it used as input', async (t) => {
   const worker = startSchedulerWorker(
     () => undefined,
     (cause) => t.fail(String(cause)),

@@ -2,7 +2,7 @@ import { formatXml, maskCibSecrets, parseXml, type XmlElement } from '@holdfast/
 import t from 'tap';
 import { maskMetadataSecrets, redactApiAnswer } from '#src/secrets.js';
 
-void t.test('whoever may only read sees no value that opens a door', (t) => {
+void t.test('secret values are masked for read-only users', (t) => {
   const rows: readonly [string, boolean][] = [
     ['password', true],
     ['passwd', true],
@@ -29,13 +29,13 @@ function xml(text: string): XmlElement {
   return read.value;
 }
 
-void t.test('a digest that a password is part of is not shown', (t) => {
+void t.test('digests that include a password are removed', (t) => {
   const entry = '<lrm_rsc_op id="a" op-digest="11" op-restart-digest="22" op-secure-digest="33"/>';
   t.same(maskCibSecrets(xml(entry)).attributes, { id: 'a', 'op-secure-digest': '33' });
   t.end();
 });
 
-void t.test('nor is the password that an agent takes where none is given', (t) => {
+void t.test('default passwords in agent metadata are masked', (t) => {
   const parameter = (name: string): string =>
     `<parameter name="${name}"><content type="string" default="calvin"/></parameter>`;
   const shown = maskMetadataSecrets(`<a>${parameter('passwd')}${parameter('login')}</a>`);
@@ -44,7 +44,7 @@ void t.test('nor is the password that an agent takes where none is given', (t) =
   t.end();
 });
 
-void t.test('sentences lose the secrets of the configuration; names and single words stay', (t) => {
+void t.test('secrets are redacted from messages, but not from names or single words', (t) => {
   const cib = xml('<a><nvpair id="x" name="community" value="haone"/></a>');
   const answer = { node: 'haone', count: 1, lines: ['login with haone failed', 'haone'] };
   t.same(redactApiAnswer(answer, cib), { ...answer, lines: ['login with ****** failed', 'haone'] });

@@ -1,4 +1,4 @@
-/** What an operator did wrong is said in one sentence each, with the place and the way out. */
+/** Tests that each startup mistake is reported in one message, with its location and a fix. */
 import { createSocket } from 'node:dgram';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,59 +15,56 @@ import {
   writeConf,
 } from './support/daemons.ts';
 
-void t.test(
-  'a configuration that cannot be used is refused, with file, line, value and way out',
-  (t) => {
-    const place = newPlace();
-    const rows: readonly { why: string; text: string | undefined; code: number; says: RegExp }[] = [
-      { why: 'no file', text: undefined, code: 66, says: /corosync\.conf: no such file/ },
-      {
-        why: 'unknown key',
-        text: conf(place).replace('two_node', 'two_nodes'),
-        code: 78,
-        says: /corosync\.conf:\d+: .*two_nodes.*two_node/,
-      },
-      {
-        why: 'bad number',
-        text: conf(place).replace('token: 1000', 'token: fast'),
-        code: 78,
-        says: /corosync\.conf:5: .*"fast"/,
-      },
-      {
-        why: 'a node twice',
-        text: conf(place).replace('nodeid: 2', 'nodeid: 1'),
-        code: 78,
-        says: /corosync\.conf:\d+: .*nodeid/,
-      },
-      {
-        why: 'a name that leads to this host alone',
-        text: conf(place)
-          .replace(`${place.net}.1`, 'localhost')
-          .replace(`${place.net}.2`, '203.0.113.7'),
-        code: 78,
-        says: /corosync\.conf:\d+: .*"localhost" resolves to the loopback address 127\.0\.0\.1 on this host[,;] .*\/etc\/hosts/,
-      },
-      {
-        why: 'a brace too few',
-        text: conf(place).slice(0, -2),
-        code: 78,
-        says: /corosync\.conf:\d+: /,
-      },
-    ];
-    for (const { why, text, code, says } of rows) {
-      if (text !== undefined) writeConf(place, 'haone', text);
-      const done = startAndFail(place, 'haone');
-      t.equal(done.code, code, `${why}: exit code`);
-      t.match(done.said, says, why);
-      t.notMatch(done.said, /\n\s+at /, `${why}: no stack trace`);
-    }
-    removePlace(place);
-    t.end();
-  },
-);
+void t.test('an invalid configuration is rejected with the file, line, value and fix', (t) => {
+  const place = newPlace();
+  const rows: readonly { why: string; text: string | undefined; code: number; says: RegExp }[] = [
+    { why: 'no file', text: undefined, code: 66, says: /corosync\.conf: no such file/ },
+    {
+      why: 'unknown key',
+      text: conf(place).replace('two_node', 'two_nodes'),
+      code: 78,
+      says: /corosync\.conf:\d+: .*two_nodes.*two_node/,
+    },
+    {
+      why: 'bad number',
+      text: conf(place).replace('token: 1000', 'token: fast'),
+      code: 78,
+      says: /corosync\.conf:5: .*"fast"/,
+    },
+    {
+      why: 'a node twice',
+      text: conf(place).replace('nodeid: 2', 'nodeid: 1'),
+      code: 78,
+      says: /corosync\.conf:\d+: .*nodeid/,
+    },
+    {
+      why: 'a name that leads to this host alone',
+      text: conf(place)
+        .replace(`${place.net}.1`, 'localhost')
+        .replace(`${place.net}.2`, '203.0.113.7'),
+      code: 78,
+      says: /corosync\.conf:\d+: .*"localhost" resolves to the loopback address 127\.0\.0\.1 on this host[,;] .*\/etc\/hosts/,
+    },
+    {
+      why: 'a brace too few',
+      text: conf(place).slice(0, -2),
+      code: 78,
+      says: /corosync\.conf:\d+: /,
+    },
+  ];
+  for (const { why, text, code, says } of rows) {
+    if (text !== undefined) writeConf(place, 'haone', text);
+    const done = startAndFail(place, 'haone');
+    t.equal(done.code, code, `${why}: exit code`);
+    t.match(done.said, says, why);
+    t.notMatch(done.said, /\n\s+at /, `${why}: no stack trace`);
+  }
+  removePlace(place);
+  t.end();
+});
 
 void t.test(
-  'a file that is a folder, an unknown node and an unknown option are told apart',
+  'a directory as the file, an unknown node and an unknown option have distinct exit codes',
   (t) => {
     const place = newPlace();
     mkdirSync(join(rootOf(place, 'haone'), 'etc/corosync/corosync.conf'), { recursive: true });
@@ -82,7 +79,7 @@ void t.test(
   },
 );
 
-void t.test('a port that somebody else has is named', async (t) => {
+void t.test('a port that is already in use is reported', async (t) => {
   const place = newPlace();
   writeConf(place, 'haone', conf(place));
   const other = createSocket('udp4');
@@ -96,7 +93,7 @@ void t.test('a port that somebody else has is named', async (t) => {
   removePlace(place);
 });
 
-void t.test('a second daemon is refused, and changes nothing of the first', async (t) => {
+void t.test('a second daemon is rejected and does not affect the first', async (t) => {
   const place = newPlace();
   writeConf(place, 'haone', conf(place));
   const first = startDaemon(place, 'haone');

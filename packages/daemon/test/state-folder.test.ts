@@ -1,4 +1,4 @@
-/** What a node finds on its disk when it starts. */
+/** Tests how a node loads its state directory at startup. */
 import {
   existsSync,
   mkdirSync,
@@ -18,7 +18,7 @@ import { loadStateFolder } from '#src/load-state.js';
 import { readConfText } from '#src/node-configuration.js';
 import { StateDisk } from '#src/state-disk.js';
 
-void t.test('a damaged configuration gives way to the last good one', (t) => {
+void t.test('a damaged configuration is replaced by the last good one', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });
@@ -41,90 +41,104 @@ void t.test('a damaged configuration gives way to the last good one', (t) => {
   t.end();
 });
 
-void t.test('a configuration that lost is kept, and named until somebody has looked', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
-  t.teardown(() => {
-    rmSync(folder, { recursive: true });
-  });
-  const ours = encodeCibFile({
-    root: withAttributes(emptyCib(), { epoch: '7', 'update-origin': 'haone' }),
-    term: 1,
-  });
-  const text = encodeCibFile({ root: emptyCib(), term: 3 });
-  const openDisk = async (): Promise<StateDisk> => {
-    const disk = new StateDisk(
-      { state: folder, run: folder },
-      () => undefined,
-      () => undefined,
+void t.test(
+  'a configuration that lost a merge is kept, and reported until it is acknowledged',
+  async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'holdfast-state-'));
+    t.teardown(() => {
+      rmSync(folder, { recursive: true });
+    });
+    const ours = encodeCibFile({
+      root: withAttributes(emptyCib(), { epoch: '7', 'update-origin': 'haone' }),
+      term: 1,
+    });
+    const text = encodeCibFile({ root: emptyCib(), term: 3 });
+    const openDisk = async (): Promise<StateDisk> => {
+      const disk = new StateDisk(
+        { state: folder, run: folder },
+        () => undefined,
+        () => undefined,
+      );
+      t.teardown(() => disk.close());
+      // The initial scan of the directory completes before this write.
+      t.equal(await disk.carryOut({ kind: 'disk-store', token: 1, text }), undefined);
+      return disk;
+    };
+    const disk = await openDisk();
+    t.same(disk.replacedWarnings, []);
+    await disk.carryOut({ kind: 'disk-store', token: 2, text, replaced: [ours] });
+    const name = readdirSync(folder).find((each) => each.startsWith('cib.replaced-')) ?? '';
+    t.equal(readFileSync(join(folder, name), 'utf8'), ours);
+    t.match(disk.replacedWarnings, [
+      /version 7@haone was discarded; to see how it differs, run crm configure diff 7@haone/,
+    ]);
+    t.equal((await openDisk()).replacedWarnings.length, 1, 'the warning survives a restart');
+    t.equal(
+      loadStateFolder(folder, folder, 'now').term,
+      3,
+      'the losing configuration is never loaded',
     );
-    t.teardown(() => disk.close());
-    // The first look into the folder is before it.
-    t.equal(await disk.carryOut({ kind: 'disk-store', token: 1, text }), undefined);
-    return disk;
-  };
-  const disk = await openDisk();
-  t.same(disk.replacedWarnings, []);
-  await disk.carryOut({ kind: 'disk-store', token: 2, text, replaced: [ours] });
-  const name = readdirSync(folder).find((each) => each.startsWith('cib.replaced-')) ?? '';
-  t.equal(readFileSync(join(folder, name), 'utf8'), ours);
-  t.match(disk.replacedWarnings, [
-    /version 7@haone was discarded; to see how it differs, run crm configure diff 7@haone/,
-  ]);
-  t.equal((await openDisk()).replacedWarnings.length, 1, 'also after a restart');
-  t.equal(loadStateFolder(folder, folder, 'now').term, 3, 'and it is never read as ours');
-  const seen = await openDisk();
-  await seen.carryOut({ kind: 'disk-store', token: 3, text, isReplacedSeen: true });
-  t.same(seen.replacedWarnings, []);
-  t.notOk(existsSync(join(folder, name)));
-  t.same(await seen.versions.find('7@haone'), [{ name: '7', text: ours }], 'the history has it');
-});
+    const seen = await openDisk();
+    await seen.carryOut({ kind: 'disk-store', token: 3, text, isReplacedSeen: true });
+    t.same(seen.replacedWarnings, []);
+    t.notOk(existsSync(join(folder, name)));
+    t.same(
+      await seen.versions.find('7@haone'),
+      [{ name: '7', text: ours }],
+      'the version remains in the history',
+    );
+  },
+);
 
-void t.test('a daemon that starts takes what was prepared last, and nothing refused', async (t) => {
-  const folder = t.testdir();
-  const textOf = (epoch: number, term = 1): string =>
-    encodeCibFile({ root: withAttributes(emptyCib(), { epoch: String(epoch) }), term });
-  const load = (): string | undefined =>
-    loadStateFolder(folder, folder, 'now').root.attributes['epoch'];
-  const files = new CibFiles(folder);
-  await files.store(textOf(0));
-  await files.prepare(textOf(1), false);
-  t.equal(load(), '0', 'nobody counts on it yet');
-  await new CibFiles(folder).prepare(textOf(1));
-  t.equal(load(), '1', 'somebody may have been told that it is stored');
-  t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(1));
+void t.test(
+  'a starting daemon loads the last prepared change, but never a discarded one',
+  async (t) => {
+    const folder = t.testdir();
+    const textOf = (epoch: number, term = 1): string =>
+      encodeCibFile({ root: withAttributes(emptyCib(), { epoch: String(epoch) }), term });
+    const load = (): string | undefined =>
+      loadStateFolder(folder, folder, 'now').root.attributes['epoch'];
+    const files = new CibFiles(folder);
+    await files.store(textOf(0));
+    await files.prepare(textOf(1), false);
+    t.equal(load(), '0', 'a change that is not marked as kept is ignored');
+    await new CibFiles(folder).prepare(textOf(1));
+    t.equal(load(), '1', 'a kept change is loaded, because it may have been acknowledged');
+    t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(1));
 
-  const next = new CibFiles(folder);
-  await next.prepare(textOf(2));
-  await next.discard();
-  t.equal(load(), '1');
-  await next.prepare(textOf(2));
-  next.commit();
-  await next.checkpoint();
-  t.equal(next.stored, textOf(2));
-  t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(2));
-  await next.prepare(textOf(3));
-  await next.store(textOf(2, 2));
-  t.equal(load(), '2', 'what takes the place of all is not followed by what was before');
+    const next = new CibFiles(folder);
+    await next.prepare(textOf(2));
+    await next.discard();
+    t.equal(load(), '1');
+    await next.prepare(textOf(2));
+    next.commit();
+    await next.checkpoint();
+    t.equal(next.stored, textOf(2));
+    t.equal(readFileSync(join(folder, DAEMON_CIB_FILE), 'utf8'), textOf(2));
+    await next.prepare(textOf(3));
+    await next.store(textOf(2, 2));
+    t.equal(load(), '2', 'a full store supersedes earlier prepared changes');
 
-  const [side] = PREPARED_CIB_FILES;
-  writeFileSync(join(folder, side), textOf(9, 1));
-  t.equal(load(), '2', 'nor by what is from an older term');
-  writeFileSync(join(folder, side), textOf(9, 2).slice(0, -10));
-  t.equal(load(), '2', 'nor by what was not written to its end');
-});
+    const [side] = PREPARED_CIB_FILES;
+    writeFileSync(join(folder, side), textOf(9, 1));
+    t.equal(load(), '2', 'a prepared file from an older term is ignored');
+    writeFileSync(join(folder, side), textOf(9, 2).slice(0, -10));
+    t.equal(load(), '2', 'a truncated prepared file is ignored');
+  },
+);
 
-void t.test('what the disk has refused is removed like all that is refused', async (t) => {
+void t.test('discard also removes a file whose write failed', async (t) => {
   const folder = t.testdir();
   const files = new CibFiles(folder);
   const side = join(folder, PREPARED_CIB_FILES[0]);
   symlinkSync('/dev/full', side);
   await t.rejects(files.prepare(encodeCibFile({ root: emptyCib(), term: 1 })), { code: 'ENOSPC' });
-  t.ok(existsSync(side), 'a part of it, or all, may be there');
+  t.ok(existsSync(side), 'the file may exist, partly or completely written');
   await files.discard();
   t.notOk(existsSync(side));
 });
 
-void t.test('while a rename is refused, nothing new is prepared', async (t) => {
+void t.test('no new change is prepared while a rename keeps failing', async (t) => {
   const folder = t.testdir();
   const textOf = (epoch: number): string =>
     encodeCibFile({ root: withAttributes(emptyCib(), { epoch: String(epoch) }), term: 1 });
@@ -140,7 +154,7 @@ void t.test('while a rename is refused, nothing new is prepared', async (t) => {
   t.equal(readFileSync(inTheWay, 'utf8'), textOf(1));
 });
 
-void t.test('what was prepared is put in force also where somebody has removed it', async (t) => {
+void t.test('a prepared change is stored even if its file was removed', async (t) => {
   const folder = t.testdir();
   const text = encodeCibFile({ root: emptyCib(), term: 1 });
   const files = new CibFiles(folder);
@@ -152,7 +166,7 @@ void t.test('what was prepared is put in force also where somebody has removed i
   await files.store(text);
 });
 
-void t.test('what a person put there is read as it was saved', (t) => {
+void t.test('manually saved files are decoded according to their encoding', (t) => {
   const folder = t.testdir();
   const text = '<cib epoch="4"><!-- für später --><configuration/></cib>';
   const cibFile = join(folder, DAEMON_CIB_FILE);
@@ -166,6 +180,10 @@ void t.test('what a person put there is read as it was saved', (t) => {
   writeFileSync(conf, '\ufefftotem {\r\n}\r\n', 'utf16le');
   t.same(readConfText(conf), { ok: true, value: 'totem {\r\n}\r\n' });
   writeFileSync(conf, 'name: für', 'latin1');
-  t.match(readConfText(conf), { ok: true, value: 'name: f\ufffdr' }, 'the parser warns of it');
+  t.match(
+    readConfText(conf),
+    { ok: true, value: 'name: f\ufffdr' },
+    'the invalid byte is replaced, and the parser warns about it later',
+  );
   t.end();
 });

@@ -1,4 +1,6 @@
-/** With an arbitrator, the chain of times is checked wherever one of them changes. */
+/**
+ * Tests that the watchdog, token and arbitrator timeouts are checked against each other whenever one of them changes.
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -15,13 +17,13 @@ import {
 } from './support/daemons.ts';
 import { cutPower, startGuarded, untilItRuns, writeGuarded } from './support/guarded.ts';
 
-void t.test('by a commit, by a reload, and at the start', async (t) => {
+void t.test('timeout conflicts are detected at commit, reload and startup', async (t) => {
   const place = newPlace();
   const guard = (seconds: number): string =>
     `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${seconds}\n`;
   writeGuarded(place, ['haone'], guard(5));
   const root = rootOf(place, 'haone');
-  // With two votes it has quorum, although no arbitrator answers.
+  // With two votes, the node has quorum even though the arbitrator does not respond.
   const plain = readFileSync(join(root, 'etc/corosync/corosync.conf'), 'utf8').replace(
     'nodeid: 1',
     'nodeid: 1\nquorum_votes: 2',
@@ -49,12 +51,16 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
         .replace(/<nvpair id="o-stonith".*?\/>/, wait)
         .replace('</nodes>', '<node id="2" uname="hatwo"/></nodes>');
       const answer = await client.call('cib.replace', { base, xml: change, user: 'test' });
-      // The daemon itself may just be writing its node into the configuration.
+      // Retry, because the daemon may be adding its own node to the configuration concurrently.
       if (change.includes('hatwo') && (answer.ok || answer.fault.code !== 'stale')) return answer;
     }
   };
   t.match(await commitWait(10), { fault: { message: /device.timeout is 10s: .* at least 15s/ } });
-  t.match(await commitWait(15), { ok: true }, 'with an arbitrator, a pair may count on watchdogs');
+  t.match(
+    await commitWait(15),
+    { ok: true },
+    'with an arbitrator, two nodes may rely on watchdog fencing',
+  );
 
   const reload = (): Promise<unknown> => client.call('corosync.reload', { dry: false, user: 't' });
   writeTimes(12_000, 10_000);
@@ -84,7 +90,7 @@ void t.test('by a commit, by a reload, and at the start', async (t) => {
   t.match(
     logOf(place, 'haone'),
     /watchdog timeout is 6s and .* at least 16s.*until then, the cluster automatically waits/,
-    'too short for the arbitrator alone: only a running daemon can change that',
+    'a conflict with only the arbitrator is a warning, because fixing it needs a running daemon',
   );
 
   cutPower(warned);

@@ -1,4 +1,4 @@
-/** The commands of agents are all there, and links to them harm no file of others. */
+/** Tests that all commands for agents are installed, and that linking them does not overwrite other files. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { TOOL_NAMES } from '@holdfast/pacemaker-tools';
 import t from 'tap';
 import { linkTools, unlinkTools } from '#src/tool-links.js';
 
-void t.test('every command has its file', (t) => {
+void t.test('every command has an executable', (t) => {
   const files = readdirSync(installedFolder('libexec'));
   const others = [
     'tool-client',
@@ -22,7 +22,7 @@ void t.test('every command has its file', (t) => {
   t.end();
 });
 
-void t.test('links are made where nothing is, and only they are taken away', (t) => {
+void t.test('links never replace existing files, and only links are removed', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-links-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });

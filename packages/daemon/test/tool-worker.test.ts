@@ -1,4 +1,4 @@
-/** Tools in a thread of their own. */
+/** Tests running tools in a worker thread. */
 import { readCib } from '@holdfast/cib';
 import { CRM_EXIT, isLongToolCall, type ToolCall } from '@holdfast/pacemaker-tools';
 import t from 'tap';
@@ -35,7 +35,7 @@ async function verify(worker: DaemonToolWorker): Promise<number> {
   return end.value.code;
 }
 
-void t.test('calls side by side, and again after the thread was idle', async (t) => {
+void t.test('calls work concurrently, and again after the thread was idle', async (t) => {
   const worker = new DaemonToolWorker(10);
   t.teardown(() => worker.close());
   t.same(await Promise.all([verify(worker), verify(worker), verify(worker)]), [0, 0, 0]);

@@ -1,4 +1,4 @@
-/** Two real daemons: what they take, what they refuse, and what survives. */
+/** Tests which changes two real daemons accept or reject, and which failures they survive. */
 import { createSocket } from 'node:dgram';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ import {
 } from './support/daemons.ts';
 
 void t.test(
-  'alone it waits; together they take changes; damage is survived; a goodbye is no death',
+  'two daemons replicate changes, survive damage, and do not fence after a clean shutdown',
   async (t) => {
     const place = newPlace();
     for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
@@ -76,7 +76,8 @@ void t.test(
     t.match(await change('<configuration', delay('2ms')), { fault: { code: 'invalid' } });
     t.match(storedCib(place, 'hatwo'), /id="own-d" name="transition-delay" value="1ms"/);
 
-    // Longer than the token time: each member asks its ring first, and keeps what came in meanwhile.
+    // Wait longer than the token timeout, so that each member first checks its ring and queues the messages that
+    // arrive meanwhile.
     await sleep(1500);
     const large = { ...set, name: 'motto', value: 'x'.repeat(20_000) };
     t.match(await first.call('node.attribute', large), { ok: true, value: { durable: true } });
@@ -127,16 +128,16 @@ void t.test(
       (seen) => seen > before + 100,
     );
     garbage.close();
-    t.equal((await status()).members, 2, 'and costs nothing');
+    t.equal((await status()).members, 2, 'garbage does not affect the membership');
 
-    t.equal(await endDaemon(two, 'SIGTERM'), 0, 'a polite end');
+    t.equal(await endDaemon(two, 'SIGTERM'), 0, 'SIGTERM causes a clean exit');
     await eventuallyValue(
       'the other is alone',
       () => status(),
       (seen) => seen.members === 1,
     );
     t.match(logOf(place, 'haone'), /"event":"goodbye"/);
-    t.notMatch(logOf(place, 'haone'), /fence-started/, 'nobody is shot');
+    t.notMatch(logOf(place, 'haone'), /fence-started/, 'no node is fenced');
 
     const folder = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
     const good = readFileSync(join(folder, 'cib.xml'), 'utf8');
@@ -149,7 +150,7 @@ void t.test(
     );
     t.ok(
       readdirSync(folder).some((name) => name.startsWith('cib.xml.damaged-')),
-      'the damaged file is kept aside',
+      'the damaged file is kept under another name',
     );
     t.match(logOf(place, 'hatwo'), /cib\.xml is damaged: its checksum/);
     await eventuallyValue(

@@ -1,4 +1,4 @@
-/** Real daemons whose state folder or log cannot be written: they go on, say so, and recover. */
+/** Tests that real daemons keep running, warn and recover if their state directory or log is not writable. */
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -41,66 +41,69 @@ function isQuorateWith(client: Client, members: readonly string[]): () => Promis
   };
 }
 
-void t.test('a node whose state disk refuses outlives its peer, and recovers', async (t) => {
-  const place = newPlace();
-  for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
-  const one = startDaemon(place, 'haone');
-  const two = startDaemon(place, 'hatwo');
-  t.teardown(async () => {
-    await Promise.all([endDaemon(one, 'SIGKILL'), endDaemon(two, 'SIGKILL')]);
-    removePlace(place);
-  });
-  const client = await clientOf(place, 'hatwo');
-  const peer = await clientOf(place, 'haone');
-  await eventually('both are together', isQuorateWith(client, ['haone', 'hatwo']));
-  await eventuallyValue(
-    'hatwo has the CIB',
-    () => cibOnDisk(place, 'hatwo'),
-    (seen) => seen.includes('uname="hatwo"'),
-  );
+void t.test(
+  'a node with an unwritable state directory survives the loss of its peer, and recovers',
+  async (t) => {
+    const place = newPlace();
+    for (const name of ['haone', 'hatwo']) writeConf(place, name, conf(place));
+    const one = startDaemon(place, 'haone');
+    const two = startDaemon(place, 'hatwo');
+    t.teardown(async () => {
+      await Promise.all([endDaemon(one, 'SIGKILL'), endDaemon(two, 'SIGKILL')]);
+      removePlace(place);
+    });
+    const client = await clientOf(place, 'hatwo');
+    const peer = await clientOf(place, 'haone');
+    await eventually('both are together', isQuorateWith(client, ['haone', 'hatwo']));
+    await eventuallyValue(
+      'hatwo has the CIB',
+      () => cibOnDisk(place, 'hatwo'),
+      (seen) => seen.includes('uname="hatwo"'),
+    );
 
-  const state = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
-  renameSync(state, `${state}.away`);
-  writeFileSync(state, 'no folder');
-  const refused = await client.call('node.attribute', { ...CHANGE, name: 'early' });
-  t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
-  t.match(await warningsOf(client), /this node cannot write its state/);
-  const said = /^hatwo cannot write its state \(.+\); it keeps running/m;
-  await eventuallyValue(
-    'its peer shows it too',
-    () => warningsOf(peer),
-    (seen) => said.test(seen),
-  );
-  t.notMatch(await warningsOf(client), said, 'and it says it once');
-  rmSync(state);
-  await eventuallyValue(
-    'and shows when it is over',
-    () => warningsOf(peer),
-    (seen) => !said.test(seen),
-  );
-  renameSync(state, `${state}.second`);
-  writeFileSync(state, 'no folder');
-  t.match(await client.call('node.attribute', { ...CHANGE, name: 'again' }), { ok: false });
+    const state = join(rootOf(place, 'hatwo'), 'var/lib/holdfast');
+    renameSync(state, `${state}.away`);
+    writeFileSync(state, 'no folder');
+    const refused = await client.call('node.attribute', { ...CHANGE, name: 'early' });
+    t.match(refused, { ok: false, fault: { message: /hatwo could not store the change/ } });
+    t.match(await warningsOf(client), /this node cannot write its state/);
+    const said = /^hatwo cannot write its state \(.+\); it keeps running/m;
+    await eventuallyValue(
+      'its peer shows it too',
+      () => warningsOf(peer),
+      (seen) => said.test(seen),
+    );
+    t.notMatch(await warningsOf(client), said, 'the node itself does not show a duplicate warning');
+    rmSync(state);
+    await eventuallyValue(
+      'and shows when it is over',
+      () => warningsOf(peer),
+      (seen) => !said.test(seen),
+    );
+    renameSync(state, `${state}.second`);
+    writeFileSync(state, 'no folder');
+    t.match(await client.call('node.attribute', { ...CHANGE, name: 'again' }), { ok: false });
 
-  await endDaemon(one, 'SIGKILL');
-  await eventually('hatwo goes on alone', isQuorateWith(client, ['hatwo']));
-  t.equal(two.exitCode, null, 'its daemon lives');
-  t.match(await client.call('node.attribute', { ...CHANGE, name: 'alone' }), { ok: false });
+    await endDaemon(one, 'SIGKILL');
+    await eventually('hatwo goes on alone', isQuorateWith(client, ['hatwo']));
+    t.equal(two.exitCode, null, 'the daemon is still running');
+    t.match(await client.call('node.attribute', { ...CHANGE, name: 'alone' }), { ok: false });
 
-  rmSync(state);
-  await eventually('changes are taken again', async () => {
-    const answer = await client.call('node.attribute', { ...CHANGE, name: 'late' });
-    return answer.ok || answer;
-  });
-  await eventuallyValue(
-    'all is well again',
-    () => warningsOf(client),
-    (seen) => !/cannot write/.test(seen),
-  );
-  t.match(storedCib(place, 'hatwo'), /late/, 'the lost folder has everything again');
-});
+    rmSync(state);
+    await eventually('changes are taken again', async () => {
+      const answer = await client.call('node.attribute', { ...CHANGE, name: 'late' });
+      return answer.ok || answer;
+    });
+    await eventuallyValue(
+      'all is well again',
+      () => warningsOf(client),
+      (seen) => !/cannot write/.test(seen),
+    );
+    t.match(storedCib(place, 'hatwo'), /late/, 'the recreated directory contains the current CIB');
+  },
+);
 
-void t.test('a node does not start on a disk that cannot be written', (t) => {
+void t.test('a node does not start on an unwritable disk', (t) => {
   const place = newPlace();
   writeConf(place, 'haone', conf(place));
   const state = join(rootOf(place, 'haone'), 'var/lib/holdfast');
@@ -113,7 +116,7 @@ void t.test('a node does not start on a disk that cannot be written', (t) => {
   t.end();
 });
 
-void t.test('a log that can never be written is refused', (t) => {
+void t.test('an unusable log path prevents startup', (t) => {
   const place = newPlace();
   writeConf(place, 'haone', conf(place));
   const folder = join(rootOf(place, 'haone'), 'var/log');
@@ -127,7 +130,7 @@ void t.test('a log that can never be written is refused', (t) => {
   t.end();
 });
 
-void t.test('a full log disk loses lines and no node; SIGHUP begins a new file', async (t) => {
+void t.test('a full log disk only drops lines, and SIGHUP reopens the log', async (t) => {
   const place = newPlace();
   writeConf(place, 'haone', conf(place));
   const log = join(rootOf(place, 'haone'), 'var/log/holdfast/holdfast.log');
@@ -158,6 +161,6 @@ void t.test('a full log disk loses lines and no node; SIGHUP begins a new file',
     () => newsIn(logOf(place, 'haone')),
     (seen) => seen === 1,
   );
-  t.equal(newsIn(readFileSync(`${log}.1`, 'utf8')), 1, 'the one that was moved away is left alone');
+  t.equal(newsIn(readFileSync(`${log}.1`, 'utf8')), 1, 'the rotated file is no longer written');
   t.equal(one.exitCode, null);
 });

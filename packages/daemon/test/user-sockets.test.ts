@@ -1,4 +1,4 @@
-/** Sockets for others than root: the host's directory of users may hang, and a place may be taken. */
+/** Tests the sockets for non-root users when the user lookup hangs or a socket path is occupied. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ type Bench = {
   readonly sockets: UserSockets;
   readonly run: string;
   readonly said: string[];
-  /** The host answers who its users are. */
+  /** Lets the blocked user lookup return. */
   readonly answer: () => void;
   readonly pass: (ms: number) => void;
 };
@@ -66,16 +66,16 @@ function bench(t: Test): Bench {
   };
 }
 
-void t.test('a directory of users that hangs keeps no node from starting', async (t) => {
+void t.test('a hung user lookup does not block startup', async (t) => {
   const { sockets, run, answer } = bench(t);
   await sockets.begin();
   const reading = join(run, 'holdfast-read.sock');
-  t.notOk(existsSync(reading), 'nobody has answered yet');
+  t.notOk(existsSync(reading), 'the lookup has not returned yet');
   answer();
   await eventually('the group has its socket', () => existsSync(reading));
 });
 
-void t.test('a socket that could not be opened is tried again', async (t) => {
+void t.test('opening a socket is retried after a failure', async (t) => {
   const { sockets, run, said, answer, pass } = bench(t);
   await sockets.begin();
   const taken = join(run, 'tools-read.sock');
@@ -87,13 +87,13 @@ void t.test('a socket that could not be opened is tried again', async (t) => {
     (seen) => seen.length > 0,
   );
   t.match(said[0], /^could not create the socket for haclient: /);
-  t.notOk(existsSync(join(run, 'holdfast-read.sock')), 'both, or none');
+  t.notOk(existsSync(join(run, 'holdfast-read.sock')), 'either both sockets exist or neither does');
   rmSync(taken, { recursive: true });
   pass(60_000);
   await eventually('the group has its socket', () => existsSync(taken));
 });
 
-void t.test('a socket that is just being opened is closed with the others', async (t) => {
+void t.test('a socket that is still being opened is closed with the others', async (t) => {
   const { sockets, run, answer } = bench(t);
   await sockets.begin();
   answer();

@@ -1,4 +1,4 @@
-/** Real daemons with a stand-in for a watchdog: whatever keeps one from leaving cleanly resets its machine. */
+/** Tests real daemons with a simulated watchdog: any failure that prevents a clean shutdown resets the machine. */
 import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,10 +25,10 @@ import {
 
 const TIMEOUT_MS = 3000;
 const GUARD = `SBD_WATCHDOG_DEV=stand-in\nSBD_WATCHDOG_TIMEOUT=${TIMEOUT_MS / 1000}\n`;
-/** For a process that has to wait for a processor on a busy machine. */
+/** Tolerance for scheduling delays on a busy machine. */
 const LATE_MS = 2000;
 
-/** With three nodes the ring misses its token after 1.65 s and waits 1.98 s for the silent. */
+/** With three nodes, the ring detects token loss after 1.65 s and then waits 1.98 s for consensus. */
 const RING_MS = 3630;
 
 t.jobs = 2;
@@ -41,7 +41,7 @@ const FAULTS: readonly { why: string; cause: (daemon: ChildProcess) => void }[] 
   { why: 'the keeper is killed', cause: (daemon) => process.kill(keeperOf(daemon), 'SIGKILL') },
 ];
 
-/** How long it took from the fault to the reset; the machines are told apart by their places. */
+/** Returns the time from the injected fault to the reset. Each call uses its own machine. */
 async function resetAfter(t: Test, cause: (daemon: ChildProcess) => void): Promise<number> {
   const place = newPlace();
   writeGuarded(place, ['haone'], GUARD);
@@ -51,7 +51,7 @@ async function resetAfter(t: Test, cause: (daemon: ChildProcess) => void): Promi
     removePlace(place);
   });
   await untilItRuns(place, 'haone');
-  t.equal(firedAt(place, 'haone'), undefined, 'fed until then');
+  t.equal(firedAt(place, 'haone'), undefined, 'the watchdog has not fired before the fault');
   const since = Date.now();
   cause(daemon);
   await eventuallyValue(
@@ -67,19 +67,22 @@ async function resetAfter(t: Test, cause: (daemon: ChildProcess) => void): Promi
 }
 
 void t.test(
-  'whatever ends the proof of health, the watchdog fires in time',
+  'the watchdog fires in time after any failure of the daemon or keeper',
   { buffered: true },
   async (t) => {
     const lengths = await Promise.all(FAULTS.map(({ cause }) => resetAfter(t, cause)));
     for (const [index, { why }] of FAULTS.entries()) {
       const tookMs = lengths[index] ?? Infinity;
-      t.ok(tookMs <= TIMEOUT_MS + LATE_MS, `${why}: reset after ${tookMs} ms of ${TIMEOUT_MS}`);
+      t.ok(
+        tookMs <= TIMEOUT_MS + LATE_MS,
+        `${why}: reset after ${tookMs} ms (timeout ${TIMEOUT_MS} ms)`,
+      );
     }
   },
 );
 
 void t.test(
-  'lost quorum: the watchdog fires, and not where the quorum is',
+  'the watchdog fires only on a node that has lost quorum',
   { buffered: true },
   async (t) => {
     const place = newPlace();
@@ -101,7 +104,7 @@ void t.test(
       (log) => pair.test(log),
     );
     await sleep(TIMEOUT_MS);
-    t.equal(firedAt(place, 'hathree'), undefined, 'two of three go on');
+    t.equal(firedAt(place, 'hathree'), undefined, 'two of three nodes keep running');
     cutPower(two);
     const lostAt = Date.now();
     await eventuallyValue(
@@ -115,54 +118,62 @@ void t.test(
   },
 );
 
-void t.test('a clean stop never fires; a stand-in is named', { buffered: true }, async (t) => {
-  const place = newPlace();
-  writeGuarded(place, ['haone'], GUARD);
-  const daemon = startGuarded(place, 'haone');
-  t.teardown(() => {
-    cutPower(daemon);
-    removePlace(place);
-  });
-  await untilItRuns(place, 'haone');
-  const client = await clientOf(place, 'haone');
-  const status = await client.call('cluster.status', {});
-  // The daemon itself may just be writing its node into the configuration.
-  const replaceWait = (seconds: number): Promise<unknown> => {
-    const replace = async () => {
-      const query = await client.call('cib.query', {});
-      const { xml, version } = query.ok ? query.value : { xml: '', version: '' };
-      const wait = `<nvpair id="o-wait" name="stonith-watchdog-timeout" value="${seconds}s"/>`;
-      const change = xml.replace(/<nvpair id="o-stonith".*?\/>/, wait);
-      return client.call('cib.replace', { base: version, xml: change, user: 'test' });
+void t.test(
+  'a clean stop does not trigger the watchdog, and a simulated one causes a warning',
+  { buffered: true },
+  async (t) => {
+    const place = newPlace();
+    writeGuarded(place, ['haone'], GUARD);
+    const daemon = startGuarded(place, 'haone');
+    t.teardown(() => {
+      cutPower(daemon);
+      removePlace(place);
+    });
+    await untilItRuns(place, 'haone');
+    const client = await clientOf(place, 'haone');
+    const status = await client.call('cluster.status', {});
+    // Retry, because the daemon may be adding its own node to the configuration concurrently.
+    const replaceWait = (seconds: number): Promise<unknown> => {
+      const replace = async () => {
+        const query = await client.call('cib.query', {});
+        const { xml, version } = query.ok ? query.value : { xml: '', version: '' };
+        const wait = `<nvpair id="o-wait" name="stonith-watchdog-timeout" value="${seconds}s"/>`;
+        const change = xml.replace(/<nvpair id="o-stonith".*?\/>/, wait);
+        return client.call('cib.replace', { base: version, xml: change, user: 'test' });
+      };
+      return eventuallyValue(
+        'the change is based on the current version',
+        replace,
+        (answer) => answer.ok || answer.fault.code !== 'stale',
+      );
     };
-    return eventuallyValue(
-      'the change is based on the current version',
-      replace,
-      (answer) => answer.ok || answer.fault.code !== 'stale',
+    t.match(await replaceWait(5), {
+      fault: {
+        message: /^stonith-watchdog-timeout is 5s and the watchdog timeout is 3s: .*least 6s/,
+      },
+    });
+    t.match(await replaceWait(6), { ok: true });
+    client.close();
+    const said = /watchdog of haone is a test watchdog, which kills processes/;
+    t.match(
+      status.ok ? status.value.warnings.join('\n') : '',
+      said,
+      'the status contains the warning',
     );
-  };
-  t.match(await replaceWait(5), {
-    fault: {
-      message: /^stonith-watchdog-timeout is 5s and the watchdog timeout is 3s: .*least 6s/,
-    },
-  });
-  t.match(await replaceWait(6), { ok: true });
-  client.close();
-  const said = /watchdog of haone is a test watchdog, which kills processes/;
-  t.match(status.ok ? status.value.warnings.join('\n') : '', said, 'crm status says so');
-  t.match(logOf(place, 'haone'), said, 'and so does the log of the start');
-  t.equal(await endDaemon(daemon, 'SIGTERM'), 0);
-  await sleep(TIMEOUT_MS + LATE_MS);
-  t.equal(firedAt(place, 'haone'), undefined);
-  const again = startGuarded(place, 'haone');
-  t.teardown(() => {
-    cutPower(again);
-  });
-  await untilItRuns(place, 'haone');
-  t.pass('and it may start again at once');
-});
+    t.match(logOf(place, 'haone'), said, 'the startup log contains the warning');
+    t.equal(await endDaemon(daemon, 'SIGTERM'), 0);
+    await sleep(TIMEOUT_MS + LATE_MS);
+    t.equal(firedAt(place, 'haone'), undefined);
+    const again = startGuarded(place, 'haone');
+    t.teardown(() => {
+      cutPower(again);
+    });
+    await untilItRuns(place, 'haone');
+    t.pass('the daemon can be restarted immediately');
+  },
+);
 
-void t.test('a daemon that cannot have its watchdog does not start, and says why', (t) => {
+void t.test('a daemon with an unusable watchdog fails to start and reports why', (t) => {
   const place = newPlace();
   t.teardown(() => {
     removePlace(place);
@@ -190,25 +201,28 @@ void t.test('a daemon that cannot have its watchdog does not start, and says why
     const { code: got, said } = startAndFail(place, 'haone');
     t.equal(got, code, guard);
     t.match(said, words, guard);
-    t.equal(said.trim().split('\n').length, 1, 'in one sentence');
+    t.equal(said.trim().split('\n').length, 1, 'the message is one line');
   }
   t.end();
 });
 
-void t.test('a daemon that follows one that was lost waits for the reset', (t) => {
-  const place = newPlace();
-  t.teardown(() => {
-    removePlace(place);
-  });
-  writeGuarded(place, ['haone'], GUARD);
-  const run = join(rootOf(place, 'haone'), 'run/holdfast');
-  mkdirSync(run, { recursive: true });
-  writeFileSync(join(run, 'watchdog-armed'), readFileSync('/proc/sys/kernel/random/boot_id'));
-  const { code, said } = startAndFail(place, 'haone');
-  t.equal(code, 69);
-  t.match(
-    said,
-    /^holdfastd: the previous daemon exited .* the watchdog is about to reset this machine; start again after the reset/,
-  );
-  t.end();
-});
+void t.test(
+  'a daemon refuses to start while a watchdog reset from its predecessor is pending',
+  (t) => {
+    const place = newPlace();
+    t.teardown(() => {
+      removePlace(place);
+    });
+    writeGuarded(place, ['haone'], GUARD);
+    const run = join(rootOf(place, 'haone'), 'run/holdfast');
+    mkdirSync(run, { recursive: true });
+    writeFileSync(join(run, 'watchdog-armed'), readFileSync('/proc/sys/kernel/random/boot_id'));
+    const { code, said } = startAndFail(place, 'haone');
+    t.equal(code, 69);
+    t.match(
+      said,
+      /^holdfastd: the previous daemon exited .* the watchdog is about to reset this machine; start again after the reset/,
+    );
+    t.end();
+  },
+);

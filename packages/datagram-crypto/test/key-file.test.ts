@@ -1,4 +1,4 @@
-/** Keys on a real disk. */
+/** Tests reading and writing key files on a real disk. */
 import {
   chmodSync,
   mkdtempSync,
@@ -18,24 +18,27 @@ t.teardown(() => {
   rmSync(folder, { recursive: true });
 });
 
-void t.test('a new key is random, for its owner only, and never written over another', (t) => {
-  const [one, two] = [join(folder, 'one'), join(folder, 'two')];
-  t.same(
-    [writeKeyFile(one), writeKeyFile(two)].map(({ ok }) => ok),
-    [true, true],
-  );
-  t.equal(statSync(one).mode & 0o7777, 0o400);
-  t.notSame(readFileSync(one), readFileSync(two));
-  t.match(readKeyFile(one), { ok: true, value: readFileSync(one) });
-  const before = readFileSync(one);
-  const again = writeKeyFile(one);
-  t.match(again, { ok: false, fault: { kind: 'exists' } });
-  t.same(readFileSync(one), before);
-  t.same(readdirSync(folder).sort(), ['one', 'two'], 'nothing is left lying about');
-  t.end();
-});
+void t.test(
+  'a new key is random, is readable only by its owner, and never overwrites another',
+  (t) => {
+    const [one, two] = [join(folder, 'one'), join(folder, 'two')];
+    t.same(
+      [writeKeyFile(one), writeKeyFile(two)].map(({ ok }) => ok),
+      [true, true],
+    );
+    t.equal(statSync(one).mode & 0o7777, 0o400);
+    t.notSame(readFileSync(one), readFileSync(two));
+    t.match(readKeyFile(one), { ok: true, value: readFileSync(one) });
+    const before = readFileSync(one);
+    const again = writeKeyFile(one);
+    t.match(again, { ok: false, fault: { kind: 'exists' } });
+    t.same(readFileSync(one), before);
+    t.same(readdirSync(folder).sort(), ['one', 'two'], 'no temporary files remain');
+    t.end();
+  },
+);
 
-void t.test('what is no good key is named with its place and a way out', (t) => {
+void t.test('an invalid key file is reported with a fix', (t) => {
   const rows = [
     { why: 'others can read it', bytes: 256, mode: 0o644, says: /mode is 0644.*chmod 0400/ },
     { why: 'a group can read it', bytes: 256, mode: 0o440, says: /mode is 0440/ },

@@ -1,4 +1,4 @@
-/** Keys change while datagrams go on: at every step whatever is sealed can be opened. */
+/** Tests that during key rotation, every node can always decrypt the traffic of every other node. */
 import t from 'tap';
 import { instant, milliseconds, nodeId, type NodeId, prng } from '@holdfast/base';
 import {
@@ -12,7 +12,7 @@ const OLD = 1;
 const NEW = 2;
 const GRACE = milliseconds(2000);
 
-/** Tells `to` what `from` says of its keys. */
+/** Delivers the key announcement of `from` to `to`. */
 function tell(
   nodes: ReadonlyMap<NodeId, KeyRotationState>,
   from: NodeId,
@@ -34,13 +34,16 @@ function pairs(): readonly (readonly [NodeId, NodeId])[] {
   return IDS.flatMap((from) => IDS.filter((to) => to !== from).map((to) => [from, to] as const));
 }
 
-/** True while everybody can open what anybody seals. */
+/** Returns true if every node accepts the key that every other node encrypts with. */
 function isOpen(nodes: ReadonlyMap<NodeId, KeyRotationState>): boolean {
   const news = [...nodes.values()].map(keyAnnouncement);
   return news.every(({ sealsWith }) => news.every(({ takes }) => takes.includes(sealsWith)));
 }
 
-/** One drawn order of loads, words heard and time passing; what went wrong, if anything did. */
+/**
+ * Simulates one random sequence of key loads, announcements and clock ticks. Returns an error message, or undefined
+ * on success.
+ */
 function history(seed: number): string | undefined {
   const chance = prng(seed);
   const nodes = new Map(IDS.map((id) => [id, keyRotation(OLD, GRACE)]));
@@ -63,13 +66,13 @@ function history(seed: number): string | undefined {
   return isDone ? undefined : `seed ${seed}: the old key lives on`;
 }
 
-void t.test('at no moment of any order of events is a node shut out', (t) => {
+void t.test('no node is ever locked out, in any order of events', (t) => {
   for (let seed = 1; seed <= 200; seed += 1) t.equal(history(seed), undefined);
   t.end();
 });
 
 void t.test(
-  'one reachable node without the new key holds the change up; a lost one does not',
+  'a reachable node without the new key delays the rotation, but a lost node does not',
   (t) => {
     const state = keyRotation(OLD, GRACE);
     const at = instant(0);

@@ -1,4 +1,4 @@
-/** The replay window against a plain set that remembers everything. */
+/** Compares the replay window with a set that stores every counter. */
 import fc from 'fast-check';
 import t from 'tap';
 import {
@@ -9,7 +9,7 @@ import {
   REPLAY_WINDOW_SIZE,
 } from '#src/replay-window.js';
 
-void t.test('a number is taken once, in any order, as long as the window reaches', (t) => {
+void t.test('each counter within the window is accepted once, in any order', (t) => {
   const step = fc.oneof(
     { weight: 6, arbitrary: fc.integer({ min: -40, max: 40 }) },
     { weight: 2, arbitrary: fc.integer({ min: -REPLAY_WINDOW_SIZE - 10, max: 10 }) },
@@ -35,7 +35,7 @@ void t.test('a number is taken once, in any order, as long as the window reaches
   t.end();
 });
 
-void t.test('closing forgets nothing above', (t) => {
+void t.test('advancing the window preserves the state of higher counters', (t) => {
   const window = replayWindow();
   for (const counter of [5, 9, 12]) markSeenInWindow(window, counter);
   advanceReplayWindow(window, 10);

@@ -1,4 +1,7 @@
-/** What goes in comes out, once; everything else is dropped, counted, and changes nothing. */
+/**
+ * Tests datagram encryption. A valid datagram is decrypted once; any other is dropped and counted, and changes no
+ * state.
+ */
 import { hkdfSync, randomBytes } from 'node:crypto';
 import t from 'tap';
 import { type NodeId, nodeId } from '@holdfast/base';
@@ -36,24 +39,24 @@ function receiver(self = TWO, masters: readonly MasterKey[] = [KEY]): SealedData
   return datagramOpener({ self, peers: [ONE, TWO, THREE].filter((id) => id !== self), masters });
 }
 
-/** How it ended, in a word. */
+/** Returns the plaintext of the datagram, or the reason why it was rejected. */
 function verdict(at: SealedDatagramOpener, datagram: Buffer): string {
   const opened = at.open(datagram);
   return opened.kind === 'rejected' ? opened.why : text(opened.plain);
 }
 
-void t.test('a sealed datagram is read by whom it is for, and by nobody twice', (t) => {
+void t.test('an encrypted datagram is accepted only by its recipients, and only once', (t) => {
   for (const cipher of ['aes-256-gcm', 'chacha20-poly1305'] as const) {
     const from = sender({ cipher });
     const [two, three] = [receiver(TWO), receiver(THREE)];
     const toAll = from.seal(bytes('to all'), 'all');
     t.equal(toAll.length, 'to all'.length + CRYPTO_OVERHEAD_BYTES);
-    t.notOk(toAll.includes('to all'), 'nobody else can read it');
+    t.notOk(toAll.includes('to all'), 'the datagram does not contain the plaintext');
     t.equal(verdict(two, toAll), 'to all');
     t.equal(verdict(three, toAll), 'to all');
     t.equal(verdict(two, toAll), 'replayed');
     const toTwo = from.seal(bytes('the token'), TWO);
-    t.equal(verdict(three, toTwo), 'forged', 'a datagram for another node is no good here');
+    t.equal(verdict(three, toTwo), 'forged', 'a datagram for another node is rejected');
     t.equal(verdict(two, toTwo), 'the token');
   }
   t.end();
@@ -67,15 +70,19 @@ void t.test('every byte is authenticated', (t) => {
     t.equal(receiver().open(changed).kind, 'rejected', `byte ${at}`);
   }
   for (let length = 0; length < datagram.length; length += 1)
-    t.equal(receiver().open(datagram.subarray(0, length)).kind, 'rejected', `cut to ${length}`);
+    t.equal(
+      receiver().open(datagram.subarray(0, length)).kind,
+      'rejected',
+      `truncated to ${length} bytes`,
+    );
   t.end();
 });
 
-void t.test('what is refused, and as what', (t) => {
+void t.test('invalid datagrams are rejected with the correct reason', (t) => {
   const other = masterKey(randomBytes(256), 'ha');
   const named = masterKey(bytes('the same bytes, but the name differs'), 'ha');
   const renamed = masterKey(bytes('the same bytes, but the name differs'), 'hb');
-  t.not(named.fingerprint, renamed.fingerprint, 'a key belongs to the cluster of its name');
+  t.not(named.fingerprint, renamed.fingerprint, 'the key depends on the cluster name');
   const at = receiver();
   const rows: readonly (readonly [string, Buffer, string])[] = [
     ['noise', randomBytes(100).fill(0x11, 0, 1), 'garbage'],
@@ -86,20 +93,24 @@ void t.test('what is refused, and as what', (t) => {
   ];
   for (const [why, datagram, expected] of rows) t.equal(verdict(at, datagram), expected, why);
   const strange = verdict(at, sender({ master: other }).seal(bytes('x'), 'all'));
-  t.ok(strange === 'otherKey' || strange === 'forged', 'sealed with another key');
+  t.ok(strange === 'otherKey' || strange === 'forged', 'encrypted with another key');
   t.equal(verdict(receiver(TWO, []), sender({}).seal(bytes('x'), 'all')), 'otherMode');
   t.match(at.counters(), { opened: 0, garbage: 2, unlisted: 1, reflected: 1, otherMode: 1 });
   t.end();
 });
 
-void t.test('an earlier life is over once a later one has proven itself, and not before', (t) => {
+void t.test('an old incarnation is rejected only after a newer one is confirmed', (t) => {
   const at = receiver();
   const [old, young] = [sender({ epoch: 1 }), sender({ epoch: 2 })];
   t.match(at.open(old.seal(bytes('a'), 'all')), { isProven: false });
   at.confirmSender(ONE, 1, 1);
   t.match(at.open(old.seal(bytes('b'), 'all')), { isProven: true });
   t.match(at.open(young.seal(bytes('c'), 'all')), { isProven: false }, 'a candidate');
-  t.match(at.open(old.seal(bytes('d'), 'all')), { isProven: true }, 'which ends nothing yet');
+  t.match(
+    at.open(old.seal(bytes('d'), 'all')),
+    { isProven: true },
+    'a candidate does not invalidate the old incarnation',
+  );
   const answer = at.open(young.seal(bytes('e'), 'all'));
   t.match(answer, { isProven: false, epoch: 2, counter: 2 });
   at.confirmSender(ONE, 2, 2);
@@ -108,28 +119,43 @@ void t.test('an earlier life is over once a later one has proven itself, and not
   t.end();
 });
 
-void t.test('a life of a lower number is heard once the present one does not answer', (t) => {
-  const at = receiver();
-  const [ahead, right] = [sender({ epoch: 9000 }), sender({ epoch: 5 })];
-  at.open(ahead.seal(bytes('a'), 'all'));
-  at.confirmSender(ONE, 9000, 1);
-  t.match(at.open(right.seal(bytes('b'), 'all')), { kind: 'rejected', why: 'stale', sender: ONE });
-  at.distrustUnreachable(new Set([THREE]));
-  t.match(at.open(ahead.seal(bytes('c'), 'all')), { isProven: true }, 'it was there after all');
-  t.equal(verdict(at, right.seal(bytes('d'), 'all')), 'stale');
-  at.distrustUnreachable(new Set([THREE]));
-  t.match(at.open(right.seal(bytes('e'), 'all')), { isProven: false }, 'to be proven as any other');
-  at.confirmSender(ONE, 5, 3);
-  t.match(at.open(right.seal(bytes('f'), 'all')), { isProven: true });
-  t.match(
-    at.open(ahead.seal(bytes('g'), 'all')),
-    { isProven: false },
-    'the old one proves nothing',
-  );
-  t.end();
-});
+void t.test(
+  'an incarnation with a lower epoch is accepted once the current one is unreachable',
+  (t) => {
+    const at = receiver();
+    const [ahead, right] = [sender({ epoch: 9000 }), sender({ epoch: 5 })];
+    at.open(ahead.seal(bytes('a'), 'all'));
+    at.confirmSender(ONE, 9000, 1);
+    t.match(at.open(right.seal(bytes('b'), 'all')), {
+      kind: 'rejected',
+      why: 'stale',
+      sender: ONE,
+    });
+    at.distrustUnreachable(new Set([THREE]));
+    t.match(
+      at.open(ahead.seal(bytes('c'), 'all')),
+      { isProven: true },
+      'the current incarnation was reachable after all',
+    );
+    t.equal(verdict(at, right.seal(bytes('d'), 'all')), 'stale');
+    at.distrustUnreachable(new Set([THREE]));
+    t.match(
+      at.open(right.seal(bytes('e'), 'all')),
+      { isProven: false },
+      'the lower epoch must be confirmed like any other',
+    );
+    at.confirmSender(ONE, 5, 3);
+    t.match(at.open(right.seal(bytes('f'), 'all')), { isProven: true });
+    t.match(
+      at.open(ahead.seal(bytes('g'), 'all')),
+      { isProven: false },
+      'the previous incarnation is no longer trusted',
+    );
+    t.end();
+  },
+);
 
-void t.test('what was recorded before a restart of the receiver opens nothing after it', (t) => {
+void t.test('datagrams captured before the receiver restarts cannot be replayed afterward', (t) => {
   const from = sender({});
   const recorded = Array.from({ length: 10 }, (_, index) => from.seal(bytes(`r${index}`), 'all'));
   const again = receiver();
@@ -141,7 +167,7 @@ void t.test('what was recorded before a restart of the receiver opens nothing af
   t.end();
 });
 
-void t.test('keys are those of RFC 5869, and differ with every life, sender and cipher', (t) => {
+void t.test('keys are derived per RFC 5869 and differ by incarnation, sender and cipher', (t) => {
   const secret = randomBytes(64);
   const use = { cipher: 'aes-256-gcm', sender: 7, epoch: 1234567890123, counter: 1 } as const;
   const master = masterKey(secret, 'ha');
@@ -164,7 +190,7 @@ void t.test('keys are those of RFC 5869, and differ with every life, sender and 
   t.end();
 });
 
-void t.test('two keys are taken while keys change, one before and after', (t) => {
+void t.test('both keys are accepted during key rotation, and only one before and after', (t) => {
   const next = masterKey(randomBytes(256), 'ha');
   const [from, at] = [sender({}), receiver()];
   t.equal(verdict(at, from.seal(bytes('old'), 'all')), 'old');
@@ -180,8 +206,8 @@ void t.test('two keys are taken while keys change, one before and after', (t) =>
   t.end();
 });
 
-void t.test('the filter is HalfSipHash-2-4, as its authors published it', (t) => {
-  // Key 00 01 … 07, messages of 0, 4, 8 … bytes counting from 00.
+void t.test('the filter hash matches the published HalfSipHash-2-4 test vectors', (t) => {
+  // The key is 00 01 … 07. The messages are 0, 4, 8 … bytes long, and their bytes count up from 00.
   const key = [0x03020100, 0x07060504] as const;
   const message = Buffer.from(Array.from({ length: 64 }, (_, index) => index));
   const published: Readonly<Record<number, string>> = {
@@ -201,7 +227,7 @@ void t.test('the filter is HalfSipHash-2-4, as its authors published it', (t) =>
   t.end();
 });
 
-void t.test('forged floods leave nothing behind', (t) => {
+void t.test('a flood of forged datagrams leaves no state behind', (t) => {
   const at = receiver();
   const real = sender({});
   at.open(real.seal(bytes('a'), 'all'));
@@ -214,6 +240,6 @@ void t.test('forged floods leave nothing behind', (t) => {
     at.open(datagram);
   }
   t.equal(at.counters().forged, 20_000);
-  t.equal(verdict(at, real.seal(bytes('b'), 'all')), 'b', 'and the real sender is still heard');
+  t.equal(verdict(at, real.seal(bytes('b'), 'all')), 'b', 'the real sender is still accepted');
   t.end();
 });

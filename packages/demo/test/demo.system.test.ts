@@ -1,8 +1,9 @@
 /**
- * The whole demonstration, as `npm start -- --json` runs it, and its beginning once more: real processes
- * and a real cut of power.
- * What it promises of safety must hold. The two promises in milliseconds are told, not judged: a busy
- * machine breaks them, and `npm start` on a quiet one is where they are kept.
+ * Runs the full demo, as `npm start -- --json` does, and then its first steps again, with real processes and a real
+ * power cut.
+ *
+ * All safety invariants must hold. The two timing targets are reported but not asserted, because a busy machine
+ * misses them. Check them with `npm start` on an idle machine.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -20,13 +21,13 @@ type Step = {
   readonly held: boolean;
 };
 
-/** A limit on how long something may take; all others are about what must never happen. */
+/** Returns true if the check is a timing target. All other checks are safety invariants. */
 function isTimed(promise: string): boolean {
   return /(?:at most|within) [\d.]+ s/.test(promise);
 }
 
 void t.test(
-  'every promise of safety holds, and a second run at once works too',
+  'all safety invariants hold, and an immediate second run also works',
   { timeout: 400_000 },
   (t) => {
     const folder = mkdtempSync(join(PROJECT, '.demo-test-'));
@@ -50,7 +51,7 @@ void t.test(
       t.equal(
         new Set(result.steps.map(({ name }) => name)).size,
         steps + 1,
-        `${round}: all of its steps, and the whole`,
+        `${round}: every step and the overall result are reported`,
       );
       t.equal(done.status, late.length > 0 ? 1 : 0, `${round}: ${done.stderr.slice(-500)}`);
       if (!result.held) t.comment(done.stdout);

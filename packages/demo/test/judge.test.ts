@@ -12,7 +12,7 @@ import {
   type DemoProbeSample,
 } from '@holdfast/demo';
 
-/** `haone 7 start@100 beat@125` for one instance of the service. */
+/** Parses text such as `haone 7 start@100 beat@125` into the journal entries of one service instance. */
 function life(text: string): DemoServiceJournalEntry[] {
   const [node = '', pid = '', ...words] = text.split(' ');
   return words.map((word) => {
@@ -28,7 +28,7 @@ function life(text: string): DemoServiceJournalEntry[] {
 
 const off = (node: string, at: number): DemoInstanceEndProof => ({ kind: 'power-off', node, at });
 
-void t.test('two instances overlap unless the first was certainly over', (t) => {
+void t.test('two instances overlap unless the first is confirmed to have ended', (t) => {
   const rows: readonly {
     why: string;
     journal: readonly string[];
@@ -104,12 +104,12 @@ void t.test('two instances overlap unless the first was certainly over', (t) => 
   t.equal(
     demoAddressConflicts(life('hatwo 2 start@1 refused@2')).length,
     1,
-    'a taken address is a witness',
+    'an address that is already in use counts as a conflict',
   );
   t.end();
 });
 
-void t.test('the outage is the longest time between two answers around a failure', (t) => {
+void t.test('the outage is the longest gap between two responses around a failure', (t) => {
   const samples = (text: string): DemoProbeSample[] =>
     text.split(' ').map((each) => ({
       from: Number(each.slice(1)) - 5,
@@ -130,18 +130,21 @@ void t.test('the outage is the longest time between two answers around a failure
   t.end();
 });
 
-void t.test('a journal is read up to its last whole line, and nonsense is left out', (t) => {
-  const good = '{"kind":"beat","at":1,"pid":2,"node":"haone"}';
-  t.strictSame(parseDemoServiceJournal(`${good}\n{"kind":"be`), [
-    { kind: 'beat', at: 1, pid: 2, node: 'haone' },
-  ]);
-  t.strictSame(parseDemoServiceJournal(good), [], 'no line is whole');
-  const nonsense = ['{}', '[]', 'null', 'x', '{"kind":"dance","at":1,"pid":2,"node":"a"}'];
-  t.strictSame(parseDemoServiceJournal(`${nonsense.join('\n')}\n${good}\n`).length, 1);
-  t.end();
-});
+void t.test(
+  'a journal is read up to its last complete line, and invalid lines are skipped',
+  (t) => {
+    const good = '{"kind":"beat","at":1,"pid":2,"node":"haone"}';
+    t.strictSame(parseDemoServiceJournal(`${good}\n{"kind":"be`), [
+      { kind: 'beat', at: 1, pid: 2, node: 'haone' },
+    ]);
+    t.strictSame(parseDemoServiceJournal(good), [], 'no line is complete');
+    const nonsense = ['{}', '[]', 'null', 'x', '{"kind":"dance","at":1,"pid":2,"node":"a"}'];
+    t.strictSame(parseDemoServiceJournal(`${nonsense.join('\n')}\n${good}\n`).length, 1);
+    t.end();
+  },
+);
 
-void t.test('the report holds only if something was promised and all of it held', (t) => {
+void t.test('the report passes only if it has at least one check and all checks pass', (t) => {
   const row = (held: boolean): PromiseRow => ({ name: 'n', promise: 'p', measured: 'm', held });
   t.equal(demoReportOf([]).held, false);
   t.equal(demoReportOf([row(true), row(true)]).held, true);

@@ -35,68 +35,68 @@ async function ended(child: ChildProcess): Promise<void> {
   if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
 }
 
-void t.test('the nodes share the text of the example, with the relay for each of them', (t) => {
-  const seed = readFileSync(DEMO_SEED_CONF, 'utf8');
-  const conf = demoCorosyncConf(seed, { prefix: '127.9.8', devices: '127.9.9' });
-  t.match(conf, /ring0_addr: 127\.9\.8\.11\n {4}name: haone/);
-  t.match(conf, /ring0_addr: 127\.9\.8\.12\n {4}name: hatwo/);
-  t.notMatch(conf, /\$\{/, 'nothing is left to fill in');
-  const changed = conf.split('\n').filter((line) => !seed.split('\n').includes(line));
-  t.strictSame(
-    changed.map((line) => line.trim().split(':')[0]),
-    ['token', 'bindnetaddr', 'ring0_addr', 'ring0_addr'],
-    'every other line is as it is',
-  );
-  t.end();
-});
-
 void t.test(
-  'the service writes its life down, is found by the client, and is refused twice',
-  async (t) => {
-    const journal = join(folder, 'journal.jsonl');
-    const address = `${prefix}.100`;
-    const args = [main('service-main'), '--journal', journal, '--listen', `${address}:8080`];
-    const start = (node: string): ChildProcess =>
-      spawn(process.execPath, args, {
-        stdio: 'ignore',
-        env: { ...process.env, [OUTLET_PROCESS_MARK]: `m/${node}` },
-      });
-    const kinds = (node: string): string =>
-      [
-        ...new Set(
-          parseDemoServiceJournal(readFileSync(journal, 'utf8'))
-            .filter((each) => each.node === node)
-            .map((each) => each.kind),
-        ),
-      ].join(' ');
-
-    const probe = startDemoServiceProbe(address, 8080);
-    const first = start('haone');
-    await waitForDemoCondition('served', 10_000, () =>
-      probe.samples.some((sample) => sample.isServed),
+  'the nodes share the example configuration, with a relay address for each node',
+  (t) => {
+    const seed = readFileSync(DEMO_SEED_CONF, 'utf8');
+    const conf = demoCorosyncConf(seed, { prefix: '127.9.8', devices: '127.9.9' });
+    t.match(conf, /ring0_addr: 127\.9\.8\.11\n {4}name: haone/);
+    t.match(conf, /ring0_addr: 127\.9\.8\.12\n {4}name: hatwo/);
+    t.notMatch(conf, /\$\{/, 'no placeholders remain');
+    const changed = conf.split('\n').filter((line) => !seed.split('\n').includes(line));
+    t.strictSame(
+      changed.map((line) => line.trim().split(':')[0]),
+      ['token', 'bindnetaddr', 'ring0_addr', 'ring0_addr'],
+      'all other lines are unchanged',
     );
-    await waitForDemoCondition('it beats', 5000, () => kinds('haone') === 'start serving beat');
-    const second = start('hatwo');
-    await ended(second);
-    t.equal(second.exitCode, 1);
-    t.equal(kinds('hatwo'), 'start refused', 'the address betrays a second instance');
-    first.kill('SIGTERM');
-    await ended(first);
-    t.equal(first.exitCode, 0);
-    t.equal(kinds('haone'), 'start serving beat stop');
-    await waitForDemoCondition(
-      'the client notices',
-      5000,
-      () => probe.samples.at(-1)?.isServed === false,
-    );
-    await probe.stop();
-    const third = start('hatwo');
-    await waitForDemoCondition('it beats', 5000, () => kinds('hatwo').includes('beat'));
-    third.kill('SIGKILL');
-    await ended(third);
-    t.notMatch(kinds('hatwo'), /stop/, 'killed: no word of its own');
+    t.end();
   },
 );
+
+void t.test('the service writes a journal, serves the client, and cannot run twice', async (t) => {
+  const journal = join(folder, 'journal.jsonl');
+  const address = `${prefix}.100`;
+  const args = [main('service-main'), '--journal', journal, '--listen', `${address}:8080`];
+  const start = (node: string): ChildProcess =>
+    spawn(process.execPath, args, {
+      stdio: 'ignore',
+      env: { ...process.env, [OUTLET_PROCESS_MARK]: `m/${node}` },
+    });
+  const kinds = (node: string): string =>
+    [
+      ...new Set(
+        parseDemoServiceJournal(readFileSync(journal, 'utf8'))
+          .filter((each) => each.node === node)
+          .map((each) => each.kind),
+      ),
+    ].join(' ');
+
+  const probe = startDemoServiceProbe(address, 8080);
+  const first = start('haone');
+  await waitForDemoCondition('served', 10_000, () =>
+    probe.samples.some((sample) => sample.isServed),
+  );
+  await waitForDemoCondition('it beats', 5000, () => kinds('haone') === 'start serving beat');
+  const second = start('hatwo');
+  await ended(second);
+  t.equal(second.exitCode, 1);
+  t.equal(kinds('hatwo'), 'start refused', 'the address conflict reveals a second instance');
+  first.kill('SIGTERM');
+  await ended(first);
+  t.equal(first.exitCode, 0);
+  t.equal(kinds('haone'), 'start serving beat stop');
+  await waitForDemoCondition(
+    'the client notices',
+    5000,
+    () => probe.samples.at(-1)?.isServed === false,
+  );
+  await probe.stop();
+  const third = start('hatwo');
+  await waitForDemoCondition('it beats', 5000, () => kinds('hatwo').includes('beat'));
+  third.kill('SIGKILL');
+  await ended(third);
+  t.notMatch(kinds('hatwo'), /stop/, 'a killed instance writes no stop entry');
+});
 
 async function endpoint(address: string): Promise<{ socket: Socket; heard: string[] }> {
   const socket = createSocket('udp4');
@@ -110,7 +110,7 @@ async function endpoint(address: string): Promise<{ socket: Socket; heard: strin
 }
 
 void t.test(
-  'the relay carries datagrams both ways, drops them when cut, and ends with its parent',
+  'the relay forwards datagrams both ways, drops them when cut, and exits with its parent',
   async (t) => {
     const control = join(folder, 'relay.sock');
     const config = {
@@ -139,7 +139,11 @@ void t.test(
       5000,
       () => one.heard.length === 1 && two.heard.length === 1,
     );
-    t.strictSame(two.heard, [`hello from ${prefix}.11:5405`], 'from where hatwo knows haone');
+    t.strictSame(
+      two.heard,
+      [`hello from ${prefix}.11:5405`],
+      'the source is the address that hatwo has for haone',
+    );
     t.strictSame(one.heard, [`hi from ${prefix}.12:5405`]);
 
     await askLabControl(control, { do: 'cut' });
@@ -159,7 +163,7 @@ void t.test(
   },
 );
 
-void t.test('what a crash left behind is ended by the next run, and nobody else', async (t) => {
+void t.test('the next run kills the processes left by a crash, and no others', async (t) => {
   const record = join(folder, 'processes.json');
   const mark = '0123456789abcdef';
   t.equal(findDemoRun(record).kind, 'nothing');
@@ -176,28 +180,28 @@ void t.test('what a crash left behind is ended by the next run, and nobody else'
   t.equal(
     isProcessAlive({ ...known, startedAtTicks: known.startedAtTicks + 1 }),
     false,
-    'the same pid at another time is a stranger',
+    'the same PID with another start time is a different process',
   );
   const dead = { pid: 999_999_999, startedAtTicks: 1 };
   writeDemoRunRecord(record, { mark, demo: dead, lab: null, relay: known });
   const found = findDemoRun(record);
   if (found.kind !== 'left-over') throw new Error(found.kind);
-  t.equal(await endDemoRun(record, found.record), 1, 'one had to be found by its mark');
+  t.equal(await endDemoRun(record, found.record), 1, 'one process had to be found by its mark');
   await Promise.all([ended(left), ended(relay)]);
-  t.equal(stranger.exitCode ?? stranger.signalCode, null, 'the stranger lives');
+  t.equal(stranger.exitCode ?? stranger.signalCode, null, 'the unrelated process is still running');
   t.equal(findDemoRun(record).kind, 'nothing');
 
   const running = identifyDemoProcess(stranger.pid);
   if (running === null) throw new Error('it must live');
   writeDemoRunRecord(record, { mark, demo: running, lab: null, relay: null });
-  t.equal(findDemoRun(record).kind, 'busy', 'a demonstration that goes on is left alone');
+  t.equal(findDemoRun(record).kind, 'busy', 'a running demo is left alone');
   stranger.kill('SIGKILL');
   await ended(stranger);
   writeFileSync(record, '{"mark":"","demo":{"pid":1,"startedAtTicks":1}}');
-  t.equal(findDemoRun(record).kind, 'nothing', 'a record without a mark is no licence to kill');
+  t.equal(findDemoRun(record).kind, 'nothing', 'a record without a mark is ignored');
 });
 
-void t.test('paths are short enough for sockets, seen from the project', (t) => {
+void t.test('paths relative to the project are short enough for sockets', (t) => {
   const at = demoFolderAt(join(PROJECT_FOLDER, '.demo'));
   t.equal(at.path, '.demo');
   t.equal(at.root('haone'), '.demo/haone');
@@ -205,7 +209,7 @@ void t.test('paths are short enough for sockets, seen from the project', (t) => 
   t.end();
 });
 
-void t.test('waiting ends with the answer, or with a sentence', async (t) => {
+void t.test('a wait returns the value or fails with a message', async (t) => {
   let asked = 0;
   t.equal(
     await waitForDemoValue('three', 5000, () => ((asked += 1) === 3 ? 'yes' : undefined)),
@@ -219,7 +223,7 @@ void t.test('waiting ends with the answer, or with a sentence', async (t) => {
   t.equal(await staysTrue(5000, () => false), false);
 });
 
-void t.test('the table and the timeline read well', (t) => {
+void t.test('the table and the timeline are formatted correctly', (t) => {
   const table = formatPromiseTable(
     [
       {

@@ -1,4 +1,4 @@
-/** Two copies that were apart: what each has alone, and what may be dropped. */
+/** Tests two DRBD copies that were disconnected: which data only one of them has, and which data may be discarded. */
 import assert from 'node:assert/strict';
 import {
   type DrbdCopy,
@@ -37,42 +37,45 @@ function promote(pair: FakeDrbdPair, node: string): void {
 }
 
 for (const version of [8, 9] as const) {
-  void t.test(`DRBD ${version}: a split brain is told from a copy that is behind`, async (t) => {
-    const pair = new FakeDrbdPair({ version });
-    up(pair);
-    promote(pair, 'haone');
-    const judge = async (): Promise<unknown> => {
-      const [one, other] = await copiesOf(pair);
-      assert(one && other);
-      return judgeDrbdPair(one, other);
-    };
-    t.same(await judge(), { kind: 'connected' });
-    pair.cutLink();
-    pair.write('haone', 'a');
-    t.same(await judge(), { kind: 'ahead', node: 'haone' });
-    t.match(planDrbdRecovery(await copiesOf(pair), 'hatwo'), {
-      fault: /no split brain: haone has all of the other node's data plus newer changes/,
-    });
-    promote(pair, 'hatwo');
-    pair.write('hatwo', 'b');
-    pair.write('hatwo', 'c');
-    t.same(await judge(), { kind: 'diverged' });
-    pair.mendLink();
-    t.same(await judge(), { kind: 'diverged' }, 'they refuse each other');
-    const copies = await copiesOf(pair);
-    t.same(copies.map(drbdUnsyncedBytes), [4096, 8192]);
-    t.match(planDrbdRecovery(copies, 'haone'), {
-      fault: /r0 is promoted on hatwo, whose data would be discarded/,
-    });
-    pair.run('hatwo', ['drbdadm', 'secondary', 'r0']);
-    t.match(planDrbdRecovery(await copiesOf(pair), 'haone'), {
-      value: { kept: { node: 'haone' }, dropped: { node: 'hatwo' } },
-    });
-    t.match(planDrbdRecovery(await copiesOf(pair), 'hathree'), { fault: /on haone, hatwo/ });
-  });
+  void t.test(
+    `DRBD ${version}: a split brain is distinguished from an outdated copy`,
+    async (t) => {
+      const pair = new FakeDrbdPair({ version });
+      up(pair);
+      promote(pair, 'haone');
+      const judge = async (): Promise<unknown> => {
+        const [one, other] = await copiesOf(pair);
+        assert(one && other);
+        return judgeDrbdPair(one, other);
+      };
+      t.same(await judge(), { kind: 'connected' });
+      pair.cutLink();
+      pair.write('haone', 'a');
+      t.same(await judge(), { kind: 'ahead', node: 'haone' });
+      t.match(planDrbdRecovery(await copiesOf(pair), 'hatwo'), {
+        fault: /no split brain: haone has all of the other node's data plus newer changes/,
+      });
+      promote(pair, 'hatwo');
+      pair.write('hatwo', 'b');
+      pair.write('hatwo', 'c');
+      t.same(await judge(), { kind: 'diverged' });
+      pair.mendLink();
+      t.same(await judge(), { kind: 'diverged' }, 'the nodes refuse to reconnect');
+      const copies = await copiesOf(pair);
+      t.same(copies.map(drbdUnsyncedBytes), [4096, 8192]);
+      t.match(planDrbdRecovery(copies, 'haone'), {
+        fault: /r0 is promoted on hatwo, whose data would be discarded/,
+      });
+      pair.run('hatwo', ['drbdadm', 'secondary', 'r0']);
+      t.match(planDrbdRecovery(await copiesOf(pair), 'haone'), {
+        value: { kept: { node: 'haone' }, dropped: { node: 'hatwo' } },
+      });
+      t.match(planDrbdRecovery(await copiesOf(pair), 'hathree'), { fault: /on haone, hatwo/ });
+    },
+  );
 }
 
-void t.test('in doubt nothing is dropped', async (t) => {
+void t.test('no data is discarded if the state is uncertain', async (t) => {
   const pair = new FakeDrbdPair();
   up(pair);
   pair.cutLink();
@@ -100,8 +103,8 @@ void t.test('in doubt nothing is dropped', async (t) => {
     t.match(planDrbdRecovery(copies, 'haone'), { ok: false, fault }, why);
 });
 
-void t.test('generations, as the user’s guide compares them', (t) => {
-  /** MODEL: `drbdadm get-gi`. */
+void t.test('generations are compared as described in the DRBD user’s guide', (t) => {
+  /** MODEL: simulated output of `drbdadm get-gi`. */
   const gi = (...uuids: readonly string[]): string =>
     `${[0, 1, 2, 3].map((at) => (uuids[at] ?? '').padStart(16, '0')).join(':')}:1:1:0:0:0:0:0\n`;
   const table: readonly (readonly [string, string, string, string | undefined])[] = [
@@ -126,7 +129,7 @@ void t.test('generations, as the user’s guide compares them', (t) => {
   t.end();
 });
 
-void t.test('times alone are kept until the copies are equal', (t) => {
+void t.test('periods without the peer are recorded until the copies are in sync', (t) => {
   const alone = statusOf('WFConnection Primary/Unknown UpToDate/DUnknown');
   const resync = statusOf('SyncSource Primary/Secondary UpToDate/Inconsistent');
   const first = noteDrbdAloneTime([], alone, 1000);
@@ -137,15 +140,15 @@ void t.test('times alone are kept until the copies are equal', (t) => {
   t.equal(noteDrbdAloneTime(over, resync, 31_000), over, 'nothing to write');
   t.equal(noteDrbdAloneTime(over, alone, 41_000).length, 2);
   const connected = statusOf('Connected Primary/Secondary UpToDate/UpToDate');
-  t.same(noteDrbdAloneTime(over, connected, 51_000), [], 'the other copy has it all');
+  t.same(noteDrbdAloneTime(over, connected, 51_000), [], 'the other copy has all the data');
   t.end();
 });
 
-void t.test('a copy is kept where the disk does not become full', (t) => {
+void t.test('a backup copy is kept only if it does not fill the disk', (t) => {
   const GIB = 1024 ** 3;
   const disk = { freeBytes: 10 * GIB, totalBytes: 100 * GIB };
   t.equal(hasRoomForDrbdCopy(5 * GIB, disk), true);
-  t.equal(hasRoomForDrbdCopy(5 * GIB + 1, disk), false, 'a twentieth stays free');
+  t.equal(hasRoomForDrbdCopy(5 * GIB + 1, disk), false, '5% of the disk stays free');
   t.equal(hasRoomForDrbdCopy(1, { freeBytes: 100 * 1024 ** 2, totalBytes: GIB }), false);
   t.end();
 });

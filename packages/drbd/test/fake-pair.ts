@@ -1,6 +1,6 @@
 /**
- * Two nodes with a replicated disk that do not exist. What they answer is modelled on the documented output of
- * DRBD 8.4 and 9; what they do, on the user's guide: generations, split brain, discarded data.
+ * Simulates two nodes with a replicated disk. The output is modeled on the documented output of DRBD 8.4 and 9. The
+ * behavior (generations, split brain, discarded data) follows the DRBD user's guide.
  */
 import type { DrbdCommandEnd } from '@holdfast/drbd';
 
@@ -13,12 +13,12 @@ type Node = {
   role: 'Primary' | 'Secondary';
   disk: string;
   link: Link;
-  /** Its last `connect` had `--discard-my-data`. */
+  /** True if the last `connect` used `--discard-my-data`. */
   discards: boolean;
   generations: readonly [current: number, base: number, older: number, oldest: number];
   writes: readonly string[];
   unsyncedKib: number;
-  /** Somebody has the device open. */
+  /** True if a process has the device open. */
   isBusy: boolean;
 };
 
@@ -65,7 +65,7 @@ export class FakeDrbdPair {
     return node === this.#nodes[0] ? this.#nodes[1] : this.#nodes[0];
   }
 
-  /** A program writes there, with fsync. */
+  /** Simulates an application write with fsync on the given node. */
   write(name: string, text: string): void {
     const node = this.node(name);
     if (node.role !== 'Primary') throw new Error(`${name} is no primary`);
@@ -90,7 +90,7 @@ export class FakeDrbdPair {
     this.#loseLink(this.#peerOf(node));
   }
 
-  /** Undefined: that is no command of DRBD's. */
+  /** Runs a command on the given node. Returns undefined if it is not a DRBD command. */
   run(name: string, [program, ...words]: readonly string[]): DrbdCommandEnd | undefined {
     const node = this.node(name);
     if (program === 'uname') return said(`${name}\n`);
@@ -173,7 +173,7 @@ export class FakeDrbdPair {
     for (const node of this.#nodes) Object.assign(node, { ...equal, writes, generations });
   }
 
-  /** Whose data both have afterwards; undefined: a split brain that nobody has decided. */
+  /** Returns the node whose data both have after the resync, or undefined for an unresolved split brain. */
   #sourceOf(one: Node, other: Node): Node | undefined {
     const [current, base] = one.generations;
     const [otherCurrent, otherBase] = other.generations;
@@ -298,7 +298,7 @@ function newNode(name: string): Node {
 function generationsText({ generations, role }: Node): string {
   const [current, ...older] = generations;
   const uuid = (value: number): string => value.toString(16).toUpperCase().padStart(16, '0');
-  // The lowest bit says that it is a primary.
+  // The lowest bit indicates that the node is primary.
   const uuids = [uuid(current + (role === 'Primary' ? 1 : 0)), ...older.map(uuid)];
   return `${uuids.join(':')}:1:1:0:0:0:0:0`;
 }

@@ -1,4 +1,4 @@
-/** What may be promoted: the table stands before the code that must not lose a write. */
+/** Tests which copies may be promoted. The table specifies the behavior of code that must never lose a write. */
 import { scoreDrbdPromotion } from '@holdfast/drbd';
 import t from 'tap';
 import { statusOf } from './samples.js';
@@ -8,7 +8,7 @@ const UNGUARDED = { isGuarded: false, allowsDataLoss: false };
 const RISKY = { isGuarded: false, allowsDataLoss: true };
 
 void t.test('a copy that may lack writes has no score', (t) => {
-  /** Connection, roles, disks: as /proc/drbd has them. */
+  /** The states are the connection, roles and disks, as shown in /proc/drbd. */
   const table: readonly (readonly [why: string, states: string, terms: object, wanted: object])[] =
     [
       ['equal', 'Connected Secondary/Secondary UpToDate/UpToDate', UNGUARDED, { value: 10_000 }],
@@ -99,7 +99,7 @@ void t.test('a copy that may lack writes has no score', (t) => {
   t.end();
 });
 
-void t.test('one bad volume keeps all of them back', (t) => {
+void t.test('one bad volume prevents the promotion of all volumes', (t) => {
   const good = statusOf('Connected Secondary/Secondary UpToDate/UpToDate');
   const outdated = { volume: 1, disk: 'Outdated', isClient: false };
   const both = { ...good, volumes: [...good.volumes, outdated] };

@@ -1,4 +1,4 @@
-/** What DRBD prints, read into one form. */
+/** Tests parsing DRBD's output formats into a common representation. */
 import { type DrbdHost, readDrbdCopies, readDrbdResources } from '@holdfast/drbd';
 import t from 'tap';
 import { parseDrbdConf } from '#src/conf.js';
@@ -8,7 +8,7 @@ import { DUMP, DUMP_TIEBREAKER, PROC_RESYNC, procDrbd, RESOURCE, SETUP_STATUS } 
 
 const ZERO = '0'.repeat(16);
 
-void t.test('DRBD 8.4 tells states by minor number', (t) => {
+void t.test('DRBD 8.4 reports states by minor number', (t) => {
   t.match(parseProcDrbd(PROC_RESYNC, RESOURCE), {
     role: 'Secondary',
     volumes: [{ volume: 0, disk: 'Inconsistent' }],
@@ -24,13 +24,13 @@ void t.test('DRBD 8.4 tells states by minor number', (t) => {
   t.match(
     parseProcDrbd(PROC_RESYNC, both),
     { peers: [{ connection: 'Connecting' }] },
-    'the worst of two',
+    'the worse of the two states is used',
   );
   for (const minor of [3, 4])
     t.equal(
       parseProcDrbd(PROC_RESYNC, { ...RESOURCE, volumes: [{ ...second, minor }] }),
       undefined,
-      'not up',
+      'the resource is not up',
     );
   t.match(parseProcDrbd(procDrbd('StandAlone Primary/Unknown UpToDate/DUnknown'), RESOURCE), {
     peers: [{ connection: 'StandAlone', role: 'Unknown' }],
@@ -38,7 +38,7 @@ void t.test('DRBD 8.4 tells states by minor number', (t) => {
   t.end();
 });
 
-void t.test('DRBD 9 tells them in JSON', (t) => {
+void t.test('DRBD 9 reports states in JSON', (t) => {
   const three = { name: 'r0', hosts: ['haone', 'hatwo', 'hathree'] };
   t.match(parseDrbdSetupStatus(SETUP_STATUS, three), {
     role: 'Primary',
@@ -53,18 +53,18 @@ void t.test('DRBD 9 tells them in JSON', (t) => {
   t.match(
     parseDrbdSetupStatus(SETUP_STATUS.replace('"hatwo"', '"other"'), two),
     { peers: [{ connection: 'StandAlone' }] },
-    'a copy that is not found by its name counts as one that is refused',
+    'a copy that is not found by name counts as StandAlone',
   );
-  t.equal(parseDrbdSetupStatus('[\n]\n', three), undefined, 'it is down');
+  t.equal(parseDrbdSetupStatus('[\n]\n', three), undefined, 'the resource is down');
   t.match(
     parseDrbdSetupStatus('[{"name":"r0","role":"Secondary"}]', three),
     { peers: [{ connection: 'StandAlone' }] },
-    'a peer that DRBD does not mention is not there, and counts as unknown',
+    'a peer that DRBD does not list is absent and counts as unknown',
   );
   t.end();
 });
 
-void t.test('drbd.conf: volumes of this host, and whether a lone primary waits', (t) => {
+void t.test('drbd.conf yields the local volumes and whether a disconnected primary waits', (t) => {
   t.match(parseDrbdConf(DUMP, 'haone'), [
     {
       ...{ name: 'r0', hosts: ['haone', 'hatwo'], host: 'haone', isGuarded: true },
@@ -80,7 +80,11 @@ void t.test('drbd.conf: volumes of this host, and whether a lone primary waits',
   ]);
   t.match(parseDrbdConf(DUMP, 'hatwo'), [{ name: 'r0', volumes: [{ disk: '/dev/sdb1' }] }]);
   const with9 = DUMP.replace('resource-only', 'resource-only;\n quorum majority');
-  t.equal(parseDrbdConf(with9, 'hathree')[0]?.isGuarded, true, 'quorum is as good');
+  t.equal(
+    parseDrbdConf(with9, 'hathree')[0]?.isGuarded,
+    true,
+    'quorum protects as well as fencing',
+  );
   t.end();
 });
 
@@ -111,7 +115,7 @@ void t.test('a host without a disk has no copy', async (t) => {
   t.same(await readDrbdCopies(hostOf('hathree'), 'hathree'), { ok: true, value: [] });
 });
 
-void t.test('what is common to all resources counts for one', async (t) => {
+void t.test('the common section applies to each resource', async (t) => {
   const [common = ''] = /^common .*?^}$/ms.exec(DUMP) ?? [];
   const host: DrbdHost = {
     run: ([program, , name]) => {

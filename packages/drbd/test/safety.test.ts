@@ -39,7 +39,7 @@ function scoreOf(status: DrbdStatus | undefined) {
   return score.ok ? score.value : undefined;
 }
 
-/** A host that answers each command line with a text. Other commands fail. */
+/** Returns a mock host that prints the given output for each listed command line. Other commands fail. */
 function hostWith(answers: Record<string, string>): DrbdHost {
   return {
     run: (command) => {
@@ -53,7 +53,7 @@ function hostWith(answers: Record<string, string>): DrbdHost {
   };
 }
 
-void t.test('settings that lose acknowledged writes are named', (t) => {
+void t.test('settings that lose acknowledged writes are reported', (t) => {
   for (const [text, risk] of [
     [dump(`${SAFE} net { protocol A; }`), /"protocol C" instead of A/],
     [dump(`${SAFE} protocol B;`), /instead of B/],
@@ -147,7 +147,7 @@ void t.test('a copy without quorum or with frozen I/O does not have the best sco
 });
 
 void t.test(
-  'DRBD 8.4 is asked for its minor numbers, which drbd.conf may have changed',
+  'minor numbers are read from DRBD 8.4, because drbd.conf may have changed',
   async (t) => {
     const host = hostWith({
       'cat /proc/drbd': procDrbd('Connected Primary/Secondary UpToDate/UpToDate'),

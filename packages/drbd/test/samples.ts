@@ -1,6 +1,7 @@
 /**
- * Outputs of DRBD: of the module 8.4.11, and of drbd-utils 9.22 for both versions. Those marked MODEL were written by
- * hand after its manuals and user's guide: DRBD 9's module is not to be had where these tests were made.
+ * Sample output of the DRBD 8.4.11 kernel module, and of drbd-utils 9.22 for both DRBD versions. Samples marked MODEL
+ * were not captured but written from the manuals and the user's guide, because the DRBD 9 module was not available in
+ * the test environment.
  */
 import assert from 'node:assert/strict';
 import type { DrbdResource, DrbdStatus } from '@holdfast/drbd';
@@ -14,7 +15,7 @@ export const RESOURCE: DrbdResource = {
   isGuarded: true,
 };
 
-/** /proc/drbd of 8.4 with these states, `CONNECTION ROLES DISKS`. */
+/** Returns the /proc/drbd of DRBD 8.4 for the given states, in the form `CONNECTION ROLES DISKS`. */
 export function procDrbd(states: string, outOfSyncKib = 0): string {
   const [connection = '', roles = '', disks = ''] = states.split(' ');
   return `version: 8.4.11 (api:1/proto:86-101)
@@ -30,7 +31,7 @@ export function statusOf(states: string): DrbdStatus {
   return status;
 }
 
-/** MODEL where it has more than one minor: those that are not in use are left out or named so. */
+/** A resync in progress. The additional minors are MODEL: unused minors are omitted or shown as Unconfigured. */
 export const PROC_RESYNC = `version: 8.4.11 (api:1/proto:86-101)
 srcversion: 38031647EEF756E2E7AF5CF 
  0: cs:SyncTarget ro:Secondary/Primary ds:Inconsistent/UpToDate C r-----
@@ -43,7 +44,7 @@ srcversion: 38031647EEF756E2E7AF5CF
     ns:0 nr:0 dw:0 dr:0 al:0 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:76
 `;
 
-/** MODEL: DRBD 9 with three copies; one peer is StandAlone, one has no disk on purpose. */
+/** MODEL: DRBD 9 with three copies. One peer is StandAlone, and one is intentionally diskless. */
 export const SETUP_STATUS = `[
 {
   "name": "r0",
@@ -121,7 +122,7 @@ export const SETUP_STATUS = `[
 ]
 `;
 
-/** MODEL: `drbdadm dump`, with one resource as DRBD 9 writes it, and one whose device stands for both hosts. */
+/** MODEL: `drbdadm dump` with one resource in DRBD 9 format, and one whose device is declared once for both hosts. */
 export const DUMP = `# /etc/drbd.conf
 global {
     usage-count yes;
@@ -185,7 +186,7 @@ resource shared {
 }
 `;
 
-/** `drbdadm dump` for DRBD 9: two copies, and a third host that counts for the quorum alone. */
+/** Output of `drbdadm dump` for DRBD 9 with two copies and a third host that only counts toward quorum. */
 export const DUMP_TIEBREAKER = `# resource r0 on haone: not ignored, not stacked
 # defined at /host/nine.res:2
 resource r0 {

@@ -1,11 +1,11 @@
 /**
- * Goal: whatever agents do, a resource never has two operations at once (killed ones that linger
- * count), every one-off is reported exactly once, a cancelled monitor never runs again, and in the end
- * nothing is left waiting.
+ * Checks that, regardless of agent behavior, a resource never has two concurrent operations (including killed ones
+ * that have not exited), every one-time operation is reported exactly once, a canceled monitor never runs again, and
+ * nothing is left queued at the end.
  *
- * Method: draw a workload and agent durations from a seed (some longer than any timeout, some that
- * take their time to die, monitors that are repeated elsewhere), run them on a simulated clock, check
- * after every step. A failure prints its seed: SEED=n replays it.
+ * The test generates a workload and agent durations from a seed, runs them on a simulated clock, and checks after
+ * every step. Some agents exceed every timeout, some are slow to exit when killed, and some monitors are repeated
+ * outside the executor. A failure prints its seed; set SEED=n to replay it.
  */
 import {
   assert,
@@ -39,27 +39,30 @@ type World = {
   repeats: number;
 };
 
-void t.test('one operation at a time, each reported once, and all come to rest', (t) => {
-  let runs = 0;
-  let kills = 0;
-  let repeats = 0;
-  for (const seed of SEEDS) {
-    try {
-      const world = simulate(seed);
-      runs += world.runs;
-      kills += world.kills;
-      repeats += world.repeats;
-    } catch (cause) {
-      t.fail(`SEED=${seed}: ${String(cause)}`);
+void t.test(
+  'operations run one at a time, each is reported once, and the executor becomes idle',
+  (t) => {
+    let runs = 0;
+    let kills = 0;
+    let repeats = 0;
+    for (const seed of SEEDS) {
+      try {
+        const world = simulate(seed);
+        runs += world.runs;
+        kills += world.kills;
+        repeats += world.repeats;
+      } catch (cause) {
+        t.fail(`SEED=${seed}: ${String(cause)}`);
+      }
     }
-  }
-  t.ok(runs > SEEDS.length * 10, `${runs} runs`);
-  t.ok(kills > 0, `${kills} kills`);
-  t.ok(repeats > SEEDS.length / 2, `${repeats} repeats`);
-  t.end();
-});
+    t.ok(runs > SEEDS.length * 10, `${runs} runs`);
+    t.ok(kills > 0, `${kills} kills`);
+    t.ok(repeats > SEEDS.length / 2, `${repeats} repeats`);
+    t.end();
+  },
+);
 
-void t.test('the same seed gives the same story', (t) => {
+void t.test('the same seed gives the same run', (t) => {
   t.equal(simulate(7).runs, simulate(7).runs);
   t.end();
 });
@@ -113,7 +116,7 @@ function apply(world: World, effect: ExecutorEffect, at: number): void {
     case 'kill': {
       world.kills += 1;
       const within = dice.chance(1, 10) ? 8000 : dice.below(20);
-      // One that is repeated is first taken back.
+      // For a repeated monitor, the repetition is ended first.
       if (endRepeat(world, effect.call, at, within)) return;
       const index = pending.findIndex(
         ({ input }) => input.kind === 'exited' && input.call === effect.call,
@@ -156,7 +159,10 @@ function apply(world: World, effect: ExecutorEffect, at: number): void {
   }
 }
 
-/** False where it is not repeated any more. What runs then ends within so many ms. */
+/**
+ * Ends the repetition of a monitor, or returns false if it is no longer repeated. A run in progress exits within
+ * `within` milliseconds.
+ */
 function endRepeat({ dice, pending }: World, call: CallId, at: number, within: number): boolean {
   const index = pending.findIndex(({ input }) => {
     return input.kind === 'repeat-ended' && input.call === call;
@@ -174,7 +180,7 @@ function endRepeat({ dice, pending }: World, call: CallId, at: number, within: n
   return true;
 }
 
-/** The earlier of the next thing that happens and the machine's own deadline. */
+/** Returns the next pending event or a tick at the state machine's deadline, whichever is earlier. */
 function takeNext(pending: Event[], due: Instant | undefined): Event | undefined {
   pending.sort((a, b) => a.at - b.at);
   const first = pending[0];
@@ -184,7 +190,10 @@ function takeNext(pending: Event[], due: Instant | undefined): Event | undefined
   return pending.shift();
 }
 
-/** Monitors only on r0 every second and r1 every three: the end of the run cancels exactly these. */
+/**
+ * Returns a random input. Recurring monitors run only on r0 (every second) and r1 (every three seconds), because the
+ * end of the run cancels exactly these two.
+ */
 function drawInput(dice: Prng, userData: string): ExecutorInput {
   const resource = resourceId(`r${dice.below(4)}`);
   const timeoutMs = milliseconds(10_000);

@@ -1,14 +1,14 @@
-/** What happens to operations that take too long, and what an agent that failed has said. */
+/** Tests operations that time out, and the output of failed agents. */
 import { callId, milliseconds } from '@holdfast/base';
 import t from 'tap';
 import { db, driven, every, op, result, say, web } from './support.ts';
 
-void t.test('a probe that does not answer is asked once more before it counts', (t) => {
+void t.test('a probe that times out is retried once before it is reported', (t) => {
   const { effects, ask, exit, tick } = driven();
   t.same(ask(op(web, 'monitor'), 0), ['run web monitor #1']);
   t.same(ask(op(web, 'start'), 1), []);
   t.same(tick(20_000), ['kill #1', 'note operation-timed-out']);
-  t.same(exit(1, 1, 20_010), ['run web monitor #2'], 'before anything else');
+  t.same(exit(1, 1, 20_010), ['run web monitor #2'], 'the retry runs before queued operations');
   t.same(exit(2, 0, 20_020), ['report web monitor done 0', 'run web start #3']);
   exit(3, 0, 20_030);
 
@@ -22,16 +22,16 @@ void t.test('a probe that does not answer is asked once more before it counts', 
   t.end();
 });
 
-void t.test('one that cannot be killed is reported all the same', (t) => {
+void t.test('a probe that cannot be killed is still reported', (t) => {
   const { ask, tick, exit } = driven();
   ask(op(web, 'monitor'), 0);
   tick(20_000);
   t.same(tick(25_000), ['note will-not-die', 'report web monitor timed-out 1']);
-  t.same(exit(1, 1, 90_000), [], 'and not asked again');
+  t.same(exit(1, 1, 90_000), [], 'the probe is not retried');
   t.end();
 });
 
-void t.test('a monitor that recurs is not asked again: its failure counts', (t) => {
+void t.test('a recurring monitor that times out is reported without a retry', (t) => {
   const { ask, tick } = driven();
   ask(every(web, 10_000), 0);
   t.same(tick(20_000), ['kill #1', 'note operation-timed-out', 'report web monitor timed-out 1']);
@@ -50,7 +50,7 @@ void t.test('with on-fail=block only the agent itself is killed', (t) => {
   t.end();
 });
 
-void t.test('a stop is traced as it was asked for, not as the start was', (t) => {
+void t.test('a stop uses its own trace settings, not those of the start', (t) => {
   const { ask, effects } = driven();
   ask(op(web, 'start', { parameters: { ip: '1', trace_ra: '1', trace_dir: '/tmp/a' } }), 0);
   effects({ kind: 'exited', call: callId(1), result: result(0) }, 5);
@@ -59,7 +59,7 @@ void t.test('a stop is traced as it was asked for, not as the start was', (t) =>
   t.end();
 });
 
-void t.test('what a failed agent printed is told, and the end of it where it is long', (t) => {
+void t.test('the output of a failed agent is logged, and only its end if it is long', (t) => {
   const { ask, effects } = driven();
   ask(op(web, 'start'), 0);
   const output = `${'x'.repeat(5000)}disk full\n`;

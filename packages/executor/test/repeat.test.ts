@@ -1,4 +1,4 @@
-/** Monitors that whoever runs agents repeats by itself. */
+/** Tests monitors that the agent runner repeats on its own. */
 import { callId, milliseconds } from '@holdfast/base';
 import { executorDeadline } from '@holdfast/executor';
 import t from 'tap';
@@ -6,7 +6,7 @@ import { type Driven, driven, every, op, result, web } from './support.ts';
 
 const again = result(0, { isRepeatable: true });
 
-/** A monitor every 10 s that is repeated since 10,010 ms. */
+/** Returns an executor with a 10 s monitor that the runner has been repeating since 10,010 ms. */
 function repeated(): Driven {
   const machine = driven();
   machine.ask(every(web, 10_000), 0);
@@ -16,7 +16,7 @@ function repeated(): Driven {
   return machine;
 }
 
-void t.test('a monitor is repeated once its result is no news', (t) => {
+void t.test('a monitor is repeated by the runner once its result is unchanged', (t) => {
   const { ask, send, tick, state } = driven();
   ask(every(web, 10_000), 0);
   t.same(send({ kind: 'exited', call: callId(1), result: again }, 5), [
@@ -31,7 +31,7 @@ void t.test('a monitor is repeated once its result is no news', (t) => {
   t.end();
 });
 
-void t.test('a result that changes is reported, and the monitor comes back', (t) => {
+void t.test('a changed result is reported, and the executor schedules the monitor again', (t) => {
   const { exit, send, tick } = repeated();
   const runningForMs = milliseconds(30);
   t.same(send({ kind: 'repeat-ended', call: callId(2), runningForMs }, 50_000), []);
@@ -41,7 +41,7 @@ void t.test('a result that changes is reported, and the monitor comes back', (t)
   t.end();
 });
 
-void t.test('one that takes too long is killed when its time is over, not later', (t) => {
+void t.test('a repeated monitor that hangs is killed exactly at its timeout', (t) => {
   const { send, state, tick } = repeated();
   const runningForMs = milliseconds(2000);
   send({ kind: 'repeat-ended', call: callId(2), runningForMs }, 52_000);
@@ -50,7 +50,7 @@ void t.test('one that takes too long is killed when its time is over, not later'
   t.end();
 });
 
-void t.test('another operation waits until the monitor has ended', (t) => {
+void t.test('another operation waits until the monitor has finished', (t) => {
   const { ask, exit, send, tick } = repeated();
   t.same(ask(op(web, 'notify'), 50_000), ['end-repeat #2']);
   t.same(tick(50_001), [], 'once');
@@ -63,7 +63,7 @@ void t.test('another operation waits until the monitor has ended', (t) => {
   t.end();
 });
 
-void t.test('a monitor between two turns comes when it would have come', (t) => {
+void t.test('a monitor that is interrupted between two runs keeps its schedule', (t) => {
   const { ask, exit, send, tick } = repeated();
   ask(op(web, 'notify'), 50_000);
   const dueInMs = milliseconds(4000);
@@ -74,7 +74,7 @@ void t.test('a monitor between two turns comes when it would have come', (t) => 
   t.end();
 });
 
-void t.test('a stop ends it, and begins when nothing of it runs any more', (t) => {
+void t.test('a stop cancels a repeated monitor and starts once it is no longer running', (t) => {
   for (const how of ['idle', 'running']) {
     const { ask, exit, send, tick } = repeated();
     t.same(ask(op(web, 'stop'), 50_000), ['kill #2', 'note recurring-ended']);
@@ -86,12 +86,12 @@ void t.test('a stop ends it, and begins when nothing of it runs any more', (t) =
       t.same(exit(2, 1, 50_002), stops);
     }
     exit(3, 0, 50_010);
-    t.same(tick(90_000), [], 'and it does not come back');
+    t.same(tick(90_000), [], 'the monitor does not run again');
   }
   t.end();
 });
 
-void t.test('a monitor that is asked for again is reported anew', (t) => {
+void t.test('a monitor that is requested again is reported again', (t) => {
   const { ask, exit, send } = repeated();
   t.same(ask(every(web, 10_000, { userData: 'new' }), 50_000), ['end-repeat #2']);
   t.same(send({ kind: 'repeat-ended', call: callId(2), dueInMs: milliseconds(9) }, 50_001), [
@@ -101,15 +101,19 @@ void t.test('a monitor that is asked for again is reported anew', (t) => {
   const busy = repeated();
   busy.ask(every(web, 10_000), 50_000);
   busy.send({ kind: 'repeat-ended', call: callId(2), runningForMs: milliseconds(9) }, 50_001);
-  t.same(busy.exit(2, 0, 50_010), ['report web monitor done 0'], 'no second one is started');
+  t.same(busy.exit(2, 0, 50_010), ['report web monitor done 0'], 'no second monitor is started');
   t.same(busy.tick(60_009), []);
   const changed = { parameters: { ip: 'another' } };
   const other = repeated();
-  t.same(other.ask(every(web, 10_000, changed), 50_000), ['kill #2'], 'other parameters');
+  t.same(
+    other.ask(every(web, 10_000, changed), 50_000),
+    ['kill #2'],
+    'different parameters kill the monitor',
+  );
   t.end();
 });
 
-void t.test('one of two monitors is not repeated: they take turns', (t) => {
+void t.test('two monitors of one resource take turns instead of being repeated', (t) => {
   const { ask, send, tick } = repeated();
   t.same(ask(every(web, 11_000), 50_000), ['end-repeat #2']);
   send({ kind: 'repeat-ended', call: callId(2), dueInMs: milliseconds(1000) }, 50_001);

@@ -1,4 +1,4 @@
-/** Words for effects, and short ways to say operations. */
+/** Test helpers that format effects as text and build operations. */
 import {
   callId,
   epochMs,
@@ -54,7 +54,7 @@ export function result(rc: number, more: Partial<OperationResult> = {}): Operati
   return { ...base, ...more };
 }
 
-/** `run web start #1`: an effect as one would say it. Notes are told apart by their event. */
+/** Formats an effect as short text, such as `run web start #1`. Notes are identified by their event. */
 export function say(effect: ExecutorEffect): string {
   switch (effect.kind) {
     case 'run':

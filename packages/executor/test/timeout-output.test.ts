@@ -16,7 +16,7 @@ const KILLED: ExecutorInput = {
   result: result(1, { status: 'error', reason: 'the agent was killed', lastOutput: 'mounting' }),
 };
 
-/** Returns the reports of each later step. */
+/** Runs an operation until it times out. The returned `send` returns the reports of each later step. */
 function timedOut(operation: Operation) {
   const state = executor(milliseconds(1000));
   const send = (input: ExecutorInput, ms: number): readonly string[] =>
@@ -45,7 +45,7 @@ void t.test('an agent that cannot be killed is reported without its output', (t)
   t.end();
 });
 
-void t.test('a monitor that was ordered again reports only its new result', (t) => {
+void t.test('a monitor that was requested again reports only its new result', (t) => {
   const { send } = timedOut(every(web, 1000));
   send({ kind: 'execute', op: every(web, 1000, { userData: 'again' }) }, 20_005);
   t.same(send(KILLED, 20_010), []);

@@ -28,7 +28,7 @@ function scenario() {
   };
 }
 
-void t.test('a warning comes and goes without a new history entry', (t) => {
+void t.test('a warning is raised and cleared without a new history entry', (t) => {
   const { run, recur, active } = scenario();
   run(every(web, 1000), 0, OCF.ok);
   t.same(recur(1000, OCF.ok, 'lag'), []);
@@ -48,11 +48,11 @@ void t.test('a shallow monitor does not clear the warning of a deep one', (t) =>
   t.same(active(), ['deep at 10 since 0']);
   const intervalMs = milliseconds(60_000);
   send({ kind: 'cancel', resource: web, task: 'monitor', intervalMs, userData: 'c' }, 1100);
-  t.same(active(), [], 'they end with their monitor');
+  t.same(active(), [], 'canceling a monitor clears its warnings');
   t.end();
 });
 
-void t.test('which results clear a warning', (t) => {
+void t.test('only certain results clear a warning', (t) => {
   const rows: readonly (readonly [task: string, rc: number, isKept: boolean])[] = [
     ['stop', OCF.ok, false],
     ['stop', OCF.error, true],

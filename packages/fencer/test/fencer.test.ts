@@ -4,23 +4,26 @@ import { bench, config, device, DONE, FAILED, level, OFF, ON } from './support/b
 
 const MAP = { pcmk_host_map: 'haone:1;hatwo:2' };
 
-void t.test('a target counts as fenced when its status is off, before it is switched on', (t) => {
-  const { ask, answer, due, view } = bench(config([device('pdu', MAP)]));
-  t.same(ask('f1', 'hatwo', 'reboot', 0), ['run pdu off hatwo(2) #1']);
-  t.equal(due(), 60_000);
-  t.same(view(), ['hatwo: pdu: off, attempt 1']);
-  t.same(answer(1, DONE, 100), ['run pdu status hatwo(2) #2']);
-  t.same(answer(2, OFF, 150), [
-    'fenced hatwo (reboot) by pdu after 150 for f1',
-    'run pdu on hatwo(2) #3',
-  ]);
-  t.same(answer(3, DONE, 200), []);
-  t.same(view(), []);
-  t.equal(due(), undefined);
-  t.end();
-});
+void t.test(
+  'a target counts as fenced once its status is off, before it is powered on again',
+  (t) => {
+    const { ask, answer, due, view } = bench(config([device('pdu', MAP)]));
+    t.same(ask('f1', 'hatwo', 'reboot', 0), ['run pdu off hatwo(2) #1']);
+    t.equal(due(), 60_000);
+    t.same(view(), ['hatwo: pdu: off, attempt 1']);
+    t.same(answer(1, DONE, 100), ['run pdu status hatwo(2) #2']);
+    t.same(answer(2, OFF, 150), [
+      'fenced hatwo (reboot) by pdu after 150 for f1',
+      'run pdu on hatwo(2) #3',
+    ]);
+    t.same(answer(3, DONE, 200), []);
+    t.same(view(), []);
+    t.equal(due(), undefined);
+    t.end();
+  },
+);
 
-void t.test('off leaves the target off', (t) => {
+void t.test('the "off" action leaves the target off', (t) => {
   const { ask, answer } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'off', 0);
   answer(1, DONE, 10);
@@ -28,7 +31,7 @@ void t.test('off leaves the target off', (t) => {
   t.end();
 });
 
-void t.test('an "on" that fails after the proof is only told', (t) => {
+void t.test('an "on" that fails after the target is confirmed off only logs a warning', (t) => {
   const { ask, answer, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 10);
@@ -40,18 +43,18 @@ void t.test('an "on" that fails after the proof is only told', (t) => {
   t.end();
 });
 
-void t.test('a device that lies is no proof, however often it is asked', (t) => {
+void t.test('fencing fails if the device reports success but the status stays on', (t) => {
   const { ask, answer, view, tick, due } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 100);
   t.same(answer(2, ON, 200), []);
   const lie = 'pdu: the device accepted the off command, but its status is still on';
   t.same(view(), [`hatwo: pdu will be queried again shortly (last error: ${lie})`]);
-  t.equal(due(), 1200, 'a relay may take its time');
+  t.equal(due(), 1200, 'a slow relay is given time to switch');
   t.same(tick(1200), ['run pdu status hatwo(2) #3']);
   answer(3, ON, 1300);
   t.same(tick(3300), ['run pdu status hatwo(2) #4']);
-  t.same(answer(4, ON, 3400), ['run pdu off hatwo(2) #5'], 'then it is told again');
+  t.same(answer(4, ON, 3400), ['run pdu off hatwo(2) #5'], 'the "off" action is then retried');
   answer(5, DONE, 3500);
   answer(6, ON, 3600);
   tick(4600);
@@ -62,7 +65,7 @@ void t.test('a device that lies is no proof, however often it is asked', (t) => 
   t.end();
 });
 
-void t.test('a relay that switches late is a proof when it has', (t) => {
+void t.test('a slow relay confirms fencing once it has switched', (t) => {
   const { ask, answer, tick } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'off', 0);
   answer(1, DONE, 100);
@@ -72,7 +75,7 @@ void t.test('a relay that switches late is a proof when it has', (t) => {
   t.end();
 });
 
-void t.test('nothing but exit code 2 of a status is a proof', (t) => {
+void t.test('only exit code 2 of a status action confirms that the target is off', (t) => {
   for (const code of [1, 3, 127, 255, -1]) {
     const { ask, answer } = bench(config([device('pdu', { ...MAP, pcmk_off_retries: '1' })]));
     ask('f1', 'hatwo', 'off', 0);
@@ -81,12 +84,12 @@ void t.test('nothing but exit code 2 of a status is a proof', (t) => {
   }
   const { ask, answer } = bench(config([device('pdu', { ...MAP, pcmk_off_retries: '1' })]));
   ask('f1', 'hatwo', 'off', 0);
-  t.match(answer(1, OFF, 10), [/^failed .*exit code 2/], 'an off that exits 2 has failed');
+  t.match(answer(1, OFF, 10), [/^failed .*exit code 2/], 'an "off" that exits with 2 has failed');
   t.end();
 });
 
 void t.test(
-  'a silent device is killed when its time is over, and its late answer is no news',
+  'an unresponsive agent is killed at its timeout, and its late result is ignored',
   (t) => {
     const { ask, answer, due, tick } = bench(
       config([device('pdu', { ...MAP, pcmk_off_timeout: '5s', pcmk_off_retries: '3' })]),
@@ -94,19 +97,19 @@ void t.test(
     ask('f1', 'hatwo', 'reboot', 0);
     t.equal(due(), 5000);
     t.same(answer(1, FAILED, 2000), ['run pdu off hatwo(2) #2']);
-    t.equal(due(), 5000, 'all tries share one time');
+    t.equal(due(), 5000, 'all attempts share one timeout');
     t.same(tick(4999), []);
     t.same(tick(5000), [
       'kill #2',
       'failed hatwo (reboot) for f1: pdu: it did not respond in time',
     ]);
-    t.same(answer(2, DONE, 5100), [], 'the answer of the killed run');
+    t.same(answer(2, DONE, 5100), [], 'the result of the killed agent is ignored');
     t.equal(due(), undefined);
     t.end();
   },
 );
 
-void t.test('a silent status is no proof', (t) => {
+void t.test('a status action that times out does not confirm fencing', (t) => {
   const { ask, answer, send } = bench(config([device('pdu', { ...MAP, pcmk_off_retries: '1' })]));
   ask('f1', 'hatwo', 'off', 0);
   answer(1, DONE, 10);
@@ -115,7 +118,7 @@ void t.test('a silent status is no proof', (t) => {
   t.end();
 });
 
-void t.test('nobody can fence a target that no device knows', (t) => {
+void t.test('fencing fails if no device covers the target', (t) => {
   const { ask } = bench(config([device('pdu', MAP)]));
   t.same(ask('f1', 'ghost', 'reboot', 0), [
     'failed ghost (reboot) for f1: no fence device can fence ghost',
@@ -123,10 +126,14 @@ void t.test('nobody can fence a target that no device knows', (t) => {
   t.end();
 });
 
-void t.test('the node that the delay protects survives: the other is shot at once', (t) => {
+void t.test('the node with the delay survives because the other is fenced immediately', (t) => {
   const setup = config([device('pdu', { ...MAP, pcmk_delay_base: 'haone:3s;hatwo:0' })]);
   const one = bench(setup);
-  t.same(one.ask('f1', 'hatwo', 'reboot', 0), ['run pdu off hatwo(2) #1'], 'haone shoots at once');
+  t.same(
+    one.ask('f1', 'hatwo', 'reboot', 0),
+    ['run pdu off hatwo(2) #1'],
+    'haone fences immediately',
+  );
   const two = bench(setup);
   t.same(two.ask('f1', 'haone', 'reboot', 0), [
     'notice: pdu is waiting 3000 ms before fencing haone',
@@ -134,11 +141,15 @@ void t.test('the node that the delay protects survives: the other is shot at onc
   t.equal(two.due(), 3000);
   t.same(two.view(), ['haone: waiting for the delay of pdu']);
   t.same(two.tick(2999), []);
-  t.same(two.tick(3000), ['run pdu off haone(1) #1'], 'hatwo would have been dead by then');
+  t.same(
+    two.tick(3000),
+    ['run pdu off haone(1) #1'],
+    'hatwo fences only after the delay, when it would already be off',
+  );
   t.end();
 });
 
-void t.test('a retry does not wait out the delay again', (t) => {
+void t.test('a retry does not wait for the delay again', (t) => {
   const { ask, tick, answer } = bench(config([device('pdu', { ...MAP, pcmk_delay_base: '1s' })]));
   ask('f1', 'hatwo', 'reboot', 0);
   tick(1000);
@@ -146,7 +157,7 @@ void t.test('a retry does not wait out the delay again', (t) => {
   t.end();
 });
 
-void t.test('a base delay beyond the maximum is capped, and that is said', (t) => {
+void t.test('a base delay above the maximum is capped with a warning', (t) => {
   const given = { ...MAP, pcmk_delay_base: '9', pcmk_delay_max: '2' };
   t.same(bench(config([device('pdu', given)])).ask('f1', 'hatwo', 'off', 0), [
     'warning: pdu: pcmk_delay_base is longer than pcmk_delay_max; using pcmk_delay_max',
@@ -155,7 +166,7 @@ void t.test('a base delay beyond the maximum is capped, and that is said', (t) =
   t.end();
 });
 
-void t.test('one device serves one target at a time, another device at the same time', (t) => {
+void t.test('a device fences one target at a time unless its action limit allows more', (t) => {
   const { ask, answer, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   t.same(ask('f2', 'haone', 'reboot', 5), []);
@@ -200,29 +211,36 @@ void t.test('when level 1 fails, level 2 is used', (t) => {
   t.end();
 });
 
-void t.test('two power supplies on two PDUs: all off, and only then on', (t) => {
-  const setup = config(
-    [device('left', MAP), device('right', MAP)],
-    [level('hatwo', 1, 'left', 'right')],
-  );
-  const { ask, answer } = bench(setup);
-  ask('f1', 'hatwo', 'reboot', 0);
-  answer(1, DONE, 10);
-  t.same(answer(2, OFF, 20), ['run right off hatwo(2) #3'], 'one cord out is no proof');
-  answer(3, DONE, 30);
-  t.same(answer(4, OFF, 40), [
-    'fenced hatwo (reboot) by left+right after 40 for f1',
-    'run left on hatwo(2) #5',
-  ]);
-  t.same(answer(5, FAILED, 50), [
-    'warning: left could not power hatwo back on: it failed with exit code 1',
-    'run right on hatwo(2) #6',
-  ]);
-  t.same(answer(6, DONE, 60), []);
-  t.end();
-});
+void t.test(
+  'with two power supplies on two PDUs, both are turned off before either is turned on',
+  (t) => {
+    const setup = config(
+      [device('left', MAP), device('right', MAP)],
+      [level('hatwo', 1, 'left', 'right')],
+    );
+    const { ask, answer } = bench(setup);
+    ask('f1', 'hatwo', 'reboot', 0);
+    answer(1, DONE, 10);
+    t.same(
+      answer(2, OFF, 20),
+      ['run right off hatwo(2) #3'],
+      'cutting one supply does not confirm fencing',
+    );
+    answer(3, DONE, 30);
+    t.same(answer(4, OFF, 40), [
+      'fenced hatwo (reboot) by left+right after 40 for f1',
+      'run left on hatwo(2) #5',
+    ]);
+    t.same(answer(5, FAILED, 50), [
+      'warning: left could not power hatwo back on: it failed with exit code 1',
+      'run right on hatwo(2) #6',
+    ]);
+    t.same(answer(6, DONE, 60), []);
+    t.end();
+  },
+);
 
-void t.test('one of two PDUs dead: the node is not fenced', (t) => {
+void t.test('the node is not fenced if one of its two PDUs fails', (t) => {
   const setup = config(
     [device('left', MAP), device('right', { ...MAP, pcmk_off_retries: '1' })],
     [level('hatwo', 1, 'left', 'right')],
@@ -237,7 +255,7 @@ void t.test('one of two PDUs dead: the node is not fenced', (t) => {
   t.end();
 });
 
-void t.test('a supply that a failed level has cut comes back with the machine', (t) => {
+void t.test('a supply cut by a failed level is restored when the node is powered on', (t) => {
   const once = { ...MAP, pcmk_off_retries: '1' };
   const setup = config(
     [device('bmc', once), device('left', once), device('right', once)],
@@ -248,7 +266,7 @@ void t.test('a supply that a failed level has cut comes back with the machine', 
   answer(1, FAILED, 10);
   answer(2, DONE, 20);
   t.same(answer(3, OFF, 30), ['run right off hatwo(2) #4']);
-  t.match(answer(4, FAILED, 40), [/^failed hatwo/], 'left stays off: nothing is proven');
+  t.match(answer(4, FAILED, 40), [/^failed hatwo/], 'fencing is not confirmed, and left stays off');
   ask('f2', 'hatwo', 'reboot', 50);
   answer(5, DONE, 60);
   t.match(answer(6, OFF, 70), [/^fenced hatwo \(reboot\) by bmc/, 'run bmc on hatwo(2) #7']);
@@ -258,18 +276,18 @@ void t.test('a supply that a failed level has cut comes back with the machine', 
   t.end();
 });
 
-void t.test('actions under other names, and a device whose reboot is off', (t) => {
+void t.test('actions can be renamed, and reboot can be mapped to off', (t) => {
   const { ask, answer } = bench(
     config([device('pdu', { ...MAP, pcmk_off_action: 'olOff', pcmk_reboot_action: 'off' })]),
   );
   t.same(ask('f1', 'hatwo', 'reboot', 0), ['run pdu olOff hatwo(2) #1']);
   answer(1, DONE, 10);
-  t.same(answer(2, OFF, 20), ['fenced hatwo (reboot) by pdu after 20 for f1'], 'no "on" after it');
+  t.same(answer(2, OFF, 20), ['fenced hatwo (reboot) by pdu after 20 for f1'], 'no "on" follows');
   t.end();
 });
 
 void t.test(
-  'whatever devices do, every request is answered once, and never without a proof',
+  'with random device results, each request gets one result, and success is always confirmed',
   (t) => {
     let proofs = 0;
     for (let seed = 1; seed <= 200; seed += 1) {
@@ -288,7 +306,7 @@ void t.test(
           const [verb = '', , action = ''] = line.split(' ');
           if (verb === 'run') open.set(Number(line.split('#')[1]), action);
           if (verb === 'kill') open.delete(Number(line.split('#')[1]));
-          if (verb === 'fenced' && !isProven) t.fail(`SEED=${seed}: ${line} without a proof`);
+          if (verb === 'fenced' && !isProven) t.fail(`SEED=${seed}: ${line} without confirmation`);
           if (verb === 'fenced') proofs += 1;
           if (verb === 'fenced' || verb === 'failed') {
             answered.push(...(/ for ([\w,]+)/.exec(line)?.[1] ?? '').split(','));
@@ -311,7 +329,7 @@ void t.test(
       if (answered.sort().join() !== 'f1,f2,f3')
         t.fail(`SEED=${seed}: answered ${answered.join()}`);
     }
-    t.ok(proofs > 20 && proofs < 200, `${proofs} of 200 ended with a proof`);
+    t.ok(proofs > 20 && proofs < 200, `${proofs} of 200 runs confirmed fencing`);
     t.end();
   },
 );

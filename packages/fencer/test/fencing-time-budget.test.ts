@@ -1,11 +1,11 @@
-/** What the delays and questions of several devices add up to. */
+/** Tests how the delays and queries of several devices add up. */
 import { milliseconds } from '@holdfast/base';
 import t from 'tap';
 import { bench, config, device, DONE, FAILED, level, OFF } from './support/bench.ts';
 
 const MAP = { pcmk_host_map: 'haone:1;hatwo:2' };
 
-void t.test("the cluster's own delay is waited once, however many devices are needed", (t) => {
+void t.test('the cluster-imposed delay applies once, regardless of the number of devices', (t) => {
   const wish = { action: 'off', delayMs: milliseconds(10_000) } as const;
   const both = config(
     [device('left', MAP), device('right', MAP)],
@@ -15,7 +15,11 @@ void t.test("the cluster's own delay is waited once, however many devices are ne
   t.match(one.ask('f', 'hatwo', wish, 0), [/left is waiting 10000 ms/]);
   t.same(one.tick(10_000), ['run left off hatwo(2) #1']);
   one.answer(1, DONE, 10_100);
-  t.same(one.answer(2, OFF, 10_200), ['run right off hatwo(2) #3'], 'the second supply at once');
+  t.same(
+    one.answer(2, OFF, 10_200),
+    ['run right off hatwo(2) #3'],
+    'the second supply is cut immediately',
+  );
 
   const other = bench(
     config([device('left', { ...MAP, pcmk_off_retries: '1' }), device('right', MAP)]),
@@ -23,14 +27,21 @@ void t.test("the cluster's own delay is waited once, however many devices are ne
   other.ask('f', 'hatwo', wish, 0);
   other.tick(10_000);
   const next = other.answer(1, FAILED, 10_100);
-  t.ok(next.includes('run right off hatwo(2) #2'), `a device that takes over, too: ${next.join()}`);
+  t.ok(
+    next.includes('run right off hatwo(2) #2'),
+    `a fallback device also starts immediately: ${next.join()}`,
+  );
   t.end();
 });
 
-void t.test('a node that is off already is known to a device that is asked by status', (t) => {
+void t.test('with pcmk_host_check=status, a device can fence a node that is already off', (t) => {
   const { ask, answer } = bench(config([device('board', { pcmk_host_check: 'status' })]));
   t.same(ask('f', 'hatwo', 'off', 0), ['run board status hatwo #1']);
-  t.same(answer(1, OFF, 10), ['run board off hatwo #2'], 'exit code 2 is an answer');
+  t.same(
+    answer(1, OFF, 10),
+    ['run board off hatwo #2'],
+    'exit code 2 means that the device knows the node',
+  );
   answer(2, DONE, 20);
   t.same(answer(3, OFF, 30), ['fenced hatwo (off) by board after 30 for f']);
   t.end();

@@ -1,4 +1,4 @@
-/** Devices that cannot be asked whether a node is off, and what their success is worth. */
+/** Tests devices that cannot report whether a node is off, and when their success confirms fencing. */
 import t from 'tap';
 import type { FenceDevice } from '@holdfast/fencing';
 import { nodeName } from '@holdfast/base';
@@ -15,21 +15,24 @@ function agentOf(agent: string, id: string, more: Record<string, string> = LIST)
 const ping = agentOf('fence_heuristics_ping', 'ping');
 const pdu = device('pdu', MAP);
 
-void t.test('a heuristic lets the others of its level go on, and they prove', (t) => {
-  const setup = config([ping, pdu], [level('hatwo', 1, 'ping', 'pdu')]);
-  const { ask, answer } = bench(setup);
-  t.same(ask('f1', 'hatwo', 'reboot', 0), ['run ping off hatwo #1']);
-  t.same(answer(1, DONE, 10), ['run pdu off hatwo(2) #2'], 'no status is asked of it');
-  t.same(answer(2, DONE, 20), ['run pdu status hatwo(2) #3']);
-  t.same(answer(3, OFF, 30), [
-    'fenced hatwo (reboot) by ping+pdu after 30 for f1',
-    'run pdu on hatwo(2) #4',
-  ]);
-  t.same(answer(4, DONE, 40), [], 'it has nothing to switch on');
-  t.end();
-});
+void t.test(
+  'after a heuristic succeeds, the other devices of its level run and confirm fencing',
+  (t) => {
+    const setup = config([ping, pdu], [level('hatwo', 1, 'ping', 'pdu')]);
+    const { ask, answer } = bench(setup);
+    t.same(ask('f1', 'hatwo', 'reboot', 0), ['run ping off hatwo #1']);
+    t.same(answer(1, DONE, 10), ['run pdu off hatwo(2) #2'], 'the heuristic gets no status query');
+    t.same(answer(2, DONE, 20), ['run pdu status hatwo(2) #3']);
+    t.same(answer(3, OFF, 30), [
+      'fenced hatwo (reboot) by ping+pdu after 30 for f1',
+      'run pdu on hatwo(2) #4',
+    ]);
+    t.same(answer(4, DONE, 40), [], 'the heuristic gets no "on"');
+    t.end();
+  },
+);
 
-void t.test('a heuristic that fails keeps the power device from shooting', (t) => {
+void t.test('a failed heuristic prevents the power device from fencing', (t) => {
   const { ask, answer } = bench(config([ping, pdu], [level('hatwo', 1, 'ping', 'pdu')]));
   ask('f1', 'hatwo', 'off', 0);
   answer(1, FAILED, 10);
@@ -37,7 +40,7 @@ void t.test('a heuristic that fails keeps the power device from shooting', (t) =
   t.end();
 });
 
-void t.test('a heuristic alone proves nothing, in a level or without one', (t) => {
+void t.test('a heuristic alone cannot fence, with or without a level', (t) => {
   for (const levels of [[level('hatwo', 1, 'ping')], []]) {
     const { ask } = bench(config([ping], levels));
     t.same(ask('f1', 'hatwo', 'off', 0), [
@@ -47,7 +50,7 @@ void t.test('a heuristic alone proves nothing, in a level or without one', (t) =
   t.end();
 });
 
-void t.test('after a heuristic nothing has reached the node: the shot is withdrawn', (t) => {
+void t.test('fencing can be withdrawn if only a heuristic has run', (t) => {
   const slow = device('pdu', { ...MAP, pcmk_delay_base: '5s' });
   const { ask, answer, send } = bench(config([ping, slow], [level('hatwo', 1, 'ping', 'pdu')]));
   ask('f1', 'hatwo', 'reboot', 0);
@@ -56,30 +59,36 @@ void t.test('after a heuristic nothing has reached the node: the shot is withdra
   t.end();
 });
 
-void t.test('the success of kdump is the proof, and its failure makes way', (t) => {
-  const setup = config(
-    [agentOf('fence_kdump', 'kdump'), pdu],
-    [level('hatwo', 1, 'kdump'), level('hatwo', 2, 'pdu')],
-  );
-  const crashed = bench(setup);
-  t.same(crashed.ask('f1', 'hatwo', 'reboot', 0), ['run kdump off hatwo #1']);
-  t.same(crashed.ask('f2', 'hatwo', 'reboot', 5), []);
-  t.same(crashed.answer(1, DONE, 10), ['fenced hatwo (reboot) by kdump after 10 for f1,f2']);
-  t.same(crashed.view(), [], 'the node reboots when its dump is written');
-  const silent = bench(setup);
-  silent.ask('f1', 'hatwo', 'reboot', 0);
-  silent.answer(1, FAILED, 10);
-  t.match(silent.answer(2, FAILED, 20).join('\n'), /trying pdu next to fence hatwo\n.*run pdu off/);
-  t.end();
-});
+void t.test(
+  'kdump success confirms fencing, and kdump failure falls back to the next level',
+  (t) => {
+    const setup = config(
+      [agentOf('fence_kdump', 'kdump'), pdu],
+      [level('hatwo', 1, 'kdump'), level('hatwo', 2, 'pdu')],
+    );
+    const crashed = bench(setup);
+    t.same(crashed.ask('f1', 'hatwo', 'reboot', 0), ['run kdump off hatwo #1']);
+    t.same(crashed.ask('f2', 'hatwo', 'reboot', 5), []);
+    t.same(crashed.answer(1, DONE, 10), ['fenced hatwo (reboot) by kdump after 10 for f1,f2']);
+    t.same(crashed.view(), [], 'no "on" follows, because the node reboots after its dump');
+    const silent = bench(setup);
+    silent.ask('f1', 'hatwo', 'reboot', 0);
+    silent.answer(1, FAILED, 10);
+    t.match(
+      silent.answer(2, FAILED, 20).join('\n'),
+      /trying pdu next to fence hatwo\n.*run pdu off/,
+    );
+    t.end();
+  },
+);
 
-/** What one success of the device's "off" leads to. */
+/** Requests a reboot and returns the effects of the first successful "off". */
 function afterOff({ ask, answer }: Bench): readonly string[] {
   ask('f1', 'hatwo', 'reboot', 0);
   return answer(1, DONE, 10);
 }
 
-void t.test('an exit code is a proof only where an administrator says so', (t) => {
+void t.test('an exit code confirms fencing only if pcmk_trust_exit_code is set', (t) => {
   const plain = bench(config([agentOf('fence_ovh', 'ovh')]));
   t.same(afterOff(plain), ['run ovh status hatwo #2']);
   const trusted = bench(
@@ -92,13 +101,17 @@ void t.test('an exit code is a proof only where an administrator says so', (t) =
   t.end();
 });
 
-void t.test('SBD reboots with one message, whose wait is the proof', (t) => {
+void t.test('SBD reboots with one message, and the wait for it confirms fencing', (t) => {
   for (const agent of ['fence_sbd', 'fence-sbd', 'fence_holdfast_sbd']) {
     const { ask, answer, view } = bench(config([agentOf(agent, 'sbd')]));
     t.same(ask('f1', 'hatwo', 'reboot', 0), ['run sbd reboot hatwo #1'], agent);
     t.same(answer(1, DONE, 10_000), ['fenced hatwo (reboot) by sbd after 10000 for f1'], agent);
-    t.same(view(), [], 'no "on": it comes back by itself');
-    t.same(ask('f2', 'hatwo', 'off', 20_000), ['run sbd off hatwo #2'], 'an off stays off');
+    t.same(view(), [], 'no "on" follows, because the node restarts on its own');
+    t.same(
+      ask('f2', 'hatwo', 'off', 20_000),
+      ['run sbd off hatwo #2'],
+      'an "off" leaves the node off',
+    );
     t.same(answer(2, DONE, 30_000), ['run sbd status hatwo #3']);
     t.same(answer(3, OFF, 30_100), ['fenced hatwo (off) by sbd after 10100 for f2']);
   }

@@ -1,11 +1,14 @@
-/** Who is answered, and when: merging, differing requests, a human's word, withdrawal, bounds. */
+/**
+ * Tests which fencing requests get a result, and when: merged and differing requests, manual confirmation,
+ * withdrawal, and limits.
+ */
 import t from 'tap';
 import { nodeName } from '@holdfast/base';
 import { bench, config, device, DONE, FAILED, level, OFF, ON } from './support/bench.ts';
 
 const MAP = { pcmk_host_map: 'haone:1;hatwo:2' };
 
-void t.test('equal requests are one job with one answer', (t) => {
+void t.test('identical requests are merged into one job with one result', (t) => {
   const { ask, answer } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   for (const id of ['f2', 'f3', 'f4']) t.same(ask(id, 'hatwo', 'reboot', 10), []);
@@ -17,7 +20,7 @@ void t.test('equal requests are one job with one answer', (t) => {
   t.end();
 });
 
-void t.test('a request that comes while the status is read has it read once more', (t) => {
+void t.test('a request that arrives during the status check causes another check', (t) => {
   const setup = config(
     [device('left', MAP), device('right', MAP)],
     [level('hatwo', 1, 'left', 'right')],
@@ -25,14 +28,14 @@ void t.test('a request that comes while the status is read has it read once more
   const { ask, answer } = bench(setup);
   ask('f1', 'hatwo', 'off', 0);
   answer(1, DONE, 10);
-  t.same(ask('f2', 'hatwo', 'off', 15), [], 'the left one may have been read before');
+  t.same(ask('f2', 'hatwo', 'off', 15), [], 'the status of left may predate the request');
   answer(2, OFF, 20);
   answer(3, DONE, 30);
   t.same(answer(4, OFF, 40), [
     'fenced hatwo (off) by left+right after 40 for f1',
     'run left status hatwo(2) #5',
   ]);
-  t.same(answer(5, OFF, 50), ['run right status hatwo(2) #6'], 'nothing is switched');
+  t.same(answer(5, OFF, 50), ['run right status hatwo(2) #6'], 'only the status is queried');
   t.same(answer(6, OFF, 60), ['fenced hatwo (off) by left+right after 60 for f2']);
 
   const back = bench(config([device('pdu', MAP)]));
@@ -44,11 +47,15 @@ void t.test('a request that comes while the status is read has it read once more
   t.same(back.tick(1030), ['run pdu status hatwo(2) #4']);
   back.answer(4, ON, 1040);
   back.tick(3040);
-  t.same(back.answer(5, ON, 3050), ['run pdu off hatwo(2) #6'], 'it lives again: it is shot again');
+  t.same(
+    back.answer(5, ON, 3050),
+    ['run pdu off hatwo(2) #6'],
+    'a target that is on again is fenced again',
+  );
   t.end();
 });
 
-void t.test('a request after the answer is about the next life, and runs anew', (t) => {
+void t.test('a request after the result targets the next incarnation and fences again', (t) => {
   const { ask, answer } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   answer(1, DONE, 10);
@@ -56,13 +63,13 @@ void t.test('a request after the answer is about the next life, and runs anew', 
   t.same(
     ask('f2', 'hatwo', 'reboot', 30),
     ['kill #3', 'run pdu off hatwo(2) #4'],
-    'an "on" that hangs holds nobody up',
+    'a hung "on" does not delay the request',
   );
   t.same(answer(3, DONE, 40), []);
   t.end();
 });
 
-void t.test('requests that differ are not merged: off after reboot ends off', (t) => {
+void t.test('different requests are not merged, so off after reboot turns the node off', (t) => {
   const { ask, answer } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   ask('f2', 'hatwo', 'off', 1);
@@ -80,7 +87,7 @@ void t.test('requests that differ are not merged: off after reboot ends off', (t
   t.end();
 });
 
-void t.test('an "on" that was asked for may fail, after its tries', (t) => {
+void t.test('a requested "on" fails once its retries are exhausted', (t) => {
   const { ask, answer } = bench(config([device('pdu', MAP)]));
   t.same(ask('f1', 'hatwo', 'on', 0), ['run pdu on hatwo(2) #1']);
   t.same(answer(1, FAILED, 10), ['run pdu on hatwo(2) #2']);
@@ -88,7 +95,7 @@ void t.test('an "on" that was asked for may fail, after its tries', (t) => {
   t.end();
 });
 
-void t.test('a human vouches: every request to get the target off is answered', (t) => {
+void t.test('manual confirmation completes all off and reboot requests for the target', (t) => {
   const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   ask('f2', 'hatwo', 'off', 1);
@@ -99,14 +106,14 @@ void t.test('a human vouches: every request to get the target off is answered', 
     'fenced hatwo (off) by a human after 500 for f2',
     'run pdu on hatwo(2) #2',
   ]);
-  t.same(answer(1, FAILED, 510), [], 'the killed run is no news');
+  t.same(answer(1, FAILED, 510), [], 'the result of the killed agent is ignored');
   t.same(answer(2, DONE, 520), ['fenced hatwo (on) by pdu after 20 for f3']);
   t.same(view(), []);
   t.same(send({ kind: 'confirm', target: nodeName('haone'), by: 'root' }, 600), []);
   t.end();
 });
 
-void t.test('a withdrawn request shoots nobody', (t) => {
+void t.test('a withdrawn request fences no node', (t) => {
   const given = device('pdu', { ...MAP, pcmk_delay_base: '5s' });
   const { ask, send, due, tick } = bench(config([given]));
   ask('f1', 'hatwo', 'reboot', 0);
@@ -119,7 +126,7 @@ void t.test('a withdrawn request shoots nobody', (t) => {
   t.end();
 });
 
-void t.test('what is asked is bounded', (t) => {
+void t.test('the number of requests is limited', (t) => {
   const { ask } = bench(config([device('pdu', { pcmk_host_check: 'none' })]));
   for (let count = 0; count < 256; count += 1) ask(`f${count}`, 'hatwo', 'off', 0);
   t.same(ask('late', 'hatwo', 'off', 1), [
@@ -130,11 +137,15 @@ void t.test('what is asked is bounded', (t) => {
   t.end();
 });
 
-void t.test('whom a device fences is listed, or it is asked', (t) => {
+void t.test('the targets of a device are configured or queried from the device', (t) => {
   const listed = device('listed', { pcmk_host_list: 'n1,n2' });
   const dynamic = device('dynamic', {});
   const { ask, answer } = bench(config([listed, dynamic]));
-  t.same(ask('f1', 'n3', 'off', 0), ['run dynamic list n3 #1'], 'the other does not list it');
+  t.same(
+    ask('f1', 'n3', 'off', 0),
+    ['run dynamic list n3 #1'],
+    'the other device does not list n3',
+  );
   t.same(answer(1, DONE, 10, '1,n1,on\n3,n3,on\n'), ['run dynamic off n3 #2']);
   const other = bench(config([dynamic]));
   other.ask('f1', 'n3', 'off', 0);
@@ -143,8 +154,16 @@ void t.test('whom a device fences is listed, or it is asked', (t) => {
   ]);
   const unlisted = bench(config([dynamic]));
   unlisted.ask('f1', 'n3', 'off', 0);
-  t.same(unlisted.answer(1, FAILED, 10), ['run dynamic status n3 #2'], 'it has no list');
-  t.same(unlisted.answer(2, DONE, 20), ['run dynamic off n3 #3'], 'but a status of n3');
+  t.same(
+    unlisted.answer(1, FAILED, 10),
+    ['run dynamic status n3 #2'],
+    'the status is queried if the list action fails',
+  );
+  t.same(
+    unlisted.answer(2, DONE, 20),
+    ['run dynamic off n3 #3'],
+    'a successful status shows that the device can fence n3',
+  );
   const byStatus = bench(config([device('s', { pcmk_host_check: 'status' })]));
   t.same(byStatus.ask('f1', 'n3', 'off', 0), ['run s status n3 #1']);
   t.match(byStatus.answer(1, FAILED, 10, 'no such outlet'), [

@@ -1,4 +1,4 @@
-/** Ends that are no device's word: withdrawn in mid-shot, a watchdog's time, and drills. */
+/** Tests outcomes that a device alone does not decide: withdrawal during fencing, watchdog timeouts, and drills. */
 import t from 'tap';
 import { milliseconds, nodeName } from '@holdfast/base';
 import { bench, config, device, DONE, FAILED, level, OFF, ON } from './support/bench.ts';
@@ -7,10 +7,10 @@ const MAP = { pcmk_host_map: 'haone:1;hatwo:2' };
 const hatwo = nodeName('hatwo');
 const BACK = { kind: 'withdraw', target: hatwo, why: 'it is back' } as const;
 
-void t.test('what was sent to a device is not called back: it ends proven', (t) => {
+void t.test('an action already sent to a device completes despite a withdrawal', (t) => {
   const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
-  t.same(send(BACK, 10), [], 'nobody is answered before the device is');
+  t.same(send(BACK, 10), [], 'there is no result until the device responds');
   t.same(view(), ['hatwo: pdu: off, attempt 1; no further attempts']);
   t.same(answer(1, DONE, 20), ['run pdu status hatwo(2) #2']);
   t.same(answer(2, OFF, 30), [
@@ -20,7 +20,7 @@ void t.test('what was sent to a device is not called back: it ends proven', (t) 
   t.end();
 });
 
-void t.test('a recalled shot that failed is not fired again', (t) => {
+void t.test('a withdrawn operation that fails is not retried', (t) => {
   const { ask, answer, send, view } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'reboot', 0);
   send(BACK, 10);
@@ -30,7 +30,7 @@ void t.test('a recalled shot that failed is not fired again', (t) => {
   t.end();
 });
 
-void t.test('of two supplies the one that was cut comes back, the other is not touched', (t) => {
+void t.test('a withdrawal restores the supply that was cut and leaves the other alone', (t) => {
   const setup = config(
     [device('left', MAP), device('right', MAP)],
     [level('hatwo', 1, 'left', 'right')],
@@ -44,7 +44,7 @@ void t.test('of two supplies the one that was cut comes back, the other is not t
   t.end();
 });
 
-void t.test('between two tries the device tells once more how it is', (t) => {
+void t.test('after a withdrawal between attempts, the status is checked once more', (t) => {
   const { ask, answer, send, tick } = bench(config([device('pdu', MAP)]));
   ask('f1', 'hatwo', 'off', 0);
   answer(1, DONE, 10);
@@ -55,21 +55,24 @@ void t.test('between two tries the device tells once more how it is', (t) => {
   t.end();
 });
 
-void t.test('what was recalled and is wanted again goes on, with one shot', (t) => {
-  const { ask, answer, send } = bench(config([device('pdu', MAP)]));
-  ask('f1', 'hatwo', 'off', 0);
-  answer(1, DONE, 5);
-  send(BACK, 10);
-  t.same(ask('f2', 'hatwo', 'off', 15), []);
-  t.same(answer(2, OFF, 20), [
-    'fenced hatwo (off) by pdu after 20 for f1',
-    'run pdu status hatwo(2) #3',
-  ]);
-  t.same(answer(3, OFF, 30), ['fenced hatwo (off) by pdu after 30 for f2']);
-  t.end();
-});
+void t.test(
+  'a withdrawn operation that is requested again continues without a second "off"',
+  (t) => {
+    const { ask, answer, send } = bench(config([device('pdu', MAP)]));
+    ask('f1', 'hatwo', 'off', 0);
+    answer(1, DONE, 5);
+    send(BACK, 10);
+    t.same(ask('f2', 'hatwo', 'off', 15), []);
+    t.same(answer(2, OFF, 20), [
+      'fenced hatwo (off) by pdu after 20 for f1',
+      'run pdu status hatwo(2) #3',
+    ]);
+    t.same(answer(3, OFF, 30), ['fenced hatwo (off) by pdu after 30 for f2']);
+    t.end();
+  },
+);
 
-void t.test('a watchdog has its whole time for every request', (t) => {
+void t.test('each request waits for the full watchdog timeout', (t) => {
   const { ask, tick, due } = bench(config([]));
   const wish = { action: 'off', watchdogMs: milliseconds(10_000) } as const;
   ask('f1', 'hatwo', wish, 0);
@@ -80,7 +83,7 @@ void t.test('a watchdog has its whole time for every request', (t) => {
   t.end();
 });
 
-void t.test('a watchdog is a proof when its time is over, and not before', (t) => {
+void t.test('watchdog fencing is confirmed only when the timeout expires', (t) => {
   const { ask, tick, due, view } = bench(config([]));
   t.same(ask('f0', 'hatwo', 'off', 0), [
     'failed hatwo (off) for f0: no fence device can fence hatwo',
@@ -115,7 +118,7 @@ void t.test('a watchdog device counts only for a target known to have one armed'
   t.end();
 });
 
-void t.test('a drill asks, switches nothing, and tells what was said', (t) => {
+void t.test('a drill queries the status without switching and reports the output', (t) => {
   const { send, answer, tick } = bench(
     config([device('pdu', { ...MAP, pcmk_status_timeout: '3s' }), device('other', MAP)]),
   );
@@ -135,7 +138,7 @@ void t.test('a drill asks, switches nothing, and tells what was said', (t) => {
   t.end();
 });
 
-void t.test('what a device was told in confidence is in no reason and no drill', (t) => {
+void t.test('device secrets are masked in failure reasons and drill results', (t) => {
   const given = { ...MAP, password: 's3cret!', community: 'pr1vate', kg: '0123', login: 'admin' };
   const { ask, answer, send } = bench(
     config([device('pdu', { ...given, pcmk_off_retries: '1', pcmk_action_limit: '-1' })]),
@@ -151,7 +154,7 @@ void t.test('what a device was told in confidence is in no reason and no drill',
   t.end();
 });
 
-void t.test('a drill gives way to a fence that needs its device', (t) => {
+void t.test('a drill is aborted if fencing needs its device', (t) => {
   const { ask, send } = bench(config([device('pdu', MAP), device('other', MAP)]));
   send({ kind: 'drill', id: 'd1', target: hatwo, device: 'pdu' }, 0);
   send({ kind: 'drill', id: 'd2', target: hatwo, device: 'other' }, 0);
@@ -163,10 +166,10 @@ void t.test('a drill gives way to a fence that needs its device', (t) => {
   t.end();
 });
 
-void t.test('an order for one device uses no other', (t) => {
+void t.test('a request for a specific device uses no other', (t) => {
   const { ask, answer } = bench(config([device('a', MAP), device('b', MAP)]));
   t.same(ask('f1', 'hatwo', { action: 'reboot', device: 'b' }, 0), ['run b off hatwo(2) #1']);
-  t.same(ask('f2', 'hatwo', 'reboot', 1), [], 'and is not merged with an ordinary one');
+  t.same(ask('f2', 'hatwo', 'reboot', 1), [], 'it is not merged with an ordinary request');
   answer(1, FAILED, 10);
   t.match(answer(2, FAILED, 20), [/^failed hatwo .*for f1: b:/, 'run a off hatwo(2) #3']);
   t.end();

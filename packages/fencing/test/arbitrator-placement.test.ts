@@ -1,4 +1,4 @@
-/** Places where an arbitrator fails together with the cluster. */
+/** Tests the detection of arbitrators that would fail together with the cluster. */
 import { readConfiguration } from '@holdfast/cib';
 import { arbitratorPlacementWarnings } from '@holdfast/fencing';
 import t from 'tap';

@@ -1,4 +1,4 @@
-/** What people get wrong in fence devices and levels, and that nothing is said of what is right. */
+/** Tests that common mistakes in fence devices and levels are reported, and that correct configurations are not. */
 import t from 'tap';
 import { describeCibFault } from '@holdfast/cib';
 import { verifyCibWithFencing } from '@holdfast/fencing';
@@ -6,15 +6,15 @@ import { cibWith } from './support/cib.js';
 
 type Row = {
   readonly why: string;
-  /** Parameters of the device `pdu`, `name=value` one after the other. */
+  /** Parameters of the device `pdu`, by name. */
   readonly given?: Readonly<Record<string, string>>;
   readonly agent?: string;
   readonly meta?: Readonly<Record<string, string>>;
-  /** Further parts of the configuration. */
+  /** Additional parts of the configuration. */
   readonly levels?: string;
   readonly constraints?: string;
   readonly properties?: Readonly<Record<string, string>>;
-  /** The whole sentence, or its beginning; none: nothing may be said of fencing. */
+  /** Pattern of the expected message or its beginning. If absent, no fencing message is expected. */
   readonly is?: RegExp;
   readonly severity?: 'error' | 'warning';
 };
@@ -199,7 +199,7 @@ const WRONG: readonly Row[] = [
   },
 ];
 
-void t.test('each mistake has one sentence', (t) => {
+void t.test('each mistake produces one message', (t) => {
   for (const row of WRONG) {
     const faults = faultsOf(row);
     const found = faults.filter(({ text }) => row.is?.test(text));
@@ -238,7 +238,7 @@ const RIGHT: readonly Row[] = [
   { why: 'an outlet that stays off', given: { pcmk_reboot_action: 'off' } },
 ];
 
-void t.test('nothing is said of what is right', (t) => {
+void t.test('correct configurations produce no messages', (t) => {
   for (const row of RIGHT) t.same(faultsOf(row), [], row.why);
   t.end();
 });

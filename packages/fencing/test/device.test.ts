@@ -14,7 +14,7 @@ import {
 
 const haone = nodeName('haone');
 
-void t.test('a host map is read with every separator operators use', (t) => {
+void t.test('a host map is parsed with all common separators', (t) => {
   const cases = [
     { text: 'haone:1;hatwo:2', is: { haone: '1', hatwo: '2' }, why: 'as documented' },
     {
@@ -42,7 +42,7 @@ void t.test('a host map is read with every separator operators use', (t) => {
   t.end();
 });
 
-void t.test('whom a device fences is in its list or map, or it must be asked', (t) => {
+void t.test('the targets of a device come from its list or map, or from a query', (t) => {
   const cases = [
     { parameters: {}, is: 'list', why: 'neither list nor map: it may have a list of its own' },
     { parameters: { pcmk_host_list: 'x,haone' }, is: 'yes', why: 'listed, by comma' },
@@ -79,38 +79,49 @@ void t.test('whom a device fences is in its list or map, or it must be asked', (
   t.end();
 });
 
-void t.test('the agent is told the plug and its own parameters, never ours', (t) => {
-  const cases = [
-    { given: { pcmk_host_map: 'haone:3' }, told: { plug: '3' }, why: 'from the map' },
-    {
-      given: { pcmk_host_map: 'haone:2:5,2:6' },
-      told: { plug: '2:5,2:6' },
-      why: 'ports of a switch',
-    },
-    { given: { pcmk_host_map: 'HaOne:3' }, told: { plug: '3' }, why: 'from the map, in any case' },
-    { given: {}, told: { plug: 'haone' }, why: 'the name where there is no map' },
-    {
-      given: { pcmk_host_map: 'haone:3', pcmk_host_argument: 'port' },
-      told: { port: '3' },
-      why: 'another name',
-    },
-    { given: { pcmk_host_argument: 'none' }, told: {}, why: 'not at all' },
-    { given: { plug: '7' }, told: { plug: '7' }, why: 'the device knows its plug' },
-    { given: { port: '7' }, told: { port: '7' }, why: 'under the old name, too' },
-    { given: { plug: 'dynamic', pcmk_host_map: 'haone:3' }, told: { plug: '3' }, why: 'dynamic' },
-    { given: { action: 'on', pcmk_off_action: 'off' }, told: { plug: 'haone' }, why: 'no action' },
-  ];
-  for (const { given, told, why } of cases) {
-    t.same(
-      fenceDeviceParametersFor(device('d', given), haone).parameters,
-      { ip: '10.0.0.9', ...told },
-      why,
-    );
-  }
-  t.end();
-});
+void t.test(
+  'the agent receives the plug and its own parameters, but no cluster parameters',
+  (t) => {
+    const cases = [
+      { given: { pcmk_host_map: 'haone:3' }, told: { plug: '3' }, why: 'from the map' },
+      {
+        given: { pcmk_host_map: 'haone:2:5,2:6' },
+        told: { plug: '2:5,2:6' },
+        why: 'ports of a switch',
+      },
+      {
+        given: { pcmk_host_map: 'HaOne:3' },
+        told: { plug: '3' },
+        why: 'from the map, in any case',
+      },
+      { given: {}, told: { plug: 'haone' }, why: 'the name where there is no map' },
+      {
+        given: { pcmk_host_map: 'haone:3', pcmk_host_argument: 'port' },
+        told: { port: '3' },
+        why: 'another name',
+      },
+      { given: { pcmk_host_argument: 'none' }, told: {}, why: 'not at all' },
+      { given: { plug: '7' }, told: { plug: '7' }, why: 'the device knows its plug' },
+      { given: { port: '7' }, told: { port: '7' }, why: 'under the old name, too' },
+      { given: { plug: 'dynamic', pcmk_host_map: 'haone:3' }, told: { plug: '3' }, why: 'dynamic' },
+      {
+        given: { action: 'on', pcmk_off_action: 'off' },
+        told: { plug: 'haone' },
+        why: 'no action',
+      },
+    ];
+    for (const { given, told, why } of cases) {
+      t.same(
+        fenceDeviceParametersFor(device('d', given), haone).parameters,
+        { ip: '10.0.0.9', ...told },
+        why,
+      );
+    }
+    t.end();
+  },
+);
 
-void t.test('a delay is one value or a map, raised by chance, and capped', (t) => {
+void t.test('a delay is one value or a map, has a random part, and is capped', (t) => {
   const cases: readonly {
     readonly given: Record<string, string>;
     readonly from: number;
@@ -157,7 +168,11 @@ void t.test('a delay is one value or a map, raised by chance, and capped', (t) =
     );
     const waits = delays.map(({ waitMs }) => waitMs);
     t.ok(Math.min(...waits) >= from && Math.max(...waits) <= to, why);
-    t.equal(new Set(waits).size > 1, from < to, `${why}: chance only where there is room for it`);
+    t.equal(
+      new Set(waits).size > 1,
+      from < to,
+      `${why}: the delay varies only if the range allows it`,
+    );
     t.ok(
       delays.every(({ isCapped }) => isCapped === capped),
       why,
@@ -166,7 +181,7 @@ void t.test('a delay is one value or a map, raised by chance, and capped', (t) =
   t.end();
 });
 
-void t.test('timeouts, tries and limits come from the device, within bounds', (t) => {
+void t.test('timeouts, retries and limits come from the device and are bounded', (t) => {
   const setup = config([]);
   t.equal(fenceDeviceTimeoutMs(device('d'), 'off', setup), 60_000);
   t.equal(fenceDeviceTimeoutMs(device('d', { pcmk_off_timeout: '5s' }), 'off', setup), 5000);
@@ -192,7 +207,7 @@ void t.test('timeouts, tries and limits come from the device, within bounds', (t
   t.end();
 });
 
-void t.test('the plan: levels in order, else every device that can, by id', (t) => {
+void t.test('the plan uses the levels in order, or else all capable devices by ID', (t) => {
   const devices = [device('c'), device('a'), device('b', { pcmk_host_list: 'hatwo' })];
   const plan = (setup: ReturnType<typeof config>, target = haone): string[] =>
     fencePlanFor(setup, { target, action: 'off' }).map((each) =>

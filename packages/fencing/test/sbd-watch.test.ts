@@ -1,4 +1,4 @@
-/** A message on shared disks proves something only if the target cannot miss it. */
+/** Tests SBD delivery. A message on shared disks confirms fencing only if the target cannot miss it. */
 import { nodeName } from '@holdfast/base';
 import { fencePlanFor, sbdDeliveryProblem, type SbdDiskId } from '@holdfast/fencing';
 import t from 'tap';

@@ -1,4 +1,4 @@
-/** Fencing that will not be there when it is needed, or that shoots both. */
+/** Tests the detection of fencing that would be unavailable when needed, or that could fence both nodes. */
 import t from 'tap';
 import { type CibFault, describeCibFault } from '@holdfast/cib';
 import { type FencingSurroundings, verifyCibWithFencing } from '@holdfast/fencing';
@@ -22,7 +22,7 @@ type Setup = {
   readonly devices: readonly Device[];
   readonly properties?: Readonly<Record<string, string>>;
   readonly levels?: readonly string[];
-  /** Of the resource that is no fence device. */
+  /** Priority of the resource that is not a fence device. */
   readonly priority?: string;
   readonly constraints?: string;
 };
@@ -60,7 +60,7 @@ const BOTH = (more: Record<string, string> = {}): Device => ({
   parameters: { pcmk_host_map: 'a:1;b:2', ...more },
 });
 
-void t.test('delays of a pair: apart is fine; none, equal or overlapping are not', (t) => {
+void t.test('in a two-node cluster, missing, equal or overlapping delays are reported', (t) => {
   const rows: readonly { readonly why: string; readonly setup: Setup; readonly is?: RegExp }[] = [
     { why: 'none', setup: { devices: [A(), B()] }, is: /no fence device has a delay/ },
     { why: 'one device, none', setup: { devices: [BOTH()] }, is: /no fence device has a delay/ },
@@ -135,12 +135,12 @@ void t.test('delays of a pair: apart is fine; none, equal or overlapping are not
   t.end();
 });
 
-void t.test('a watchdog without a disk is no fence device in a pair', (t) => {
+void t.test('a diskless watchdog does not count as fencing in a two-node cluster', (t) => {
   for (const name of ['stonith-watchdog-timeout', 'fencing-watchdog-timeout']) {
     const properties = { [name]: '10s' };
     const alone = faultsOf({ devices: [], properties });
     const found = alone.find(({ what }) => what.includes('proves nothing in a cluster of two'));
-    t.equal(found?.severity, 'error', 'and nothing else is there');
+    t.equal(found?.severity, 'error', 'it is an error if there is no other fence device');
     t.match(said({ devices: [BOTH()], properties }), /only the fence devices are used/);
     const three = { nodes: ['a', 'b', 'c'], devices: [], properties };
     t.notMatch(said(three), /watchdog|no fence device/);
@@ -154,7 +154,7 @@ void t.test('a watchdog without a disk is no fence device in a pair', (t) => {
   t.end();
 });
 
-void t.test('fencing that is switched off is named, under both names', (t) => {
+void t.test('disabled fencing is reported under both property names', (t) => {
   for (const name of ['stonith-enabled', 'fencing-enabled']) {
     t.match(
       said({ devices: [BOTH()], properties: { [name]: 'false' } }),
@@ -167,7 +167,7 @@ void t.test('fencing that is switched off is named, under both names', (t) => {
 
 const LIVE: FencingSurroundings = { ringAddresses: ['192.0.2.1', '192.0.2.2', '2001:db8:0:1::5'] };
 
-void t.test('a device on the network of the ring is named', (t) => {
+void t.test('a fence device on the cluster network is reported', (t) => {
   const rows = [
     { ip: '192.0.2.77', is: true, why: 'the same network' },
     { ip: '192.0.3.77', is: false, why: 'the next one' },
@@ -183,12 +183,12 @@ void t.test('a device on the network of the ring is named', (t) => {
   t.notMatch(
     said({ devices: [BOTH({ ip: '192.0.2.77' })] }),
     /network/,
-    'unknown without a cluster',
+    'the network is unknown without a running cluster',
   );
   t.end();
 });
 
-void t.test('one way to fence a node is one failure from none', (t) => {
+void t.test('a node with only one fencing path is reported', (t) => {
   const one = said({ devices: [BOTH()] }, LIVE);
   t.match(one, /^a: pdu is the only way to fence this node/m);
   t.match(one, /^b: pdu is the only way/m);
@@ -206,11 +206,11 @@ void t.test('one way to fence a node is one failure from none', (t) => {
     said({ nodes: ['a', 'c'], devices: [A()] }, LIVE),
     /^c: no fence device can fence this node/m,
   );
-  t.notMatch(said({ devices: [BOTH()] }), /only way/, 'not said at every change');
+  t.notMatch(said({ devices: [BOTH()] }), /only way/, 'this is not reported on every change');
   t.end();
 });
 
-void t.test('one switch for two nodes is named, whichever devices have it', (t) => {
+void t.test('a BMC or outlet shared by two nodes is reported, even across devices', (t) => {
   const board = (id: string, host: string, more = {}, agent = 'fence-ipmi'): Device => ({
     id,
     agent,
@@ -258,7 +258,7 @@ void t.test('one switch for two nodes is named, whichever devices have it', (t) 
   t.end();
 });
 
-void t.test('a device that names no node is named', (t) => {
+void t.test('a device that lists no node is reported', (t) => {
   t.match(said({ devices: [{ id: 'bmc' }] }, LIVE), /^bmc: it names no node/m);
   t.notMatch(said({ devices: [BOTH()] }, LIVE), /names no node/);
   t.end();

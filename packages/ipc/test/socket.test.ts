@@ -10,7 +10,7 @@ import t, { type Test } from 'tap';
 import { RPC_SERVER_LIMITS } from '#src/clients.js';
 import { newRpcLineFraming, splitRpcLines } from '#src/framing.js';
 
-/** A daemon that answers a few methods, one of them wrongly, one never. */
+/** A mock daemon that handles a few methods. One returns an invalid result, and one never responds. */
 const handler: Handler = (method) => {
   const answers: Partial<{ [Name in keyof Methods]: unknown }> = {
     'cib.query': { xml: '<cib/>', version: '0.1.0' },
@@ -46,7 +46,7 @@ async function reason(promise: Promise<unknown>): Promise<string> {
   }
 }
 
-/** Sends raw bytes; answers with all that comes back until the server closes. */
+/** Sends raw bytes and returns everything received until the server closes the connection. */
 async function raw(path: string, bytes: string): Promise<string> {
   const socket = createConnection({ path });
   let text = '';
@@ -56,7 +56,7 @@ async function raw(path: string, bytes: string): Promise<string> {
   return text;
 }
 
-void t.test('calls and faults travel both ways', async (t) => {
+void t.test('requests, results and errors make the round trip', async (t) => {
   const path = join(await directory(t), 'a.sock');
   const server = await serve({ path, handler });
   t.teardown(() => server.close());
@@ -71,47 +71,54 @@ void t.test('calls and faults travel both ways', async (t) => {
     fail({ code: 'stale', message: 'The configuration is now 0.9.0.', details: ['read it again'] }),
   );
   const long = await client.call('explain', { subject: 'web' });
-  t.equal(long.ok && long.value.lines[0]?.length, 300_000, 'an answer of many packets is whole');
+  t.equal(
+    long.ok && long.value.lines[0]?.length,
+    300_000,
+    'a response that spans many packets is complete',
+  );
   const [first, second] = await Promise.all([
     client.call('cib.query', {}),
     client.call('fence.confirm', { node: 'hatwo', user: 'root' }),
   ]);
-  t.ok(first.ok && second.ok, 'two calls at once each get their own answer');
+  t.ok(first.ok && second.ok, 'two concurrent calls each get their own response');
   t.match(
     await client.call('cluster.status', {}, 50),
     { ok: false, fault: { code: 'timeout', message: /cluster.status within 0.05 s/ } },
-    'a daemon that never answers is a timeout',
+    'a call times out if the daemon never responds',
   );
 });
 
-void t.test('what does not match its schema is refused on the side that sees it', async (t) => {
-  const path = join(await directory(t), 'a.sock');
-  const server = await serve({ path, handler });
-  t.teardown(() => server.close());
-  const client = await connect(path, 2000);
-  t.teardown(() => {
-    client.close();
-  });
-  t.match(await client.call('explain', { subject: 7 } as never), {
-    fault: { code: 'invalid', message: /Invalid parameters for explain: subject must be string/ },
-  });
-  t.match(await client.call('explain', { subject: 'a', sbject: 'b' } as never), {
-    fault: { code: 'invalid', message: /\(sbject\)/ },
-  });
-  t.match(await client.call('cib.qery' as never, {} as never), {
-    fault: {
-      code: 'unknown-method',
-      message: 'There is no method cib.qery. Did you mean cib.query?',
-    },
-  });
-  t.match(
-    await client.call('fence.history', {}),
-    { fault: { code: 'failed', message: /produced a malformed response to fence.history/ } },
-    'the daemon does not send what its own schema forbids',
-  );
-});
+void t.test(
+  'a message that violates its schema is rejected by the side that detects it',
+  async (t) => {
+    const path = join(await directory(t), 'a.sock');
+    const server = await serve({ path, handler });
+    t.teardown(() => server.close());
+    const client = await connect(path, 2000);
+    t.teardown(() => {
+      client.close();
+    });
+    t.match(await client.call('explain', { subject: 7 } as never), {
+      fault: { code: 'invalid', message: /Invalid parameters for explain: subject must be string/ },
+    });
+    t.match(await client.call('explain', { subject: 'a', sbject: 'b' } as never), {
+      fault: { code: 'invalid', message: /\(sbject\)/ },
+    });
+    t.match(await client.call('cib.qery' as never, {} as never), {
+      fault: {
+        code: 'unknown-method',
+        message: 'There is no method cib.qery. Did you mean cib.query?',
+      },
+    });
+    t.match(
+      await client.call('fence.history', {}),
+      { fault: { code: 'failed', message: /produced a malformed response to fence.history/ } },
+      'the daemon does not send what its own schema forbids',
+    );
+  },
+);
 
-void t.test('a client does not believe a daemon that talks nonsense', async (t) => {
+void t.test('a client rejects malformed responses', async (t) => {
   const path = join(await directory(t), 'liar.sock');
   const answers = [
     (id: number) => JSON.stringify({ jsonrpc: '2.0', id, result: { xml: 5 } }),
@@ -129,10 +136,14 @@ void t.test('a client does not believe a daemon that talks nonsense', async (t) 
   const client = await connect(path, 2000);
   t.match(await client.call('cib.query', {}), { fault: { code: 'garbled' } });
   t.match(await client.call('cib.query', {}), { fault: { code: 'garbled' } });
-  t.match(await client.call('cib.query', {}), { fault: { code: 'garbled' } }, 'and stays closed');
+  t.match(
+    await client.call('cib.query', {}),
+    { fault: { code: 'garbled' } },
+    'the connection stays closed',
+  );
 });
 
-void t.test('a client leaves out what only a newer daemon tells', async (t) => {
+void t.test('a client drops unknown fields from a newer daemon', async (t) => {
   const path = join(await directory(t), 'a.sock');
   const receipt = { version: '0.2.0', storedOn: ['haone'], durable: true, warnings: [] };
   const newer = createServer((socket) => {
@@ -149,7 +160,7 @@ void t.test('a client leaves out what only a newer daemon tells', async (t) => {
   newer.close();
 });
 
-void t.test('garbage closes the client that sent it, and no other', async (t) => {
+void t.test('garbage disconnects only the client that sent it', async (t) => {
   const path = join(await directory(t), 'a.sock');
   const server = await serve({ path, handler });
   t.teardown(() => server.close());
@@ -164,60 +175,67 @@ void t.test('garbage closes the client that sent it, and no other', async (t) =>
   t.ok((await good.call('cib.query', {})).ok, 'the other client is still served');
 });
 
+void t.test('a client is disconnected when it exceeds the limit of pending requests', async (t) => {
+  const path = join(await directory(t), 'a.sock');
+  const server = await serve({ path, handler });
+  t.teardown(() => server.close());
+  const request = '{"jsonrpc":"2.0","id":1,"method":"cluster.status","params":{}}\n';
+  t.match(await raw(path, request.repeat(65)), /too many requests/);
+});
+
 void t.test(
-  'a client that asks without reading on is cut off at the limit of open requests',
+  'idle clients do not lock out new ones, and the most recently active one stays',
   async (t) => {
     const path = join(await directory(t), 'a.sock');
-    const server = await serve({ path, handler });
+    const limits = { ...RPC_SERVER_LIMITS, clientsMax: 3 };
+    const server = await serve({ path, handler, limits });
     t.teardown(() => server.close());
-    const request = '{"jsonrpc":"2.0","id":1,"method":"cluster.status","params":{}}\n';
-    t.match(await raw(path, request.repeat(65)), /too many requests/);
+    const clients = [];
+    for (let index = 0; index < 3; index += 1) clients.push(await connect(path, 2000));
+    t.match(await clients[0]?.call('cib.query', {}), { ok: true });
+    for (let index = 0; index < 4; index += 1) {
+      const late = await connect(path, 2000);
+      t.match(await late.call('cib.query', {}), { ok: true }, 'a new client is served');
+      late.close();
+      t.match(
+        await clients[0]?.call('cib.query', {}),
+        { ok: true },
+        'the active client is still served',
+      );
+    }
+    t.match(await clients[1]?.call('cib.query', {}), { ok: false, fault: { message: /was idle/ } });
+    for (const client of clients) client.close();
   },
 );
 
-void t.test('idle clients lock nobody out, and the one that asked last stays', async (t) => {
-  const path = join(await directory(t), 'a.sock');
-  const limits = { ...RPC_SERVER_LIMITS, clientsMax: 3 };
-  const server = await serve({ path, handler, limits });
-  t.teardown(() => server.close());
-  const clients = [];
-  for (let index = 0; index < 3; index += 1) clients.push(await connect(path, 2000));
-  t.match(await clients[0]?.call('cib.query', {}), { ok: true });
-  for (let index = 0; index < 4; index += 1) {
-    const late = await connect(path, 2000);
-    t.match(await late.call('cib.query', {}), { ok: true }, 'a new one is served');
-    late.close();
-    t.match(await clients[0]?.call('cib.query', {}), { ok: true }, 'and so is who asks');
-  }
-  t.match(await clients[1]?.call('cib.query', {}), { ok: false, fault: { message: /was idle/ } });
-  for (const client of clients) client.close();
-});
-
-void t.test('where all clients wait for answers, the next is told so', async (t) => {
+void t.test('a new client gets an error if all slots have pending requests', async (t) => {
   const path = join(await directory(t), 'a.sock');
   const server = await serve({ path, handler, limits: { ...RPC_SERVER_LIMITS, clientsMax: 1 } });
   const busy = await connect(path, 2000);
   const never = busy.call('cluster.status', {}, 60_000);
-  t.match(await busy.call('cib.query', {}), { ok: true }, 'the daemon has heard both');
+  t.match(await busy.call('cib.query', {}), { ok: true }, 'the daemon has received both requests');
   t.match(await raw(path, ''), /too many clients are waiting for a response/);
   await server.close();
   t.match(await never, { ok: false });
 });
 
-void t.test('half-sent requests have a common limit; the one under way is taken', async (t) => {
-  const path = join(await directory(t), 'a.sock');
-  const limits = { ...RPC_SERVER_LIMITS, heldBytesMax: 1_000_000 };
-  const server = await serve({ path, handler, limits });
-  t.teardown(() => server.close());
-  const stalled = Array.from({ length: 5 }, () => raw(path, 'x'.repeat(400_000)));
-  t.match(await Promise.race(stalled), /its request was incomplete/);
-  const asking = await connect(path, 2000);
-  const change = { base: '0.1.0', xml: 'y'.repeat(900_000), user: 'root' };
-  t.match(await asking.call('cib.replace', change), { ok: false, fault: { code: 'stale' } });
-  asking.close();
-});
+void t.test(
+  'incomplete requests share a memory limit, and an active request is accepted',
+  async (t) => {
+    const path = join(await directory(t), 'a.sock');
+    const limits = { ...RPC_SERVER_LIMITS, heldBytesMax: 1_000_000 };
+    const server = await serve({ path, handler, limits });
+    t.teardown(() => server.close());
+    const stalled = Array.from({ length: 5 }, () => raw(path, 'x'.repeat(400_000)));
+    t.match(await Promise.race(stalled), /its request was incomplete/);
+    const asking = await connect(path, 2000);
+    const change = { base: '0.1.0', xml: 'y'.repeat(900_000), user: 'root' };
+    t.match(await asking.call('cib.replace', change), { ok: false, fault: { code: 'stale' } });
+    asking.close();
+  },
+);
 
-void t.test('the read-only socket answers questions and refuses changes', async (t) => {
+void t.test('the read-only socket serves queries and refuses changes', async (t) => {
   const path = join(await directory(t), 'a-read.sock');
   const server = await serve({ path, handler, caller: { readOnly: true } });
   t.teardown(() => server.close());
@@ -231,7 +249,7 @@ void t.test('the read-only socket answers questions and refuses changes', async 
   });
 });
 
-void t.test('a path is taken from the dead, never from the living', async (t) => {
+void t.test('a stale socket is replaced, but a socket in use is not', async (t) => {
   const path = join(await directory(t), 'a.sock');
   const script = `require('net').createServer().listen(${JSON.stringify(path)}, () => console.log('up'))`;
   const other = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -245,7 +263,11 @@ void t.test('a path is taken from the dead, never from the living', async (t) =>
   t.ok((await client.call('cib.query', {})).ok);
   const ended = client.call('cluster.status', {});
   await server.close();
-  t.match(await ended, { fault: { code: 'unreachable' } }, 'who waits learns that the daemon went');
+  t.match(
+    await ended,
+    { fault: { code: 'unreachable' } },
+    'a pending call fails when the daemon exits',
+  );
   t.match(
     await reason(connect(path, 500)),
     /unreachable: Cannot connect to the daemon at .*ENOENT/,
@@ -256,7 +278,7 @@ void t.test('a path is taken from the dead, never from the living', async (t) =>
   await chmod(path, 0o600);
 });
 
-void t.test('the root, the socket and the environment choose the cluster', (t) => {
+void t.test('the root, socket and environment settings select the cluster', (t) => {
   const rows = [
     { environment: {}, choice: {}, expected: '/run/holdfast/holdfast.sock', why: 'the default' },
     {
@@ -282,7 +304,7 @@ void t.test('the root, the socket and the environment choose the cluster', (t) =
   t.end();
 });
 
-void t.test('lines are cut whole however the bytes arrive', (t) => {
+void t.test('lines are reassembled regardless of how the bytes are split', (t) => {
   const bytes = Buffer.from('{"a":"ü"}\n{}\n');
   for (let cut = 0; cut <= bytes.length; cut += 1) {
     const state = newRpcLineFraming();
@@ -291,11 +313,11 @@ void t.test('lines are cut whole however the bytes arrive', (t) => {
     t.same(
       [...(first.ok ? first.value : []), ...(second.ok ? second.value : [])],
       ['{"a":"ü"}', '{}'],
-      `cut at ${String(cut)}`,
+      `split at ${String(cut)}`,
     );
   }
   const state = newRpcLineFraming();
   t.ok(splitRpcLines(state, Buffer.from('abc'), 5).ok);
-  t.notOk(splitRpcLines(state, Buffer.from('def'), 5).ok, 'the limit counts what is held');
+  t.notOk(splitRpcLines(state, Buffer.from('def'), 5).ok, 'buffered bytes count toward the limit');
   t.end();
 });

@@ -1,4 +1,4 @@
-/** The tool clients against a daemon of a later release. */
+/** Tests the tool clients against a daemon of a later release. */
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** The clients of the tools' socket, in Perl and in JavaScript, against the real server. */
+/** Tests the Perl and JavaScript clients of the tool socket against the real server. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -19,7 +19,7 @@ const CLIENTS = ['tool-client', 'tool-client.mjs'].filter(
 
 type End = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
-/** A root folder with a server, and a way to call it as a command named `crm_test`. */
+/** Starts a server in a temporary root directory, and returns a function that runs the client as `crm_test`. */
 async function start(
   t: Test,
   client: string,
@@ -50,29 +50,32 @@ async function start(
 }
 
 for (const client of CLIENTS) {
-  void t.test(`${client}: words and variables go, text and exit code come`, async (t) => {
-    const { call } = await start(t, client, ({ call }) =>
-      Promise.resolve({ code: 105, stdout: JSON.stringify(call), stderr: 'näh\n' }),
-    );
-    const { code, stdout, stderr } = await call(['-n', 'a b', '', 'ü'], {
-      OCF_RESOURCE_INSTANCE: 'web',
-      OCF_RESKEY_CRM_meta_on_node: 'one=two',
-      OCF_RESKEY_password: 'secret',
-      CIB_file: '/x',
-    });
-    t.equal(code, 105);
-    t.equal(stderr, 'näh\n');
-    t.same(JSON.parse(stdout), {
-      program: 'crm_test',
-      words: ['-n', 'a b', '', 'ü'],
-      environment: {
+  void t.test(
+    `${client}: sends arguments and variables, and receives output and exit code`,
+    async (t) => {
+      const { call } = await start(t, client, ({ call }) =>
+        Promise.resolve({ code: 105, stdout: JSON.stringify(call), stderr: 'näh\n' }),
+      );
+      const { code, stdout, stderr } = await call(['-n', 'a b', '', 'ü'], {
         OCF_RESOURCE_INSTANCE: 'web',
         OCF_RESKEY_CRM_meta_on_node: 'one=two',
+        OCF_RESKEY_password: 'secret',
         CIB_file: '/x',
-      },
-      uid: process.geteuid?.(),
-    });
-  });
+      });
+      t.equal(code, 105);
+      t.equal(stderr, 'näh\n');
+      t.same(JSON.parse(stdout), {
+        program: 'crm_test',
+        words: ['-n', 'a b', '', 'ü'],
+        environment: {
+          OCF_RESOURCE_INSTANCE: 'web',
+          OCF_RESKEY_CRM_meta_on_node: 'one=two',
+          CIB_file: '/x',
+        },
+        uid: process.geteuid?.(),
+      });
+    },
+  );
 
   void t.test(`${client}: files are read and written by the caller`, async (t) => {
     const { root, call } = await start(t, client, async ({ readFile, writeFile }) => {
@@ -91,7 +94,7 @@ for (const client of CLIENTS) {
     t.ok((await readFile(join(root, 'out'))).equals(Buffer.concat([long, long])));
   });
 
-  void t.test(`${client}: secret files are for the caller alone`, async (t) => {
+  void t.test(`${client}: secret files are readable only by the caller`, async (t) => {
     const { root, call } = await start(t, client, async ({ writeFile, removeFile }) => {
       const written = await writeFile(join(root, 'new/folder/secret'), 'a', true);
       const removed = [await removeFile(join(root, 'old')), await removeFile(join(root, 'old'))];
@@ -103,7 +106,7 @@ for (const client of CLIENTS) {
     await t.rejects(stat(join(root, 'old')));
   });
 
-  void t.test(`${client}: standard input, and an answer of a megabyte`, async (t) => {
+  void t.test(`${client}: forwards standard input and receives a megabyte of output`, async (t) => {
     const { root, command } = await start(t, client, async ({ readInput }) => {
       const input = Buffer.from(await readInput()).toString();
       return { code: 0, stdout: input.repeat(100_000), stderr: '' };
@@ -116,14 +119,14 @@ for (const client of CLIENTS) {
     t.equal(length, 1_100_000);
   });
 
-  void t.test(`${client}: no daemon, or one that ends before it has answered`, async (t) => {
+  void t.test(`${client}: fails if no daemon is running`, async (t) => {
     const { call } = await start(t, client, () => new Promise(() => undefined));
     const nobody = await call([], { HOLDFAST_ROOT: '/nowhere' });
     t.equal(nobody.code, 102);
     t.match(nobody.stderr, /^crm_test: holdfastd does not answer on \/nowhere\/run\/holdfast/);
   });
 
-  void t.test(`${client}: a daemon's end without an answer`, async (t) => {
+  void t.test(`${client}: fails if the daemon exits without a response`, async (t) => {
     const root = await mkdtemp(join(tmpdir(), 'holdfast-tools-'));
     t.teardown(() => rm(root, { recursive: true }));
     await mkdir(join(root, 'run/holdfast'), { recursive: true });
@@ -141,7 +144,7 @@ for (const client of CLIENTS) {
     t.match(end, { code: 102, stderr: /ended before it had answered/ });
   });
 
-  void t.test(`${client}: a call that goes on in the background until it is ended`, async (t) => {
+  void t.test(`${client}: repeats a call in the background until it is terminated`, async (t) => {
     let calls = 0;
     const { root, call } = await start(t, client, ({ writeFile }) => {
       calls += 1;
@@ -156,7 +159,7 @@ for (const client of CLIENTS) {
       try {
         process.kill(pid);
       } catch {
-        // It has ended, as it should.
+        // The process has already exited, as expected.
       }
     });
     await eventuallyValue(
@@ -164,15 +167,15 @@ for (const client of CLIENTS) {
       () => calls,
       (seen) => seen >= 3,
     );
-    t.ok(calls >= 3, 'it was called again');
+    t.ok(calls >= 3, 'the tool was called repeatedly');
     process.kill(pid, 'SIGTERM');
     await eventually('the PID file is removed', () => !existsSync(join(root, 'pid')));
-    t.notOk(existsSync(join(root, 'pid')), 'its file is gone with it');
+    t.notOk(existsSync(join(root, 'pid')), 'the PID file is removed on exit');
   });
 }
 
 if (CLIENTS.includes('tool-client'))
-  void t.test('what can be read once is left to the shell by crm configure', async (t) => {
+  void t.test('crm configure leaves input that can be read only once to the shell', async (t) => {
     const { root } = await start(t, 'tool-client', async ({ readFile }) => {
       const [once, again] = [await readFile('/dev/stdin'), await readFile('/proc/self/status')];
       return { code: !once.ok && again.ok ? 93 : 1, stdout: '', stderr: '' };

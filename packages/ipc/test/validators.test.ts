@@ -13,7 +13,7 @@ function evaluate(code: string): unknown {
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
 }
 
-void t.test('the build has written every schema as code; none is compiled', (t) => {
+void t.test('the build generates code for every schema, so none is compiled at run time', (t) => {
   const [isWritten, isCompilerLoaded] = evaluate(`
     for (const method of METHOD_NAMES) {
       validators.paramsValidator(method);
@@ -30,7 +30,7 @@ void t.test('the build has written every schema as code; none is compiled', (t) 
   t.end();
 });
 
-void t.test('a schema that was changed since is compiled', (t) => {
+void t.test('a schema that changed after the build is compiled at run time', (t) => {
   const [changed, written] = evaluate(`
     const written = validators.paramsValidator('explain')('text');
     RPC_METHOD_SCHEMAS.explain = { params: { type: 'string' }, result: { type: 'string' } };
@@ -38,6 +38,6 @@ void t.test('a schema that was changed since is compiled', (t) => {
     console.log(JSON.stringify([again.paramsValidator('explain')('text'), written]));
   `) as readonly boolean[];
   t.equal(changed, true);
-  t.equal(written, false, 'as the build has written it');
+  t.equal(written, false, 'the generated validator uses the original schema');
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Clients and daemons of different versions, checked against the recorded schemas of the releases. */
+/** Tests clients and daemons of different versions against the recorded schemas of each release. */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
@@ -20,7 +20,7 @@ import { samplesOf, withNewFields } from './schema-samples.ts';
 
 type Recording = Readonly<Record<string, RpcSchema>>;
 
-/** Oldest first. */
+/** Released versions and their schemas, oldest first. */
 const RELEASES = ['0.1.0', '0.2.0'].map((version) => {
   const path = `../../../test/compatibility/released/results-${version}.json`;
   const schemas = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as Recording;
@@ -76,13 +76,13 @@ void t.test('both released clients accept every response to an unversioned reque
     }
     t.strictSame(rejected, [], method);
     const known = resultsOf(method).map((each) => reduceToShape(shapeOfSchema(oldest ?? {}), each));
-    t.strictSame(received, known, `${method} keeps all that its first release knows`);
+    t.strictSame(received, known, `${method} keeps all fields of its first release`);
   }
   for (const { version, schemas } of RELEASES)
     t.ok(Object.keys(schemas).every(isMethodName), `every method of ${version} still exists`);
 });
 
-void t.test('the samples include a cluster in trouble, which 0.1.0 rejects unreduced', (t) => {
+void t.test('the samples include a degraded cluster, whose full status 0.1.0 would reject', (t) => {
   const [status] = resultsOf('cluster.status');
   const nodes = [{ node: String }];
   t.match(status, {
@@ -122,7 +122,7 @@ void t.test('fields of a later release are withheld or ignored at any depth', (t
   t.end();
 });
 
-void t.test('enum values of a later release are replaced by the cautious one', (t) => {
+void t.test('enum values of a later release are replaced with a conservative value', (t) => {
   const cases = [
     ['fence.history', '"state":"pending"', '"state":"failed"'],
     ['cluster.status', '"state":"up"', '"state":"down"'],

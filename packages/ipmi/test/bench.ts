@@ -1,4 +1,7 @@
-/** A session machine face to face with a small BMC that can be told to misbehave; time is a number. */
+/**
+ * A test harness that connects the session state machine to a minimal BMC with configurable faults. Time is
+ * simulated.
+ */
 import { type Instant, instant } from '@holdfast/base';
 import { ipmiUserKey, type RakpExchange, type IpmiSessionKeys } from '#src/keys.js';
 import * as keys from '#src/keys.js';
@@ -21,13 +24,13 @@ export type Habits = {
   readonly password?: string;
   readonly kg?: string;
   readonly suites?: readonly number[];
-  /** Another suite than the one asked for. */
+  /** Cipher suite that the BMC always responds with, regardless of the request. */
   readonly always?: CipherSuiteAlgorithms;
-  /** What happens to the nth datagram from the console, from 1: its answers, or none. */
+  /** Returns the responses to deliver, possibly none, for the nth datagram from the console, counting from 1. */
   readonly onDatagram?: (number: number, answers: readonly Uint8Array[]) => readonly Uint8Array[];
-  /** A status instead of an answer, by payload type. */
+  /** Returns an error status to send instead of the normal response to this payload type. */
   readonly refuse?: (payloadType: number, number: number) => number | undefined;
-  /** A completion code, by command. */
+  /** Returns the completion code for a command. */
   readonly complete?: (request: IpmiRequest) => number;
 };
 
@@ -49,7 +52,7 @@ export function login(words: Partial<IpmiLoginOptions> = {}): IpmiLogin {
   return read.value;
 }
 
-/** Plays inputs in order, and time where nothing else happens, until `untilMs`; answers with the story. */
+/** Feeds the inputs to a session in order, with ticks in between, until `untilMs`. Returns the trace of events. */
 export function play(
   words: Partial<IpmiLoginOptions>,
   habits: Habits,
@@ -102,7 +105,7 @@ function tell(effect: Exclude<IpmiSessionEffect, { kind: 'send' }>): string {
 
 type Answering = (datagram: Uint8Array) => { said: string; answers: readonly Uint8Array[] };
 
-/** One session at a time; every Open Session Request begins a new one. */
+/** Returns a mock BMC that has one session at a time. Every Open Session Request starts a new one. */
 function makeBmc(habits: Habits): Answering {
   let number = 0;
   let sent = 0;

@@ -1,4 +1,4 @@
-/** Recorded sessions between ipmitool and two BMCs, as datagrams. */
+/** Loads the datagrams of recorded sessions between ipmitool and two BMCs. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
@@ -7,12 +7,12 @@ import { decodeIpmiPacket, IPMI_PAYLOAD_TYPE, type RmcpPlusPacket } from '#src/p
 const GIVEN = 'lab/fence/ipmi/golden';
 const FOLDER = join(SHARED, GIVEN);
 
-/** Why a test with the recordings is skipped. */
+/** The reason for skipping tests that need the recordings, if these are missing. */
 export const skip = missing({ shared: [GIVEN] });
 
 export type Datagram = { readonly from: 'console' | 'bmc'; readonly bytes: Buffer };
 
-/** Names of the recordings. */
+/** Returns the names of the recordings. */
 export function recordings(): readonly string[] {
   return readdirSync(FOLDER)
     .filter((name) => name.endsWith('.txt'))
@@ -29,7 +29,7 @@ export function recording(name: string): readonly Datagram[] {
   });
 }
 
-/** The first packet with this payload. Throws where there is none. */
+/** Returns the first packet with the given payload type. Throws if there is none. */
 export function firstOf(
   datagrams: readonly Datagram[],
   type: keyof typeof IPMI_PAYLOAD_TYPE,

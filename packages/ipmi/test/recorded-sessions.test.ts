@@ -1,4 +1,4 @@
-/** Every value of the recorded sessions, computed again: proofs, keys, signatures, ciphertexts, frames. */
+/** Recomputes every value in the recorded sessions: authentication codes, keys, signatures, ciphertexts and frames. */
 import t from 'tap';
 import {
   rakp3Proof,
@@ -30,7 +30,10 @@ import { type Datagram, firstOf, hex, recording, recordings, skip } from './gold
 const PASSWORD = 'secret';
 const KG = 'abcdefghijklmnopqrs';
 
-/** What the recorded handshake agreed on, with both proofs. Throws where it did not get so far. */
+/**
+ * Returns the values negotiated in a recorded handshake and the RAKP 2 authentication code. Throws if the handshake
+ * did not get that far.
+ */
 function handshake(datagrams: readonly Datagram[]) {
   const open = rakp.decodeOpenResponse(firstOf(datagrams, 'openResponse').payload);
   const one = rakp.decodeRakp1(firstOf(datagrams, 'rakp1').payload);
@@ -69,69 +72,77 @@ const SESSIONS: readonly { name: string; suite: number; kg?: string; sealed: num
   { name: 'pyghmi-suite3-status-user_admin-pw_secret', suite: 3, sealed: 14 },
 ];
 
-void t.test('the recordings are here', { skip }, (t) => {
+void t.test('the recordings are present', { skip }, (t) => {
   t.equal(recordings().length, 12);
   t.end();
 });
 
 for (const { name, suite, kg, sealed } of SESSIONS) {
-  void t.test(`${name}: proofs, keys, and every packet within the session`, { skip }, (t) => {
-    const datagrams = recording(name);
-    const { exchange, code } = handshake(datagrams);
-    t.equal(exchange.suite.id, suite);
-    const user = ipmiUserKey(PASSWORD);
-    t.equal(hex(rakp2Proof(exchange, user)), hex(code), 'RAKP 2');
-    const three = rakp.decodeRakp3(firstOf(datagrams, 'rakp3').payload);
-    t.equal(hex(rakp3Proof(exchange, user)), hex(three?.code ?? user), 'RAKP 3');
-    const keys = ipmiSessionKeys(exchange, kg === undefined ? user : ipmiUserKey(kg));
-    const four = rakp.decodeRakp4(firstOf(datagrams, 'rakp4').payload);
-    t.ok(four?.kind === 'done');
-    if (four?.kind !== 'done') return;
-    t.equal(hex(rakp4Proof(exchange, keys)), hex(four.answer.code), 'RAKP 4');
+  void t.test(
+    `${name}: authentication codes, keys and all session packets match`,
+    { skip },
+    (t) => {
+      const datagrams = recording(name);
+      const { exchange, code } = handshake(datagrams);
+      t.equal(exchange.suite.id, suite);
+      const user = ipmiUserKey(PASSWORD);
+      t.equal(hex(rakp2Proof(exchange, user)), hex(code), 'RAKP 2');
+      const three = rakp.decodeRakp3(firstOf(datagrams, 'rakp3').payload);
+      t.equal(hex(rakp3Proof(exchange, user)), hex(three?.code ?? user), 'RAKP 3');
+      const keys = ipmiSessionKeys(exchange, kg === undefined ? user : ipmiUserKey(kg));
+      const four = rakp.decodeRakp4(firstOf(datagrams, 'rakp4').payload);
+      t.ok(four?.kind === 'done');
+      if (four?.kind !== 'done') return;
+      t.equal(hex(rakp4Proof(exchange, keys)), hex(four.answer.code), 'RAKP 4');
 
-    const protection = { suite: exchange.suite, keys };
-    let opened = 0;
-    for (const { from, bytes } of datagrams) {
-      const packet = decodeIpmiPacket(bytes);
-      if (packet?.kind !== 'plus' || packet.sessionId === 0) continue;
-      const payload = openIpmiPacket(protection, packet);
-      t.ok(payload, `packet ${packet.sequence} of the ${from}`);
-      if (payload === undefined) continue;
-      const { sessionId, sequence } = packet;
-      const again = sealIpmiPacket(protection, {
-        sessionId,
-        sequence,
-        payload,
-        iv: packet.payload.subarray(0, 16),
-      });
-      t.equal(hex(again), hex(bytes), 'sealed again, it is the same datagram');
-      t.ok(
-        from === 'console' ? decodeIpmiRequest(payload) : decodeIpmiResponse(payload),
-        'a whole message',
-      );
-      opened += 1;
-    }
-    t.equal(opened, sealed);
-    t.end();
-  });
+      const protection = { suite: exchange.suite, keys };
+      let opened = 0;
+      for (const { from, bytes } of datagrams) {
+        const packet = decodeIpmiPacket(bytes);
+        if (packet?.kind !== 'plus' || packet.sessionId === 0) continue;
+        const payload = openIpmiPacket(protection, packet);
+        t.ok(payload, `packet ${packet.sequence} from the ${from}`);
+        if (payload === undefined) continue;
+        const { sessionId, sequence } = packet;
+        const again = sealIpmiPacket(protection, {
+          sessionId,
+          sequence,
+          payload,
+          iv: packet.payload.subarray(0, 16),
+        });
+        t.equal(hex(again), hex(bytes), 're-encrypting yields the same datagram');
+        t.ok(
+          from === 'console' ? decodeIpmiRequest(payload) : decodeIpmiResponse(payload),
+          'the payload is a complete message',
+        );
+        opened += 1;
+      }
+      t.equal(opened, sealed);
+      t.end();
+    },
+  );
 }
 
-void t.test('every recorded frame and handshake message is encoded as it was', { skip }, (t) => {
-  for (const name of recordings()) {
-    for (const { bytes } of recording(name)) {
-      const packet = decodeIpmiPacket(bytes);
-      if (packet === undefined) {
-        t.equal(hex(bytes), hex(encodeRmcpPong(0)), `${name}: the answer to a presence ping`);
-        continue;
+void t.test(
+  'every recorded frame and handshake message re-encodes to the same bytes',
+  { skip },
+  (t) => {
+    for (const name of recordings()) {
+      for (const { bytes } of recording(name)) {
+        const packet = decodeIpmiPacket(bytes);
+        if (packet === undefined) {
+          t.equal(hex(bytes), hex(encodeRmcpPong(0)), `${name}: response to a presence ping`);
+          continue;
+        }
+        if (packet.kind !== 'plus' || packet.sessionId !== 0) continue;
+        t.equal(hex(encodeRmcpPlusPacket(packet)), hex(bytes), `${name}: frame`);
+        const again = encodedAgain(packet.payloadType, packet.payload);
+        t.equal(hex(again ?? new Uint8Array()), hex(packet.payload), `${name}: message`);
       }
-      if (packet.kind !== 'plus' || packet.sessionId !== 0) continue;
-      t.equal(hex(encodeRmcpPlusPacket(packet)), hex(bytes), `${name}: frame`);
-      const again = encodedAgain(packet.payloadType, packet.payload);
-      t.equal(hex(again ?? new Uint8Array()), hex(packet.payload), `${name}: message`);
     }
-  }
-  t.end();
-});
+    t.end();
+  },
+);
 
 function encodedAgain(type: number, payload: Uint8Array): Uint8Array | undefined {
   const request = rakp.decodeOpenRequest(payload);
@@ -144,13 +155,14 @@ function encodedAgain(type: number, payload: Uint8Array): Uint8Array | undefined
     case 0x10:
       return request && rakp.encodeOpenRequest(request);
     case 0x11:
-      // The refusal of ipmi_sim is two bytes short of every table: it cannot be made again.
+      // The error response of ipmi_sim is only two bytes long and matches no specified layout, so it cannot be
+      // re-encoded.
       if (response?.kind === 'refused') return payload.length === 2 ? payload : undefined;
       return response && rakp.encodeOpenResponse(response.answer);
     case 0x12:
       return one && rakp.encodeRakp1(one);
     case 0x13:
-      // The one refusal carries all the rest as well.
+      // The only recorded error response also carries all the remaining fields.
       if (two?.kind === 'refused') return two.status === 0x0d ? payload : undefined;
       return two && rakp.encodeRakp2(two.answer);
     case 0x14:
@@ -160,14 +172,18 @@ function encodedAgain(type: number, payload: Uint8Array): Uint8Array | undefined
   }
 }
 
-void t.test('what went wrong in a recording is seen to be wrong', { skip }, (t) => {
+void t.test('the failures in the recordings are detected', { skip }, (t) => {
   const wrong = handshake(recording('suite3-wrong-password-user_admin-pw_wrong'));
   t.not(
     hex(rakp2Proof(wrong.exchange, ipmiUserKey('wrong'))),
     hex(wrong.code),
-    'the password typed',
+    'the entered password does not match',
   );
-  t.equal(hex(rakp2Proof(wrong.exchange, ipmiUserKey(PASSWORD))), hex(wrong.code), 'the right one');
+  t.equal(
+    hex(rakp2Proof(wrong.exchange, ipmiUserKey(PASSWORD))),
+    hex(wrong.code),
+    'the correct password matches',
+  );
 
   const keyless = recording('suite3-kg-missing');
   const { exchange } = handshake(keyless);
@@ -176,7 +192,7 @@ void t.test('what went wrong in a recording is seen to be wrong', { skip }, (t) 
   const proofWith = (group: string): string =>
     hex(rakp4Proof(exchange, ipmiSessionKeys(exchange, ipmiUserKey(group))));
   t.not(proofWith(PASSWORD), proof, 'without the group key');
-  t.equal(proofWith(KG), proof, 'with it');
+  t.equal(proofWith(KG), proof, 'with the group key');
 
   const unknown = rakp.decodeRakp2(firstOf(recording('suite3-unknown-user'), 'rakp2').payload);
   t.match(unknown, { kind: 'refused', status: rakp.RMCP_STATUS.unknownName });
@@ -189,7 +205,7 @@ void t.test('what went wrong in a recording is seen to be wrong', { skip }, (t) 
 });
 
 void t.test(
-  'packets of IPMI 1.5: the frame outside a session, the MD5 codes, the messages',
+  'IPMI 1.5 sessionless frames, MD5 codes and messages match the recordings',
   { skip },
   (t) => {
     let codes = 0;
@@ -212,13 +228,15 @@ void t.test(
 
 function plainAgain(packet: Ipmi15Packet): Uint8Array {
   const frame = Buffer.from(encodeIpmi15Packet(packet.payload));
-  // An answer may carry a session id that has not begun.
+  // A response may carry the ID of a session that has not started yet.
   frame.writeUInt32LE(packet.sequence, 5);
   frame.writeUInt32LE(packet.sessionId, 9);
   return frame;
 }
 
-/** A console's request, or the answer of a BMC that the same request would get. */
+/**
+ * Decodes and re-encodes a console request or a BMC response. For a response, the matching request is reconstructed.
+ */
 function messageAgain(from: Datagram['from'], payload: Uint8Array): Uint8Array {
   const request = decodeIpmiRequest(payload);
   if (from === 'console')

@@ -1,4 +1,4 @@
-/** Answers that are not answers: repeated, late, forged. */
+/** Tests that duplicate, late and forged responses are ignored. */
 import fc from 'fast-check';
 import t from 'tap';
 import { CHASSIS_STATUS_COMMAND } from '#src/power.js';
@@ -7,7 +7,7 @@ import { type Habits, play } from './bench.ts';
 
 type Loss = NonNullable<Habits['onDatagram']>;
 
-void t.test('answers that come twice, late or changed are not taken for answers', (t) => {
+void t.test('duplicate, late and modified responses are ignored', (t) => {
   let first: Uint8Array | undefined;
   const onDatagram: Loss = (number, answers) => {
     const [answer] = answers;
@@ -42,7 +42,7 @@ void t.test('answers that come twice, late or changed are not taken for answers'
   t.end();
 });
 
-void t.test('an answer from long ago does not come true again when its number does', (t) => {
+void t.test('an old response is not accepted when its sequence number is reused', (t) => {
   const MESSAGE_NUMBERS = 64;
   let first: Uint8Array | undefined;
   const onDatagram: Loss = (number, answers) => {
@@ -65,12 +65,12 @@ void t.test('an answer from long ago does not come true again when its number do
   t.end();
 });
 
-void t.test('an answer with one bit changed is no answer', (t) => {
+void t.test('a response with one flipped bit is ignored', (t) => {
   for (const suite of [2, 3, 17]) {
     const onDatagram: Loss = (number, answers) => {
       const [answer] = answers;
       if (number < 5 || answer === undefined) return answers;
-      // The four bytes of RMCP in front are nobody's promise.
+      // The four-byte RMCP header is not covered by the integrity check.
       const bits = Array.from({ length: (answer.length - 4) * 8 }, (_, index) => index + 32);
       return bits.map((bit) => flipped(answer, bit));
     };
@@ -84,7 +84,7 @@ void t.test('an answer with one bit changed is no answer', (t) => {
   t.end();
 });
 
-void t.test('garbage in a login is survived, and nobody is let in by it', (t) => {
+void t.test('garbage during login neither crashes nor opens a session', (t) => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5 }),

@@ -1,4 +1,7 @@
-/** What a session does, told as a story: time in ms, what the console sends, what it concludes. */
+/**
+ * Tests IPMI sessions with traces that list the time in milliseconds, the messages that the console sends, and the
+ * outcomes.
+ */
 import t from 'tap';
 import { CHASSIS_STATUS_COMMAND, chassisPowerCommand } from '#src/power.js';
 import type { IpmiSessionInput } from '#src/session-state.js';
@@ -17,14 +20,14 @@ const ASK_CYCLE: IpmiSessionInput = {
 };
 const LEAVE: IpmiSessionInput = { kind: 'leave' };
 
-/** Loses the answers to these datagrams of the console. */
+/** Drops the responses to the console datagrams with the given numbers. */
 function losing(...lost: readonly number[]): Loss {
   return (number, answers) => (lost.includes(number) ? [] : answers);
 }
 
 const LOGIN = ['0 asks for suite 17', '0 names itself', '0 proves itself', '0 sends 6/3b 04 as 1'];
 
-void t.test('logs in, asks, says goodbye', (t) => {
+void t.test('a session logs in, sends a command and logs out', (t) => {
   const story = play(
     {},
     {},
@@ -45,7 +48,7 @@ void t.test('logs in, asks, says goodbye', (t) => {
   t.end();
 });
 
-void t.test('every suite opens, with a group key and without', (t) => {
+void t.test('a session opens with every cipher suite, with or without a group key', (t) => {
   for (const { id } of IPMI_CIPHER_SUITES) {
     for (const kg of [undefined, 'a group key of 20 by']) {
       const words = { suites: [id], kg: kg === undefined ? undefined : Buffer.from(kg) };
@@ -111,13 +114,13 @@ const REFUSED: readonly { why: string; words?: object; habits: Habits; last: Reg
   },
 ];
 
-void t.test('what is refused is told apart', (t) => {
+void t.test('login failures are distinguished', (t) => {
   for (const { why, words = {}, habits, last } of REFUSED) {
     const story = play(words, habits, [], 20_000);
     t.match(story.at(-1), last, why);
   }
   const story = play({}, { password: 'other' }, [], 20_000);
-  t.same(story.slice(0, -1), ['0 asks for suite 17', '0 names itself'], 'no proof is given away');
+  t.same(story.slice(0, -1), ['0 asks for suite 17', '0 names itself'], 'no password hash is sent');
   t.end();
 });
 
@@ -134,17 +137,21 @@ void t.test('after a refused suite the next one is tried', (t) => {
   t.end();
 });
 
-void t.test('a privilege that is refused after the login ends the session politely', (t) => {
+void t.test('the session is closed cleanly if the privilege level is refused after login', (t) => {
   for (const completion of [0x80, 0x81, 0xd4]) {
     const story = play({}, { complete: () => completion }, [], 10_000);
-    t.same(story.slice(-2, -1), ['0 sends 6/3c 01100000 as 2'], 'a goodbye frees the session');
+    t.same(story.slice(-2, -1), ['0 sends 6/3c 01100000 as 2'], 'Close Session frees the session');
     t.match(
       story.at(-1),
       /^0 ended: bmc: not allowed: user admin does not have the administrator privilege/,
     );
   }
   const asUser = play({ privilege: 'user' }, { complete: () => 0x81 }, [], 10_000);
-  t.equal(asUser.at(-1), '0 opened with suite 17', 'a user asks for no more than it has');
+  t.equal(
+    asUser.at(-1),
+    '0 opened with suite 17',
+    'a session at user level does not raise its privilege',
+  );
   t.end();
 });
 
@@ -164,7 +171,7 @@ void t.test('a refused command leaves the session open', (t) => {
   t.end();
 });
 
-void t.test('silence is told by where it began', (t) => {
+void t.test('a timeout names the step that got no response', (t) => {
   const silentFrom = (first: number): Habits => ({
     onDatagram: (number, answers) => (number >= first ? [] : answers),
   });
@@ -185,14 +192,14 @@ void t.test('silence is told by where it began', (t) => {
   t.end();
 });
 
-void t.test('what the network says is part of the silence', (t) => {
+void t.test('a timeout message includes the network error', (t) => {
   const trouble: IpmiSessionInput = { kind: 'trouble', cause: 'nobody listens' };
   const story = play({}, { onDatagram: () => [] }, [{ atMs: 5, input: trouble }], 20_000);
   t.match(story.at(-1), /within 5000 ms \(nobody listens\)$/);
   t.end();
 });
 
-void t.test('whatever datagram is lost, the session opens and the answer comes', (t) => {
+void t.test('the session opens and the command succeeds whichever datagram is lost', (t) => {
   for (const lost of [1, 2, 3, 4, 5]) {
     const story = play(
       {},
@@ -200,13 +207,13 @@ void t.test('whatever datagram is lost, the session opens and the answer comes',
       [{ atMs: 2000, input: ASK_STATUS }],
       20_000,
     );
-    t.match(story.at(-1), /answered 1/, `the answer to datagram ${lost}`);
+    t.match(story.at(-1), /answered 1/, `the response to datagram ${lost} is lost`);
     t.ok(story.some((line) => line.startsWith(lost === 5 ? '3000' : '1000')));
   }
   t.end();
 });
 
-void t.test('a message that is never answered begins the login anew', (t) => {
+void t.test('the login restarts if a message gets no response', (t) => {
   const story = play({}, { onDatagram: losing(2, 3, 4) }, [], 20_000);
   t.same(story, [
     '0 asks for suite 17',
@@ -223,11 +230,11 @@ void t.test('a message that is never answered begins the login anew', (t) => {
 });
 
 void t.test(
-  'two answers to one name, of which the BMC keeps the later: the login begins anew',
+  'the login restarts if RAKP 1 gets two responses and the BMC keeps the later one',
   (t) => {
     const late: Uint8Array[] = [];
     const onDatagram: Loss = (number, answers) => {
-      // The first answer comes after the repetition, and just before the second one.
+      // The first response arrives after the retransmission, just before the second response.
       if (number === 2) late.push(...answers);
       return number === 2 ? [] : number === 3 ? [...late, ...answers] : answers;
     };
@@ -238,7 +245,7 @@ void t.test(
   },
 );
 
-void t.test('a cycle is sent once, however long its answer takes', (t) => {
+void t.test('a power cycle is sent only once, even without a response', (t) => {
   const story = play({}, { onDatagram: losing(5) }, [{ atMs: 10, input: ASK_CYCLE }], 20_000);
   t.same(story.slice(-2, -1), ['10 sends 0/2 02 as 2']);
   t.match(story.at(-1), /^3010 failed 2: .*may have been executed$/);
@@ -246,7 +253,7 @@ void t.test('a cycle is sent once, however long its answer takes', (t) => {
 });
 
 void t.test(
-  'commands wait for each other, and a goodbye that is not answered is an end too',
+  'commands run one at a time, and the session ends even if the logout gets no response',
   (t) => {
     const silent: Loss = (number, answers) => (number >= 7 ? [] : answers);
     const story = play(
@@ -269,7 +276,7 @@ void t.test(
   },
 );
 
-void t.test('no sentence holds a secret', (t) => {
+void t.test('no message contains a secret', (t) => {
   for (const { words = {}, habits } of REFUSED) {
     const secrets = { password: 'hunter2', kg: Buffer.from('groupsecret'), ...words };
     const story = play({ ...secrets, username: 'admin' }, habits, [], 20_000).join('\n');

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import t from 'tap';
 import { isFreshIpmiSequence, makeIpmiSequenceWindow, recordIpmiSequence } from '#src/window.js';
 
-void t.test('each number counts once, whatever the order', (t) => {
+void t.test('each sequence number is accepted once, in any order', (t) => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 90 }), { maxLength: 200 }), (numbers) => {
       const window = makeIpmiSequenceWindow();
@@ -22,14 +22,14 @@ void t.test('each number counts once, whatever the order', (t) => {
   t.end();
 });
 
-void t.test('a long silence makes nobody deaf', (t) => {
+void t.test('sequence numbers are still accepted after a large gap', (t) => {
   const window = makeIpmiSequenceWindow();
   for (const number of [1, 2, 0xffff_fff0]) {
     t.ok(isFreshIpmiSequence(window, number), `${number}`);
     recordIpmiSequence(window, number);
     t.notOk(isFreshIpmiSequence(window, number), `${number} again`);
   }
-  t.ok(isFreshIpmiSequence(window, 0xffff_fff0 - 32), 'the oldest that is remembered');
-  t.notOk(isFreshIpmiSequence(window, 0xffff_fff0 - 33), 'too old to know');
+  t.ok(isFreshIpmiSequence(window, 0xffff_fff0 - 32), 'the oldest number in the window');
+  t.notOk(isFreshIpmiSequence(window, 0xffff_fff0 - 33), 'too old for the window');
   t.end();
 });

@@ -1,4 +1,4 @@
-/** A lab in a folder and on addresses of its own, and our agents as executables against it. */
+/** Starts a lab with its own directory and addresses, and runs Holdfast's agents against it as executables. */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,13 +12,13 @@ import type { Ran } from './peers.ts';
 export type Bench = {
   readonly lab: Lab;
   readonly folder: string;
-  /** Where every device of the lab is, each on a port of its own. */
+  /** The address shared by all devices of the lab. Each device has its own port. */
   readonly address: string;
   readonly machine: (name: string) => LabStatus['machines'][number] | undefined;
   readonly close: () => Promise<void>;
 };
 
-/** Devices get the bench's address; a machine without a command is a file. */
+/** Starts a lab whose devices use the bench's address. A machine without a command is simulated by a file. */
 export async function bench(
   machines: readonly object[],
   devices: readonly object[],
@@ -44,14 +44,14 @@ export async function bench(
   };
 }
 
-/** One on the loopback that nobody else is likely to have drawn. */
+/** Returns a random loopback address that no other test is likely to use. */
 export function drawAddress(): string {
   return `127.${randomInt(16, 240)}.${randomInt(1, 250)}.7`;
 }
 
 export const SBIN = fileURLToPath(new URL('../../../agents/sbin/', import.meta.url));
 
-/** One of our own agents as other managers run it: parameters on stdin. */
+/** Runs a Holdfast fence agent as other cluster managers do, with its parameters on stdin. */
 export async function runAgent(
   name: string,
   given: Readonly<Record<string, string | number>>,

@@ -1,4 +1,4 @@
-/** fence-ipmi as other managers run it, against the simulated BMC and all that can be wrong with one. */
+/** Tests fence-ipmi, run as other cluster managers run it, against the simulated BMC and its failure modes. */
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
@@ -9,7 +9,7 @@ import { bmcBench, PORT, story } from './bmc-bench.ts';
 import { actOn, AGENT } from './ipmi-agent.ts';
 import { COMPUTER } from './lab.ts';
 
-void t.test('fences a machine: off is off', async (t) => {
+void t.test('the agent fences a machine, which is really off afterward', async (t) => {
   const made = await bmcBench({}, { command: COMPUTER });
   t.teardown(made.close);
   const act = actOn(made);
@@ -21,9 +21,9 @@ void t.test('fences a machine: off is off', async (t) => {
   );
   t.same(await act({ action: 'status' }), { code: 0, out: 'Status: ON\n' });
   t.same(await act({ action: 'off' }), { code: 0, out: 'Success: powered off\n' });
-  t.equal(alive(), 0, 'nobody of it is left when success is said');
+  t.equal(alive(), 0, 'no process of the machine is left when success is reported');
   t.same(await act({ action: 'status' }), { code: 2, out: 'Status: OFF\n' });
-  t.match(await act({ action: 'off' }), { code: 0 }, 'off again is off');
+  t.match(await act({ action: 'off' }), { code: 0 }, 'a second off also succeeds');
   t.same(await act({ action: 'on' }), { code: 0, out: 'Success: powered on\n' });
   const before = made.lab.machine('haone').pid;
   t.same(await act({ action: 'reboot' }), {
@@ -36,11 +36,11 @@ void t.test('fences a machine: off is off', async (t) => {
   t.match(await act({ action: 'list' }), { code: 1, out: /cannot list/ });
   const logins = story(made);
   const count = (word: string): number => logins.filter((line) => line.startsWith(word)).length;
-  t.equal(count('opened'), count('closed'), 'it always says goodbye');
+  t.equal(count('opened'), count('closed'), 'the agent always logs out');
 });
 
 void t.test(
-  'it says what it is, and takes the names that fence agents for IPMI take',
+  'the agent prints its metadata and accepts the usual IPMI parameter names',
   async (t) => {
     const made = await bmcBench({ kg: 'groupkey' });
     t.teardown(made.close);
@@ -50,7 +50,7 @@ void t.test(
     for (const name of ['ip', 'ipaddr', 'login', 'passwd', 'privlvl', 'cipher', 'hexadecimal_kg']) {
       t.match(out, new RegExp(`<parameter name="${name}"`), name);
     }
-    t.notMatch(out, /<parameter name="(plug|port)"/, 'a manager is not told to name a plug');
+    t.notMatch(out, /<parameter name="(plug|port)"/, 'the metadata has no plug parameter');
     const classic = {
       ipaddr: made.address,
       ipport: PORT,
@@ -130,7 +130,7 @@ const WRONG: readonly { why: string; given: Record<string, string>; out: RegExp 
   },
 ];
 
-void t.test('what is wrong is told apart, and is never "off"', async (t) => {
+void t.test('errors are distinguished and never reported as "off"', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
@@ -144,10 +144,10 @@ void t.test('what is wrong is told apart, and is never "off"', async (t) => {
     t.equal(made.power(), 'on', `${why}: nothing is switched`);
   }
   const tried = story(made).filter((line) => line === 'denied admin').length;
-  t.equal(tried, 0, 'a wrong password is found before it is counted against the user');
+  t.equal(tried, 0, 'a wrong password is detected before the BMC counts a failed login');
 });
 
-void t.test('what the BMC does wrong is no "off"', async (t) => {
+void t.test('a BMC fault is never reported as "off"', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
@@ -177,13 +177,17 @@ void t.test('what the BMC does wrong is no "off"', async (t) => {
   }
   made.bank.plant({ ...calm, slowMs: 250 });
   const patient = { ...off, login_timeout: '6s', power_timeout: '6s' };
-  t.match(await act({ ...patient, action: 'on' }), { code: 0 }, 'slow, but honest');
+  t.match(await act({ ...patient, action: 'on' }), { code: 0 }, 'a slow but correct BMC works');
   made.bank.plant({ slowMs: 0, switchMs: 600 });
-  t.match(await act({ ...off, power_timeout: '5s' }), { code: 0 }, 'off is waited for');
+  t.match(
+    await act({ ...off, power_timeout: '5s' }),
+    { code: 0 },
+    'the agent waits until the power is off',
+  );
   t.equal(made.power(), 'off');
 });
 
-void t.test('a lost answer is decided by the question that follows', async (t) => {
+void t.test('after a lost response, the next status query decides the result', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
@@ -207,7 +211,7 @@ void t.test('a lost answer is decided by the question that follows', async (t) =
   t.match(nothing, { code: 1, out: /not confirmed on .* the device reports off/ });
 });
 
-void t.test('a BMC that died with its machine proves nothing', async (t) => {
+void t.test('a BMC that lost power with its machine does not confirm fencing', async (t) => {
   const pdu = { name: 'pdu', kind: 'snmp', port: 1610, feeds: ['haone'] };
   const made = await bmcBench({}, {}, [pdu]);
   t.teardown(made.close);
@@ -223,7 +227,7 @@ void t.test('a BMC that died with its machine proves nothing', async (t) => {
   }
 });
 
-void t.test('one session only: two agents at once both come to their answer', async (t) => {
+void t.test('two concurrent agents both succeed on a BMC that allows one session', async (t) => {
   const made = await bmcBench({ sessions: 1 });
   t.teardown(made.close);
   const act = actOn(made);
@@ -241,7 +245,7 @@ void t.test('one session only: two agents at once both come to their answer', as
   t.equal(made.power(), 'off');
 });
 
-void t.test('a BMC that is busy is asked again', async (t) => {
+void t.test('a request to a busy BMC is retried', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const act = actOn(made);
@@ -251,16 +255,24 @@ void t.test('a BMC that is busy is asked again', async (t) => {
     (seen) => seen === 'on',
   );
   made.bank.plant({ nodeBusy: 1 });
-  t.match(await act({ action: 'status' }), { code: 0 }, 'busy for the privilege');
+  t.match(
+    await act({ action: 'status' }),
+    { code: 0 },
+    'the BMC is busy when the privilege level is set',
+  );
   made.bank.plant({ nodeBusy: 3 });
   t.match(await act({ action: 'off', shell_timeout: '5s' }), { code: 0 });
   t.equal(made.power(), 'off');
   t.equal(story(made).filter((line) => line.startsWith('off')).length, 1, 'switched once');
   made.bank.plant({ nodeBusy: 1000 });
-  t.match(await act({ action: 'status' }), { code: 1, out: /0xc0 \(busy\)/ }, 'but not for ever');
+  t.match(
+    await act({ action: 'status' }),
+    { code: 1, out: /0xc0 \(busy\)/ },
+    'the retries are limited',
+  );
 });
 
-void t.test('a wrong checksum below a right signature is no reason not to listen', async (t) => {
+void t.test('a response with a bad checksum but a valid signature is accepted', async (t) => {
   const made = await bmcBench({ badChecksum: true });
   t.teardown(made.close);
   const act = actOn(made);

@@ -1,4 +1,4 @@
-/** A machine with a BMC, and a session of ours with it. */
+/** Test helpers that set up a machine with a BMC and open IPMI sessions to it. */
 import type { Result } from '@holdfast/base';
 import {
   describeIpmiFault,
@@ -25,7 +25,7 @@ export const USERS = [
 
 export type BmcBench = Bench & { readonly bank: OutletBank; readonly power: () => string };
 
-/** `bmc`: what is not as usual. */
+/** Starts a lab with one machine and its BMC. `bmc` overrides the default BMC settings. */
 export async function bmcBench(
   bmc: Readonly<Record<string, unknown>> = {},
   machine: Readonly<Record<string, unknown>> = {},
@@ -40,7 +40,7 @@ export async function bmcBench(
   };
 }
 
-/** Logs in and works; the outcome, or the fault in words. */
+/** Logs in and runs `work`. Returns its result, or the error message. */
 export async function talk<Value>(
   { address }: Bench,
   words: Partial<IpmiLoginOptions>,
@@ -63,13 +63,13 @@ export async function talk<Value>(
   return answer.ok ? answer.value : describeIpmiFault(answer.fault, said);
 }
 
-/** `on`, `off`, or why it is not known. */
+/** Returns `on`, `off`, or the reason why the power state is unknown. */
 export async function status(made: Bench, words: Partial<IpmiLoginOptions> = {}): Promise<string> {
   const data = await talk(made, words, (session) => session.ask(CHASSIS_STATUS_COMMAND, true));
   return typeof data === 'string' ? data : (readChassisStatus(data)?.power ?? 'too short');
 }
 
-/** What happened to orders and logins, a word each, in order. */
+/** Returns the outcomes of all power commands and logins in order, as short strings. */
 export function story({ lab }: Bench): string[] {
   return lab.events().flatMap((event: PduEvent) => {
     if (event.kind === 'session') return [`${event.what} ${event.user}`.trim()];

@@ -1,4 +1,4 @@
-/** Whatever is sent to the simulated BMC: it lives on, and nothing is switched by it. */
+/** Tests that invalid input neither crashes the simulated BMC nor switches the power. */
 import { instant } from '@holdfast/base';
 import {
   makeIpmiSession,
@@ -16,7 +16,7 @@ import type { SimulatedBmcWorld } from '#src/bmc-state.js';
 const USERS = [{ name: 'admin', password: 'secret', privilege: 'administrator' }];
 const NOW = instant(0);
 
-/** A BMC without a socket; `orders` are those it obeyed. */
+/** Returns a BMC without a socket. `orders` lists the power commands that it executed. */
 function bmc() {
   const suites = IPMI_CIPHER_SUITES.map(({ id }) => id);
   const place = { name: 'bmc', address: '', port: 0 };
@@ -40,7 +40,10 @@ function bmc() {
   };
 }
 
-/** Everything a console of this suite sends to switch a machine off, and what is answered. */
+/**
+ * Runs a session that powers the machine off with the given cipher suite, and returns the datagrams that the console
+ * sent.
+ */
 function conversation(suite: number, hear: (datagram: Uint8Array) => Uint8Array | undefined) {
   const login = readIpmiLogin({
     username: 'admin',
@@ -69,7 +72,7 @@ function conversation(suite: number, hear: (datagram: Uint8Array) => Uint8Array 
   return sent;
 }
 
-void t.test('the conversation that is then spoilt switches a machine off', (t) => {
+void t.test('the unmodified session powers a machine off', (t) => {
   for (const { id } of IPMI_CIPHER_SUITES) {
     const { hear, orders } = bmc();
     t.equal(conversation(id, hear).length, 5, `suite ${id}`);
@@ -78,7 +81,7 @@ void t.test('the conversation that is then spoilt switches a machine off', (t) =
   t.end();
 });
 
-void t.test('what was said once switches nothing again', (t) => {
+void t.test('a replayed session switches nothing', (t) => {
   for (const { id } of IPMI_CIPHER_SUITES) {
     const { hear, orders } = bmc();
     const sent = conversation(id, hear);
@@ -88,7 +91,7 @@ void t.test('what was said once switches nothing again', (t) => {
   t.end();
 });
 
-void t.test('one bit changed in an order, and it is none', (t) => {
+void t.test('a command with one flipped bit is ignored', (t) => {
   for (const id of [2, 3, 7, 8, 16, 17]) {
     const { hear, orders } = bmc();
     const sent: Uint8Array[] = [];
@@ -104,12 +107,12 @@ void t.test('one bit changed in an order, and it is none', (t) => {
     }
     t.same(orders, [], `suite ${id}: ${order.length} bytes`);
     hear(order);
-    t.same(orders, ['off'], 'the right one is still heard');
+    t.same(orders, ['off'], 'the unmodified command is still accepted');
   }
   t.end();
 });
 
-void t.test('garbage of every kind is survived', (t) => {
+void t.test('the BMC survives all kinds of garbage', (t) => {
   const { hear, orders } = bmc();
   const plus = fc
     .tuple(fc.nat(0xff), fc.nat(0x1f), fc.uint8Array({ maxLength: 90 }))
@@ -146,7 +149,7 @@ void t.test('garbage of every kind is survived', (t) => {
     { numRuns: 3000 },
   );
   t.same(orders, []);
-  t.equal(conversation(17, hear).length, 5, 'it still works');
+  t.equal(conversation(17, hear).length, 5, 'the BMC still works');
   t.same(orders, ['off']);
   t.end();
 });

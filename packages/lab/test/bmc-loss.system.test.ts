@@ -1,4 +1,7 @@
-/** A session through a network that loses, doubles, delays, reorders and spoils: slow, and never wrong. */
+/**
+ * Tests sessions over a network that drops, duplicates, delays, reorders and corrupts datagrams. A session may be
+ * slow, but must never report a wrong state.
+ */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { type Prng, prng } from '@holdfast/base';
@@ -14,7 +17,7 @@ import t from 'tap';
 import { type BmcBench, bmcBench, PORT } from './bmc-bench.ts';
 
 type Weather = {
-  /** Of a hundred datagrams, so many … */
+  /** This and the following fields are percentages of all datagrams. */
   readonly lost: number;
   readonly doubled: number;
   readonly late: number;
@@ -25,7 +28,7 @@ const LATE_MS_MAX = 150;
 
 type Network = { readonly port: number; readonly close: () => void };
 
-/** Stands between one console and the BMC. */
+/** Starts an unreliable relay between one console and the BMC. */
 async function network(made: BmcBench, weather: Weather, dice: Prng): Promise<Network> {
   const front = createSocket('udp4');
   const back = createSocket('udp4');
@@ -67,7 +70,9 @@ async function network(made: BmcBench, weather: Weather, dice: Prng): Promise<Ne
   };
 }
 
-/** Orders, then asks until it is so; what the last question was answered with, or the fault's kind. */
+/**
+ * Sends a power command and polls until the state is reached. Returns the last reported state, or the kind of error.
+ */
 async function switchTo(port: number, wanted: 'on' | 'off', suite: number): Promise<string> {
   const login = readIpmiLogin({
     username: 'admin',
@@ -99,27 +104,30 @@ async function switchTo(port: number, wanted: 'on' | 'off', suite: number): Prom
 const ROUNDS = 8;
 
 for (const suite of [3, 17]) {
-  void t.test(`lost, doubled and late datagrams only take time, with suite ${suite}`, async (t) => {
-    const made = await bmcBench({ sessions: 64 });
-    t.teardown(made.close);
-    await eventuallyValue(
-      'it runs',
-      () => made.power(),
-      (seen) => seen === 'on',
-    );
-    const dice = prng(suite);
-    const weather = { lost: 25, doubled: 20, late: 30, spoilt: 0 };
-    for (let round = 0; round < ROUNDS; round += 1) {
-      const wanted = round % 2 === 0 ? 'off' : 'on';
-      const between = await network(made, weather, dice);
-      t.equal(await switchTo(between.port, wanted, suite), wanted, `round ${round}`);
-      t.equal(made.power(), wanted, 'and it is true');
-      between.close();
-    }
-  });
+  void t.test(
+    `lost, duplicate and late datagrams only cause delays, with suite ${suite}`,
+    async (t) => {
+      const made = await bmcBench({ sessions: 64 });
+      t.teardown(made.close);
+      await eventuallyValue(
+        'it runs',
+        () => made.power(),
+        (seen) => seen === 'on',
+      );
+      const dice = prng(suite);
+      const weather = { lost: 25, doubled: 20, late: 30, spoilt: 0 };
+      for (let round = 0; round < ROUNDS; round += 1) {
+        const wanted = round % 2 === 0 ? 'off' : 'on';
+        const between = await network(made, weather, dice);
+        t.equal(await switchTo(between.port, wanted, suite), wanted, `round ${round}`);
+        t.equal(made.power(), wanted, 'the reported state is correct');
+        between.close();
+      }
+    },
+  );
 
   void t.test(
-    `spoilt datagrams may end a session, and never lie, with suite ${suite}`,
+    `corrupted datagrams may end a session but never falsify the state, with suite ${suite}`,
     async (t) => {
       const made = await bmcBench({ sessions: 64 });
       t.teardown(made.close);
@@ -134,7 +142,8 @@ for (const suite of [3, 17]) {
         const wanted = round % 2 === 0 ? 'off' : 'on';
         const between = await network(made, { lost: 5, doubled: 5, late: 5, spoilt: 25 }, dice);
         const said = await switchTo(between.port, wanted, suite);
-        if (said === 'on' || said === 'off') t.equal(made.power(), said, `round ${round}: true`);
+        if (said === 'on' || said === 'off')
+          t.equal(made.power(), said, `round ${round}: the reported state is correct`);
         outcomes.add(said);
         between.close();
       }

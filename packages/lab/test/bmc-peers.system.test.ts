@@ -1,4 +1,4 @@
-/** Other people's clients against our BMC: ipmitool, fence_ipmilan, FreeIPMI's ipmipower. */
+/** Tests the simulated BMC with third-party clients: ipmitool, fence_ipmilan and FreeIPMI's ipmipower. */
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
@@ -38,7 +38,7 @@ async function reaches(made: BmcBench, power: string): Promise<void> {
 }
 
 for (const suite of [3, 17]) {
-  void t.test(`ipmitool switches with suite ${suite}`, { skip }, async (t) => {
+  void t.test(`ipmitool switches the power with suite ${suite}`, { skip }, async (t) => {
     const made = await bmcBench();
     t.teardown(made.close);
     await reaches(made, 'on');
@@ -46,7 +46,11 @@ for (const suite of [3, 17]) {
     t.match(await ipmitool(made, suite, 'off'), { code: 0, out: 'Down/Off' });
     await reaches(made, 'off');
     t.match(await ipmitool(made, suite, 'status'), { code: 0, out: 'Chassis Power is off' });
-    t.match(await ipmitool(made, suite, 'cycle'), { code: 1 }, 'there is nothing to cycle');
+    t.match(
+      await ipmitool(made, suite, 'cycle'),
+      { code: 1 },
+      'a machine that is off cannot be power-cycled',
+    );
     t.match(await ipmitool(made, suite, 'on'), { code: 0 });
     await reaches(made, 'on');
     t.match(await ipmitool(made, suite, 'cycle'), { code: 0 });
@@ -59,30 +63,37 @@ for (const suite of [3, 17]) {
       story(made).filter((line) => line.endsWith('taken')),
       ['off taken', 'on taken', 'reboot taken', 'reboot taken', 'off taken'],
     );
-    t.equal(made.lab.status().devices[0]?.sessions, 0, 'it says goodbye');
+    t.equal(made.lab.status().devices[0]?.sessions, 0, 'ipmitool logs out');
   });
 
-  void t.test(`ipmitool is refused with suite ${suite} what it may not`, { skip }, async (t) => {
-    const made = await bmcBench();
-    t.teardown(made.close);
-    await reaches(made, 'on');
-    const wrong = await ipmitool(made, suite, 'off', { password: 'guess' });
-    t.match(wrong, { code: 1, out: /Unable to establish/ });
-    t.match(await ipmitool(made, suite, 'off', { user: 'nobody' }), { code: 1 });
-    const viewer = { user: 'viewer', password: 'viewpass' };
-    t.match(await ipmitool(made, suite, 'off', viewer), { code: 1, out: /Unable to establish/ });
-    const asUser = { ...viewer, more: ['-L', 'USER'] };
-    t.match(await ipmitool(made, suite, 'status', asUser), { code: 0, out: 'is on' });
-    t.match(await ipmitool(made, suite, 'off', asUser), { code: 1, out: 'Insufficient privilege' });
-    const operator = { user: 'operator', password: 'oppass', more: ['-L', 'OPERATOR'] };
-    t.equal(made.power(), 'on', 'nobody has switched');
-    t.match(await ipmitool(made, suite, 'off', operator), { code: 0 });
-    await reaches(made, 'off');
-  });
+  void t.test(
+    `unauthorized ipmitool requests are refused with suite ${suite}`,
+    { skip },
+    async (t) => {
+      const made = await bmcBench();
+      t.teardown(made.close);
+      await reaches(made, 'on');
+      const wrong = await ipmitool(made, suite, 'off', { password: 'guess' });
+      t.match(wrong, { code: 1, out: /Unable to establish/ });
+      t.match(await ipmitool(made, suite, 'off', { user: 'nobody' }), { code: 1 });
+      const viewer = { user: 'viewer', password: 'viewpass' };
+      t.match(await ipmitool(made, suite, 'off', viewer), { code: 1, out: /Unable to establish/ });
+      const asUser = { ...viewer, more: ['-L', 'USER'] };
+      t.match(await ipmitool(made, suite, 'status', asUser), { code: 0, out: 'is on' });
+      t.match(await ipmitool(made, suite, 'off', asUser), {
+        code: 1,
+        out: 'Insufficient privilege',
+      });
+      const operator = { user: 'operator', password: 'oppass', more: ['-L', 'OPERATOR'] };
+      t.equal(made.power(), 'on', 'the power was not switched');
+      t.match(await ipmitool(made, suite, 'off', operator), { code: 0 });
+      await reaches(made, 'off');
+    },
+  );
 }
 
 void t.test(
-  'ipmitool chooses a suite by itself, and all of them work with a group key',
+  'ipmitool selects a suite automatically, and all suites work with a group key',
   { skip },
   async (t) => {
     const made = await bmcBench({ suites: ALL_SUITES, kg: 'groupkey' });
@@ -106,7 +117,7 @@ void t.test(
   },
 );
 
-void t.test("FreeIPMI's ipmipower switches, and names what is wrong", { skip }, async (t) => {
+void t.test("FreeIPMI's ipmipower switches the power and reports errors", { skip }, async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const ipmipower = (suite: number, verb: string, password = 'secret', ...more: string[]) =>
@@ -127,27 +138,31 @@ void t.test("FreeIPMI's ipmipower switches, and names what is wrong", { skip }, 
   t.match(await ipmipower(8, 'stat'), { out: /cipher suite id unavailable/ });
 });
 
-void t.test('fence_ipmilan fences, and a BMC that does nothing fails it', { skip }, async (t) => {
-  const made = await bmcBench();
-  t.teardown(made.close);
-  await reaches(made, 'on');
-  const fence = (suite: number, action: string, ...more: readonly string[]) =>
-    peer(
-      'fence_ipmilan',
-      ...['-a', made.address, '-u', String(PORT), '-l', 'admin', '-p', 'secret', '-P'],
-      ...['-C', String(suite), '-o', action, ...more],
-    );
-  for (const suite of [3, 17]) {
-    t.match(await fence(suite, 'status'), { code: 0, out: /Status: ON/ });
-    t.match(await fence(suite, 'off'), { code: 0, out: /Powered OFF/ });
-    t.equal(made.power(), 'off');
-    t.match(await fence(suite, 'status'), { code: 2, out: /Status: OFF/ });
-    t.match(await fence(suite, 'on'), { code: 0 });
+void t.test(
+  'fence_ipmilan fences, and fails if the BMC ignores the command',
+  { skip },
+  async (t) => {
+    const made = await bmcBench();
+    t.teardown(made.close);
+    await reaches(made, 'on');
+    const fence = (suite: number, action: string, ...more: readonly string[]) =>
+      peer(
+        'fence_ipmilan',
+        ...['-a', made.address, '-u', String(PORT), '-l', 'admin', '-p', 'secret', '-P'],
+        ...['-C', String(suite), '-o', action, ...more],
+      );
+    for (const suite of [3, 17]) {
+      t.match(await fence(suite, 'status'), { code: 0, out: /Status: ON/ });
+      t.match(await fence(suite, 'off'), { code: 0, out: /Powered OFF/ });
+      t.equal(made.power(), 'off');
+      t.match(await fence(suite, 'status'), { code: 2, out: /Status: OFF/ });
+      t.match(await fence(suite, 'on'), { code: 0 });
+      t.equal(made.power(), 'on');
+      t.match(await fence(suite, 'reboot'), { code: 0, out: /Rebooted/ });
+      t.match(await fence(suite, 'monitor'), { code: 0 });
+    }
+    made.bank.plant({ lie: true });
+    t.match(await fence(17, 'off', '--power-timeout', '2'), { code: 1, out: /Timed out/ });
     t.equal(made.power(), 'on');
-    t.match(await fence(suite, 'reboot'), { code: 0, out: /Rebooted/ });
-    t.match(await fence(suite, 'monitor'), { code: 0 });
-  }
-  made.bank.plant({ lie: true });
-  t.match(await fence(17, 'off', '--power-timeout', '2'), { code: 1, out: /Timed out/ });
-  t.equal(made.power(), 'on');
-});
+  },
+);

@@ -1,4 +1,4 @@
-/** The simulated BMC, asked by our own sessions: who may do what, how many at once, and every fault. */
+/** Tests the simulated BMC with Holdfast's IPMI client: privileges, session limits and every injectable fault. */
 import { ok } from '@holdfast/base';
 import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import {
@@ -17,44 +17,51 @@ function order(made: BmcBench, verb: ChassisPowerVerb, words = {}): Promise<unkn
   return talk(made, words, (session) => session.ask(chassisPowerCommand(verb), true));
 }
 
-void t.test('a machine is switched, and off is said when nobody of it is left', async (t) => {
-  const made = await bmcBench({}, { command: COMPUTER });
-  t.teardown(made.close);
-  const alive = (): number => findLabProcesses(made.lab.machine('haone').mark).length;
-  await eventuallyValue(
-    'it runs',
-    () => alive(),
-    (seen) => seen === 2,
-  );
-  t.equal(await status(made), 'on');
-  t.not(typeof (await order(made, 'off')), 'string', 'acknowledged');
-  await eventually('the status says off', async () => {
-    const isOff = (await status(made)) === 'off';
-    if (isOff) t.equal(alive(), 0, 'nobody is left');
-    return isOff;
-  });
-  t.match(await order(made, 'cycle'), /0xd5 \(not in this state\)/, 'nothing to cycle');
-  t.match(await order(made, 'reset'), /0xd5/);
-  await order(made, 'on');
-  await eventuallyValue(
-    'on again',
-    () => alive(),
-    (seen) => seen === 2,
-  );
-  for (const verb of ['cycle', 'reset'] as const) {
-    const before = made.lab.machine('haone').pid;
-    await order(made, verb);
-    await eventually('another computer', () => {
-      const { pid } = made.lab.machine('haone');
-      return pid !== undefined && pid !== before;
+void t.test(
+  'a machine is switched, and reported off only when all its processes are gone',
+  async (t) => {
+    const made = await bmcBench({}, { command: COMPUTER });
+    t.teardown(made.close);
+    const alive = (): number => findLabProcesses(made.lab.machine('haone').mark).length;
+    await eventuallyValue(
+      'it runs',
+      () => alive(),
+      (seen) => seen === 2,
+    );
+    t.equal(await status(made), 'on');
+    t.not(typeof (await order(made, 'off')), 'string', 'acknowledged');
+    await eventually('the status says off', async () => {
+      const isOff = (await status(made)) === 'off';
+      if (isOff) t.equal(alive(), 0, 'no process is left');
+      return isOff;
     });
-  }
-  const orders = story(made).filter((line) => line.endsWith('taken'));
-  t.same(orders, ['off taken', 'on taken', 'reboot taken', 'reboot taken']);
-});
+    t.match(
+      await order(made, 'cycle'),
+      /0xd5 \(not in this state\)/,
+      'a machine that is off cannot be power-cycled',
+    );
+    t.match(await order(made, 'reset'), /0xd5/);
+    await order(made, 'on');
+    await eventuallyValue(
+      'on again',
+      () => alive(),
+      (seen) => seen === 2,
+    );
+    for (const verb of ['cycle', 'reset'] as const) {
+      const before = made.lab.machine('haone').pid;
+      await order(made, verb);
+      await eventually('another computer', () => {
+        const { pid } = made.lab.machine('haone');
+        return pid !== undefined && pid !== before;
+      });
+    }
+    const orders = story(made).filter((line) => line.endsWith('taken'));
+    t.same(orders, ['off taken', 'on taken', 'reboot taken', 'reboot taken']);
+  },
+);
 
 void t.test(
-  'every suite, with a group key and without; what is not allowed is refused',
+  'every suite works with or without a group key, and disabled suites are refused',
   async (t) => {
     for (const kg of [undefined, 'twenty bytes of a key']) {
       const suites = IPMI_CIPHER_SUITES.map(({ id }) => id);
@@ -75,7 +82,7 @@ void t.test(
   },
 );
 
-void t.test('users and privileges', async (t) => {
+void t.test('users and privilege levels are enforced', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const rows: readonly { why: string; words: object; answer: string | RegExp }[] = [
@@ -116,13 +123,13 @@ void t.test('users and privileges', async (t) => {
   for (const { why, words, answer } of rows) t.match(await status(made, words), answer, why);
   const viewer = { username: 'viewer', password: 'viewpass', privilege: 'user' };
   t.match(await order(made, 'off', viewer), /privilege user of user viewer is too low/);
-  t.equal(made.power(), 'on', 'and nothing is switched');
+  t.equal(made.power(), 'on', 'nothing is switched');
   const operator = { username: 'operator', password: 'oppass', privilege: 'operator' };
-  t.not(typeof (await order(made, 'off', operator)), 'string', 'an operator may');
+  t.not(typeof (await order(made, 'off', operator)), 'string', 'an operator may power off');
   t.ok(story(made).includes('denied nobody') && story(made).includes('denied viewer'));
 });
 
-void t.test('a session may not raise itself above what it logged in as', async (t) => {
+void t.test('a session cannot raise its privilege above the login level', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const raise = (level: number) => ({ ...IPMI_COMMAND.setPrivilege, data: Uint8Array.of(level) });
@@ -143,13 +150,13 @@ void t.test('a session may not raise itself above what it logged in as', async (
 });
 
 void t.test(
-  'one session only: the second waits, and is let in when the first has left',
+  'with a limit of one session, the second waits until the first has closed',
   async (t) => {
     const made = await bmcBench({ sessions: 1 });
     t.teardown(made.close);
     const inner = await talk(made, {}, async () => ok(await status(made)));
     t.match(inner, /no session is free after \d+ ms/);
-    t.ok(story(made).filter((line) => line === 'busy').length >= 2, 'asked more than once');
+    t.ok(story(made).filter((line) => line === 'busy').length >= 2, 'the login was retried');
     const leaves = talk(made, {}, async (session) => {
       await new Promise((resolve) => setTimeout(resolve, 300));
       return session.ask(chassisPowerCommand('on'), true);
@@ -166,21 +173,21 @@ void t.test(
     t.teardown(single.close);
     const only = { username: 'onlyone', password: 'one' };
     const second = await talk(single, only, async () => ok(await status(single, only)));
-    t.match(second, /no session is free/, 'a limit of the user');
+    t.match(second, /no session is free/, 'the per-user limit applies');
     t.equal(await status(single, only), 'on');
   },
 );
 
-void t.test('who is silent for too long is logged out', async (t) => {
+void t.test('an idle session is logged out', async (t) => {
   const made = await bmcBench({ sessions: 1, idleMs: 200 });
   t.teardown(made.close);
   const answer = await talk(made, { commandMs: 500 }, async (session) => {
     await new Promise((resolve) => setTimeout(resolve, 300));
-    t.equal(await status(made, { loginMs: 3000 }), 'on', 'another is let in');
+    t.equal(await status(made, { loginMs: 3000 }), 'on', 'another client can log in');
     return session.ask(chassisPowerCommand('off'), true);
   });
   t.match(answer, /no response from bmc to a command/);
-  t.equal(made.power(), 'on', 'the session that is gone orders nothing');
+  t.equal(made.power(), 'on', 'the expired session cannot switch the power');
 });
 
 void t.test('faults', async (t) => {
@@ -197,26 +204,30 @@ void t.test('faults', async (t) => {
   plant({ slowMs: 120 });
   t.equal(await status(made), 'on', 'slow, but in time');
   plant({ slowMs: 300 });
-  t.equal(await status(made, { loginMs: 5000 }), 'on', 'slower than it is asked again');
+  t.equal(await status(made, { loginMs: 5000 }), 'on', 'slower than the retransmission interval');
   plant({ duplicate: true });
-  t.equal(await status(made), 'on', 'every answer twice');
+  t.equal(await status(made), 'on', 'every response is duplicated');
   plant({ refuse: true });
   t.match(await order(made, 'off'), /refused with completion code 0xff/);
   plant({ lie: true });
   t.not(typeof (await order(made, 'off')), 'string', 'acknowledged');
-  t.equal(await status(made), 'on', 'and not done');
+  t.equal(await status(made), 'on', 'the command was not executed');
   plant({ says: 'off' });
-  t.equal(await status(made), 'off', 'a lie about the status');
+  t.equal(await status(made), 'off', 'the BMC reports a false status');
   t.equal(made.power(), 'on');
   plant({ loseAnswers: 1 });
-  t.not(typeof (await order(made, 'off')), 'string', 'the lost answer comes when asked again');
+  t.not(
+    typeof (await order(made, 'off')),
+    'string',
+    'the lost response arrives after a retransmission',
+  );
   await eventuallyValue(
     'off',
     () => made.power(),
     (seen) => seen === 'off',
   );
   const done = story(made).filter((line) => line === 'off taken');
-  t.equal(done.length, 1, 'a repeated order is carried out once');
+  t.equal(done.length, 1, 'a retransmitted command is executed once');
 });
 
 const CALM = {
@@ -229,31 +240,28 @@ const CALM = {
   says: 'truth',
 };
 
-void t.test(
-  'a BMC dies with the power of its machine, and wakes with it, knowing nobody',
-  async (t) => {
-    const pdu = { name: 'pdu', kind: 'snmp', port: 1610, feeds: ['haone'] };
-    const made = await bmcBench({}, {}, [pdu]);
-    t.teardown(made.close);
-    await eventuallyValue(
-      'it has power',
-      () => made.power(),
-      (seen) => seen === 'on',
-    );
-    const answer = await talk(made, {}, async (session) => {
-      await made.lab.bank('pdu').switch(1, 'off');
-      t.match(await status(made), /^no response from bmc within/);
-      t.equal(made.power(), 'off');
-      await made.lab.bank('pdu').switch(1, 'on');
-      t.equal(await status(made), 'on', 'alive again');
-      return session.ask(chassisPowerCommand('off'), true);
-    });
-    t.match(answer, /no response/, 'the session from before is gone');
-    t.equal(made.power(), 'on');
-  },
-);
+void t.test('a BMC loses power with its machine and restarts without its sessions', async (t) => {
+  const pdu = { name: 'pdu', kind: 'snmp', port: 1610, feeds: ['haone'] };
+  const made = await bmcBench({}, {}, [pdu]);
+  t.teardown(made.close);
+  await eventuallyValue(
+    'it has power',
+    () => made.power(),
+    (seen) => seen === 'on',
+  );
+  const answer = await talk(made, {}, async (session) => {
+    await made.lab.bank('pdu').switch(1, 'off');
+    t.match(await status(made), /^no response from bmc within/);
+    t.equal(made.power(), 'off');
+    await made.lab.bank('pdu').switch(1, 'on');
+    t.equal(await status(made), 'on', 'the BMC responds again');
+    return session.ask(chassisPowerCommand('off'), true);
+  });
+  t.match(answer, /no response/, 'the earlier session is gone');
+  t.equal(made.power(), 'on');
+});
 
-void t.test('what nobody may send is not answered, and harms nobody', async (t) => {
+void t.test('invalid datagrams get no response and have no effect', async (t) => {
   const made = await bmcBench();
   t.teardown(made.close);
   const { createSocket } = await import('node:dgram');
@@ -269,7 +277,7 @@ void t.test('what nobody may send is not answered, and harms nobody', async (t) 
   for (const garbage of ['00', '0600ff07', '0600ff0706', '0600ff0706c0ffffffff01000000ffff00']) {
     send(garbage);
   }
-  // An order to switch off, outside any session, in both frames.
+  // A power-off command outside any session, in both frame formats.
   send('0600ff07000000000000000000082000e081000200' + '7d');
   send('0600ff07060000000000000000000800' + '2000e0810002007d');
   send('0600ff06000011be80050000');
@@ -282,7 +290,7 @@ void t.test('what nobody may send is not answered, and harms nobody', async (t) 
   t.equal(await status(made), 'on');
 });
 
-void t.test('a wrong scenario is one sentence', async (t) => {
+void t.test('an invalid scenario produces a one-line error', async (t) => {
   const rows: readonly [object, RegExp][] = [
     [{ suites: [0] }, /suites is \[0\]; it must be a list of cipher suites/],
     [{ suites: [] }, /must be a list of cipher suites/],

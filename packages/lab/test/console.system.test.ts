@@ -1,4 +1,4 @@
-/** The console of the lab, used by our own agent and by OpenSSH's client: one login at a time. */
+/** Tests the lab's console, which allows one login at a time, with Holdfast's agent and the OpenSSH client. */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
@@ -7,9 +7,9 @@ import { sitDown } from './openssh.ts';
 import type { Ran } from './peers.ts';
 
 const MACHINES = [{ name: 'haone' }, { name: 'hatwo' }];
-/** Longer than any test. */
+/** A lockout that lasts longer than any test. */
 const LOCK_MS = 3_600_000;
-/** Shorter than an agent waits. */
+/** A lockout that is shorter than the agent's timeout. */
 const SHORT_LOCK_MS = 2000;
 
 type Act = (given: Readonly<Record<string, string>>) => Promise<Ran>;
@@ -39,15 +39,19 @@ function sessions({ lab }: Bench, what: string): number {
 }
 
 for (const style of ['command', 'menu']) {
-  void t.test(`our agent switches at the console, by ${style}`, async (t) => {
+  void t.test(`the agent switches outlets through the console in ${style} style`, async (t) => {
     const { made, act, power } = await consoleBench(style);
     t.teardown(made.close);
     t.same(await act({ action: 'list' }), { code: 0, out: '1,haone\n2,hatwo\n' });
     t.match(await act({ action: 'monitor' }), { code: 0 });
     t.match(await act({ action: 'off', plug: '2' }), { code: 0 });
     t.equal(power(), 'on off');
-    t.equal(made.machine('hatwo')?.power, 'off', 'the machine too');
-    t.match(await act({ action: 'status', plug: 'hatwo' }), { code: 2 }, 'by its name');
+    t.equal(made.machine('hatwo')?.power, 'off', 'the machine is off too');
+    t.match(
+      await act({ action: 'status', plug: 'hatwo' }),
+      { code: 2 },
+      'the outlet is found by name',
+    );
     t.match(await act({ action: 'reboot', plug: 'haone' }), { code: 0 });
     t.match(await act({ action: 'on', plug: 'hatwo' }), { code: 0 });
     t.equal(power(), 'on on');
@@ -55,11 +59,11 @@ for (const style of ['command', 'menu']) {
       code: 1,
       out: /outlet 9 not found on the console/,
     });
-    t.equal(sessions(made, 'opened'), sessions(made, 'closed'), 'it always leaves');
+    t.equal(sessions(made, 'opened'), sessions(made, 'closed'), 'the agent always logs out');
     t.equal(sessions(made, 'busy'), 0);
   });
 
-  void t.test(`what the console does wrong is no "off", by ${style}`, async (t) => {
+  void t.test(`a console fault is never reported as "off" in ${style} style`, async (t) => {
     const { made, act, power } = await consoleBench(style);
     t.teardown(made.close);
     const bank = made.lab.bank('con');
@@ -80,17 +84,21 @@ for (const style of ['command', 'menu']) {
     await bank.switch(2, 'on');
     t.equal(power(), 'on on');
     bank.plant({ switchMs: 600 });
-    t.match(await act({ ...off, power_timeout: '5s' }), { code: 0 }, 'a slow relay is waited for');
+    t.match(
+      await act({ ...off, power_timeout: '5s' }),
+      { code: 0 },
+      'the agent waits for a slow relay',
+    );
     t.equal(power(), 'off on');
     bank.plant({ switchMs: 0, loseAnswers: 1 });
-    t.match(await act({ ...off, plug: '2' }), { code: 1 }, 'the answer to the order is lost');
-    t.match(await act({ ...off, plug: '2' }), { code: 0 }, 'the status decides');
+    t.match(await act({ ...off, plug: '2' }), { code: 1 }, 'the response to the command is lost');
+    t.match(await act({ ...off, plug: '2' }), { code: 0 }, 'the status decides the result');
     t.equal(power(), 'off off');
   });
 }
 
 void t.test(
-  'one login at a time: busy is waited for, a wrong password is tried once',
+  'the agent waits for a busy console and tries a wrong password only once',
   { skip: missing({ packages: ['openssh-client'] }) },
   async (t) => {
     const { made, act, power } = await consoleBench('command');
@@ -111,7 +119,7 @@ void t.test(
 
     const second = sitDown(made.folder, person);
     await second.gone;
-    t.match(second.seen(), /Somebody else is logged in/, 'OpenSSH hears why');
+    t.match(second.seen(), /Somebody else is logged in/, 'OpenSSH is shown the reason');
     const impatient = await act({ action: 'off', plug: '1', busy_timeout: '500ms' });
     t.match(impatient, { code: 1, out: /busy: another user is logged in/ });
     t.equal(power(), 'on on');
@@ -124,13 +132,17 @@ void t.test(
     );
     first.type('exit\r');
     await first.gone;
-    t.match(await patient, { code: 0 }, 'tried again within its budget');
+    t.match(await patient, { code: 0 }, 'the agent retries within its timeout');
     t.equal(power(), 'off on');
 
     const denied = await act({ action: 'off', plug: '2', password: 'wrong' });
     t.match(denied, { code: 1, out: /login denied/ });
-    t.notMatch(denied.out, /wrong,|"wrong"|apc"/, 'and no password is said');
-    t.equal(sessions(made, 'denied'), 1, 'exactly once: three would lock everybody out');
+    t.notMatch(denied.out, /wrong,|"wrong"|apc"/, 'no password is printed');
+    t.equal(
+      sessions(made, 'denied'),
+      1,
+      'only one attempt is made, because three would lock out all users',
+    );
     await act({ action: 'off', plug: '2', password: 'wrong' });
     await act({ action: 'off', plug: '2', password: 'wrong' });
     const locked = await act({ action: 'off', plug: '2', busy_timeout: '300ms' });
@@ -138,7 +150,7 @@ void t.test(
   },
 );
 
-void t.test('after wrong passwords an agent waits until the lock is over', async (t) => {
+void t.test('the agent waits for a lockout after wrong passwords to expire', async (t) => {
   const { made, act } = await consoleBench('command', SHORT_LOCK_MS);
   t.teardown(made.close);
   for (let turn = 0; turn < 3; turn += 1)
@@ -146,39 +158,36 @@ void t.test('after wrong passwords an agent waits until the lock is over', async
   t.match(await act({ action: 'off', plug: '2' }), { code: 0 });
 });
 
-void t.test(
-  'two nodes that shoot each other over one single-login console: one survives',
-  async (t) => {
-    for (let turn = 0; turn < 3; turn += 1) {
-      const address = drawAddress();
-      // The shooters run on the machines that are shot: who is off shoots no more.
-      const shooting = (victim: string): string[] => [
-        '/bin/sh',
-        '-c',
-        `printf 'ip=${address}\\nipport=2222\\nusername=apc\\npassword=apc\\naction=off\\nplug=${victim}\\n' | ${SBIN}fence_holdfast_console; exec sleep 1000`,
-      ];
-      const made = await bench(
-        [
-          { name: 'haone', command: shooting('hatwo') },
-          { name: 'hatwo', command: shooting('haone') },
-        ],
-        [{ name: 'con', kind: 'console', address, port: 2222, feeds: ['haone', 'hatwo'] }],
-      );
-      const alive = (): string[] =>
-        ['haone', 'hatwo'].filter((name) => made.machine(name)?.power === 'on');
-      await eventuallyValue(
-        'one is off',
-        () => alive(),
-        (seen) => seen.length < 2,
-      );
-      await eventuallyValue(
-        'the winner has left the console',
-        () => sessions(made, 'closed'),
-        (seen) => seen > 0,
-      );
-      t.equal(alive().length, 1, 'the second one was kept out until it was dead');
-      t.ok(sessions(made, 'busy') <= 20, 'and did not storm the door');
-      await made.close();
-    }
-  },
-);
+void t.test('one node survives a fence race over a single-login console', async (t) => {
+  for (let turn = 0; turn < 3; turn += 1) {
+    const address = drawAddress();
+    // Each agent runs on the machine that the other one fences, so a fenced node can no longer fence.
+    const shooting = (victim: string): string[] => [
+      '/bin/sh',
+      '-c',
+      `printf 'ip=${address}\\nipport=2222\\nusername=apc\\npassword=apc\\naction=off\\nplug=${victim}\\n' | ${SBIN}fence_holdfast_console; exec sleep 1000`,
+    ];
+    const made = await bench(
+      [
+        { name: 'haone', command: shooting('hatwo') },
+        { name: 'hatwo', command: shooting('haone') },
+      ],
+      [{ name: 'con', kind: 'console', address, port: 2222, feeds: ['haone', 'hatwo'] }],
+    );
+    const alive = (): string[] =>
+      ['haone', 'hatwo'].filter((name) => made.machine(name)?.power === 'on');
+    await eventuallyValue(
+      'one is off',
+      () => alive(),
+      (seen) => seen.length < 2,
+    );
+    await eventuallyValue(
+      'the winner has left the console',
+      () => sessions(made, 'closed'),
+      (seen) => seen > 0,
+    );
+    t.equal(alive().length, 1, 'the loser could not log in before it was fenced');
+    t.ok(sessions(made, 'busy') <= 20, 'the loser did not flood the console with logins');
+    await made.close();
+  }
+});

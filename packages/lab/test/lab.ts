@@ -1,8 +1,11 @@
-/** Computers for the lab, and the waiting that tests of real processes need. */
+/** Simulated computers for lab tests that use real processes. */
 
 export const NODE = process.execPath;
 
-/** A computer that leaves its process group, as real ones do: a child in a session of its own. */
+/**
+ * A command that simulates a computer. Like a real node, it has a process outside its process group: a child in its
+ * own session.
+ */
 export const COMPUTER: readonly string[] = [
   NODE,
   '-e',

@@ -1,10 +1,10 @@
-/** Debian's OpenSSH client as somebody who sits at a console. */
+/** Runs Debian's OpenSSH client to simulate a user who is logged in to a console. */
 import { spawn } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export type Person = {
-  /** All that the console has said so far. */
+  /** Returns all console output so far. */
   readonly seen: () => string;
   readonly type: (keys: string) => void;
   /** Resolves when the connection has ended. */
@@ -12,13 +12,13 @@ export type Person = {
   readonly leave: () => void;
 };
 
-/** The options that a test's ssh needs: nothing is asked, nothing is remembered. */
+/** Options that keep ssh from prompting and from storing host keys. */
 export const SSH_OPTIONS: readonly string[] = [
   ...['-o', 'StrictHostKeyChecking=no', '-o', 'UserKnownHostsFile=/dev/null'],
   ...['-o', 'PubkeyAuthentication=no', '-o', 'NumberOfPasswordPrompts=1'],
 ];
 
-/** Needs the Debian package openssh-client. */
+/** Logs in to the console. Requires the Debian package openssh-client. */
 export function sitDown(
   folder: string,
   { address, port, password }: { address: string; port: number; password: string },
@@ -45,7 +45,7 @@ export function sitDown(
     seen: () => text,
     type: (keys) => child.stdin.write(keys),
     gone: new Promise((resolve) => {
-      // Not 'exit': its last words may still be on their way.
+      // Wait for 'close' rather than 'exit', which can fire before all output has been read.
       child.once('close', () => {
         resolve();
       });

@@ -9,7 +9,7 @@ import { runPeer } from './peers.ts';
 const COMMAND = '1.3.6.1.4.1.318.1.1.12.3.3.1.1.4';
 
 void t.test(
-  "Debian's snmpset and fence_apc_snmp switch an outlet, and hear the refusal",
+  "Debian's snmpset and fence_apc_snmp switch an outlet and report errors",
   { skip: missing({ packages: ['snmp', 'fence-agents'] }) },
   async (t) => {
     const made = await bench(
@@ -58,11 +58,11 @@ void t.test(
       t.equal((await fence('off', '1', version)).code, 0, `off, version ${version}`);
       t.equal(power(), 'off');
       t.equal(findLabProcesses(made.lab.machine('haone').mark).length, 0);
-      t.equal((await fence('status', '1', version)).code, 2, 'status says off');
+      t.equal((await fence('status', '1', version)).code, 2, 'the status is off');
       t.equal((await fence('reboot', '1', version)).code, 0, `reboot, version ${version}`);
       t.equal(power(), 'on');
     }
-    t.equal((await fence('on', 'hatwo', '1')).code, 0, 'an outlet by its name');
+    t.equal((await fence('on', 'hatwo', '1')).code, 0, 'an outlet can be addressed by name');
     t.equal(pdu.views()[1]?.power, 'on');
     t.equal((await fence('off', '9', '1')).code, 1, 'an outlet that does not exist');
   },

@@ -1,4 +1,4 @@
-/** The real SNMP manager and the real fence agent of Debian, as peers of the simulated PDU. */
+/** Runs Debian's SNMP tools and fence agents as clients of the simulated PDU. */
 import { spawn } from 'node:child_process';
 
 export type Ran = { readonly code: number | null; readonly out: string };
@@ -13,7 +13,7 @@ const WHERE: Readonly<Record<string, string>> = {
   fence_redfish: '/usr/sbin/fence_redfish',
 };
 
-/** Runs a peer to its end; the tests are skipped where it is not installed. */
+/** Runs a third-party program to completion. Tests that use it are skipped if it is not installed. */
 export function runPeer(name: string, args: readonly string[]): Promise<Ran> {
   return run(WHERE[name] ?? name, args);
 }

@@ -23,7 +23,7 @@ const GOOD = {
   script: [{ after: '2s', device: 'pdu', fault: { silent: true } }],
 };
 
-void t.test('what is wrong in a scenario is one sentence with its place', (t) => {
+void t.test('a scenario error is a single message that names its location', (t) => {
   t.ok(readLabScenario(JSON.stringify(GOOD)).ok);
   const [pdu] = GOOD.devices;
   const rows: readonly [string, object, RegExp][] = [
@@ -66,7 +66,7 @@ function user(password: string): object {
   return { name: 'u', access: 'write', auth: { protocol: 'sha', password } };
 }
 
-void t.test('each fault does what it says to an order and to a state', (t) => {
+void t.test('each fault has its documented effect on commands and reported states', (t) => {
   const orders: readonly [Partial<typeof NO_LAB_DEVICE_FAULTS>, string, number | undefined][] = [
     [{}, 'taken', 1],
     [{ lie: true }, 'lied', undefined],
@@ -88,12 +88,16 @@ void t.test('each fault does what it says to an order and to a state', (t) => {
   t.equal(reportedPower({ ...NO_LAB_DEVICE_FAULTS, says: 'ordered' }, 'on', undefined), 'on');
   const before = readLabDeviceFaults(NO_LAB_DEVICE_FAULTS, { slowMs: 5 });
   const after = readLabDeviceFaults(before.ok ? before.value : NO_LAB_DEVICE_FAULTS, { lie: true });
-  t.match(after.ok ? after.value : {}, { slowMs: 5, lie: true }, 'what is not named stays');
+  t.match(
+    after.ok ? after.value : {},
+    { slowMs: 5, lie: true },
+    'faults that are not specified keep their value',
+  );
   t.end();
 });
 
 void t.test(
-  'a machine with two supplies is off when both are, and its BMC is dead then',
+  'a machine with two supplies and its BMC are off only when both supplies are',
   async (t) => {
     const made = await bench(
       [{ name: 'haone', command: COMPUTER }],
@@ -114,22 +118,26 @@ void t.test(
     t.equal(alive('bmc'), true);
     t.equal((await off(1162)).code, 0);
     t.match(made.machine('haone'), { power: 'off', standby: false });
-    t.equal(lab.machine('haone').processes().length, 0, 'and nobody is left of it');
-    t.equal(alive('bmc'), false, 'what lives on the same power');
+    t.equal(lab.machine('haone').processes().length, 0, 'no process of the machine is left');
+    t.equal(alive('bmc'), false, 'the BMC loses power with the machine');
     t.equal(alive('left'), true);
     await lab.bank('left').switch(1, 'on');
-    t.match(made.machine('haone'), { power: 'on' }, 'it starts when power returns');
+    t.match(made.machine('haone'), { power: 'on' }, 'the machine starts when power returns');
     await lab.machine('haone').press('off');
     t.match(
       made.machine('haone'),
       { power: 'off', standby: true },
-      'the button leaves the BMC alive',
+      'the power button leaves the BMC running',
     );
-    t.equal(lab.events().filter((event) => event.kind === 'set').length, 2, 'two shots on record');
+    t.equal(
+      lab.events().filter((event) => event.kind === 'set').length,
+      2,
+      'two power commands are recorded',
+    );
   },
 );
 
-void t.test('answers lost, doubled, late and contrary, over SNMP', async (t) => {
+void t.test('the SNMP agent handles lost, duplicate, late and false responses', async (t) => {
   const made = await bench(
     [{ name: 'haone' }, { name: 'hatwo' }],
     [{ name: 'pdu', kind: 'snmp', port: 1161, feeds: ['haone', 'hatwo'] }],
@@ -162,7 +170,7 @@ void t.test('answers lost, doubled, late and contrary, over SNMP', async (t) => 
 });
 
 void t.test(
-  'a script acts by itself, and `holdfast lab` shows and does what it is told',
+  'a script runs on its own, and `holdfast lab` shows and controls the lab',
   async (t) => {
     const made = await bench([{ name: 'spare' }], []);
     t.teardown(made.close);

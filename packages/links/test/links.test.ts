@@ -1,4 +1,4 @@
-/** Links come up, go down and share the traffic, on a simulated network. */
+/** Tests on a simulated network how links come up, go down and share traffic. */
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
@@ -15,28 +15,25 @@ function took(net: Net, link: number): number {
     .reduce((n, { datagramsSent }) => n + datagramsSent, 0);
 }
 
-void t.test(
-  'two nodes that start are in touch after a few round trips, not a ping interval',
-  (t) => {
-    const net = new Net();
-    net.run(30);
-    t.same(net.node(1).story, ['link 0 to 2 up', '2 reachable']);
-    t.same(net.node(2).story, ['link 0 to 1 up', '1 reachable']);
-    net.send(1, 'all', 'hello', 'again');
-    net.send(2, 1, 'yes');
-    net.run(1);
-    t.same(net.node(2).frames, ['hello', 'again']);
-    t.same(net.node(1).frames, ['yes']);
-    const [path] = linksStatus(net.node(1).state).paths;
-    t.ok(
-      path?.rttMs !== undefined && Math.abs(path.rttMs.mean - 0.4) < 0.01,
-      'the round trip is known',
-    );
-    t.end();
-  },
-);
+void t.test('two starting nodes connect within a few round trips, not a ping interval', (t) => {
+  const net = new Net();
+  net.run(30);
+  t.same(net.node(1).story, ['link 0 to 2 up', '2 reachable']);
+  t.same(net.node(2).story, ['link 0 to 1 up', '1 reachable']);
+  net.send(1, 'all', 'hello', 'again');
+  net.send(2, 1, 'yes');
+  net.run(1);
+  t.same(net.node(2).frames, ['hello', 'again']);
+  t.same(net.node(1).frames, ['yes']);
+  const [path] = linksStatus(net.node(1).state).paths;
+  t.ok(
+    path?.rttMs !== undefined && Math.abs(path.rttMs.mean - 0.4) < 0.01,
+    'the round-trip time is measured',
+  );
+  t.end();
+});
 
-void t.test('a silent peer is down after the ping timeout, and back after two answers', (t) => {
+void t.test('a silent peer is down after the ping timeout, and up again after two pongs', (t) => {
   const net = new Net();
   net.run(20_000);
   net.passes = () => false;
@@ -52,7 +49,7 @@ void t.test('a silent peer is down after the ping timeout, and back after two an
   t.end();
 });
 
-void t.test('a cut in one direction ends the link in both', (t) => {
+void t.test('a one-way cut takes the link down in both directions', (t) => {
   const net = new Net();
   net.run(20_000);
   net.passes = (from) => from === TWO;
@@ -65,7 +62,7 @@ void t.test('a cut in one direction ends the link in both', (t) => {
   t.end();
 });
 
-void t.test('a link that flaps must prove itself for longer each time', (t) => {
+void t.test('a flapping link takes longer to come back up each time', (t) => {
   const net = new Net();
   const downFor = (): number => {
     net.passes = () => false;
@@ -79,36 +76,33 @@ void t.test('a link that flaps must prove itself for longer each time', (t) => {
   };
   net.run(20_000);
   const waits = [downFor(), downFor(), downFor(), downFor()];
-  t.ok((waits[0] ?? 0) < 300, 'the first time it is taken back at once');
-  t.ok((waits[3] ?? 0) > 2 * (waits[1] ?? Infinity), `longer and longer: ${waits.join(', ')} ms`);
+  t.ok((waits[0] ?? 0) < 300, 'the first time, the link comes back immediately');
+  t.ok((waits[3] ?? 0) > 2 * (waits[1] ?? Infinity), `the delay grows: ${waits.join(', ')} ms`);
   net.run(20_000);
-  t.ok(downFor() < 300, 'after steady seconds it is forgiven');
+  t.ok(downFor() < 300, 'the penalty is reset after a stable period');
   t.end();
 });
 
-void t.test(
-  'passive: the highest priority carries, the other takes over, and it goes back',
-  (t) => {
-    const net = new Net({ links: 2, config: { links: [linkSettings(0, 1), linkSettings(1, 9)] } });
-    net.run(40_000);
-    const load = (): readonly [number, number] => {
-      const before = [took(net, 0), took(net, 1)];
-      for (let count = 0; count < 100; count += 1) net.send(1, 'all', 'x');
-      return [took(net, 0) - (before[0] ?? 0), took(net, 1) - (before[1] ?? 0)];
-    };
-    t.same(load(), [0, 100]);
-    net.passes = (_from, _to, link) => link !== 1;
-    net.run(600);
-    t.same(net.node(1).story.slice(3), ['link 1 to 2 down: silent'], 'no peer is lost');
-    t.same(load(), [100, 0]);
-    net.passes = () => true;
-    net.run(1000);
-    t.same(load(), [0, 100]);
-    t.end();
-  },
-);
+void t.test('passive mode uses the highest-priority link, fails over, and fails back', (t) => {
+  const net = new Net({ links: 2, config: { links: [linkSettings(0, 1), linkSettings(1, 9)] } });
+  net.run(40_000);
+  const load = (): readonly [number, number] => {
+    const before = [took(net, 0), took(net, 1)];
+    for (let count = 0; count < 100; count += 1) net.send(1, 'all', 'x');
+    return [took(net, 0) - (before[0] ?? 0), took(net, 1) - (before[1] ?? 0)];
+  };
+  t.same(load(), [0, 100]);
+  net.passes = (_from, _to, link) => link !== 1;
+  net.run(600);
+  t.same(net.node(1).story.slice(3), ['link 1 to 2 down: silent'], 'no peer is lost');
+  t.same(load(), [100, 0]);
+  net.passes = () => true;
+  net.run(1000);
+  t.same(load(), [0, 100]);
+  t.end();
+});
 
-void t.test('active sends on all links, rr on each in turn', (t) => {
+void t.test('active mode sends on all links, and rr mode on each in turn', (t) => {
   for (const [mode, expected] of [
     ['active', [90, 90, 90]],
     ['rr', [30, 30, 30]],
@@ -126,7 +120,7 @@ void t.test('active sends on all links, rr on each in turn', (t) => {
   t.end();
 });
 
-void t.test('an interface that vanishes is a link down, and comes back as one up', (t) => {
+void t.test('a link goes down when its interface disappears, and up when it returns', (t) => {
   const net = new Net({ links: 2 });
   net.run(20_000);
   net.input(ONE, { kind: 'interface', link: 0, payloadBytes: undefined });
@@ -135,7 +129,7 @@ void t.test('an interface that vanishes is a link down, and comes back as one up
   const before = took(net, 0);
   net.send(1, 'all', 'on link 1');
   net.run(5000);
-  t.equal(took(net, 0), before, 'nothing leaves on it');
+  t.equal(took(net, 0), before, 'nothing is sent on the link');
   t.same(net.node(2).frames, ['on link 1']);
   net.input(ONE, { kind: 'interface', link: 1, payloadBytes: undefined });
   t.same(net.node(1).story.slice(4), ['link 1 to 2 down: no-interface', '2 unreachable']);
@@ -145,7 +139,7 @@ void t.test('an interface that vanishes is a link down, and comes back as one up
   t.end();
 });
 
-void t.test('links and peers are added, changed and removed while it runs', (t) => {
+void t.test('links and peers can be added, changed and removed at run time', (t) => {
   const net = new Net({ nodes: 3, links: 1 });
   net.run(20_000);
   const reload = (change: object): void => {
@@ -170,44 +164,47 @@ void t.test('links and peers are added, changed and removed while it runs', (t) 
   t.end();
 });
 
-void t.test('a new life of a peer is heard after it has answered, an old one never again', (t) => {
-  const net = new Net();
-  net.run(1000);
-  net.boot(TWO);
-  net.send(2, 1, 'too early');
-  net.run(30);
-  net.send(2, 1, 'in touch');
-  net.run(5);
-  t.same(net.node(1).frames, ['in touch']);
-  t.same(net.node(1).story.slice(2), [
-    'link 0 to 2 down: restarted',
-    '2 unreachable',
-    'link 0 to 2 up',
-    '2 reachable',
-  ]);
-  t.end();
-});
+void t.test(
+  'a restarted peer is accepted once it has responded, and its old incarnation never again',
+  (t) => {
+    const net = new Net();
+    net.run(1000);
+    net.boot(TWO);
+    net.send(2, 1, 'too early');
+    net.run(30);
+    net.send(2, 1, 'in touch');
+    net.run(5);
+    t.same(net.node(1).frames, ['in touch']);
+    t.same(net.node(1).story.slice(2), [
+      'link 0 to 2 down: restarted',
+      '2 unreachable',
+      'link 0 to 2 up',
+      '2 reachable',
+    ]);
+    t.end();
+  },
+);
 
-void t.test('a frozen node blames itself, not its links', (t) => {
+void t.test('a node that was frozen does not mark its links down', (t) => {
   const net = new Net();
   net.run(20_000);
   net.node(1).isRunning = false;
   net.run(8000);
   net.node(1).isRunning = true;
   net.run(1000);
-  t.same(net.node(1).story.slice(2), [], 'no link of its own went down');
+  t.same(net.node(1).story.slice(2), [], 'none of its links went down');
   t.match(net.node(2).story.slice(2, 4), ['link 0 to 1 down: silent', '1 unreachable']);
   t.match(net.node(2).story.slice(4), ['link 0 to 1 up', '1 reachable']);
   t.end();
 });
 
-void t.test('links hold through a fifth of the datagrams lost', (t) => {
+void t.test('links stay up with 20% packet loss', (t) => {
   const net = new Net({ nodes: 3, seed: 7 });
   net.run(2000);
   net.lossPercent = 20;
   net.run(60_000);
   const downs = linksStatus(net.node(1).state).paths.map((path) => path.downs);
-  t.same(downs, [0, 0], 'not once in a minute');
+  t.same(downs, [0, 0], 'no link goes down within a minute');
   net.lossPercent = 0;
   net.run(20_000);
   t.same(
@@ -217,7 +214,7 @@ void t.test('links hold through a fifth of the datagrams lost', (t) => {
   t.end();
 });
 
-/** Links that are up at one end although the other end would drop what they bring. */
+/** Returns the links that are up at one end although the other end would drop their datagrams. */
 function deaf(net: Net): readonly string[] {
   return [...net.nodes].flatMap(([id, node]) =>
     linksStatus(node.state).paths.flatMap(({ peer, state }) => {
@@ -229,7 +226,7 @@ function deaf(net: Net): readonly string[] {
   );
 }
 
-void t.test('a link is up only where the other end takes what it brings', (t) => {
+void t.test('a link is up only if the other end accepts its datagrams', (t) => {
   for (let seed = 1; seed <= 100; seed += 1) {
     const net = new Net({ nodes: 4, seed });
     net.lossPercent = 30;
@@ -244,7 +241,7 @@ void t.test('a link is up only where the other end takes what it brings', (t) =>
   t.end();
 });
 
-void t.test('what peers tell in their pings is handed up once', (t) => {
+void t.test('a key announcement in pings is delivered once', (t) => {
   const net = new Net();
   net.run(1000);
   net.input(TWO, { kind: 'news', keyAnnouncement: new TextEncoder().encode('two keys') });

@@ -1,4 +1,4 @@
-/** How large datagrams may be: found, used, and given up when they stop passing. */
+/** Tests path MTU discovery: a datagram size is found, used, and reduced when it no longer gets through. */
 import fc from 'fast-check';
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
@@ -36,13 +36,13 @@ void t.test('the largest datagram that passes is found, and never exceeded', (t)
     net.send(1, 'all', 'last'.padEnd(30_000, '!'));
     t.ok(largest <= found);
     net.run(10);
-    t.equal(net.node(2).frames.length, 51, 'every frame arrives whole');
+    t.equal(net.node(2).frames.length, 51, 'every frame arrives intact');
     t.equal(net.node(2).frames[50], 'last'.padEnd(30_000, '!'));
   }
   t.end();
 });
 
-void t.test('frames of one go share a datagram as long as they fit', (t) => {
+void t.test('frames sent together share a datagram if they fit', (t) => {
   const net = new Net();
   net.run(3000);
   const before = linksStatus(net.node(1).state).counters.datagramsSent;
@@ -52,7 +52,7 @@ void t.test('frames of one go share a datagram as long as they fit', (t) => {
 });
 
 void t.test(
-  'a size that stops passing is given up within seconds of its use, and found again',
+  'a size that stops working is dropped within seconds of use, and later rediscovered',
   (t) => {
     const net = new Net();
     net.run(3000);
@@ -71,12 +71,12 @@ void t.test(
   },
 );
 
-/** From now on nothing over `bytes` passes, from node 1 to node 2 or everywhere. */
+/** Drops all datagrams larger than `bytes` from now on. If `isOneWay` is set, drops only those from node 1. */
 function narrow(net: Net, bytes: number, isOneWay = false): void {
   net.passes = (from, _to, _link, size) => size <= bytes || (isOneWay && from !== nodeId(1));
 }
 
-/** Ring messages of 8000 bytes, one every 100 ms: the time until one arrives, in ms. */
+/** Sends a message of the given size every 100 ms, and returns the milliseconds until one arrives. */
 function untilHeard(net: Net, bytes: number): number {
   const start = net.now;
   const heard = net.node(2).frames.length;
@@ -87,34 +87,31 @@ function untilHeard(net: Net, bytes: number): number {
   return net.now - start;
 }
 
-void t.test(
-  'a path that begins to swallow packets of 1500 bytes carries again in a moment',
-  (t) => {
-    for (const isOneWay of [false, true]) {
-      for (const bytes of [1420, 8000, 55_000]) {
-        const net = new Net();
-        net.run(3000);
-        narrow(net, 1372, isOneWay);
-        const took = untilHeard(net, bytes);
-        t.ok(took <= 2000, `${bytes} bytes arrive after ${took} ms`);
-        net.run(7000);
-        const [path] = linksStatus(net.node(1).state).paths;
-        t.match(path, { datagramBytes: 1232, isNarrow: true, downs: 0 });
-        t.match(net.node(1).notes, [/link 0 to node 2 drops packets .*smaller MTU/], 'told once');
-        net.passes = () => true;
-        net.run(40_000);
-        t.match(linksStatus(net.node(1).state).paths[0], {
-          datagramBytes: 60_000,
-          isNarrow: false,
-        });
-        t.match(net.node(1).notes[1], /carries full-size packets again/);
-      }
+void t.test('a path that starts dropping 1500-byte packets recovers quickly', (t) => {
+  for (const isOneWay of [false, true]) {
+    for (const bytes of [1420, 8000, 55_000]) {
+      const net = new Net();
+      net.run(3000);
+      narrow(net, 1372, isOneWay);
+      const took = untilHeard(net, bytes);
+      t.ok(took <= 2000, `${bytes} bytes arrive after ${took} ms`);
+      net.run(7000);
+      const [path] = linksStatus(net.node(1).state).paths;
+      t.match(path, { datagramBytes: 1232, isNarrow: true, downs: 0 });
+      t.match(net.node(1).notes, [/link 0 to node 2 drops packets .*smaller MTU/], 'logged once');
+      net.passes = () => true;
+      net.run(40_000);
+      t.match(linksStatus(net.node(1).state).paths[0], {
+        datagramBytes: 60_000,
+        isNarrow: false,
+      });
+      t.match(net.node(1).notes[1], /carries full-size packets again/);
     }
-    t.end();
-  },
-);
+  }
+  t.end();
+});
 
-void t.test('an idle path that gets narrower is noticed before it is needed', (t) => {
+void t.test('a reduced MTU on an idle path is detected before it affects traffic', (t) => {
   const net = new Net();
   net.run(3000);
   narrow(net, 1372);
@@ -123,18 +120,21 @@ void t.test('an idle path that gets narrower is noticed before it is needed', (t
   t.end();
 });
 
-void t.test('a size given by hand is a limit, and no promise that the path keeps', (t) => {
-  const net = new Net({ config: { datagramBytes: 1472 } });
-  net.run(3000);
-  narrow(net, 1372);
-  t.ok(untilHeard(net, 8000) <= 2000);
-  net.passes = () => true;
-  net.run(40_000);
-  t.equal(size(net), 1472, 'and is used again when it passes');
-  t.end();
-});
+void t.test(
+  'a configured size is an upper limit, and is reduced if the path cannot carry it',
+  (t) => {
+    const net = new Net({ config: { datagramBytes: 1472 } });
+    net.run(3000);
+    narrow(net, 1372);
+    t.ok(untilHeard(net, 8000) <= 2000);
+    net.passes = () => true;
+    net.run(40_000);
+    t.equal(size(net), 1472, 'the configured size is used again once it works');
+    t.end();
+  },
+);
 
-void t.test('a busy host that answers late keeps its size', (t) => {
+void t.test('late responses from a busy host do not reduce the size', (t) => {
   const net = new Net();
   net.run(3000);
   net.delayMs = () => 300;
@@ -147,22 +147,25 @@ void t.test('a busy host that answers late keeps its size', (t) => {
   t.end();
 });
 
-void t.test('a lossy path goes back to one packet at once, and grows when it is good', (t) => {
-  const net = new Net({ seed: 3 });
-  net.run(3000);
-  t.equal(size(net), 60_000);
-  net.lossPercent = 20;
-  net.run(2000);
-  t.equal(size(net), 1472);
-  net.run(60_000);
-  t.equal(size(net), 1472, 'and stays there');
-  net.lossPercent = 0;
-  net.run(61_000);
-  t.equal(size(net), 60_000);
-  t.end();
-});
+void t.test(
+  'a lossy path quickly falls back to single packets, and grows when the loss ends',
+  (t) => {
+    const net = new Net({ seed: 3 });
+    net.run(3000);
+    t.equal(size(net), 60_000);
+    net.lossPercent = 20;
+    net.run(2000);
+    t.equal(size(net), 1472);
+    net.run(60_000);
+    t.equal(size(net), 1472, 'the size stays reduced');
+    net.lossPercent = 0;
+    net.run(61_000);
+    t.equal(size(net), 60_000);
+    t.end();
+  },
+);
 
-void t.test('a frame of forty pieces arrives over a path that loses a fifth, and once', (t) => {
+void t.test('a frame of 40 fragments arrives at most once, and usually despite 20% loss', (t) => {
   const net = new Net({ seed: 5 });
   net.run(3000);
   net.lossPercent = 20;
@@ -173,12 +176,12 @@ void t.test('a frame of forty pieces arrives over a path that loses a fifth, and
     net.run(20);
   }
   const { frames } = net.node(2);
-  t.ok(frames.length >= 40, `${frames.length} of 50 arrived at the first attempt`);
-  t.equal(new Set(frames).size, frames.length, 'none twice');
+  t.ok(frames.length >= 40, `${frames.length} of 50 arrived on the first attempt`);
+  t.equal(new Set(frames).size, frames.length, 'no frame arrives twice');
   t.end();
 });
 
-void t.test('a size given by hand is used and not looked for', (t) => {
+void t.test('a configured size is used without discovery', (t) => {
   const net = new Net({ config: { datagramBytes: 1000 } });
   net.run(1000);
   const before = net.sentBytes;
@@ -188,7 +191,7 @@ void t.test('a size given by hand is used and not looked for', (t) => {
   t.end();
 });
 
-void t.test('an idle link costs little', (t) => {
+void t.test('an idle link causes little traffic', (t) => {
   const net = new Net();
   net.run(100_000);
   const before = net.sentBytes;
@@ -197,7 +200,7 @@ void t.test('an idle link costs little', (t) => {
   t.end();
 });
 
-void t.test('whatever bytes are inside, decoding does not throw', (t) => {
+void t.test('decoding arbitrary bytes does not throw', (t) => {
   const bytes = fc.uint8Array({ maxLength: 200 });
   fc.assert(
     fc.property(fc.nat(5), bytes, (kind, rest) => {
@@ -227,7 +230,7 @@ void t.test('whatever bytes are inside, decoding does not throw', (t) => {
   t.end();
 });
 
-void t.test('pieces whose rest is lost take bounded room', (t) => {
+void t.test('fragments of incomplete frames use bounded memory', (t) => {
   const net = new Net({ config: { datagramBytes: 1000 } });
   net.run(1000);
   let count = 0;

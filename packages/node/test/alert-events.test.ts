@@ -1,4 +1,4 @@
-/** Who tells its alerts what: every member, the node of an operation, or the DC. */
+/** Tests which node raises each kind of alert: every member, the node that ran an operation, or the DC. */
 import type { AlertEvent } from '@holdfast/alerts';
 import { nodeName } from '@holdfast/base';
 import t from 'tap';
@@ -18,7 +18,7 @@ function textOf(event: AlertEvent): string {
   }
 }
 
-/** What each host has told of this kind since the last question. */
+/** Returns and removes the alerts of this kind that each host has raised since the last call. */
 function told(c: Cluster, kind: AlertEvent['kind']): readonly (readonly string[])[] {
   return c.hosts.map(({ alerts }) => {
     const found = alerts.filter((event) => event.kind === kind);
@@ -27,67 +27,78 @@ function told(c: Cluster, kind: AlertEvent['kind']): readonly (readonly string[]
   });
 }
 
-void t.test('nodes that join, are lost, fenced or restarted are told by every member', (t) => {
-  const { c, a, b, d } = three();
-  const all = ['a member', 'b member', 'c member'];
-  t.same(told(c, 'node'), [all, all, all]);
-  d.isUp = false;
-  form(c, [a, b]);
-  t.same(told(c, 'node'), [['c lost'], ['c lost'], []]);
-  const [[first = ''] = [], second] = told(c, 'fencing');
-  t.match(first, /^[ab] fenced c \(reboot\): c confirmed off in/);
-  t.same(second, [first]);
-  boot(c, d);
-  form(c, c.hosts);
-  t.same(told(c, 'node'), [['c member'], ['c member'], all]);
-  boot(c, d);
-  form(c, c.hosts);
-  t.same(told(c, 'node').slice(0, 2), [
-    ['c lost', 'c member'],
-    ['c lost', 'c member'],
-  ]);
-  t.end();
-});
+void t.test(
+  'every member raises alerts for nodes that join, are lost, are fenced or restart',
+  (t) => {
+    const { c, a, b, d } = three();
+    const all = ['a member', 'b member', 'c member'];
+    t.same(told(c, 'node'), [all, all, all]);
+    d.isUp = false;
+    form(c, [a, b]);
+    t.same(told(c, 'node'), [['c lost'], ['c lost'], []]);
+    const [[first = ''] = [], second] = told(c, 'fencing');
+    t.match(first, /^[ab] fenced c \(reboot\): c confirmed off in/);
+    t.same(second, [first]);
+    boot(c, d);
+    form(c, c.hosts);
+    t.same(told(c, 'node'), [['c member'], ['c member'], all]);
+    boot(c, d);
+    form(c, c.hosts);
+    t.same(told(c, 'node').slice(0, 2), [
+      ['c lost', 'c member'],
+      ['c lost', 'c member'],
+    ]);
+    t.end();
+  },
+);
 
-void t.test('a fence that failed is told once it is given up, and one by hand, too', (t) => {
-  const { c, a, d } = three();
-  for (const host of c.hosts) c.cutOff.add(host.name);
-  ask(c, a, { kind: 'fence', node: d.name, action: 'off' });
-  const tries = told(c, 'fencing');
-  t.match(tries[0], [/could not fence c \(off\): kill: it failed with exit code 1/]);
-  t.ok(tries.every((each) => each.length === 1));
-  d.isUp = false;
-  form(c, c.hosts.slice(0, 2));
-  told(c, 'fencing');
-  ask(c, a, { kind: 'confirm-fenced', node: d.name, by: 'me' });
-  t.match(told(c, 'fencing')[1], [/fenced c \(.*\): confirmed by me/]);
-  t.end();
-});
+void t.test(
+  'fencing raises an alert when it finally fails, and when it is confirmed manually',
+  (t) => {
+    const { c, a, d } = three();
+    for (const host of c.hosts) c.cutOff.add(host.name);
+    ask(c, a, { kind: 'fence', node: d.name, action: 'off' });
+    const tries = told(c, 'fencing');
+    t.match(tries[0], [/could not fence c \(off\): kill: it failed with exit code 1/]);
+    t.ok(tries.every((each) => each.length === 1));
+    d.isUp = false;
+    form(c, c.hosts.slice(0, 2));
+    told(c, 'fencing');
+    ask(c, a, { kind: 'confirm-fenced', node: d.name, by: 'me' });
+    t.match(told(c, 'fencing')[1], [/fenced c \(.*\): confirmed by me/]);
+    t.end();
+  },
+);
 
-void t.test('operations are told where they ran, probes that found nothing nowhere', (t) => {
-  const { c, a, b } = three();
-  const [onA, ...others] = told(c, 'resource');
-  t.same(
-    onA?.filter((text) => text.startsWith('web')),
-    ['web start 0: ok', 'web monitor 10000: ok'],
-  );
-  t.notOk(others.flat().some((text) => text.startsWith('web')));
-  c.broken.add('web stop');
-  ask(c, b, {
-    kind: 'set-attribute',
-    node: a.name,
-    name: 'standby',
-    value: 'on',
-    lifetime: 'forever',
-    user: 'me',
-  });
-  const stops = told(c, 'resource').map((each) => each.filter((text) => text.includes('web stop')));
-  t.same(stops[0]?.[0], 'web stop 0: error');
-  t.same(stops.slice(1), [[], []]);
-  t.end();
-});
+void t.test(
+  'an operation raises an alert on its own node, but a probe that finds nothing does not',
+  (t) => {
+    const { c, a, b } = three();
+    const [onA, ...others] = told(c, 'resource');
+    t.same(
+      onA?.filter((text) => text.startsWith('web')),
+      ['web start 0: ok', 'web monitor 10000: ok'],
+    );
+    t.notOk(others.flat().some((text) => text.startsWith('web')));
+    c.broken.add('web stop');
+    ask(c, b, {
+      kind: 'set-attribute',
+      node: a.name,
+      name: 'standby',
+      value: 'on',
+      lifetime: 'forever',
+      user: 'me',
+    });
+    const stops = told(c, 'resource').map((each) =>
+      each.filter((text) => text.includes('web stop')),
+    );
+    t.same(stops[0]?.[0], 'web stop 0: error');
+    t.same(stops.slice(1), [[], []]);
+    t.end();
+  },
+);
 
-void t.test('attributes that count anew are told by one member', (t) => {
+void t.test('only one member raises an alert for a changed attribute', (t) => {
   const { c, b } = three();
   told(c, 'attribute');
   const set = {

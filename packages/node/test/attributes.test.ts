@@ -1,9 +1,9 @@
-/** Attributes that are set for good, by many at once. */
+/** Tests concurrent updates of permanent node attributes. */
 import { nodeName } from '@holdfast/base';
 import t from 'tap';
 import { ask, boot, cluster, configure, feed, form, settle } from './support/cluster.js';
 
-void t.test('every attribute is set, whoever else changes the configuration', (t) => {
+void t.test('every attribute is set despite concurrent configuration changes', (t) => {
   const c = cluster(['a', 'b'], true);
   for (const host of c.hosts) boot(c, host);
   form(c, c.hosts);
@@ -25,10 +25,10 @@ void t.test('every attribute is set, whoever else changes the configuration', (t
   const text = JSON.stringify(a.machine.controller.store.root);
   for (const host of c.hosts) {
     const kinds = new Set(ids.map((id) => host.answers.get(`${id}-${host.name}`)?.kind));
-    t.same([...kinds], ['receipt'], `${host.name} is answered`);
+    t.same([...kinds], ['receipt'], `${host.name} gets its receipts`);
     t.ok(
       ids.every((id) => text.includes(`"${id}-${host.name}"`)),
-      'and all are there',
+      'all attributes are in the CIB',
     );
   }
   t.match(configure(c, a, '<crm_config/><nodes/><resources/><constraints/>')(), {
@@ -37,7 +37,7 @@ void t.test('every attribute is set, whoever else changes the configuration', (t
   t.end();
 });
 
-void t.test('an attribute that is set already is no change', (t) => {
+void t.test('setting an attribute to its current value is not a change', (t) => {
   const c = cluster(['a', 'b'], true);
   for (const host of c.hosts) boot(c, host);
   form(c, c.hosts);
@@ -49,8 +49,8 @@ void t.test('an attribute that is set already is no change', (t) => {
   };
   const first = set('r1');
   t.match(first, { kind: 'receipt', receipt: { durable: true } });
-  t.same(set('r1'), first, 'the same version');
-  t.notSame(set('R1'), first, 'case counts where it is for good');
+  t.same(set('r1'), first, 'the version is unchanged');
+  t.notSame(set('R1'), first, 'values of permanent attributes are case-sensitive');
   t.end();
 });
 
@@ -70,7 +70,8 @@ void t.test('without quorum only no-quorum-policy=ignore lets the configuration 
     const what = { node: nodeName('a'), name: 'rack', value: 'r1', lifetime: 'forever' } as const;
     const answer = ask(c, a, { kind: 'set-attribute', ...what, user: 'test' })();
     t.equal(answer?.kind, kind, policy);
-    if (answer?.kind === 'receipt') t.notOk(answer.receipt.durable, 'and says that it is not safe');
+    if (answer?.kind === 'receipt')
+      t.notOk(answer.receipt.durable, 'the receipt says that the change is not durable');
   }
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Many changes of the configuration at once: they wait in the stream, and are then prepared together. */
+/** Tests concurrent configuration changes, which queue in multicast order and are then prepared as one batch. */
 import { nodeName } from '@holdfast/base';
 import {
   changeChild,
@@ -47,7 +47,7 @@ function setValue(index: number): OperatorRequest {
   return { kind: 'set-attribute', node: nodeName('a'), ...value };
 }
 
-/** The section of the configuration, changed from one text to another, as whoever reads it now sees it. */
+/** Returns a request that replaces `from` with `to` in a configuration section, based on the host's current CIB. */
 function change(host: Host, section: string, from: RegExp | string, to: string): OperatorRequest {
   const before = firstChild(host.machine.controller.store.root, 'configuration');
   const part = firstChild(before, section);
@@ -66,13 +66,13 @@ const textOf = ({ machine }: Host): string => formatXml(machine.controller.store
 const epochOf = ({ machine }: Host): number =>
   Number(machine.controller.store.root.attributes['epoch']);
 
-/** The first one goes alone; the others wait for it, and are one batch. */
+/** Submits all requests at once. The first is prepared alone; the others wait for it and form one batch. */
 function askTogether(c: Cluster, requests: readonly (readonly [Host, OperatorRequest])[]): void {
   for (const [index, [host, request]] of requests.entries())
     feed(c, host, { kind: 'request', id: `many-${index}`, request });
 }
 
-void t.test('changes of many are made together, and each is answered', (t) => {
+void t.test('concurrent changes are batched, and each gets a receipt', (t) => {
   const { c, a, b, third } = threeHosts();
   const before = epochOf(a);
   const stored = a.disk.text;
@@ -87,61 +87,68 @@ void t.test('changes of many are made together, and each is answered', (t) => {
   for (const [index, [host]] of requests.entries())
     t.match(host.answers.get(`many-${index}`), { kind: 'receipt', receipt: { durable: true } });
   for (const index of requests.keys()) t.match(textOf(a), `name="n${index}"`);
-  t.equal(epochOf(a), before + 30, 'a version for each');
-  t.equal(texts.size - 1, 2, 'and two writes for all');
+  t.equal(epochOf(a), before + 30, 'each change has its own version');
+  t.equal(texts.size - 1, 2, 'all changes take only two disk writes');
   t.equal(textOf(b), textOf(a));
   t.equal(textOf(third), textOf(a));
   t.end();
 });
 
-void t.test('in a batch each change is refused alone, references included', (t) => {
-  const { c, a, b } = threeHosts();
-  const add = (host: Host, type: string): OperatorRequest => {
-    const added = `<primitive id="new" class="ocf" provider="heartbeat" type="${type}"/>`;
-    return change(host, 'resources', '</resources>', `${added}</resources>`);
-  };
-  const order = '<constraints><rsc_order id="first-old" first="old" then="other"/></constraints>';
-  askTogether(c, [
-    [a, setValue(1)],
-    [a, add(a, 'Dummy')],
-    [b, add(b, 'Stateful')],
-    [b, change(b, 'resources', /<primitive .*id="old".*\/>/, '')],
-    [a, change(a, 'resources', 'type="Dummy"', 'type="Stateful"')],
-    [a, change(a, 'constraints', /.*/, order)],
-    [b, setValue(2)],
-  ]);
-  settle(c);
-  const answers = [a, a, b, b, a, a, b].map((host, index) => host.answers.get(`many-${index}`));
-  t.match(answers, [
-    { kind: 'receipt' },
-    { kind: 'receipt' },
-    { fault: { code: 'stale', message: /^new was also changed by another client/ } },
-    { kind: 'receipt' },
-    { fault: { code: 'stale', message: /^old was also changed by another client/ } },
-    { fault: { code: 'stale', message: /^after concurrent changes, old no longer exists/ } },
-    { kind: 'receipt' },
-  ]);
-  t.match(textOf(a), /<primitive id="new" .*type="Dummy"/);
-  t.notMatch(textOf(a), /id="old"|rsc_order/);
-  t.equal(textOf(b), textOf(a));
-  t.end();
-});
+void t.test(
+  'changes in a batch are rejected individually, including for broken references',
+  (t) => {
+    const { c, a, b } = threeHosts();
+    const add = (host: Host, type: string): OperatorRequest => {
+      const added = `<primitive id="new" class="ocf" provider="heartbeat" type="${type}"/>`;
+      return change(host, 'resources', '</resources>', `${added}</resources>`);
+    };
+    const order = '<constraints><rsc_order id="first-old" first="old" then="other"/></constraints>';
+    askTogether(c, [
+      [a, setValue(1)],
+      [a, add(a, 'Dummy')],
+      [b, add(b, 'Stateful')],
+      [b, change(b, 'resources', /<primitive .*id="old".*\/>/, '')],
+      [a, change(a, 'resources', 'type="Dummy"', 'type="Stateful"')],
+      [a, change(a, 'constraints', /.*/, order)],
+      [b, setValue(2)],
+    ]);
+    settle(c);
+    const answers = [a, a, b, b, a, a, b].map((host, index) => host.answers.get(`many-${index}`));
+    t.match(answers, [
+      { kind: 'receipt' },
+      { kind: 'receipt' },
+      { fault: { code: 'stale', message: /^new was also changed by another client/ } },
+      { kind: 'receipt' },
+      { fault: { code: 'stale', message: /^old was also changed by another client/ } },
+      { fault: { code: 'stale', message: /^after concurrent changes, old no longer exists/ } },
+      { kind: 'receipt' },
+    ]);
+    t.match(textOf(a), /<primitive id="new" .*type="Dummy"/);
+    t.notMatch(textOf(a), /id="old"|rsc_order/);
+    t.equal(textOf(b), textOf(a));
+    t.end();
+  },
+);
 
-void t.test('what was verified on the configuration in force conflicts with nobody', (t) => {
+void t.test('a change verified against the committed configuration is not a conflict', (t) => {
   const { c, a, b } = threeHosts();
   const role = '<acl_role id="r"><acl_permission id="p" kind="read" reference="old"/></acl_role>';
   const acls = `<acls><acl_target id="ann"><role id="r"/></acl_target>${role}</acls>`;
   t.match(configure(c, a, START + acls)(), { kind: 'receipt' });
   const withoutOld = change(a, 'resources', /<primitive .*id="old".*\/>/, '');
-  t.match(ask(c, a, withoutOld)(), { kind: 'receipt' }, 'a permission refers to it');
+  t.match(
+    ask(c, a, withoutOld)(),
+    { kind: 'receipt' },
+    'a resource that a permission refers to can be deleted',
+  );
   const withoutRole = change(a, 'acls', /<acl_role[^]*<\/acl_role>/, '');
-  t.match(ask(c, a, withoutRole)(), { kind: 'receipt' }, 'a target has it');
+  t.match(ask(c, a, withoutRole)(), { kind: 'receipt' }, 'a role that a target has can be deleted');
   t.notMatch(textOf(a), /id="old"|<acl_role/);
   t.equal(textOf(b), textOf(a));
   t.end();
 });
 
-void t.test('a disk that refuses refuses the whole batch, everywhere', (t) => {
+void t.test('a disk error rejects the whole batch on all nodes', (t) => {
   const { c, a, b, third } = threeHosts();
   const before = textOf(a);
   b.disk.fails = 'ENOSPC';
@@ -159,11 +166,11 @@ void t.test('a disk that refuses refuses the whole batch, everywhere', (t) => {
     });
   for (const host of [a, b, third]) t.equal(textOf(host), before);
   b.disk.fails = undefined;
-  t.match(ask(c, a, setValue(5))(), { kind: 'receipt' }, 'and then it goes on');
+  t.match(ask(c, a, setValue(5))(), { kind: 'receipt' }, 'changes are accepted again afterward');
   t.end();
 });
 
-void t.test('a refusal is told when no disk has the change any more', (t) => {
+void t.test('a rejection is reported only after the change is removed from every disk', (t) => {
   const { c, a, b, third } = threeHosts();
   b.disk.fails = 'ENOSPC';
   feed(c, a, { kind: 'request', id: 'one', request: setValue(1) });
@@ -171,12 +178,12 @@ void t.test('a refusal is told when no disk has the change any more', (t) => {
   while (!a.answers.has('one') && deliverNext(c))
     hasBeenThere ||= third.disk.prepared !== undefined;
   t.match(a.answers.get('one'), { fault: { code: 'refused' } });
-  t.ok(hasBeenThere, 'another member had it');
+  t.ok(hasBeenThere, 'another member had prepared the change');
   for (const { disk } of [a, b, third]) t.equal(disk.prepared, undefined);
   t.end();
 });
 
-void t.test('a disk that refuses is not asked for new members without a pause', (t) => {
+void t.test('after a disk error, adding new members to the CIB is retried with a delay', (t) => {
   const c = cluster(['a', 'b'], false);
   for (const host of c.hosts) boot(c, host);
   const [a, b] = c.hosts;
@@ -192,7 +199,7 @@ void t.test('a disk that refuses is not asked for new members without a pause', 
   t.end();
 });
 
-void t.test('a document without a configuration gets one', (t) => {
+void t.test('a configuration section is added to a CIB that has none', (t) => {
   const c = cluster(['a', 'b'], false);
   for (const host of c.hosts) {
     host.disk.root = newXmlElement('cib', { epoch: '4' });
@@ -207,7 +214,10 @@ void t.test('a document without a configuration gets one', (t) => {
   t.end();
 });
 
-/** Answered changes are there, on all members, whatever has happened after so many messages. */
+/**
+ * Runs `interrupt` after each possible number of messages, and checks that all members have every acknowledged
+ * change.
+ */
 function checkInterrupted(
   t: Test,
   interrupt: (c: Cluster, hosts: readonly [Host, Host, Host]) => void,
@@ -225,27 +235,28 @@ function checkInterrupted(
     interrupt(c, [a, b, third]);
     settle(c);
     const texts = new Set([a, b, third].map(textOf));
-    t.equal(texts.size, 1, `all have the same after ${messages} messages`);
+    t.equal(texts.size, 1, `all members have the same CIB after ${messages} messages`);
     for (const host of [a, b]) for (const [id, answer] of host.answers) answers.set(id, answer);
     const got = [0, 1, 2, 3, 4, 5].filter(
       (index) => answers.get(`many-${index}`)?.kind === 'receipt',
     );
-    for (const index of got) t.match(textOf(a), `name="n${index}"`, 'nothing answered is lost');
+    for (const index of got)
+      t.match(textOf(a), `name="n${index}"`, 'no acknowledged change is lost');
     answered.add(got.length);
     if (isOver) break;
   }
-  t.ok(answered.has(6), 'in the end all are answered');
-  t.ok(answered.size > 1, 'and it came in between');
+  t.ok(answered.has(6), 'all changes are eventually acknowledged');
+  t.ok(answered.size > 1, 'some interruptions happened before all were acknowledged');
 }
 
-void t.test('a node may join in between', (t) => {
+void t.test('a node can join during a batch', (t) => {
   checkInterrupted(t, (c, hosts) => {
     form(c, hosts);
   });
   t.end();
 });
 
-void t.test('both nodes may lose their power between the flush and the answer', (t) => {
+void t.test('both nodes can lose power between the flush and the response', (t) => {
   checkInterrupted(t, (c, hosts) => {
     const [a, b] = hosts;
     for (const host of [a, b]) boot(c, host);
@@ -254,7 +265,7 @@ void t.test('both nodes may lose their power between the flush and the answer', 
   t.end();
 });
 
-void t.test('members of an older version are told whole documents, one after the other', (t) => {
+void t.test('members with an older protocol receive whole documents, one at a time', (t) => {
   const c = cluster(['a', 'b'], false);
   c.protocol = 3;
   for (const host of c.hosts) boot(c, host);
@@ -276,7 +287,7 @@ void t.test('members of an older version are told whole documents, one after the
   t.match(a.answers.get('many-0'), { kind: 'receipt' });
   t.match(b.answers.get('many-1'), { kind: 'receipt' });
   const ends = [a.answers.get('many-2')?.kind, b.answers.get('many-3')?.kind].sort();
-  t.same(ends, ['fault', 'receipt'], 'one of both has made it');
+  t.same(ends, ['fault', 'receipt'], 'exactly one of the two conflicting changes succeeds');
   t.match(textOf(a), /name="n0"[\s\S]*name="n1"[\s\S]*id="new"/);
   t.equal(textOf(b), textOf(a));
   t.end();

@@ -30,7 +30,7 @@ function pair(): { c: Cluster; a: Host; b: Host } {
   return { c, a, b };
 }
 
-/** Two nodes with a service on `a`. */
+/** Returns a two-node cluster with a service running on `a`. */
 function serving(): { c: Cluster; a: Host; b: Host } {
   const made = pair();
   form(made.c, [made.a, made.b]);
@@ -43,20 +43,20 @@ function code(answer: ReturnType<ReturnType<typeof ask>>): string {
   return answer.kind === 'fault' ? answer.fault.code : answer.kind;
 }
 
-void t.test('a node alone waits, decides nothing, and may not change anything', (t) => {
+void t.test('a lone node waits, schedules nothing, and rejects changes', (t) => {
   const { c, a } = pair();
   form(c, [a]);
   t.equal(readNodeMachine(a.machine).quorum.quorate, false);
   t.ok(
     a.said.some((line) => line.startsWith('waiting-for: waiting for b')),
-    'it says whom it waits for',
+    'the node logs which peer it is waiting for',
   );
   t.equal(code(configure(c, a, CONFIGURATION)()), 'no-quorum');
   t.same(c.log, []);
   t.end();
 });
 
-void t.test('a probe that finds a service at work is told as no failure', (t) => {
+void t.test('a probe that finds a running service is not logged as a failure', (t) => {
   const { c, a, b } = pair();
   form(c, [a, b]);
   b.runs.add('web');
@@ -66,7 +66,7 @@ void t.test('a probe that finds a service at work is told as no failure', (t) =>
   t.end();
 });
 
-void t.test('a rule may ask which node is the DC', (t) => {
+void t.test('a rule can test which node is the DC', (t) => {
   const { c, a, b } = pair();
   form(c, [a, b]);
   const rule = `<rsc_location id="l" rsc="web"><rule id="r" score="INFINITY"><expression id="e" attribute="#is_dc" operation="eq" value="true"/></rule></rsc_location>`;
@@ -80,7 +80,7 @@ void t.test('a rule may ask which node is the DC', (t) => {
   t.end();
 });
 
-void t.test('a DC whose daemon is started anew is the DC no longer', (t) => {
+void t.test('a DC whose daemon restarts is no longer the DC', (t) => {
   for (const [protocol, expected] of [
     [3, 'b'],
     [2, 'a'],
@@ -96,20 +96,20 @@ void t.test('a DC whose daemon is started anew is the DC no longer', (t) => {
   t.end();
 });
 
-void t.test('a change is acknowledged when both have it on disk, and then it is durable', (t) => {
+void t.test('a change is acknowledged as durable once both nodes have it on disk', (t) => {
   const { c, a, b } = pair();
   form(c, [a, b]);
   const answer = configure(c, a, CONFIGURATION)();
   t.equal(answer?.kind === 'receipt' ? answer.receipt.durable : code(answer), true);
   for (const host of [a, b])
     t.match(host.disk.text ?? '', /id="web"/, `${host.name} has it on disk`);
-  t.ok(a.runs.has('web') && !b.runs.has('web'), 'it runs where it is preferred');
-  t.equal(a.told.get('web start')?.['CRM_meta_on_node'], 'a', 'the agent is told where');
+  t.ok(a.runs.has('web') && !b.runs.has('web'), 'web runs on its preferred node');
+  t.equal(a.told.get('web start')?.['CRM_meta_on_node'], 'a', 'the agent receives the node name');
   t.equal(b.told.get('web monitor')?.['CRM_meta_on_node_uuid'], '2');
   t.end();
 });
 
-void t.test('a full disk anywhere refuses the change everywhere, and the next one works', (t) => {
+void t.test('a full disk on one node rejects the change on all, and the next change works', (t) => {
   const { c, a, b } = serving();
   const before = a.machine.controller.store.root;
   b.disk.fails = 'ENOSPC: no space left on device';
@@ -126,7 +126,7 @@ void t.test('a full disk anywhere refuses the change everywhere, and the next on
     refused?.kind === 'fault' ? refused.fault.message : '',
     /b could not store the change \(ENOSPC/,
   );
-  t.equal(a.machine.controller.store.root, before, 'nothing changed where it was asked');
+  t.equal(a.machine.controller.store.root, before, 'the CIB of the requesting node is unchanged');
   b.disk.fails = undefined;
   const taken = ask(c, a, {
     kind: 'set-attribute',
@@ -137,11 +137,11 @@ void t.test('a full disk anywhere refuses the change everywhere, and the next on
     user: 't',
   })();
   t.equal(code(taken), 'receipt');
-  t.ok(b.runs.has('web') && !a.runs.has('web'), 'standby moved it');
+  t.ok(b.runs.has('web') && !a.runs.has('web'), 'standby moved web');
   t.end();
 });
 
-void t.test('a change made from an old version is stale', (t) => {
+void t.test('a change based on an old version is rejected as stale', (t) => {
   const { c, a, b } = serving();
   const { root } = b.machine.controller.store;
   const answer = ask(c, b, { kind: 'replace-configuration', base: '0.0', root, user: 't' })();
@@ -150,7 +150,7 @@ void t.test('a change made from an old version is stale', (t) => {
   t.end();
 });
 
-void t.test('a lost node is shot before its service starts elsewhere', (t) => {
+void t.test('a lost node is fenced before its service starts elsewhere', (t) => {
   const { c, a, b } = serving();
   a.isUp = false;
   c.log.length = 0;
@@ -163,30 +163,27 @@ void t.test('a lost node is shot before its service starts elsewhere', (t) => {
   t.end();
 });
 
-void t.test(
-  'without proof that the lost node is off nothing starts, and the fence is tried again',
-  (t) => {
-    const { c, a, b } = serving();
-    a.isUp = false;
-    c.device = { off: 0, status: 0 };
-    c.log.length = 0;
-    form(c, [b]);
-    for (let count = 0; count < 4; count += 1) pass(c, 11_000);
-    t.notOk(b.runs.has('web'));
-    const shots = c.log.filter((line) => line === 'b shoots a').length;
-    t.ok(shots >= 6, `${shots} shots`);
-    t.ok(
-      b.said.some((line) => line.startsWith('fence-retry')),
-      'it says so',
-    );
-    c.device = { off: 0, status: 2 };
-    pass(c, 11_000);
-    t.ok(b.runs.has('web'), 'when the device works again, it recovers');
-    t.end();
-  },
-);
+void t.test('nothing starts until the lost node is confirmed off, and fencing is retried', (t) => {
+  const { c, a, b } = serving();
+  a.isUp = false;
+  c.device = { off: 0, status: 0 };
+  c.log.length = 0;
+  form(c, [b]);
+  for (let count = 0; count < 4; count += 1) pass(c, 11_000);
+  t.notOk(b.runs.has('web'));
+  const shots = c.log.filter((line) => line === 'b shoots a').length;
+  t.ok(shots >= 6, `${shots} fencing attempts`);
+  t.ok(
+    b.said.some((line) => line.startsWith('fence-retry')),
+    'the retry is logged',
+  );
+  c.device = { off: 0, status: 2 };
+  pass(c, 11_000);
+  t.ok(b.runs.has('web'), 'web is recovered when the device works again');
+  t.end();
+});
 
-void t.test('a change while the peer is not proven down is taken, and told to be losable', (t) => {
+void t.test('a change is accepted but not durable while the peer is not confirmed off', (t) => {
   const { c, a, b } = serving();
   a.isUp = false;
   c.device = { off: 1, status: 0 };
@@ -208,10 +205,11 @@ void t.test('a change while the peer is not proven down is taken, and told to be
 });
 
 void t.test(
-  'what was acknowledged after the fence wins over what the loser wrote before it',
+  'a change acknowledged after fencing wins over earlier changes of the fenced node',
   (t) => {
     const { c, a, b } = serving();
-    // Cut: a writes on its own, never acknowledged as durable; b shoots it and is acknowledged.
+    // The cluster splits. Node a makes changes that are never acknowledged as durable. Node b fences it and then
+    // makes a durable change.
     const device = c.device;
     c.device = { off: 1, status: 0 };
     form(c, [a]);
@@ -240,14 +238,18 @@ void t.test(
     boot(c, a);
     form(c, [a, b]);
     for (const host of [a, b]) {
-      t.match(host.disk.text ?? '', /name="kept"/, `${host.name} has what was acknowledged`);
-      t.notMatch(host.disk.text ?? '', /name="lost"/, `${host.name} has forgotten what was not`);
+      t.match(host.disk.text ?? '', /name="kept"/, `${host.name} has the durable change`);
+      t.notMatch(
+        host.disk.text ?? '',
+        /name="lost"/,
+        `${host.name} has discarded the other changes`,
+      );
     }
     t.end();
   },
 );
 
-void t.test('a fence ordered against an old life does not count for a new one', (t) => {
+void t.test('fencing an old incarnation does not count for a new one', (t) => {
   const { c, a, b } = serving();
   form(c, [b]);
   c.log.length = 0;
@@ -257,11 +259,11 @@ void t.test('a fence ordered against an old life does not count for a new one', 
   t.equal(b.machine.controller.replica.fenced.size, 0);
   a.isUp = false;
   form(c, [b]);
-  t.ok(c.log.includes('b shoots a'), 'lost again, it is shot again');
+  t.ok(c.log.includes('b shoots a'), 'the node is fenced again when it is lost again');
   t.end();
 });
 
-void t.test('a node that leaves politely is not shot, and its service moves first', (t) => {
+void t.test('a node that shuts down cleanly is not fenced, and its service moves first', (t) => {
   const { c, a, b } = serving();
   c.log.length = 0;
   ask(c, a, { kind: 'stop' });
@@ -277,7 +279,7 @@ void t.test('a node that leaves politely is not shot, and its service moves firs
   t.end();
 });
 
-void t.test('a human may vouch for an absent node, and never for one that answers', (t) => {
+void t.test('an administrator can confirm an absent node as off, but not a responding one', (t) => {
   const { c, a, b } = serving();
   t.equal(code(ask(c, b, { kind: 'confirm-fenced', node: a.name, by: 'me' })()), 'unsafe');
   a.isUp = false;
@@ -285,7 +287,7 @@ void t.test('a human may vouch for an absent node, and never for one that answer
   form(c, [b]);
   t.notOk(b.runs.has('web'));
   t.equal(code(ask(c, b, { kind: 'confirm-fenced', node: a.name, by: 'me' })()), 'outcome');
-  t.ok(b.runs.has('web'), 'it recovers on that word');
+  t.ok(b.runs.has('web'), 'web is recovered after the confirmation');
   t.equal(
     code(ask(c, b, { kind: 'fence', node: nodeName('aa'), action: 'off' })()),
     'unknown-node',

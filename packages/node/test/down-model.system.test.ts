@@ -1,4 +1,7 @@
-/** No sequence of rings, fences, restarts and watchdog waits gives a service two owners (`support/down-model.ts`). */
+/**
+ * Checks that no sequence of rings, fencing, restarts and watchdog waits gives a service two owners. See
+ * `support/down-model.ts`.
+ */
 import { milliseconds, nodeId } from '@holdfast/base';
 import { isWitnessedBy } from '@holdfast/controller/test/support/witness-rule.js';
 import { configuredPartitionRules, type QuorumConfig } from '@holdfast/quorum';
@@ -43,7 +46,7 @@ function productionRules(nodes: number, quorum: Quorum): ModelRules {
   const tracksOwnerOnly = nodes > 4;
   if (isExclusive && quorum !== 'any')
     return { nodes, quorum, believes, tracksOwnerOnly, watchdog: { believes } };
-  // The model follows one shrinking quorum only. With two, it lets every ring act.
+  // The model can track only one shrinking quorum. If there can be two, it lets every ring act.
   return { nodes, quorum: quorum === 'last-man' ? 'any' : quorum, believes };
 }
 

@@ -1,4 +1,4 @@
-/** A change that was acknowledged is either kept, or its loss is reported with a copy. */
+/** Tests that an acknowledged change is either kept, or reported as lost with a copy saved. */
 import { milliseconds, nodeName } from '@holdfast/base';
 import { formatXml } from '@holdfast/cib';
 import { startedAloneWarnings, withoutMemberMarks } from '@holdfast/controller';
@@ -80,20 +80,23 @@ for (const [name, options] of [
   });
 
   for (const count of [1, 3])
-    void t.test(`${name}: it is kept and reported if it loses to ${count} changes`, (t) => {
-      const s = afterSurvivorFailed(options);
-      askQuorum(s, 'a', { kind: 'unblock' });
-      for (let made = 1; made <= count; made += 1)
-        reconfigure(s, 'a', { 'dc-deadtime': `${made}s` });
-      ring(s, 'ab');
-      t.notOk(hasChange(s, 'b'));
-      t.match(logged(s, 'b', 'changes-lost'), [/does not descend.*cluster-delay/]);
-      for (const { disk } of s.c.hosts) t.match(disk.replaced, [/77s/]);
-      t.end();
-    });
+    void t.test(
+      `${name}: the change is saved and reported if it is superseded by ${count} changes`,
+      (t) => {
+        const s = afterSurvivorFailed(options);
+        askQuorum(s, 'a', { kind: 'unblock' });
+        for (let made = 1; made <= count; made += 1)
+          reconfigure(s, 'a', { 'dc-deadtime': `${made}s` });
+        ring(s, 'ab');
+        t.notOk(hasChange(s, 'b'));
+        t.match(logged(s, 'b', 'changes-lost'), [/does not descend.*cluster-delay/]);
+        for (const { disk } of s.c.hosts) t.match(disk.replaced, [/77s/]);
+        t.end();
+      },
+    );
 }
 
-void t.test('it is kept and reported if it loses to a later term', (t) => {
+void t.test('a change that is superseded by a later term is saved and reported', (t) => {
   const s = afterSurvivorFailed(WITHOUT_WAIT);
   ring(s, 'a', 'ab');
   t.notOk(hasChange(s, 'b'));
@@ -119,19 +122,22 @@ void t.test('a node that has only missed changes loses nothing', (t) => {
   t.end();
 });
 
-void t.test('a member that was frozen when the term began does not undo a durable change', (t) => {
-  const s = scenario('abc');
-  formAndBreak(s.c, 'abc', 'begin-term', 'c');
-  s.c.cutOff.add('a').add('b');
-  ring(s, 'ab');
-  t.match(reconfigure(s, 'a', CHANGE), { receipt: { durable: true } });
-  powerOff(s, 'ab');
-  ring(s, 'bc');
-  t.ok(hasChange(s, 'c'));
-  t.end();
-});
+void t.test(
+  'a member that was frozen when the term started does not undo a durable change',
+  (t) => {
+    const s = scenario('abc');
+    formAndBreak(s.c, 'abc', 'begin-term', 'c');
+    s.c.cutOff.add('a').add('b');
+    ring(s, 'ab');
+    t.match(reconfigure(s, 'a', CHANGE), { receipt: { durable: true } });
+    powerOff(s, 'ab');
+    ring(s, 'bc');
+    t.ok(hasChange(s, 'c'));
+    t.end();
+  },
+);
 
-void t.test('terms that only one disk has taken do not undo a durable change', (t) => {
+void t.test('terms stored on only one disk do not undo a durable change', (t) => {
   const s = scenario('abc');
   s.c.cutOff.add('a').add('b').add('c');
   node(s, 'b').disk.fails = 'ENOSPC';
@@ -155,12 +161,12 @@ void t.test('an unblocked node is marked as possibly stale until it meets a peer
   t.equal(startedAlone(s, 'a'), undefined);
   s.c.slow.add('web monitor');
   t.match(words(askQuorum(s, 'a', { kind: 'unblock' })), /configuration and data .* may be stale/);
-  t.equal(startedAlone(s, 'a'), 'true', 'before the first probe has ended');
+  t.equal(startedAlone(s, 'a'), 'true', 'the mark is set before the first probe finishes');
   endSlow(s.c, 'web monitor');
   t.match(startedAloneWarnings(node(s, 'a').machine.controller), [/^a has not seen another node/]);
   const attribute = { node: nodeName('a'), name: 'holdfast-started-alone', value: null };
   ask(s.c, node(s, 'a'), { kind: 'set-attribute', lifetime: 'reboot', user: 'test', ...attribute });
-  t.equal(startedAlone(s, 'a'), 'true', 'it cannot be deleted');
+  t.equal(startedAlone(s, 'a'), 'true', 'the mark cannot be deleted');
   ring(s, 'ab');
   t.same([startedAlone(s, 'a'), startedAlone(s, 'b')], [undefined, undefined]);
   ring(s, 'a');

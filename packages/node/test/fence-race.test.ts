@@ -1,4 +1,4 @@
-/** What each cut comes to, from the delays in force. */
+/** Tests the predicted fence race outcome of each network split, given the configured delays. */
 import t from 'tap';
 import type { RaceCut } from '@holdfast/fencing';
 import { readNodeFenceRace } from '@holdfast/node';
@@ -50,62 +50,65 @@ function cuts(names: readonly string[], devices: readonly Row[]): readonly RaceC
 const PAIR = ['a', 'b'];
 const FENCE_B: Row = { id: 'fence-b', list: 'b' };
 
-void t.test('a pair: who is protected survives, by how much, or nobody does', (t) => {
-  const rows: readonly {
-    readonly why: string;
-    readonly a: Omit<Row, 'id' | 'list'>;
-    readonly survivors: readonly string[];
-    readonly says: RegExp;
-  }[] = [
-    { why: 'no delay', a: {}, survivors: [], says: /BOTH MAY GO DOWN/ },
-    { why: 'a delay below the skew', a: { base: '2s' }, survivors: [], says: /BOTH MAY GO DOWN/ },
-    {
-      why: 'fifteen seconds',
-      a: { base: '15s' },
-      survivors: ['a'],
-      says: /^a survives if fence-b acts within 12s.*pcmk_off_timeout \(now 20s\)/,
-    },
-    {
-      why: 'longer than the timeout',
-      a: { base: '30s' },
-      survivors: ['a'],
-      says: /even if .* takes the full timeout of 20s/,
-    },
-    {
-      why: 'chance alone decides nothing for sure',
-      a: { most: '15s' },
-      survivors: [],
-      says: /BOTH MAY GO DOWN/,
-    },
-  ];
-  for (const { why, a, survivors, says } of rows) {
-    const [cut] = cuts(PAIR, [{ id: 'fence-a', list: 'a', ...a }, FENCE_B]);
-    t.same(cut?.survivors, survivors, why);
-    t.match(cut?.verdict, says, why);
-    t.equal(cut?.isSafe, survivors.length > 0, why);
-    t.same(
-      cut?.shots.map(({ by, target, leastMs }) => `${by} > ${target} ${leastMs}`),
-      ['a > b 2200', `b > a ${2200 + 1000 * Number(a.base?.replace('s', '') ?? 0)}`],
-      why,
-    );
-  }
-  t.end();
-});
+void t.test(
+  'in a two-node cluster, the delays decide which node survives and by what margin',
+  (t) => {
+    const rows: readonly {
+      readonly why: string;
+      readonly a: Omit<Row, 'id' | 'list'>;
+      readonly survivors: readonly string[];
+      readonly says: RegExp;
+    }[] = [
+      { why: 'no delay', a: {}, survivors: [], says: /BOTH MAY GO DOWN/ },
+      { why: 'a delay below the skew', a: { base: '2s' }, survivors: [], says: /BOTH MAY GO DOWN/ },
+      {
+        why: 'fifteen seconds',
+        a: { base: '15s' },
+        survivors: ['a'],
+        says: /^a survives if fence-b acts within 12s.*pcmk_off_timeout \(now 20s\)/,
+      },
+      {
+        why: 'longer than the timeout',
+        a: { base: '30s' },
+        survivors: ['a'],
+        says: /even if .* takes the full timeout of 20s/,
+      },
+      {
+        why: 'chance alone decides nothing for sure',
+        a: { most: '15s' },
+        survivors: [],
+        says: /BOTH MAY GO DOWN/,
+      },
+    ];
+    for (const { why, a, survivors, says } of rows) {
+      const [cut] = cuts(PAIR, [{ id: 'fence-a', list: 'a', ...a }, FENCE_B]);
+      t.same(cut?.survivors, survivors, why);
+      t.match(cut?.verdict, says, why);
+      t.equal(cut?.isSafe, survivors.length > 0, why);
+      t.same(
+        cut?.shots.map(({ by, target, leastMs }) => `${by} > ${target} ${leastMs}`),
+        ['a > b 2200', `b > a ${2200 + 1000 * Number(a.base?.replace('s', '') ?? 0)}`],
+        why,
+      );
+    }
+    t.end();
+  },
+);
 
-void t.test('one device for both, delayed for one of them', (t) => {
+void t.test('with one shared device, the node with the delay survives', (t) => {
   const [cut] = cuts(PAIR, [{ id: 'pdu', list: 'a b', base: 'a:0;b:10s' }]);
   t.same(cut?.survivors, ['b']);
   t.end();
 });
 
-void t.test('a node that no device fences is the one that goes on', (t) => {
+void t.test('a node that no device can fence is reported as unsafe', (t) => {
   const [cut] = cuts(PAIR, [FENCE_B]);
   t.match(cut?.verdict, /no device can fence a/);
   t.notOk(cut?.isSafe);
   t.end();
 });
 
-void t.test('three nodes: the majority shoots, whatever the delays', (t) => {
+void t.test('with three nodes, the majority fences regardless of the delays', (t) => {
   const all = cuts(['a', 'b', 'c'], [{ id: 'pdu', list: 'a b c' }]);
   t.same(
     all.map(({ sides }) => sides.map((side) => side.join('')).join('|')),
@@ -122,7 +125,7 @@ void t.test('three nodes: the majority shoots, whatever the delays', (t) => {
   t.end();
 });
 
-void t.test('four nodes in halves: nobody goes on', (t) => {
+void t.test('neither half of four nodes has quorum', (t) => {
   const all = cuts(['a', 'b', 'c', 'd'], [{ id: 'pdu', list: 'a b c d' }]);
   t.equal(all.length, 7);
   const half = all.find(({ sides }) => sides[0]?.join('') === 'ab');

@@ -1,14 +1,14 @@
-/** What is held back while a shot is on its way, and what all remember of fences. */
+/** Tests that a node is held while fencing is in progress, and that all members share the fencing history. */
 import t from 'tap';
 import { readNodeFencing, readNodeMachine } from '@holdfast/node';
 import { answerDevices, ask, boot, form, pass } from './support/cluster.ts';
 import { device, shots, states, three, two, words } from './support/fencing.ts';
 
-void t.test('a node that is back while a shot is on its way is not re-admitted', (t) => {
+void t.test('a node that returns while fencing is in progress is not readmitted', (t) => {
   const { c, a, b } = two();
   c.isSlow = true;
   form(c, [b]);
-  t.equal(c.unanswered.length, 1, 'b has sent its shot at a');
+  t.equal(c.unanswered.length, 1, 'b has started to fence a');
   c.log.length = 0;
   form(c, [a, b]);
   const read = (): string | undefined =>
@@ -19,60 +19,66 @@ void t.test('a node that is back while a shot is on its way is not re-admitted',
   t.same(
     c.log.filter((line) => line.includes(' on ')),
     [],
-    'nothing is ordered while it may still be shot',
+    'no action is scheduled while the node may still be fenced',
   );
   answerDevices(c);
-  t.notOk(a.isUp, 'the shot arrives');
+  t.notOk(a.isUp, 'the fencing takes effect');
   form(c, [b]);
-  t.ok(b.runs.has('web'), 'and is a proof: it is recovered without another one');
+  t.ok(b.runs.has('web'), 'web is recovered without fencing again');
   t.same(shots(c), ['b shoots a']);
   t.end();
 });
 
-void t.test('a node that is fenced and back before anybody looks was fenced all the same', (t) => {
-  const { c, a, b } = two();
-  c.isSlow = true;
-  const answer = ask(c, b, { kind: 'fence', node: a.name, action: 'reboot' });
-  c.view = [];
-  answerDevices(c);
-  t.notOk(a.isUp);
-  boot(c, a);
-  form(c, [a, b]);
-  t.match(words(answer()), /a confirmed off in/);
-  t.same(states(b), ['a done b']);
-  t.equal(
-    b.machine.controller.replica.fenced.size,
-    0,
-    'and the new life is not the one that was shot',
-  );
-  t.same(readNodeMachine(a.machine).fences, readNodeMachine(b.machine).fences);
-  t.end();
-});
+void t.test(
+  'fencing counts as done even if the node rejoins before the result is delivered',
+  (t) => {
+    const { c, a, b } = two();
+    c.isSlow = true;
+    const answer = ask(c, b, { kind: 'fence', node: a.name, action: 'reboot' });
+    c.view = [];
+    answerDevices(c);
+    t.notOk(a.isUp);
+    boot(c, a);
+    form(c, [a, b]);
+    t.match(words(answer()), /a confirmed off in/);
+    t.same(states(b), ['a done b']);
+    t.equal(
+      b.machine.controller.replica.fenced.size,
+      0,
+      'the new incarnation does not count as fenced',
+    );
+    t.same(readNodeMachine(a.machine).fences, readNodeMachine(b.machine).fences);
+    t.end();
+  },
+);
 
-void t.test('a shot that does not arrive lets the node in again, and is not fired again', (t) => {
-  const { c, a, b } = two();
-  c.isSlow = true;
-  form(c, [b]);
-  c.cutOff.add('b');
-  c.log.length = 0;
-  form(c, [a, b]);
-  answerDevices(c);
-  const join = readNodeMachine(b.machine).cib.status.nodes.find(
-    ({ name }) => name === a.name,
-  )?.join;
-  t.equal(join, 'member');
-  t.same(shots(c), ['b shoots a'], 'the try that was on its way, and no other');
-  t.same(states(b), ['a withdrawn b']);
-  t.equal(b.machine.fencer.jobs.size, 0);
-  t.same(
-    readNodeMachine(a.machine).fences,
-    readNodeMachine(b.machine).fences,
-    'both remember the same',
-  );
-  t.end();
-});
+void t.test(
+  'if fencing of a returned node fails, the node is readmitted and fencing is not retried',
+  (t) => {
+    const { c, a, b } = two();
+    c.isSlow = true;
+    form(c, [b]);
+    c.cutOff.add('b');
+    c.log.length = 0;
+    form(c, [a, b]);
+    answerDevices(c);
+    const join = readNodeMachine(b.machine).cib.status.nodes.find(
+      ({ name }) => name === a.name,
+    )?.join;
+    t.equal(join, 'member');
+    t.same(shots(c), ['b shoots a'], 'only the attempt in progress was made');
+    t.same(states(b), ['a withdrawn b']);
+    t.equal(b.machine.fencer.jobs.size, 0);
+    t.same(
+      readNodeMachine(a.machine).fences,
+      readNodeMachine(b.machine).fences,
+      'both nodes have the same history',
+    );
+    t.end();
+  },
+);
 
-void t.test('a delay that is still being waited out is withdrawn at once', (t) => {
+void t.test('fencing that is still in its delay is withdrawn immediately', (t) => {
   const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="20s"/>';
   const { c, a, b } = two({ devices: device('kill', delay) });
   c.log.length = 0;
@@ -85,48 +91,48 @@ void t.test('a delay that is still being waited out is withdrawn at once', (t) =
   t.end();
 });
 
+void t.test('fencing stops after the maximum number of attempts, until something changes', (t) => {
+  const most = '<nvpair id="o2" name="fencing-max-attempts" value="3"/>';
+  const { c, a, b } = two({ properties: most });
+  a.isUp = false;
+  c.device = { off: 1, status: 0 };
+  form(c, [b]);
+  const attempts = (): { failures: number; nextAtMs: number | null } | undefined =>
+    readNodeFencing(b.machine).targets.find(({ node }) => node === a.name)?.attempts;
+  t.equal(attempts()?.failures, 1);
+  t.type(attempts()?.nextAtMs, 'number', 'the time of the next attempt is reported');
+  pass(c, 10_000);
+  t.match(attempts(), { failures: 3, nextAtMs: null });
+  t.ok(b.said.some((line) => line.startsWith('fence-gave-up')));
+  pass(c, 60_000);
+  t.equal(attempts()?.failures, 3, 'no further attempt is made');
+  c.device = { off: 0, status: 2 };
+  ask(c, b, { kind: 'cleanup', resource: undefined, node: undefined });
+  t.ok(b.runs.has('web'), 'a cleanup triggers another attempt');
+  t.equal(attempts(), undefined);
+  t.end();
+});
+
 void t.test(
-  'failures are counted by all, and given up after so many, until something changes',
+  'the fencing history is the same on all nodes and survives a restart of all daemons',
   (t) => {
-    const most = '<nvpair id="o2" name="fencing-max-attempts" value="3"/>';
-    const { c, a, b } = two({ properties: most });
-    a.isUp = false;
-    c.device = { off: 1, status: 0 };
-    form(c, [b]);
-    const attempts = (): { failures: number; nextAtMs: number | null } | undefined =>
-      readNodeFencing(b.machine).targets.find(({ node }) => node === a.name)?.attempts;
-    t.equal(attempts()?.failures, 1);
-    t.type(attempts()?.nextAtMs, 'number', 'it says when the next try is');
-    pass(c, 10_000);
-    t.match(attempts(), { failures: 3, nextAtMs: null });
-    t.ok(b.said.some((line) => line.startsWith('fence-gave-up')));
-    pass(c, 60_000);
-    t.equal(attempts()?.failures, 3, 'nobody tries meanwhile');
-    c.device = { off: 0, status: 2 };
-    ask(c, b, { kind: 'cleanup', resource: undefined, node: undefined });
-    t.ok(b.runs.has('web'), 'a human who cleans up has it tried again');
-    t.equal(attempts(), undefined);
+    const { c, a, b, d } = three();
+    ask(c, a, { kind: 'fence', node: d.name, action: 'reboot' });
+    form(c, [a, b]);
+    boot(c, d);
+    form(c, [a, b, d]);
+    t.same(readNodeMachine(d.machine).fences, readNodeMachine(a.machine).fences);
+    t.equal(readNodeMachine(d.machine).fences.length, 1);
+    const before = readNodeMachine(a.machine).fences;
+    for (const host of c.hosts) boot(c, host);
+    t.same(readNodeMachine(b.machine).fences, before, 'the history is loaded from the local disk');
+    form(c, [a, b, d]);
+    for (const host of c.hosts) t.same(readNodeMachine(host.machine).fences, before, host.name);
     t.end();
   },
 );
 
-void t.test('the history is the same everywhere, and outlives all daemons', (t) => {
-  const { c, a, b, d } = three();
-  ask(c, a, { kind: 'fence', node: d.name, action: 'reboot' });
-  form(c, [a, b]);
-  boot(c, d);
-  form(c, [a, b, d]);
-  t.same(readNodeMachine(d.machine).fences, readNodeMachine(a.machine).fences);
-  t.equal(readNodeMachine(d.machine).fences.length, 1);
-  const before = readNodeMachine(a.machine).fences;
-  for (const host of c.hosts) boot(c, host);
-  t.same(readNodeMachine(b.machine).fences, before, 'from its own disk');
-  form(c, [a, b, d]);
-  for (const host of c.hosts) t.same(readNodeMachine(host.machine).fences, before, host.name);
-  t.end();
-});
-
-void t.test('what a cut-off member remembers is added when it is back', (t) => {
+void t.test('the history of a partitioned member is merged when it returns', (t) => {
   const { c, a, b, d } = three();
   c.device = { off: 1, status: 0 };
   form(c, [d]);
@@ -136,13 +142,13 @@ void t.test('what a cut-off member remembers is added when it is back', (t) => {
   pass(c, 100);
   form(c, [a, b, d]);
   for (const host of c.hosts) {
-    t.ok(states(host).includes('a failed c'), `${host.name} knows it`);
+    t.ok(states(host).includes('a failed c'), `${host.name} has the entry`);
     t.same(readNodeMachine(host.machine).fences, readNodeMachine(a.machine).fences, host.name);
   }
   t.end();
 });
 
-void t.test('a drill asks every device from every other member, and the proof is kept', (t) => {
+void t.test('a drill queries every device from every other member and records the results', (t) => {
   const { c, a, d } = three({ devices: device('k1') + device('k2') });
   c.log.length = 0;
   c.device = { off: 0, status: 0 };
@@ -165,7 +171,7 @@ void t.test('a drill asks every device from every other member, and the proof is
     ({ target, device: by, executor }) => target === d.name && by === 'k2' && executor === 'b',
   )?.proof;
   t.equal(failed?.isGood, false);
-  t.type(failed?.goodAtMs, 'number', 'when it was good the last time is not forgotten');
+  t.type(failed?.goodAtMs, 'number', 'the time of the last success is kept');
   t.match(
     words(ask(c, a, { kind: 'drill', node: d.name, device: 'ghost' })()),
     /ghost does not exist, or cannot fence c/,
@@ -173,14 +179,17 @@ void t.test('a drill asks every device from every other member, and the proof is
   t.end();
 });
 
-void t.test('a drill in earnest uses the one device, and is a proof of that way', (t) => {
-  const { c, a, d } = three({ devices: device('k1') + device('k2') });
-  const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'reboot', device: 'k2' });
-  t.match(words(answer()), /c confirmed off/);
-  const proofs = readNodeFencing(a.machine).paths.filter(({ proof }) => proof !== undefined);
-  t.same(
-    proofs.map(({ device: by, proof }) => `${by} ${proof?.kind ?? ''}`),
-    ['k2 cycled'],
-  );
-  t.end();
-});
+void t.test(
+  'real fencing with a specific device uses only that device and verifies its path',
+  (t) => {
+    const { c, a, d } = three({ devices: device('k1') + device('k2') });
+    const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'reboot', device: 'k2' });
+    t.match(words(answer()), /c confirmed off/);
+    const proofs = readNodeFencing(a.machine).paths.filter(({ proof }) => proof !== undefined);
+    t.same(
+      proofs.map(({ device: by, proof }) => `${by} ${proof?.kind ?? ''}`),
+      ['k2 cycled'],
+    );
+    t.end();
+  },
+);

@@ -1,11 +1,11 @@
-/** Who fences whom: choice, giving way, taking over, delays, watchdogs, the right to shoot. */
+/** Tests which node fences which: executor selection, fallback, takeover, delays, watchdogs and the right to fence. */
 import t from 'tap';
 import { nodeName } from '@holdfast/base';
 import { readNodeMachine } from '@holdfast/node';
 import { answerDevices, ask, boot, form, pass } from './support/cluster.ts';
 import { device, shots, states, three, two, words } from './support/fencing.ts';
 
-void t.test('who watches the device shoots, and the target never does it itself', (t) => {
+void t.test('the node that monitors the device fences, but never fences itself', (t) => {
   const { c, a, b, d } = three();
   const watcher = c.hosts.find((host) => host.runs.has('kill')) ?? a;
   const target = watcher === d ? b : d;
@@ -20,7 +20,7 @@ void t.test('who watches the device shoots, and the target never does it itself'
   t.end();
 });
 
-void t.test('a member that cannot reach the device gives way to one that can', (t) => {
+void t.test('a member that cannot reach the device hands over to one that can', (t) => {
   const { c, a, b, d } = three();
   const [first = a] = c.hosts.filter((host) => host.runs.has('kill') && host !== d);
   const second = first === a ? b : a;
@@ -33,7 +33,7 @@ void t.test('a member that cannot reach the device gives way to one that can', (
   t.end();
 });
 
-void t.test('when nobody can, the operator is told why, once', (t) => {
+void t.test('if no member can fence, the operator gets one error with the reason', (t) => {
   const { c, a } = three();
   for (const host of c.hosts) c.cutOff.add(host.name);
   const answer = ask(c, a, { kind: 'fence', node: nodeName('c'), action: 'off' });
@@ -42,7 +42,7 @@ void t.test('when nobody can, the operator is told why, once', (t) => {
   t.end();
 });
 
-void t.test('when the member that shoots dies, another one takes the order over', (t) => {
+void t.test('another member takes over if the member that is fencing dies', (t) => {
   const { c, a, b, d } = three();
   c.isSlow = true;
   const answer = ask(c, a, { kind: 'fence', node: d.name, action: 'off' });
@@ -65,14 +65,14 @@ void t.test('when the member that shoots dies, another one takes the order over'
   t.end();
 });
 
-void t.test('nobody goes on with a fence that failed while its target came back', (t) => {
+void t.test('failed fencing is not retried if its target has returned', (t) => {
   const { c, a, b, d } = three();
   c.isSlow = true;
   c.log.length = 0;
   d.isUp = false;
   form(c, [a, b]);
   for (const host of c.hosts) c.cutOff.add(host.name);
-  // The failure is told in a view that is over already, and again in the next.
+  // The failure is multicast in a view that has already ended, and again in the next view.
   while (c.unanswered.length > 0) c.unanswered.shift()?.();
   boot(c, d);
   form(c, [a, b, d]);
@@ -85,7 +85,7 @@ void t.test('nobody goes on with a fence that failed while its target came back'
   t.end();
 });
 
-void t.test('a late "off" that hits the next life is proof for that one, too', (t) => {
+void t.test('a late "off" that hits the next incarnation also confirms fencing for it', (t) => {
   const { c, a, b, d } = three();
   c.isSlow = true;
   c.log.length = 0;
@@ -95,55 +95,58 @@ void t.test('a late "off" that hits the next life is proof for that one, too', (
   form(c, c.hosts);
   pass(c, 1000);
   c.unanswered.shift()?.();
-  t.notOk(d.isUp, 'what was on its way has hit it');
+  t.notOk(d.isUp, 'the pending "off" has hit the node');
   c.unanswered.shift()?.();
-  // The proof is told in a view that is over, and again in the next.
+  // The confirmation is multicast in a view that has already ended, and again in the next view.
   c.isSlow = false;
   form(c, [a, b]);
   pass(c, 30_000);
-  t.equal(shots(c).length, 1, 'once is enough');
+  t.equal(shots(c).length, 1, 'the node is fenced only once');
   t.match(states(a), [/^c done/]);
   t.end();
 });
 
-void t.test('a watchdog is waited for where nothing else can, and never in a pair', (t) => {
-  const dog = '<nvpair id="o3" name="stonith-watchdog-timeout" value="10s"/>';
-  const { c, a, b, d } = three({ properties: dog, devices: '' }, 5000);
-  c.log.length = 0;
-  const busy = c.hosts.find((host) => host.runs.has('web')) ?? a;
-  const rest = c.hosts.filter((host) => host !== busy);
-  busy.isUp = false;
-  form(c, rest);
-  pass(c, 9000);
-  t.notOk(
-    rest.some((host) => host.runs.has('web')),
-    'not before its time is over',
-  );
-  pass(c, 1500);
-  t.ok(
-    rest.some((host) => host.runs.has('web')),
-    'then it is gone',
-  );
-  t.match(states(rest[0] ?? b), [new RegExp(`^${busy.name} done`)]);
-  t.ok([a, b, d].length === 3);
+void t.test(
+  'watchdog fencing is used if no device can fence, and never in a two-node cluster',
+  (t) => {
+    const dog = '<nvpair id="o3" name="stonith-watchdog-timeout" value="10s"/>';
+    const { c, a, b, d } = three({ properties: dog, devices: '' }, 5000);
+    c.log.length = 0;
+    const busy = c.hosts.find((host) => host.runs.has('web')) ?? a;
+    const rest = c.hosts.filter((host) => host !== busy);
+    busy.isUp = false;
+    form(c, rest);
+    pass(c, 9000);
+    t.notOk(
+      rest.some((host) => host.runs.has('web')),
+      'web is not recovered before the watchdog timeout',
+    );
+    pass(c, 1500);
+    t.ok(
+      rest.some((host) => host.runs.has('web')),
+      'web is recovered after the timeout',
+    );
+    t.match(states(rest[0] ?? b), [new RegExp(`^${busy.name} done`)]);
+    t.ok([a, b, d].length === 3);
 
-  const bare = three({ properties: dog, devices: '' });
-  const lost = bare.c.hosts.find((host) => host.runs.has('web')) ?? bare.a;
-  const left = bare.c.hosts.filter((host) => host !== lost);
-  lost.isUp = false;
-  form(bare.c, left);
-  pass(bare.c, 30_000);
-  t.notOk(
-    left.some((host) => host.runs.has('web')),
-    'who has none armed is not trusted to be gone',
-  );
-  t.end();
-});
+    const bare = three({ properties: dog, devices: '' });
+    const lost = bare.c.hosts.find((host) => host.runs.has('web')) ?? bare.a;
+    const left = bare.c.hosts.filter((host) => host !== lost);
+    lost.isUp = false;
+    form(bare.c, left);
+    pass(bare.c, 30_000);
+    t.notOk(
+      left.some((host) => host.runs.has('web')),
+      'a node without an armed watchdog is not assumed to be down',
+    );
+    t.end();
+  },
+);
 
-void t.test('the node that carries more is shot later by the other half', (t) => {
+void t.test('fencing of the node with the higher priority is delayed', (t) => {
   const delay = '<nvpair id="o4" name="priority-fencing-delay" value="15s"/>';
   const { c, a, b } = two({ properties: delay });
-  t.ok(a.runs.has('web'), 'a carries it');
+  t.ok(a.runs.has('web'), 'a runs web');
   c.log.length = 0;
   form(c, [b]);
   t.same(shots(c), [], 'b waits');
@@ -159,14 +162,18 @@ void t.test('the node that carries more is shot later by the other half', (t) =>
   t.end();
 });
 
-void t.test('a node that hears that it was fenced, and runs, ends', (t) => {
+void t.test('a running node exits when it learns that it was fenced', (t) => {
   const { c, a, d } = three();
   const off = d.isUp;
   t.ok(off);
   c.isSlow = true;
   ask(c, a, { kind: 'fence', node: d.name, action: 'off' });
   answerDevices(c);
-  t.equal(c.log.includes('c ends: it is counted as off'), false, 'a dead one hears nothing');
+  t.equal(
+    c.log.includes('c ends: it is counted as off'),
+    false,
+    'a node that is off receives no notification',
+  );
   boot(c, d);
   form(c, c.hosts);
   c.isSlow = false;
@@ -176,7 +183,7 @@ void t.test('a node that hears that it was fenced, and runs, ends', (t) => {
   t.end();
 });
 
-void t.test('a partition that loses its quorum shoots nobody any more', (t) => {
+void t.test('a partition that loses quorum stops fencing', (t) => {
   const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="20s"/>';
   const { c, a, b } = three({ devices: device('kill', delay) });
   c.log.length = 0;
@@ -193,7 +200,7 @@ void t.test('a partition that loses its quorum shoots nobody any more', (t) => {
   t.end();
 });
 
-void t.test('a node that asked to leave, and is lost before it could, is fenced like any', (t) => {
+void t.test('a node that is lost during its shutdown is fenced like any other', (t) => {
   const { c, a, b } = two();
   c.device = { off: 1, status: 0 };
   const key = {

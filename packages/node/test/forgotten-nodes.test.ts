@@ -1,4 +1,7 @@
-/** The configuration forgets no node that may still run something: nobody would fence it any more. */
+/**
+ * Tests that a node that may still run resources cannot be removed from the configuration, because it would then
+ * never be fenced.
+ */
 import { nodeName } from '@holdfast/base';
 import { readNodeMachine } from '@holdfast/node';
 import t from 'tap';
@@ -7,12 +10,12 @@ import { configuration, three, words } from './support/fencing.ts';
 
 const B = nodeName('b');
 
-/** The nodes in the configuration of this host. */
+/** Returns the names of the nodes in the host's configuration. */
 function known(host: Host): readonly string[] {
   return readNodeMachine(host.machine).cib.configuration.nodes.map(({ name }) => name);
 }
 
-/** b is gone, and no device works. */
+/** Simulates the loss of b while no fence device works. */
 function lose(c: Cluster, b: Host): void {
   for (const { name } of c.hosts) c.cutOff.add(name);
   b.isUp = false;
@@ -22,7 +25,7 @@ function lose(c: Cluster, b: Host): void {
   );
 }
 
-void t.test('a crashed node stays known until somebody confirms that it is off', (t) => {
+void t.test('a crashed node cannot be removed until it is confirmed off', (t) => {
   const { c, a, b } = three();
   lose(c, b);
   const refused = configure(c, a, configuration(['a', 'c'], {}))();
@@ -35,7 +38,7 @@ void t.test('a crashed node stays known until somebody confirms that it is off',
   t.end();
 });
 
-void t.test('one that was fenced, or shut down, may be forgotten', (t) => {
+void t.test('a node that was fenced or shut down can be removed', (t) => {
   for (const end of ['fenced', 'shut down']) {
     const { c, a, b, d } = three();
     if (end === 'fenced') b.isUp = false;
@@ -48,22 +51,29 @@ void t.test('one that was fenced, or shut down, may be forgotten', (t) => {
   t.end();
 });
 
-void t.test('one that was never seen may run since before the others started', (t) => {
-  const { c, a, b, d } = three();
-  for (const host of c.hosts) host.isUp = false;
-  for (const { name } of c.hosts) c.cutOff.add(name);
-  boot(c, a);
-  boot(c, d);
-  form(c, [a, d]);
-  t.notOk(b.isUp);
-  t.match(words(configure(c, a, configuration(['a', 'c'], {}))()), /^b may still be running/);
-  ask(c, a, { kind: 'confirm-fenced', node: B, by: 'anna' });
-  const state = readNodeMachine(a.machine).cib.status.nodes.find(({ name }) => name === B);
-  t.match(state, { id: '2', expected: 'down' }, 'without an id the CIB would not show it');
-  t.end();
-});
+void t.test(
+  'a node not seen since the cluster started cannot be removed, as it may be running',
+  (t) => {
+    const { c, a, b, d } = three();
+    for (const host of c.hosts) host.isUp = false;
+    for (const { name } of c.hosts) c.cutOff.add(name);
+    boot(c, a);
+    boot(c, d);
+    form(c, [a, d]);
+    t.notOk(b.isUp);
+    t.match(words(configure(c, a, configuration(['a', 'c'], {}))()), /^b may still be running/);
+    ask(c, a, { kind: 'confirm-fenced', node: B, by: 'anna' });
+    const state = readNodeMachine(a.machine).cib.status.nodes.find(({ name }) => name === B);
+    t.match(
+      state,
+      { id: '2', expected: 'down' },
+      'the state has an ID, which it needs to appear in the CIB',
+    );
+    t.end();
+  },
+);
 
-void t.test('a node outside corosync.conf can be confirmed off, too', (t) => {
+void t.test('a node that is not in corosync.conf can also be confirmed off', (t) => {
   const { c, a } = three();
   configure(c, a, configuration(['a', 'b', 'c', 'old'], {}));
   t.match(

@@ -1,4 +1,7 @@
-/** A node that was not run for a while: what it was told before counts only if its view still stands. */
+/**
+ * Tests a node that was frozen for a while. Actions that it received earlier are valid only if its view is still
+ * current.
+ */
 import t from 'tap';
 import { nodeName } from '@holdfast/base';
 import {
@@ -13,7 +16,7 @@ import {
 } from './support/cluster.ts';
 import { shots, two } from './support/fencing.ts';
 
-/** `b` is told to start the service, and does not get to it. */
+/** Returns a cluster in which `b` was told to start the service but froze before it could. */
 function frozenBeforeStart(): { c: Cluster; a: Host; b: Host } {
   const { c, a, b } = two();
   t.ok(a.runs.has('web'));
@@ -25,19 +28,19 @@ function frozenBeforeStart(): { c: Cluster; a: Host; b: Host } {
   return { c, a, b };
 }
 
-void t.test('a start ordered before the freeze is refused, and ordered anew', (t) => {
+void t.test('a start requested before the freeze is refused and scheduled again', (t) => {
   const { c, a, b } = frozenBeforeStart();
   thaw(c, b, true);
   pass(c, 3000);
-  t.same(c.log, ['web stop on a'], 'nothing begins in the old view, whatever is due');
+  t.same(c.log, ['web stop on a'], 'no action starts in the old view, even if it is due');
   t.match(b.said.join('\n'), /frozen: this node was frozen for 5s/);
   t.match(b.said.join('\n'), /op-refused: start of web/);
   form(c, [a, b]);
-  t.same(c.log, ['web stop on a', 'web start on b'], 'the new view decides, once');
+  t.same(c.log, ['web stop on a', 'web start on b'], 'the new view schedules the start once');
   t.end();
 });
 
-void t.test('a pause that the ring has not noticed costs nothing', (t) => {
+void t.test('a pause that the ring has not noticed has no effect', (t) => {
   const { c, b } = frozenBeforeStart();
   thaw(c, b, false);
   t.same(c.log, ['web stop on a', 'web start on b']);
@@ -45,20 +48,20 @@ void t.test('a pause that the ring has not noticed costs nothing', (t) => {
   t.end();
 });
 
-void t.test('a shot that was due while its shooter was frozen is not fired', (t) => {
+void t.test('fencing that became due while its executor was frozen is not executed', (t) => {
   const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="4s"/>';
   const { c, a, b } = two({ devices: delayed(delay) });
   form(c, [a]);
-  t.same(shots(c), [], 'it waits its delay');
+  t.same(shots(c), [], 'fencing waits for its delay');
   freeze(a);
   c.time += 20_000;
   thaw(c, a, true);
   pass(c, 3000);
-  t.same(shots(c), [], 'nor after it, in a view that is over');
+  t.same(shots(c), [], 'fencing does not run in an outdated view');
   form(c, [a, b]);
   pass(c, 10_000);
   answerDevices(c);
-  t.same(shots(c), [], 'the target is back');
+  t.same(shots(c), [], 'the target has returned and is not fenced');
   t.end();
 });
 

@@ -1,4 +1,4 @@
-/** Many who change something over and over: what they ask for goes to the disks together. */
+/** Tests that the changes of several clients that write in a loop are written to disk in batches. */
 import { nodeName } from '@holdfast/base';
 import { formatXml } from '@holdfast/cib';
 import type { OperatorRequest } from '@holdfast/controller';
@@ -36,7 +36,10 @@ function setValue(index: number, round = 0): OperatorRequest {
 
 const textOf = ({ machine }: Host): string => formatXml(machine.controller.store.root);
 
-/** Each asks again as soon as he is answered. How often the configuration is written until all are done. */
+/**
+ * Runs clients that each send the next change as soon as they get a response. Returns the number of times that the
+ * configuration was written.
+ */
 function writesOfMany(c: Cluster, askers: readonly Host[], rounds: number): number {
   const asked = askers.map(() => 0);
   const askOn = (): void => {
@@ -58,17 +61,17 @@ function writesOfMany(c: Cluster, askers: readonly Host[], rounds: number): numb
   return texts.size - 1;
 }
 
-void t.test('those who are answered together go to the disks together again', (t) => {
+void t.test('clients that get their responses together are batched together again', (t) => {
   const { c, a, b } = threeHosts();
   const rounds = 10;
-  // The first change goes alone: nobody knows of the others yet.
+  // The first change is written alone, because the other clients are not known yet.
   t.equal(writesOfMany(c, [a, a, b, b], rounds), rounds + 1);
   for (const index of [0, 1, 2, 3]) t.match(textOf(a), `name="n${index}" value="${rounds - 1}"`);
   t.equal(textOf(b), textOf(a));
   t.end();
 });
 
-void t.test('a change does not wait long for those who do not come again', (t) => {
+void t.test('a change waits only briefly for clients that do not return', (t) => {
   const { c, b } = threeHosts();
   for (const index of [0, 1, 2])
     feed(c, b, { kind: 'request', id: `many-${index}`, request: setValue(index) });
@@ -80,14 +83,14 @@ void t.test('a change does not wait long for those who do not come again', (t) =
   t.end();
 });
 
-/** Four changes were asked of `host`, and the last three are just answered together. */
+/** Submits four changes to `host`, and runs until the last three have just been acknowledged as one batch. */
 function answerThree(c: Cluster, host: Host): void {
   for (const index of [0, 1, 2, 3])
     feed(c, host, { kind: 'request', id: `many-${index}`, request: setValue(index) });
   while (!host.answers.has('many-3')) deliverNext(c);
 }
 
-void t.test('a member multicasts the changes of those who come again together', (t) => {
+void t.test('a member multicasts the changes of returning clients together', (t) => {
   const { c, a, b } = threeHosts();
   answerThree(c, b);
   const waiting = c.stream.length;
@@ -97,22 +100,25 @@ void t.test('a member multicasts the changes of those who come again together', 
   });
   t.same(sent, [0, 0, 3]);
   settle(c);
-  t.match(textOf(a), 'name="n9" value="3"', 'in the order in which they were asked for');
+  t.match(textOf(a), 'name="n9" value="3"', 'the changes are applied in request order');
   t.end();
 });
 
-void t.test('a change that is held back ends with its view, and its asker is told', (t) => {
-  const { c, a, b } = threeHosts();
-  answerThree(c, b);
-  feed(c, b, { kind: 'request', id: 'held', request: setValue(9) });
-  form(c, [a, b]);
-  t.match(b.answers.get('held'), { kind: 'fault', fault: { code: 'lost' } });
-  t.match(ask(c, b, setValue(8))(), { kind: 'receipt' });
-  t.notMatch(textOf(a), 'name="n9"');
-  t.end();
-});
+void t.test(
+  'a deferred change is dropped when its view ends, and the client gets an error',
+  (t) => {
+    const { c, a, b } = threeHosts();
+    answerThree(c, b);
+    feed(c, b, { kind: 'request', id: 'held', request: setValue(9) });
+    form(c, [a, b]);
+    t.match(b.answers.get('held'), { kind: 'fault', fault: { code: 'lost' } });
+    t.match(ask(c, b, setValue(8))(), { kind: 'receipt' });
+    t.notMatch(textOf(a), 'name="n9"');
+    t.end();
+  },
+);
 
-void t.test('nobody is answered while a member may not know that the change is in force', (t) => {
+void t.test('no response is sent while a member may not know that the change is committed', (t) => {
   const { c, a, b, third } = threeHosts();
   const [before, others] = [textOf(a), [b, third]];
   feed(c, a, { kind: 'request', id: 'one', request: setValue(1) });
@@ -129,6 +135,6 @@ void t.test('nobody is answered while a member may not know that the change is i
   }
   t.notOk(a.answers.has('one'));
   form(c, others);
-  t.notMatch(textOf(b), 'name="n1"', 'those who have not heard it go on without it');
+  t.notMatch(textOf(b), 'name="n1"', 'members that missed the commit continue without the change');
   t.end();
 });

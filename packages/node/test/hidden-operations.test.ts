@@ -1,4 +1,4 @@
-/** `record-pending=false`: clients hear of an operation when it has ended. */
+/** Tests that with `record-pending=false`, clients see an operation only after it has finished. */
 import { readNodeMachine } from '@holdfast/node';
 import t from 'tap';
 import { boot, cluster, configure, endSlow, form, type Host } from './support/cluster.js';
@@ -10,14 +10,14 @@ function inside(recordPending: string): string {
 <resources><primitive id="web" class="ocf" provider="holdfast" type="dummy"><operations>${start}</operations></primitive></resources>`;
 }
 
-/** Of the service: tasks on record, those under way with a question mark. */
+/** Returns the recorded operations of the service. Pending ones end with a question mark. */
 function record(host: Host): readonly string[] {
   const [state] = readNodeMachine(host.machine).cib.status.nodes;
   const ops = state?.history.find(({ resource }) => resource === 'web')?.ops ?? [];
   return ops.map(({ task, callId }) => (callId < 0 ? `${task}?` : task));
 }
 
-void t.test('a start under way is shown, unless nobody wants to see it', (t) => {
+void t.test('a pending start is shown unless record-pending is false', (t) => {
   for (const [option, underWay] of [
     ['', ['start?']],
     [' record-pending="true"', ['start?']],

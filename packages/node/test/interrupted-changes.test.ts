@@ -1,6 +1,6 @@
 /**
- * Nodes that lose their power at any point of a change: what was acknowledged is there afterwards, and what was
- * refused is not, whatever each disk had of it.
+ * Tests power loss at every point of a change. Afterward, every acknowledged change is present and no rejected change
+ * is, regardless of what each disk had stored.
  */
 import { nodeName } from '@holdfast/base';
 import { formatXml } from '@holdfast/cib';
@@ -25,7 +25,7 @@ const START =
 
 type Trio = readonly [Host, Host, Host];
 
-/** `protocol`: what the ring speaks. */
+/** Starts a three-node cluster whose ring uses the given protocol version. */
 function threeHosts(protocol: number): { readonly c: Cluster; readonly hosts: Trio } {
   const c = cluster(['a', 'b', 'c'], false);
   c.protocol = protocol;
@@ -44,7 +44,7 @@ function setValue(name: string): OperatorRequest {
 
 const textOf = ({ machine }: Host): string => formatXml(machine.controller.store.root);
 
-/** What was said of each change, and what has become of it. */
+/** Checks that the host's CIB agrees with the response to each change, and returns a summary of the responses. */
 function checkAnswers(t: Test, host: Host, answers: ReadonlyMap<string, OperatorAnswer>): string {
   const text = textOf(host);
   const words = [...answers].filter(([id]) => id.startsWith('n'));
@@ -58,13 +58,19 @@ function checkAnswers(t: Test, host: Host, answers: ReadonlyMap<string, Operator
 
 type Loss = {
   readonly protocol: number;
-  /** By place: whose disk takes its time, whose refuses the first changes, and who loses power. */
+  /**
+   * This and the following fields are host indexes: the host with a slow disk, the host whose disk rejects the first
+   * changes, and the hosts that lose power.
+   */
   readonly slow: 0 | 1 | 2;
   readonly full: number | undefined;
   readonly lost: readonly number[];
 };
 
-/** After every single message and write of some changes the power goes; then all are there again. */
+/**
+ * Cuts the power after each message and disk write of a series of changes in turn, restarts the nodes, and checks the
+ * result.
+ */
 function checkLoss(t: Test, { protocol, slow, full, lost }: Loss): void {
   const seen = new Set<string>();
   for (let steps = 0; ; steps += 1) {
@@ -84,22 +90,28 @@ function checkLoss(t: Test, { protocol, slow, full, lost }: Loss): void {
     }
     form(c, c.hosts);
     settle(c);
-    t.equal(new Set(hosts.map(textOf)).size, 1, `all have the same after ${steps} steps`);
+    t.equal(new Set(hosts.map(textOf)).size, 1, `all nodes have the same CIB after ${steps} steps`);
     seen.add(checkAnswers(t, a, new Map([...a.answers, ...b.answers])));
     if (isOver) break;
   }
-  t.ok(seen.size > 1, 'the power went before answers and after them');
+  t.ok(seen.size > 1, 'power was cut both before and after the responses');
 }
 
 for (const protocol of [6, 5, 4, 3])
-  void t.test(`nothing acknowledged is lost, nothing refused returns, version ${protocol}`, (t) => {
-    for (const lost of [[0], [0, 1, 2]])
-      for (const full of [undefined, 1])
-        for (const slow of [0, 2] as const) checkLoss(t, { protocol, slow, full, lost });
-    t.end();
-  });
+  void t.test(
+    `acknowledged changes are kept and rejected ones stay absent, version ${protocol}`,
+    (t) => {
+      for (const lost of [[0], [0, 1, 2]])
+        for (const full of [undefined, 1])
+          for (const slow of [0, 2] as const) checkLoss(t, { protocol, slow, full, lost });
+      t.end();
+    },
+  );
 
-/** One node writes a change in a term that it alone has on its disk, then all lose their power. */
+/**
+ * Lets one node write a change in a term that only it has on disk, and then cuts the power of all nodes. Returns true
+ * if that state was reached.
+ */
 function checkNewTerm(t: Test, changedAfter: number): boolean {
   let hasWritten = false;
   for (let steps = 1, isOver = false; !isOver; steps += 1) {
@@ -122,10 +134,10 @@ function checkNewTerm(t: Test, changedAfter: number): boolean {
 }
 
 void t.test(
-  'what one node alone has of a new term does not win over what was acknowledged',
+  'a change in a new term that only one node has does not override an acknowledged one',
   (t) => {
     const ends = Array.from({ length: 8 }, (_, changedAfter) => checkNewTerm(t, changedAfter));
-    t.ok(ends.includes(true), 'one node alone had written it');
+    t.ok(ends.includes(true), 'only one node had written the change');
     t.end();
   },
 );

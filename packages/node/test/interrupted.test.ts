@@ -1,4 +1,4 @@
-/** A daemon that died in the middle of an operation comes back: nobody knows how far that got. */
+/** Tests the restart of a daemon that crashed during an operation, whose progress is therefore unknown. */
 import { epochMs, resourceId } from '@holdfast/base';
 import type { InterruptedOperation } from '@holdfast/executor';
 import t from 'tap';
@@ -32,7 +32,10 @@ type Setting = {
   readonly defaults?: string;
 };
 
-/** Everything is stopped at first; the device waits for a minute, so that nobody is shot meanwhile. */
+/**
+ * Returns the configuration with `role` as the default target role, initially Stopped. The fence device has a
+ * one-minute delay, so that no node is fenced during the test.
+ */
 function inside({ resources, likes, onFail, fatal, defaults = '' }: Setting, role: string): string {
   const delay = '<nvpair id="kill-d" name="pcmk_delay_base" value="60s"/>';
   const location =
@@ -48,7 +51,7 @@ function inside({ resources, likes, onFail, fatal, defaults = '' }: Setting, rol
 
 type Pair = { readonly c: Cluster; readonly a: Host; readonly b: Host };
 
-/** The daemon of b dies and comes back; meanwhile everything is to start. */
+/** Crashes and restarts the daemon of b. While it is down, the target role of all resources is set to Started. */
 function comeBack(
   setting: Setting,
   interrupted: readonly InterruptedOperation[],
@@ -81,7 +84,7 @@ function of(
   return { resource: resourceId(resource), agent: PLAIN, task, startedAt, ...more };
 }
 
-/** What was done to the service, without fence devices. */
+/** Returns the logged operations, excluding those of fence devices. */
 function done({ c }: Pair): readonly string[] {
   return c.log.filter((line) => !line.startsWith('kill '));
 }
@@ -93,28 +96,31 @@ function failures({ a }: Pair): readonly string[] {
   );
 }
 
-void t.test('it is stopped there before it starts anywhere, whatever on-fail says', (t) => {
-  const forms = [undefined, 'ignore', 'restart', 'block', 'stop', 'standby', 'fence', 'migrate'];
-  for (const task of ['start', 'stop', 'reload', 'migrate_from']) {
-    for (const onFail of forms) {
-      const pair = comeBack({ resources: primitive('web'), likes: 'web', onFail }, [
-        of('web', task),
-      ]);
-      const why = `${task}, on-fail=${onFail ?? ''}`;
-      t.same(done(pair), ['web stop on b', 'web start on a'], why);
-      t.same(failures(pair), [], 'and no failure is counted');
+void t.test(
+  'an interrupted resource is stopped before it starts anywhere, regardless of on-fail',
+  (t) => {
+    const forms = [undefined, 'ignore', 'restart', 'block', 'stop', 'standby', 'fence', 'migrate'];
+    for (const task of ['start', 'stop', 'reload', 'migrate_from']) {
+      for (const onFail of forms) {
+        const pair = comeBack({ resources: primitive('web'), likes: 'web', onFail }, [
+          of('web', task),
+        ]);
+        const why = `${task}, on-fail=${onFail ?? ''}`;
+        t.same(done(pair), ['web stop on b', 'web start on a'], why);
+        t.same(failures(pair), [], 'no failure is counted');
+      }
     }
-  }
-  for (const fatal of ['true', 'false', 'yes', 'no', '0', '1']) {
-    const pair = comeBack({ resources: primitive('web'), likes: 'web', fatal }, [
-      of('web', 'start'),
-    ]);
-    t.same(done(pair), ['web stop on b', 'web start on a'], `start-failure-is-fatal=${fatal}`);
-  }
-  t.end();
-});
+    for (const fatal of ['true', 'false', 'yes', 'no', '0', '1']) {
+      const pair = comeBack({ resources: primitive('web'), likes: 'web', fatal }, [
+        of('web', 'start'),
+      ]);
+      t.same(done(pair), ['web stop on b', 'web start on a'], `start-failure-is-fatal=${fatal}`);
+    }
+    t.end();
+  },
+);
 
-void t.test('it is the same for every kind of resource', (t) => {
+void t.test('interrupted operations are recovered the same way for every kind of resource', (t) => {
   const migratable = primitive('web', meta('wm', 'allow-migrate', 'true'));
   const migration = { source: 'b', target: 'a' };
   const table: readonly {
@@ -169,18 +175,21 @@ void t.test('it is the same for every kind of resource', (t) => {
   t.end();
 });
 
-void t.test('where nothing is left to demote, that is no failure, whatever on-fail says', (t) => {
-  const resources = `<clone id="c">${meta('cm', 'promotable', 'true')}${primitive('web')}</clone>`;
-  for (const onFail of [undefined, 'ignore', 'block', 'stop', 'standby', 'fence', 'demote']) {
-    const pair = comeBack({ resources, onFail }, [of('web', 'promote')], 'web demote');
-    const want = ['web demote on b', 'web stop on b', 'web start on a', 'web start on b'];
-    t.same([...done(pair)].sort(), [...want].sort(), `on-fail=${onFail ?? ''}`);
-    t.same(failures(pair), []);
-  }
-  t.end();
-});
+void t.test(
+  'a failed demote after an interrupted promote is not a failure, regardless of on-fail',
+  (t) => {
+    const resources = `<clone id="c">${meta('cm', 'promotable', 'true')}${primitive('web')}</clone>`;
+    for (const onFail of [undefined, 'ignore', 'block', 'stop', 'standby', 'fence', 'demote']) {
+      const pair = comeBack({ resources, onFail }, [of('web', 'promote')], 'web demote');
+      const want = ['web demote on b', 'web stop on b', 'web start on a', 'web start on b'];
+      t.same([...done(pair)].sort(), [...want].sort(), `on-fail=${onFail ?? ''}`);
+      t.same(failures(pair), []);
+    }
+    t.end();
+  },
+);
 
-void t.test('a migration that had left goes on at the other end', (t) => {
+void t.test('a migration whose migrate_to had completed continues on the target', (t) => {
   const setting = {
     resources: primitive('web', meta('wm', 'allow-migrate', 'true')),
     likes: 'web',
@@ -191,7 +200,7 @@ void t.test('a migration that had left goes on at the other end', (t) => {
   t.end();
 });
 
-void t.test('nobody touches it while it is not managed, and its node may leave', (t) => {
+void t.test('an unmanaged resource is left alone, and its node can leave', (t) => {
   const defaults = '<nvpair id="rd-2" name="is-managed" value="false"/>';
   const pair = comeBack({ resources: primitive('web'), likes: 'web', defaults }, [
     of('web', 'stop'),
@@ -205,7 +214,7 @@ void t.test('nobody touches it while it is not managed, and its node may leave',
   t.end();
 });
 
-void t.test('the ends of a live migration are on record', (t) => {
+void t.test('the source and target of a live migration are recorded', (t) => {
   const setting = {
     resources: primitive('web', meta('wm', 'allow-migrate', 'true')),
     likes: 'web',

@@ -1,4 +1,7 @@
-/** A node that leaves with active resources is not down, and no operator command makes it so. */
+/**
+ * Tests that a node that leaves with active resources does not count as down, and that no operator command changes
+ * this.
+ */
 import { nodeName } from '@holdfast/base';
 import { leftActiveWarnings } from '@holdfast/controller';
 import { nodePartitionRights } from '@holdfast/node';
@@ -45,15 +48,21 @@ function inNodeMaintenance(xml: string): string {
   return xml.replace('uname="a"/>', `uname="a">${set}</node>`);
 }
 
-void t.test('the goodbye, the answer and the status name what is still active', (t) => {
-  const s = scenario('ab', PAIR);
-  reconfigure(s, 'b', MAINTENANCE);
-  t.equal(words(stopDaemon(s, 'a')()), 'a has left the cluster; resources still active on it: web');
-  ring(s, 'b');
-  t.match(logged(s, 'b', 'goodbye'), [/a left the cluster but is not down; .*: web$/]);
-  t.match(warnings(s), [/^a left .* active resources \(web\).*crm fence confirm a$/]);
-  t.end();
-});
+void t.test(
+  'the log, the response and the status list the resources that are still active',
+  (t) => {
+    const s = scenario('ab', PAIR);
+    reconfigure(s, 'b', MAINTENANCE);
+    t.equal(
+      words(stopDaemon(s, 'a')()),
+      'a has left the cluster; resources still active on it: web',
+    );
+    ring(s, 'b');
+    t.match(logged(s, 'b', 'goodbye'), [/a left the cluster but is not down; .*: web$/]);
+    t.match(warnings(s), [/^a left .* active resources \(web\).*crm fence confirm a$/]);
+    t.end();
+  },
+);
 
 void t.test('a node that leaves with nothing active is down, and is not fenced', (t) => {
   const s = scenario('ab', PAIR);
@@ -64,7 +73,7 @@ void t.test('a node that leaves with nothing active is down, and is not fenced',
 });
 
 for (const protocol of [2, 8, 9]) {
-  void t.test(`protocol ${protocol}: it is fenced when maintenance ends`, (t) => {
+  void t.test(`protocol ${protocol}: the node is fenced when maintenance ends`, (t) => {
     const s = afterLeaving('ab', { ...PAIR, protocol });
     t.same([owners(s), shots(s.c)], ['a', []]);
     reconfigure(s, 'b');
@@ -72,19 +81,22 @@ for (const protocol of [2, 8, 9]) {
     t.end();
   });
 
-  void t.test(`protocol ${protocol}: its disarmed watchdog proves nothing`, (t) => {
-    const s = afterLeaving('abc', { ...WATCHDOGS, protocol });
-    reconfigure(s, 'b');
-    pass(s.c, 15_000);
-    t.equal(owners(s), 'a');
-    powerOff(s, 'a');
-    ask(s.c, node(s, 'b'), { kind: 'confirm-fenced', node: A, by: 'test' });
-    t.same([owners(s), warnings(s)], ['b', []], 'a confirmation clears it');
-    t.end();
-  });
+  void t.test(
+    `protocol ${protocol}: the node's disarmed watchdog does not count as fencing`,
+    (t) => {
+      const s = afterLeaving('abc', { ...WATCHDOGS, protocol });
+      reconfigure(s, 'b');
+      pass(s.c, 15_000);
+      t.equal(owners(s), 'a');
+      powerOff(s, 'a');
+      ask(s.c, node(s, 'b'), { kind: 'confirm-fenced', node: A, by: 'test' });
+      t.same([owners(s), warnings(s)], ['b', []], 'a manual confirmation clears the record');
+      t.end();
+    },
+  );
 }
 
-void t.test('its return clears it, and nothing is restarted', (t) => {
+void t.test('the record is cleared when the node returns, and nothing is restarted', (t) => {
   const s = afterLeaving('abc', WATCHDOGS);
   restartDaemon(s, 'a');
   ring(s, 'abc');
@@ -115,7 +127,7 @@ for (const [name, request] of [
     },
   ],
 ] as const)
-  void t.test(`${name} does not erase its record`, (t) => {
+  void t.test(`${name} does not erase the record of active resources`, (t) => {
     const s = afterLeaving('ab', PAIR);
     ask(s.c, node(s, 'b'), request);
     t.equal(warnings(s).length, 1);
@@ -146,20 +158,17 @@ void t.test('deleting the resource and restoring it does not erase the record', 
   t.end();
 });
 
-void t.test(
-  'a renamed resource starts only after the fence, even if orphans are left alone',
-  (t) => {
-    const s = afterLeaving('ab', PAIR);
-    reconfigure(s, 'b', { 'stop-orphan-resources': 'false' }, (xml) =>
-      xml.replaceAll('"web"', '"www"'),
-    );
-    t.same(
-      s.c.log.filter((line) => /shoots|www/.test(line)),
-      ['b shoots a', 'www start on b'],
-    );
-    t.end();
-  },
-);
+void t.test('a renamed resource starts only after fencing, even if orphans are left alone', (t) => {
+  const s = afterLeaving('ab', PAIR);
+  reconfigure(s, 'b', { 'stop-orphan-resources': 'false' }, (xml) =>
+    xml.replaceAll('"web"', '"www"'),
+  );
+  t.same(
+    s.c.log.filter((line) => /shoots|www/.test(line)),
+    ['b shoots a', 'www start on b'],
+  );
+  t.end();
+});
 
 void t.test('the node cannot be removed from the configuration', (t) => {
   const s = afterLeaving('ab', PAIR);
@@ -180,7 +189,7 @@ void t.test('a node in maintenance is fenced only when its resources are managed
   t.end();
 });
 
-void t.test('a refresh at any point of the departure does not hide the resource', (t) => {
+void t.test('a refresh at any point during the shutdown does not hide the resource', (t) => {
   for (let delivered = 0; delivered < 4; delivered += 1) {
     const s = scenario('ab', PAIR);
     reconfigure(s, 'b', MAINTENANCE);
@@ -244,6 +253,9 @@ void t.test('all nodes can leave one after another in maintenance mode', (t) => 
     ring(last, rest);
   }
   stopDaemon(last, 'a');
-  t.notOk(node(last, 'a').isUp, 'also the owner, which has no quorum by then');
+  t.notOk(
+    node(last, 'a').isUp,
+    'the node with the resource also leaves, although it has no quorum by then',
+  );
   t.end();
 });

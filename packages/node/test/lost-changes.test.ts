@@ -1,4 +1,7 @@
-/** Two halves that both change the configuration: one wins whole, and the other hears what it has lost. */
+/**
+ * Tests two partitions that both change the configuration. One configuration wins as a whole, and the other partition
+ * reports its lost changes.
+ */
 import { nodeName } from '@holdfast/base';
 import { changeChild, cibChangeBetween, firstChild, formatXml, parseXml } from '@holdfast/cib';
 import t from 'tap';
@@ -25,7 +28,7 @@ function setForever(c: Cluster, host: Host, name: string, value: string): void {
   t.match(answer, { kind: 'receipt' });
 }
 
-/** Two nodes that do not see each other, and may both be changed; `a` is alone in its ring. */
+/** Returns two partitioned nodes that both accept changes. `a` is alone in its ring. */
 function apart(): { readonly c: Cluster; readonly a: Host; readonly b: Host } {
   const c = cluster(['a', 'b'], false);
   for (const host of c.hosts) boot(c, host);
@@ -37,7 +40,7 @@ function apart(): { readonly c: Cluster; readonly a: Host; readonly b: Host } {
   return { c, a, b };
 }
 
-void t.test('a node that was started anew in between still knows what it has lost', (t) => {
+void t.test('a node that restarted in the meantime still reports its lost changes', (t) => {
   const { c, a, b } = apart();
   setForever(c, a, 'colour', 'red');
   a.isUp = false;
@@ -56,7 +59,7 @@ void t.test('a node that was started anew in between still knows what it has los
   t.end();
 });
 
-void t.test('who has taken over a change knows that it may be lost', (t) => {
+void t.test('a node that received a change from a peer also reports its loss', (t) => {
   for (const isRestarted of [false, true]) {
     const c = cluster(['a', 'b', 'c', 'd'], false);
     for (const host of c.hosts) boot(c, host);
@@ -88,7 +91,7 @@ void t.test('who has taken over a change knows that it may be lost', (t) => {
   t.end();
 });
 
-void t.test('the side that made more changes wins, and the other is told what is lost', (t) => {
+void t.test('the partition with more changes wins, and the other reports its lost changes', (t) => {
   const { c, a, b } = apart();
   setForever(c, a, 'colour', 'red');
   form(c, [b]);
@@ -103,7 +106,11 @@ void t.test('the side that made more changes wins, and the other is told what is
     host.said.filter((text) => text.startsWith('changes-lost: '));
   t.match(told(a), [/while b was absent are lost, .*: nodes-1-colour; review/]);
   t.same(told(b), []);
-  t.match(a.disk.replaced, [/name="colour" value="red"/], 'and what lost is kept whole');
+  t.match(
+    a.disk.replaced,
+    [/name="colour" value="red"/],
+    'the losing configuration is saved in full',
+  );
   t.same(b.disk.replaced, a.disk.replaced, 'on both nodes');
   form(c, [a]);
   form(c, c.hosts);
@@ -112,7 +119,7 @@ void t.test('the side that made more changes wins, and the other is told what is
   t.end();
 });
 
-void t.test('a change that only the other node has in force is not said to be undone', (t) => {
+void t.test('a change committed only on the other node is not reported as rolled back', (t) => {
   const { c, a, b } = apart();
   form(c, c.hosts);
   const about = { node: nodeName('a'), name: 'colour', value: 'red', user: 'test' } as const;
@@ -135,7 +142,10 @@ void t.test('a change that only the other node has in force is not said to be un
   t.end();
 });
 
-/** Both have made a version with the same number: `ofa` is in the one that wins, `ofb` in the other. */
+/**
+ * Returns two nodes with different configurations of the same epoch. The winning one contains `ofa`, and the other
+ * `ofb`.
+ */
 function bothChanged(): { readonly c: Cluster; readonly a: Host; readonly b: Host } {
   const { c, a, b } = apart();
   const add = (host: Host, id: string): void => {
@@ -150,7 +160,7 @@ function bothChanged(): { readonly c: Cluster; readonly a: Host; readonly b: Hos
   return { c, a, b };
 }
 
-void t.test('a document is not changed by what was made from another of the same number', (t) => {
+void t.test('a replacement based on a different CIB with the same version is rejected', (t) => {
   const { c, a, b } = bothChanged();
   beginView(c, c.hosts);
   const inside = formatXml(b.machine.controller.store.root)
@@ -163,16 +173,19 @@ void t.test('a document is not changed by what was made from another of the same
   t.end();
 });
 
-void t.test('what was verified with one configuration is looked at again in another', (t) => {
-  const { c, a, b } = bothChanged();
-  beginView(c, c.hosts);
-  const before = firstChild(b.machine.controller.store.root, 'configuration');
-  const order = parseXml('<constraints><rsc_location id="l" rsc="ofb" node="a"/></constraints>');
-  if (before === undefined || !order.ok) throw new Error('no configuration');
-  const after = changeChild(before, 'constraints', () => order.value);
-  const change = cibChangeBetween(before, after);
-  const answer = ask(c, b, { kind: 'change-configuration', change, user: 'test' })();
-  t.match(answer, { fault: { code: 'stale', message: /ofb no longer exists/ } });
-  t.notMatch(formatXml(a.machine.controller.store.root), 'rsc_location');
-  t.end();
-});
+void t.test(
+  'a change verified against one configuration is verified again against another',
+  (t) => {
+    const { c, a, b } = bothChanged();
+    beginView(c, c.hosts);
+    const before = firstChild(b.machine.controller.store.root, 'configuration');
+    const order = parseXml('<constraints><rsc_location id="l" rsc="ofb" node="a"/></constraints>');
+    if (before === undefined || !order.ok) throw new Error('no configuration');
+    const after = changeChild(before, 'constraints', () => order.value);
+    const change = cibChangeBetween(before, after);
+    const answer = ask(c, b, { kind: 'change-configuration', change, user: 'test' })();
+    t.match(answer, { fault: { code: 'stale', message: /ofb no longer exists/ } });
+    t.notMatch(formatXml(a.machine.controller.store.root), 'rsc_location');
+    t.end();
+  },
+);

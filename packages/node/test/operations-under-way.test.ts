@@ -1,4 +1,4 @@
-/** An operation that is under way when the DC or the membership changes, and a node that leaves meanwhile. */
+/** Tests operations that are in progress when the DC or the membership changes, or when a node shuts down. */
 import t from 'tap';
 import { instant } from '@holdfast/base';
 import { readNodeMachine, readNodeShutdown } from '@holdfast/node';
@@ -35,7 +35,7 @@ function on(node: string, resource: string): string {
 
 type Pair = { readonly c: Cluster; readonly a: Host; readonly b: Host };
 
-/** `a` is the DC. */
+/** Returns a two-node cluster in which `a` is the DC. */
 function pair(): Pair {
   const c = cluster(['a', 'b'], true);
   const [a, b] = c.hosts;
@@ -49,7 +49,7 @@ function times(c: Cluster, line: string): number {
   return c.log.filter((each) => each === line).length;
 }
 
-void t.test('a start that was under way when the DC was lost is not ordered again', (t) => {
+void t.test('a start in progress when the DC is lost is not scheduled again', (t) => {
   const { c, a, b } = pair();
   c.slow.add('web start');
   configure(c, a, inside(primitive('web') + primitive('other'), on('b', 'web') + on('a', 'other')));
@@ -57,8 +57,8 @@ void t.test('a start that was under way when the DC was lost is not ordered agai
   a.isUp = false;
   form(c, [b]);
   pass(c, 3000);
-  t.equal(times(c, 'other start on b'), 1, 'what does not depend on it goes on');
-  t.equal(times(c, 'web start begins on b'), 1, 'and it is not queued a second time');
+  t.equal(times(c, 'other start on b'), 1, 'independent resources are still recovered');
+  t.equal(times(c, 'web start begins on b'), 1, 'the start is not queued a second time');
   endSlow(c, 'web start');
   pass(c, 1000);
   t.equal(times(c, 'web start on b'), 1);
@@ -66,7 +66,7 @@ void t.test('a start that was under way when the DC was lost is not ordered agai
   t.end();
 });
 
-void t.test('every member says that the cluster is busy, not only the DC', (t) => {
+void t.test('every member reports that the cluster is busy, not only the DC', (t) => {
   const { c, a, b } = pair();
   const activities = (): readonly string[] =>
     [a, b].map((host) => readNodeMachine(host.machine).activity);
@@ -79,7 +79,7 @@ void t.test('every member says that the cluster is busy, not only the DC', (t) =
   t.end();
 });
 
-void t.test('nor when another node joins, and nothing of it starts elsewhere', (t) => {
+void t.test('a start in progress is not repeated on any node when another node joins', (t) => {
   const { c, a, b } = pair();
   form(c, [a]);
   c.slow.add('web start');
@@ -87,7 +87,11 @@ void t.test('nor when another node joins, and nothing of it starts elsewhere', (
   form(c, [a, b]);
   pass(c, 3000);
   t.equal(times(c, 'web start begins on a'), 1);
-  t.equal(times(c, 'web start begins on b'), 0, 'though it prefers b');
+  t.equal(
+    times(c, 'web start begins on b'),
+    0,
+    'web does not start on b yet, although it prefers b',
+  );
   endSlow(c, 'web start');
   pass(c, 1000);
   t.same(
@@ -97,7 +101,7 @@ void t.test('nor when another node joins, and nothing of it starts elsewhere', (
   t.end();
 });
 
-void t.test('what waits for a stop still does after a change of the DC', (t) => {
+void t.test('an action that waits for a stop keeps waiting after the DC changes', (t) => {
   const { c, a, b } = pair();
   const order = '<rsc_order id="first" first="disk" then="db"/>';
   configure(
@@ -125,7 +129,7 @@ void t.test('what waits for a stop still does after a change of the DC', (t) => 
   t.end();
 });
 
-void t.test('an operation whose end nobody tells is waited for only so long', (t) => {
+void t.test('the wait for an operation that never reports a result is limited', (t) => {
   const { c, a, b } = pair();
   const silent = { node: b.name, resource: 'web', task: 'start', limitMs: 60_000, before: null };
   a.machine.controller.underWay.set('1:1:0:former', {
@@ -136,51 +140,61 @@ void t.test('an operation whose end nobody tells is waited for only so long', (t
   });
   configure(c, a, inside(primitive('web'), on('b', 'web')));
   pass(c, 119_000);
-  t.equal(times(c, 'web start on b'), 0, 'its time, and cluster-delay for the network');
+  t.equal(
+    times(c, 'web start on b'),
+    0,
+    'the wait lasts for the operation timeout plus cluster-delay',
+  );
   pass(c, 2000);
-  t.equal(times(c, 'web start on b'), 1, 'then it is ordered anew');
+  t.equal(times(c, 'web start on b'), 1, 'the operation is then scheduled again');
   t.end();
 });
 
-void t.test('a node that leaves tells what it waits for, and leaves when it has ended', (t) => {
-  const { c, a, b } = pair();
-  configure(c, a, inside(primitive('db'), on('b', 'db')));
-  pass(c, 1000);
-  const waits = (): unknown => readNodeShutdown(b.machine, instant(c.time)).waits;
-  t.same(waits(), []);
-  c.slow.add('db stop');
-  const answer = ask(c, b, { kind: 'stop' });
-  pass(c, 12_000);
-  t.same(waits(), [{ what: 'stop of db on b', ageMs: 12_000, limitMs: 60_000 }]);
-  t.equal(answer(), undefined);
-  endSlow(c, 'db stop');
-  pass(c, 1000);
-  t.same(answer(), { kind: 'outcome', text: 'b has left the cluster' });
-  t.equal(b.isUp, false);
-  t.end();
-});
+void t.test(
+  'a node that shuts down reports the operation it waits for, and leaves when it finishes',
+  (t) => {
+    const { c, a, b } = pair();
+    configure(c, a, inside(primitive('db'), on('b', 'db')));
+    pass(c, 1000);
+    const waits = (): unknown => readNodeShutdown(b.machine, instant(c.time)).waits;
+    t.same(waits(), []);
+    c.slow.add('db stop');
+    const answer = ask(c, b, { kind: 'stop' });
+    pass(c, 12_000);
+    t.same(waits(), [{ what: 'stop of db on b', ageMs: 12_000, limitMs: 60_000 }]);
+    t.equal(answer(), undefined);
+    endSlow(c, 'db stop');
+    pass(c, 1000);
+    t.same(answer(), { kind: 'outcome', text: 'b has left the cluster' });
+    t.equal(b.isUp, false);
+    t.end();
+  },
+);
 
-void t.test('what cannot be stopped is named, and left behind after shutdown-escalation', (t) => {
-  const { c, a, b } = pair();
-  const soon = '<nvpair id="o2" name="shutdown-escalation" value="5min"/>';
-  configure(c, a, inside(primitive('db'), on('b', 'db'), soon));
-  pass(c, 1000);
-  c.broken.add('db stop');
-  const answer = ask(c, b, { kind: 'stop' });
-  pass(c, 10_000);
-  const { waits, escalatesInMs } = readNodeShutdown(b.machine, instant(c.time));
-  t.match(waits, [
-    {
-      what: 'db, which could not be stopped on b: stop it manually, then run crm resource cleanup db',
-    },
-  ]);
-  t.equal(escalatesInMs, 290_000);
-  t.equal(b.isUp, true);
-  pass(c, 290_000);
-  t.match(answer(), {
-    kind: 'outcome',
-    text: /b is leaving without the cluster's approval after 5m .* still active here: db;/,
-  });
-  t.equal(b.isUp, false);
-  t.end();
-});
+void t.test(
+  'a resource that cannot be stopped is reported, and abandoned after shutdown-escalation',
+  (t) => {
+    const { c, a, b } = pair();
+    const soon = '<nvpair id="o2" name="shutdown-escalation" value="5min"/>';
+    configure(c, a, inside(primitive('db'), on('b', 'db'), soon));
+    pass(c, 1000);
+    c.broken.add('db stop');
+    const answer = ask(c, b, { kind: 'stop' });
+    pass(c, 10_000);
+    const { waits, escalatesInMs } = readNodeShutdown(b.machine, instant(c.time));
+    t.match(waits, [
+      {
+        what: 'db, which could not be stopped on b: stop it manually, then run crm resource cleanup db',
+      },
+    ]);
+    t.equal(escalatesInMs, 290_000);
+    t.equal(b.isUp, true);
+    pass(c, 290_000);
+    t.match(answer(), {
+      kind: 'outcome',
+      text: /b is leaving without the cluster's approval after 5m .* still active here: db;/,
+    });
+    t.equal(b.isUp, false);
+    t.end();
+  },
+);

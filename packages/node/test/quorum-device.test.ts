@@ -1,4 +1,4 @@
-/** What a node may do while its arbitrator decides, and after that. */
+/** Tests what a node may do while it waits for the arbitrator's vote, and afterward. */
 import t from 'tap';
 import { milliseconds } from '@holdfast/base';
 import { nodePartitionRights, readNodeMachine } from '@holdfast/node';
@@ -26,7 +26,7 @@ const CHANGE = {
   user: 'root',
 } as const;
 
-void t.test('while the arbitrator decides, what runs goes on and nothing is begun', (t) => {
+void t.test('while the vote is pending, running resources continue and nothing new starts', (t) => {
   const { c, left } = pair();
   form(c, [left]);
   t.equal(nodePartitionRights(left.machine), 'allowed', 'its watchdog is fed');
@@ -38,7 +38,7 @@ void t.test('while the arbitrator decides, what runs goes on and nothing is begu
   t.end();
 });
 
-void t.test('after a no, the watchdog is not fed any more', (t) => {
+void t.test('the watchdog is no longer fed after the vote is denied', (t) => {
   const { c, left } = pair();
   form(c, [left]);
   vote(c, left, 'nack');
@@ -51,7 +51,7 @@ void t.test('a node whose arbitrator is silent loses its vote in time', (t) => {
   form(c, [left]);
   vote(c, left, 'ack');
   c.time += 8000;
-  // Any input will do: the vote ends before it is taken.
+  // Any input works here, because the vote expires before the input is processed.
   feed(c, left, { kind: 'token-time', tokenMs: milliseconds(1000) });
   settle(c);
   t.equal(readNodeMachine(left.machine).quorum.quorate, false);

@@ -1,4 +1,4 @@
-/** Orders about votes travel in the agreed stream, through whole nodes. */
+/** Tests quorum commands, which are multicast in the agreed order, on complete nodes. */
 import t from 'tap';
 import type { QuorumAsk } from '@holdfast/quorum';
 import { type NodeInput, readNodeMachine } from '@holdfast/node';
@@ -24,17 +24,25 @@ function quorumOf(host: Host | undefined): { quorate?: boolean; expectedVotes?: 
   return host === undefined ? {} : readNodeMachine(host.machine).quorum;
 }
 
-void t.test('an operator ends the waiting of a node that started alone', (t) => {
+void t.test('an operator can unblock a node that started alone', (t) => {
   const { c, up } = hosts(2, true);
   const [a] = up;
-  t.match(asked(c, a, { kind: 'unblock' }), /^not-ready: /, 'not before there is a view');
+  t.match(
+    asked(c, a, { kind: 'unblock' }),
+    /^not-ready: /,
+    'the command is refused before there is a view',
+  );
   form(c, up.slice(0, 1));
   t.match(quorumOf(a), { quorate: false });
   t.equal(asked(c, a, { kind: 'unblock' }), 'outcome');
   t.match(quorumOf(a), { quorate: true });
   t.match(asked(c, a, { kind: 'unblock' }), /^refused: this partition is not waiting/);
   form(c, up);
-  t.match(up.map(quorumOf), [{ quorate: true }, { quorate: true }], 'the other one joins it');
+  t.match(
+    up.map(quorumOf),
+    [{ quorate: true }, { quorate: true }],
+    'both nodes are quorate after the peer joins',
+  );
   t.end();
 });
 
@@ -47,7 +55,7 @@ void t.test('expected votes change on every member at once', (t) => {
   t.end();
 });
 
-void t.test('a reload is taken over by all, or by none', (t) => {
+void t.test('a reload is applied by all members or by none', (t) => {
   const { c, up } = hosts(3, false);
   form(c, up);
   const file = (host: Host, quorum: string, expectedVotes: number): Host['file'] => {

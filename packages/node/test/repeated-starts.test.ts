@@ -1,4 +1,4 @@
-/** A resource that may fail without end is tried without end, and not several times a second. */
+/** Tests that a resource without a failure limit is retried indefinitely, but with a backoff. */
 import t from 'tap';
 import {
   ask,
@@ -53,19 +53,19 @@ const ENDLESS: readonly (readonly [string, Options, Options])[] = [
 ];
 
 for (const [name, options, meta] of ENDLESS) {
-  void t.test(`${name}: a failing start is repeated at growing intervals`, (t) => {
+  void t.test(`${name}: a failing start is retried at growing intervals`, (t) => {
     const pair = failing(options, meta);
     const { c, a, b } = pair;
-    t.equal(starts(pair), 2, 'the first repeat comes at once');
-    t.equal(starts(pair, 'other'), 1, 'nothing else waits');
+    t.equal(starts(pair), 2, 'the first retry is immediate');
+    t.equal(starts(pair, 'other'), 1, 'other resources are not delayed');
     pass(c, 1000);
-    t.equal(starts(pair), 3, 'the second after a second');
+    t.equal(starts(pair), 3, 'the second retry follows after one second');
     pass(c, 2000);
-    t.equal(starts(pair), 4, 'then after two');
+    t.equal(starts(pair), 4, 'the third retry follows after two seconds');
     pass(c, 120_000);
-    t.equal(starts(pair), 9, 'later once a minute');
+    t.equal(starts(pair), 9, 'later retries happen once a minute');
     t.ok(c.log.includes('web start on a'));
-    t.equal(a.said.filter((line) => line.startsWith('start-postponed')).length, 1, 'told once');
+    t.equal(a.said.filter((line) => line.startsWith('start-postponed')).length, 1, 'logged once');
     for (const host of [a, b])
       t.match(readNodeResourceRetries(host.machine, instant(c.time)), [
         /^web failed on a 9 times in a row; next attempt on that node in 1m$/,
@@ -74,7 +74,7 @@ for (const [name, options, meta] of ENDLESS) {
   });
 }
 
-void t.test('a clean-up, a change of the configuration and success end the pause', (t) => {
+void t.test('a cleanup, a configuration change or a success resets the backoff', (t) => {
   const pair = failing({}, { 'migration-threshold': '0' });
   const { c, a, b } = pair;
   pass(c, 40_000);
@@ -90,7 +90,7 @@ void t.test('a clean-up, a change of the configuration and success end the pause
   t.end();
 });
 
-void t.test('what has a threshold moves at once when it is reached', (t) => {
+void t.test('a resource with a migration threshold moves as soon as it is reached', (t) => {
   const pair = failing({ 'start-failure-is-fatal': 'false' }, { 'migration-threshold': '6' });
   const six = (node: string): readonly string[] => Array<string>(6).fill(`web start on ${node}`);
   t.same(
@@ -101,17 +101,17 @@ void t.test('what has a threshold moves at once when it is reached', (t) => {
   t.end();
 });
 
-void t.test('a start that waits holds up nothing else', (t) => {
+void t.test('a postponed start does not block other actions', (t) => {
   const { c, a, b } = failing({}, { 'migration-threshold': '0' });
   pass(c, 40_000);
   t.ok(b.runs.has('other'));
   const answer = ask(c, b, { kind: 'stop' });
-  t.match(answer(), { kind: 'outcome' }, 'a node leaves');
-  t.ok(a.runs.has('other'), 'after its service has moved');
+  t.match(answer(), { kind: 'outcome' }, 'a node can shut down');
+  t.ok(a.runs.has('other'), 'its service has moved first');
   t.end();
 });
 
-void t.test('what is ordered after it is started with it', (t) => {
+void t.test('a resource ordered after the failing one starts when that one does', (t) => {
   const order = '<rsc_order id="o1" first="web" then="other"/>';
   const pair = failing({}, { 'migration-threshold': '0' }, order);
   const { c } = pair;
@@ -123,7 +123,7 @@ void t.test('what is ordered after it is started with it', (t) => {
   t.end();
 });
 
-void t.test('a new membership, and with it a new DC, begins anew', (t) => {
+void t.test('a new membership or a new DC resets the backoff', (t) => {
   const pair = failing({}, { 'migration-threshold': '0' });
   const { c, a, b } = pair;
   pass(c, 40_000);
@@ -133,12 +133,16 @@ void t.test('a new membership, and with it a new DC, begins anew', (t) => {
   a.isUp = false;
   form(c, [b]);
   ask(c, b, { kind: 'confirm-fenced', node: a.name, by: 'test' });
-  t.equal(c.log.filter((line) => line === 'web start on b').length, 2, 'the new DC tries at once');
+  t.equal(
+    c.log.filter((line) => line === 'web start on b').length,
+    2,
+    'the new DC retries immediately',
+  );
   t.equal(b.said.filter((line) => line.startsWith('start-postponed')).length, 1);
   t.end();
 });
 
-void t.test('a service that dies soon after each start is started after pauses too', (t) => {
+void t.test('the backoff also applies to a service that fails soon after each start', (t) => {
   const pair = failing({}, {});
   const { c, a } = pair;
   c.broken.clear();

@@ -1,8 +1,9 @@
 /**
- * A node that was proven down returns, and the ring breaks before all members have heard what follows from it.
- * Whoever goes on must not take it for off while it runs something. It is `a` here, which `web` prefers.
+ * Tests the return of a node that was confirmed off, when the ring breaks before all members have received the
+ * resulting messages. The partition that continues must not consider the node off while it runs a resource. The
+ * returning node is `a`, which `web` prefers.
  *
- * These rings speak the protocol of 0.2.0. See `witness.test.ts` for the current one.
+ * These rings use the protocol of 0.2.0. See `witness.test.ts` for the current protocol.
  */
 import { assert } from '@holdfast/base';
 import t from 'tap';
@@ -23,7 +24,7 @@ import {
 import { configuration, shots, two } from './support/fencing.ts';
 import { formAndBreak } from './support/scenario.ts';
 
-/** Hosts by their names, which are letters. */
+/** Returns the hosts whose single-letter names occur in `names`. */
 function hosts(c: Cluster, names: string): readonly Host[] {
   return c.hosts.filter(({ name }) => names.includes(name));
 }
@@ -36,7 +37,7 @@ function host(c: Cluster, name: string): Host {
 
 type Options = {
   readonly start?: typeof boot;
-  /** Whether `a` is asked about `web` before it starts it. */
+  /** Whether `web` is probed on `a` before it starts there. */
   readonly isProbed?: boolean;
   readonly properties?: string;
 };
@@ -55,7 +56,7 @@ function configured(names: readonly string[], options: Options = {}): Cluster {
   return c;
 }
 
-/** Those who are cut off find that they have no quorum; their services take time to stop. */
+/** Forms a partition without quorum from the given hosts. Their services are slow to stop. */
 function loseQuorum(c: Cluster, names: string): void {
   c.slow.add('web stop');
   form(c, hosts(c, names));
@@ -68,7 +69,7 @@ function owners(c: Cluster): readonly string[] {
 
 const FIVE = ['a', 'b', 'c', 'd', 'e'];
 
-void t.test('five nodes: three miss the snapshot, and go on', (t) => {
+void t.test('five nodes: three miss the snapshot and continue', (t) => {
   const c = configured(FIVE);
   form(c, hosts(c, 'bcde'));
   t.same([shots(c), owners(c)], [['b shoots a'], ['b']]);
@@ -92,7 +93,10 @@ void t.test('five nodes: three have the snapshot, miss the rest, and fence the n
   t.end();
 });
 
-/** `a` has just booted; `b` is cut off with a replica in which `a` is down, and `d` takes `b` for down. */
+/**
+ * Returns a cluster in which `a` has just booted, `b` is partitioned with a replica in which `a` is down, and `d`
+ * considers `b` down.
+ */
 function withOlderReplica(options: Options = {}): Cluster {
   const c = configured(FIVE, options);
   form(c, hosts(c, 'bcde'));
@@ -108,7 +112,7 @@ function withOlderReplica(options: Options = {}): Cluster {
 for (const isProbed of [true, false]) {
   const start = isProbed ? 'after a probe' : 'at once';
   void t.test(
-    `five nodes: one misses the term, and takes an older snapshot; start ${start}`,
+    `five nodes: one misses the term and adopts an older snapshot; start ${start}`,
     (t) => {
       const c = withOlderReplica({ isProbed });
       t.same([shots(c), owners(c)], [['b shoots a', 'c shoots b'], []]);
@@ -123,7 +127,7 @@ for (const isProbed of [true, false]) {
   );
 }
 
-/** All is delivered, and the disks of these hosts write nothing. */
+/** Forms a view and delivers all messages while the disks of the `stalled` hosts write nothing. */
 function formWithStalledDisks(c: Cluster, members: string, stalled: string): void {
   for (const each of hosts(c, stalled)) c.slowDisks.add(each);
   beginView(c, hosts(c, members));
@@ -142,7 +146,7 @@ void t.test('five nodes: one restarts before it has stored the term', (t) => {
   t.end();
 });
 
-void t.test('the wait for the disks ends when the last has the term', (t) => {
+void t.test('the wait for the disks ends when the last one has stored the term', (t) => {
   const c = withOlderReplica();
   formWithStalledDisks(c, 'ade', 'e');
   t.same(owners(c), []);
@@ -151,7 +155,7 @@ void t.test('the wait for the disks ends when the last has the term', (t) => {
   t.end();
 });
 
-void t.test('a full disk delays the start after a join, and no failover', (t) => {
+void t.test('a full disk delays a start after a join, but not a failover', (t) => {
   const c = withOlderReplica();
   host(c, 'e').disk.fails = 'ENOSPC';
   form(c, hosts(c, 'ade'));
@@ -172,24 +176,27 @@ void t.test('a full disk delays the start after a join, and no failover', (t) =>
   t.end();
 });
 
-void t.test('five nodes: of two views with the same term, the replica of the later wins', (t) => {
-  const c = configured(FIVE);
-  form(c, hosts(c, 'bcde'));
-  form(c, hosts(c, 'cde'));
-  formAndBreak(c, 'cde', 'begin-term', 'c');
-  boot(c, host(c, 'b'));
-  for (const names of ['bc', 'b', 'c']) form(c, hosts(c, names));
-  boot(c, host(c, 'a'));
-  form(c, hosts(c, 'ade'));
-  t.same(owners(c), ['a']);
-  loseQuorum(c, 'ad');
-  form(c, hosts(c, 'e'));
-  boot(c, host(c, 'c'));
-  form(c, hosts(c, 'bce'));
-  t.notOk(host(c, 'a').isUp);
-  t.same(owners(c), ['b']);
-  t.end();
-});
+void t.test(
+  'five nodes: if two views have the same term, the replica of the later one wins',
+  (t) => {
+    const c = configured(FIVE);
+    form(c, hosts(c, 'bcde'));
+    form(c, hosts(c, 'cde'));
+    formAndBreak(c, 'cde', 'begin-term', 'c');
+    boot(c, host(c, 'b'));
+    for (const names of ['bc', 'b', 'c']) form(c, hosts(c, names));
+    boot(c, host(c, 'a'));
+    form(c, hosts(c, 'ade'));
+    t.same(owners(c), ['a']);
+    loseQuorum(c, 'ad');
+    form(c, hosts(c, 'e'));
+    boot(c, host(c, 'c'));
+    form(c, hosts(c, 'bce'));
+    t.notOk(host(c, 'a').isUp);
+    t.same(owners(c), ['b']);
+    t.end();
+  },
+);
 
 void t.test('six nodes: one misses the snapshot of a half that acts without a term', (t) => {
   const properties = '<nvpair id="q" name="no-quorum-policy" value="ignore"/>';
@@ -220,7 +227,7 @@ void t.test(
 );
 
 void t.test(
-  'a pair with an arbitrator: the survivor misses the snapshot of the returned node',
+  'two nodes with an arbitrator: the survivor misses the snapshot of the returned node',
   (t) => {
     const c = configured(['a', 'b'], { start: bootWithArbitrator });
     const [a, b] = [host(c, 'a'), host(c, 'b')];
@@ -228,7 +235,8 @@ void t.test(
     form(c, [b]);
     vote(c, b, 'ack');
     t.same([shots(c), owners(c)], [['b shoots a'], ['b']]);
-    // Without the vote b has no quorum, and stops web. Nothing then speaks for its replica but its id.
+    // Without the vote, b has no quorum and stops web. Only the node ID is then left to decide for or against its
+    // replica.
     vote(c, b, 'nack');
     bootWithArbitrator(c, a);
     form(c, [a]);
@@ -241,7 +249,7 @@ void t.test(
   },
 );
 
-void t.test('the survivor of a pair waits for no safe delivery', (t) => {
+void t.test('the survivor of a two-node cluster does not wait for safe delivery', (t) => {
   const { c, b } = two();
   beginView(c, [b]);
   const safe = new Set<boolean>();

@@ -1,4 +1,7 @@
-/** Members announce the shared disks they watch; one that no device can fence runs no resources. */
+/**
+ * Tests that members announce the shared disks that they watch, and that a member that no device can fence runs no
+ * resources.
+ */
 import { isSbdFencePointless, sbdAnnouncementOf, sbdWatchFindings } from '@holdfast/controller';
 import t from 'tap';
 import { boot, cluster, type Cluster, configure, form, type Host } from './support/cluster.ts';
@@ -17,7 +20,10 @@ function sbdDevice(agent = 'fence-sbd', parameter = 'devices'): string {
   return `<primitive id="pill" class="stonith" type="${agent}"><instance_attributes id="pill-i"><nvpair id="pill-d" name="${parameter}" value="/shared"/></instance_attributes></primitive>`;
 }
 
-/** `disks`: UUIDs by path; undefined for a release that announces nothing. */
+/**
+ * Boots a host that watches `disks`, a map from path to UUID. Pass undefined to simulate a release that announces
+ * nothing.
+ */
 function bootWatching(c: Cluster, host: Host, disks: Record<string, string> | undefined): void {
   boot(c, host);
   const watched = Object.entries(disks ?? {}).map(([path, uuid]) => ({ path, uuid }));
@@ -25,7 +31,7 @@ function bootWatching(c: Cluster, host: Host, disks: Record<string, string> | un
   controller.config = { ...controller.config, sbd: disks && { watched, named: [] } };
 }
 
-/** The service prefers a, which returns with these disks. */
+/** Returns a cluster in which node a, which the service prefers, has restarted with the given disks. */
 function afterReturn(
   devices: string,
   disks: Record<string, string> | undefined,
@@ -61,14 +67,17 @@ void t.test('a node runs resources only if some device can fence it', (t) => {
   t.end();
 });
 
-void t.test('a node that may run nothing does not fence the one that runs the service', (t) => {
-  const { c, a, b } = afterReturn(sbdDevice(), {});
-  t.notOk(isSbdFencePointless(a.machine.controller, b.name), 'while b is a member');
-  c.isSlow = true;
-  form(c, [a]);
-  t.ok(isSbdFencePointless(a.machine.controller, b.name));
-  t.end();
-});
+void t.test(
+  'a node that may not run resources does not fence the one that runs the service',
+  (t) => {
+    const { c, a, b } = afterReturn(sbdDevice(), {});
+    t.notOk(isSbdFencePointless(a.machine.controller, b.name), 'while b is a member');
+    c.isSlow = true;
+    form(c, [a]);
+    t.ok(isSbdFencePointless(a.machine.controller, b.name));
+    t.end();
+  },
+);
 
 void t.test('the announcement of a lost node is remembered until its next start', (t) => {
   const { c, a, b } = afterReturn(sbdDevice(), {});

@@ -1,4 +1,7 @@
-/** A secret on its way to files of all members: everywhere, or it is said where it is missing. */
+/**
+ * Tests the distribution of secret files. Either all members store a secret, or the response names the nodes that
+ * lack it.
+ */
 import t from 'tap';
 import { ask, boot, cluster, type Cluster, form } from './support/cluster.js';
 
@@ -15,7 +18,7 @@ function filesIn({ hosts }: Cluster): readonly (string | null | undefined)[] {
   return hosts.map(({ secrets }) => secrets.get('pdu/community'));
 }
 
-void t.test('every member writes it, and removes it', (t) => {
+void t.test('every member writes and removes the secret file', (t) => {
   const c = pair();
   const [a, b] = c.hosts;
   if (a === undefined || b === undefined) throw new Error('two hosts');
@@ -27,7 +30,7 @@ void t.test('every member writes it, and removes it', (t) => {
   t.end();
 });
 
-void t.test('a disk that refuses it, or a node that is away, is named', (t) => {
+void t.test('the error names a node whose disk fails or that is absent', (t) => {
   const c = pair();
   const [a, b] = c.hosts;
   if (a === undefined || b === undefined) throw new Error('two hosts');
@@ -41,14 +44,14 @@ void t.test('a disk that refuses it, or a node that is away, is named', (t) => {
   t.match(ask(c, a, request)(), {
     fault: { code: 'unsafe', message: 'b: not in the cluster' },
   });
-  t.same(filesIn(c), [undefined, undefined], 'nobody has it');
+  t.same(filesIn(c), [undefined, undefined], 'no node has the secret');
   const forced = ask(c, a, { ...request, isForMembers: true })();
   t.match(forced, { kind: 'outcome', text: 'b: not in the cluster' });
   t.same(filesIn(c), ['hush', undefined]);
   t.end();
 });
 
-void t.test('older members cannot take it', (t) => {
+void t.test('a secret is refused if the members run an older version', (t) => {
   const c = pair();
   const [a] = c.hosts;
   if (a === undefined) throw new Error('a host');

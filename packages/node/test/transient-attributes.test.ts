@@ -1,4 +1,7 @@
-/** Attributes that live as long as their node is a member: who hears of them, when they count, what loses them. */
+/**
+ * Tests transient attributes, which last while their node is a member: how they propagate, when they take effect, and
+ * when they are lost.
+ */
 import { nodeName } from '@holdfast/base';
 import { type AttributeRequest, newestAttribute } from '@holdfast/attributes';
 import { attributesHere, type OperatorRequest } from '@holdfast/controller';
@@ -41,7 +44,7 @@ function set(name: string, value: string | null, more: Details = {}): OperatorRe
   return { kind: 'update-attributes', update };
 }
 
-/** What the scheduler would see of that attribute on `a` and `b`, as that host knows it. */
+/** Returns the values of the attribute on `a` and `b` that the scheduler would see, according to the given host. */
 function counted({ machine }: Host, name: string): readonly (string | undefined)[] {
   const { nodes } = machine.controller.replica;
   return ['a', 'b'].map((node) => nodes.get(nodeName(node))?.transientAttributes[name]);
@@ -51,21 +54,21 @@ function decisions(hosts: readonly Host[]): number {
   return hosts.flatMap(({ said }) => said.filter((text) => text.startsWith('schedule: '))).length;
 }
 
-void t.test('a score that is written again at each monitor costs nothing', (t) => {
+void t.test('rewriting an unchanged score on every monitor causes no work', (t) => {
   const { c, a, b } = pair();
   ask(c, a, set('master-db', '100'));
   const before = decisions(c.hosts);
   t.ok(before > 0);
   for (let monitor = 0; monitor < 50; monitor += 1) {
     feed(c, a, { kind: 'request', id: `monitor-${monitor}`, request: set('master-db', '100') });
-    t.equal(c.stream.length, 0, 'nobody else need hear of it');
+    t.equal(c.stream.length, 0, 'nothing is multicast');
     t.equal(a.answers.get(`monitor-${monitor}`)?.kind, 'outcome');
   }
   ask(c, a, {
     ...{ kind: 'set-attribute', node: nodeName('a'), name: 'master-db', value: '100' },
     ...{ lifetime: 'reboot', user: 'test' },
   });
-  t.equal(decisions(c.hosts), before, 'nothing is decided anew');
+  t.equal(decisions(c.hosts), before, 'the scheduler does not run again');
   ask(c, a, set('master-db', '50'));
   t.equal(decisions(c.hosts), before + 1);
   t.same(
@@ -78,36 +81,45 @@ void t.test('a score that is written again at each monitor costs nothing', (t) =
   t.end();
 });
 
-void t.test('dampened values of all nodes count together, when the last has waited', (t) => {
-  const { c, a, b } = pair();
-  const delay = { ms: 5000, isForNewNames: false };
-  ask(c, a, set('pingd', '100', { delay }));
-  pass(c, 3000);
-  ask(c, b, set('pingd', '90', { node: nodeName('b') }));
-  const before = decisions(c.hosts);
-  pass(c, 4000);
-  t.same(counted(a, 'pingd'), [undefined, undefined]);
-  t.equal(
-    attributesHere(b.machine.controller).nodes.get(nodeName('a'))?.unpublishedAttributes?.['pingd'],
-    '100',
-  );
-  pass(c, 1500);
-  t.same(
-    [counted(a, 'pingd'), counted(b, 'pingd')],
-    [
-      ['100', '90'],
-      ['100', '90'],
-    ],
-  );
-  t.equal(decisions(c.hosts), before + 1, 'one decision for both');
-  ask(c, a, set('pingd', '0'));
-  ask(c, a, set('pingd', '100'));
-  pass(c, 6000);
-  t.equal(decisions(c.hosts), before + 1, 'a short outage is none');
-  t.end();
-});
+void t.test(
+  'dampened values of all nodes take effect together when the last delay expires',
+  (t) => {
+    const { c, a, b } = pair();
+    const delay = { ms: 5000, isForNewNames: false };
+    ask(c, a, set('pingd', '100', { delay }));
+    pass(c, 3000);
+    ask(c, b, set('pingd', '90', { node: nodeName('b') }));
+    const before = decisions(c.hosts);
+    pass(c, 4000);
+    t.same(counted(a, 'pingd'), [undefined, undefined]);
+    t.equal(
+      attributesHere(b.machine.controller).nodes.get(nodeName('a'))?.unpublishedAttributes?.[
+        'pingd'
+      ],
+      '100',
+    );
+    pass(c, 1500);
+    t.same(
+      [counted(a, 'pingd'), counted(b, 'pingd')],
+      [
+        ['100', '90'],
+        ['100', '90'],
+      ],
+    );
+    t.equal(decisions(c.hosts), before + 1, 'one scheduler run covers both values');
+    ask(c, a, set('pingd', '0'));
+    ask(c, a, set('pingd', '100'));
+    pass(c, 6000);
+    t.equal(
+      decisions(c.hosts),
+      before + 1,
+      'a change that is reverted within the delay has no effect',
+    );
+    t.end();
+  },
+);
 
-void t.test('a new DC waits anew, and forgets nothing', (t) => {
+void t.test('a new DC restarts the dampening delay and keeps the pending values', (t) => {
   const { c, a, b } = pair();
   ask(c, b, set('pingd', '90', { node: nodeName('b'), delay: { ms: 5000, isForNewNames: false } }));
   pass(c, 4000);
@@ -120,7 +132,7 @@ void t.test('a new DC waits anew, and forgets nothing', (t) => {
   t.end();
 });
 
-void t.test('what was taken outlives a change of view, and is made once', (t) => {
+void t.test('an accepted update survives a view change and is applied once', (t) => {
   for (const [before, after] of [
     [3, 3],
     [3, 2],
@@ -135,7 +147,7 @@ void t.test('what was taken outlives a change of view, and is made once', (t) =>
     c.protocol = after;
     const lost = c.stream.splice(0);
     form(c, c.hosts);
-    // The ring delivers in the new view what it could not send in the old one.
+    // In the new view, the ring delivers the messages that it could not send in the old one.
     c.stream.push(...lost.map((each) => ({ ...each, view: c.ringSeq })));
     settle(c);
     const expected = after === 3 ? '7' : '6';
@@ -145,7 +157,7 @@ void t.test('what was taken outlives a change of view, and is made once', (t) =>
   t.end();
 });
 
-void t.test('whoever asks waits a second at most, and reads what was taken', (t) => {
+void t.test('a client waits at most one second and can read its accepted update', (t) => {
   const { c, a } = pair();
   feed(c, a, { kind: 'request', id: 'late', request: set('colour', 'red') });
   c.stream.length = 0;
@@ -160,7 +172,7 @@ void t.test('whoever asks waits a second at most, and reads what was taken', (t)
   t.end();
 });
 
-void t.test('a member of 0.1.0 hears values that it knows how to keep', (t) => {
+void t.test('a 0.1.0 member receives only updates that it can store', (t) => {
   const { c, a, b } = pair(2);
   const said: string[] = [];
   const push = c.stream.push.bind(c.stream);
@@ -184,12 +196,12 @@ void t.test('a member of 0.1.0 hears values that it knows how to keep', (t) => {
   t.equal(
     attributesHere(b.machine.controller).nodes.get(nodeName('a'))?.unpublishedAttributes?.['key'],
     'secret',
-    'and the rest, once it is upgraded',
+    'it receives the remaining values after the upgrade',
   );
   t.end();
 });
 
-void t.test('a daemon that dies while its host lives loses no attribute', (t) => {
+void t.test('a daemon that crashes while its host stays up loses no attribute', (t) => {
   for (const isMissed of [false, true]) {
     const { c, a, b } = pair();
     ask(c, b, set('master-db', '100', { node: nodeName('b') }));
@@ -205,16 +217,20 @@ void t.test('a daemon that dies while its host lives loses no attribute', (t) =>
     t.equal(counted(b, 'master-db')[1], kept);
     const key = b.machine.controller.local.own.unpublishedAttributes?.['key'];
     t.equal(key, isMissed ? undefined : 'x');
-    t.equal(counted(a, 'late')[1], '1', 'nor what was just taken');
+    t.equal(counted(a, 'late')[1], '1', 'an update accepted just before the crash is kept');
     boot(c, b);
     form(c, c.hosts);
-    t.equal(counted(a, 'master-db')[1], kept, 'and once more');
+    t.equal(counted(a, 'master-db')[1], kept, 'the result is the same after a second restart');
   }
   const alone = pair();
   ask(alone.c, alone.a, set('master-db', '100'));
   for (const host of alone.c.hosts) boot(alone.c, host);
   form(alone.c, alone.c.hosts);
-  t.equal(counted(alone.b, 'master-db')[0], '100', 'nobody was left to decide without it');
+  t.equal(
+    counted(alone.b, 'master-db')[0],
+    '100',
+    'the value is kept if no node continued without its owner',
+  );
   t.end();
 });
 
@@ -246,37 +262,40 @@ void t.test('a healthy promoted instance stays promoted when its daemon is kille
   t.same(
     c.log.filter((line) => /demote|stop|promote/.test(line)),
     [],
-    'and nothing was done to it',
+    'no action was taken on the instance',
   );
   t.end();
 });
 
-void t.test('values go with their node, and one that was never there has none', (t) => {
-  const { c, a, b } = pair();
-  ask(c, a, set('colour', 'red', { node: undefined }));
-  t.same(counted(a, 'colour'), ['red', 'red']);
-  b.isUp = false;
-  form(c, [a]);
-  t.same(counted(a, 'colour'), ['red', undefined]);
-  boot(c, b);
-  form(c, c.hosts);
-  t.same(counted(b, 'colour'), ['red', undefined]);
-  const alone = cluster(['a', 'b'], false);
-  const [first] = alone.hosts;
-  if (first === undefined) throw new Error('two hosts');
-  boot(alone, first);
-  form(alone, [first]);
-  const refused = ask(alone, first, set('colour', 'red', { node: nodeName('b') }));
-  t.match(refused(), {
-    kind: 'fault',
-    fault: { message: /^cannot set a transient attribute for b, which has not joined since/ },
-  });
-  const unknown = ask(alone, first, set('colour', 'red', { node: nodeName('bb') }));
-  t.match(unknown(), { kind: 'fault', fault: { message: /unknown node bb/ } });
-  t.end();
-});
+void t.test(
+  'values are removed when their node leaves, and cannot be set for an unseen node',
+  (t) => {
+    const { c, a, b } = pair();
+    ask(c, a, set('colour', 'red', { node: undefined }));
+    t.same(counted(a, 'colour'), ['red', 'red']);
+    b.isUp = false;
+    form(c, [a]);
+    t.same(counted(a, 'colour'), ['red', undefined]);
+    boot(c, b);
+    form(c, c.hosts);
+    t.same(counted(b, 'colour'), ['red', undefined]);
+    const alone = cluster(['a', 'b'], false);
+    const [first] = alone.hosts;
+    if (first === undefined) throw new Error('two hosts');
+    boot(alone, first);
+    form(alone, [first]);
+    const refused = ask(alone, first, set('colour', 'red', { node: nodeName('b') }));
+    t.match(refused(), {
+      kind: 'fault',
+      fault: { message: /^cannot set a transient attribute for b, which has not joined since/ },
+    });
+    const unknown = ask(alone, first, set('colour', 'red', { node: nodeName('bb') }));
+    t.match(unknown(), { kind: 'fault', fault: { message: /unknown node bb/ } });
+    t.end();
+  },
+);
 
-void t.test('a private value is asked for anywhere, and on no record', (t) => {
+void t.test('a private value can be queried on any node, but is not in the CIB', (t) => {
   const { c, a, b } = pair();
   ask(c, a, set('key', 'x', { node: nodeName('b'), isPrivate: true }));
   ask(c, a, set('colour', 'red', { node: nodeName('b') }));
@@ -299,7 +318,7 @@ function valuesOf(
   return found;
 }
 
-void t.test('halves that meet bring their own values', (t) => {
+void t.test('merging partitions keep the values of their own nodes', (t) => {
   const { c, a, b } = pair();
   ask(c, a, set('colour', 'red', { node: undefined }));
   form(c, [a]);

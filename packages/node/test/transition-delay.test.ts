@@ -1,9 +1,9 @@
-/** `transition-delay`: the DC waits for further events before it decides. */
+/** Tests `transition-delay`, which makes the DC wait for further events before it runs the scheduler. */
 import t from 'tap';
 import { ask, pass } from './support/cluster.ts';
 import { two } from './support/fencing.ts';
 
-void t.test('each further event begins the wait anew', (t) => {
+void t.test('each new event restarts the delay', (t) => {
   const { c, a, b } = two({
     properties: '<nvpair id="o2" name="transition-delay" value="3s"/>',
   });
@@ -17,9 +17,9 @@ void t.test('each further event begins the wait anew', (t) => {
   pass(c, 2000);
   set('other', '1');
   pass(c, 2000);
-  t.ok(a.runs.has('web'), 'nothing is decided yet');
+  t.ok(a.runs.has('web'), 'nothing is scheduled yet');
   pass(c, 1500);
-  t.notOk(a.runs.has('web'), 'it moved once there was peace');
+  t.notOk(a.runs.has('web'), 'web moves once the events have stopped');
   pass(c, 10_000);
   t.ok(b.runs.has('web'));
   t.end();

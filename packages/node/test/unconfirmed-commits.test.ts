@@ -1,4 +1,4 @@
-/** `commit confirmed`: a change undoes itself, whoever is still there to do it. */
+/** Tests `commit confirmed`. An unconfirmed change is rolled back automatically by whichever nodes remain. */
 import { epochMs } from '@holdfast/base';
 import {
   cibChangeBetween,
@@ -34,7 +34,7 @@ function configuration(...ids: readonly string[]): string {
   return `<crm_config><cluster_property_set id="o"><nvpair id="o-f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes>${nodes}</nodes><resources>${resources}</resources><constraints/>`;
 }
 
-/** Three nodes with the resource `old`. */
+/** Returns a three-node cluster with the resource `old`. */
 function running(): { readonly c: Cluster; readonly hosts: readonly [Host, Host, Host] } {
   const c = cluster(['a', 'b', 'c'], false);
   for (const host of c.hosts) boot(c, host);
@@ -78,14 +78,14 @@ function checkCommitted(t: Test, answer: OperatorAnswer | undefined): void {
   t.match(answer, { kind: 'receipt', receipt: { durable: true } });
 }
 
-void t.test('a change that nobody confirms is undone in time, and not before', (t) => {
+void t.test('an unconfirmed change is rolled back at its deadline, and not before', (t) => {
   const { c, hosts } = running();
   const [, b] = hosts;
   checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), 5 * MINUTE));
   pass(c, 4 * MINUTE);
   t.same(resourcesOn(hosts), ['old new']);
   pass(c, MINUTE);
-  t.same(resourcesOn(hosts), ['old'], 'the same on all');
+  t.same(resourcesOn(hosts), ['old'], 'all nodes have rolled back');
   const { attributes } = b.machine.controller.store.root;
   t.notOk('unconfirmed-commits' in attributes || 'confirm-until' in attributes);
   t.match(attributes, {
@@ -98,7 +98,7 @@ void t.test('a change that nobody confirms is undone in time, and not before', (
   t.end();
 });
 
-void t.test('a change that is confirmed stays', (t) => {
+void t.test('a confirmed change is kept', (t) => {
   const { c, hosts } = running();
   commitConfirmed(c, hosts[1], configuration('old', 'new'), MINUTE);
   checkCommitted(t, ask(c, hosts[2], { kind: 'confirm-changes', user: 'ann' })());
@@ -107,7 +107,7 @@ void t.test('a change that is confirmed stays', (t) => {
   t.end();
 });
 
-void t.test('it is undone without the DC and the node that was asked', (t) => {
+void t.test('a change is rolled back even without the DC and the originating node', (t) => {
   const { c, hosts } = running();
   const [a, b, third] = hosts;
   commitConfirmed(c, a, configuration('old', 'new'), MINUTE);
@@ -118,7 +118,7 @@ void t.test('it is undone without the DC and the node that was asked', (t) => {
   t.end();
 });
 
-void t.test('it is undone after all nodes have lost their power', (t) => {
+void t.test('a change is rolled back after all nodes have lost power', (t) => {
   const { c, hosts } = running();
   commitConfirmed(c, hosts[0], configuration('old', 'new'), MINUTE);
   for (const host of hosts) host.isUp = false;
@@ -130,7 +130,7 @@ void t.test('it is undone after all nodes have lost their power', (t) => {
   t.end();
 });
 
-void t.test('a part without quorum leaves it to the others', (t) => {
+void t.test('a partition without quorum leaves the rollback to the quorate one', (t) => {
   const { c, hosts } = running();
   const [a, b, third] = hosts;
   commitConfirmed(c, a, configuration('old', 'new'), MINUTE);
@@ -145,7 +145,7 @@ void t.test('a part without quorum leaves it to the others', (t) => {
   t.end();
 });
 
-void t.test('what others have changed since stays, and is named where it is the same', (t) => {
+void t.test('later changes by others are kept, and overlapping ones are reported', (t) => {
   const { c, hosts } = running();
   const [a, b] = hosts;
   const described = configuration('old', 'new').replaceAll('"Dummy"', '"Dummy" description="x"');
@@ -170,7 +170,7 @@ void t.test('what others have changed since stays, and is named where it is the 
   t.end();
 });
 
-void t.test('two that wait are undone together, at the later time', (t) => {
+void t.test('two unconfirmed changes are rolled back together at the later deadline', (t) => {
   const { c, hosts } = running();
   commitConfirmed(c, hosts[0], configuration('old', 'new'), MINUTE);
   commitConfirmed(c, hosts[1], configuration('new', 'newer'), 3 * MINUTE);
@@ -181,7 +181,7 @@ void t.test('two that wait are undone together, at the later time', (t) => {
   t.end();
 });
 
-void t.test('the time counts from the change, whatever the clocks of the others say', (t) => {
+void t.test('the deadline counts from the change, regardless of clock skew', (t) => {
   for (const minutes of [-30, 30]) {
     const { c, hosts } = running();
     const wall = epochMs(1_700_000_000_000 + c.time + minutes * MINUTE);
@@ -195,36 +195,41 @@ void t.test('the time counts from the change, whatever the clocks of the others 
   t.end();
 });
 
-void t.test('a change that comes in time is not undone with one that waited before it', (t) => {
-  const { c, hosts } = running();
-  const [a, b] = hosts;
-  commitConfirmed(c, b, configuration('old', 'new'), MINUTE);
-  c.time += MINUTE;
-  const parsed = parseXml(`<configuration>${configuration('old', 'new', 'newer')}</configuration>`);
-  const old = firstChild(b.machine.controller.store.root, 'configuration');
-  if (old === undefined || !parsed.ok) throw new Error('no configuration');
-  const change = cibChangeBetween(old, parsed.value);
-  const note = { client: '', confirmWithinMs: 5 * MINUTE };
-  const request = { kind: 'change-configuration', change, user: 'ann', note } as const;
-  feed(c, b, { kind: 'request', id: 'later', request });
-  // The DC has not heard of it.
-  feed(c, a, { kind: 'tick' });
-  settle(c);
-  t.match(b.answers.get('later'), { kind: 'receipt' });
-  pass(c, 4 * MINUTE);
-  t.same(resourcesOn(hosts), ['old new newer']);
-  pass(c, 2 * MINUTE);
-  t.same(resourcesOn(hosts), ['old']);
-  t.end();
-});
+void t.test(
+  'a change made just in time is not rolled back at the deadline of an earlier one',
+  (t) => {
+    const { c, hosts } = running();
+    const [a, b] = hosts;
+    commitConfirmed(c, b, configuration('old', 'new'), MINUTE);
+    c.time += MINUTE;
+    const parsed = parseXml(
+      `<configuration>${configuration('old', 'new', 'newer')}</configuration>`,
+    );
+    const old = firstChild(b.machine.controller.store.root, 'configuration');
+    if (old === undefined || !parsed.ok) throw new Error('no configuration');
+    const change = cibChangeBetween(old, parsed.value);
+    const note = { client: '', confirmWithinMs: 5 * MINUTE };
+    const request = { kind: 'change-configuration', change, user: 'ann', note } as const;
+    feed(c, b, { kind: 'request', id: 'later', request });
+    // The DC has not received the change yet.
+    feed(c, a, { kind: 'tick' });
+    settle(c);
+    t.match(b.answers.get('later'), { kind: 'receipt' });
+    pass(c, 4 * MINUTE);
+    t.same(resourcesOn(hosts), ['old new newer']);
+    pass(c, 2 * MINUTE);
+    t.same(resourcesOn(hosts), ['old']);
+    t.end();
+  },
+);
 
-void t.test('the others undo it while an older daemon is the DC', (t) => {
+void t.test('the other members roll back while an older daemon is the DC', (t) => {
   const { c, hosts } = running();
   const [a, b, third] = hosts;
   checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), MINUTE));
   c.protocol = 3;
   form(c, hosts);
-  // As one that has never heard of it.
+  // Simulate a daemon that does not support `commit confirmed`.
   a.machine.controller.wallOffsetMs = 0;
   pass(c, 2 * MINUTE);
   t.same(resourcesOn([a, b, third]), ['old']);
@@ -232,7 +237,7 @@ void t.test('the others undo it while an older daemon is the DC', (t) => {
   t.end();
 });
 
-void t.test('nobody is woken for it before the members have agreed', (t) => {
+void t.test('no rollback timer is set before the members have agreed on the view', (t) => {
   const { c, hosts } = running();
   const [, b] = hosts;
   checkCommitted(t, commitConfirmed(c, b, configuration('old', 'new'), MINUTE));
@@ -243,7 +248,7 @@ void t.test('nobody is woken for it before the members have agreed', (t) => {
   t.end();
 });
 
-void t.test('an access rule that named a resource before does not keep it', (t) => {
+void t.test('an existing ACL reference to a resource does not prevent its rollback', (t) => {
   const { c, hosts } = running();
   const rule = '<acl_permission id="p" kind="write" reference="new"/>';
   const acls = `<acls><acl_role id="r">${rule}</acl_role></acls>`;
@@ -256,7 +261,7 @@ void t.test('an access rule that named a resource before does not keep it', (t) 
   t.end();
 });
 
-void t.test('where a member cannot undo it, it is refused', (t) => {
+void t.test('the change is refused if a member cannot roll it back', (t) => {
   const { c, hosts } = running();
   c.protocol = 3;
   form(c, hosts);

@@ -1,4 +1,7 @@
-/** Waiting proves a reset only if the target agreed to reset, and no second partition can be quorate. */
+/**
+ * Tests watchdog fencing. Waiting confirms a reset only if the target promised to reset and no second partition can
+ * be quorate.
+ */
 import { milliseconds, nodeName } from '@holdfast/base';
 import { formatXml, setCibClusterProperty } from '@holdfast/cib';
 import { nodePartitionRights } from '@holdfast/node';
@@ -27,13 +30,13 @@ import {
 const IGNORE = { 'no-quorum-policy': 'ignore' };
 const LAST_MAN = { lastManStanding: { windowMs: milliseconds(10_000) } };
 
-/** Returns true if `b` accepts the wait as proof. The scenario's watchdogs never fire. */
+/** Returns true if `b` considers `a` reset after the wait. The scenario's watchdogs never fire. */
 function isResetAssumed(s: Scenario): boolean {
   pass(s.c, 12_000);
   return logged(s, 'b', 'fence-confirmed').some((line) => line.includes('a is assumed reset'));
 }
 
-void t.test('a lost node that promised to reset is waited for', (t) => {
+void t.test('a lost node that promised to reset counts as reset after the wait', (t) => {
   const s = scenario('abc', WATCHDOGS);
   ring(s, 'bc');
   t.ok(isResetAssumed(s));
@@ -53,7 +56,7 @@ for (const protocol of [8, 9]) {
     },
   );
 
-  void t.test(`protocol ${protocol}: a policy set before the split does`, (t) => {
+  void t.test(`protocol ${protocol}: a policy set before the split binds the target`, (t) => {
     const s = scenario('abc', { ...WATCHDOGS, protocol });
     reconfigure(s, 'b', IGNORE);
     reconfigure(s, 'b');
@@ -112,7 +115,7 @@ void t.test('a minority that lowers its expected votes does not wait for the maj
   t.end();
 });
 
-void t.test("an operator's fence proves nothing if quorum is lost during the wait", (t) => {
+void t.test('manual fencing is not confirmed if quorum is lost during the wait', (t) => {
   const s = scenario('abc', WATCHDOGS);
   reconfigure(s, 'b', MAINTENANCE);
   ring(s, 'bc');
@@ -142,17 +145,20 @@ void t.test('a node that returns without quorum does not renew its promise', (t)
   reconfigure(s, 'b', MAINTENANCE);
   stopDaemon(s, 'a');
   restartDaemon(s, 'a');
-  // Its watchdog is fed until it has had quorum, although web is still active.
+  // The node's watchdog is fed until the node has had quorum, although web is still active.
   ring(s, 'ab', 'ac', 'ad', 'bcd');
   reconfigure(s, 'b');
   t.notOk(isResetAssumed(s));
   t.end();
 });
 
-void t.test('a node that is lost while a view is being agreed is still waited for', (t) => {
-  const s = scenario('abc', WATCHDOGS);
-  beginRing(s, 'abc');
-  ring(s, 'bc');
-  t.ok(isResetAssumed(s));
-  t.end();
-});
+void t.test(
+  'watchdog fencing still applies to a node that is lost while a view is forming',
+  (t) => {
+    const s = scenario('abc', WATCHDOGS);
+    beginRing(s, 'abc');
+    ring(s, 'bc');
+    t.ok(isResetAssumed(s));
+    t.end();
+  },
+);

@@ -1,4 +1,7 @@
-/** The witness rule on whole nodes: a node that has returned never counts as down again without a new proof. */
+/**
+ * Tests the witness rule on complete nodes. A node that has returned never counts as down again without a new
+ * confirmation.
+ */
 import { nodeName } from '@holdfast/base';
 import { leftActiveWarnings } from '@holdfast/controller';
 import t from 'tap';
@@ -29,7 +32,10 @@ function shotsAt(s: Scenario, target: string): number {
   return shots(s.c).filter((line) => line.endsWith(target)).length;
 }
 
-/** `b` is cut off with a replica in which `a` is down, and `d` knows that `b` and `c` are down. */
+/**
+ * Returns a scenario in which `b` is partitioned with a replica in which `a` is down, and `d` knows that `b` and `c`
+ * are down.
+ */
 function withOlderReplica(): Scenario {
   const s = scenario('abcde');
   ring(s, 'bcde', 'cde');
@@ -38,7 +44,7 @@ function withOlderReplica(): Scenario {
   return s;
 }
 
-void t.test('five nodes: a member whose disk never took the term meets an older replica', (t) => {
+void t.test('five nodes: a member that never stored the term meets an older replica', (t) => {
   const s = withOlderReplica();
   node(s, 'e').disk.fails = 'ENOSPC';
   ring(s, 'ade');
@@ -51,7 +57,7 @@ void t.test('five nodes: a member whose disk never took the term meets an older 
   t.end();
 });
 
-void t.test('three nodes: two disks refuse a term at different times', (t) => {
+void t.test('three nodes: two disks fail to store a term at different times', (t) => {
   const s = scenario('abc');
   node(s, 'a').disk.fails = 'ENOSPC';
   ring(s, 'ab', 'b');
@@ -74,7 +80,7 @@ void t.test('three nodes: two disks refuse a term at different times', (t) => {
   t.end();
 });
 
-void t.test('four nodes and an arbitrator: a half begins no term', (t) => {
+void t.test('four nodes and an arbitrator: a half starts no new term', (t) => {
   const s = scenario('abcd', { start: bootWithArbitrator });
   const half = (letters: string, first: string): void => {
     ring(s, letters);
@@ -118,7 +124,7 @@ void t.test('a majority of witnesses keeps a node down when another member reboo
   ring(s, 'bcde');
   t.equal(shotsAt(s, 'a'), 1);
   ring(s, 'bce');
-  t.equal(shotsAt(s, 'a'), 1, 'and that member is a witness from then on');
+  t.equal(shotsAt(s, 'a'), 1, 'the rebooted member is a witness from then on');
   t.end();
 });
 
@@ -133,7 +139,7 @@ void t.test('if a minority may act, all members must be witnesses', (t) => {
   t.end();
 });
 
-void t.test('a clean restart keeps the list, and a crash forgets it', (t) => {
+void t.test('a clean restart keeps the list of down nodes, and a crash loses it', (t) => {
   for (const isClean of [true, false]) {
     const s = scenario('abc');
     ring(s, 'bc');
@@ -145,7 +151,7 @@ void t.test('a clean restart keeps the list, and a crash forgets it', (t) => {
   t.end();
 });
 
-void t.test('a node that is still in the next ring after its goodbye is not fenced', (t) => {
+void t.test('a node that is still in the next ring after its clean shutdown is not fenced', (t) => {
   const s = scenario('abc');
   stopDaemon(s, 'a');
   beginRing(s, 'abc');
@@ -154,7 +160,7 @@ void t.test('a node that is still in the next ring after its goodbye is not fenc
   t.end();
 });
 
-void t.test('an outdated record of what a node left running is not believed', (t) => {
+void t.test('an outdated record of what a node left running is not trusted', (t) => {
   const s = scenario('abc');
   reconfigure(s, 'b', MAINTENANCE);
   stopDaemon(s, 'a');
@@ -170,29 +176,26 @@ void t.test('an outdated record of what a node left running is not believed', (t
   t.end();
 });
 
-void t.test(
-  "a fence result that is repeated in a later view is only its executor's belief",
-  (t) => {
-    const s = scenario('abc');
-    beginRing(s, 'bc');
-    deliverUntil(s.c, 'fence-end');
-    // The result is lost with the ring. Then a returns to c, and its history shows web as active.
-    s.c.stream.length = 0;
-    node(s, 'c').disk.fails = 'ENOSPC';
-    s.c.cutOff.add('a').add('c');
-    ring(s, 'ac');
-    node(s, 'a').runs.add('web');
-    node(s, 'c').disk.fails = undefined;
-    s.c.cutOff.clear();
-    powerOn(s, 'c');
-    ring(s, 'bc');
-    t.match(logged(s, 'b', 'fence-stale'), [/before the current membership formed/]);
-    t.equal(owners(s), 'b');
-    t.end();
-  },
-);
+void t.test('a fencing result repeated in a later view makes only its executor a witness', (t) => {
+  const s = scenario('abc');
+  beginRing(s, 'bc');
+  deliverUntil(s.c, 'fence-end');
+  // The result is lost with the ring. Then a returns to c, and its history shows web as active.
+  s.c.stream.length = 0;
+  node(s, 'c').disk.fails = 'ENOSPC';
+  s.c.cutOff.add('a').add('c');
+  ring(s, 'ac');
+  node(s, 'a').runs.add('web');
+  node(s, 'c').disk.fails = undefined;
+  s.c.cutOff.clear();
+  powerOn(s, 'c');
+  ring(s, 'bc');
+  t.match(logged(s, 'b', 'fence-stale'), [/before the current membership formed/]);
+  t.equal(owners(s), 'b');
+  t.end();
+});
 
-void t.test('a member that is fenced while the ring loses it is fenced once', (t) => {
+void t.test('a member that drops out of the ring while being fenced is fenced only once', (t) => {
   const s = scenario('abc');
   s.c.isSlow = true;
   ask(s.c, node(s, 'b'), { kind: 'fence', node: nodeName('a'), action: 'reboot' });
@@ -204,7 +207,7 @@ void t.test('a member that is fenced while the ring loses it is fenced once', (t
   t.end();
 });
 
-void t.test("a pair's failover takes the same messages and disk writes as with 0.2.0", (t) => {
+void t.test('a two-node failover takes the same messages and disk writes as with 0.2.0', (t) => {
   const [before, now] = [8, 9].map((protocol) => {
     const s = scenario('ab', { ...PAIR, protocol });
     const { c } = s;

@@ -1,4 +1,4 @@
-/** Whoever restarts a resource and goes away leaves it to the cluster, and not stopped. */
+/** Tests that a resource is not left stopped if the client that restarts it disconnects. */
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import { formatXml } from '@holdfast/cib';
 import { runTool } from '#src/index.js';
@@ -13,7 +13,7 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-u
 operation_key="web_start_0" operation="start" transition-key="1:1:0:u" call-id="6" rc-code="0" op-status="0" interval="0"/>
 </lrm_resource></lrm_resources></lrm></node_state></status></cib>`;
 
-void t.test('the role is put back when the caller has gone', (t) => {
+void t.test('the target role is restored when the client disconnects', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const steps = runTool({
     program: 'crm_resource',
@@ -33,7 +33,7 @@ void t.test('the role is put back when the caller has gone', (t) => {
     const { name, params } = step.value;
     if (name === 'time.wait') {
       wasStopped = isStopped();
-      // As the daemon does it when the client's socket is closed.
+      // The daemon does the same when the client's socket is closed.
       step = steps.return({ code: 0, stdout: '', stderr: '' });
       continue;
     }

@@ -1,4 +1,4 @@
-/** Runs a tool as the daemon does, with answers from a table; what it asked is kept. */
+/** Runs a tool as the daemon does, with responses from a table, and records its requests. */
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
   runTool,
@@ -17,7 +17,7 @@ export type Answers = {
 
 export type Ended = ToolResult & { readonly asked: readonly ToolRequest[] };
 
-/** `line` is split at blanks; give a list where a word has one. */
+/** Runs a tool. A string `line` is split at spaces; pass an array if an argument contains one. */
 export function callTool(
   line: string | readonly string[],
   answers: Answers = {},

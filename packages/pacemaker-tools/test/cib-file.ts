@@ -1,4 +1,4 @@
-/** A small cluster in a file, for tools that are called with CIB_file. */
+/** A small CIB in a file, for tools that are run with CIB_file. */
 import { ok } from '@holdfast/base';
 import { firstChild, formatXml, readCib } from '@holdfast/cib';
 import { type Answers, callTool, type Ended } from './call.js';
@@ -15,7 +15,7 @@ operation_key="web_start_0" operation="start" transition-key="1:1:0:u" call-id="
 </lrm_resource></lrm_resources></lrm></node_state>
 <node_state id="2" uname="node2" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`;
 
-/** A file that keeps what is written into it. */
+/** An in-memory CIB file that tools can read and write. */
 export class CibFile {
   text = CIB;
   run(line: string): Ended {

@@ -1,4 +1,4 @@
-/** `cibadmin`, `crm_diff` and `crm_verify` together, as DRBD's handlers use them (C5.8.7). */
+/** Tests `cibadmin`, `crm_diff` and `crm_verify` together, as DRBD's handlers use them (C5.8.7). */
 import t from 'tap';
 import { fail, ok } from '@holdfast/base';
 import { firstChild, formatXml, withAttributes } from '@holdfast/cib';
@@ -10,7 +10,7 @@ const CIB = `<cib crm_feature_set="3.19.0" admin_epoch="0" epoch="7" num_updates
 
 const LOCATION = '<rsc_location id="l1" rsc="r1" node="node1" score="5"/>';
 
-void t.test('a change made in a copy goes to the cluster, unless somebody was faster', (t) => {
+void t.test('a change made in a copy applies to the cluster unless the CIB changed first', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const { answers, files } = cluster;
   saveCib(cluster, 'old.xml');
@@ -23,11 +23,11 @@ void t.test('a change made in a copy goes to the cluster, unless somebody was fa
   const patch = ['cibadmin', '--patch', '-X', diff.stdout];
   t.equal(callTool(patch, answers).code, 0);
   t.match(formatXml(cluster.cib), LOCATION);
-  t.equal(callTool(patch, answers).code, 103, 'the version is another one now');
+  t.equal(callTool(patch, answers).code, 103, 'the CIB version has changed');
   t.end();
 });
 
-void t.test('a change that meets another is made again; a patch is not', (t) => {
+void t.test('a conflicting change is retried, but a patch is not', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const change = cluster.answers['cib.change'];
   let refusals = 1;
@@ -52,7 +52,7 @@ void t.test('a change that meets another is made again; a patch is not', (t) => 
   t.end();
 });
 
-void t.test('what others change at the same time stays', (t) => {
+void t.test('concurrent changes by others are kept', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const change = cluster.answers['cib.change'];
   let others = ['p1', 'p2', 'p3'];
@@ -61,7 +61,7 @@ void t.test('what others change at the same time stays', (t) => {
     'cib.change': (params) => {
       const [name, ...rest] = others;
       others = rest;
-      // Between our reading and our writing.
+      // Make another change between the tool's read and its write.
       if (name !== undefined)
         callTool(['crm_attribute', '-n', name, '-v', '1'], { ...cluster.answers });
       if (change === undefined) throw new Error('it answers');
@@ -77,7 +77,7 @@ void t.test('what others change at the same time stays', (t) => {
     const { code, stderr, asked } = callTool(line, answers);
     t.equal(code, 0, stderr);
     t.equal(asked.filter(({ name }) => name === 'cib.change').length, 1, 'sent once');
-    t.ok(JSON.stringify(asked.at(-1)).length < 600, 'and not the whole document');
+    t.ok(JSON.stringify(asked.at(-1)).length < 600, 'the whole document is not sent');
   }
   const text = formatXml(cluster.cib);
   for (const kept of ['p1', 'p2', 'p3', 'l1', 'maintenance-mode', 'target-role'])
@@ -85,19 +85,22 @@ void t.test('what others change at the same time stays', (t) => {
   t.end();
 });
 
-void t.test('a whole CIB put back changes nothing, whatever nodes have reported since', (t) => {
-  const cluster = oneCluster(xmlOf(CIB));
-  saveCib(cluster, 'whole.xml');
-  cluster.cib = xmlOf(
-    CIB.replace('<status/>', '<status><node_state id="1" uname="node1"/></status>'),
-  );
-  const ended = callTool('cibadmin --replace --xml-file whole.xml', cluster.answers);
-  t.same([ended.code, ended.stderr], [0, '']);
-  t.notOk(ended.asked.some(({ name }) => /^cib\.(replace|change)$/.test(name)));
-  t.end();
-});
+void t.test(
+  'replacing the CIB with a saved copy changes nothing, even if the status has changed',
+  (t) => {
+    const cluster = oneCluster(xmlOf(CIB));
+    saveCib(cluster, 'whole.xml');
+    cluster.cib = xmlOf(
+      CIB.replace('<status/>', '<status><node_state id="1" uname="node1"/></status>'),
+    );
+    const ended = callTool('cibadmin --replace --xml-file whole.xml', cluster.answers);
+    t.same([ended.code, ended.stderr], [0, '']);
+    t.notOk(ended.asked.some(({ name }) => /^cib\.(replace|change)$/.test(name)));
+    t.end();
+  },
+);
 
-void t.test('what would be wrong is refused, each fault in a sentence', (t) => {
+void t.test('an invalid change is rejected with one message per error', (t) => {
   const { answers } = oneCluster(xmlOf(CIB));
   const wrong = LOCATION.replace('r1', 'r2');
   const ended = callTool(['cibadmin', '-C', '-o', 'constraints', '-X', wrong], answers);
@@ -130,19 +133,23 @@ void t.test('crm_verify', (t) => {
   );
   t.equal(callTool('crm_verify -x nosuch.xml', answers).code, 1);
   const live = { ...answers, 'cluster.status': () => ok({ quorum: { device: null } } as never) };
-  t.equal(callTool('crm_verify -L', live).code, 78, 'fencing is on, and there is no device');
+  t.equal(callTool('crm_verify -L', live).code, 78, 'fencing is enabled, but there is no device');
   t.equal(callTool(['crm_verify', '-X', '<a/>'], answers).code, 76);
   t.end();
 });
 
-void t.test('CIB_shadow names a copy, and the cluster is left alone', (t) => {
+void t.test('CIB_shadow selects a shadow copy and leaves the cluster unchanged', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const create = ['cibadmin', '-C', '-o', 'constraints', '-X', LOCATION];
   for (const [environment, path] of [
     [{ CIB_shadow: 'trial' }, '/var/lib/pacemaker/cib/shadow.trial'],
     [{ CIB_shadow: 'trial', CIB_shadow_dir: '/tmp', CIB_file: 'other.xml' }, '/tmp/shadow.trial'],
   ] as const) {
-    t.equal(callTool(create, cluster.answers, environment).code, 105, 'there is none yet');
+    t.equal(
+      callTool(create, cluster.answers, environment).code,
+      105,
+      'the shadow file does not exist yet',
+    );
     saveCib(cluster, path);
     t.equal(callTool(create, cluster.answers, environment).code, 0);
     t.match(cluster.files.get(path), LOCATION);
@@ -151,13 +158,16 @@ void t.test('CIB_shadow names a copy, and the cluster is left alone', (t) => {
   t.end();
 });
 
-void t.test('a file as an editor of Windows saves it is read, or its character is named', (t) => {
-  const text = CIB.replace('type="Dummy"', 'type="Dummy" description="für später"');
-  const query = (bytes: Buffer): ReturnType<typeof callTool> =>
-    callTool('cibadmin -Q', { 'file.read': () => ok(bytes) }, { CIB_file: 'cib.xml' });
-  t.match(query(Buffer.from(`\ufeff${text}`, 'utf16le')).stdout, 'für später');
-  const guessed = query(Buffer.from(text, 'latin1'));
-  t.not(guessed.code, 0);
-  t.match(guessed.stderr, /cib\.xml: line 2, column \d+: the byte 0xfc .*"ü" in Windows-1252/);
-  t.end();
-});
+void t.test(
+  'a file saved by a Windows editor is read, or the invalid character is reported',
+  (t) => {
+    const text = CIB.replace('type="Dummy"', 'type="Dummy" description="für später"');
+    const query = (bytes: Buffer): ReturnType<typeof callTool> =>
+      callTool('cibadmin -Q', { 'file.read': () => ok(bytes) }, { CIB_file: 'cib.xml' });
+    t.match(query(Buffer.from(`\ufeff${text}`, 'utf16le')).stdout, 'für später');
+    const guessed = query(Buffer.from(text, 'latin1'));
+    t.not(guessed.code, 0);
+    t.match(guessed.stderr, /cib\.xml: line 2, column \d+: the byte 0xfc .*"ü" in Windows-1252/);
+    t.end();
+  },
+);

@@ -1,4 +1,7 @@
-/** The recorded session of `cibadmin` (C12), again with ours: the same answers, but for those named. */
+/**
+ * Replays the recorded `cibadmin` session (C12) against Holdfast's tool. The results must match, except for those
+ * listed in `OTHERWISE`.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -11,7 +14,7 @@ const read = (name: string): string => readFileSync(join(SHARED, FOLDER, name), 
 
 type Recorded = { readonly line: string; readonly output: string; readonly code: number };
 
-/** `$ command`, its output, cut short where it was long, and `rc=N`. */
+/** Parses a recorded session. Each entry has `$ command`, its output (truncated if long), and `rc=N`. */
 function recordedSession(text: string): readonly Recorded[] {
   return [...text.matchAll(/^\$ (.*)\n([^]*?)rc=(\d+)$/gm)].map(
     ([, line = '', output = '', code]) => ({
@@ -22,7 +25,10 @@ function recordedSession(text: string): readonly Recorded[] {
   );
 }
 
-/** XML was one word; what stands behind it are options again. */
+/**
+ * Splits a recorded command line into arguments. The XML after `-X` is one argument, and any text after it holds
+ * further options.
+ */
 function wordsOf(line: string): readonly string[] {
   const [before = '', after] = line.split(/ -X (?=<)/);
   if (after === undefined) return before.split(' ');
@@ -44,7 +50,7 @@ function startCib(): OneCluster {
   );
 }
 
-/** Why ours answers otherwise, and with which code. */
+/** Commands for which Holdfast differs from Pacemaker, with the expected exit code and the reason. */
 const OTHERWISE: readonly (readonly [line: RegExp, code: number, why: string])[] = [
   [/-Q -o nosuch/, 105, 'a section that does not exist is not the whole CIB'],
   [/-X <cib admin_epoch="1"/, 3, 'the term decides, not admin_epoch'],
@@ -52,7 +58,7 @@ const OTHERWISE: readonly (readonly [line: RegExp, code: number, why: string])[]
   [/-o status/, 3, 'the status is what nodes report'],
 ];
 
-/** Their output is of their whole CIB: the code alone counts. */
+/** Commands whose output depends on Pacemaker's entire CIB. Only their exit code is compared. */
 const WHOLE = /-Q -l -n|-Q -t 1 -n|-[56] -x/;
 
 function prepareFiles(cluster: OneCluster, line: string): void {
@@ -67,28 +73,32 @@ function prepareFiles(cluster: OneCluster, line: string): void {
 const withVersionsLeftOut = (text: string): string =>
   text.replace(/(<(?:source|target)) [^>]*>/g, '$1/>');
 
-void t.test('the recorded session', { skip: missing({ shared: [FOLDER] }) }, (t) => {
-  const cluster = startCib();
-  const session = recordedSession(read('cibadmin.out'));
-  t.equal(session.length, 41);
-  for (const { line, output, code } of session) {
-    prepareFiles(cluster, line);
-    const ours = callTool(wordsOf(line), cluster.answers);
-    if (line.startsWith('crm_diff -o a.xml -n b.xml')) cluster.files.set('p.xml', ours.stdout);
-    const otherwise = OTHERWISE.find(([pattern]) => pattern.test(line));
-    if (otherwise !== undefined) {
-      t.equal(ours.code, otherwise[1], `${line}: ${otherwise[2]}`);
-      continue;
+void t.test(
+  'the results match the recorded session',
+  { skip: missing({ shared: [FOLDER] }) },
+  (t) => {
+    const cluster = startCib();
+    const session = recordedSession(read('cibadmin.out'));
+    t.equal(session.length, 41);
+    for (const { line, output, code } of session) {
+      prepareFiles(cluster, line);
+      const ours = callTool(wordsOf(line), cluster.answers);
+      if (line.startsWith('crm_diff -o a.xml -n b.xml')) cluster.files.set('p.xml', ours.stdout);
+      const otherwise = OTHERWISE.find(([pattern]) => pattern.test(line));
+      if (otherwise !== undefined) {
+        t.equal(ours.code, otherwise[1], `${line}: ${otherwise[2]}`);
+        continue;
+      }
+      t.equal(ours.code, code, `${line}\n${ours.stderr}`);
+      if (WHOLE.test(line)) continue;
+      const [first = ''] = output.split('\n');
+      const isError = /^Call |^Couldn't /.test(first);
+      if (isError) t.ok(ours.stderr.startsWith(`${first}\n`), `${line}: ${first}`);
+      // Holdfast lists the errors instead of printing a rejected CIB.
+      const rest = isError ? output.slice(first.length + 1) : output;
+      if (code !== 78 && code !== 107)
+        t.equal(withVersionsLeftOut(ours.stdout), withVersionsLeftOut(rest), line);
     }
-    t.equal(ours.code, code, `${line}\n${ours.stderr}`);
-    if (WHOLE.test(line)) continue;
-    const [first = ''] = output.split('\n');
-    const isError = /^Call |^Couldn't /.test(first);
-    if (isError) t.ok(ours.stderr.startsWith(`${first}\n`), `${line}: ${first}`);
-    // A refused CIB is not shown: the faults are named instead.
-    const rest = isError ? output.slice(first.length + 1) : output;
-    if (code !== 78 && code !== 107)
-      t.equal(withVersionsLeftOut(ours.stdout), withVersionsLeftOut(rest), line);
-  }
-  t.end();
-});
+    t.end();
+  },
+);

@@ -1,4 +1,4 @@
-/** Two nodes in memory that answer what tools ask, as a daemon would. */
+/** An in-memory two-node cluster that handles tool requests as the daemon would. */
 import { ok } from '@holdfast/base';
 import { changeChild, firstChild, formatXml, parseXml, readCibElement } from '@holdfast/cib';
 import type { Answers } from './call.js';
@@ -24,7 +24,7 @@ type Values = Record<string, string>;
 
 export type FakeCluster = { readonly answers: Answers; readonly document: () => string };
 
-/** `statuses`: transient attributes to begin with, by node. */
+/** Creates the cluster. `statuses` holds the initial transient attributes, by node. */
 export function fakeCluster(statuses: Readonly<Record<string, Values>> = {}): FakeCluster {
   const parsed = parseXml(DOCUMENT);
   if (!parsed.ok) throw new Error('the test writes no XML');

@@ -1,4 +1,6 @@
-/** Corosync's tools, as they print where a real Corosync 3.1.7 runs with the same file. */
+/**
+ * Tests that the Corosync tools print the same output as with a real Corosync 3.1.7 and the same configuration file.
+ */
 import { ok } from '@holdfast/base';
 import { parseCorosyncConf } from '@holdfast/corosync-conf';
 import type { ClusterStatus } from '@holdfast/ipc';
@@ -104,7 +106,7 @@ ${MEMBERS}`,
   t.end();
 });
 
-void t.test('without quorum the exit code says so', (t) => {
+void t.test('the exit code indicates missing quorum', (t) => {
   const quorum = { ...STATUS.quorum, quorate: false, needed: 2 };
   const { code, stdout } = callTool('corosync-quorumtool', answers({ ...STATUS, quorum }));
   t.equal(code, 2);

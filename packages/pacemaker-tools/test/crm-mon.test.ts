@@ -48,7 +48,7 @@ function fromFile(line: string, cib: string): Ended {
 }
 
 void t.test(
-  'XML is what Pacemaker said of the same cluster',
+  "the XML output matches Pacemaker's for the same cluster",
   { skip: missing({ shared: RECORDED }) },
   (t) => {
     const said = readFileSync(join(SHARED, 'cases/runtime/tools-attributes.out'), 'utf8').split(
@@ -68,18 +68,22 @@ void t.test(
   },
 );
 
-void t.test('one line for monitoring', { skip: missing({ shared: RECORDED }) }, (t) => {
-  const { stdout } = callTool('crm_mon -s', live(recordedCib()));
-  t.equal(stdout, 'CLUSTER OK: 2 nodes online, 3 resource instances configured\n');
-  t.end();
-});
+void t.test(
+  'the simple status for monitoring is one line',
+  { skip: missing({ shared: RECORDED }) },
+  (t) => {
+    const { stdout } = callTool('crm_mon -s', live(recordedCib()));
+    t.equal(stdout, 'CLUSTER OK: 2 nodes online, 3 resource instances configured\n');
+    t.end();
+  },
+);
 
 const SMALL = `<cib validate-with="none" have-quorum="1" dc-uuid="1"><configuration><crm_config/>
 <nodes><node id="1" uname="node1"/></nodes><resources/>
 <constraints><rsc_ticket id="t" rsc="x" ticket="siteA"/></constraints></configuration>
 <status><node_state id="1" uname="node1" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`;
 
-void t.test('a CIB comes from a pipe, and need not follow a schema', (t) => {
+void t.test('a CIB can be read from a pipe and need not follow a schema', (t) => {
   const { code, stdout, asked } = fromFile('crm_mon -1c', SMALL);
   t.equal(code, 0);
   t.same(asked, [{ name: 'file.read', params: { path: '/dev/fd/63' } }]);
@@ -88,7 +92,7 @@ void t.test('a CIB comes from a pipe, and need not follow a schema', (t) => {
   t.end();
 });
 
-void t.test('sections are added and left out in the order given', (t) => {
+void t.test('sections are included and excluded in the order given', (t) => {
   t.equal(
     fromFile('crm_mon -1 --exclude=all --include=nodes', SMALL).stdout,
     'Node List:\n  * Online: [ node1 ]\n',
@@ -100,7 +104,7 @@ void t.test('sections are added and left out in the order given', (t) => {
   t.end();
 });
 
-void t.test('fences are told as far as they are asked for', (t) => {
+void t.test('the fencing history is shown at the requested level', (t) => {
   const lines = (line: string): readonly string[] =>
     callTool(line, live(SMALL))
       .stdout.split('\n')
@@ -113,7 +117,7 @@ void t.test('fences are told as far as they are asked for', (t) => {
   t.end();
 });
 
-void t.test('in the background it writes a page again and again', (t) => {
+void t.test('in daemon mode, the page is rewritten periodically', (t) => {
   let page = '';
   const answers: Answers = {
     ...live(SMALL),
@@ -132,41 +136,48 @@ void t.test('in the background it writes a page again and again', (t) => {
   t.end();
 });
 
-void t.test('what is not there says so', (t) => {
+void t.test('an unsupported option is reported', (t) => {
   const { code, stderr } = fromFile('crm_mon -1W', SMALL);
   t.equal(code, 3);
   t.equal(stderr, 'crm_mon: --watch-fencing is not supported\n');
   t.end();
 });
 
-/** Of each kind of resource and trouble one, without what other versions word differently. */
+/**
+ * One case for each kind of resource and failure, excluding output that is worded differently in other Pacemaker
+ * versions.
+ */
 const ALIKE = ['bundle-interleave-promote', 'bug-cl-5212', 'cloned-group', 'ticket-clone-22'];
 
 const TOOL = '/usr/sbin/crm_mon';
 const needs = { packages: ['pacemaker-cli-utils'], shared: ['cases/scheduler/xml'] } as const;
 
-void t.test('recorded clusters look as in the installed crm_mon', { skip: missing(needs) }, (t) => {
-  for (const name of ALIKE) {
-    const path = join(SHARED, 'cases/scheduler/xml', `${name}.xml`);
-    // The word that the installed version knows.
-    const cib = readFileSync(path, 'utf8').replaceAll('"fencing-enabled"', '"stonith-enabled"');
-    const CIB_file = join(t.testdir({ 'cib.xml': cib }), 'cib.xml');
-    for (const words of [
-      ['-1'],
-      ['-1nA'],
-      ['-1rAcL'],
-      ['-1rRA'],
-      ['-1b'],
-      ['-1nbr'],
-      ['--output-as=xml'],
-    ]) {
-      const theirs = spawnSync(TOOL, words, { env: { CIB_file }, encoding: 'utf8' }).stdout;
-      const ours = fromFile(['crm_mon', ...words].join(' '), cib).stdout;
-      t.equal(withoutTime(ours), withoutTime(theirs), `${name} ${words.join(' ')}`);
+void t.test(
+  'the output for recorded clusters matches the installed crm_mon',
+  { skip: missing(needs) },
+  (t) => {
+    for (const name of ALIKE) {
+      const path = join(SHARED, 'cases/scheduler/xml', `${name}.xml`);
+      // Use the property name that the installed version supports.
+      const cib = readFileSync(path, 'utf8').replaceAll('"fencing-enabled"', '"stonith-enabled"');
+      const CIB_file = join(t.testdir({ 'cib.xml': cib }), 'cib.xml');
+      for (const words of [
+        ['-1'],
+        ['-1nA'],
+        ['-1rAcL'],
+        ['-1rRA'],
+        ['-1b'],
+        ['-1nbr'],
+        ['--output-as=xml'],
+      ]) {
+        const theirs = spawnSync(TOOL, words, { env: { CIB_file }, encoding: 'utf8' }).stdout;
+        const ours = fromFile(['crm_mon', ...words].join(' '), cib).stdout;
+        t.equal(withoutTime(ours), withoutTime(theirs), `${name} ${words.join(' ')}`);
+      }
     }
-  }
-  t.end();
-});
+    t.end();
+  },
+);
 
 function withoutTime(text: string): string {
   return text.replace(/Last updated:.*|<last_update .*|<pacemaker-result .*/g, '');

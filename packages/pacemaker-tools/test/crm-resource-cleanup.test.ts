@@ -1,4 +1,4 @@
-/** `crm_resource --refresh` answers when the cluster has probed again. */
+/** Tests that `crm_resource --refresh` returns once the cluster has probed the resource again. */
 import { ok } from '@holdfast/base';
 import t from 'tap';
 import { callTool, type Ended } from './call.js';
@@ -15,13 +15,16 @@ const CIB = `<cib have-quorum="1" dc-uuid="2"><configuration><crm_config/>
 ${HISTORY}</lrm_resources></lrm></node_state>
 <node_state id="2" uname="node2" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`;
 
-/** The cleanup removes the history of `web`; a probe's result is there `probedAfter` rests later. */
+/**
+ * Refreshes `web`. The cleanup removes its history, and the probe result appears after `probedAfter` polling
+ * intervals.
+ */
 function refreshWeb(cib: string, probedAfter = Infinity): Ended & { readonly rests: number } {
   const cluster = oneCluster(xmlOf(cib));
   let rests = 0;
   const ended = callTool('crm_resource --refresh -r web', {
     ...cluster.answers,
-    // As a node says that is not the DC.
+    // A node that is not the DC reports this state.
     'cluster.status': () => ok({ controller: 'idle' } as never),
     'resource.cleanup': () => {
       cluster.cib = xmlOf(cib.replace(HISTORY, ''));
@@ -36,14 +39,14 @@ function refreshWeb(cib: string, probedAfter = Infinity): Ended & { readonly res
   return { ...ended, rests };
 }
 
-void t.test('it waits for a DC that takes its time to decide', (t) => {
+void t.test('the refresh waits for a DC that is slow to schedule', (t) => {
   const { rests, stdout } = refreshWeb(CIB, 40);
   t.equal(rests, 40);
   t.match(stdout, 'Waiting for 1 reply from the controller\n... got reply (done)\n');
   t.end();
 });
 
-void t.test('it does not wait for what is never probed', (t) => {
+void t.test('the refresh does not wait for a resource that is never probed', (t) => {
   const online = 'in_ccm="true" crmd="online"';
   const noProbes = `<crm_config><cluster_property_set id="o">
     <nvpair id="o-p" name="enable-startup-probes" value="false"/></cluster_property_set></crm_config>`;
@@ -63,7 +66,7 @@ void t.test('it does not wait for what is never probed', (t) => {
   t.end();
 });
 
-void t.test('it waits a minute at most for an agent that hangs', (t) => {
+void t.test('the refresh waits at most one minute for a hung agent', (t) => {
   const { rests, stdout, code } = refreshWeb(CIB);
   t.equal(code, 0);
   t.equal(rests, 300);

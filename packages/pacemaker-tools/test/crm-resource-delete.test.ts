@@ -8,7 +8,7 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_
 <clone id="pings"><primitive id="ping" class="ocf" provider="pacemaker" type="ping"/></clone>
 </resources><constraints/></configuration><status/></cib>`;
 
-void t.test('a resource is deleted, if it is what the caller takes it for', (t) => {
+void t.test('a resource is deleted only if it has the given type', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const run = (words: string): unknown => callTool(`crm_resource ${words}`, cluster.answers);
   const untyped = { code: 105, stderr: /You need to specify a resource type with -t/ };

@@ -1,8 +1,8 @@
-/** `crm_resource`: which of several parameters is meant. */
+/** Tests how `crm_resource` selects one of several parameters with the same name. */
 import t from 'tap';
 import { CibFile } from './cib-file.js';
 
-void t.test('a set or a pair may be chosen by its id', (t) => {
+void t.test('a set or an nvpair can be selected by ID', (t) => {
   const file = new CibFile();
   t.equal(
     file.run('crm_resource -r web -p user -v www --set-name own --nvpair own-user').stdout,
@@ -18,7 +18,7 @@ void t.test('a set or a pair may be chosen by its id', (t) => {
     /id="web-port" name="port" value="80"[^]*id="own-port" name="port" value="81"/,
   );
   const several = file.run('crm_resource -r web -d port --nvpair nothing');
-  t.equal(several.stdout, '', 'there is none of that id');
+  t.equal(several.stdout, '', 'no nvpair has that ID');
   t.equal(
     file.run('crm_resource -r web -d port -i web-port').stdout,
     "Deleted 'web' option: id=web-port name=port\n",
@@ -28,7 +28,7 @@ void t.test('a set or a pair may be chosen by its id', (t) => {
   t.end();
 });
 
-void t.test('what is missing says what to type instead', (t) => {
+void t.test('an unsupported option names the command to use instead', (t) => {
   const file = new CibFile();
   for (const [words, instead] of [
     ['--digests -r web -N node1', 'crm configure simulate'],

@@ -14,7 +14,7 @@ const RESOURCES = /<resources>[^]*<.resources>/;
 const NEEDS = { shared: ['cases/runtime/config.xml', 'cases/runtime/tools-attributes.out'] };
 
 void t.test(
-  'agents read what Pacemaker said of the same cluster',
+  "the output that agents parse matches Pacemaker's for the same cluster",
   { skip: missing(NEEDS) },
   (t) => {
     const answers: Answers = { 'cib.read': () => ok(read(recordedCib())) };
@@ -42,7 +42,7 @@ function read(text: string) {
   return { cib, root, configuration: firstChild(root, 'configuration') };
 }
 
-void t.test('a resource that runs nowhere, and one that is not there', (t) => {
+void t.test('a stopped resource and an unknown resource are reported', (t) => {
   const file = new CibFile();
   t.equal(file.run('crm_resource -W -r pings').stdout, 'resource pings is NOT running\n');
   const { code, stderr } = file.run('crm_resource -W -r nosuch');
@@ -52,7 +52,7 @@ void t.test('a resource that runs nowhere, and one that is not there', (t) => {
   t.end();
 });
 
-void t.test('what agents set they read again', (t) => {
+void t.test('agents can read back the values that they set', (t) => {
   const file = new CibFile();
   const set = file.run('crm_resource -r web -z -p cpu -v 2');
   t.equal(
@@ -69,7 +69,7 @@ void t.test('what agents set they read again', (t) => {
   t.end();
 });
 
-void t.test('what is said of an instance is said of its clone', (t) => {
+void t.test('a meta attribute set on an instance is set on its clone', (t) => {
   const file = new CibFile();
   file.run('crm_resource -r ping -m -p target-role -v Stopped');
   t.match(
@@ -99,7 +99,7 @@ void t.test('a move is undone by --clear', (t) => {
   t.end();
 });
 
-void t.test('a ban for a time ends by itself', (t) => {
+void t.test('a ban with a lifetime expires automatically', (t) => {
   const file = new CibFile();
   file.run('crm_resource --ban -r web -N node1 --lifetime PT1H');
   t.match(file.constraints(), 'operation="lt" end="2026-11-23 23:17:30Z"/>');
@@ -108,7 +108,7 @@ void t.test('a ban for a time ends by itself', (t) => {
   t.end();
 });
 
-void t.test('a restart stops it, waits, and gives back the role it had', (t) => {
+void t.test('a restart stops the resource, waits, and restores its target role', (t) => {
   const stopped = CIB.replace(
     'operation_key="web_start_0" operation="start"',
     'operation_key="web_stop_0" operation="stop"',
@@ -140,12 +140,12 @@ void t.test('a restart stops it, waits, and gives back the role it had', (t) => 
   t.equal(code, 0);
   t.match(stdout, /\nweb was restarted\n$/);
   t.same(roles, ['Stopped', undefined]);
-  t.notMatch(configuration, 'meta_attributes', 'as it was before');
+  t.notMatch(configuration, 'meta_attributes', 'the configuration is as before');
   t.equal(looks, 3);
   t.end();
 });
 
-void t.test('failures are forgotten by the daemon, and looked for before the answer', (t) => {
+void t.test('a cleanup clears failures through the daemon and waits for the new probe', (t) => {
   const probed = CIB.replaceAll('"1:1:0:u"', '"1:2:7:u"').replace('web_start_0', 'web_monitor_0');
   const later = [CIB, CIB.replace(/<lrm_resource id="web"[^]*<.lrm_resource>/, ''), probed];
   let looks = 0;
@@ -164,7 +164,7 @@ void t.test('failures are forgotten by the daemon, and looked for before the ans
   t.equal(stdout, `${cleaned}Waiting for 1 reply from the controller\n... got reply (done)\n`);
   const params = { resource: 'web', user: 'root', onlyFailed: true };
   t.same(asked[1], { name: 'resource.cleanup', params });
-  t.equal(looks, 2, 'until it is on record again');
+  t.equal(looks, 2, 'the tool polls until the probe is recorded');
   const one = callTool('crm_resource -C -r pings -N node2 -n monitor -I 10s', answers);
   t.match(one.asked[1], { params: { resource: 'ping', node: 'node2', intervalMs: 10_000 } });
   const wrong = {
@@ -181,7 +181,7 @@ void t.test('failures are forgotten by the daemon, and looked for before the ans
   t.end();
 });
 
-void t.test('agents of this node, by name', (t) => {
+void t.test('the agents of the local node are listed by name', (t) => {
   const agents = ['ocf:heartbeat:IPaddr2', 'ocf:pacemaker:ping'];
   const answers: Answers = { 'agent.list': () => ok({ agents }) };
   t.equal(callTool('crm_resource --list-agents ocf', answers).stdout, 'IPaddr2\nping\n');
@@ -189,7 +189,7 @@ void t.test('agents of this node, by name', (t) => {
   t.end();
 });
 
-void t.test('crm_simulate says what would be done', (t) => {
+void t.test('crm_simulate shows the planned actions', (t) => {
   const answers: Answers = { 'cib.read': () => ok(read(CIB)) };
   const { stdout } = callTool('crm_simulate -Ls', answers);
   t.match(stdout, /Current cluster status:[^]*Assignment Scores:[^]*\nTransition Summary:\n/);
@@ -199,7 +199,7 @@ void t.test('crm_simulate says what would be done', (t) => {
   t.end();
 });
 
-void t.test('an agent is called on this node at an operator’s word', (t) => {
+void t.test('an operator can force an agent action on the local node', (t) => {
   const ended = { rc: 7, reason: '', output: 'no pid file' };
   const answers: Answers = {
     'cib.read': () => ok(read(CIB)),
@@ -248,7 +248,7 @@ const COLOCATED = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" a
 const PEER = '/usr/sbin/crm_resource';
 
 void t.test(
-  'constraints are told as by the installed crm_resource',
+  'constraints are printed as by the installed crm_resource',
   { skip: missing({ packages: ['pacemaker-cli-utils'] }) },
   (t) => {
     const CIB_file = join(t.testdir({ 'cib.xml': COLOCATED }), 'cib.xml');

@@ -1,4 +1,4 @@
-/** `crm_shadow`: from a copy to the cluster. */
+/** Tests `crm_shadow`, from creating a shadow copy to committing it to the cluster. */
 import { formatXml } from '@holdfast/cib';
 import t from 'tap';
 import { callTool, type Ended } from './call.js';
@@ -9,15 +9,15 @@ const CIB = `<cib admin_epoch="0" epoch="7" num_updates="2"><configuration><crm_
 const LOCATION = '<rsc_location id="l1" rsc="r1" node="node1" score="5"/>';
 const PATH = '/copies/shadow.trial';
 
-void t.test('what is changed in a copy comes to the cluster, and nothing else', (t) => {
+void t.test('a commit applies only the changes made in the shadow copy', (t) => {
   const cluster = oneCluster(xmlOf(CIB));
   const run = (line: string | readonly string[], copy?: string): Ended =>
     callTool(line, cluster.answers, { CIB_shadow_dir: '/copies', CIB_shadow: copy });
   const made = run('crm_shadow --create trial --batch');
   t.equal(made.code, 0, made.stderr);
   t.match(made.stdout, /^ {2}CIB_shadow=trial ; export CIB_shadow$/m);
-  t.match(made.asked.at(-1), { params: { isSecret: true } }, 'it may hold passwords');
-  t.equal(run('crm_shadow -c trial').code, 108, 'there is one');
+  t.match(made.asked.at(-1), { params: { isSecret: true } }, 'the copy may contain passwords');
+  t.equal(run('crm_shadow -c trial').code, 108, 'the copy already exists');
   t.equal(run('crm_shadow -w', 'trial').stdout, 'trial\n');
   t.equal(run('crm_shadow -F', 'trial').stdout, `${PATH}\n`);
   t.equal(run('crm_shadow -d', 'trial').code, 0);
@@ -26,14 +26,18 @@ void t.test('what is changed in a copy comes to the cluster, and nothing else', 
   t.match(run('crm_shadow -p', 'trial').stdout, LOCATION);
   t.match(run('crm_shadow -d', 'trial'), { code: 1, stdout: /operation="create"[^]*l1/ });
   t.notMatch(formatXml(cluster.cib), LOCATION);
-  t.equal(run('crm_attribute -n maintenance-mode -v true').code, 0, 'somebody else');
+  t.equal(
+    run('crm_attribute -n maintenance-mode -v true').code,
+    0,
+    'another user changes the live CIB',
+  );
 
-  t.equal(run('crm_shadow --commit trial').code, 64, 'only with --force');
+  t.equal(run('crm_shadow --commit trial').code, 64, 'a commit requires --force');
   const committed = run('crm_shadow --commit trial --force');
   t.equal(committed.code, 0, committed.stderr);
   t.match(formatXml(cluster.cib), LOCATION);
   t.match(formatXml(cluster.cib), 'maintenance-mode');
-  t.equal(run('crm_shadow -d', 'trial').code, 0, 'the copy is that of the cluster again');
+  t.equal(run('crm_shadow -d', 'trial').code, 0, 'the copy matches the cluster again');
 
   t.match(run('crm_shadow --delete trial --force', 'trial').stdout, 'unset CIB_shadow');
   t.same([...cluster.files.keys()], []);
@@ -41,7 +45,7 @@ void t.test('what is changed in a copy comes to the cluster, and nothing else', 
   t.end();
 });
 
-void t.test('wrong use says what is right', (t) => {
+void t.test('usage errors explain the correct usage', (t) => {
   const { answers } = oneCluster(xmlOf(CIB));
   for (const [line, code, said] of [
     ['crm_shadow', 64, 'specify a command'],

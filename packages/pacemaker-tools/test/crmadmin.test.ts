@@ -1,4 +1,4 @@
-/** `crmadmin`, as DRBD's handlers ask whether a peer lives (C5.8.4). */
+/** Tests `crmadmin` as DRBD's handlers use it to check whether a peer is alive (C5.8.4). */
 import { ok } from '@holdfast/base';
 import { firstChild, readCibElement } from '@holdfast/cib';
 import t from 'tap';
@@ -19,14 +19,14 @@ const ANSWERS: Answers = {
   'cluster.status': () => ok({ controller: 'transition' } as never),
 };
 
-void t.test('a controller that does not answer', (t) => {
+void t.test('an unreachable controller is reported as a timeout', (t) => {
   const ask = (node: string): readonly [number, string] => {
     const { code, stdout } = callTool(`crmadmin -S ${node} -t 1000ms`, ANSWERS);
     return [code, stdout];
   };
   t.same(ask('node1'), [0, 'Controller on node1 in state S_TRANSITION_ENGINE: ok\n']);
   t.same(ask('node2'), [0, 'Controller on node2 in state S_NOT_DC: ok\n']);
-  t.same(ask('node3'), [124, ''], 'at once, whatever the time given');
+  t.same(ask('node3'), [124, ''], 'the tool returns immediately, regardless of the timeout');
   t.same(ask('nobody'), [124, '']);
   t.equal(callTool('crmadmin -D', ANSWERS).stdout, 'Designated Controller is: node1\n');
   t.end();

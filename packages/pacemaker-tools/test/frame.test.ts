@@ -2,7 +2,7 @@ import t from 'tap';
 import { CRM_EXIT, TOOL_NAMES } from '#src/index.js';
 import { callTool } from './call.js';
 
-void t.test('a command that is still to come says so, and fails', (t) => {
+void t.test('a command that is not implemented yet reports this and fails', (t) => {
   for (const name of TOOL_NAMES) {
     const { code, stdout, stderr } = callTool([name, '--version']);
     if (code === CRM_EXIT.ok) t.match(stdout, /^Pacemaker 3\.\d+\.\d+\n/, name);
@@ -11,7 +11,7 @@ void t.test('a command that is still to come says so, and fails', (t) => {
   t.end();
 });
 
-void t.test('a name that is no command', (t) => {
+void t.test('an unknown command name is reported as unsupported', (t) => {
   t.equal(callTool('crm_ticket -L').code, CRM_EXIT.unsupported);
   t.end();
 });

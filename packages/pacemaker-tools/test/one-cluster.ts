@@ -1,4 +1,4 @@
-/** A cluster of one CIB for tools: it answers what they ask, and keeps what they change. */
+/** A mock cluster with a single CIB, which handles tool requests and stores their changes. */
 import { fail, ok, type Result } from '@holdfast/base';
 import {
   applyCibChange,
@@ -32,7 +32,7 @@ export function xmlOf(text: string): XmlElement {
   return parsed.value;
 }
 
-/** What a daemon makes of such a request. */
+/** Returns the result that the daemon would produce for a `cib.change` request. */
 export function changedConfiguration(
   cib: XmlElement,
   { before, after }: Pick<ToolRequests['cib.change']['params'], 'before' | 'after'>,

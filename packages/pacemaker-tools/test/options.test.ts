@@ -46,7 +46,7 @@ for (const [line, expected, why] of ROWS)
     t.end();
   });
 
-void t.test('no tool spells two options alike', (t) => {
+void t.test('no tool has two options with the same spelling', (t) => {
   for (const [program, { options }] of Object.entries(TOOLS)) {
     const all = Object.values(options).flatMap(({ spelled }) => spelled.split(' '));
     t.same(

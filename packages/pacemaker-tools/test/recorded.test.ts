@@ -1,4 +1,4 @@
-/** The same calls as were recorded of Pacemaker 2.1.5 print the same lines and end with the same codes. */
+/** Tests that calls recorded with Pacemaker 2.1.5 produce the same output and exit codes with Holdfast. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missing, SHARED } from '@holdfast/base/test/needs.js';
@@ -10,7 +10,10 @@ const FOLDER = 'cases/runtime';
 const skip = missing({ shared: [FOLDER] });
 const AGENT = { OCF_RESOURCE_INSTANCE: 's' };
 
-/** Lines of a section of the recording; success is what every line without a code means. */
+/**
+ * Returns the lines of one section of the recording. The `rc=0` lines are dropped, so a missing exit code means
+ * success.
+ */
 function recorded(file: string, from: string, to: string): readonly string[] {
   const lines = readFileSync(join(SHARED, FOLDER, file), 'utf8').split('\n');
   const start = lines.indexOf(from);
@@ -82,7 +85,7 @@ const SECTIONS: readonly (readonly [from: string, to: string, rows: readonly Row
   ],
 ];
 
-/** Of this section the recording goes on with what the CIB holds. */
+/** Number of lines to compare in the attrd section. The rest of that section shows the contents of the CIB. */
 const ATTRD_LINES = 7;
 
 for (const [from, to, rows] of SECTIONS)
@@ -92,7 +95,7 @@ for (const [from, to, rows] of SECTIONS)
     t.end();
   });
 
-void t.test('calls that the recording names', { skip }, (t) => {
+void t.test('the commands listed in the recording produce the same output', { skip }, (t) => {
   const text = readFileSync(join(SHARED, FOLDER, 'tools-resource-stonith.out'), 'utf8');
   const calls = text
     .split(/^\$ /m)

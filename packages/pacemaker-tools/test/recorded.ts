@@ -1,9 +1,9 @@
-/** The cluster of two nodes on which Pacemaker's commands were recorded (C12). */
+/** The two-node cluster on which Pacemaker's commands were recorded (C12). */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '@holdfast/base/test/needs.js';
 
-/** `r1` runs on node1; the clone `sc` is promoted there. */
+/** Returns the recorded CIB, in which `r1` runs on node1 and the clone `sc` is promoted there. */
 export function recordedCib(): string {
   const read = (name: string): string => readFileSync(join(SHARED, 'cases/runtime', name), 'utf8');
   const nodes = '<nodes><node id="1" uname="node1"/><node id="2" uname="node2"/></nodes>';

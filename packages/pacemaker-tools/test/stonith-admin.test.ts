@@ -1,4 +1,4 @@
-/** Against what `stonith_admin` of Pacemaker 2.1.5 prints with the same devices. */
+/** Compares the output with that of `stonith_admin` from Pacemaker 2.1.5 with the same devices. */
 import t from 'tap';
 import { fail, ok } from '@holdfast/base';
 import type { FenceRecord } from '@holdfast/ipc';
@@ -66,7 +66,7 @@ void t.test('answers', (t) => {
   t.end();
 });
 
-void t.test('what was just done is not done again', (t) => {
+void t.test('fencing is skipped if the node was fenced within the tolerance', (t) => {
   const asked = (tolerance: string): readonly string[] =>
     callTool(`stonith_admin --tolerance ${tolerance} --tag drbd --fence node2`, ANSWERS).asked.map(
       ({ name }) => name,

@@ -1,4 +1,4 @@
-/** What waits for the cluster ends when it has nothing left to do, and not before. */
+/** Tests that commands that wait for the cluster return when it has nothing left to do, and not before. */
 import { ok } from '@holdfast/base';
 import { firstChild, readCib } from '@holdfast/cib';
 import type { ToolCib } from '@holdfast/pacemaker-tools';
@@ -13,7 +13,7 @@ function toolCibOf(text: string): ToolCib {
   return { cib, root, configuration: firstChild(root, 'configuration') };
 }
 
-void t.test('the whole cluster is waited for, and not for ever', (t) => {
+void t.test('--wait waits for the whole cluster, up to the timeout', (t) => {
   let looks = 0;
   const start = Date.UTC(2026, 10, 23, 22, 17, 30);
   const answers = (busyLooks: number): Answers => ({
@@ -31,7 +31,7 @@ void t.test('the whole cluster is waited for, and not for ever', (t) => {
   t.end();
 });
 
-void t.test('a node that does not decide asks the scheduler what is left to do', (t) => {
+void t.test('a node that is not the DC runs the scheduler to find the remaining actions', (t) => {
   const start = Date.UTC(2026, 10, 23, 22, 17, 30);
   const idle = CIB.replace(/<resources>[^]*<.resources>/, '<resources/>').replace(
     /<lrm id="1">[^]*<.lrm>/,
@@ -57,20 +57,20 @@ void t.test('a node that does not decide asks the scheduler what is left to do',
     '<crm_config><cluster_property_set id="o"><nvpair id="d" name="transition-delay" value="2min"/></cluster_property_set></crm_config>',
   );
   const onOther = { controller: 'idle', dc: 'node2' };
-  t.ok(waited({ ...onOther, cibAt: () => idle }) <= 1000, 'nothing is to be done');
+  t.ok(waited({ ...onOther, cibAt: () => idle }) <= 1000, 'there is nothing to do');
   const busyFor = (until: number, cib: string) => (ms: number) => (ms < until ? cib : idle);
   const late = waited({ ...onOther, cibAt: busyFor(8000, CIB) });
-  t.ok(late >= 8000 && late < 12_000, `the other node begins after a while: ${late}`);
+  t.ok(late >= 8000 && late < 12_000, `the DC starts late: ${late}`);
   const delay = waited({ ...onOther, cibAt: busyFor(110_000, delayed) });
-  t.ok(delay >= 110_000, `it waits for further events first: ${delay}`);
+  t.ok(delay >= 110_000, `the DC waits for transition-delay first: ${delay}`);
   const givenUp = waited({ ...onOther, cibAt: () => CIB });
-  t.ok(givenUp < 30_000, `the other node does not do it: ${givenUp}`);
+  t.ok(givenUp < 30_000, `the DC never acts: ${givenUp}`);
   const alone = waited({ controller: 'waiting', dc: null, cibAt: () => CIB });
   t.ok(alone < 10_000, `there is no cluster to wait for: ${alone}`);
   t.end();
 });
 
-void t.test('a cleanup waits as long as the cluster puts its decision off', (t) => {
+void t.test('a cleanup waits as long as the cluster delays its transition', (t) => {
   const forgotten = CIB.replace(/<lrm_resource id="web"[^]*<.lrm_resource>/, '').replace(
     '<crm_config/>',
     '<crm_config><cluster_property_set id="o"><nvpair id="d" name="transition-delay" value="90s"/></cluster_property_set></crm_config>',

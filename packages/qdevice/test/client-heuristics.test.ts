@@ -1,4 +1,4 @@
-/** When the client has its heuristics run, and what it says while they run and after them. */
+/** Tests when the client runs its heuristics, and what it sends during and after a run. */
 import { milliseconds, nodeId } from '@holdfast/base';
 import type { QdeviceClientEffect, QdeviceHeuristicsConfig, QdeviceVote } from '@holdfast/qdevice';
 import t from 'tap';
@@ -20,7 +20,7 @@ function say(client: TestClient, vote: QdeviceVote): void {
   client.hear(100, { kind: 'vote-info', seq: 1, vote, ringId: { nodeId: 1, seq: 4 } });
 }
 
-/** It has reported ring 4 with both nodes, after the first run has passed. */
+/** Returns a client that has reported ring 4 with both nodes after its first heuristics run passed. */
 function reported(heuristics: QdeviceHeuristicsConfig = HEURISTICS): TestClient {
   const client = testClient({ heuristics });
   client.join(0, 4, [1, 2]);
@@ -33,31 +33,37 @@ function goAlone(client: TestClient): readonly QdeviceClientEffect[] {
   return client.give(200, { kind: 'membership', ringSeq: 8, members: [nodeId(1)] });
 }
 
-void t.test('they go with every report, and alone where they change', (t) => {
-  const client = reported();
-  t.match(client.sent().slice(2), [
-    { listType: 'initial-config' },
-    { listType: 'membership', heuristics: 'pass' },
-  ]);
-  const { commands } = HEURISTICS;
-  t.match(runsIn(client.give(2100, { kind: 'tick' })), [{ run: 2, timeoutMs: 500, commands }]);
-  const effects = client.give(2200, { kind: 'heuristics', run: 2, failure: FAILED });
-  t.match(client.sent(), [{ kind: 'heuristics-change', heuristics: 'fail' }]);
-  t.match(effects[0], { severity: 'warning', text: FAILED });
-  t.end();
-});
+void t.test(
+  'the heuristics result is sent with every report, and separately when it changes',
+  (t) => {
+    const client = reported();
+    t.match(client.sent().slice(2), [
+      { listType: 'initial-config' },
+      { listType: 'membership', heuristics: 'pass' },
+    ]);
+    const { commands } = HEURISTICS;
+    t.match(runsIn(client.give(2100, { kind: 'tick' })), [{ run: 2, timeoutMs: 500, commands }]);
+    const effects = client.give(2200, { kind: 'heuristics', run: 2, failure: FAILED });
+    t.match(client.sent(), [{ kind: 'heuristics-change', heuristics: 'fail' }]);
+    t.match(effects[0], { severity: 'warning', text: FAILED });
+    t.end();
+  },
+);
 
-void t.test('a report waits for its own run; in mode sync there is no other', (t) => {
-  const client = reported({ ...HEURISTICS, intervalMs: undefined });
-  client.sent();
-  t.match(runsIn(goAlone(client)), [{ run: 2, timeoutMs: 1500 }]);
-  client.give(300, { kind: 'heuristics', run: 1, failure: undefined });
-  t.same(client.sent(), [], 'an older result');
-  client.give(400, { kind: 'heuristics', run: 2, failure: FAILED });
-  t.match(client.sent(), [{ listType: 'membership', ringId: { seq: 8 }, heuristics: 'fail' }]);
-  t.same(runsIn(client.give(3900, { kind: 'tick' })), []);
-  t.end();
-});
+void t.test(
+  'a report waits for its own heuristics run, and sync mode has no periodic runs',
+  (t) => {
+    const client = reported({ ...HEURISTICS, intervalMs: undefined });
+    client.sent();
+    t.match(runsIn(goAlone(client)), [{ run: 2, timeoutMs: 1500 }]);
+    client.give(300, { kind: 'heuristics', run: 1, failure: undefined });
+    t.same(client.sent(), [], 'an older result is ignored');
+    client.give(400, { kind: 'heuristics', run: 2, failure: FAILED });
+    t.match(client.sent(), [{ listType: 'membership', ringId: { seq: 8 }, heuristics: 'fail' }]);
+    t.same(runsIn(client.give(3900, { kind: 'tick' })), []);
+    t.end();
+  },
+);
 
 void t.test('only a node that had the vote waits, and keeps its watchdog fed meanwhile', (t) => {
   const rows = [
@@ -76,7 +82,7 @@ void t.test('only a node that had the vote waits, and keeps its watchdog fed mea
   t.end();
 });
 
-void t.test('a reload that changes them keeps the connection and the vote', (t) => {
+void t.test('a reload that changes the heuristics keeps the connection and the vote', (t) => {
   const client = reported();
   say(client, 'ack');
   client.sent();
@@ -86,9 +92,13 @@ void t.test('a reload that changes them keeps the connection and the vote', (t) 
   t.match(configure({ ...HEURISTICS, commands }), [{ kind: 'run-heuristics', run: 2, commands }]);
   configure(undefined);
   const sent = client.sent();
-  t.match(sent, [{ listType: 'membership', heuristics: undefined }], 'off: the server forgets');
+  t.match(
+    sent,
+    [{ listType: 'membership', heuristics: undefined }],
+    'disabling the heuristics clears the result on the server',
+  );
   client.give(300, { kind: 'heuristics', run: 2, failure: FAILED });
-  t.same(client.sent(), [], 'the run that was under way says nothing');
+  t.same(client.sent(), [], 'the result of the run in progress is discarded');
   t.match(configure(HEURISTICS), [{ kind: 'run-heuristics', run: 4 }]);
   client.give(400, { kind: 'heuristics', run: 4, failure: undefined });
   t.match(client.sent(), [{ kind: 'heuristics-change', heuristics: 'pass' }]);

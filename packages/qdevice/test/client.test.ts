@@ -1,4 +1,4 @@
-/** When the word of an arbitrator counts, and when it does not. */
+/** Tests when the client counts the vote of an arbitrator, and when it does not. */
 import t from 'tap';
 import { instant, nodeId } from '@holdfast/base';
 import type { QdeviceVote } from '@holdfast/qdevice';
@@ -18,7 +18,9 @@ function say(client: TestClient, atMs: number, ringSeq: number, vote: QdeviceVot
   client.hear(atMs, { kind: 'vote-info', seq: 1, vote, ringId: { nodeId: 1, seq: ringSeq } });
 }
 
-/** Connected since 0 in a ring of both, and long enough for every vote to count. */
+/**
+ * Returns a client that has been connected since time 0 in a ring of both nodes, long enough for every vote to count.
+ */
 function settled(): TestClient {
   const client = testClient();
   client.join(0, 4, BOTH);
@@ -27,7 +29,7 @@ function settled(): TestClient {
   return client;
 }
 
-/** Heartbeats, all of them answered. */
+/** Runs heartbeats for the given period and responds to all of them. */
 function beat(client: TestClient, fromMs: number, toMs: number): void {
   for (let atMs = fromMs; atMs <= toMs; atMs += HEARTBEAT_MS / 2) {
     client.give(atMs, { kind: 'tick' });
@@ -37,7 +39,7 @@ function beat(client: TestClient, fromMs: number, toMs: number): void {
   }
 }
 
-void t.test('sends what corosync-qdevice sends, byte for byte', (t) => {
+void t.test('the client sends the same bytes as corosync-qdevice', (t) => {
   const client = testClient();
   client.join(0, 5, ALONE);
   client.give(0, { kind: 'quorum', isQuorate: false, nodes: [{ nodeId: 1, state: 'member' }] });
@@ -66,63 +68,73 @@ void t.test('sends what corosync-qdevice sends, byte for byte', (t) => {
   t.end();
 });
 
-void t.test('a vote is for one ring', (t) => {
+void t.test('a vote applies to only one ring', (t) => {
   const client = settled();
   say(client, 20_000, 4, 'ack');
   t.equal(client.vote(), 'yes');
   client.join(20_100, 8, ALONE);
-  t.equal(client.vote(), 'waiting', 'it ends with its ring');
+  t.equal(client.vote(), 'waiting', 'the vote ends with its ring');
   say(client, 20_200, 4, 'ack');
-  t.equal(client.vote(), 'waiting', 'a late word about the old ring says nothing');
+  t.equal(client.vote(), 'waiting', 'a late vote for the old ring is ignored');
   say(client, 20_300, 8, 'ack');
   t.equal(client.vote(), 'yes');
   t.end();
 });
 
-void t.test('a vote ends one heartbeat after the last request that was answered', (t) => {
-  const client = settled();
-  say(client, 20_000, 4, 'ack');
-  client.give(24_000, { kind: 'tick' });
-  t.equal(client.vote(), 'yes');
-  const effects = client.give(28_000, { kind: 'tick' });
-  t.match(
-    effects.filter(({ kind }) => kind === 'vote'),
-    [{ cast: 'none' }],
-  );
-  t.end();
-});
+void t.test(
+  'a vote expires one heartbeat interval after the last request that got a reply',
+  (t) => {
+    const client = settled();
+    say(client, 20_000, 4, 'ack');
+    client.give(24_000, { kind: 'tick' });
+    t.equal(client.vote(), 'yes');
+    const effects = client.give(28_000, { kind: 'tick' });
+    t.match(
+      effects.filter(({ kind }) => kind === 'vote'),
+      [{ cast: 'none' }],
+    );
+    t.end();
+  },
+);
 
-void t.test('a process that was paused believes nothing that it finds in its socket', (t) => {
+void t.test('a process that was paused does not trust the messages queued in its socket', (t) => {
   const client = settled();
   client.join(20_100, 8, ALONE);
   client.give(24_000, { kind: 'tick' });
   say(client, 60_000, 8, 'ack');
   t.equal(client.vote(), 'none');
   client.hear(60_000, { kind: 'echo-reply', seq: 6 });
-  t.equal(client.vote(), 'none', 'the answer to a request from before the pause proves nothing');
+  t.equal(
+    client.vote(),
+    'none',
+    'the reply to a request from before the pause does not renew the vote',
+  );
   t.end();
 });
 
-void t.test('another life of the server may have given its vote to others', (t) => {
-  const rows = [
-    { members: ALONE, options: [], atMs: 1000, counts: 'waiting', why: 'others may believe it' },
-    { members: ALONE, options: [], atMs: 12_000, counts: 'yes', why: 'no longer' },
-    { members: BOTH, options: [], atMs: 1000, counts: 'yes', why: 'there are no others' },
-    { members: ALONE, options: [61_000], atMs: 1000, counts: 'yes', why: 'it would know' },
-  ];
-  for (const { members, options, atMs, counts, why } of rows) {
-    const client = testClient();
-    client.join(0, 4, members);
-    client.connect(0, options);
-    say(client, 500, 4, 'ack');
-    beat(client, 4000, atMs - 1);
-    client.give(atMs, { kind: 'tick' });
-    t.equal(client.vote(), counts, why);
-  }
-  t.end();
-});
+void t.test(
+  'a vote is delayed if a previous server instance may have voted for other nodes',
+  (t) => {
+    const rows = [
+      { members: ALONE, options: [], atMs: 1000, counts: 'waiting', why: 'others may believe it' },
+      { members: ALONE, options: [], atMs: 12_000, counts: 'yes', why: 'no longer' },
+      { members: BOTH, options: [], atMs: 1000, counts: 'yes', why: 'there are no others' },
+      { members: ALONE, options: [61_000], atMs: 1000, counts: 'yes', why: 'it would know' },
+    ];
+    for (const { members, options, atMs, counts, why } of rows) {
+      const client = testClient();
+      client.join(0, 4, members);
+      client.connect(0, options);
+      say(client, 500, 4, 'ack');
+      beat(client, 4000, atMs - 1);
+      client.give(atMs, { kind: 'tick' });
+      t.equal(client.vote(), counts, why);
+    }
+    t.end();
+  },
+);
 
-void t.test('a no is acknowledged when all members count it', (t) => {
+void t.test('a NACK is acknowledged once all members have counted it', (t) => {
   const client = settled();
   say(client, 20_000, 4, 'ack');
   client.give(20_010, { kind: 'counted', ringSeq: 4, cast: 'yes' });
@@ -135,7 +147,7 @@ void t.test('a no is acknowledged when all members count it', (t) => {
   t.end();
 });
 
-void t.test('the vote is given up before the connection', (t) => {
+void t.test('the vote is given up before the connection is closed', (t) => {
   const client = settled();
   say(client, 20_000, 4, 'ack');
   client.give(20_010, { kind: 'counted', ringSeq: 4, cast: 'yes' });
@@ -146,7 +158,7 @@ void t.test('the vote is given up before the connection', (t) => {
   t.end();
 });
 
-void t.test('a node alone keeps its vote when nodes come and go in the file', (t) => {
+void t.test('a lone node keeps its vote when the configured node list changes', (t) => {
   const client = settled();
   client.join(20_000, 8, ALONE);
   say(client, 20_000, 8, 'ack');
@@ -170,7 +182,7 @@ void t.test('the vote of another arbitrator does not count', (t) => {
   t.end();
 });
 
-void t.test('TLS as both sides want it', (t) => {
+void t.test('TLS is negotiated from the settings of both sides', (t) => {
   const rows = [
     { own: 'off', server: 'unsupported', then: 'init' },
     { own: 'off', server: 'supported', then: 'init' },
@@ -201,7 +213,7 @@ void t.test('TLS as both sides want it', (t) => {
   t.end();
 });
 
-void t.test('a server that cannot be used is tried again, and told of once', (t) => {
+void t.test('an unusable server is retried, and the error is logged once', (t) => {
   const client = testClient();
   client.join(0, 4, ALONE);
   const notes: unknown[] = [];
@@ -225,7 +237,7 @@ void t.test('a server that cannot be used is tried again, and told of once', (t)
   t.end();
 });
 
-void t.test('lms is asked again for as long as it has not said yes', (t) => {
+void t.test('with lms, the client keeps requesting the vote until it is granted', (t) => {
   const client = testClient({ algorithm: 'lms' });
   client.join(0, 4, BOTH);
   client.connect(0);

@@ -1,4 +1,7 @@
-/** The same drawn histories, told to our machine and to Debian's corosync-qnetd: both answer alike. */
+/**
+ * Sends the same random histories to Holdfast's server state machine and to Debian's corosync-qnetd, and checks that
+ * both respond identically.
+ */
 import { instant, prng } from '@holdfast/base';
 import { missing, PEERS } from '@holdfast/base/test/needs.js';
 import {
@@ -36,7 +39,7 @@ class OurServer {
   }
 }
 
-/** One line for each message, without what is ours alone. */
+/** Formats each message as one line, omitting Holdfast's extensions. */
 function words(answers: Answers): readonly string[] {
   return [...answers]
     .sort(([a], [b]) => a - b)
@@ -61,7 +64,9 @@ async function tellPeer(sockets: QnetdSockets, step: DrawnStep): Promise<Answers
   return step.kind === 'connect' ? new Map() : sockets.settle(step.client);
 }
 
-/** Each node acknowledges what it was told; that may bring more. */
+/**
+ * Returns the steps in which the nodes acknowledge the votes that they received. These can trigger further messages.
+ */
 function acknowledgements(answers: Answers): readonly DrawnStep[] {
   return [...answers].flatMap(([client, messages]) =>
     messages
@@ -73,15 +78,16 @@ function acknowledgements(answers: Answers): readonly DrawnStep[] {
 }
 
 /**
- * `lms` and `2nodelms` of corosync-qnetd answer a new list from the lists that it had before, and
- * correct themselves when the node asks again: only these answers are compared.
+ * Returns the responses that can be compared. In corosync-qnetd, `lms` and `2nodelms` respond to a new list based on
+ * the previous lists, and correct the result when the node requests the vote again. Only these later responses are
+ * compared.
  */
 function comparable(answers: Answers, algorithm: QdeviceAlgorithm): string {
   const lines = words(answers);
   return lines.filter((line) => algorithm !== 'lms' || line.includes('ask-for')).join('\n');
 }
 
-/** The first difference, with all that led to it; undefined where there is none. */
+/** Returns the first difference with the history that led to it, or undefined if there is none. */
 async function firstDifference(
   sockets: QnetdSockets,
   cluster: DrawnCluster,

@@ -1,4 +1,7 @@
-/** Live answers of corosync-qnetd 3.0.3 to nodes that were led by hand: Appendix C.0. */
+/**
+ * Checks the server against the responses that a real corosync-qnetd 3.0.3 gave to manually driven nodes (Appendix
+ * C.0).
+ */
 import { type QdeviceDecodeFault, QDEVICE_ERROR } from '#src/index.js';
 import t from 'tap';
 import { ArbiterBench, HEARTBEAT_MS, type NodeOptions } from './support/arbiter-bench.ts';
@@ -21,7 +24,7 @@ function pair(options: NodeOptions = {}): ArbiterBench {
   return bench;
 }
 
-void t.test('what comes out of turn is refused', (t) => {
+void t.test('out-of-order messages are refused', (t) => {
   const bench = new ArbiterBench();
   bench.step({ kind: 'connected', client: 1 });
   t.same(bench.say(1, INIT), ['1 init-reply 6']);
@@ -39,7 +42,7 @@ void t.test('what comes out of turn is refused', (t) => {
   t.end();
 });
 
-void t.test('a second node must fit to the first', (t) => {
+void t.test('a second node must be compatible with the first', (t) => {
   const rows: [NodeOptions & { readonly nodeId?: number }, number][] = [
     [{}, QDEVICE_ERROR.duplicateNodeId],
     [{ algorithm: 'lms' }, QDEVICE_ERROR.algorithmDiffers],
@@ -55,7 +58,7 @@ void t.test('a second node must fit to the first', (t) => {
   t.end();
 });
 
-void t.test('what cannot be read is answered, and the connection stays', (t) => {
+void t.test('an undecodable message gets an error reply, and the connection stays open', (t) => {
   const rows: [QdeviceDecodeFault, string][] = [
     [{ error: QDEVICE_ERROR.unsupportedMessage }, '1 server-error 4'],
     [{ error: QDEVICE_ERROR.messageTooLong }, '1 server-error 5'],
@@ -72,7 +75,7 @@ void t.test('what cannot be read is answered, and the connection stays', (t) => 
   t.end();
 });
 
-void t.test('ffsplit, both nodes in one ring', (t) => {
+void t.test('ffsplit: both nodes in one ring get the vote', (t) => {
   const bench = pair();
   t.same(bench.ring(1, 5, [1, 2]), ['1 node-list-reply wait-for-reply']);
   t.same(bench.ring(2, 5, [1, 2]), [
@@ -83,7 +86,7 @@ void t.test('ffsplit, both nodes in one ring', (t) => {
   t.end();
 });
 
-void t.test('ffsplit takes the vote away before it gives it', (t) => {
+void t.test('ffsplit revokes the vote from one node before it grants it to the other', (t) => {
   const bench = pair();
   bench.ring(1, 5, [1, 2]);
   bench.ring(2, 5, [1, 2]);
@@ -94,7 +97,7 @@ void t.test('ffsplit takes the vote away before it gives it', (t) => {
   t.end();
 });
 
-void t.test('ffsplit: heuristics beat the tie-breaker', (t) => {
+void t.test('ffsplit: heuristics take precedence over the tie-breaker', (t) => {
   const bench = pair();
   bench.ring(1, 9, [1], 'fail');
   t.same(bench.ring(2, 9, [2], 'pass'), ['1 vote-info nack', '2 node-list-reply no-change']);
@@ -102,7 +105,7 @@ void t.test('ffsplit: heuristics beat the tie-breaker', (t) => {
   t.end();
 });
 
-void t.test('ffsplit: the active node keeps its vote, if all nodes want that', (t) => {
+void t.test('ffsplit: the active node keeps its vote if all nodes request that', (t) => {
   for (const keepsActivePartition of [true, false]) {
     const bench = new ArbiterBench();
     bench.join(2, { keepsActivePartition });
@@ -122,7 +125,7 @@ void t.test('lms', (t) => {
   t.same(bench.ring(2, 9, [2]), ['2 node-list-reply wait-for-reply']);
   t.same(bench.ring(1, 9, [1]), ['1 node-list-reply wait-for-reply'], 'the known lists overlap');
   t.same(bench.ask(1), ['1 ask-for-vote-reply ack']);
-  t.same(bench.wait(1000), ['2 vote-info nack'], 'by the timer of the server');
+  t.same(bench.wait(1000), ['2 vote-info nack'], "the server's timer sends the vote");
   t.same(bench.ask(2), ['2 ask-for-vote-reply nack']);
   t.same(bench.close(1), []);
   t.same(bench.ask(2), ['2 ask-for-vote-reply ack']);

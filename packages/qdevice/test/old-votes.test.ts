@@ -1,8 +1,11 @@
-/** A vote that somebody may still count is given to nobody else: restarts and lost connections. */
+/**
+ * Tests that a vote that a node may still count is not given to another node, even after restarts and lost
+ * connections.
+ */
 import t from 'tap';
 import { ArbiterBench, HEARTBEAT_MS } from './support/arbiter-bench.ts';
 
-/** Node 2 goes on alone, with the vote. */
+/** Returns a bench in which node 2 runs alone and has the vote. */
 function nodeTwoAlone(): ArbiterBench {
   const bench = new ArbiterBench();
   bench.join(2);
@@ -11,17 +14,17 @@ function nodeTwoAlone(): ArbiterBench {
   return bench;
 }
 
-void t.test('an old vote outlives the arbitrator, and the other half waits', (t) => {
+void t.test('an old vote survives a restart of the arbitrator, and the other half waits', (t) => {
   const after = nodeTwoAlone().restart();
   after.join(1);
-  t.same(after.ring(1, 9, [1]), ['1 node-list-reply no-change'], 'node 2 may count its vote');
+  t.same(after.ring(1, 9, [1]), ['1 node-list-reply no-change'], 'node 2 may still count its vote');
   t.same(after.wait(HEARTBEAT_MS), []);
   after.echo(1);
-  t.same(after.wait(HEARTBEAT_MS), ['1 vote-info ack'], 'it has noticed by now');
+  t.same(after.wait(HEARTBEAT_MS), ['1 vote-info ack'], 'the vote of node 2 has expired by now');
   t.end();
 });
 
-void t.test('the node with the old vote comes back, and keeps it', (t) => {
+void t.test('the node with the old vote keeps it when it reconnects', (t) => {
   const after = nodeTwoAlone().restart();
   after.join(1);
   after.ring(1, 9, [1]);
@@ -31,7 +34,7 @@ void t.test('the node with the old vote comes back, and keeps it', (t) => {
   t.end();
 });
 
-void t.test('a node that is back counts its old vote until it has answered the next', (t) => {
+void t.test('a reconnected node holds its old vote until it acknowledges the next one', (t) => {
   const after = nodeTwoAlone().restart();
   after.join(1, { keepsActivePartition: false });
   after.join(2, { keepsActivePartition: false });
@@ -41,7 +44,7 @@ void t.test('a node that is back counts its old vote until it has answered the n
   t.end();
 });
 
-void t.test('an arbitrator without records does not know whether there are old votes', (t) => {
+void t.test('an arbitrator without records assumes that there may be old votes', (t) => {
   const unknown = new ArbiterBench('unknown');
   unknown.join(1);
   t.same(unknown.ring(1, 5, [1]), ['1 node-list-reply no-change']);
@@ -51,7 +54,7 @@ void t.test('an arbitrator without records does not know whether there are old v
   t.end();
 });
 
-void t.test('after both nodes were in one ring, either may go on after a restart', (t) => {
+void t.test('after both nodes were in one ring, either can get the vote after a restart', (t) => {
   const bench = new ArbiterBench();
   bench.join(1);
   bench.join(2);
@@ -66,7 +69,7 @@ void t.test('after both nodes were in one ring, either may go on after a restart
   t.end();
 });
 
-void t.test('a vote for a part of the cluster waits until the disk knows of it', (t) => {
+void t.test('a vote for a partition is sent only after it is stored on disk', (t) => {
   const bench = nodeTwoAlone();
   const grant = bench.effects.find(
     (effect) => effect.kind === 'send' && effect.message.kind === 'vote-info',
@@ -82,12 +85,12 @@ void t.test('a vote for a part of the cluster waits until the disk knows of it',
   t.same(bench.ring(1, 13, [1]), ['1 vote-info ack', '1 node-list-reply no-change']);
   t.notOk(
     bench.effects.some((effect) => effect.kind === 'send' && effect.afterVersion !== undefined),
-    'the disk names both nodes: the survivor does not wait for it',
+    'the record names both nodes, so the survivor does not wait for the disk',
   );
   t.end();
 });
 
-void t.test('a connection that broke leaves the vote with its node for a while', (t) => {
+void t.test('after a broken connection, the vote stays with its node for a while', (t) => {
   for (const isClean of [true, false]) {
     const bench = nodeTwoAlone();
     bench.join(1);
@@ -103,7 +106,7 @@ void t.test('a connection that broke leaves the vote with its node for a while',
   t.end();
 });
 
-void t.test('who does not introduce itself is sent away', (t) => {
+void t.test('a client that does not start the handshake is disconnected', (t) => {
   const bench = new ArbiterBench();
   bench.step({ kind: 'connected', client: 7 });
   bench.wait(10_000);
@@ -111,7 +114,7 @@ void t.test('who does not introduce itself is sent away', (t) => {
   t.end();
 });
 
-void t.test('a cluster that has gone leaves nothing behind', (t) => {
+void t.test('no state remains for a cluster that has disconnected', (t) => {
   const bench = nodeTwoAlone();
   t.equal(bench.state.clusters.size, 1);
   bench.close(2);

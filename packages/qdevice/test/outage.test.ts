@@ -1,4 +1,4 @@
-/** An outage of the arbitrator that is shorter than `quorum.device.timeout` costs nothing. */
+/** Tests that an arbitrator outage shorter than `quorum.device.timeout` has no effect. */
 import { prng } from '@holdfast/base';
 import type { QdeviceClientConfig } from '@holdfast/qdevice';
 import t from 'tap';
@@ -54,7 +54,7 @@ void t.test('a split during a short outage leaves one node with the vote', (t) =
   t.end();
 });
 
-void t.test('the survivor of a pair keeps its vote through a short outage', (t) => {
+void t.test('the survivor of two nodes keeps its vote through a short outage', (t) => {
   for (const kind of ['restart', 'network'])
     for (const phaseMs of PHASES_MS) {
       const pair = wholePair(phaseMs);
@@ -107,7 +107,7 @@ function haveBothCounted({ one, two }: Pair, sinceMs: number): boolean {
   );
 }
 
-/** Returns how long the node went on feeding its watchdog after the other one had the vote. */
+/** Returns how long the loser kept feeding its watchdog after the winner had the vote. */
 function longestOverlapMs(loser: WiredNode, winner: WiredNode, endMs: number): number {
   const spans = ({ casts }: WiredNode, wanted: readonly string[]): [number, number][] => {
     const lostAt = casts.find(({ atMs, cast }) => atMs > 1000 && /^no/.test(cast))?.atMs ?? endMs;
@@ -121,7 +121,7 @@ function longestOverlapMs(loser: WiredNode, winner: WiredNode, endMs: number): n
   return Math.max(0, ...overlaps);
 }
 
-void t.test('under random outages a node stops feeding in time for the winner', (t) => {
+void t.test('under random outages, the loser stops feeding its watchdog in time', (t) => {
   let worstMs = 0;
   for (let seed = 1; seed <= 100; seed += 1) {
     const dice = prng(seed);

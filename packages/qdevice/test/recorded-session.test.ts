@@ -1,4 +1,4 @@
-/** The arbitrator answers the recorded nodes of Appendix B with the recorded bytes (T7.46). */
+/** Tests that the arbitrator responds to the recorded client messages of Appendix B with the recorded bytes (T7.46). */
 import { instant } from '@holdfast/base';
 import {
   decodeQdeviceMessage,
@@ -13,7 +13,7 @@ import t from 'tap';
 import { RECORDED_SESSION, type RecordedMessage } from './support/recorded-session.ts';
 
 const HEARTBEAT_MS = 8000;
-/** Node 2 was cut off, and came back with a new connection. */
+/** In the recording, node 2 was cut off and returned with a new connection. */
 const CUT_MS = 38_600;
 const HEALED_MS = 72_515;
 const END_MS = 95_000;
@@ -32,7 +32,7 @@ function messageInput({ hex }: RecordedMessage, client: number): QnetdInput {
   return { kind: 'message', client, message: message.value };
 }
 
-/** What the nodes said, and the heartbeats, which the recording leaves out. */
+/** Returns the recorded client messages, plus the heartbeats that the recording omits. */
 function events(): readonly Event[] {
   const all = CONNECTIONS.flatMap(({ client, node, fromMs, toMs }): Event[] => {
     const said = RECORDED_SESSION.filter(
@@ -54,7 +54,10 @@ function events(): readonly Event[] {
   return all.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Without echoes and introductions: the recording has only the first of each. */
+/**
+ * Returns the vote messages sent to a node. Echo and handshake replies are excluded, because the recording has only
+ * the first of each.
+ */
 function votes(effects: readonly QnetdEffect[], node: number): readonly string[] {
   const clients: readonly number[] = CONNECTIONS.filter((each) => each.node === node).map(
     ({ client }) => client,
@@ -70,7 +73,7 @@ function isVote(hex: string): boolean {
   return ['000b', '000e'].includes(hex.slice(0, 4));
 }
 
-void t.test('the recorded session', (t) => {
+void t.test('the responses match the recorded session', (t) => {
   const state = qnetd({ tls: 'unsupported', isClientCertRequired: true }, [], instant(0));
   const effects: QnetdEffect[] = [];
   let lostAtMs = 0;
@@ -93,6 +96,9 @@ void t.test('the recorded session', (t) => {
       `node ${node}`,
     );
   }
-  t.ok(Math.abs(lostAtMs - 46_027) < 100, 'node 2 was given up when the recorded server did it');
+  t.ok(
+    Math.abs(lostAtMs - 46_027) < 100,
+    'node 2 times out at the same moment as in the recording',
+  );
   t.end();
 });

@@ -1,4 +1,4 @@
-/** Two clusters with the same name at one arbitrator. */
+/** Tests two clusters with the same name that use one arbitrator. */
 import t from 'tap';
 import { type WiredNode, WiredPair } from './support/wired-pair.ts';
 

@@ -1,4 +1,4 @@
-/** Messages are written byte for byte as corosync-qdevice and corosync-qnetd write them (T7.1 to T7.5). */
+/** Tests that messages are encoded byte for byte as corosync-qdevice and corosync-qnetd encode them (T7.1 to T7.5). */
 import {
   decodeQdeviceMessage,
   encodeQdeviceMessage,
@@ -22,12 +22,12 @@ function decode(hex: string): ReturnType<typeof decodeQdeviceMessage> {
   return decodeQdeviceMessage((whole[0] ?? 0) * 256 + (whole[1] ?? 0), whole.subarray(6));
 }
 
-void t.test('every recorded message is read, and written with the same bytes', (t) => {
+void t.test('every recorded message is decoded and re-encoded to the same bytes', (t) => {
   t.equal(RECORDED_SESSION.length, 79);
   for (const { hex } of RECORDED_SESSION) {
     const message = decode(hex);
     if (!message.ok) {
-      t.fail(`not read: ${hex}`);
+      t.fail(`could not decode: ${hex}`);
       continue;
     }
     t.equal(Buffer.from(encodeQdeviceMessage(message.value)).toString('hex'), hex);
@@ -35,7 +35,7 @@ void t.test('every recorded message is read, and written with the same bytes', (
   t.end();
 });
 
-void t.test('what the recorded messages say', (t) => {
+void t.test('recorded messages decode to the expected fields', (t) => {
   const rows: [hex: string, message: QdeviceMessage][] = [
     [
       '00000000001000000004000000010001000473706563',
@@ -70,7 +70,7 @@ void t.test('what the recorded messages say', (t) => {
   t.end();
 });
 
-void t.test('messages that the recording lacks are read as they were written', (t) => {
+void t.test('messages that are not in the recording survive a round trip', (t) => {
   const ringId = { nodeId: 4294967295, seq: 2 ** 53 - 1 };
   const messages: QdeviceMessage[] = [
     { kind: 'starttls', seq: 2 },
@@ -104,13 +104,13 @@ void t.test('messages that the recording lacks are read as they were written', (
   t.end();
 });
 
-void t.test('a refusal has the bytes of corosync-qnetd', (t) => {
+void t.test('an error reply has the same bytes as that of corosync-qnetd', (t) => {
   const refusal = encodeQdeviceMessage({ kind: 'server-error', seq: 2, error: 11 });
   t.equal(Buffer.from(refusal).toString('hex'), '00050000000e000000040000000200060002000b');
   t.end();
 });
 
-void t.test('what is not a message is refused with the error that tells why', (t) => {
+void t.test('a malformed message is rejected with the matching error code', (t) => {
   const rows: [why: string, hex: string, fault: { error: number; seq?: number }][] = [
     ['nobody knows message 99', '006300000000', { error: 4 }],
     ['the option is longer than the message', '000000000006000000040000', { error: 9 }],
@@ -131,12 +131,12 @@ void t.test('what is not a message is refused with the error that tells why', (t
   t.same(
     decode('000800000010' + '0000000400000001' + '00c80004ffffffff'),
     { ok: true, value: { kind: 'echo-request', seq: 1 } },
-    'an unknown option is passed over',
+    'an unknown option is skipped',
   );
   t.end();
 });
 
-void t.test('a stream is cut into messages, however it arrives', (t) => {
+void t.test('a stream is split into messages regardless of chunk size', (t) => {
   const stream = bytes(RECORDED_SESSION.map(({ hex }) => hex).join(''));
   for (const size of [1, 5, 7, 64, stream.length]) {
     const reader = makeQdeviceFrameReader(MAX_BYTES);
@@ -144,7 +144,7 @@ void t.test('a stream is cut into messages, however it arrives', (t) => {
     for (let at = 0; at < stream.length; at += size) {
       frames.push(...readQdeviceFrames(reader, stream.subarray(at, at + size)));
     }
-    t.equal(frames.length, RECORDED_SESSION.length, `in pieces of ${size} bytes`);
+    t.equal(frames.length, RECORDED_SESSION.length, `in chunks of ${size} bytes`);
     t.same(
       frames.map((frame) =>
         frame.kind === 'message' ? Buffer.from(frame.body).toString('hex') : '',
@@ -155,7 +155,7 @@ void t.test('a stream is cut into messages, however it arrives', (t) => {
   t.end();
 });
 
-void t.test('a message that is too long is passed over, and the next one is read', (t) => {
+void t.test('an oversized message is skipped, and the next one is read', (t) => {
   const reader = makeQdeviceFrameReader(MAX_BYTES);
   const long = new Uint8Array(6 + 40000);
   long.set([0, 8, 0, 0, 0x9c, 0x40]);

@@ -1,4 +1,4 @@
-/** The vote of a quorum device: who waits for it, and when it ends. */
+/** Tests when nodes wait for the vote of a quorum device, and when that vote expires. */
 import t from 'tap';
 import { instant } from '@holdfast/base';
 import { isQuorumAwaitingDevice, type QuorumEffect, quorumView } from '@holdfast/quorum';
@@ -21,16 +21,19 @@ void t.test(
   (t) => {
     const nodes = play(PAIR, 'up 1,2', 'ack 1,2', 'split 1|2');
     t.equal(nodes.say(), '{1}:– t1/EV3/q2; {2}:– t1/EV3/q2');
-    t.ok(isQuorumAwaitingDevice(stateOf(nodes.machines, 1)), 'what runs there goes on');
+    t.ok(
+      isQuorumAwaitingDevice(stateOf(nodes.machines, 1)),
+      'running resources continue while the vote is pending',
+    );
     nodes.act('nack 2');
-    t.notOk(isQuorumAwaitingDevice(stateOf(nodes.machines, 2)), 'and ends after a no');
+    t.notOk(isQuorumAwaitingDevice(stateOf(nodes.machines, 2)), 'the wait ends after a NACK');
     nodes.act('ack 1');
     t.equal(nodes.say(), '{1}:Q t2/EV3/q2; {2}:– t1/EV3/q2');
     t.end();
   },
 );
 
-void t.test('nobody waits for a device that changes nothing', (t) => {
+void t.test('nodes do not wait for a device whose vote makes no difference', (t) => {
   const rows = [
     {
       rules: PAIR,
@@ -47,34 +50,35 @@ void t.test('nobody waits for a device that changes nothing', (t) => {
     const nodes = play(rules, ...events);
     t.equal(nodes.say(), then);
     const counts = [...nodes.lastEffects.values()].flat().filter(({ kind }) => kind === 'quorum');
-    t.ok(counts.length > 0, 'the count is told at once');
+    t.ok(counts.length > 0, 'the vote count is reported immediately');
   }
   t.end();
 });
 
 void t.test('wait_for_all waits for nodes, not for the device', (t) => {
   const rules = { ...PAIR, wfa: true };
-  t.equal(play(rules, 'up 1,2').say(), '{1,2}:Q t2/EV3/q2', 'the device is not there');
-  t.equal(play(rules, 'up 1', 'ack 1').say(), '{1}:– t2/EV2/q2', 'its vote replaces no node');
+  t.equal(play(rules, 'up 1,2').say(), '{1,2}:Q t2/EV3/q2', 'the device is absent');
+  t.equal(
+    play(rules, 'up 1', 'ack 1').say(),
+    '{1}:– t2/EV2/q2',
+    "the device's vote does not replace a node",
+  );
   t.end();
 });
 
-void t.test(
-  'a lost device is told to members that wait for it, though it changes nothing here',
-  (t) => {
-    const nodes = play(PAIR, 'up 1,2', 'ack 1,2', 'split 1|2', 'ack 1', 'split 12');
-    const { ringSeq } = stateOf(nodes.machines, 1);
-    nodes.give(1, { kind: 'device', cast: 'none', ringSeq });
-    t.match(countedBy(nodes, 1), [{ cast: 'none' }]);
-    t.equal(nodes.say(), '{1,2}:Q t2/EV3/q2');
-    t.end();
-  },
-);
+void t.test('a lost device is reported to waiting members even if quorum is unchanged', (t) => {
+  const nodes = play(PAIR, 'up 1,2', 'ack 1,2', 'split 1|2', 'ack 1', 'split 12');
+  const { ringSeq } = stateOf(nodes.machines, 1);
+  nodes.give(1, { kind: 'device', cast: 'none', ringSeq });
+  t.match(countedBy(nodes, 1), [{ cast: 'none' }]);
+  t.equal(nodes.say(), '{1,2}:Q t2/EV3/q2');
+  t.end();
+});
 
-void t.test('a vote that is taken back before it is counted does not stay', (t) => {
+void t.test('a vote that is revoked before it is counted does not persist', (t) => {
   const nodes = play(PAIR, 'up 1,2', 'ack 1,2', 'split 1|2');
   const { ringSeq } = stateOf(nodes.machines, 1);
-  // Both are said before either comes back in the stream.
+  // Both are multicast before either is delivered.
   nodes.hold(() => {
     nodes.give(1, { kind: 'device', cast: 'yes', ringSeq });
     nodes.give(1, { kind: 'device', cast: 'none', ringSeq });
@@ -84,7 +88,7 @@ void t.test('a vote that is taken back before it is counted does not stay', (t) 
   t.end();
 });
 
-void t.test('a vote ends when its client says so', (t) => {
+void t.test('a vote expires at the time that the client specifies', (t) => {
   const nodes = play(PAIR, 'up 1');
   const { ringSeq } = stateOf(nodes.machines, 1);
   nodes.give(1, { kind: 'device', cast: 'yes', ringSeq, until: instant(1000) });
@@ -94,7 +98,7 @@ void t.test('a vote ends when its client says so', (t) => {
   t.end();
 });
 
-void t.test('a device that a reload takes away is not expected any more', (t) => {
+void t.test('a device that is removed by a reload is no longer expected', (t) => {
   const nodes = play(PAIR, 'up 1,2', 'ack 1,2');
   for (const id of [1, 2]) {
     const config = configOf({ nodes: 2, twoNode: true }, id);

@@ -17,7 +17,8 @@ const CHAINS: readonly Chain[] = [
       ['window', '{1,2}:Q t2/EV2/q2'],
       ['crash 2', '{1}:– t1/EV2/q2'],
       ['window', '{1}:– t1/EV2/q2'],
-      // The reference: {1}:Q t2/EV2/q2; {2}:– t2/EV5/q3 within one ring. Here both wait for all five.
+      // The reference implementation reports {1}:Q t2/EV2/q2; {2}:– t2/EV5/q3 within one ring. In Holdfast, both
+      // nodes wait for all five.
       ['up 2', '{1,2}:– t2/EV5/q3'],
     ],
   },

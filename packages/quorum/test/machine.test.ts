@@ -10,14 +10,14 @@ import {
 } from '@holdfast/quorum';
 import { cluster, configOf, type Rules, stateOf, WINDOW_MS } from './support/cluster.ts';
 
-/** 19 and 1500 found two quorate parts once, with last_man_standing and nodes coming back. */
+/** Seeds 19 and 1500 once produced two quorate partitions, with last_man_standing and returning nodes. */
 const SEEDS =
   process.env['SEED'] === undefined
     ? [...range(1, Number(process.env['SEEDS'] ?? 300)), 1500]
     : [Number(process.env['SEED'])];
 const EVENTS_PER_RUN = 30;
 
-void t.test('two disjoint parts are never both quorate, but with two_node', (t) => {
+void t.test('two disjoint partitions are never both quorate, except with two_node', (t) => {
   let ties = 0;
   for (const seed of SEEDS) {
     const dice = prng(seed);
@@ -40,11 +40,14 @@ void t.test('two disjoint parts are never both quorate, but with two_node', (t) 
       }
     }
   }
-  t.ok(ties > SEEDS.length, `one part of several was quorate ${ties} times`);
+  t.ok(ties > SEEDS.length, `one of several partitions was quorate ${ties} times`);
   t.end();
 });
 
-/** What lowers expected votes, and odd tie breakers, only with wait_for_all: as configurations should. */
+/**
+ * Returns random voting rules. As in a sound configuration, options that lower the expected votes, and tie breakers
+ * with an odd node count, are used only with wait_for_all.
+ */
 function drawRules(dice: Prng): Rules {
   const nodes = 2 + dice.below(5);
   const wfa = dice.chance(1, 2);
@@ -83,26 +86,29 @@ function drawEvent(dice: Prng, nodes: number, running: readonly number[]): strin
   }
 }
 
-void t.test('a started node waits and says for whom, whatever its record says', (t) => {
-  const config = configOf({ nodes: 2, twoNode: true }, 1);
-  const state = quorum(config, { allSeen: true, expectedVotes: 2 });
-  t.match(quorumView(state), { quorate: false, waitingFor: [2] });
-  const members = [{ id: nodeId(1), info: quorumInfo(state) }];
-  stepQuorum(state, { kind: 'membership', ringSeq: 4, members }, instant(0));
-  t.same(quorumView(state), {
-    quorate: false,
-    totalVotes: 1,
-    expectedVotes: 2,
-    needed: 1,
-    flags: ['2Node', 'WaitForAll'],
-    waitingFor: [2],
-    strangers: [],
-    device: undefined,
-  });
-  t.end();
-});
+void t.test(
+  'a starting node waits and reports for which nodes, regardless of its stored record',
+  (t) => {
+    const config = configOf({ nodes: 2, twoNode: true }, 1);
+    const state = quorum(config, { allSeen: true, expectedVotes: 2 });
+    t.match(quorumView(state), { quorate: false, waitingFor: [2] });
+    const members = [{ id: nodeId(1), info: quorumInfo(state) }];
+    stepQuorum(state, { kind: 'membership', ringSeq: 4, members }, instant(0));
+    t.same(quorumView(state), {
+      quorate: false,
+      totalVotes: 1,
+      expectedVotes: 2,
+      needed: 1,
+      flags: ['2Node', 'WaitForAll'],
+      waitingFor: [2],
+      strangers: [],
+      device: undefined,
+    });
+    t.end();
+  },
+);
 
-void t.test('a node that joins a quorate one waits no longer', (t) => {
+void t.test('a node that joins a quorate partition stops waiting', (t) => {
   const nodes = cluster({ nodes: 3, wfa: true });
   for (const event of ['up 1,2,3', 'crash 3', 'crash 2', 'up 2,3']) nodes.act(event);
   t.equal(nodes.say(), '{1,2,3}:Q t3/EV3/q2');
@@ -110,7 +116,7 @@ void t.test('a node that joins a quorate one waits no longer', (t) => {
   t.same(
     quorumView(stateOf(nodes.machines, 1)).waitingFor,
     [2, 3],
-    'armed again when quorum was lost',
+    'wait_for_all is rearmed when quorum is lost',
   );
   nodes.act('up 2,3');
   nodes.act('crash 2');
@@ -119,7 +125,7 @@ void t.test('a node that joins a quorate one waits no longer', (t) => {
   t.end();
 });
 
-void t.test('nobody waits for a node without a vote', (t) => {
+void t.test('wait_for_all does not wait for a node without a vote', (t) => {
   const nodes = cluster({ nodes: 3, votes: [1, 1, 0], wfa: true });
   nodes.act('up 1');
   t.same(quorumView(stateOf(nodes.machines, 1)).waitingFor, [2]);
@@ -128,18 +134,25 @@ void t.test('nobody waits for a node without a vote', (t) => {
   t.end();
 });
 
-void t.test('a node taken out of the file is not expected, whatever the record says', (t) => {
-  const state = quorum(configOf({ nodes: 2 }, 1), { allSeen: true, expectedVotes: 3 });
-  t.equal(quorumView(state).expectedVotes, 2);
-  const raised = quorum(configOf({ nodes: 3, expected: 1 }, 1), {
-    allSeen: true,
-    expectedVotes: 3,
-  });
-  t.equal(quorumView(raised).expectedVotes, 3, 'what the file still lists is remembered');
-  t.end();
-});
+void t.test(
+  'a node removed from corosync.conf is not expected, regardless of the stored record',
+  (t) => {
+    const state = quorum(configOf({ nodes: 2 }, 1), { allSeen: true, expectedVotes: 3 });
+    t.equal(quorumView(state).expectedVotes, 2);
+    const raised = quorum(configOf({ nodes: 3, expected: 1 }, 1), {
+      allSeen: true,
+      expectedVotes: 3,
+    });
+    t.equal(
+      quorumView(raised).expectedVotes,
+      3,
+      'the stored count is kept for nodes that the file still lists',
+    );
+    t.end();
+  },
+);
 
-void t.test('having seen all is persisted once, and only then', (t) => {
+void t.test('the record is persisted once, when all nodes have first been seen', (t) => {
   const nodes = cluster({ nodes: 2, twoNode: true });
   const persisted = (): readonly unknown[] =>
     (nodes.lastEffects.get(1) ?? []).filter(({ kind }) => kind === 'persist-quorum');
@@ -153,7 +166,7 @@ void t.test('having seen all is persisted once, and only then', (t) => {
   t.end();
 });
 
-void t.test('every change of membership starts the window anew', (t) => {
+void t.test('every membership change restarts the last_man_standing window', (t) => {
   const rules: Rules = { nodes: 5, wfa: true, lms: true };
   const states = new Map(range(1, 5).map((id) => [id, quorum(configOf(rules, id), undefined)]));
   let ringSeq = 0;
@@ -164,7 +177,7 @@ void t.test('every change of membership starts the window anew', (t) => {
   };
   const at = (id: number): QuorumState => stateOf(states, id);
   form([1, 2, 3, 4, 5], 0);
-  t.equal(quorumDeadline(at(1)), undefined, 'nobody is missing');
+  t.equal(quorumDeadline(at(1)), undefined, 'no node is missing');
   form([1, 2, 3], 1000);
   t.equal(quorumDeadline(at(1)), 1000 + WINDOW_MS);
   form([1, 2, 3, 4], 6000);
@@ -173,8 +186,12 @@ void t.test('every change of membership starts the window anew', (t) => {
   t.equal(quorumView(at(1)).expectedVotes, 5, 'not yet');
   const asked = stepQuorum(at(1), { kind: 'tick' }, instant(6000 + WINDOW_MS));
   t.match(asked, [{ kind: 'order', order: { kind: 'shrink', ringSeq: 12, expectedVotes: 4 } }]);
-  t.equal(quorumView(at(1)).expectedVotes, 5, 'not before it comes back in the stream');
-  t.equal(quorumDeadline(at(2)), undefined, 'one speaks for all');
+  t.equal(
+    quorumView(at(1)).expectedVotes,
+    5,
+    'the votes do not shrink before the multicast is delivered',
+  );
+  t.equal(quorumDeadline(at(2)), undefined, 'only one node multicasts the change');
   const shrink = { kind: 'shrink', ringSeq: 12, expectedVotes: 4 };
   const input = { kind: 'order', from: nodeId(1), order: shrink } as const;
   const told = stepQuorum(at(1), input, instant(6000 + WINDOW_MS));

@@ -1,4 +1,4 @@
-/** What changes a vote count between two memberships. */
+/** Tests the commands and events that change the vote count between membership changes. */
 import t from 'tap';
 import { nodeId } from '@holdfast/base';
 import { quorum, type QuorumEffect, readQuorumVotingOrder, quorumView } from '@holdfast/quorum';
@@ -30,7 +30,7 @@ function effects<Kind extends QuorumEffect['kind']>(
     .filter((one): one is Extract<QuorumEffect, { kind: Kind }> => one.kind === kind);
 }
 
-void t.test('an operator ends the waiting, and only where it helps', (t) => {
+void t.test('an operator can end wait_for_all, but only if that gives quorum', (t) => {
   const rows = [
     {
       rules: { nodes: 2, twoNode: true },
@@ -63,14 +63,18 @@ void t.test('an operator ends the waiting, and only where it helps', (t) => {
     t.equal(nodes.say(), then);
   }
   const nodes = play({ nodes: 3, wfa: true }, 'up 1,2', 'unblock', 'crash 2');
-  t.equal(nodes.say(), '{1}:– t1/EV3/q2', 'the word counts for the waiting, not for the majority');
+  t.equal(
+    nodes.say(),
+    '{1}:– t1/EV3/q2',
+    'unblock overrides wait_for_all, but not the majority rule',
+  );
   nodes.act('up 2');
-  t.equal(nodes.say(), '{1,2}:– t2/EV3/q2', 'and for one waiting only');
+  t.equal(nodes.say(), '{1,2}:– t2/EV3/q2', 'unblock applies only once');
   t.end();
 });
 
 void t.test(
-  'expected votes by hand: never below who is here, never to the end of a quorum',
+  'expected votes cannot be set below the votes present, or so high that quorum is lost',
   (t) => {
     const rows = [
       {
@@ -97,28 +101,28 @@ void t.test(
       [5, 5, 5],
     );
     nodes.act('crash 3');
-    t.equal(nodes.say(), '{1,2}:– t2/EV5/q3', 'it outlives a membership');
+    t.equal(nodes.say(), '{1,2}:– t2/EV5/q3', 'the setting survives a membership change');
     t.end();
   },
 );
 
-void t.test('the most ever expected outlives a restart where it is tracked', (t) => {
+void t.test('the highest expected votes survive a restart if tracking is enabled', (t) => {
   const record = { allSeen: true, expectedVotes: 7 };
   const expected = (rules: Rules): number =>
     quorumView(quorum(configOf(rules, 1), record)).expectedVotes;
-  t.equal(expected({ nodes: 3 }), 3, 'no more than the file can cast');
+  t.equal(expected({ nodes: 3 }), 3, 'without tracking, the limit is the votes in the file');
   t.equal(expected({ nodes: 3, tracks: true }), 7);
-  t.equal(expected({ nodes: 3, floor: 2 }), 7, 'allow_downscale tracks');
+  t.equal(expected({ nodes: 3, floor: 2 }), 7, 'allow_downscale enables tracking');
   t.end();
 });
 
-void t.test('a new membership waits for the device, and is told one count only', (t) => {
+void t.test('a new membership waits for the device and reports only one vote count', (t) => {
   const nodes = play({ nodes: 2, device: 1 }, 'up 1,2', 'ack 1,2', 'split 1|2');
   const counts = (): (readonly [number, boolean])[] =>
     [...nodes.lastEffects].flatMap(([id, all]) =>
       all.flatMap((one) => (one.kind === 'quorum' ? [[id, one.view.quorate] as const] : [])),
     );
-  t.same(counts(), [], 'nothing is said while the device has not answered');
+  t.same(counts(), [], 'nothing is reported until the device responds');
   t.match(
     effects(nodes, 'device-poll').map(({ members }) => members),
     [[1], [2]],
@@ -130,7 +134,7 @@ void t.test('a new membership waits for the device, and is told one count only',
   t.end();
 });
 
-void t.test('a device that does not answer is waited for no longer than sync_timeout', (t) => {
+void t.test('the wait for an unresponsive device ends after sync_timeout', (t) => {
   const nodes = play({ nodes: 2, device: 1 }, 'up 1,2', 'ack 1,2', 'split 1|2');
   nodes.act(`wait ${SYNC_MS}`);
   t.equal(nodes.say(), '{1}:– t1/EV3/q2; {2}:– t1/EV3/q2');
@@ -138,21 +142,21 @@ void t.test('a device that does not answer is waited for no longer than sync_tim
   t.end();
 });
 
-void t.test("a device's word is for one ring, and for its timeout", (t) => {
+void t.test("a device's vote is valid for one ring and until its timeout", (t) => {
   const nodes = play({ nodes: 2, device: 1 }, 'up 1', 'ack 1');
   t.equal(nodes.say(), '{1}:Q t2/EV2/q2');
   nodes.act('wait 9000');
   nodes.act('ack 1');
   nodes.act('wait 9000');
-  t.equal(nodes.say(), '{1}:Q t2/EV2/q2', 'said again, it stays fresh');
+  t.equal(nodes.say(), '{1}:Q t2/EV2/q2', 'repeating the vote renews it');
   nodes.act('wait 1100');
-  t.equal(nodes.say(), '{1}:– t1/EV2/q2', 'and then it is stale');
+  t.equal(nodes.say(), '{1}:– t1/EV2/q2', 'the vote then expires');
   nodes.give(1, { kind: 'device', cast: 'yes', ringSeq: 0 });
-  t.equal(nodes.say(), '{1}:– t1/EV2/q2', 'a word about an older ring counts for nothing');
+  t.equal(nodes.say(), '{1}:– t1/EV2/q2', 'a vote for an older ring is ignored');
   t.end();
 });
 
-void t.test('one no against any number of yes', (t) => {
+void t.test('one NACK overrides any number of ACKs', (t) => {
   const nodes = play({ nodes: 4, device: 3, expected: 7 }, 'up 1,2', 'ack 1,2');
   t.equal(nodes.say(), '{1,2}:Q t5/EV7/q4');
   nodes.act('nack 2');
@@ -169,7 +173,7 @@ void t.test('master_wins: the device alone decides', (t) => {
   t.end();
 });
 
-void t.test('a member with another configuration is named, once', (t) => {
+void t.test('a member with a different configuration is reported once', (t) => {
   const nodes = cluster({ nodes: 3, digests: { quorum: 'a', totem: 'b' } });
   nodes.machines.set(
     2,
@@ -180,15 +184,23 @@ void t.test('a member with another configuration is named, once', (t) => {
   nodes.act('split 123');
   const said = effects(nodes, 'note').filter(({ event }) => event === 'configuration-differs');
   t.match(said[0], { text: /^corosync\.conf differs on n2 \(quorum\)/ });
-  t.match(said[1], { text: /on n1 \(quorum\), n3 \(quorum\)/ }, 'as the other one sees it');
+  t.match(
+    said[1],
+    { text: /on n1 \(quorum\), n3 \(quorum\)/ },
+    'the differing member reports the others',
+  );
   t.equal(said.length, 3);
   t.same(quorumView(stateOf(nodes.machines, 1)).strangers, [{ id: 2, sections: ['quorum'] }]);
   nodes.act('crash 3');
-  t.equal(effects(nodes, 'note').length, 1, 'only 2 has something new to say: who it differs from');
+  t.equal(
+    effects(nodes, 'note').length,
+    1,
+    'only node 2 logs again, because its list of differing members changed',
+  );
   t.end();
 });
 
-void t.test('members with different files still count alike', (t) => {
+void t.test('members with different files still agree on the count', (t) => {
   const nodes = cluster({ nodes: 3 });
   nodes.act('up 1,2');
   nodes.machines.set(
@@ -200,7 +212,7 @@ void t.test('members with different files still count alike', (t) => {
   t.equal(
     nodes.say(),
     '{1,2,3}:Q t7/EV7/q4',
-    'a node votes as it says of itself; who is quorate knows the rest',
+    'each node reports its own votes, and the quorate members supply the other values',
   );
   t.end();
 });
@@ -234,10 +246,10 @@ void t.test('a reload is all or nothing', (t) => {
   t.end();
 });
 
-void t.test('a membership that changes ends what was under way, and says so', (t) => {
+void t.test('a membership change aborts a request in progress with an error', (t) => {
   const nodes = play({ nodes: 3 }, 'up 1,2,3');
   nodes.act('reload');
-  t.same(answers(nodes), [], 'nobody has read his file yet');
+  t.same(answers(nodes), [], 'no node has read its file yet');
   nodes.act('reload');
   t.match(answers(nodes), [/^refused: a reload is already in progress/]);
   nodes.act('crash 3');
@@ -246,7 +258,7 @@ void t.test('a membership that changes ends what was under way, and says so', (t
   t.end();
 });
 
-void t.test('what the wire brings and is no order, changes nothing', (t) => {
+void t.test('malformed quorum commands from the network change nothing', (t) => {
   const nodes = play({ nodes: 3 }, 'up 1,2,3');
   const before = nodes.say();
   const junk: readonly unknown[] = [
@@ -275,6 +287,6 @@ void t.test('what the wire brings and is no order, changes nothing', (t) => {
     from: nodeId(2),
     order: { kind: 'shrink', ringSeq: 1, expectedVotes: 1 },
   });
-  t.equal(nodes.say(), before, 'an order of another ring');
+  t.equal(nodes.say(), before, 'a command from another ring is ignored');
   t.end();
 });

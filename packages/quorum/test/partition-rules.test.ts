@@ -1,4 +1,4 @@
-/** What each set of voting rules allows the nodes outside a partition to do. */
+/** Tests what each set of voting rules allows the nodes outside a partition to do. */
 import { milliseconds, nodeId } from '@holdfast/base';
 import { configuredPartitionRules, type QuorumConfig } from '@holdfast/quorum';
 import t from 'tap';

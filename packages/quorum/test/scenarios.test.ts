@@ -1,12 +1,12 @@
 /**
- * The scenario table of the specification (section 5.7), chain by chain: after each event, what every
- * part of the cluster says.
+ * Runs the scenario table of the specification (section 5.7) as chains of events, and checks the state of every
+ * partition after each event.
  *
- * S32–S36 (two_node with three nodes) are counted here as the reference counts them; no daemon starts
- * with such a file (T5.30), because it ends with one node of three quorate.
+ * S32–S36 (two_node with three nodes) are counted as in the reference implementation. The daemon refuses to start
+ * with such a file (T5.30), because it ends with one of three nodes being quorate.
  *
- * Decided differently, and why (marked below): S57, S84 and S118 are the reference's own divergences
- * between members of one ring, which T0.3 forbids.
+ * S57, S84 and S118 differ from the reference on purpose and are marked below. In these rows the reference lets
+ * members of one ring disagree, which T0.3 forbids.
  */
 import { type Chain, runChains } from './support/chains.ts';
 
@@ -126,14 +126,14 @@ const CHAINS: readonly Chain[] = [
       ['split 12|34', '{1,2}:Q t2/EV4/q3; {3,4}:– t2/EV4/q3'],
       ['split 1234', FOUR],
       ['split 1|234', '{1}:– t1/EV4/q3; {2,3,4}:Q t3/EV4/q3'],
-      // 2, who is the lowest of the last quorum {2,3,4}, gives {1,2} the tie.
+      // Node 2, the lowest node of the last quorum {2,3,4}, breaks the tie in favor of {1,2}.
       ['split 12|34', '{1,2}:Q t2/EV4/q3; {3,4}:– t2/EV4/q3'],
     ],
   },
   {
     rows: 'S84: memories of different quorums do not make two winners',
     rules: { nodes: 4, atb: 'lowest' },
-    // The reference: {1}:Q; {3}:–; {2,4}:Q.
+    // The reference implementation reports {1}:Q; {3}:–; {2,4}:Q.
     steps: [['up 1,2,3,4; split 1|234; split 13|24', '{1,3}:– t2/EV4/q3; {2,4}:Q t2/EV4/q3']],
   },
   {
@@ -180,7 +180,8 @@ const CHAINS: readonly Chain[] = [
       ['split 123', THREE],
       ['crash 3', '{1,2}:Q t2/EV3/q2'],
       ['split 1|2', '{1}:Q t1/EV3/q2; {2}:– t1/EV3/q2'],
-      // Beyond the table: 3 is back, but 2 with it must not act beside 1, as a majority or not.
+      // This step is not in the table. Node 3 is back, but {2,3} must not be quorate at the same time as node 1, even
+      // though it is a majority.
       ['up 3; split 1|23', '{1}:Q t1/EV3/q2; {2,3}:– t2/EV3/q2'],
     ],
   },
@@ -235,7 +236,8 @@ const CHAINS: readonly Chain[] = [
     steps: [
       ['up 1', '{1}:– t1/EV2/q2'],
       ['ack 1', '{1}:Q t2/EV2/q2'],
-      // The reference: {1}:Q t3, {2}:Q t2 within one ring. Here the device's vote counts for both.
+      // The reference implementation reports {1}:Q t3, {2}:Q t2 within one ring. In Holdfast, the device's vote
+      // counts for both nodes.
       ['up 2; ack 1', '{1,2}:Q t3/EV3/q2'],
       ['ack 2', '{1,2}:Q t3/EV3/q2'],
       ['split 1|2; ack 1; nack 2', '{1}:Q t2/EV3/q2; {2}:– t1/EV3/q2'],

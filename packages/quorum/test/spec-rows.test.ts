@@ -1,13 +1,14 @@
 /**
- * The scenario table of docs/spec/totem-quorum.md (section 5.7), read from the specification itself, row by row: every row starts anew and is played to its end.
+ * Reads the scenario table directly from docs/spec/totem-quorum.md (section 5.7), and runs each row to its end on a
+ * fresh cluster.
  */
 import t from 'tap';
 import { cluster } from './support/cluster.ts';
 import { specRows } from './support/spec-table.ts';
 
 /**
- * Rows in which members of one ring say different things on Corosync 3.1.7, or two partitions are
- * quorate. The specification forbids both (T0.3, T5.28, T5.33, T9.26), so here they say:
+ * Expected results for the rows in which Corosync 3.1.7 lets members of one ring disagree, or lets two partitions be
+ * quorate. The specification forbids both (T0.3, T5.28, T5.33, T9.26).
  */
 const AGREED: Readonly<Record<string, { readonly say: string; readonly why: string }>> = {
   S57: {
@@ -23,7 +24,7 @@ const AGREED: Readonly<Record<string, { readonly say: string; readonly why: stri
 
 void t.test('every row of the scenario table holds', (t) => {
   const rows = specRows();
-  t.equal(rows.length, 124, 'the whole table');
+  t.equal(rows.length, 124, 'the whole table was read');
   for (const { id, rules, events, words, result } of rows) {
     const nodes = cluster(rules);
     for (const event of events) nodes.act(event);

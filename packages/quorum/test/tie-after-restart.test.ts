@@ -1,4 +1,6 @@
-/** Whoever has just started has forgotten which half won the last split, and decides no tie. */
+/**
+ * Tests that a node that has just started cannot break a tie, because it does not know which half won the last split.
+ */
 import { runChains } from './support/chains.ts';
 
 runChains([

@@ -22,7 +22,7 @@ import { newSshKey, startSshHost, type SshHost } from './ssh-host.js';
 const HOST_KEY = newSshKey();
 const OUR_KEY = newSshKey();
 
-/** A folder like `~/.ssh` with our key, and a host that lets it in. */
+/** Creates a directory like `~/.ssh` with the client key, and starts a host that accepts this key. */
 async function bench(
   t: Test,
   host: { password?: string; hostKey?: string; env?: Record<string, string> } = {},
@@ -41,7 +41,7 @@ async function bench(
   return { host: started, folder, options: { sshFolder: folder, agentSocket: '' } };
 }
 
-/** Somebody at a terminal, and what they were asked. */
+/** Simulates a user at a terminal who gives these answers, and records the prompts. */
 function person(
   answers: readonly (string | boolean)[],
 ): SshQuestions & { readonly asked: readonly string[] } {
@@ -82,7 +82,7 @@ async function refusal(
   return connected.ok ? 'no refusal' : connected.fault;
 }
 
-void t.test('an unknown host key is shown and asked once, then known', async (t) => {
+void t.test('an unknown host key is shown, confirmed once, and then remembered', async (t) => {
   const place = await bench(t);
   const unasked = await refusal(place);
   const shown = /SHA256:[\w+/]{43}/.exec(unasked)?.[0] ?? '';
@@ -104,7 +104,7 @@ void t.test('an unknown host key is shown and asked once, then known', async (t)
   t.match(await refusal(moved, { questions: person([true]) }), /does not match known_hosts/);
 });
 
-void t.test('a host key that was given decides without a question', async (t) => {
+void t.test('a host key given as an option is checked without a prompt', async (t) => {
   const place = await bench(t);
   const shown = /SHA256:[\w+/]{43}/.exec(await refusal(place))?.[0] ?? '';
   t.match(
@@ -115,7 +115,7 @@ void t.test('a host key that was given decides without a question', async (t) =>
   await connect(t, place);
 });
 
-void t.test('a key with a passphrase, then a password, are asked for on a terminal', async (t) => {
+void t.test('the key passphrase and then a password are prompted for on a terminal', async (t) => {
   const place = await bench(t, { password: 'tea' });
   await connect(t, place, { questions: person([true]) });
   const sealed = newSshKey('secret');
@@ -126,7 +126,7 @@ void t.test('a key with a passphrase, then a password, are asked for on a termin
   t.match(questions.asked, [/^Passphrase for/, /^Password for root/, /^Password for root/]);
 });
 
-void t.test('a key file that cannot be read is named, and the next one is tried', async (t) => {
+void t.test('an unreadable key file is reported, and the next one is tried', async (t) => {
   const place = await bench(t);
   await connect(t, place, { questions: person([true]) });
   const file = join(place.folder, 'id_ed25519');
@@ -140,7 +140,7 @@ void t.test('a key file that cannot be read is named, and the next one is tried'
 });
 
 void t.test(
-  'commands get their words as they are, their input, and tell how they ended',
+  'commands receive their arguments and input unchanged, and report their exit status',
   async (t) => {
     const place = await bench(t);
     const { run } = await connect(t, place, { questions: person([true]) });
@@ -154,7 +154,7 @@ void t.test(
   },
 );
 
-void t.test('a lost connection is told in a sentence, during a command and after it', async (t) => {
+void t.test('a lost connection is reported clearly, during and after a command', async (t) => {
   const place = await bench(t);
   const { run, readFile, writeFile } = await connect(t, place, { questions: person([true]) });
   const lost = {
@@ -174,7 +174,7 @@ void t.test('a lost connection is told in a sentence, during a command and after
   t.match(await writeFile(join(place.folder, 'file'), 'text'), lost);
 });
 
-void t.test('a private key that is not there is named before anybody is called', async (t) => {
+void t.test('a missing private key is reported before connecting', async (t) => {
   const place = await bench(t);
   const identityFile = join(place.folder, 'nothing');
   t.equal(
@@ -183,7 +183,7 @@ void t.test('a private key that is not there is named before anybody is called',
   );
 });
 
-void t.test('files are written whole, with their mode, and read back', async (t) => {
+void t.test('files are written completely with their mode, and can be read back', async (t) => {
   const place = await bench(t);
   const { readFile, writeFile } = await connect(t, place, { questions: person([true]) });
   const path = join(place.folder, "it's new/authkey");
@@ -199,37 +199,29 @@ void t.test('files are written whole, with their mode, and read back', async (t)
   t.notMatch(place.host.commands.join('\n'), 'text');
 });
 
-void t.test(
-  'another user becomes root with sudo, and its password stays off command lines',
-  async (t) => {
-    const bin = mkdtempSync(join(tmpdir(), 'holdfast-sudo-'));
-    t.teardown(() => {
-      rmSync(bin, { recursive: true });
-    });
-    mkdirSync(bin, { recursive: true });
-    // As sudo does it: -n never asks; -S reads one line, and leaves the rest to the command.
-    const sudo = `#!/bin/sh\n[ "$1" = -n ] && exit 1\nread -r password\n[ "$password" = tea ] || exit 1
+void t.test('a non-root user uses sudo, and the password appears on no command line', async (t) => {
+  const bin = mkdtempSync(join(tmpdir(), 'holdfast-sudo-'));
+  t.teardown(() => {
+    rmSync(bin, { recursive: true });
+  });
+  mkdirSync(bin, { recursive: true });
+  // Behaves like sudo: -n never prompts, and -S reads one line and leaves the rest of the input to the command.
+  const sudo = `#!/bin/sh\n[ "$1" = -n ] && exit 1\nread -r password\n[ "$password" = tea ] || exit 1
 while [ "$1" != -- ]; do shift; done; shift\nASROOT=yes exec "$@"\n`;
-    writeFileSync(join(bin, 'sudo'), sudo);
-    chmodSync(join(bin, 'sudo'), 0o755);
-    const place = await bench(t, { env: { PATH: `${bin}:${process.env['PATH'] ?? ''}` } });
-    const questions = person([true, 'coffee', 'tea']);
-    const { run, writeFile, readFile } = await connect(
-      t,
-      place,
-      { questions, asRoot: true },
-      'anna',
-    );
-    const ran = await run(['sh', '-c', 'echo $ASROOT; cat'], { input: 'the input' });
-    t.equal(ran.ok && ran.value.stdout.toString(), 'yes\nthe input');
-    const path = join(place.folder, 'file');
-    await writeFile(path, 'content');
-    t.match(await readFile(path), { ok: true, value: Buffer.from('content') });
-    t.notMatch(place.host.commands.join('\n'), 'tea');
-  },
-);
+  writeFileSync(join(bin, 'sudo'), sudo);
+  chmodSync(join(bin, 'sudo'), 0o755);
+  const place = await bench(t, { env: { PATH: `${bin}:${process.env['PATH'] ?? ''}` } });
+  const questions = person([true, 'coffee', 'tea']);
+  const { run, writeFile, readFile } = await connect(t, place, { questions, asRoot: true }, 'anna');
+  const ran = await run(['sh', '-c', 'echo $ASROOT; cat'], { input: 'the input' });
+  t.equal(ran.ok && ran.value.stdout.toString(), 'yes\nthe input');
+  const path = join(place.folder, 'file');
+  await writeFile(path, 'content');
+  t.match(await readFile(path), { ok: true, value: Buffer.from('content') });
+  t.notMatch(place.host.commands.join('\n'), 'tea');
+});
 
-void t.test('each fault has one sentence that tells what to do', async (t) => {
+void t.test('each connection error has a message that says what to do', async (t) => {
   const place = await bench(t);
   const at = (host: string, port: number): Promise<string> =>
     connectOverSsh({ host, port, user: 'root' }, place.options).then((answer) =>

@@ -24,7 +24,7 @@ const OURS = key('ssh-ed25519', 1);
 const OTHER = key('ssh-ed25519', 2);
 const WRITTEN = `ssh-ed25519 ${OURS.toString('base64')}`;
 
-void t.test('a host key is judged by the lines that name the host', (t) => {
+void t.test('a host key is checked against the lines that match the host', (t) => {
   const rows: readonly [why: string, file: string, name: string, HostKeyVerdict][] = [
     ['an empty file', '', 'haone', 'unknown'],
     ['a name', `haone ${WRITTEN}`, 'haone', 'known'],
@@ -51,7 +51,7 @@ void t.test('a host key is judged by the lines that name the host', (t) => {
   t.end();
 });
 
-void t.test('a server is first asked for keys that can be compared', (t) => {
+void t.test('host key types that are already known are requested first', (t) => {
   const rsa = key('ssh-rsa', 3);
   const hosts = parseKnownHosts(`haone ssh-rsa ${rsa.toString('base64')}`);
   t.equal(hostKeyKind(rsa), 'ssh-rsa');
@@ -60,7 +60,7 @@ void t.test('a server is first asked for keys that can be compared', (t) => {
   t.end();
 });
 
-void t.test('names are written as the file has them: hashed, unless it has open ones', (t) => {
+void t.test('host names are written hashed, unless the file has unhashed ones', (t) => {
   const open = parseKnownHosts(`hatwo ${WRITTEN}`);
   t.equal(knownHostLine('haone', OURS, open), `haone ${WRITTEN}\n`);
   const line = knownHostLine('haone', OURS, []);
@@ -71,7 +71,7 @@ void t.test('names are written as the file has them: hashed, unless it has open 
 });
 
 void t.test(
-  'ssh-keygen finds what we write, and we what it hashes',
+  'known_hosts entries are compatible with ssh-keygen in both directions',
   { skip: missing({ packages: ['openssh-client'] }) },
   (t) => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-known-hosts-'));

@@ -1,24 +1,24 @@
-/** A host on loopback that runs what it is told, as a plain shell of this machine. */
+/** An SSH server on loopback that runs commands in a plain local shell. */
 import { spawn } from 'node:child_process';
 import ssh2, { type Authentication, type ServerConnection } from 'ssh2';
 
 export type SshHost = {
   readonly port: number;
-  /** Lines as sent: what others on that host could read in its table of processes. */
+  /** The command lines as received, which other users of the host could see in the process list. */
   readonly commands: readonly string[];
   readonly close: () => void;
 };
 
 export type SshHostOptions = {
-  /** A private key of `newSshKey`. */
+  /** A private key from `newSshKey`. */
   readonly hostKey: string;
-  /** Public keys that are let in. */
+  /** Public keys that may log in. */
   readonly authorizedKeys?: readonly string[];
   readonly password?: string;
-  /** Default 127.0.0.1, and a port that is free. */
+  /** Listen address and port. The defaults are 127.0.0.1 and a free port. */
   readonly address?: string;
   readonly port?: number;
-  /** Added to the environment of its commands. */
+  /** Variables added to the environment of the commands. */
   readonly env?: Readonly<Record<string, string>>;
 };
 
@@ -48,7 +48,7 @@ export async function startSshHost(options: SshHostOptions): Promise<SshHost> {
         const child = spawn('sh', ['-c', command], { env: { ...process.env, ...options.env } });
         channel.pipe(child.stdin);
         child.stdin.on('error', () => undefined);
-        // Whoever hangs up does not end it, but nobody waits for it any more.
+        // A disconnect does not terminate the command, but the test process no longer waits for it.
         connection.on('close', () => {
           for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
           child.unref();
@@ -86,6 +86,6 @@ function isLetIn(
     .find((key) => key.getPublicSSH().equals(asked.key.data));
   if (known === undefined) return false;
   const { blob, signature, hashAlgo } = asked;
-  // At first a client only asks whether the key would do.
+  // A client first queries, without a signature, whether the key would be accepted.
   return blob === undefined || signature === undefined || known.verify(blob, signature, hashAlgo);
 }

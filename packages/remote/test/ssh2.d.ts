@@ -1,4 +1,4 @@
-/** The part of ssh2's server side that the tests' host uses; the package has no types of its own. */
+/** Types for the part of ssh2's server API that the test host uses. The package ships no types of its own. */
 declare module 'ssh2' {
   export type Authentication = {
     readonly username: string;

@@ -1,7 +1,7 @@
 import { parseSshTarget } from '#src/index.js';
 import t from 'tap';
 
-void t.test('a host to log in to, with user and port where they are not the usual ones', (t) => {
+void t.test('an SSH target is parsed with an optional user and port', (t) => {
   const rows: readonly [text: string, user: string, host: string, port: number][] = [
     ['haone', 'root', 'haone', 22],
     ['anna@haone.example.com:2222', 'anna', 'haone.example.com', 2222],

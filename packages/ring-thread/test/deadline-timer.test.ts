@@ -4,21 +4,24 @@ import { eventually } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { RingThreadTimer } from '#src/deadline-timer.js';
 
-void t.test('it fires once for what is due last asked for, and never late', async (t) => {
-  let fired = 0;
-  const timer = new RingThreadTimer(() => {
-    fired += 1;
-  });
-  const now = monotonicNow();
-  for (const wait of [30, 20, 5000, 80]) timer.set(instant(now + wait), now);
-  await sleep(50);
-  t.equal(fired, 0, 'what was put off wakes nobody');
-  await sleep(60);
-  t.equal(fired, 1);
-  timer.clear();
-});
+void t.test(
+  'the timer fires once, at the most recently set deadline, and never late',
+  async (t) => {
+    let fired = 0;
+    const timer = new RingThreadTimer(() => {
+      fired += 1;
+    });
+    const now = monotonicNow();
+    for (const wait of [30, 20, 5000, 80]) timer.set(instant(now + wait), now);
+    await sleep(50);
+    t.equal(fired, 0, 'superseded deadlines do not fire');
+    await sleep(60);
+    t.equal(fired, 1);
+    timer.clear();
+  },
+);
 
-void t.test('what is put off again and again fires early rather than late', async (t) => {
+void t.test('a timer that is postponed repeatedly fires early rather than late', async (t) => {
   let fired = 0;
   const timer = new RingThreadTimer(() => {
     fired += 1;
@@ -27,6 +30,6 @@ void t.test('what is put off again and again fires early rather than late', asyn
   for (let wait = 10; wait < 5000; wait += 10) timer.set(instant(now + wait), now);
   timer.set(instant(now + 3_600_000), now);
   await eventually('the timer fires', () => fired > 0);
-  t.equal(fired, 1, 'it has fired before the last deadline, which is an hour away');
+  t.equal(fired, 1, 'the timer fired before the last deadline, which is an hour away');
   timer.clear();
 });

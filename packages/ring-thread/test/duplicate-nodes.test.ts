@@ -1,4 +1,7 @@
-/** A second daemon under one nodeid is named; a few late datagrams of an earlier life are not. */
+/**
+ * Tests that a second daemon with the same node ID is reported, but a few late datagrams from an earlier incarnation
+ * are not.
+ */
 import t from 'tap';
 import { instant, nodeId } from '@holdfast/base';
 import { DuplicateNodeDetector } from '#src/duplicate-nodes.js';
@@ -14,9 +17,9 @@ function toldAfter(...times: readonly number[]): number {
 const everySecond = (seconds: number): number[] =>
   Array.from({ length: seconds }, (_, index) => 1000 * index);
 
-void t.test('two daemons of one node are told once', (t) => {
+void t.test('two daemons with the same node ID are reported once', (t) => {
   t.equal(toldAfter(...everySecond(9)), 0, 'late datagrams');
-  t.equal(toldAfter(0, 60_000, 120_000), 0, 'one now and then');
+  t.equal(toldAfter(0, 60_000, 120_000), 0, 'occasional datagrams');
   t.equal(toldAfter(...everySecond(60)), 1);
   t.end();
 });

@@ -1,6 +1,6 @@
 /**
- * A flood of forged datagrams, as fast as a process of ours sends them, must not cost the membership.
- * `npm run accept:ring` sends 100,000 a second.
+ * Tests that a flood of forged datagrams, sent as fast as Node.js can, does not break the membership. `npm run
+ * accept:ring` sends 100,000 per second.
  */
 import { createSocket } from 'node:dgram';
 import { randomBytes } from 'node:crypto';
@@ -11,10 +11,13 @@ import t from 'tap';
 import { areTogether, newPlace, optionsOf, removePlace, startMember } from './support/rings.js';
 
 const FLOOD_MS = 5000;
-/** Below, the host was too busy to flood anybody. */
+/** With fewer datagrams than this, the host was too busy to produce a flood. */
 const DATAGRAMS_MIN = 5000;
 
-/** Sends from a listed address, so that only the sealing can tell; every datagram looks genuine. */
+/**
+ * Worker script that floods from a configured node address. Every datagram looks genuine, so only authentication can
+ * reject it.
+ */
 const FLOODER = `
   const { createSocket } = require('node:dgram');
   const { workerData: { from, to, port, forMs, header }, parentPort } = require('node:worker_threads');
@@ -39,7 +42,9 @@ const FLOODER = `
   });
 `;
 
-/** The clear header of a real datagram to that address, as anybody on the network can see it. */
+/**
+ * Captures the unencrypted header of a real datagram to the given address, which is visible to anyone on the network.
+ */
 async function overhear(to: string, port: number): Promise<Uint8Array> {
   const ear = createSocket('udp4');
   const heard = new Promise<Buffer>((resolve) => ear.once('message', resolve));
@@ -54,7 +59,7 @@ async function overhear(to: string, port: number): Promise<Uint8Array> {
 }
 
 void t.test(
-  'forged datagrams from a listed address cost no membership and no message',
+  'forged datagrams from a node address cause no membership change or message loss',
   async (t) => {
     const place = newPlace();
     const choice = { nodes: 2, key: randomBytes(256), tokenMs: 3000 };
@@ -80,7 +85,11 @@ void t.test(
       () => members.map(({ delivered }) => delivered.length),
       (counts) => counts.every((each) => each === 2 * count),
     );
-    t.equal(one.delivered.join() === two.delivered.join(), true, 'one order');
+    t.equal(
+      one.delivered.join() === two.delivered.join(),
+      true,
+      'both nodes deliver in the same order',
+    );
     t.same(
       members.map(({ memberships }) => memberships.length),
       before,
@@ -91,7 +100,7 @@ void t.test(
     const dropped = forged + otherKey + stale;
     t.comment(`${datagrams} sent, ${dropped} opened in vain, in ${FLOOD_MS / 1000} s`);
     t.ok(datagrams > DATAGRAMS_MIN, `${datagrams} were sent`);
-    t.ok(forged > 1000, `${forged} had their tag tried`);
+    t.ok(forged > 1000, `${forged} failed authentication`);
     await Promise.all(members.map(({ thread }) => thread.close()));
     removePlace(place);
   },

@@ -15,27 +15,27 @@ function newFolder(): { folder: string; path: string; copy: string; notes: Note[
   return { folder, path: join(folder, 'state/ring-seq'), copy: join(folder, 'ring-seq'), notes };
 }
 
-void t.test('a restart begins above every number that was used', async (t) => {
+void t.test('after a restart, ring numbers are higher than every number used before', async (t) => {
   const { folder, path, copy, notes } = newFolder();
   writeFileSync(path, '42\n');
   const numbers = new RingNumbers({ path, copy }, readNumberFile(path), (told) => notes.push(told));
   for (let seq = 43; seq < 100_000; seq += 1000) {
     numbers.use(seq);
-    t.ok(readNumberFile(copy) > seq, 'the copy is ahead at once');
+    t.ok(readNumberFile(copy) > seq, 'the copy is updated immediately');
   }
   await eventuallyValue(
     'the reserved number is stored',
     () => readNumberFile(path),
     (seen) => seen > 99_043,
   );
-  t.ok(readNumberFile(path) > 99_043, 'and the disk soon');
+  t.ok(readNumberFile(path) > 99_043, 'the file on disk is updated soon afterward');
   t.equal(readFileSync(path, 'utf8').length, 17, 'the file never grows');
   t.same(notes, []);
   numbers.close();
   rmSync(folder, { recursive: true });
 });
 
-void t.test('a number is on disk before it is used where there is no copy', (t) => {
+void t.test('without a copy, a number is written to disk before it is used', (t) => {
   const { folder, path, notes } = newFolder();
   const numbers = new RingNumbers({ path, copy: undefined }, 0, (told) => notes.push(told));
   numbers.use(7);
@@ -45,19 +45,22 @@ void t.test('a number is on disk before it is used where there is no copy', (t) 
   t.end();
 });
 
-void t.test('a ring forms though nothing can be written, and it is said once', async (t) => {
-  const { folder, notes } = newFolder();
-  const files = { path: join(folder, 'none/ring-seq'), copy: join(folder, 'none/copy') };
-  const numbers = new RingNumbers(files, 0, (told) => notes.push(told));
-  for (const seq of [5, 9, 20_000]) numbers.use(seq);
-  await sleep(50);
-  t.match(notes, [{ severity: 'error', text: /could not write the ring number: ENOENT/ }]);
-  t.equal(notes.length, 1);
-  numbers.close();
-  rmSync(folder, { recursive: true });
-});
+void t.test(
+  'a ring forms even if nothing can be written, and the error is logged once',
+  async (t) => {
+    const { folder, notes } = newFolder();
+    const files = { path: join(folder, 'none/ring-seq'), copy: join(folder, 'none/copy') };
+    const numbers = new RingNumbers(files, 0, (told) => notes.push(told));
+    for (const seq of [5, 9, 20_000]) numbers.use(seq);
+    await sleep(50);
+    t.match(notes, [{ severity: 'error', text: /could not write the ring number: ENOENT/ }]);
+    t.equal(notes.length, 1);
+    numbers.close();
+    rmSync(folder, { recursive: true });
+  },
+);
 
-void t.test('a life is above the last one, though one of its two files is lost', (t) => {
+void t.test('the incarnation number increases even if one of its two files is lost', (t) => {
   const { folder, path, copy } = newFolder();
   const first = beginRingIncarnation(path, 1000, copy);
   t.equal(first, 1000);

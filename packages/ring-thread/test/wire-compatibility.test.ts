@@ -1,6 +1,6 @@
 /**
- * What version 0.1.0 sends, recorded: it is read, and written in the same way, for a cluster is upgraded
- * node by node. These datagrams stay as they are, whatever comes later.
+ * Recorded datagrams of version 0.1.0. Clusters are upgraded one node at a time, so every later version must read and
+ * write them identically. Never change these recordings.
  */
 import t from 'tap';
 import { instant, milliseconds, nodeId } from '@holdfast/base';
@@ -87,7 +87,7 @@ const DATAGRAMS = {
 
 const bytes = (hex: string): Buffer => Buffer.from(hex, 'hex');
 
-void t.test('frames of the ring are read and written as they were', (t) => {
+void t.test('ring frames are decoded and encoded as in 0.1.0', (t) => {
   for (const [hex, message] of FRAMES) {
     const frame = decodeRingFrame(bytes(hex));
     t.match(frame?.message, message);
@@ -97,7 +97,7 @@ void t.test('frames of the ring are read and written as they were', (t) => {
   t.end();
 });
 
-/** What a node that is asked by those datagrams makes of them. */
+/** Returns the effects that these datagrams have on a receiving node. */
 function heard(datagrams: readonly string[], isSealed: boolean): readonly LinksEffect[] {
   const [one, two] = [nodeId(1), nodeId(2)];
   const masters = isSealed ? [masterKey(Buffer.alloc(32, 7), 'ha')] : [];
@@ -128,7 +128,7 @@ function heard(datagrams: readonly string[], isSealed: boolean): readonly LinksE
   });
 }
 
-void t.test('datagrams are opened, answered and handed on, sealed or not', (t) => {
+void t.test('datagrams are accepted, answered and delivered, with or without encryption', (t) => {
   for (const [kind, datagrams] of Object.entries(DATAGRAMS)) {
     const effects = heard(datagrams, kind === 'sealed');
     t.ok(

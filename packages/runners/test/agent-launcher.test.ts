@@ -1,4 +1,4 @@
-/** The program that starts agents: users, many at a time, and what happens when somebody ends it. */
+/** Tests the launcher that starts agents: users, concurrent agents, and what happens when the launcher is killed. */
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
-/** Of the agent that writes its parent's process id. */
+/** Returns the PID of the launcher, by running an agent that prints its parent's PID. */
 async function launcherOf(h: Harness): Promise<number> {
   const { output } = await h.run(h.op('ocf:test:parent', 'monitor'));
   return Number(output);
@@ -33,26 +33,29 @@ void t.test('many agents run at once, each with its own output', async (t) => {
   await h.close();
 });
 
-void t.test('an agent whose launcher is killed is run again, and its service lives', async (t) => {
-  const h = harness({
-    ocf: {
-      'test/parent': PARENT,
-      'test/slow': `echo $$ >> "$OCF_RESKEY_file"; [ "$(wc -l < "$OCF_RESKEY_file")" = 2 ] || sleep 30`,
-    },
-  });
-  const launcher = await launcherOf(h);
-  t.not(launcher, process.pid, 'this process starts no agent');
-  const file = join(h.root, 'runs');
-  const end = h.run(h.op('ocf:test:slow', 'monitor', { parameters: { file } }));
-  await eventually(`the agent creates ${file}`, () => existsSync(file));
-  process.kill(launcher, 'SIGKILL');
-  t.match(await end, { rc: 0, status: 'done' });
-  t.equal(readFileSync(file, 'utf8').trim().split('\n').length, 2);
-  t.not(await launcherOf(h), launcher, 'the next agent has another launcher');
-  await h.close();
-});
+void t.test(
+  'an agent whose launcher is killed is run again, and its service survives',
+  async (t) => {
+    const h = harness({
+      ocf: {
+        'test/parent': PARENT,
+        'test/slow': `echo $$ >> "$OCF_RESKEY_file"; [ "$(wc -l < "$OCF_RESKEY_file")" = 2 ] || sleep 30`,
+      },
+    });
+    const launcher = await launcherOf(h);
+    t.not(launcher, process.pid, 'the agent is not started by this process');
+    const file = join(h.root, 'runs');
+    const end = h.run(h.op('ocf:test:slow', 'monitor', { parameters: { file } }));
+    await eventually(`the agent creates ${file}`, () => existsSync(file));
+    process.kill(launcher, 'SIGKILL');
+    t.match(await end, { rc: 0, status: 'done' });
+    t.equal(readFileSync(file, 'utf8').trim().split('\n').length, 2);
+    t.not(await launcherOf(h), launcher, 'the next agent has a new launcher');
+    await h.close();
+  },
+);
 
-void t.test('an agent that is killed alone leaves what it has started', async (t) => {
+void t.test('killing only the agent leaves its child processes running', async (t) => {
   const h = harness({
     ocf: {
       'test/slow': `sleep 30 </dev/null >/dev/null 2>&1 &
@@ -70,7 +73,7 @@ echo $! > "$OCF_RESKEY_file.new"; mv "$OCF_RESKEY_file.new" "$OCF_RESKEY_file"; 
   await h.close();
 });
 
-void t.test('the launcher ends with its daemon', async (t) => {
+void t.test('the launcher exits with its daemon', async (t) => {
   const h = harness({ ocf: { 'test/parent': PARENT } });
   const launcher = await launcherOf(h);
   await h.close();
@@ -80,5 +83,5 @@ void t.test('the launcher ends with its daemon', async (t) => {
     () => readFile(cmdline, 'utf8').catch(() => ''),
     (text) => text === '',
   );
-  t.pass('it is gone');
+  t.pass('the launcher has exited');
 });

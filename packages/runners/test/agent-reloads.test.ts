@@ -13,34 +13,47 @@ function metadata(version: string, action: string): string {
   return `<?xml version="1.0"?><!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd"><resource-agent name="x" version="7"><version>${version}</version><parameters>${parameters.join('')}</parameters><actions><action name="start"/><action name="${action}"/></actions></resource-agent>`;
 }
 
-void t.test('which parameters need a restart is what the agent says, by its version', (t) => {
-  const table = [
-    [metadata('1.1', 'reload-agent'), { task: 'reload-agent', restartParameters: ['ip', 'mode'] }],
-    [metadata('1.0', 'reload'), { task: 'reload', restartParameters: ['ip'] }],
-    // Since 1.1 that is for the service's own files.
-    [metadata('1.1', 'reload'), undefined],
-    [metadata('1.0', 'reload-agent'), undefined],
-    ['<resource-agent><oops', undefined],
-  ] as const;
-  for (const [xml, wanted] of table) t.strictSame(readReload(xml), wanted);
-  t.end();
-});
+void t.test(
+  "the parameters that need a restart follow from the agent's metadata and OCF version",
+  (t) => {
+    const table = [
+      [
+        metadata('1.1', 'reload-agent'),
+        { task: 'reload-agent', restartParameters: ['ip', 'mode'] },
+      ],
+      [metadata('1.0', 'reload'), { task: 'reload', restartParameters: ['ip'] }],
+      // Since OCF 1.1, `reload` reloads the service's own configuration files.
+      [metadata('1.1', 'reload'), undefined],
+      [metadata('1.0', 'reload-agent'), undefined],
+      ['<resource-agent><oops', undefined],
+    ] as const;
+    for (const [xml, wanted] of table) t.strictSame(readReload(xml), wanted);
+    t.end();
+  },
+);
 
-void t.test('what runs is on record with them, and a reload has its old name', async (t) => {
-  const says = (xml: string): string =>
-    `case $1 in meta-data) echo asked >> "$HOLDFAST_ROOT/asked"; echo '${xml}';; reload) exit 0;; reload-agent) exit 9;; esac`;
-  const h = harness({ ocf: { 'test/old': says(metadata('1.0', 'reload')) } });
-  const run = (task: string): ReturnType<typeof h.run> => h.run(h.op('ocf:test:old', task));
-  t.strictSame((await run('start')).restartParameters, ['ip']);
-  t.strictSame((await run('monitor')).restartParameters, ['ip']);
-  t.match(await run('reload-agent'), { rc: 0, restartParameters: ['ip'] });
-  t.equal((await run('stop')).restartParameters, undefined);
-  const path = join(h.root, 'ocf/test/old');
-  writeFileSync(path, `#!/bin/sh\n${says(metadata('1.1', 'reload-agent'))}\n# changed\n`);
-  chmodSync(path, 0o755);
-  t.strictSame((await run('start')).restartParameters, ['ip', 'mode'], 'a new agent is asked anew');
-  await h.close();
-});
+void t.test(
+  'results include the restart parameters, and an OCF 1.0 agent is called with "reload"',
+  async (t) => {
+    const says = (xml: string): string =>
+      `case $1 in meta-data) echo asked >> "$HOLDFAST_ROOT/asked"; echo '${xml}';; reload) exit 0;; reload-agent) exit 9;; esac`;
+    const h = harness({ ocf: { 'test/old': says(metadata('1.0', 'reload')) } });
+    const run = (task: string): ReturnType<typeof h.run> => h.run(h.op('ocf:test:old', task));
+    t.strictSame((await run('start')).restartParameters, ['ip']);
+    t.strictSame((await run('monitor')).restartParameters, ['ip']);
+    t.match(await run('reload-agent'), { rc: 0, restartParameters: ['ip'] });
+    t.equal((await run('stop')).restartParameters, undefined);
+    const path = join(h.root, 'ocf/test/old');
+    writeFileSync(path, `#!/bin/sh\n${says(metadata('1.1', 'reload-agent'))}\n# changed\n`);
+    chmodSync(path, 0o755);
+    t.strictSame(
+      (await run('start')).restartParameters,
+      ['ip', 'mode'],
+      'the metadata of a changed agent is read again',
+    );
+    await h.close();
+  },
+);
 
 void t.test('the value of a private parameter is removed from the exit reason', async (t) => {
   const xml = metadata('1.1', 'stop').replace('name="mode"', 'name="mode" private="1"');

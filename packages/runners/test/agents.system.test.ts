@@ -1,4 +1,7 @@
-/** One suite for every resource agent of the house, in both its forms: the results must be the same. */
+/**
+ * Runs one suite against every Holdfast resource agent, both as a plugin and as an executable. The results must be
+ * the same.
+ */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
@@ -23,9 +26,9 @@ type Step = {
 };
 
 for (const [form, where] of Object.entries(FORMS)) {
-  void t.test(`the life of a resource, as ${form}`, async (t) => {
+  void t.test(`the life cycle of a resource, as ${form}`, async (t) => {
     const h = harness(where);
-    /** Of agents that change nothing of this host. */
+    /** Parameters for the agents that change nothing on this host. */
     const parameters: Readonly<Record<string, Record<string, string>>> = {
       dummy: {},
       service: {
@@ -55,7 +58,7 @@ for (const [form, where] of Object.entries(FORMS)) {
     await h.close();
   });
 
-  void t.test(`wrong parameters are refused with what is wrong, as ${form}`, async (t) => {
+  void t.test(`invalid parameters are rejected with a reason, as ${form}`, async (t) => {
     const h = harness(where);
     const table: readonly (Step & { readonly agent: string })[] = [
       {
@@ -133,12 +136,12 @@ for (const [form, where] of Object.entries(FORMS)) {
   });
 
   void t.test(
-    `a service that cannot be written down is not left running, as ${form}`,
+    `a service whose PID file cannot be written is not left running, as ${form}`,
     async (t) => {
       const h = harness(where);
       const file = join(h.root, 'pid');
       const pidfile = join(h.root, 'web.pid');
-      // In the way of the side file that is to take its place.
+      // Block the path of the temporary file that is renamed to the PID file.
       mkdirSync(`${pidfile}.new`);
       const parameters = {
         command: `sh -c 'echo $$ > ${file}; exec sleep 60'`,
@@ -174,7 +177,7 @@ for (const [form, where] of Object.entries(FORMS)) {
     t.match(await run('start'), { rc: 0 });
     rmSync(join(h.root, 'well'));
     const [pid = '0', startTime = ''] = readFileSync(pidfile, 'utf8').trim().split(' ');
-    t.type(groupOf(Number(pid)), 'number', 'it outlives the agent');
+    t.type(groupOf(Number(pid)), 'number', 'the service outlives the agent');
     t.equal(readFileSync(mark, 'utf8'), `hello you ${h.root}\n`);
     t.match(await run('monitor'), { rc: 1, reason: /monitor_command failed: exit code 1/ });
     writeFileSync(join(h.root, 'well'), '');
@@ -208,7 +211,7 @@ for (const [form, where] of Object.entries(FORMS)) {
   });
 }
 
-void t.test('both forms say the same of themselves', async (t) => {
+void t.test('the plugin and the executable have the same metadata', async (t) => {
   const [plugin, executable] = [harness(FORMS.plugin), harness(FORMS.executable)];
   for (const agent of AGENTS) {
     const name = `ocf:holdfast:${agent}`;

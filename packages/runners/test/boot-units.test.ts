@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import t from 'tap';
 import { unitsAtBoot } from '#src/boot-units.js';
 
-void t.test('a unit is started at boot where a target wants it', (t) => {
+void t.test('a unit starts at boot if a target wants it', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-boot-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-/** A plugin under which somebody sets the wall clock; tests load it by its path. */
+/** A plugin that steps the wall clock while it sleeps. Tests load it by its path. */
 import { defineAgent, notRunning, success } from '@holdfast/agent';
 
 export const agent = defineAgent({

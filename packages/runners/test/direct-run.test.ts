@@ -1,4 +1,4 @@
-/** An agent that an operator calls ends in time. */
+/** Tests that an agent run directly by an operator is subject to its timeout. */
 import { epochMs, milliseconds } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
 import t from 'tap';
@@ -9,7 +9,7 @@ const KILLED: OperationResult = {
   ...{ startedAt: epochMs(1), execMs: milliseconds(20) },
 };
 
-void t.test('one that takes too long is killed, and that is said', async (t) => {
+void t.test('an agent that takes too long is killed and reported as timed out', async (t) => {
   const late = await runAgentDirectly(20, (onEnd) => ({
     kill: () => {
       onEnd(KILLED);
@@ -19,7 +19,7 @@ void t.test('one that takes too long is killed, and that is said', async (t) => 
   const done = { ...KILLED, rc: 0, status: 'done', reason: '' } as const;
   const begin = (onEnd: (result: OperationResult) => void): { kill: () => void } => {
     setImmediate(onEnd, done);
-    return { kill: () => t.fail('it had ended') };
+    return { kill: () => t.fail('the agent had already exited') };
   };
   for (const timeoutMs of [0, 1000]) t.same(await runAgentDirectly(timeoutMs, begin), done);
 });

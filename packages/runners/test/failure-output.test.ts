@@ -1,4 +1,4 @@
-/** The output that explains a failure, and the logs that keep it. */
+/** Tests the output that explains a failure, and the logs that store it. */
 import {
   appendFileSync,
   existsSync,
@@ -23,7 +23,7 @@ import { harness, script } from './support.ts';
 
 const NO_SECRETS = { secrets: [], privateNames: [] };
 
-void t.test('the excerpt of an output', (t) => {
+void t.test('the excerpt keeps the relevant lines of the output', (t) => {
   const rows: readonly (readonly [why: string, output: string, excerpt: string])[] = [
     ['the last three lines', 'a\nb\n\nc\nd\n', 'b | c | d'],
     [
@@ -44,7 +44,7 @@ void t.test('the excerpt of an output', (t) => {
   t.end();
 });
 
-void t.test('a log is read in whole lines, across a rotation', async (t) => {
+void t.test('a log is read in complete lines, across a rotation', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-log-'));
   t.teardown(() => {
     rmSync(directory, { recursive: true });
@@ -55,7 +55,7 @@ void t.test('a log is read in whole lines, across a rotation', async (t) => {
   t.equal(tail?.text, 'second\n');
   appendFileSync(path, 'third\nhalf');
   const next = await readLogFrom(path, tail?.position, 100, 0);
-  t.equal(next?.text, 'third\n', 'the rest of a line may follow');
+  t.equal(next?.text, 'third\n', 'an incomplete line is held back');
   renameSync(path, `${path}.1`);
   writeFileSync(path, 'new\n');
   const rest = await readLogFrom(path, next?.position, 100, 0);
@@ -66,47 +66,54 @@ void t.test('a log is read in whole lines, across a rotation', async (t) => {
   t.equal(readFileSync(path, 'utf8'), 'rotated\n');
 });
 
-void t.test('a failure gets the last output of the agent or its service, masked', async (t) => {
-  const log = '"$HOLDFAST_RESOURCE_LOG_DIR/$OCF_RESOURCE_INSTANCE.service.log"';
-  const h = harness({
-    ocf: {
-      'test/quiet': 'echo "bad login $OCF_RESKEY_password at pg://u:hunter2@db"; exit 1',
-      'test/reason': 'echo noise >&2; echo ocf-exit-reason:it broke >&2; exit 1',
-      'test/service': `[ "$1" != start ] || echo "cannot bind" >>${log}; exit 7`,
-    },
-  });
-  t.teardown(h.close);
-  const failed = await h.run(
-    h.op('ocf:test:quiet', 'start', { parameters: { password: 'sesame' } }),
-  );
-  t.equal(failed.lastOutput, 'bad login ****** at pg://u:******@db');
-  t.equal((await h.run(h.op('ocf:test:reason', 'start'))).lastOutput, undefined);
+void t.test(
+  'a failure includes the last output of the agent or its service, with secrets masked',
+  async (t) => {
+    const log = '"$HOLDFAST_RESOURCE_LOG_DIR/$OCF_RESOURCE_INSTANCE.service.log"';
+    const h = harness({
+      ocf: {
+        'test/quiet': 'echo "bad login $OCF_RESKEY_password at pg://u:hunter2@db"; exit 1',
+        'test/reason': 'echo noise >&2; echo ocf-exit-reason:it broke >&2; exit 1',
+        'test/service': `[ "$1" != start ] || echo "cannot bind" >>${log}; exit 7`,
+      },
+    });
+    t.teardown(h.close);
+    const failed = await h.run(
+      h.op('ocf:test:quiet', 'start', { parameters: { password: 'sesame' } }),
+    );
+    t.equal(failed.lastOutput, 'bad login ****** at pg://u:******@db');
+    t.equal((await h.run(h.op('ocf:test:reason', 'start'))).lastOutput, undefined);
 
-  const start = h.op('ocf:test:service', 'start');
-  const serviceLog = resourceLogPath(h.root, start.resource, 'service');
-  writeFileSync(serviceLog, 'an earlier run with sesame\n');
-  t.equal((await h.run(start)).lastOutput, 'cannot bind');
-  t.equal((await h.run({ ...start, task: 'monitor' })).lastOutput, undefined, 'a probe');
-  const monitor = { ...start, task: 'monitor', intervalMs: milliseconds(1000) };
-  t.equal((await h.run(monitor)).lastOutput, 'cannot bind');
+    const start = h.op('ocf:test:service', 'start');
+    const serviceLog = resourceLogPath(h.root, start.resource, 'service');
+    writeFileSync(serviceLog, 'an earlier run with sesame\n');
+    t.equal((await h.run(start)).lastOutput, 'cannot bind');
+    t.equal((await h.run({ ...start, task: 'monitor' })).lastOutput, undefined, 'a probe');
+    const monitor = { ...start, task: 'monitor', intervalMs: milliseconds(1000) };
+    t.equal((await h.run(monitor)).lastOutput, 'cannot bind');
 
-  const parts = await eventuallyValue(
-    'the monitor is logged',
-    () => h.runners.readLog({ resource: start.resource, lines: 50 }, NO_SECRETS),
-    (seen) => seen[0]?.text.includes(' monitor (') === true,
-  );
-  t.equal(parts[1]?.text, 'an earlier run with ******\ncannot bind\n', 'a former password');
+    const parts = await eventuallyValue(
+      'the monitor is logged',
+      () => h.runners.readLog({ resource: start.resource, lines: 50 }, NO_SECRETS),
+      (seen) => seen[0]?.text.includes(' monitor (') === true,
+    );
+    t.equal(
+      parts[1]?.text,
+      'an earlier run with ******\ncannot bind\n',
+      'an earlier password is also masked',
+    );
 
-  const old = resourceLogPath(h.root, 'deleted', 'agent');
-  writeFileSync(old, '');
-  utimesSync(old, 0, 0);
-  const logs = new ResourceLogs(h.root);
-  await logs.sweep(8 * 24 * 3_600_000);
-  logs.close();
-  t.same([existsSync(old), existsSync(serviceLog)], [false, true]);
-});
+    const old = resourceLogPath(h.root, 'deleted', 'agent');
+    writeFileSync(old, '');
+    utimesSync(old, 0, 0);
+    const logs = new ResourceLogs(h.root);
+    await logs.sweep(8 * 24 * 3_600_000);
+    logs.close();
+    t.same([existsSync(old), existsSync(serviceLog)], [false, true]);
+  },
+);
 
-void t.test('an agent that logs to syslog is still heard', async (t) => {
+void t.test('the output of an agent that logs to syslog is still captured', async (t) => {
   process.env['HA_LOGFACILITY'] = 'daemon';
   const h = harness({
     ocf: { 'test/syslog': 'echo "ERROR: $1 went wrong" >>"$HA_LOGFILE"; exit 1' },

@@ -1,6 +1,6 @@
 /**
- * A `systemctl` for the PATH, over units that are files. Its words and exit codes are those that systemd 252
- * gave on a machine on which each of these states was brought about.
+ * A mock `systemctl` for the PATH that stores unit states in files. Its output and exit codes are those that systemd
+ * 252 produced on a real machine in each of these states.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -56,12 +56,12 @@ done`;
 
 export type FakeSystemd = {
   readonly unitFolder: string;
-  /** `next`: what it is at the look after the next. */
+  /** Sets the state of a unit. If `next` is given, the unit changes to that state after the next query. */
   readonly set: (unit: string, load: string, active: string, next?: string) => void;
   readonly active: (unit: string) => string;
-  /** So many commands of a kind are not answered, though their work is done. */
+  /** Makes the next `commands` calls of this kind fail without a response, although they take effect. */
   readonly reexec: (task: string, commands: number) => void;
-  /** What was called since the last time this was asked. */
+  /** Returns the commands that were run since the last call. */
   readonly calls: () => readonly string[];
   readonly close: () => void;
 };

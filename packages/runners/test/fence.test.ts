@@ -5,7 +5,7 @@ import t from 'tap';
 import { DEVICE_RUN, groupOf, harness, pidsIn, TEST_PLUGIN } from './support.ts';
 
 void t.test(
-  'a fence executable is told everything on stdin, and its exit code is its answer',
+  'a fence executable receives all parameters on stdin and reports its result by exit code',
   async (t) => {
     const h = harness({
       fence: {
@@ -55,7 +55,7 @@ void t.test('a fence device may have its password in a file', async (t) => {
   await h.close();
 });
 
-void t.test('a fence agent past its time is killed with all it started', async (t) => {
+void t.test('a fence agent that times out is killed with all its child processes', async (t) => {
   const h = harness({
     fence: { fence_slow: 'sleep 60 & echo $$ $! > "$HOLDFAST_ROOT/pids"; wait' },
   });
@@ -66,7 +66,7 @@ void t.test('a fence agent past its time is killed with all it started', async (
 });
 
 void t.test(
-  'a fence device as a resource runs where it was started, and is watched by asking it',
+  'a fence device resource runs where it was started, and its monitor queries the device',
   async (t) => {
     const h = harness({
       fence: {
@@ -103,7 +103,7 @@ void t.test(
   },
 );
 
-void t.test('a fence plugin answers like an executable', async (t) => {
+void t.test('a fence plugin behaves like an executable', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   t.match(await h.fence({ agent: 'fence-test' }), {
     code: 0,

@@ -1,10 +1,13 @@
-/** Agents that somebody has put into /etc/holdfast/agents, or installed as an npm package. */
+/** Tests the discovery of agents that are placed in /etc/holdfast/agents or installed as npm packages. */
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import t from 'tap';
 import { type Harness, harness, script, TEST_PLUGIN } from './support.ts';
 
-/** Its monitor answers with `code`; nothing but the daemon knows where `@holdfast/agent` is. */
+/**
+ * Returns the source of an agent whose monitor returns `code`. Only the daemon can resolve its import of
+ * `@holdfast/agent`.
+ */
 function agentText(name: string, code: number): string {
   return `import { defineAgent, success } from '@holdfast/agent';
 import { runAgentIfMain } from '@holdfast/agent/process';
@@ -28,22 +31,29 @@ function put(h: Harness, name: string, text: string): string {
   return path;
 }
 
-void t.test('an agent is found, taken anew when it changes, and forgotten', async (t) => {
-  const h = harness();
-  t.same(await h.runners.listAgents('ocf'), []);
-  const path = put(h, 'lamp.js', agentText('lamp', 0));
-  t.match(await h.run(h.op('ocf:acme:lamp', 'monitor')), { rc: 0 }, 'at once, without a question');
-  t.same(await h.runners.listAgents('ocf'), ['ocf:acme:lamp']);
-  t.match(await h.runners.metadata('ocf:acme:lamp'), /<resource-agent name="lamp"/);
-  put(h, 'lamp.js', agentText('lamp', 7).concat('// changed\n'));
-  t.match(await h.run(h.op('ocf:acme:lamp', 'monitor')), { rc: 7 }, 'as it is now');
-  rmSync(path);
-  t.match(await h.run(h.op('ocf:acme:lamp', 'monitor')), { rc: 5 }, 'no longer installed');
-  t.same(h.notes, []);
-  await h.close();
-});
+void t.test(
+  'an agent is discovered, reloaded when it changes, and dropped when it is removed',
+  async (t) => {
+    const h = harness();
+    t.same(await h.runners.listAgents('ocf'), []);
+    const path = put(h, 'lamp.js', agentText('lamp', 0));
+    t.match(
+      await h.run(h.op('ocf:acme:lamp', 'monitor')),
+      { rc: 0 },
+      'the agent is usable immediately, without being listed first',
+    );
+    t.same(await h.runners.listAgents('ocf'), ['ocf:acme:lamp']);
+    t.match(await h.runners.metadata('ocf:acme:lamp'), /<resource-agent name="lamp"/);
+    put(h, 'lamp.js', agentText('lamp', 7).concat('// changed\n'));
+    t.match(await h.run(h.op('ocf:acme:lamp', 'monitor')), { rc: 7 }, 'the changed agent is used');
+    rmSync(path);
+    t.match(await h.run(h.op('ocf:acme:lamp', 'monitor')), { rc: 5 }, 'no longer installed');
+    t.same(h.notes, []);
+    await h.close();
+  },
+);
 
-void t.test('the files of an agent change with it', async (t) => {
+void t.test("an agent's imported files are reloaded with it", async (t) => {
   const h = harness();
   const text = agentText('split', 0).replace('code: 0', 'code');
   const putBoth = (code: number): void => {
@@ -58,7 +68,7 @@ void t.test('the files of an agent change with it', async (t) => {
   await h.close();
 });
 
-void t.test('an agent that lacks a file is taken once that is there', async (t) => {
+void t.test('an agent with a missing import is loaded once the file exists', async (t) => {
   const h = harness();
   put(h, 'half.js', `import './part.js';\n${agentText('half', 0)}`);
   t.match(await h.runners.brokenAgents(), [{ reason: /part\.js/ }]);
@@ -67,23 +77,26 @@ void t.test('an agent that lacks a file is taken once that is there', async (t) 
   await h.close();
 });
 
-void t.test('an agent goes on as it was while its new file is broken', async (t) => {
-  const h = harness();
-  const path = put(h, 'lamp.js', agentText('lamp', 0));
-  const monitor = h.op('ocf:acme:lamp', 'monitor');
-  t.match(await h.run(monitor), { rc: 0 });
-  const text = agentText('lamp', 7);
-  put(h, 'lamp.js', text.slice(0, text.length / 2));
-  t.match(await h.run(monitor), { rc: 0 }, 'half of the file is there');
-  t.match(await h.runners.brokenAgents(), [
-    { path, reason: /the previous version is used until this is fixed/ },
-  ]);
-  put(h, 'lamp.js', text);
-  t.match(await h.run(monitor), { rc: 7 });
-  await h.close();
-});
+void t.test(
+  'the previous version of an agent stays in use while its new file is broken',
+  async (t) => {
+    const h = harness();
+    const path = put(h, 'lamp.js', agentText('lamp', 0));
+    const monitor = h.op('ocf:acme:lamp', 'monitor');
+    t.match(await h.run(monitor), { rc: 0 });
+    const text = agentText('lamp', 7);
+    put(h, 'lamp.js', text.slice(0, text.length / 2));
+    t.match(await h.run(monitor), { rc: 0 }, 'the file is half written');
+    t.match(await h.runners.brokenAgents(), [
+      { path, reason: /the previous version is used until this is fixed/ },
+    ]);
+    put(h, 'lamp.js', text);
+    t.match(await h.run(monitor), { rc: 7 });
+    await h.close();
+  },
+);
 
-void t.test('a fence agent is found by the node that needs it', async (t) => {
+void t.test('a fence agent is discovered on demand', async (t) => {
   const text = `import { defineFenceAgent } from '@holdfast/agent';
 const well = (value) => Promise.resolve({ ok: true, value });
 export const agent = defineFenceAgent({
@@ -101,7 +114,7 @@ export const agent = defineFenceAgent({
   await other.close();
 });
 
-void t.test('a link that leads to itself is no agent', async (t) => {
+void t.test('a symlink that points to itself is reported as a broken agent', async (t) => {
   const h = harness();
   const path = put(h, 'round.js', '');
   rmSync(path);
@@ -110,7 +123,7 @@ void t.test('a link that leads to itself is no agent', async (t) => {
   await h.close();
 });
 
-void t.test('packages name their agents', async (t) => {
+void t.test('packages declare their agents', async (t) => {
   const h = harness();
   const holdfast = { agents: ['dist/agent.js'] };
   put(h, 'bell/package.json', JSON.stringify({ name: 'bell', type: 'module', holdfast }));
@@ -123,7 +136,7 @@ void t.test('packages name their agents', async (t) => {
   await h.close();
 });
 
-void t.test('an agent that hangs while it is imported holds up no other', async (t) => {
+void t.test('an agent that hangs during import does not block other agents', async (t) => {
   const executables = { ocf: { 'test/ok': 'exit 0' }, fence: { fence_test: 'exit 0' } };
   const h = harness({ ...executables, plugins: [TEST_PLUGIN] });
   const { runners } = h;
@@ -137,7 +150,7 @@ void t.test('an agent that hangs while it is imported holds up no other', async 
   t.match(await h.run(h.op('ocf:test:naughty', 'start', { parameters })), { rc: 0 });
   t.match(await h.fence({}), { code: 0 });
   t.notOk(isListed, 'the other agents have run while the import was still pending');
-  t.match(await h.run(h.op('ocf:acme:waits', 'monitor')), { rc: 5 }, 'it is given up');
+  t.match(await h.run(h.op('ocf:acme:waits', 'monitor')), { rc: 5 }, 'the import times out');
   t.match(await runners.brokenAgents(), [
     { path, reason: /the import did not finish within 10 s/ },
   ]);
@@ -145,7 +158,7 @@ void t.test('an agent that hangs while it is imported holds up no other', async 
   await h.close();
 });
 
-/** What no compiler tells to authors of JavaScript. */
+/** Mistakes that no compiler catches for authors who write plain JavaScript. */
 const MISTAKES = [
   {
     name: 'ledger',
@@ -195,7 +208,7 @@ const MISTAKES = [
   },
 ];
 
-void t.test('what is no agent is named with the reason, in the log once', async (t) => {
+void t.test('invalid agents are listed with a reason and logged once', async (t) => {
   const h = harness();
   put(h, 'good.js', agentText('good', 0));
   const table = [
@@ -239,11 +252,11 @@ void t.test('what is no agent is named with the reason, in the log once', async 
     t.match(broken.find(({ path }) => path.includes(`agents/${place}`))?.reason, reason, name);
   }
   t.equal(broken.length, table.length);
-  t.match(await h.run(h.op('ocf:acme:good', 'monitor')), { rc: 0 }, 'the good one works');
+  t.match(await h.run(h.op('ocf:acme:good', 'monitor')), { rc: 0 }, 'the valid agent works');
   t.match(
     await h.run(h.op('ocf:acme:ledger', 'monitor')),
     { rc: 5, reason: /^ocf:acme:ledger cannot be used: .*rename it to stop \(.*ledger\.js\)$/ },
-    'a broken one never runs',
+    'a broken agent never runs',
   );
   await h.runners.brokenAgents();
   const told = h.notes.filter(({ event }) => event === 'plugin-broken');
@@ -251,7 +264,7 @@ void t.test('what is no agent is named with the reason, in the log once', async 
   await h.close();
 });
 
-void t.test('a plugin reaches the cluster through the commands that agents know', async (t) => {
+void t.test('a plugin accesses the cluster through the usual command-line tools', async (t) => {
   const h = harness();
   const toolFolder = join(h.root, 'tools');
   const command = join(toolFolder, 'crm_attribute');
@@ -266,7 +279,7 @@ void t.test('a plugin reaches the cluster through the commands that agents know'
 });
 
 void t.test(
-  'TypeScript is taken where this Node runs it, else refused with a way out',
+  'TypeScript is loaded if Node.js supports it, and otherwise rejected with a fix',
   async (t) => {
     const h = harness();
     put(h, 'typed.ts', `type Code = number;\n${agentText('typed', 0)}`);

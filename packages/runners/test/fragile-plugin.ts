@@ -1,4 +1,4 @@
-/** A plugin whose loading ends the thread, as often as its file says. */
+/** A plugin that terminates its thread on load, as many times as the counter in its file specifies. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 export { agent } from './test-plugin.js';

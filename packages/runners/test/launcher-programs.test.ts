@@ -1,4 +1,4 @@
-/** Each of the programs that start agents does the same. */
+/** Tests that all implementations of the agent launcher behave identically. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,18 +42,21 @@ for (const program of AGENT_LAUNCHER_PROGRAMS) {
       const shell = (script: string, more?: Partial<LaunchedAgent>): Promise<Launched> =>
         launch(launcher, '/bin/sh', ['-c', script, 'name', 'first', ''], more);
 
-      await t.test('environment, words, folder, input and both outputs', async (t) => {
-        const script =
-          'pwd; echo "$word" "$#" "$1" "$(env | grep -c ^HOLDFAST)"; cat; echo bad >&2; exit 7';
-        const { end } = await shell(script);
-        const how = { kind: 'exited', code: 7 };
-        const stdout = '/usr\na=b\n\u00e4 2 first 0\n';
-        t.same(end, { how, stdout, stderr: 'bad\n', isTruncated: false });
-        const elsewhere = await shell('pwd', { directory: '/not/there' });
-        t.equal(elsewhere.end?.stdout, '/\n', 'a folder that is gone');
-      });
+      await t.test(
+        'the environment, arguments, directory, stdin and both outputs are set up',
+        async (t) => {
+          const script =
+            'pwd; echo "$word" "$#" "$1" "$(env | grep -c ^HOLDFAST)"; cat; echo bad >&2; exit 7';
+          const { end } = await shell(script);
+          const how = { kind: 'exited', code: 7 };
+          const stdout = '/usr\na=b\n\u00e4 2 first 0\n';
+          t.same(end, { how, stdout, stderr: 'bad\n', isTruncated: false });
+          const elsewhere = await shell('pwd', { directory: '/not/there' });
+          t.equal(elsewhere.end?.stdout, '/\n', 'a missing directory falls back to /');
+        },
+      );
 
-      await t.test('what many have in common, and what one has for itself', async (t) => {
+      await t.test("the common environment is merged with each agent's own", async (t) => {
         const commonEnv = { word: 'common', other: 'also' };
         for (const word of ['one', 'two']) {
           const env = { word, '': 'nameless' };
@@ -67,26 +70,29 @@ for (const program of AGENT_LAUNCHER_PROGRAMS) {
         t.equal(end?.stdout, 'three \n');
       });
 
-      await t.test('it leads a group, and has the usual files and signals', async (t) => {
-        const script = 'cat /proc/$$/stat; ls -m /proc/$$/fd; grep SigIgn /proc/$$/status';
-        const { pid, end } = await shell(`sleep 0.1; ${script}`);
-        const [stat = '', files, ignored = ''] = (end?.stdout ?? '').split('\n');
-        const group = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
-        t.equal(group, pid);
-        // Counted here: a pipeline in the script would add its own descriptors to the shell's.
-        t.same(files?.match(/\b\d\b/g), ['0', '1', '2']);
-        // Above these are signals that belong to the C library.
-        t.match(ignored, /^SigIgn:\t0{7}[01][08]0{7}$/);
-      });
+      await t.test(
+        'the agent leads a process group and has the standard descriptors and signals',
+        async (t) => {
+          const script = 'cat /proc/$$/stat; ls -m /proc/$$/fd; grep SigIgn /proc/$$/status';
+          const { pid, end } = await shell(`sleep 0.1; ${script}`);
+          const [stat = '', files, ignored = ''] = (end?.stdout ?? '').split('\n');
+          const group = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2]);
+          t.equal(group, pid);
+          // Count the descriptors here, because a pipeline in the script would add its own to the shell's.
+          t.same(files?.match(/\b\d\b/g), ['0', '1', '2']);
+          // The higher signals are reserved by the C library.
+          t.match(ignored, /^SigIgn:\t0{7}[01][08]0{7}$/);
+        },
+      );
 
-      await t.test('what it cannot start has a reason', async (t) => {
+      await t.test('a failure to start is reported with its errno', async (t) => {
         const missing = await launch(launcher, '/not/there', []);
         t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
         const forbidden = await launch(launcher, '/etc/passwd', []);
         t.same(forbidden.end?.how, { kind: 'not-started', errno: 'EACCES' });
       });
 
-      await t.test('a script without a line "#!" is run by the shell', async (t) => {
+      await t.test('a script without a "#!" line is run by the shell', async (t) => {
         const folder = mkdtempSync(join(tmpdir(), 'holdfast-launcher-'));
         t.teardown(() => {
           rmSync(folder, { recursive: true });
@@ -101,46 +107,53 @@ for (const program of AGENT_LAUNCHER_PROGRAMS) {
         }
       });
 
-      await t.test('a signal ends it', async (t) => {
+      await t.test('termination by a signal is reported', async (t) => {
         const { end } = await shell('kill -TERM $$; sleep 9');
         t.same(end?.how, { kind: 'signalled', signal: 'SIGTERM' });
       });
 
-      await t.test('who inherits its outputs is not waited for', async (t) => {
-        const { end } = await shell('sleep 3600 & echo $!');
-        t.match(end, { how: { kind: 'exited', code: 0 } });
-        const pid = Number(end?.stdout);
-        t.type(groupOf(pid), 'number', 'it runs on');
-        process.kill(pid, 'SIGKILL');
-      });
+      await t.test(
+        'the launcher does not wait for a process that inherits the outputs',
+        async (t) => {
+          const { end } = await shell('sleep 3600 & echo $!');
+          t.match(end, { how: { kind: 'exited', code: 0 } });
+          const pid = Number(end?.stdout);
+          t.type(groupOf(pid), 'number', 'the process keeps running');
+          process.kill(pid, 'SIGKILL');
+        },
+      );
 
-      await t.test('of much output the beginning is kept', async (t) => {
+      await t.test('long output is truncated, keeping the beginning', async (t) => {
         const { end } = await shell('head -c 11000000 /dev/zero; echo end >&2');
         t.equal(end?.stdout.length, 10 * 1024 * 1024);
         t.match(end, { isTruncated: true, stderr: 'end\n' });
       });
 
-      await t.test('XML in the encoding that it names', async (t) => {
+      await t.test('XML output is decoded with its declared encoding', async (t) => {
         const xml = '<?xml version="1.0" encoding="ISO-8859-1"?><name>';
         const { end } = await shell(`printf '%s\\344' '${xml}'`);
         t.equal(end?.stdout, `${xml}\u00e4`);
       });
 
-      await t.test('as another user', { skip: missing({ root: true }) }, async (t) => {
-        const { end } = await shell('id -u; id -g; id -G; ps -o ruid=,suid= -p $$', {
-          user: NOBODY,
-        });
-        const text = '65534\n65534\n65534\n65534 65534\n';
-        t.equal(end?.stdout.replaceAll(/ +/g, ' '), text);
-        const missing = await launch(launcher, '/not/there', [], { user: NOBODY });
-        t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
-      });
+      await t.test(
+        'an agent can run as another user',
+        { skip: missing({ root: true }) },
+        async (t) => {
+          const { end } = await shell('id -u; id -g; id -G; ps -o ruid=,suid= -p $$', {
+            user: NOBODY,
+          });
+          const text = '65534\n65534\n65534\n65534 65534\n';
+          t.equal(end?.stdout.replaceAll(/ +/g, ' '), text);
+          const missing = await launch(launcher, '/not/there', [], { user: NOBODY });
+          t.same(missing.end?.how, { kind: 'not-started', errno: 'ENOENT' });
+        },
+      );
       t.same(notes, []);
     },
   );
 }
 
-void t.test('where the first program does not work, the next one is taken', async (t) => {
+void t.test('the next launcher program is used if the first does not work', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-launcher-'));
   const interpreter = join(folder, 'python3');
   writeFileSync(interpreter, `#!/bin/sh\necho >> ${folder}/tries\nexit 1\n`);
@@ -150,10 +163,18 @@ void t.test('where the first program does not work, the next one is taken', asyn
   const notes: Note[] = [];
   const broken = { ...python, interpreter };
   const launcher = new AgentLauncher(MARK, (note) => notes.push(note), [broken, ...others]);
-  t.equal((await launch(launcher, '/bin/true', [])).end, undefined, 'who asked runs it anew');
+  t.equal(
+    (await launch(launcher, '/bin/true', [])).end,
+    undefined,
+    'the caller has to retry the run',
+  );
   t.same((await launch(launcher, '/bin/true', [])).end?.how, { kind: 'exited', code: 0 });
   t.same((await launch(launcher, '/bin/true', [])).end?.how, { kind: 'exited', code: 0 });
-  t.equal(readFileSync(join(folder, 'tries'), 'utf8'), '\n', 'it is tried once');
+  t.equal(
+    readFileSync(join(folder, 'tries'), 'utf8'),
+    '\n',
+    'the broken program is tried only once',
+  );
   t.ok(launcher.isUsable);
   t.same(notes, []);
   launcher.close();

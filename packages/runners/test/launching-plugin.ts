@@ -1,4 +1,4 @@
-/** A plugin that starts a service and ends its thread before anybody knows of that; tests load it by its path. */
+/** A plugin that starts a service and exits its thread before the service is reported. Tests load it by its path. */
 import { defineAgent, success } from '@holdfast/agent';
 
 export const agent = defineAgent({

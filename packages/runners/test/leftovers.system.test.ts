@@ -19,7 +19,7 @@ type Asked = {
   readonly plugins?: readonly string[];
 };
 
-/** A node's folder; each agent writes its process id into `pid` and goes on for a minute. */
+/** Creates a node's root directory with agents that write their PID to `pid` and keep running for a minute. */
 function nodeFolder(): string {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-leftovers-'));
   const body = `echo $$ > ${root}/pid.new; mv ${root}/pid.new ${root}/pid; exec sleep 60`;
@@ -49,63 +49,66 @@ async function kill(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-void t.test('what a dead daemon was running is ended by the next, however it is run', async (t) => {
-  const command = { how: 'command', for_ms: String(process.pid) };
-  const table: readonly (Asked & { readonly why: string; readonly isUnknown: boolean })[] = [
-    { why: 'an OCF executable', agent: 'ocf:test:slow', task: 'start', isUnknown: true },
-    {
-      why: 'one that clears its environment',
-      agent: 'ocf:test:bare',
-      task: 'promote',
-      isUnknown: true,
-    },
-    {
-      why: 'a command of a plugin',
-      agent: 'ocf:test:naughty',
-      task: 'start',
-      parameters: command,
-      plugins: [TEST_PLUGIN],
-      isUnknown: true,
-    },
-    { why: 'an init script', agent: 'lsb:slow', task: 'stop', isUnknown: true },
-    { why: 'a look changes nothing', agent: 'ocf:test:slow', task: 'monitor', isUnknown: false },
-    { why: 'a fence agent', agent: 'stonith:fence_slow', task: 'off', isUnknown: false },
-    { why: 'a question', agent: 'ocf:test:slow', task: 'meta-data', isUnknown: false },
-  ];
-  for (const { why, isUnknown, ...asked } of table) {
-    const root = nodeFolder();
-    const file =
-      asked.plugins === undefined ? join(root, 'pid') : `/tmp/holdfast-test-${process.pid}`;
-    const daemon = begin(root, asked);
-    await eventually(
-      'the file is written',
-      () => existsSync(file) && readFileSync(file, 'utf8') !== '',
-    );
-    await kill(daemon);
-    const [pid = 0] = pidsIn(file);
-    t.type(groupOf(pid), 'number', `${why} outlives the daemon`);
-    const notes: Note[] = [];
-    const options = { root, log: (note: Note) => notes.push(note) };
-    const unknown = await endLeftoverProcesses(options);
-    t.equal(groupOf(pid), undefined, `${why} is ended`);
-    const { task } = asked;
-    t.match(
-      unknown,
-      isUnknown ? [{ resource: 'web', agent: agentName(asked.agent), task }] : [],
-      why,
-    );
-    t.match(notes, [{ severity: 'warning', event: 'leftovers' }]);
-    t.match(
-      await endLeftoverProcesses(options),
-      unknown,
-      'and it is not forgotten before it is stopped',
-    );
-    rmSync(root, { recursive: true });
-    rmSync(file, { force: true });
-  }
-});
+void t.test(
+  'the next daemon kills whatever a crashed daemon was running, for every kind of agent',
+  async (t) => {
+    const command = { how: 'command', for_ms: String(process.pid) };
+    const table: readonly (Asked & { readonly why: string; readonly isUnknown: boolean })[] = [
+      { why: 'an OCF executable', agent: 'ocf:test:slow', task: 'start', isUnknown: true },
+      {
+        why: 'one that clears its environment',
+        agent: 'ocf:test:bare',
+        task: 'promote',
+        isUnknown: true,
+      },
+      {
+        why: 'a command of a plugin',
+        agent: 'ocf:test:naughty',
+        task: 'start',
+        parameters: command,
+        plugins: [TEST_PLUGIN],
+        isUnknown: true,
+      },
+      { why: 'an init script', agent: 'lsb:slow', task: 'stop', isUnknown: true },
+      { why: 'a look changes nothing', agent: 'ocf:test:slow', task: 'monitor', isUnknown: false },
+      { why: 'a fence agent', agent: 'stonith:fence_slow', task: 'off', isUnknown: false },
+      { why: 'a question', agent: 'ocf:test:slow', task: 'meta-data', isUnknown: false },
+    ];
+    for (const { why, isUnknown, ...asked } of table) {
+      const root = nodeFolder();
+      const file =
+        asked.plugins === undefined ? join(root, 'pid') : `/tmp/holdfast-test-${process.pid}`;
+      const daemon = begin(root, asked);
+      await eventually(
+        'the file is written',
+        () => existsSync(file) && readFileSync(file, 'utf8') !== '',
+      );
+      await kill(daemon);
+      const [pid = 0] = pidsIn(file);
+      t.type(groupOf(pid), 'number', `${why} outlives the daemon`);
+      const notes: Note[] = [];
+      const options = { root, log: (note: Note) => notes.push(note) };
+      const unknown = await endLeftoverProcesses(options);
+      t.equal(groupOf(pid), undefined, `${why} is killed`);
+      const { task } = asked;
+      t.match(
+        unknown,
+        isUnknown ? [{ resource: 'web', agent: agentName(asked.agent), task }] : [],
+        why,
+      );
+      t.match(notes, [{ severity: 'warning', event: 'leftovers' }]);
+      t.match(
+        await endLeftoverProcesses(options),
+        unknown,
+        'the interrupted operation stays recorded until the resource is stopped',
+      );
+      rmSync(root, { recursive: true });
+      rmSync(file, { force: true });
+    }
+  },
+);
 
-void t.test('a service lives on once its start has ended', async (t) => {
+void t.test('a service keeps running once its start has finished', async (t) => {
   const root = nodeFolder();
   const daemon = begin(root, { agent: 'ocf:test:service', task: 'start' });
   await new Promise((resolve) => daemon.stdout?.once('data', resolve));
@@ -118,7 +121,7 @@ void t.test('a service lives on once its start has ended', async (t) => {
 });
 
 void t.test(
-  'nothing is ended while its daemon lives, or for a record of an earlier boot',
+  'nothing is killed while its daemon is running, or for a record from an earlier boot',
   async (t) => {
     const root = nodeFolder();
     const daemon = begin(root, { agent: 'ocf:test:slow', task: 'start' });
@@ -136,9 +139,9 @@ void t.test(
     t.same(
       await endLeftoverProcesses({ root, log: (told) => t.fail(told.text) }),
       [],
-      'nothing of an earlier boot is left',
+      'records from an earlier boot are ignored',
     );
-    t.type(groupOf(pid), 'number', 'and whoever has its process id now is somebody else');
+    t.type(groupOf(pid), 'number', 'the unrelated process that now has the PID is left alone');
     process.kill(pid, 'SIGKILL');
     t.equal(readFileSync(file, 'utf8').trim(), '');
     rmSync(root, { recursive: true });
@@ -149,14 +152,14 @@ const isRoot = process.getuid?.() === 0;
 const NOBODY = 65_534;
 
 void t.test(
-  'what cannot be ended is told, and waited for',
+  'a process that cannot be killed is logged and waited for',
   { skip: isRoot ? false : 'only root has processes that others cannot end' },
   async (t) => {
     const root = nodeFolder();
     const daemon = begin(root, { agent: 'ocf:test:quiet', task: 'start' });
     await eventually('the agent writes its PID', () => existsSync(join(root, 'pid')));
     const [pid = 0] = pidsIn(join(root, 'pid'));
-    // Only root finds it by its environment, so its process id has to be on record.
+    // Only root can find the process by its environment, so its PID must be recorded.
     const records = join(root, 'run/holdfast/operations');
     await eventuallyValue(
       'the PID is recorded',
@@ -175,19 +178,19 @@ void t.test(
       (seen) => seen !== '',
     );
     t.match(said, new RegExp(`"critical".*cannot join the cluster.*: ${pid} \\(sleep 60\\)`));
-    t.notMatch(said, /"resource":"web"/, 'it has not come back yet');
+    t.notMatch(said, /"resource":"web"/, 'the cleanup has not returned yet');
     process.kill(pid, 'SIGKILL');
     await eventuallyValue(
       'the log names the resource',
       () => said,
       (seen) => seen.includes('"resource":"web"'),
     );
-    t.match(said, /"resource":"web"/, 'the rest is as always');
+    t.match(said, /"resource":"web"/, 'the cleanup then finishes normally');
     rmSync(root, { recursive: true });
   },
 );
 
-void t.test('a daemon that ends by itself leaves no agent behind', async (t) => {
+void t.test('a daemon that exits on its own leaves no agent running', async (t) => {
   const root = nodeFolder();
   const daemon = begin(root, {
     agent: 'ocf:test:slow',
@@ -210,36 +213,39 @@ void t.test('a daemon that ends by itself leaves no agent behind', async (t) => 
   rmSync(root, { recursive: true });
 });
 
-void t.test('what cannot be recorded is not started; looks and stops go on', async (t) => {
-  const table = [
-    {
-      task: 'start',
-      want: {
-        status: 'error',
-        reason: /^start was refused because .*operations cannot be written/,
+void t.test(
+  'a start that cannot be recorded is refused, but monitors and stops still run',
+  async (t) => {
+    const table = [
+      {
+        task: 'start',
+        want: {
+          status: 'error',
+          reason: /^start was refused because .*operations cannot be written/,
+        },
       },
-    },
-    { task: 'monitor', want: { status: 'done', rc: 0 } },
-    { task: 'stop', want: { status: 'done', rc: 0 } },
-  ];
-  for (const { task, want } of table) {
-    const root = nodeFolder();
-    script(join(root, 'ocf/test/well'), 'exit 0');
-    const daemon = begin(root, { agent: 'ocf:test:well', task }, 'ulimit -f 0;');
-    let said = '';
-    daemon.stdout?.on('data', (text: Buffer) => (said += text.toString()));
-    await eventuallyValue(
-      'the daemon logs a second line',
-      () => said.trim().split('\n'),
-      (seen) => seen.length > 1,
-    );
-    const [told, result] = said
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line) as unknown);
-    t.match(told, { severity: 'error', event: 'unrecorded' }, 'the disk is named once');
-    t.match(result, want, task);
-    await kill(daemon);
-    rmSync(root, { recursive: true });
-  }
-});
+      { task: 'monitor', want: { status: 'done', rc: 0 } },
+      { task: 'stop', want: { status: 'done', rc: 0 } },
+    ];
+    for (const { task, want } of table) {
+      const root = nodeFolder();
+      script(join(root, 'ocf/test/well'), 'exit 0');
+      const daemon = begin(root, { agent: 'ocf:test:well', task }, 'ulimit -f 0;');
+      let said = '';
+      daemon.stdout?.on('data', (text: Buffer) => (said += text.toString()));
+      await eventuallyValue(
+        'the daemon logs a second line',
+        () => said.trim().split('\n'),
+        (seen) => seen.length > 1,
+      );
+      const [told, result] = said
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line) as unknown);
+      t.match(told, { severity: 'error', event: 'unrecorded' }, 'the disk error is logged once');
+      t.match(result, want, task);
+      await kill(daemon);
+      rmSync(root, { recursive: true });
+    }
+  },
+);

@@ -1,4 +1,7 @@
-/** What a daemon does first, in a process of its own: it may have to wait. */
+/**
+ * Runs the first step of a daemon, the cleanup of leftover processes, in a separate process because it may have to
+ * wait.
+ */
 import { endLeftoverProcesses } from '@holdfast/runners';
 
 const say = (what: unknown): void => {

@@ -4,7 +4,7 @@ import { milliseconds } from '@holdfast/base';
 import t from 'tap';
 import { groupOf, harness, pidsIn, script, TEST_PLUGIN } from './support.ts';
 
-void t.test('an OCF executable is told everything in its environment', async (t) => {
+void t.test('an OCF executable receives all parameters in its environment', async (t) => {
   const h = harness({
     ocf: { 'test/env': 'env | grep -E "^(OCF_|HA_RSCTMP)" | sort; echo "args $*"' },
   });
@@ -36,7 +36,7 @@ void t.test('an OCF executable is told everything in its environment', async (t)
   await h.close();
 });
 
-void t.test('under a relative root, agents are found and get whole paths', async (t) => {
+void t.test('with a relative root, agents are found and receive absolute paths', async (t) => {
   const text = 'echo "ocf-exit-reason:$HA_RSCTMP $HOLDFAST_ROOT" >&2; exit 1';
   const h = harness({ ocf: { 'test/where': text }, hasRelativeRoot: true });
   const result = await h.run(h.op('ocf:test:where', 'monitor'));
@@ -44,7 +44,7 @@ void t.test('under a relative root, agents are found and get whole paths', async
   await h.close();
 });
 
-void t.test('how an agent ends is what the history says', async (t) => {
+void t.test('each way an agent can exit maps to the correct result', async (t) => {
   const h = harness({
     ocf: {
       'test/reasons':
@@ -87,7 +87,7 @@ void t.test('how an agent ends is what the history says', async (t) => {
   await h.close();
 });
 
-void t.test('output is kept up to a limit, and a pipe held open delays nothing', async (t) => {
+void t.test('output is kept up to a limit, and a pipe held open causes no delay', async (t) => {
   const h = harness({
     ocf: {
       'test/loud': 'head -c 15000000 /dev/zero | tr "\\0" x',
@@ -105,15 +105,15 @@ void t.test('output is kept up to a limit, and a pipe held open delays nothing',
   const pidFile = join(h.root, 'pid');
   const begun = await h.run(h.op('ocf:test:daemon', 'start', { parameters: { pid: pidFile } }));
   t.match(begun, { rc: 0, output: 'begun\n' });
-  t.equal(begun.status, 'done', 'it has not timed out waiting for the process it left behind');
+  t.equal(begun.status, 'done', 'the agent did not time out waiting for its background process');
   const [pid = 0] = pidsIn(pidFile);
-  t.type(groupOf(pid), 'number', 'which lives on');
+  t.type(groupOf(pid), 'number', 'the background process keeps running');
   process.kill(pid, 'SIGKILL');
   await h.close();
 });
 
 void t.test(
-  'a kill reaches grandchildren, those that hide included, and nothing else',
+  'a kill reaches all descendants, including detached ones, and no other process',
   async (t) => {
     const h = harness({
       ocf: {
@@ -142,17 +142,17 @@ void t.test(
     t.same(
       family.map(groupOf),
       [undefined, undefined, undefined, undefined],
-      'all are gone when it is told',
+      'all have exited when the result is reported',
     );
     const [service = 0] = pidsIn(servicePids);
-    t.type(groupOf(service), 'number', 'what another operation started lives');
+    t.type(groupOf(service), 'number', 'a process started by another operation keeps running');
     process.kill(service, 'SIGKILL');
     await h.close();
   },
 );
 
-void t.test('a call killed before it began does not begin', async (t) => {
-  // While it is not known which plugins there are, nothing begins.
+void t.test('a call that is killed before it starts never runs', async (t) => {
+  // No call starts until the plugins have been discovered.
   const ocf = { 'test/touch': 'touch "$OCF_RESKEY_file"' };
   const h = harness({ ocf, plugins: [TEST_PLUGIN] });
   const file = join(h.root, 'touched');
@@ -168,7 +168,7 @@ void t.test('a call killed before it began does not begin', async (t) => {
 });
 
 void t.test(
-  'init scripts are asked for their status, and their codes are read as theirs',
+  'init scripts are monitored with "status", and their LSB exit codes are translated',
   async (t) => {
     const h = harness({
       init: {
@@ -185,7 +185,7 @@ void t.test(
   },
 );
 
-void t.test('what there is, is listed, and says what it is', async (t) => {
+void t.test('installed agents are listed and return their metadata', async (t) => {
   const h = harness({
     ocf: { 'test/one': 'echo "<resource-agent name=\\"one\\"/>"', 'other/two': 'exit 3' },
     fence: { fence_test: 'read line; test "$line" = action=metadata && echo "<resource-agent/>"' },

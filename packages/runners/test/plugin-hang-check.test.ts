@@ -9,7 +9,7 @@ import {
 const LOOK_MS = 500;
 const LIMIT_MS = 3000;
 
-/** What one look after the other finds: what each adds to the thread's account. */
+/** Takes `count` samples of a thread whose usage grows by `each` per sample, and returns true if it counts as hung. */
 function looks(count: number, each: PluginThreadUse, everyMs = LOOK_MS): boolean {
   let use: PluginThreadUse = { runMs: 0, waitMs: 0, isAsleep: false };
   let silence = beginPluginHangCheck(use, 0);
@@ -36,7 +36,7 @@ const ROWS: readonly (readonly [string, boolean, number, PluginThreadUse, number
   ['this process was stopped', false, 6, { runMs: 0, waitMs: 0, isAsleep: true }, 20_000],
 ];
 
-void t.test('a silent thread is blocked when it had the time to answer', (t) => {
+void t.test('an unresponsive thread counts as hung only if it had enough time to respond', (t) => {
   for (const [why, expected, count, each, everyMs] of ROWS)
     t.equal(looks(count, each, everyMs), expected, why);
   t.end();

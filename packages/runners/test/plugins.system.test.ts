@@ -18,7 +18,7 @@ function naughty(
   return h.op('ocf:test:naughty', 'start', { parameters, ...rest });
 }
 
-void t.test('a plugin is used where an executable has the same name, every time', async (t) => {
+void t.test('a plugin always takes precedence over an executable of the same name', async (t) => {
   const h = harness({ ocf: { 'test/naughty': 'exit 1' }, plugins: [TEST_PLUGIN] });
   t.match(await h.run(naughty(h, 'well')), { rc: 0, status: 'done' });
   const codes = new Set<number>();
@@ -28,38 +28,41 @@ void t.test('a plugin is used where an executable has the same name, every time'
   await h.close();
 });
 
-void t.test('what a plugin throws is its failure', async (t) => {
+void t.test('an exception in a plugin fails its operation', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   t.match(await h.run(naughty(h, 'throw')), { rc: 1, status: 'done', reason: 'I threw' });
   await h.close();
 });
 
-void t.test('a plugin that ends its thread fails; the others do not', async (t) => {
+void t.test('a plugin that terminates its thread fails, and other operations do not', async (t) => {
   for (const how of ['exit', 'uncaught']) {
     const h = harness({ plugins: [TEST_PLUGIN] });
     const bystander = h.run(naughty(h, 'well', { forMs: 50, resource: resourceId('other') }));
     const guilty = await h.run(naughty(h, how));
     t.match(guilty, { rc: 1, status: 'error' }, how);
-    t.match(await bystander, { rc: 0, status: 'done' }, 'the one beside it is done again');
-    t.match(await h.run(naughty(h, 'well')), { rc: 0 }, 'and the thread is back');
+    t.match(await bystander, { rc: 0, status: 'done' }, 'the concurrent operation is retried');
+    t.match(await h.run(naughty(h, 'well')), { rc: 0 }, 'the thread is restarted');
     t.ok(h.notes.some(({ event }) => event === 'plugins-restarted'));
     await h.close();
   }
 });
 
-void t.test('a plugin that blocks or hangs is ended by the kill, and harms nobody', async (t) => {
-  const h = harness({ plugins: [TEST_PLUGIN] });
-  await h.run(naughty(h, 'well'));
-  for (const how of ['block', 'hang']) {
-    const killed = h.runAndKill(naughty(h, how), 100);
-    const bystander = h.run(naughty(h, 'well', { forMs: 200, resource: resourceId('other') }));
-    t.match(await killed, { rc: 1, status: 'error', reason: /killed/ }, how);
-    t.match(await bystander, { rc: 0, status: 'done' });
-  }
-  await h.close();
-});
+void t.test(
+  'a plugin that blocks or hangs can be killed without affecting other operations',
+  async (t) => {
+    const h = harness({ plugins: [TEST_PLUGIN] });
+    await h.run(naughty(h, 'well'));
+    for (const how of ['block', 'hang']) {
+      const killed = h.runAndKill(naughty(h, how), 100);
+      const bystander = h.run(naughty(h, 'well', { forMs: 200, resource: resourceId('other') }));
+      t.match(await killed, { rc: 1, status: 'error', reason: /killed/ }, how);
+      t.match(await bystander, { rc: 0, status: 'done' });
+    }
+    await h.close();
+  },
+);
 
-void t.test('a plugin that blocks is found out though nobody kills it', async (t) => {
+void t.test('a blocking plugin is detected even if it is not killed', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   const bystander = h.run(naughty(h, 'well', { forMs: 300, resource: resourceId('other') }));
   t.match(await h.run(naughty(h, 'block')), { rc: 1, status: 'error', reason: /is blocking/ });
@@ -67,18 +70,18 @@ void t.test('a plugin that blocks is found out though nobody kills it', async (t
   await h.close();
 });
 
-void t.test('an aborted action ends at once, without a new thread', async (t) => {
+void t.test('an aborted action ends immediately, without a thread restart', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   await h.run(naughty(h, 'well'));
   for (const how of ['well', 'command', 'wait']) {
     const killed = await h.runAndKill(naughty(h, how, { forMs: how === 'well' ? 60_000 : 0 }), 50);
     t.match(killed, { rc: 1, status: 'error', reason: /killed/ }, how);
-    t.same(h.notes, [], 'and its thread goes on');
+    t.same(h.notes, [], 'the thread keeps running');
   }
   await h.close();
 });
 
-void t.test('what a plugin runs is killed with it', async (t) => {
+void t.test('commands that a plugin runs are killed with it', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   await h.run(naughty(h, 'well'));
   const path = `/tmp/holdfast-test-${process.pid}`;
@@ -94,7 +97,7 @@ void t.test('what a plugin runs is killed with it', async (t) => {
   await h.close();
 });
 
-void t.test('an aborted plugin may finish with a file on a slow disk', async (t) => {
+void t.test('an aborted plugin may finish a file operation on a slow disk', async (t) => {
   const h = harness({ plugins: [TEST_PLUGIN] });
   await h.run(naughty(h, 'well'));
   const pipe = `/tmp/holdfast-test-pipe-${process.pid}`;
@@ -103,7 +106,7 @@ void t.test('an aborted plugin may finish with a file on a slow disk', async (t)
     rmSync(pipe, { force: true });
   });
   const killed = h.runAndKill(naughty(h, 'read', { forMs: process.pid }), 50);
-  // Longer than an action may take that waits for nothing.
+  // Wait longer than the time allowed for an aborted action that has no pending I/O.
   await sleep(1000);
   await writeFile(pipe, 'late');
   t.match(await killed, { rc: 1, status: 'error', reason: /killed/ });
@@ -111,7 +114,7 @@ void t.test('an aborted plugin may finish with a file on a slow disk', async (t)
   await h.close();
 });
 
-void t.test('a module that is no plugin is named, and the others work', async (t) => {
+void t.test('a module that is not a plugin is reported, and the other plugins work', async (t) => {
   const h = harness({ plugins: ['/no/such/module.js', TEST_PLUGIN] });
   t.match(await h.run(naughty(h, 'well')), { rc: 0 });
   t.match(h.notes[0], { event: 'plugin-broken', text: /no\/such\/module/ });
@@ -120,30 +123,37 @@ void t.test('a module that is no plugin is named, and the others work', async (t
 
 const FRAGILE = fileURLToPath(new URL('./fragile-plugin.js', import.meta.url));
 
-void t.test('a thread that ends while it loads is no answer about an agent', async (t) => {
-  const path = `/tmp/holdfast-falls-${process.pid}`;
-  process.env['HOLDFAST_TEST_FALLS'] = path;
-  t.teardown(() => {
-    rmSync(path, { force: true });
-  });
-  writeFileSync(path, '1');
-  const h = harness({ plugins: [FRAGILE] });
-  t.match(
-    await h.run(naughty(h, 'well')),
-    { rc: 0, status: 'done' },
-    'it waits for the next thread',
-  );
-  await h.close();
+void t.test(
+  'a thread that exits while loading plugins does not make an agent count as missing',
+  async (t) => {
+    const path = `/tmp/holdfast-falls-${process.pid}`;
+    process.env['HOLDFAST_TEST_FALLS'] = path;
+    t.teardown(() => {
+      rmSync(path, { force: true });
+    });
+    writeFileSync(path, '1');
+    const h = harness({ plugins: [FRAGILE] });
+    t.match(
+      await h.run(naughty(h, 'well')),
+      { rc: 0, status: 'done' },
+      'the operation waits for the next thread',
+    );
+    await h.close();
 
-  writeFileSync(path, '99');
-  const broken = harness({ plugins: [TEST_PLUGIN, FRAGILE] });
-  t.match(await broken.run(naughty(broken, 'well')), { rc: 0 }, 'the others are there without it');
-  const told = broken.notes.filter(({ event }) => event === 'plugin-broken');
-  t.match(told, [{ text: /fragile-plugin.*cannot be used/ }]);
-  await broken.close();
-});
+    writeFileSync(path, '99');
+    const broken = harness({ plugins: [TEST_PLUGIN, FRAGILE] });
+    t.match(
+      await broken.run(naughty(broken, 'well')),
+      { rc: 0 },
+      'the other plugins are loaded without the broken one',
+    );
+    const told = broken.notes.filter(({ event }) => event === 'plugin-broken');
+    t.match(told, [{ text: /fragile-plugin.*cannot be used/ }]);
+    await broken.close();
+  },
+);
 
-void t.test('without plugins there is no thread for them', async (t) => {
+void t.test('no plugin thread is started if there are no plugins', async (t) => {
   const threads = (): number => readdirSync('/proc/self/task').length;
   const before = threads();
   const h = harness({ ocf: { 'test/fine': 'exit 0' } });

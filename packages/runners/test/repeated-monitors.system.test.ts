@@ -1,4 +1,4 @@
-/** Monitors that the launcher repeats: results that change, other operations, and a launcher that fails. */
+/** Tests monitors that the launcher repeats: changed results, other operations, and launcher failures. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,11 +11,11 @@ import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher } from '#src/agent-launcher.js';
 import type { LaunchedRepeatEnd } from '#src/launcher-frames.js';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
-/** Only the launcher that is written in Python repeats monitors. */
+/** Only the Python launcher repeats monitors. */
 const skip = missing({ packages: ['python3'] });
 
 const INTERVAL = milliseconds(40);
-/** Writes down each run, and does what the file `say` holds. */
+/** An agent that records each run and executes the script in the file `say`. */
 const AGENT = 'echo $$ >> "$OCF_RESKEY_folder/runs"; . "$OCF_RESKEY_folder/say"';
 const MARK = '00000000-0000-0000-0000-000000000000-op-1';
 
@@ -40,7 +40,7 @@ async function monitored(): Promise<Monitored> {
 }
 
 void t.test(
-  'it runs again until its result changes, and that is told whole',
+  'a monitor repeats until its result changes, and that result is reported in full',
   { skip },
   async (t) => {
     const { h, monitor, say, runs } = await monitored();
@@ -58,13 +58,13 @@ void t.test(
     t.match(h.repeatEnds, [{ kind: 'repeat-ended', call, runningForMs: Number }]);
     const count = runs().length;
     await sleep(3 * INTERVAL);
-    t.equal(runs().length, count, 'the launcher has left it to the daemon');
+    t.equal(runs().length, count, 'the launcher has handed the monitor back to the daemon');
     await h.close();
   },
 );
 
 void t.test(
-  'one between two turns ends at once, one that runs is waited for',
+  'a repetition ends immediately between runs, and waits for a run in progress',
   { skip },
   async (t) => {
     const { h, monitor, say, runs } = await monitored();
@@ -97,7 +97,7 @@ void t.test(
 );
 
 void t.test(
-  'what is killed is gone with all it started, and earlier runs left',
+  'a kill ends the current run with its children, but not processes of earlier runs',
   { skip },
   async (t) => {
     const { h, monitor, say, runs } = await monitored();
@@ -111,7 +111,7 @@ void t.test(
     t.match(await end, { rc: 1, reason: /killed/ });
     t.equal(groupOf(runs().at(-1) ?? 0), undefined);
     for (const pid of pidsIn(left)) {
-      t.type(groupOf(pid), 'number', 'it was no part of the run');
+      t.type(groupOf(pid), 'number', 'the process was not part of the killed run');
       process.kill(pid, 'SIGKILL');
     }
     const idle = h.repeat({ ...monitor, intervalMs: milliseconds(60_000) });
@@ -126,7 +126,7 @@ void t.test(
   },
 );
 
-void t.test('a monitor that takes long is told of while it runs', { skip }, async (t) => {
+void t.test('a slow monitor is reported while it is still running', { skip }, async (t) => {
   const { h, monitor, say } = await monitored();
   say('sleep 600; exit 0\n');
   const { call, end } = h.repeat({ ...monitor, timeoutMs: milliseconds(400) });
@@ -144,7 +144,7 @@ void t.test('a monitor that takes long is told of while it runs', { skip }, asyn
 });
 
 void t.test(
-  'an agent that is gone, a failed or a secret monitor is not repeated',
+  'a missing agent, a failed monitor or a monitor with secrets is not repeated',
   { skip },
   async (t) => {
     const { h, monitor, say } = await monitored();
@@ -159,7 +159,7 @@ void t.test(
   },
 );
 
-void t.test('when somebody kills the launcher, monitors are due at once', { skip }, async (t) => {
+void t.test('monitors are due immediately if the launcher is killed', { skip }, async (t) => {
   const { h, monitor, say } = await monitored();
   say(`echo $PPID > ${h.root}/launcher; echo $$ > ${h.root}/slow; sleep 30\n`);
   const { call } = h.repeat(monitor);
@@ -172,7 +172,11 @@ void t.test('when somebody kills the launcher, monitors are due at once', { skip
     (seen) => seen.length === 1,
   );
   t.same(h.repeatEnds, [{ kind: 'repeat-ended', call, dueInMs: 0 }]);
-  t.equal(groupOf(pidsIn(join(h.root, 'slow'))[0] ?? 0), undefined, 'and no two run at once');
+  t.equal(
+    groupOf(pidsIn(join(h.root, 'slow'))[0] ?? 0),
+    undefined,
+    'the old run is killed, so that no two run at once',
+  );
   await h.close();
 });
 
@@ -188,7 +192,7 @@ async function launched(launcher: AgentLauncher, script: string): Promise<Launch
   return { output, launcher };
 }
 
-void t.test('a launcher that hangs is found out', { skip }, async (t) => {
+void t.test('a hung launcher is detected', { skip }, async (t) => {
   const notes: Note[] = [];
   const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
   const launcher = new AgentLauncher(MARK, (note) => notes.push(note), programs, 100);
@@ -210,7 +214,7 @@ void t.test('a launcher that hangs is found out', { skip }, async (t) => {
     },
   );
   await sleep(500);
-  t.same(ends, [], 'it answers');
+  t.same(ends, [], 'the launcher is still responsive');
   process.kill(pid, 'SIGSTOP');
   await eventuallyValue(
     'the repetition ends',
@@ -223,28 +227,32 @@ void t.test('a launcher that hangs is found out', { skip }, async (t) => {
   launcher.close();
 });
 
-void t.test('a monitor every three months does not end the launcher', { skip }, async (t) => {
-  const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
-  const launcher = new AgentLauncher(MARK, () => undefined, programs);
-  const agent = { path: '/bin/true', args: [], env: {}, directory: '/', user: undefined };
-  const repetition = { intervalMs: 2 ** 33, longRunMs: 1000, code: 0 };
-  const ends: unknown[] = [];
-  const tell = (end: unknown): void => {
-    ends.push(end);
-  };
-  const run = launcher.repeat(agent, repetition, { onEnd: tell, onRepeatEnd: tell });
-  t.equal((await launched(launcher, 'echo on')).output, 'on\n');
-  launcher.endRepeat(run);
-  await eventuallyValue(
-    'the repetition ends',
-    () => ends,
-    (seen) => seen.length > 0,
-  );
-  t.same(ends, [{ dueInMs: 2 ** 32 - 1 }]);
-  launcher.close();
-});
+void t.test(
+  'a monitor interval of three months does not crash the launcher',
+  { skip },
+  async (t) => {
+    const programs = AGENT_LAUNCHER_PROGRAMS.slice(0, 1);
+    const launcher = new AgentLauncher(MARK, () => undefined, programs);
+    const agent = { path: '/bin/true', args: [], env: {}, directory: '/', user: undefined };
+    const repetition = { intervalMs: 2 ** 33, longRunMs: 1000, code: 0 };
+    const ends: unknown[] = [];
+    const tell = (end: unknown): void => {
+      ends.push(end);
+    };
+    const run = launcher.repeat(agent, repetition, { onEnd: tell, onRepeatEnd: tell });
+    t.equal((await launched(launcher, 'echo on')).output, 'on\n');
+    launcher.endRepeat(run);
+    await eventuallyValue(
+      'the repetition ends',
+      () => ends,
+      (seen) => seen.length > 0,
+    );
+    t.same(ends, [{ dueInMs: 2 ** 32 - 1 }]);
+    launcher.close();
+  },
+);
 
-void t.test('a launcher of an older release repeats nothing', { skip }, async (t) => {
+void t.test('a launcher of an older release does not repeat monitors', { skip }, async (t) => {
   const programs = AGENT_LAUNCHER_PROGRAMS.slice(1).map((each) => ({ ...each, canRepeat: true }));
   const launcher = new AgentLauncher(MARK, () => undefined, programs);
   t.ok(launcher.canRepeat);
@@ -269,16 +277,20 @@ void t.test('a launcher of an older release repeats nothing', { skip }, async (t
   });
   t.same(end, { dueInMs: 0 });
   t.notOk(launcher.canRepeat);
-  t.equal((await launched(launcher, 'echo on')).output, 'on\n', 'it goes on with the rest');
+  t.equal((await launched(launcher, 'echo on')).output, 'on\n', 'the launcher still runs agents');
   launcher.close();
 });
 
-void t.test('a warning ends the repetition although the exit code stays', { skip }, async (t) => {
-  const { h, monitor, say } = await monitored();
-  const { end } = h.repeat(monitor);
-  say('echo "holdfast-warning:lag:12 s behind: slot 1" >&2; exit 0\n');
-  const result = await end;
-  t.same(result.warnings, [{ code: 'lag', message: '12 s behind: slot 1' }]);
-  t.equal(result.isRepeatable, undefined, 'the daemon must see the warning clear');
-  await h.close();
-});
+void t.test(
+  'a warning ends the repetition although the exit code is unchanged',
+  { skip },
+  async (t) => {
+    const { h, monitor, say } = await monitored();
+    const { end } = h.repeat(monitor);
+    say('echo "holdfast-warning:lag:12 s behind: slot 1" >&2; exit 0\n');
+    const result = await end;
+    t.same(result.warnings, [{ code: 'lag', message: '12 s behind: slot 1' }]);
+    t.equal(result.isRepeatable, undefined, 'the daemon must see the warning clear');
+    await h.close();
+  },
+);

@@ -6,35 +6,38 @@ import { removeRunTimeState } from '#src/run-time-state.js';
 
 const AN_HOUR_AGO = Date.now() / 1000 - 3600;
 
-void t.test('a boot takes the files of the service, and those of others stay', (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
-  t.teardown(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
-  const write = (path: string, text: string): void => {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  };
-  const gone = ['web.pid', 'web/pid', 'web/role', 'web-sign/anything', 'deep/er/sign.pid'];
-  const left = ['other.pid', 'other/role', 'beside', 'old/pid', 'web/old'];
-  for (const path of ['web.pid', 'web/pid', 'old/pid']) write(path, '71\n');
-  for (const path of ['web/role', 'web/old', 'web-sign/anything', 'beside']) write(path, 'leads');
-  write('other.pid', '710\n');
-  write('other/role', '17 71');
-  write('deep/er/sign.pid', '');
-  for (const path of ['old/pid', 'web/old'])
-    utimesSync(join(folder, path), AN_HOUR_AGO, AN_HOUR_AGO);
-  removeRunTimeState({
-    ...{ folder, pids: [71], sinceMs: Date.now() - 60_000 },
-    isNamed: (name) => name.includes('sign'),
-  });
-  t.same(
-    gone.filter((path) => existsSync(join(folder, path))),
-    [],
-  );
-  t.same(
-    left.filter((path) => !existsSync(join(folder, path))),
-    [],
-  );
-  t.end();
-});
+void t.test(
+  'a simulated boot removes the run-time files of the service and keeps all others',
+  (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
+    t.teardown(() => {
+      rmSync(folder, { recursive: true, force: true });
+    });
+    const write = (path: string, text: string): void => {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    };
+    const gone = ['web.pid', 'web/pid', 'web/role', 'web-sign/anything', 'deep/er/sign.pid'];
+    const left = ['other.pid', 'other/role', 'beside', 'old/pid', 'web/old'];
+    for (const path of ['web.pid', 'web/pid', 'old/pid']) write(path, '71\n');
+    for (const path of ['web/role', 'web/old', 'web-sign/anything', 'beside']) write(path, 'leads');
+    write('other.pid', '710\n');
+    write('other/role', '17 71');
+    write('deep/er/sign.pid', '');
+    for (const path of ['old/pid', 'web/old'])
+      utimesSync(join(folder, path), AN_HOUR_AGO, AN_HOUR_AGO);
+    removeRunTimeState({
+      ...{ folder, pids: [71], sinceMs: Date.now() - 60_000 },
+      isNamed: (name) => name.includes('sign'),
+    });
+    t.same(
+      gone.filter((path) => existsSync(join(folder, path))),
+      [],
+    );
+    t.same(
+      left.filter((path) => !existsSync(join(folder, path))),
+      [],
+    );
+    t.end();
+  },
+);

@@ -1,4 +1,4 @@
-/** Runners in a process of their own, so that it can be killed in the middle of an operation. */
+/** Runs the runners in a separate process, so that a test can kill it in the middle of an operation. */
 import { existsSync } from 'node:fs';
 import { callId, milliseconds, resourceId } from '@holdfast/base';
 import type { Operation } from '@holdfast/executor';
@@ -39,7 +39,7 @@ else {
     userData: '',
   });
 }
-// Until somebody ends it, or the agent is at work.
+// Keep running until killed or, if `exits` is set, until the agent has started.
 setInterval(() => {
   if (asked.parameters['exits'] === 'yes' && existsSync(`${root}/pid`)) process.exit(1);
 }, 20);

@@ -1,4 +1,7 @@
-/** SBD agents are run only against nodes that watch their disks, and a drill needs a reader. */
+/**
+ * Tests that SBD agents run only against nodes that watch their disks, and that a drill needs a node that reads its
+ * slot.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
@@ -43,13 +46,13 @@ async function messageOn(disk: SbdDisk): Promise<string | undefined> {
   return mail.ok ? mail.value?.word : mail.fault;
 }
 
-/** Does what the node does with a test message. */
+/** Waits for the message and clears the slot, as a node does with a test message. */
 async function clearWhen(disk: SbdDisk, word: string): Promise<void> {
   await eventually(`the slot holds ${word}`, async () => (await messageOn(disk)) === word);
   await disk.write(0, { word: 'clear', from: '' });
 }
 
-void t.test('no agent fences a node that watches no disk, or another one', async (t) => {
+void t.test('no agent fences a node that watches no disk or a different disk', async (t) => {
   const { h, disk, id } = await sharedDisk(t);
   const run = { plug: 'haone', parameters: { plug: 'haone', devices: id.path }, action: 'reboot' };
   for (const agent of ['fence-sbd', 'fence_sbd']) {
@@ -79,7 +82,7 @@ void t.test('a drill succeeds only if its test message is consumed', async (t) =
   t.equal(await messageOn(disk), 'reset', 'a fencing message is never overwritten');
 });
 
-void t.test("external/sbd uses the node's disks, and repeats an erased message", async (t) => {
+void t.test("external/sbd uses the node's disks and rewrites an erased message", async (t) => {
   const { h, disk } = await sharedDisk(t);
   const parameters = { plug: 'haone', crashdump: 'true' };
   const [end] = await Promise.all([

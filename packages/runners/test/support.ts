@@ -1,4 +1,4 @@
-/** A node's folder with agents in it, and runners whose ends can be waited for. */
+/** A test harness with a node root directory that contains agents, and runners whose results can be awaited. */
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
@@ -16,7 +16,7 @@ import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor
 import type { FenceAgentRun, SbdDiskId } from '@holdfast/fencing';
 import { createRunners, type FenceAgentRunnerExit, type Runners } from '@holdfast/runners';
 
-/** The project's folder, from dist-test. */
+/** The project directory, resolved from dist-test. */
 export const PROJECT = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
 export const TEST_PLUGIN = fileURLToPath(new URL('./test-plugin.js', import.meta.url));
@@ -25,20 +25,20 @@ export type Harness = {
   readonly root: string;
   readonly runners: Runners;
   readonly notes: Note[];
-  /** Calls that were told to wait for the plugins. */
+  /** Calls that were postponed until the plugins are loaded. */
   readonly postponed: CallId[];
   readonly repeatEnds: RepeatEnded[];
-  /** Goes on with the last call. */
+  /** Repeats the operation under the ID of the last call. */
   readonly repeat: (op: Operation) => {
     readonly call: CallId;
     readonly end: Promise<OperationResult>;
   };
   readonly op: (agent: string, task: string, more?: Partial<Operation>) => Operation;
   readonly run: (op: Operation) => Promise<OperationResult>;
-  /** Runs, and kills after so many ms. */
+  /** Runs an operation and kills it after `afterMs` milliseconds. */
   readonly runAndKill: (op: Operation, afterMs: number) => Promise<OperationResult>;
   readonly fence: (run: Partial<FenceAgentRun>) => Promise<FenceAgentRunnerExit>;
-  /** The same, with the call that `runners.killFence` takes. */
+  /** Starts a fence agent like `fence`, and also returns the call ID for `runners.killFence`. */
   readonly beginFence: (run: FenceAgentRun) => {
     readonly call: CallId;
     readonly end: Promise<FenceAgentRunnerExit>;
@@ -55,9 +55,9 @@ export type Agents = {
   readonly unitFolder?: string;
   readonly toolFolder?: string;
   readonly sbdDisks?: readonly SbdDiskId[];
-  /** As with `--root .demo/haone`. */
+  /** Uses a relative root directory, as with `--root .demo/haone`. */
   readonly hasRelativeRoot?: boolean;
-  /** Beside the folder with `fence`. */
+  /** Directories to search in addition to the one that holds the `fence` agents. */
   readonly fencePaths?: readonly string[];
 };
 
@@ -150,7 +150,10 @@ export const DEVICE_RUN: FenceAgentRun = {
   timeoutMs: milliseconds(20_000),
 };
 
-/** An end that nobody waits for is told twice, or for a call never made: both are wrong. */
+/**
+ * Removes and returns the callback that waits for a call. Throws if there is none, because the result was then
+ * reported twice or for a call that was never made.
+ */
 function take<End>(ends: Map<CallId, (end: End) => void>, call: CallId): (end: End) => void {
   const end = ends.get(call);
   if (end === undefined) throw new Error(`call ${call} ended, but nobody waits for it`);
@@ -184,7 +187,7 @@ export function script(path: string, text: string): void {
   chmodSync(path, 0o755);
 }
 
-/** A process's group; undefined where it is dead. */
+/** Returns the process group ID of a process, or undefined if the process is dead. */
 export function groupOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');

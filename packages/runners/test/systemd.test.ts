@@ -103,9 +103,13 @@ test('a systemd that executes itself anew makes no service fail', async (t, { sy
   systemd.reexec('show', 2);
   t.match(await run('web', 'monitor'), { rc: 0 });
   systemd.reexec('stop', 1);
-  t.match(await run('web', 'stop'), { rc: 0 }, 'it has stopped, though nobody said so');
+  t.match(
+    await run('web', 'stop'),
+    { rc: 0 },
+    'the stop succeeds although systemd did not respond',
+  );
   systemd.reexec('start', 1);
-  t.match(await run('web', 'start'), { rc: 1 }, 'and has not started');
+  t.match(await run('web', 'start'), { rc: 1 }, 'the start fails because the unit is not running');
   systemd.reexec('show', 100);
   t.match(await run('web', 'monitor'), { rc: 1, reason: /not connected/ });
 });
@@ -124,7 +128,11 @@ test('an operation that waits can be killed, and the next one goes on', async (t
 
 test('service: is the script where there is one, else the unit', async (t, { systemd, h }) => {
   systemd.set('web.service', 'not-found', 'active');
-  t.match(await h.run(h.op('service:web', 'monitor')), { rc: 0 }, 'it runs, without its file');
+  t.match(
+    await h.run(h.op('service:web', 'monitor')),
+    { rc: 0 },
+    'the unit runs without its unit file',
+  );
   const scripted = harness({ unitFolder: systemd.unitFolder, init: { web: 'exit 3' } });
   t.match(await scripted.run(scripted.op('service:web', 'monitor')), { rc: 7 });
   await scripted.close();
@@ -144,7 +152,11 @@ test('a unit under the cluster ends after the daemon, and stops at its word', as
   t.equal(statSync(dropIn).mode & 0o777, 0o644);
   t.same(systemd.calls().slice(1), ['daemon-reload (drop-in)', 'start -- web.service (drop-in)']);
   t.match(await run('web', 'stop'), { rc: 0 });
-  t.same(systemd.calls().slice(1), ['daemon-reload', 'stop -- web.service'], 'in this order');
+  t.same(
+    systemd.calls().slice(1),
+    ['daemon-reload', 'stop -- web.service'],
+    'the reload precedes the stop',
+  );
 });
 
 test('units and init scripts say who they are, so that they can be configured', async (t, {

@@ -1,4 +1,4 @@
-/** A plugin that does everything a plugin must not do; tests load it by its path. */
+/** A plugin that misbehaves in every way that a plugin must not. Tests load it by its path. */
 import { once } from 'node:events';
 import { defineAgent, defineFenceAgent, success } from '@holdfast/agent';
 import { ok } from '@holdfast/base';

@@ -1,4 +1,4 @@
-/** Debian's `fence_sbd`, as the fencer uses it: on a disk that we made. */
+/** Tests Debian's `fence_sbd`, called as the fencer calls it, on a disk that Holdfast initialized. */
 import { spawnSync } from 'node:child_process';
 import { missing } from '@holdfast/base/test/needs.js';
 import { createSbdDisk } from '@holdfast/sbd';
@@ -9,7 +9,7 @@ const FENCE_SBD = '/usr/sbin/fence_sbd';
 const skip = missing({ packages: ['sbd', 'fence-agents'], root: true, loopDevices: true });
 
 void t.test(
-  "Debian's fence_sbd restarts with one message, and is done when its wait is over",
+  "Debian's fence_sbd reboots with one message and returns after msgwait",
   { skip },
   async (t) => {
     const path = loop(t);
@@ -20,13 +20,17 @@ void t.test(
       ['reboot', 'reset'],
       ['off', 'off'],
     ] as const) {
-      // A node that is told to go already counts as off: an off would add nothing.
+      // A node with a pending fencing message already counts as off, so an "off" would do nothing. Clear the slot
+      // first.
       if (action === 'off') run(SBD, '-d', path, 'message', 'hatwo', 'clear');
       const since = performance.now();
       const input = `action=${action}\nplug=hatwo\ndevices=${path}\n`;
       const done = spawnSync(FENCE_SBD, { input, encoding: 'utf8', timeout: 60_000 });
       t.equal(done.status, 0, done.stderr);
-      t.ok(performance.now() - since >= TIMES.msgwaitMs, 'not before');
+      t.ok(
+        performance.now() - since >= TIMES.msgwaitMs,
+        'the agent does not return before msgwait',
+      );
       t.match(run(SBD, '-d', path, 'list'), new RegExp(`hatwo\t${word}`));
     }
   },

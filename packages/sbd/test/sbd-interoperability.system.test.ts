@@ -1,4 +1,7 @@
-/** Debian's `sbd` and ours on one disk: each reads what the other wrote. Needs root, for a loop device. */
+/**
+ * Tests that Debian's `sbd` and Holdfast can each read what the other wrote to a disk. Requires root for a loop
+ * device.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +24,7 @@ async function opened(path: string): Promise<SbdDisk> {
 
 const skip = missing({ packages: ['sbd'], root: true, loopDevices: true });
 
-void t.test("what we write is read by Debian's sbd", { skip }, async (t) => {
+void t.test("Debian's sbd reads what Holdfast writes", { skip }, async (t) => {
   const path = loop(t);
   t.same(await createSbdDisk(path, TIMES), { ok: true, value: undefined });
   const dumped = run(SBD, '-d', path, 'dump');
@@ -37,11 +40,11 @@ void t.test("what we write is read by Debian's sbd", { skip }, async (t) => {
   t.equal(run(SBD, '-d', path, 'list'), '0\thaone\tclear\t\n1\thatwo\tclear\t\n');
   const since = performance.now();
   t.match(await writeSlotMessage([path], 'hatwo', { word: 'reset', from: 'haone' }), { ok: true });
-  t.ok(performance.now() - since >= TIMES.msgwaitMs, 'a fence takes msgwait, and not less');
+  t.ok(performance.now() - since >= TIMES.msgwaitMs, 'fencing takes at least msgwait');
   t.equal(run(SBD, '-d', path, 'list'), '0\thaone\tclear\t\n1\thatwo\treset\thaone\n');
 });
 
-void t.test("what Debian's sbd writes is read by us", { skip }, async (t) => {
+void t.test("Holdfast reads what Debian's sbd writes", { skip }, async (t) => {
   const path = loop(t);
   run(SBD, '-d', path, '-1', '7', '-2', '1', '-3', '2', '-4', '1', 'create');
   for (const name of ['haone', 'hatwo']) run(SBD, '-d', path, 'allocate', name);
@@ -51,15 +54,23 @@ void t.test("what Debian's sbd writes is read by us", { skip }, async (t) => {
   for (const word of ['test', 'reset', 'off', 'exit', 'crashdump', 'clear']) {
     run(SBD, '-n', 'peer', '-d', path, 'message', 'hatwo', word);
     const read = await disk.read(1);
-    t.match(read, { ok: true, value: { word } }, `${word}, through no stale cache`);
+    t.match(read, { ok: true, value: { word } }, `${word} is read without a stale cache`);
   }
   t.match(await disk.slots(), { value: [{ name: 'haone' }, { name: 'hatwo' }] });
-  t.match(await disk.allocate('hatwo'), { ok: true, value: { index: 1 } }, 'a slot is kept');
-  t.match(await disk.allocate('HAtwo'), { ok: true, value: { index: 1 } }, 'in any case');
+  t.match(
+    await disk.allocate('hatwo'),
+    { ok: true, value: { index: 1 } },
+    'an existing slot is reused',
+  );
+  t.match(
+    await disk.allocate('HAtwo'),
+    { ok: true, value: { index: 1 } },
+    'slot names are case-insensitive',
+  );
   await disk.close();
 });
 
-void t.test('what cannot be is said with the disk and the way out', async (t) => {
+void t.test('errors name the disk and the fix', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'hf-sbd-'));
   t.teardown(() => {
     rmSync(folder, { recursive: true });
@@ -85,7 +96,7 @@ void t.test('what cannot be is said with the disk and the way out', async (t) =>
   t.match(
     await readNodeSlots([good, blank, small], 'haone'),
     { ok: false },
-    'one of three is too few',
+    'one of three disks is too few',
   );
   t.match(await readNodeSlots([good], 'haone'), { ok: true });
 });

@@ -1,4 +1,4 @@
-/** Why? What is answered in a few lines, for the questions operators ask. */
+/** Tests the short explanations that the scheduler gives for common operator questions. */
 import t from 'tap';
 import { scheduleAnswer } from '@holdfast/scheduler';
 import {

@@ -1,4 +1,4 @@
-/** A long chain of colocations needs no deep stack: it is followed in a thread that has little of it. */
+/** Tests that a long chain of colocations needs no deep recursion, by scheduling it in a thread with a small stack. */
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import t from 'tap';
 import { decide, primitive } from './support/cluster.js';
@@ -28,7 +28,7 @@ if (isMainThread) {
     const worker = new Worker(new URL(import.meta.url), { resourceLimits });
     const count = await new Promise((resolve, reject) => {
       worker.once('error', reject);
-      // The test library of that thread has something to say, too.
+      // The test library in the worker thread also posts messages.
       worker.on('message', (said) => {
         if (typeof said === 'number') resolve(said);
       });

@@ -1,4 +1,4 @@
-/** Clusters by chance: whatever their shape, some things never happen. */
+/** Property-based tests of invariants that must hold for any randomly generated cluster. */
 import fc from 'fast-check';
 import t from 'tap';
 import type { ActionId, TransitionGraph } from '@holdfast/transition';
@@ -86,7 +86,7 @@ const shape: fc.Arbitrary<Shape> = fc
     nodes: { haone: nodes[0], hatwo: nodes[1], hathree: nodes[2] },
   }));
 
-/** Walked with every action a success, it comes to an end with nothing left over. */
+/** Returns true if the graph runs to completion when every action succeeds. */
 function isWalkable(graph: TransitionGraph): boolean {
   const state = newTransition(graph);
   const effects = advanceTransition(state, { kind: 'start' });
@@ -107,15 +107,16 @@ function inputsOf(graph: TransitionGraph, id: ActionId): ReadonlySet<ActionId> {
   return seen;
 }
 
-/** Its daemon answers, though it may still be joining. */
+/** Returns true if the node's daemon responds, even if it is still joining. */
 function isMember({ nodes }: Shape, name: string): boolean {
   return nodes[name]?.is === 'online' || nodes[name]?.is === 'joining';
 }
 
-/** Does it run, or may it, on a node that is neither here nor proven down? */
+/** Returns the nodes that may be running the resource and are neither present nor confirmed down. */
 function dangers(shape: Shape, resource: string): readonly string[] {
   if (shape.properties?.['stonith-enabled'] === 'false') return [];
-  // Under freeze, what a member runs may go on elsewhere: nobody else can have it.
+  // With no-quorum-policy=freeze, a resource that runs on a member may move within the partition, because no other
+  // partition can be running it.
   const isActive = Object.entries(shape.nodes).some(
     ([name, { has }]) =>
       isMember(shape, name) && !['probe 7', 'stop 0'].includes(has?.[resource]?.at(-1) ?? 'stop 0'),
@@ -125,14 +126,14 @@ function dangers(shape: Shape, resource: string): readonly string[] {
     .filter(([, { is, has, transient }]) => {
       const last = has?.[resource]?.at(-1);
       const isStopped = last === 'probe 7' || last === 'stop 0';
-      // It had asked to leave, and nothing says that it ran this.
+      // The node had requested shutdown, and there is no record that it ran this resource.
       const hasLeft = transient?.['shutdown'] === '1' && last === undefined;
       return (is === 'lost' || is === 'unseen') && !isStopped && !hasLeft;
     })
     .map(([name]) => name);
 }
 
-void t.test('no graph ever holds itself up', (t) => {
+void t.test('no transition graph deadlocks', (t) => {
   fc.assert(
     fc.property(shape, (shape) => isWalkable(decide(shape).graph)),
     { numRuns: 1000 },
@@ -140,7 +141,7 @@ void t.test('no graph ever holds itself up', (t) => {
   t.end();
 });
 
-void t.test('nothing starts that may run on a lost node before that node is fenced', (t) => {
+void t.test('a resource that may run on a lost node starts only after that node is fenced', (t) => {
   fc.assert(
     fc.property(shape, (shape) => {
       const { graph } = decide(shape);
@@ -152,7 +153,7 @@ void t.test('nothing starts that may run on a lost node before that node is fenc
       return graph.actions
         .filter((action) => action.kind === 'resource' && action.task === 'start')
         .every((action) => {
-          // An instance of a clone is about its own node; nothing is started twice there.
+          // A clone instance concerns only its own node, and is not started twice there.
           if (action.kind !== 'resource' || action.resource === 'ping') return true;
           const running = shape.nodes[action.node]?.has?.[action.resource] ?? [];
           if (running.length > 0 && !['probe 7', 'stop 0'].includes(running.at(-1) ?? ''))
@@ -169,7 +170,7 @@ void t.test('nothing starts that may run on a lost node before that node is fenc
   t.end();
 });
 
-void t.test('no resource is started on two nodes, nor where it is not stopped first', (t) => {
+void t.test('no resource is started on two nodes, or before it is stopped', (t) => {
   fc.assert(
     fc.property(shape, (shape) => {
       const { graph } = decide(shape);
@@ -189,13 +190,15 @@ void t.test('no resource is started on two nodes, nor where it is not stopped fi
   t.end();
 });
 
-/** A node that wants to leave is listened to as long as its daemon answers. */
+/**
+ * Returns true if actions may run on the node. A node that is shutting down qualifies as long as its daemon responds.
+ */
 function isThere({ nodes }: Shape, name: string): boolean {
   const node = nodes[name];
   return node?.is === 'online' || (node?.is === 'joining' && node.transient?.['shutdown'] === '1');
 }
 
-void t.test('nothing is done on a node that is not there, or is to be fenced', (t) => {
+void t.test('no action runs on a node that is absent or is to be fenced', (t) => {
   fc.assert(
     fc.property(shape, (shape) => {
       const { graph } = decide(shape);
@@ -226,7 +229,7 @@ void t.test('without quorum only members are fenced, unless the operator ignores
   t.end();
 });
 
-void t.test('the same cluster is always decided the same', (t) => {
+void t.test('the same cluster always gives the same result', (t) => {
   fc.assert(
     fc.property(shape, (shape) => {
       t.same(decide(shape), decide(shape));

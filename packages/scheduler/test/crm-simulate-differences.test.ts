@@ -1,4 +1,7 @@
-/** Clusters on which we once decided unlike `crm_simulate`; `npm run compare:scheduler` finds more. */
+/**
+ * Regression tests for clusters that Holdfast once scheduled differently from `crm_simulate`. Use `npm run
+ * compare:scheduler` to find more.
+ */
 import t from 'tap';
 import {
   type Behaviour,
@@ -160,7 +163,7 @@ const behaviours: readonly Behaviour[] = [
 proveAll(behaviours);
 
 void t.test(
-  'a cloned group that moves to a guest is watched there once, and not where another instance stops',
+  'a cloned group that moves to a guest is monitored there once, and not where another instance stops',
   (t) => {
     const watched = ['start 0', 'monitor/10000 0'];
     const { graph } = decide({
@@ -184,7 +187,7 @@ void t.test(
   },
 );
 
-void t.test('a promotion starts no group that has nowhere to go', (t) => {
+void t.test('a promotion does not start a group that cannot run anywhere', (t) => {
   const { graph } = decide({
     properties: { 'placement-strategy': 'balanced' },
     resources: `${database}${primitive('vm', meta('vm', { 'remote-node': 'g1' }))}${group('site', ['fs'])}`,
@@ -206,7 +209,7 @@ void t.test('a promotion starts no group that has nowhere to go', (t) => {
 });
 
 void t.test(
-  'a bundle with a container that moves only says that its instances were demoted',
+  'a bundle with a moving container has a "demoted" pseudo-action, but no "demote"',
   (t) => {
     const { graph } = decide({
       resources: bundle.replace('replicas="1"', 'replicas="2"'),

@@ -1,4 +1,4 @@
-/** The answers in docs/explain.md are what comes out. */
+/** Tests that the example output in docs/explain.md matches the actual output. */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
 import { assert, epochMs } from '@holdfast/base';
@@ -11,7 +11,7 @@ const DOCUMENT = readFileSync(new URL('docs/explain.md', ROOT), 'utf8');
 function explain(name: string, resource: string, answer = scheduleAnswer): string | undefined {
   const read = readCib(readFileSync(new URL(`examples/explain/${name}.xml`, ROOT), 'utf8'));
   assert(read.ok, 'the examples are CIBs');
-  t.same(read.value.faults, [], `${name}.xml has no faults`);
+  t.same(read.value.faults, [], `${name}.xml has no errors`);
   const now = epochMs(1_700_000_200_000);
   const { ledger } = schedule({ cib: read.value.cib, now, explain: true });
   return ledger === undefined ? undefined : answer(ledger, resource);
@@ -27,9 +27,9 @@ const DOCUMENTED = [
 ] as const;
 
 for (const [name, option, answer, subject = 'web'] of DOCUMENTED) {
-  void t.test(`${name} is answered as documented, with ${option}`, (t) => {
+  void t.test(`${name} is explained as documented, with ${option}`, (t) => {
     const command = `$ crm simulate --xml-file examples/explain/${name}.xml ${option} ${subject}\n`;
-    t.ok(DOCUMENT.includes(command), 'it is documented');
+    t.ok(DOCUMENT.includes(command), 'the command is documented');
     const begin = DOCUMENT.indexOf(command) + command.length;
     const documented = DOCUMENT.slice(begin, DOCUMENT.indexOf('\n```', begin));
     t.equal(explain(name, subject, answer)?.trimEnd(), documented);
@@ -37,7 +37,7 @@ for (const [name, option, answer, subject = 'web'] of DOCUMENTED) {
   });
 }
 
-void t.test('what is not there is not explained', (t) => {
+void t.test('an unknown resource has no explanation', (t) => {
   t.equal(explain('why-here', 'nothing'), undefined);
   t.end();
 });

@@ -1,4 +1,4 @@
-/** When the constraint of a move "until done" can go. */
+/** Tests when the constraint of an "until done" move can be removed. */
 import { epochMs } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
 import t from 'tap';
@@ -35,19 +35,30 @@ const MOVE = (note: string): string =>
   `<rsc_location id="cli-prefer-web" rsc="web" role="Started" node="node2" score="INFINITY"><!-- by root at 2026-11-24T23:00:00Z${note} --></rsc_location>`;
 const UNTIL_DONE = MOVE(', until done');
 
-void t.test('it goes when the resource runs where it was sent, and stays there without it', (t) => {
-  t.same(finished({ on: 'node2', stickiness: 100, move: UNTIL_DONE }), ['cli-prefer-web']);
-  t.same(finished({ on: 'node1', stickiness: 100, move: UNTIL_DONE }), [], 'not there yet');
-  t.same(finished({ on: 'node2', stickiness: 0, move: UNTIL_DONE }), [], 'it would go back');
-  t.same(
-    finished({ on: 'node2', stickiness: 100, move: MOVE('') }),
-    [],
-    'until somebody clears it',
-  );
-  t.same(
-    finished({ on: 'node2', stickiness: 0, move: UNTIL_DONE, isMaintained: true }),
-    [],
-    'it would go back after the maintenance',
-  );
-  t.end();
-});
+void t.test(
+  'the constraint is removed once the resource runs on the target and would stay without it',
+  (t) => {
+    t.same(finished({ on: 'node2', stickiness: 100, move: UNTIL_DONE }), ['cli-prefer-web']);
+    t.same(
+      finished({ on: 'node1', stickiness: 100, move: UNTIL_DONE }),
+      [],
+      'the resource has not moved yet',
+    );
+    t.same(
+      finished({ on: 'node2', stickiness: 0, move: UNTIL_DONE }),
+      [],
+      'the resource would move back',
+    );
+    t.same(
+      finished({ on: 'node2', stickiness: 100, move: MOVE('') }),
+      [],
+      'an ordinary move stays until it is cleared',
+    );
+    t.same(
+      finished({ on: 'node2', stickiness: 0, move: UNTIL_DONE, isMaintained: true }),
+      [],
+      'the resource would move back after maintenance',
+    );
+    t.end();
+  },
+);

@@ -1,4 +1,7 @@
-/** The transition as XML, against recorded ones: same actions, same attributes, same triggers; ids are our own. */
+/**
+ * Compares the XML of transition graphs with recorded ones. Actions, attributes and triggers must match; IDs may
+ * differ.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -9,10 +12,13 @@ import { simulate } from '@holdfast/scheduler';
 const GIVEN = 'cases/scheduler';
 const skip = missing({ shared: [GIVEN] });
 
-/** How many of the recorded graphs may differ. */
+/** Maximum number of recorded graphs that may differ. */
 const DIFFERENT_MAX = 3;
 
-/** Here a service waits on purpose until the machine on it has migrated away (B10.7.2 of docs/spec/scheduler-b.md). */
+/**
+ * Cases in which a service deliberately waits until the virtual machine on it has migrated away (B10.7.2 of
+ * docs/spec/scheduler-b.md).
+ */
 const WAITS_FOR_MIGRATION: ReadonlySet<string> = new Set([
   'migrate-5',
   'migrate-stop',
@@ -30,7 +36,7 @@ function shape({ name, attributes, children }: XmlElement): string {
   return `${name}(${kept.join(' ')})[${below.join('')}]`;
 }
 
-/** Versions, and an option the recordings left out. */
+/** Attributes that are not compared: the version, and an option that the recordings omit. */
 const HIDDEN: ReadonlySet<string> = new Set(['crm_feature_set', 'batch-limit']);
 
 function shapes(text: string): readonly string[] {
@@ -45,10 +51,13 @@ function shapes(text: string): readonly string[] {
 
 type Manifest = readonly { readonly name: string; readonly args: readonly string[] }[];
 
-void t.test('graphs are what was recorded, but for their ids', { skip }, (t) => {
+void t.test('graphs match the recordings, except for their IDs', { skip }, (t) => {
   const read = (path: string): string => readFileSync(join(SHARED, GIVEN, path), 'utf8');
   const manifest = JSON.parse(read('manifest.json')) as Manifest;
-  t.ok(readdirSync(join(SHARED, GIVEN, 'exp')).length >= manifest.length, 'each has a recording');
+  t.ok(
+    readdirSync(join(SHARED, GIVEN, 'exp')).length >= manifest.length,
+    'every case has a recording',
+  );
   const compared = manifest.filter(({ name }) => !WAITS_FOR_MIGRATION.has(name));
   const different = compared.filter(({ name, args }) => {
     const date = args[0] === '-t' ? args[1] : undefined;

@@ -16,7 +16,7 @@ const looked: NodeShape = { is: 'online', has: { web: STOPPED } };
 const runsWeb: NodeShape = { is: 'online', has: { web: RUNS } };
 const together = group('g', ['ip', 'web']);
 
-/** `web` with one operation that is traced. */
+/** Returns the resource `web` with one traced operation. */
 function traced(name: string, interval: string): string {
   const wish = parameters(`web-${name}`, { trace_ra: '1', trace_dir: '/tmp' });
   const op = `<op id="web-${name}" name="${name}" interval="${interval}">${wish}</op>`;

@@ -28,14 +28,14 @@ const expiring: Shape = {
   },
 };
 
-void t.test('a failure that will be forgotten says when to decide again', (t) => {
+void t.test('a failure that will expire sets the recheck time', (t) => {
   const { graph, recheckAt } = decide(expiring);
-  t.same(graph.actions, [], 'it is banned from its only node');
+  t.same(graph.actions, [], 'web is banned from its only node');
   t.equal(recheckAt, epochMs((NOW_SECONDS + 41) * 1000));
   t.end();
 });
 
-void t.test('when the failure is forgotten, it starts again', (t) => {
+void t.test('the resource starts again when its failure expires', (t) => {
   const { graph, recheckAt } = decide(expiring, epochMs((NOW_SECONDS + 41) * 1000));
   t.same(
     graph.actions.map((action) => (action.kind === 'resource' ? action.task : action.kind)),
@@ -45,7 +45,7 @@ void t.test('when the failure is forgotten, it starts again', (t) => {
   t.end();
 });
 
-void t.test('every score comes with its sources, and they add up', (t) => {
+void t.test('every score lists its terms, and they add up', (t) => {
   const { ledger, notes } = decide({
     properties: { 'stonith-enabled': 'false' },
     resources: primitive('web', meta('web', { 'resource-stickiness': '100' })) + primitive('db'),
@@ -83,7 +83,7 @@ void t.test('every score comes with its sources, and they add up', (t) => {
   t.end();
 });
 
-void t.test('what cannot be done says what holds it up', (t) => {
+void t.test('a blocked action reports what blocks it', (t) => {
   const { ledger } = decide({
     quorate: false,
     properties: { 'stonith-enabled': 'false', 'no-quorum-policy': 'stop' },
@@ -98,7 +98,7 @@ void t.test('what cannot be done says what holds it up', (t) => {
   t.end();
 });
 
-void t.test('an action tells what began it, and by which constraint', (t) => {
+void t.test('an action reports its cause and the constraint involved', (t) => {
   const { ledger } = decide({
     properties: { 'stonith-enabled': 'false' },
     resources: primitive('db', monitor('db')) + primitive('web'),
@@ -113,7 +113,7 @@ void t.test('an action tells what began it, and by which constraint', (t) => {
 });
 
 void t.test(
-  'what an instance would like to be promoted adds up, with where its clone likes to be',
+  "a promotion score is the sum of its terms, including the clone's location preference",
   (t) => {
     const { ledger } = decide({
       properties: { 'stonith-enabled': 'false' },
@@ -136,24 +136,21 @@ void t.test(
   },
 );
 
-void t.test(
-  'operations carry their timeouts, parameters and the code that counts as success',
-  (t) => {
-    const { graph } = decide({
-      resources: primitive(
-        'web',
-        '<instance_attributes id="i"><nvpair id="i-p" name="port" value="80"/></instance_attributes><operations><op id="o" name="start" interval="0" timeout="90s"/></operations>',
-      ),
-      nodes: { haone: { is: 'online' } },
-    });
-    const [start, probe] = graph.actions;
-    t.match(probe, { task: 'monitor', targetRc: 7, timeoutMs: 20_000 });
-    t.match(start, { task: 'start', targetRc: 0, timeoutMs: 90_000, parameters: { port: '80' } });
-    t.end();
-  },
-);
+void t.test('operations include their timeout, parameters and expected exit code', (t) => {
+  const { graph } = decide({
+    resources: primitive(
+      'web',
+      '<instance_attributes id="i"><nvpair id="i-p" name="port" value="80"/></instance_attributes><operations><op id="o" name="start" interval="0" timeout="90s"/></operations>',
+    ),
+    nodes: { haone: { is: 'online' } },
+  });
+  const [start, probe] = graph.actions;
+  t.match(probe, { task: 'monitor', targetRc: 7, timeoutMs: 20_000 });
+  t.match(start, { task: 'start', targetRc: 0, timeoutMs: 90_000, parameters: { port: '80' } });
+  t.end();
+});
 
-void t.test('the batch limit is the one of the configuration', (t) => {
+void t.test('the batch limit comes from the configuration', (t) => {
   const { graph } = decide({
     properties: { 'batch-limit': '3' },
     nodes: { haone: { is: 'online' } },
@@ -162,7 +159,7 @@ void t.test('the batch limit is the one of the configuration', (t) => {
   t.end();
 });
 
-void t.test('a rule that holds from a date on says when to decide again', (t) => {
+void t.test('a rule that applies from a given date sets the recheck time', (t) => {
   const moved: Shape = {
     resources: primitive('web'),
     constraints:
@@ -176,11 +173,11 @@ void t.test('a rule that holds from a date on says when to decide again', (t) =>
   t.same(before.graph.actions, []);
   t.ok(before.recheckAt !== undefined && before.recheckAt >= epochMs(1_700_000_040_000));
   const after = decide(moved, epochMs(1_700_000_041_000));
-  t.equal(after.graph.actions.length, 2, 'it moves');
+  t.equal(after.graph.actions.length, 2, 'web moves');
   t.end();
 });
 
-void t.test('members of a group take its parameters and its meta-attributes', (t) => {
+void t.test('members of a group inherit its parameters and meta-attributes', (t) => {
   const { graph } = decide({
     resources: `<group id="g"><instance_attributes id="gi"><nvpair id="gi-p" name="port" value="80"/></instance_attributes>${meta('g', { 'target-role': 'Started' })}${primitive('web')}</group>`,
     nodes: { haone: { is: 'online', has: { web: STOPPED } } },

@@ -1,4 +1,4 @@
-/** Every CIB of the case collection: decided, and its graph can be walked to the end. */
+/** Schedules every CIB in the case collections and checks that its graph can run to completion. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -30,14 +30,18 @@ function walk(text: string): string {
 }
 
 for (const { kind, folder, skip } of COLLECTIONS) {
-  void t.test(`every ${kind} case is decided, and its graph comes to its end`, { skip }, (t) => {
-    const names = readdirSync(folder).filter((name) => name.endsWith('.xml'));
-    t.ok(names.length > 0, 'there are cases');
-    const wrong = names.sort().flatMap((name) => {
-      const outcome = walk(readFileSync(join(folder, name), 'utf8'));
-      return outcome === 'complete' ? [] : [`${name}: ${outcome}`];
-    });
-    t.same(wrong, []);
-    t.end();
-  });
+  void t.test(
+    `every ${kind} case is scheduled, and its graph runs to completion`,
+    { skip },
+    (t) => {
+      const names = readdirSync(folder).filter((name) => name.endsWith('.xml'));
+      t.ok(names.length > 0, 'there are cases');
+      const wrong = names.sort().flatMap((name) => {
+        const outcome = walk(readFileSync(join(folder, name), 'utf8'));
+        return outcome === 'complete' ? [] : [`${name}: ${outcome}`];
+      });
+      t.same(wrong, []);
+      t.end();
+    },
+  );
 }

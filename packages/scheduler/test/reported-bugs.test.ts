@@ -1,4 +1,7 @@
-/** Clusters of administrators that were once decided wrongly, each with the answer of `crm_simulate` or a better one. */
+/**
+ * Regression tests for administrators' clusters that were once scheduled incorrectly. Each expects the result of
+ * `crm_simulate` or a better one.
+ */
 import t from 'tap';
 import {
   type Behaviour,
@@ -259,7 +262,7 @@ const behaviours: readonly Behaviour[] = [
 
 proveAll(behaviours);
 
-void t.test('what uses a file system stops before it, though a clone further down changes', (t) => {
+void t.test('a user of a file system stops before it, even if an underlying clone changes', (t) => {
   const decided = say({
     resources: `${clone('dlm')}${clone('clvmd')}${clone('fs')}${primitive('app')}`,
     constraints: `${then('dlms', 'clvmds')}${then('clvmds', 'fss')}${then('fss', 'app')}`,

@@ -1,4 +1,7 @@
-/** Answers in which the first thing on record is not the whole truth, or the obvious command no way out. */
+/**
+ * Tests explanations in which the first recorded cause is incomplete, or the obvious command would not fix the
+ * problem.
+ */
 import {
   colocation,
   DB_FIRST,

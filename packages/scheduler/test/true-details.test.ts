@@ -1,4 +1,4 @@
-/** What is told of instances and their roles, of the terms of a score, of actions and of nodes. */
+/** Tests the explanations of clone instances and their roles, score terms, actions and nodes. */
 import {
   colocation,
   DB_FIRST,

@@ -1,4 +1,7 @@
-/** Where Pacemaker 2.1.5 decides otherwise: later versions are followed (A6 of docs/spec), and once neither (B10.7). */
+/**
+ * Tests cases that Pacemaker 2.1.5 schedules differently. Holdfast follows later versions (A6 of docs/spec), and in
+ * one case neither (B10.7).
+ */
 import t from 'tap';
 import {
   type Behaviour,
@@ -179,7 +182,7 @@ const behaviours: readonly Behaviour[] = [
 
 proveAll(behaviours);
 
-void t.test('a bundle promotes where the address may be that is to be with it', (t) => {
+void t.test('a bundle is promoted on a node where its colocated address can run', (t) => {
   const { graph } = decide({
     resources: `<bundle id="b"><podman image="i" replicas="2" promoted-max="1"/><network control-port="3121"/>${primitive('db')}</bundle>${primitive('ip')}`,
     constraints: `${besideRole('ip', 'Promoted', 'b')}${likes('ip', 'haone', -1_000_000)}`,

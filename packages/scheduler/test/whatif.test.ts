@@ -1,4 +1,4 @@
-/** What if: what is injected, what is done about it, and what would be then. */
+/** Tests what-if simulation: the injected events, the resulting actions, and the final state. */
 import t from 'tap';
 import { readCib } from '@holdfast/cib';
 import {
@@ -87,7 +87,7 @@ const CASES: readonly (readonly [
   ],
 ];
 
-void t.test('what is injected is said, decided for and carried out', (t) => {
+void t.test('injected events are reported, scheduled and executed', (t) => {
   for (const [why, injections, shown] of CASES) {
     const text = story(injections);
     for (const line of shown) t.ok(text.includes(line), `${why}: ${line}`);
@@ -95,26 +95,32 @@ void t.test('what is injected is said, decided for and carried out', (t) => {
   t.end();
 });
 
-void t.test('an operation that is to fail ends the transition, and is counted', (t) => {
-  const text = story([{ kind: 'node', node: 'haone', to: 'fail' }], 'web_start_0@hatwo=1');
-  t.match(text, /Pretending action \d+ failed with rc=1/);
-  t.ok(text.includes("fail-count-web#start_0=value++ into /node_state '2'"));
-  t.notOk(/web monitor=10000 on hatwo/.test(text), 'what waits for it is not done');
-  t.match(text, /web\s+\(ocf:heartbeat:Dummy\):\s+FAILED hatwo/);
-  t.end();
-});
+void t.test(
+  'an injected operation failure aborts the transition and raises the fail count',
+  (t) => {
+    const text = story([{ kind: 'node', node: 'haone', to: 'fail' }], 'web_start_0@hatwo=1');
+    t.match(text, /Pretending action \d+ failed with rc=1/);
+    t.ok(text.includes("fail-count-web#start_0=value++ into /node_state '2'"));
+    t.notOk(/web monitor=10000 on hatwo/.test(text), 'dependent actions do not run');
+    t.match(text, /web\s+\(ocf:heartbeat:Dummy\):\s+FAILED hatwo/);
+    t.end();
+  },
+);
 
-void t.test('what is not there cannot be pretended', (t) => {
-  t.equal(story([{ kind: 'node', node: 'hanine', to: 'down' }]), 'unknown-node');
-  t.equal(story([op('web_monitor_0@hanine=0')]), 'unknown-node');
-  t.equal(story([op('mail_monitor_0@haone=0')]), 'unknown-resource');
-  for (const text of [
-    'web',
-    'web_monitor@haone=0',
-    'web_monitor_x@haone=0',
-    'web_monitor_0@haone',
-  ]) {
-    t.notOk(parseWhatIfOperationResult(text).ok, text);
-  }
-  t.end();
-});
+void t.test(
+  'injections for unknown nodes or resources, or with invalid syntax, are rejected',
+  (t) => {
+    t.equal(story([{ kind: 'node', node: 'hanine', to: 'down' }]), 'unknown-node');
+    t.equal(story([op('web_monitor_0@hanine=0')]), 'unknown-node');
+    t.equal(story([op('mail_monitor_0@haone=0')]), 'unknown-resource');
+    for (const text of [
+      'web',
+      'web_monitor@haone=0',
+      'web_monitor_x@haone=0',
+      'web_monitor_0@haone',
+    ]) {
+      t.notOk(parseWhatIfOperationResult(text).ok, text);
+    }
+    t.end();
+  },
+);

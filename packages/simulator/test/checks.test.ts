@@ -26,7 +26,7 @@ function pass(stage: SimulationContext, ms: number): void {
   while (stage.agenda.next(until));
 }
 
-void t.test('a second owner is seen, a frozen or fenced first one too', (t) => {
+void t.test('a second owner is detected, even if the first is frozen or fenced', (t) => {
   const stage = stageOf();
   const owners = new OwnershipChecker(stage);
   owners.started({ name: haone, id: 1 }, 'web');
@@ -38,7 +38,7 @@ void t.test('a second owner is seen, a frozen or fenced first one too', (t) => {
   t.end();
 });
 
-void t.test('recovery before a proof is seen; after a proof, or a new life, it is fine', (t) => {
+void t.test('recovery is a violation unless the node was confirmed off or has restarted', (t) => {
   const rows = [
     { proof: 'none', expected: 'fenced-before-recovered' },
     { proof: 'device', expected: undefined },
@@ -60,7 +60,7 @@ void t.test('recovery before a proof is seen; after a proof, or a new life, it i
   t.end();
 });
 
-void t.test('members that deliver differently in one ring are seen', (t) => {
+void t.test('members of one ring that deliver differently are detected', (t) => {
   const ringId = { representative: one, seq: 4 };
   const regular = { kind: 'regular', ringId, members: [one, two] } as const;
   const next = { ...regular, ringId: { representative: one, seq: 8 } };
@@ -86,29 +86,32 @@ void t.test('members that deliver differently in one ring are seen', (t) => {
   t.end();
 });
 
-void t.test('a lone shooter, a third shot after the heal and a double kill are seen', (t) => {
-  const lone = stageOf();
-  new FencingChecker(lone, () => false).onFenceOrdered({ name: haone, id: 1 }, hatwo);
-  t.equal(lone.violation?.checker, 'fence-loop');
+void t.test(
+  'fencing by a lone node, a third fencing after a heal, and mutual fencing are detected',
+  (t) => {
+    const lone = stageOf();
+    new FencingChecker(lone, () => false).onFenceOrdered({ name: haone, id: 1 }, hatwo);
+    t.equal(lone.violation?.checker, 'fence-loop');
 
-  const healed = stageOf();
-  const shots = new FencingChecker(healed, () => true);
-  shots.hit(hatwo);
-  pass(healed, 10);
-  shots.heal();
-  shots.hit(hatwo);
-  shots.hit(hatwo);
-  t.equal(healed.violation, undefined);
-  shots.hit(hatwo);
-  t.equal(healed.violation?.checker, 'fence-loop');
+    const healed = stageOf();
+    const shots = new FencingChecker(healed, () => true);
+    shots.hit(hatwo);
+    pass(healed, 10);
+    shots.heal();
+    shots.hit(hatwo);
+    shots.hit(hatwo);
+    t.equal(healed.violation, undefined);
+    shots.hit(hatwo);
+    t.equal(healed.violation?.checker, 'fence-loop');
 
-  const split = stageOf();
-  const double = new FencingChecker(split, () => true);
-  double.hit(hatwo);
-  double.checkSplit(0, haone);
-  t.equal(split.violation, undefined);
-  double.hit(haone);
-  double.checkSplit(0, haone);
-  t.equal(split.violation?.checker, 'one-survivor');
-  t.end();
-});
+    const split = stageOf();
+    const double = new FencingChecker(split, () => true);
+    double.hit(hatwo);
+    double.checkSplit(0, haone);
+    t.equal(split.violation, undefined);
+    double.hit(haone);
+    double.checkSplit(0, haone);
+    t.equal(split.violation?.checker, 'one-survivor');
+    t.end();
+  },
+);

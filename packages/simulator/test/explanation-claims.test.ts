@@ -23,7 +23,7 @@ const CIB = `<cib><configuration>
   </constraints>
 </configuration><status/></cib>`;
 
-/** Three nodes in one ring, haone is the DC, and the line is about hatwo. */
+/** Creates three nodes in one ring, with haone as the DC. The explanation under test is about hatwo. */
 function makeWorld() {
   let now = 0;
   const record = new WorldRecord(() => now);
@@ -129,7 +129,7 @@ const ROWS: readonly [clause: string, makeTrue: (world: World) => void][] = [
   ],
 ];
 
-void t.test('a reason is believed only after it has happened', (t) => {
+void t.test('a stated reason is accepted only after it has become true', (t) => {
   for (const [clause, makeTrue] of ROWS) {
     const world = makeWorld();
     t.match(objectionTo(clause, world.context()), /record contradicts it/, `before: ${clause}`);
@@ -139,7 +139,7 @@ void t.test('a reason is believed only after it has happened', (t) => {
   t.end();
 });
 
-void t.test('a reason that has ended, or that is nearly right, is not believed', (t) => {
+void t.test('a reason that no longer holds or is only nearly correct is rejected', (t) => {
   const { record, ring, run, standby, context } = makeWorld();
   standby('on');
   standby('off');
@@ -159,16 +159,20 @@ void t.test('a reason that has ended, or that is nearly right, is not believed',
     'its score there is lower (50 vs. 50)',
   ])
     t.match(objectionTo(clause, context()), /record contradicts it/, clause);
-  t.match(objectionTo('the moon is full', context()), /cannot check/, 'unknown words');
+  t.match(
+    objectionTo('the moon is full', context()),
+    /cannot check/,
+    'an unknown clause cannot be checked',
+  );
   t.end();
 });
 
-void t.test('what was stopped long ago is not said to run', (t) => {
+void t.test('a resource that was stopped long ago does not count as active', (t) => {
   const { pass, run, context } = makeWorld();
   t.equal(mayBeActive(context(), hatwo, 'web'), false, 'never started');
   run('web', 'start', 0);
   run('web', 'stop', 0);
-  t.equal(mayBeActive(context(), hatwo, 'web'), true, 'the result may be on its way');
+  t.equal(mayBeActive(context(), hatwo, 'web'), true, 'the result may not have been delivered yet');
   pass(20_000);
   t.equal(mayBeActive(context(), hatwo, 'web'), false);
   t.end();

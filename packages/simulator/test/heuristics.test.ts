@@ -1,4 +1,7 @@
-/** Heuristics in a pair with an arbitrator and watchdogs: who goes on after a cut, and never both. */
+/**
+ * Tests heuristics in a two-node cluster with an arbitrator and watchdogs: which node continues after a split, and
+ * that both never do.
+ */
 import { readNodeFenceRace } from '@holdfast/node';
 import t from 'tap';
 import type { HeuristicsBehaviour } from '#src/arbitrator-heuristics.js';
@@ -27,7 +30,7 @@ function behave({ cluster }: LaidOutPair, node: number, behaviour: HeuristicsBeh
 const STAYS = 'stays, hatwo reset';
 const MOVES = 'moves, haone reset';
 
-void t.test('the half in which they pass goes on; of equal ones, the lowest node', (t) => {
+void t.test('the half whose heuristics pass continues, and the lowest node wins a tie', (t) => {
   const rows = [
     ['pass', 'pass', STAYS],
     ['fail', 'pass', MOVES],
@@ -47,7 +50,7 @@ void t.test('the half in which they pass goes on; of equal ones, the lowest node
   t.end();
 });
 
-void t.test('while the nodes see each other, failing heuristics cost nothing', (t) => {
+void t.test('failing heuristics have no effect while the nodes are connected', (t) => {
   const outcome = outcomeWith('on', (pair) => {
     behave(pair, 1, 'fail');
     behave(pair, 2, 'hang');
@@ -56,7 +59,7 @@ void t.test('while the nodes see each other, failing heuristics cost nothing', (
   t.end();
 });
 
-void t.test('crm fence race names the half that gets the vote where they are equal', (t) => {
+void t.test('crm fence race names the half that gets the vote in a tie', (t) => {
   const pair = layOutPair({ pdus: 2, links: 1, hasArbitrator: true, hasWatchdogs: false });
   const node = pair.hatwo.daemon?.node;
   t.match(node && readNodeFenceRace(node, 6600, 0).cuts, [
@@ -65,7 +68,7 @@ void t.test('crm fence race names the half that gets the vote where they are equ
   t.end();
 });
 
-void t.test('seeds draw both modes, and none', (t) => {
+void t.test('random plans cover both heuristics modes and no heuristics', (t) => {
   const plans = Array.from({ length: 100 }, (_, index) => drawPlan({ seed: index + 1 }));
   const modes = plans.filter((plan) => plan.hasArbitrator).map((plan) => plan.heuristics);
   t.same(new Set(modes), new Set([undefined, 'sync', 'on']));

@@ -1,4 +1,7 @@
-/** Every cell of the tables in docs/racks-and-sites.md is a scenario, and must be what comes of it. */
+/**
+ * Simulates the scenario of every table cell in docs/racks-and-sites.md, and checks that the outcome matches the
+ * cell.
+ */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
 import { ARBITRATOR_ID } from '#src/arbitrator.js';
@@ -19,7 +22,7 @@ function silencePdu({ cluster: { power }, layout }: LaidOutPair, host: Simulated
   power.timings = new Map([...power.timings, [pduOf(layout, host.name), DEAF]]);
 }
 
-/** The PDU of this node goes with all that it feeds. */
+/** Cuts the power of the host's PDU and of everything that it supplies. */
 function cutPower(pair: LaidOutPair, host: SimulatedHost): void {
   const { cluster, layout } = pair;
   silencePdu(pair, host);
@@ -31,16 +34,16 @@ function cutFromArbitrator({ cluster }: LaidOutPair, host: SimulatedHost): void 
   cluster.network.cut(host.id, ARBITRATOR_ID, FOR_GOOD_MS);
 }
 
-/** Between sites, the way to the other node's PDU is cut with the last link. */
+/** Cuts all links between the sites. The path to the other node's PDU is lost with the last link. */
 function cutAllSiteLinks(pair: LaidOutPair): void {
   for (let link = 0; link < pair.layout.links; link += 1) pair.cables.cut.add(link);
   for (const host of pair.cluster.hosts) silencePdu(pair, host);
 }
 
 type Failure = {
-  /** With how many links between the nodes it is tried; absent: with one, and with two. */
+  /** Number of links between the nodes. If absent, the failure is tested with both one and two links. */
   readonly links?: number;
-  /** Without one the cell is empty. */
+  /** If set, the cell is empty for layouts without an arbitrator. */
   readonly needsArbitrator?: true;
   readonly cause: (pair: LaidOutPair) => unknown;
 };
@@ -116,7 +119,7 @@ function layoutOf(heading: string, links: number): Layout {
   return { pdus, links, hasArbitrator, hasWatchdogs };
 }
 
-/** The cells of the table below this heading, without the line of dashes. */
+/** Returns the cells of the table under the given heading, without the separator row. */
 function tableOf(heading: string): readonly (readonly string[])[] {
   const section = PAGE.split(/^## /m).find((each) => each.startsWith(`${heading}\n`)) ?? '';
   const rows = section.split('\n').filter((line) => /^\| [^-]/.test(line));
@@ -137,7 +140,11 @@ function cellOf({ needsArbitrator, cause }: Failure, layout: Layout): string {
 for (const [heading, failures] of Object.entries(FAILURES)) {
   void t.test(heading, (t) => {
     const [[, ...columns] = [], ...rows] = tableOf(heading);
-    t.same(rows.map(([name]) => name).sort(), Object.keys(failures).sort(), 'every row is one');
+    t.same(
+      rows.map(([name]) => name).sort(),
+      Object.keys(failures).sort(),
+      'the table rows match the scenarios',
+    );
     for (const [name = '', ...cells] of rows) {
       const failure = failures[name];
       if (failure === undefined) continue;

@@ -1,6 +1,6 @@
 /**
- * A ring of 32 nodes after any single cut: it forms anew without whom it must, works while the cut
- * lasts, and takes everybody back when it is mended.
+ * Tests a ring of 32 nodes after any single network cut. The ring must re-form without the unreachable nodes, work
+ * while the cut lasts, and readmit all nodes when the cut is repaired.
  */
 import t from 'tap';
 import { type NodeId, nodeId } from '@holdfast/base';
@@ -9,7 +9,10 @@ import { type RingWorld, ringWorld } from '#src/ring/ring-world.js';
 const NODES = 32;
 const TOKEN_MS = 400;
 const CONSENSUS_MS = 1.2 * TOKEN_MS;
-/** A node with which no ring formed is heeded again after 30 s, and the attempt takes its time. */
+/**
+ * Maximum time to rejoin. A node with which no ring could be formed is ignored for 30 s, and the next attempt takes
+ * some time.
+ */
 const BACK_MS_MAX = 30_000 + 4 * CONSENSUS_MS;
 
 function formed(): RingWorld {
@@ -31,7 +34,7 @@ function run(w: RingWorld, ms: number): void {
   while (w.agenda.next(until));
 }
 
-/** Members of the ring that each node works on; 0 where it looks for members. */
+/** Returns the size of each node's operational ring, or 0 for a node that is still forming one. */
 function sizes(w: RingWorld): readonly number[] {
   return w.ids.map((id) => {
     const life = w.node(id).life;
@@ -44,7 +47,7 @@ function isWhole(w: RingWorld): boolean {
   return sizes(w).every((size) => size === NODES);
 }
 
-/** How long until it is so, in ms; undefined where it is not within `limitMs`. */
+/** Returns the milliseconds until the condition holds, or undefined if it does not hold within `limitMs`. */
 function timeUntil(w: RingWorld, limitMs: number, isSo: () => boolean): number | undefined {
   const began = w.agenda.now();
   while (w.agenda.now() < began + limitMs) {
@@ -58,7 +61,7 @@ function others(w: RingWorld, side: readonly number[]): readonly NodeId[] {
   return w.ids.filter((id) => !side.includes(id));
 }
 
-void t.test('32 nodes form a ring, lose a part of it, and take it back', (t) => {
+void t.test('32 nodes form a ring, split, and merge again', (t) => {
   const w = formed();
   const formation = timeUntil(w, 2000, () => isWhole(w));
   t.ok(formation !== undefined, `formed after ${formation ?? 'never'} ms`);
@@ -81,11 +84,11 @@ void t.test('32 nodes form a ring, lose a part of it, and take it back', (t) => 
     const back = timeUntil(w, 1500, () => isWhole(w));
     t.ok(back !== undefined, `${side.join()} back after ${back ?? 'never'} ms`);
   }
-  t.same(w.broken, [], 'no promise broken');
+  t.same(w.broken, [], 'no invariant is violated');
   t.end();
 });
 
-void t.test('one cable between two members, both ways or one: nearly all go on working', (t) => {
+void t.test('after a one-way or two-way cut between two members, nearly all keep working', (t) => {
   for (const [from, to, isOneWay] of [
     [5, 6, false],
     [32, 1, false],
@@ -108,39 +111,36 @@ void t.test('one cable between two members, both ways or one: nearly all go on w
     }
     t.ok(
       working / looks > 0.9,
-      `${name} cut: a ring of nearly all in ${((100 * working) / looks).toFixed(0)} % of the time`,
+      `${name} cut: a ring of nearly all nodes for ${((100 * working) / looks).toFixed(0)}% of the time`,
     );
     w.network.mend();
     const back = timeUntil(w, BACK_MS_MAX, () => isWhole(w));
-    t.ok(back !== undefined, `${name} mended: one ring after ${back ?? 'never'} ms`);
-    t.same(w.broken, [], 'no promise broken');
+    t.ok(back !== undefined, `${name} repaired: one ring after ${back ?? 'never'} ms`);
+    t.same(w.broken, [], 'no invariant is violated');
   }
   t.end();
 });
 
-void t.test(
-  'a node that nobody hears, or that hears nobody, keeps nobody else from working',
-  (t) => {
-    for (const isMute of [true, false]) {
-      const w = formed();
-      run(w, 1000);
-      const nine = nodeId(9);
-      for (const id of others(w, [9])) w.network.cut(isMute ? nine : id, isMute ? id : nine);
-      run(w, 20_000);
-      let working = 0;
-      for (let look = 0; look < 400; look += 1) {
-        run(w, 100);
-        if (sizes(w).filter((size) => size === NODES - 1).length === NODES - 1) working += 1;
-      }
-      t.ok(
-        working > 360,
-        `${isMute ? 'mute' : 'deaf'} node: the others work in ${working / 4} % of the time`,
-      );
-      w.network.mend();
-      const back = timeUntil(w, BACK_MS_MAX, () => isWhole(w));
-      t.ok(back !== undefined, `one ring ${back ?? 'never'} ms after it was mended`);
-      t.same(w.broken, [], 'no promise broken');
+void t.test('a node that cannot send or cannot receive does not block the others', (t) => {
+  for (const isMute of [true, false]) {
+    const w = formed();
+    run(w, 1000);
+    const nine = nodeId(9);
+    for (const id of others(w, [9])) w.network.cut(isMute ? nine : id, isMute ? id : nine);
+    run(w, 20_000);
+    let working = 0;
+    for (let look = 0; look < 400; look += 1) {
+      run(w, 100);
+      if (sizes(w).filter((size) => size === NODES - 1).length === NODES - 1) working += 1;
     }
-    t.end();
-  },
-);
+    t.ok(
+      working > 360,
+      `${isMute ? 'receive-only' : 'send-only'} node: the others work ${working / 4}% of the time`,
+    );
+    w.network.mend();
+    const back = timeUntil(w, BACK_MS_MAX, () => isWhole(w));
+    t.ok(back !== undefined, `one ring ${back ?? 'never'} ms after the repair`);
+    t.same(w.broken, [], 'no invariant is violated');
+  }
+  t.end();
+});

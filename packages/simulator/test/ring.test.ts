@@ -1,6 +1,6 @@
 /**
- * Rings from seeds: whatever the network does, every promise of extended virtual synchrony holds, and
- * one ring forms in the end. `npm run sim:ring -- --seeds 20000` runs many more.
+ * Simulates rings from seeds. Under any network behavior, every guarantee of extended virtual synchrony must hold,
+ * and a single ring must eventually form. `npm run sim:ring -- --seeds 20000` runs many more seeds.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -9,24 +9,24 @@ import { RING_SIMULATOR_BUGS } from '#src/ring/planted-ring-bugs.js';
 import { simulateRing } from '#src/ring/simulate-ring.js';
 
 const SEEDS = 200;
-/** Seeds within which a planted fault must be found. */
+/** Number of seeds within which an injected bug must be found. */
 const PLANT_SEEDS = 40;
 
-void t.test('whatever the network does, members deliver alike, and one ring forms', (t) => {
+void t.test('under any network behavior, members deliver identically and one ring forms', (t) => {
   let memberships = 0;
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { broken, rings } = simulateRing({ seed });
     memberships += rings;
     const [first] = broken;
-    if (first !== undefined) t.fail(`seed ${seed} breaks ${first.rule}: ${first.text}`);
+    if (first !== undefined) t.fail(`seed ${seed} violates ${first.rule}: ${first.text}`);
   }
   t.ok(memberships > 10 * SEEDS, `${SEEDS} seeds, ${memberships} memberships`);
   t.end();
 });
 
-void t.test('every planted fault of the protocol is found', (t) => {
+void t.test('every injected protocol bug is found', (t) => {
   const names = Object.keys(RING_SIMULATOR_BUGS);
-  t.ok(names.length >= 12, `${names.length} planted faults`);
+  t.ok(names.length >= 12, `${names.length} injected bugs`);
   for (const plant of names) {
     let found: string | undefined;
     for (let seed = 1; seed <= PLANT_SEEDS && found === undefined; seed += 1) {
@@ -38,16 +38,20 @@ void t.test('every planted fault of the protocol is found', (t) => {
   t.end();
 });
 
-void t.test('a seed tells the same story twice', (t) => {
+void t.test('the same seed gives the same run', (t) => {
   for (const seed of [3, 7, 11]) {
     const once = simulateRing({ seed });
     t.equal(simulateRing({ seed }).digest, once.digest, `seed ${seed}`);
-    t.not(simulateRing({ seed: seed + 1 }).digest, once.digest, 'another seed, another story');
+    t.not(
+      simulateRing({ seed: seed + 1 }).digest,
+      once.digest,
+      'a different seed gives a different run',
+    );
   }
   t.end();
 });
 
-void t.test('the command that tells a broken story tells that story', (t) => {
+void t.test('the replay command printed for a violation reproduces it', (t) => {
   const main = fileURLToPath(new URL('../dist/ring/main.js', import.meta.url));
   const run = (words: readonly string[]): string =>
     spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' }).stdout;

@@ -28,7 +28,7 @@ const two = nodeId(2);
 const haone = nodeName('haone');
 const hatwo = nodeName('hatwo');
 
-void t.test('what is asked for happens in order of time, and of asking among equals', (t) => {
+void t.test('events run in time order, and in scheduling order for equal times', (t) => {
   const agenda = new SimulationEventQueue();
   const seen: string[] = [];
   for (const [at, word] of [
@@ -49,45 +49,49 @@ void t.test('what is asked for happens in order of time, and of asking among equ
   t.end();
 });
 
-void t.test('a cut link loses everything one way; a lossy one about as much as it says', (t) => {
-  const stage = stageOf();
-  const got = new Map<number, number>();
-  const network = new SimulatedNetwork(stage, [one, two], (to) =>
-    got.set(to, (got.get(to) ?? 0) + 1),
-  );
-  const send = (from: typeof one, to: typeof one | 'all', count: number): void => {
-    got.clear();
-    for (let index = 0; index < count; index += 1) network.send(from, to, new Uint8Array([index]));
-    pass(stage, 200);
-  };
-  network.cut(one, two, 1000);
-  send(one, two, 10);
-  t.equal(got.get(two), undefined);
-  send(two, 'all', 10);
-  t.equal(got.get(one), 10, 'the other way is open');
-  pass(stage, 1000);
-  send(one, two, 10);
-  t.equal(got.get(two), 10, 'a cut ends by itself');
-  network.degrade(one, two, {
-    lossPerMille: 300,
-    duplicatePerMille: 0,
-    delayMsMin: 1,
-    delayMsMax: 90,
-  });
-  send(one, two, 1000);
-  const arrived = got.get(two) ?? 0;
-  t.ok(arrived > 630 && arrived < 770, `${arrived} of 1000 arrive`);
-  network.partition([[one], [two]], 10_000);
-  t.ok(network.isCut(one, two) && network.isCut(two, one));
-  network.heal();
-  send(one, two, 100);
-  t.equal(got.get(two), 100);
-  pass(stage, 10_000);
-  t.notOk(network.isCut(one, two), 'the end of a healed cut heals nothing twice');
-  send(one, two, 10);
-  t.equal(got.get(two), 10);
-  t.end();
-});
+void t.test(
+  'a cut link drops everything in one direction, and a lossy one about the set rate',
+  (t) => {
+    const stage = stageOf();
+    const got = new Map<number, number>();
+    const network = new SimulatedNetwork(stage, [one, two], (to) =>
+      got.set(to, (got.get(to) ?? 0) + 1),
+    );
+    const send = (from: typeof one, to: typeof one | 'all', count: number): void => {
+      got.clear();
+      for (let index = 0; index < count; index += 1)
+        network.send(from, to, new Uint8Array([index]));
+      pass(stage, 200);
+    };
+    network.cut(one, two, 1000);
+    send(one, two, 10);
+    t.equal(got.get(two), undefined);
+    send(two, 'all', 10);
+    t.equal(got.get(one), 10, 'the other direction still works');
+    pass(stage, 1000);
+    send(one, two, 10);
+    t.equal(got.get(two), 10, 'a cut expires on its own');
+    network.degrade(one, two, {
+      lossPerMille: 300,
+      duplicatePerMille: 0,
+      delayMsMin: 1,
+      delayMsMax: 90,
+    });
+    send(one, two, 1000);
+    const arrived = got.get(two) ?? 0;
+    t.ok(arrived > 630 && arrived < 770, `${arrived} of 1000 arrive`);
+    network.partition([[one], [two]], 10_000);
+    t.ok(network.isCut(one, two) && network.isCut(two, one));
+    network.heal();
+    send(one, two, 100);
+    t.equal(got.get(two), 100);
+    pass(stage, 10_000);
+    t.notOk(network.isCut(one, two), 'the expiry of an already healed cut has no effect');
+    send(one, two, 10);
+    t.equal(got.get(two), 10);
+    t.end();
+  },
+);
 
 function versionOf(epoch: number): string {
   return encodeCibFile({ root: withAttributes(emptyCib(), { epoch: String(epoch) }), term: 1 });
@@ -97,33 +101,36 @@ function textOf(term: number): string {
   return encodeCibFile({ root: emptyCib(), term });
 }
 
-void t.test('what the disk answered survives a crash; what it had not may be lost', (t) => {
-  let kept = 0;
-  for (let seed = 1; seed <= 40; seed += 1) {
-    const stage = stageOf(seed);
-    const disk = new SimulatedDisk(stage, {
-      firstCib: textOf(1),
-      diskLagMs: undefined,
-      attributeNeglect: undefined,
-    });
-    const answers: SimulatedDiskAnswer[] = [];
-    disk.ask({ kind: 'disk-store', token: 1, text: textOf(2) }, (answer) => answers.push(answer));
-    pass(stage, 100);
-    t.same(answers, [{ token: 1, failure: undefined }]);
-    disk.ask({ kind: 'disk-store', token: 2, text: textOf(3) }, (answer) => answers.push(answer));
-    disk.crash(true);
-    pass(stage, 100);
-    t.equal(answers.length, 1, 'a dead process hears nothing');
-    const { term } = disk.read();
-    t.ok(term === 2 || term === 3, `term ${term}`);
-    if (term === 3) kept += 1;
-  }
-  t.ok(kept > 5 && kept < 35, 'both happen');
-  t.end();
-});
+void t.test(
+  'an acknowledged write survives a crash, and an unacknowledged one may be lost',
+  (t) => {
+    let kept = 0;
+    for (let seed = 1; seed <= 40; seed += 1) {
+      const stage = stageOf(seed);
+      const disk = new SimulatedDisk(stage, {
+        firstCib: textOf(1),
+        diskLagMs: undefined,
+        attributeNeglect: undefined,
+      });
+      const answers: SimulatedDiskAnswer[] = [];
+      disk.ask({ kind: 'disk-store', token: 1, text: textOf(2) }, (answer) => answers.push(answer));
+      pass(stage, 100);
+      t.same(answers, [{ token: 1, failure: undefined }]);
+      disk.ask({ kind: 'disk-store', token: 2, text: textOf(3) }, (answer) => answers.push(answer));
+      disk.crash(true);
+      pass(stage, 100);
+      t.equal(answers.length, 1, 'a dead process gets no response');
+      const { term } = disk.read();
+      t.ok(term === 2 || term === 3, `term ${term}`);
+      if (term === 3) kept += 1;
+    }
+    t.ok(kept > 5 && kept < 35, 'both outcomes occur');
+    t.end();
+  },
+);
 
 void t.test(
-  'a node that starts takes what was prepared, unless it was discarded; a full disk refuses it',
+  'a prepared CIB is used at startup unless discarded, and a full disk rejects it',
   (t) => {
     const stage = stageOf();
     const disk = new SimulatedDisk(stage, {
@@ -152,13 +159,13 @@ void t.test(
     ask('disk-prepare');
     ask('disk-commit');
     disk.crash(true);
-    t.equal(epoch(), '2', 'under whichever name');
+    t.equal(epoch(), '2', 'the committed CIB survives under either file name');
     t.same(answers.slice(1), [undefined, undefined, undefined, undefined]);
     t.end();
   },
 );
 
-void t.test('the planted disk answers at once and forgets what it had not written', (t) => {
+void t.test('a disk with injected lag acknowledges immediately and loses unwritten data', (t) => {
   const stage = stageOf();
   const disk = new SimulatedDisk(stage, {
     firstCib: textOf(1),
@@ -210,7 +217,7 @@ function ask(stage: SimulationContext, power: SimulatedPower, action: string): A
   return { action, answer };
 }
 
-void t.test('a device switches, and lies, fails or keeps silent when it is told to', (t) => {
+void t.test('a simulated device switches, and can be set to lie, fail or not respond', (t) => {
   const stage = stageOf();
   const events: string[] = [];
   const power = powerOf(stage, events);
@@ -222,19 +229,19 @@ void t.test('a device switches, and lies, fails or keeps silent when it is told 
   t.ok(power.isUp(hatwo));
   power.mood = 'lying';
   t.equal(ask(stage, power, 'off').answer?.code, 0);
-  t.ok(power.isUp(hatwo), 'it said yes and did nothing');
-  t.equal(ask(stage, power, 'status').answer?.code, 0, 'its status tells the truth');
+  t.ok(power.isUp(hatwo), 'the device reported success but did nothing');
+  t.equal(ask(stage, power, 'status').answer?.code, 0, 'the status is still correct');
   power.mood = 'failing';
   t.equal(ask(stage, power, 'off').answer?.code, 1);
   power.mood = 'silent';
   t.equal(ask(stage, power, 'off').answer, undefined);
   power.mood = 'good';
   power.cutOff.add(haone);
-  t.equal(ask(stage, power, 'off').answer, undefined, 'nobody is reached without a link');
+  t.equal(ask(stage, power, 'off').answer, undefined, 'the device is unreachable without a link');
   t.end();
 });
 
-void t.test('a pulled plug is no shot, and its outlet still says on', (t) => {
+void t.test('a pulled plug does not count as fencing, and its outlet still reports on', (t) => {
   const stage = stageOf();
   const events: string[] = [];
   const power = powerOf(stage, events);
@@ -242,11 +249,11 @@ void t.test('a pulled plug is no shot, and its outlet still says on', (t) => {
   t.notOk(power.isUp(hatwo));
   t.equal(ask(stage, power, 'status').answer?.code, 0);
   t.equal(ask(stage, power, 'off').answer?.code, 0);
-  t.same(events, ['down hatwo'], 'nobody is hit twice');
+  t.same(events, ['down hatwo'], 'the node does not go down twice');
   t.end();
 });
 
-void t.test('the command line is read strictly', (t) => {
+void t.test('the command line is parsed strictly', (t) => {
   const rows = [
     { words: ['--seed', '7', '--nodes', '3', '--ticks', '60', '--json'], why: undefined },
     { words: ['--seeds', '500'], why: undefined },

@@ -1,4 +1,4 @@
-/** Simulations that take too long for the gate: more seeds, and repeated splits of a pair. */
+/** Simulations that take too long for the regular test run: more seeds, and repeated splits of a two-node cluster. */
 import { decodeCibFile } from '@holdfast/cib';
 import { verifyCibWithFencing } from '@holdfast/fencing';
 import t from 'tap';
@@ -27,13 +27,16 @@ async function cutViolation(
   return { shots, outcome };
 }
 
-void t.test('150 cuts of a pair with delays: never both down, whatever devices take', async (t) => {
-  const { shots, outcome } = await cutViolation(15, undefined);
-  t.equal(outcome, undefined, story(outcome));
-  t.ok(shots > 50, `${shots} shots`);
-});
+void t.test(
+  '150 splits of two nodes with delays never take both down, at any device speed',
+  async (t) => {
+    const { shots, outcome } = await cutViolation(15, undefined);
+    t.equal(outcome, undefined, story(outcome));
+    t.ok(shots > 50, `${shots} fencing operations`);
+  },
+);
 
-void t.test('without delays the linter warns, and both go down', async (t) => {
+void t.test('without delays, verification warns and both nodes go down', async (t) => {
   const { outcome } = await cutViolation(15, 'no-delay');
   t.equal(outcome?.violation?.checker, 'one-survivor', story(outcome));
   t.match(outcome?.violation?.text, /both nodes were fenced in one network split/);
@@ -46,6 +49,6 @@ void t.test('without delays the linter warns, and both go down', async (t) => {
         what.includes('may fence each other'),
       ).length;
     });
-  t.same(new Set(warnings('no-delay')), new Set([1]), 'every time, once');
-  t.same(new Set(warnings(undefined)), new Set([0]), 'and never where there is one');
+  t.same(new Set(warnings('no-delay')), new Set([1]), 'every plan without delays gets one warning');
+  t.same(new Set(warnings(undefined)), new Set([0]), 'no plan with a delay gets a warning');
 });

@@ -9,7 +9,7 @@ void t.test('seeds 1 to 20 violate no invariant', async (t) => {
   t.equal(seen, 20);
 });
 
-void t.test('the same seed is the same history', (t) => {
+void t.test('the same seed gives the same history', (t) => {
   for (const seed of [3, 6, 8]) {
     const first = simulateCluster({ seed });
     const again = simulateCluster({ seed });
@@ -19,12 +19,12 @@ void t.test('the same seed is the same history', (t) => {
   t.not(
     simulateCluster({ seed: 3 }).hash,
     simulateCluster({ seed: 4 }).hash,
-    'and another one is another',
+    'a different seed gives a different history',
   );
   t.end();
 });
 
-void t.test('a seed draws the cluster it is asked for', (t) => {
+void t.test('a generated plan has the requested node count and duration', (t) => {
   for (const nodeCount of [2, 3, 4, 5]) {
     t.equal(drawPlan({ seed: 9, nodeCount }).nodes.length, nodeCount);
   }
@@ -33,7 +33,7 @@ void t.test('a seed draws the cluster it is asked for', (t) => {
     Array.from({ length: 60 }, (_, index) => drawPlan({ seed: index + 1 })).some(
       ({ scenario }) => scenario === 'split',
     ),
-    'some are clean splits',
+    'some plans are clean splits',
   );
   t.end();
 });

@@ -1,4 +1,7 @@
-/** A pair with an arbitrator and watchdogs only. The simulator's own checker looks for two owners. */
+/**
+ * Tests a two-node cluster with an arbitrator and only watchdog fencing. The simulator's invariant checker detects a
+ * resource that is active on both nodes.
+ */
 import { assert } from '@holdfast/base';
 import { formatCibVersion, setCibClusterProperty } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
@@ -39,7 +42,7 @@ void t.test('a node that left in maintenance mode does not count as reset', (t) 
 });
 
 void t.test(
-  'a no-quorum-policy that is changed during a split does not bind the other node',
+  'changing no-quorum-policy during a partition does not apply to the other node',
   (t) => {
     const pair = watchdogPair();
     setProperty(pair, 'no-quorum-policy', 'ignore');

@@ -11,7 +11,7 @@ const STOP = `<operations><op id="o" name="monitor" interval="10s" on-fail="stop
 const FENCE = `<operations><op id="p" name="promote" interval="0" on-fail="fence"/><op id="o" name="monitor" interval="10s" on-fail="stop"/></operations>`;
 const BLOCK = `<operations><op id="o" name="demote" interval="0" on-fail="block"/></operations>`;
 
-/** `web` as primitive, or as the only instance of a promotable clone. */
+/** Returns a promotable clone with `web` as its only instance. */
 function promotable(inside = ''): string {
   return `<clone id="c"><meta_attributes id="cm"><nvpair id="cp" name="promotable" value="true"/><nvpair id="cx" name="clone-max" value="1"/></meta_attributes>${dummy('web', inside)}</clone>`;
 }
@@ -28,7 +28,7 @@ function webOf(resources: string, n1: Ran, n2: Ran): ClusterResource {
   return web;
 }
 
-void t.test('the next role that configuration and failures ask for', (t) => {
+void t.test('the configuration and past failures determine the next role', (t) => {
   const table: readonly [
     why: string,
     resources: string,
@@ -59,14 +59,14 @@ void t.test('the next role that configuration and failures ask for', (t) => {
   ];
   for (const [why, resources, n1, n2, next] of table) {
     const web = webOf(resources, n1, n2);
-    t.equal(web.nextRole, 'Unknown', 'nothing is decided while the status is read');
+    t.equal(web.nextRole, 'Unknown', 'reading the status does not set the next role');
     decideNextRole(web, 'status-read');
     t.equal(web.nextRole, next, why);
   }
   t.end();
 });
 
-void t.test('the next role, as one fact after the other becomes known', (t) => {
+void t.test('the next role is updated after each scheduling step', (t) => {
   const table: readonly [
     why: string,
     now: ResourceStatusRole,
@@ -97,7 +97,7 @@ void t.test('the next role, as one fact after the other becomes known', (t) => {
   t.end();
 });
 
-void t.test('a connection stops with its remote node, and the node leaves with it', (t) => {
+void t.test('stopping a remote node stops its connection, and vice versa', (t) => {
   const remote = (inside: string): string =>
     `<primitive id="far" class="ocf" provider="pacemaker" type="remote">${inside}</primitive>`;
   const farState = (inside: string): string =>

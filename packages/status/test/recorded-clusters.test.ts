@@ -1,4 +1,4 @@
-/** Every recorded cluster, read, against what the reference printed of it. */
+/** Compares the status of every recorded cluster with Pacemaker's output for it. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { epochMs } from '@holdfast/base';
@@ -21,7 +21,7 @@ const COLLECTIONS = [
   { kind: 'given', folder: join(SHARED, GIVEN), skip: missing({ shared: [GIVEN] }) },
 ] as const;
 
-/** The lines below `Node List:` and below `Full List of Resources:`, without bullets. */
+/** Returns the lines under `Node List:` and `Full List of Resources:`, without bullets. */
 function recorded(folder: string, name: string): readonly string[] {
   const summary = readFileSync(join(folder, 'summary', `${name}.summary`), 'utf8');
   const [, after = ''] = summary.split('Current cluster status:\n');
@@ -33,7 +33,10 @@ function recorded(folder: string, name: string): readonly string[] {
     .map(newerWords);
 }
 
-/** What the installed version calls unmanaged in maintenance mode is called maintenance today. */
+/**
+ * Normalizes the label for maintenance mode: the installed Pacemaker version prints "unmanaged", but newer versions
+ * print "maintenance".
+ */
 function newerWords(line: string): string {
   return line.replace(/\bmaintenance([,)])/, 'unmanaged$1');
 }
@@ -52,7 +55,7 @@ function read(folder: string, name: string): readonly string[] {
 }
 
 for (const { kind, folder, skip } of COLLECTIONS) {
-  void t.test(`a ${kind} cluster reads as the reference printed it`, { skip }, (t) => {
+  void t.test(`the status of each ${kind} cluster matches Pacemaker's output`, { skip }, (t) => {
     const names = readdirSync(join(folder, 'xml')).map((file) => file.replace(/\.xml$/, ''));
     t.ok(names.length > 0, `${names.length} clusters`);
     for (const name of names)
@@ -62,7 +65,7 @@ for (const { kind, folder, skip } of COLLECTIONS) {
 }
 
 void t.test(
-  'failures, fail counts, operations and tickets are said as operators know them',
+  'failures, fail counts, operations and tickets are printed in the Pacemaker format',
   (t) => {
     const text = `<cib><configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes><resources>
     <primitive id="db" class="ocf" provider="heartbeat" type="pgsql"><meta_attributes id="m">

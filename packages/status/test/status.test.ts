@@ -13,7 +13,7 @@ import {
   transient,
 } from './support/small.js';
 
-void t.test('what the status section says of a node', (t) => {
+void t.test('the node state is derived from the status section', (t) => {
   const off = property('stonith-enabled', 'false');
   const table: readonly [why: string, properties: string, state: string, said: string][] = [
     ['a member', '', ONLINE, 'online'],
@@ -98,7 +98,7 @@ void t.test('what the status section says of a node', (t) => {
   t.end();
 });
 
-void t.test('attributes and wishes of a node', (t) => {
+void t.test('transient attributes request standby, fencing, shutdown and maintenance', (t) => {
   const status =
     state(1, ONLINE, transient(1, { standby: 'on', terminate: 'true' })) +
     state(2, ONLINE, transient(2, { shutdown: '1700000000', maintenance: 'yes' }));
@@ -112,7 +112,7 @@ void t.test('attributes and wishes of a node', (t) => {
   t.end();
 });
 
-void t.test('a node in maintenance that went away is unclean if what it runs must stop', (t) => {
+void t.test('an offline node in maintenance is unclean if one of its resources must stop', (t) => {
   const away = 'in_ccm="false" crmd="offline" join="down" expected="down"';
   for (const [ops, isUnclean] of [
     [['start 0', 'monitor 1'], true],
@@ -127,7 +127,7 @@ void t.test('a node in maintenance that went away is unclean if what it runs mus
   t.end();
 });
 
-void t.test('where a resource is, and how it is, from its history', (t) => {
+void t.test('the location and state of a resource are derived from its operation history', (t) => {
   const table: readonly [why: string, ops: readonly string[], said: string][] = [
     ['a probe found nothing', ['probe 7 7'], ''],
     ['a probe found it', ['probe 0 7'], 'Started'],
@@ -160,7 +160,7 @@ function failuresOf(cluster: Cluster): number {
   return primitivesOf(cluster).filter(({ isFailed }) => isFailed).length;
 }
 
-void t.test('on-fail says what a failed monitor leads to', (t) => {
+void t.test('on-fail determines the effect of a failed monitor', (t) => {
   const table: readonly [onFail: string, line: string, node: string][] = [
     ['restart', ' FAILED n1', 'Online: [ n1 n2 ]'],
     ['block', ' FAILED n1 (blocked)', 'Online: [ n1 n2 ]'],
@@ -179,7 +179,7 @@ void t.test('on-fail says what a failed monitor leads to', (t) => {
   t.end();
 });
 
-void t.test('a node carries the priorities of what runs well on it', (t) => {
+void t.test('the priority of a node is the sum of the priorities of its healthy resources', (t) => {
   const web = dummy(
     'web',
     '<meta_attributes id="m"><nvpair id="p" name="priority" value="5"/></meta_attributes>',
@@ -195,7 +195,7 @@ void t.test('a node carries the priorities of what runs well on it', (t) => {
   t.end();
 });
 
-void t.test('failures are forgotten after failure-timeout, unless they still count', (t) => {
+void t.test('a failure expires after failure-timeout unless the resource has failed again', (t) => {
   const meta = (timeout: string): string =>
     dummy(
       'web',
@@ -218,14 +218,18 @@ void t.test('failures are forgotten after failure-timeout, unless they still cou
     'last-failure-web#monitor_10000': last,
   });
   t.equal(counted('0', twice('1700000000')), '1, 3 at 1700000000000', 'never');
-  t.equal(counted('200s', twice('1700000000')), '1, 3 at 1700000000000', 'not yet');
-  t.equal(counted('50s', twice('1700000000')), '0, 3 at 1700000000000', 'long ago');
-  t.equal(counted('50s', twice('1700000090')), '1, 3 at 1700000090000', 'it failed again since');
-  t.equal(counted('50s', {}), '0', 'nothing is counted');
+  t.equal(counted('200s', twice('1700000000')), '1, 3 at 1700000000000', 'not yet expired');
+  t.equal(counted('50s', twice('1700000000')), '0, 3 at 1700000000000', 'expired');
+  t.equal(
+    counted('50s', twice('1700000090')),
+    '1, 3 at 1700000090000',
+    'the resource has failed again since',
+  );
+  t.equal(counted('50s', {}), '0', 'no fail count');
   t.end();
 });
 
-void t.test('groups, clones and what is no longer configured', (t) => {
+void t.test('groups, clones and orphaned resources are listed', (t) => {
   const resources = `<group id="g">${dummy('a')}${dummy('b')}</group>
     <clone id="c"><meta_attributes id="cm"><nvpair id="cp" name="promotable" value="true"/></meta_attributes>${dummy('db')}</clone>
     <clone id="u"><meta_attributes id="um"><nvpair id="ug" name="globally-unique" value="true"/></meta_attributes>${dummy('ip')}</clone>`;
@@ -260,29 +264,35 @@ void t.test('groups, clones and what is no longer configured', (t) => {
   t.end();
 });
 
-void t.test('a resource on a lost node counts as active there, and the node as unclean', (t) => {
-  const gone = 'in_ccm="false" crmd="offline" join="down" expected="down"';
-  const status = state(1, gone, lrm(history('web', 'start 0'))) + state(2, ONLINE);
-  const linesWith = (properties: string): readonly string[] => {
-    const { cluster } = read({ properties, resources: dummy('web'), status });
-    return [...describeNodeStatus(cluster), ...lines(cluster).slice(1)];
-  };
-  t.strictSame(linesWith(''), [
-    'Node n1: UNCLEAN (offline)',
-    'Online: [ n2 ]',
-    'web\t(ocf:pacemaker:Dummy):\t Started n1 (UNCLEAN)',
-  ]);
-  t.strictSame(linesWith(property('stonith-enabled', 'false')), [
-    'Online: [ n2 ]',
-    'OFFLINE: [ n1 ]',
-    'web\t(ocf:pacemaker:Dummy):\t Stopped',
-  ]);
-  t.end();
-});
+void t.test(
+  'a resource on a lost node is considered active there, and the node is unclean',
+  (t) => {
+    const gone = 'in_ccm="false" crmd="offline" join="down" expected="down"';
+    const status = state(1, gone, lrm(history('web', 'start 0'))) + state(2, ONLINE);
+    const linesWith = (properties: string): readonly string[] => {
+      const { cluster } = read({ properties, resources: dummy('web'), status });
+      return [...describeNodeStatus(cluster), ...lines(cluster).slice(1)];
+    };
+    t.strictSame(linesWith(''), [
+      'Node n1: UNCLEAN (offline)',
+      'Online: [ n2 ]',
+      'web\t(ocf:pacemaker:Dummy):\t Started n1 (UNCLEAN)',
+    ]);
+    t.strictSame(linesWith(property('stonith-enabled', 'false')), [
+      'Online: [ n2 ]',
+      'OFFLINE: [ n1 ]',
+      'web\t(ocf:pacemaker:Dummy):\t Stopped',
+    ]);
+    t.end();
+  },
+);
 
-void t.test('names are put in the order people count in', (t) => {
+void t.test('node names are sorted in natural order', (t) => {
   const names = ['node10', 'Node2', 'node1', 'alpha', 'node01', 'node'];
-  t.ok(compareNodeNames('n10000000000000000000', 'n10000000000000000001') < 0, 'long numbers too');
+  t.ok(
+    compareNodeNames('n10000000000000000000', 'n10000000000000000001') < 0,
+    'long numbers are compared correctly',
+  );
   t.strictSame([...names].sort(compareNodeNames), [
     'alpha',
     'node',

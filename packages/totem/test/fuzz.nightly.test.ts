@@ -1,4 +1,7 @@
-/** Garbage by the hundred thousand: nothing throws, nothing grows (T9.48). `npm run fuzz:ring` reads a million. */
+/**
+ * Fuzzes the ring with hundreds of thousands of malformed datagrams and checks that it neither throws nor leaks
+ * memory (T9.48). `npm run fuzz:ring` uses one million.
+ */
 import t from 'tap';
 import { instant, nodeId, prng, type Prng } from '@holdfast/base';
 import {
@@ -66,10 +69,10 @@ function corpus(cluster: number): readonly Uint8Array[] {
 }
 
 const HEADER_BYTES = 28;
-/** Where a frame has the lower half of its count. */
+/** Offset of the low 32 bits of a frame's counter. */
 const COUNT_AT = 24;
 
-/** Random bytes, or a good frame with some bits turned, cut off or doubled. */
+/** Returns random bytes, or a valid frame that is corrupted and sometimes truncated. */
 function draw(dice: Prng, good: readonly Uint8Array[]): Uint8Array {
   const frame = good[dice.below(good.length)];
   if (frame === undefined || dice.chance(1, 3)) {
@@ -83,7 +86,7 @@ function draw(dice: Prng, good: readonly Uint8Array[]): Uint8Array {
   return dice.chance(1, 5) ? bytes.subarray(0, dice.below(bytes.length + 1)) : bytes;
 }
 
-/** Everything in a ring that could grow. */
+/** Returns the total size of all collections in the ring state that could grow. */
 function sizeOf(state: RingState): number {
   const {
     peerIncarnations: lives,
@@ -110,7 +113,7 @@ function sizeOf(state: RingState): number {
   );
 }
 
-void t.test('garbage through the decoder: no throw, no growth', (t) => {
+void t.test('the decoder neither throws nor leaks memory on malformed input', (t) => {
   const dice = prng(99);
   const good = corpus(1);
   t.ok(good.every((bytes) => decodeRingFrame(bytes) !== undefined));
@@ -119,12 +122,12 @@ void t.test('garbage through the decoder: no throw, no growth', (t) => {
   for (let count = 0; count < DATAGRAMS; count += 1)
     if (decodeRingFrame(draw(dice, good)) !== undefined) frames += 1;
   const grown = (process.memoryUsage().heapUsed - before) / 1e6;
-  t.ok(frames > 1000, `${frames} of them were frames nevertheless`);
-  t.ok(grown < 100, `${grown.toFixed(0)} MB more than before, garbage included`);
+  t.ok(frames > 1000, `${frames} inputs still decoded as frames`);
+  t.ok(grown < 100, `the heap grew by ${grown.toFixed(0)} MB, including uncollected garbage`);
   t.end();
 });
 
-void t.test('two members that hear forged datagrams neither throw nor grow', (t) => {
+void t.test('two members that receive forged datagrams neither throw nor leak memory', (t) => {
   const dice = prng(7);
   const nodes = [one, two];
   const times = totemTimeouts({ tokenMs: 200, nodeCount: 2 });
@@ -152,7 +155,7 @@ void t.test('two members that hear forged datagrams neither throw nor grow', (t)
         injected += 1;
         feed(to, { kind: 'datagram', bytes: forge(dice, bytes, injected) });
       }
-      // The real one still counts as new, after the forged ones.
+      // Raise the counter of the real datagram so that it is still accepted as new after the forged ones.
       const real = Uint8Array.from(bytes);
       new DataView(real.buffer).setUint32(COUNT_AT, 1_000_000 + injected);
       injected += 1;
@@ -169,13 +172,16 @@ void t.test('two members that hear forged datagrams neither throw nor grow', (t)
   }
   const story = [...phases].map(([kind, steps]) => `${kind} ${steps}`).join(', ');
   t.ok(phases.size === 4, `all phases seen: ${story}`);
-  t.ok(most < 4 * 384 + 16_384, `at most ${most} things kept`);
+  t.ok(most < 4 * 384 + 16_384, `at most ${most} entries retained`);
   for (const { counters } of states)
-    t.ok(counters.garbage > 1000, `${counters.garbage} were garbage`);
+    t.ok(counters.garbage > 1000, `${counters.garbage} datagrams were malformed`);
   t.end();
 });
 
-/** A real datagram with bits turned behind its header; most count on, so that they are read. */
+/**
+ * Returns a copy of a real datagram that is corrupted after the header. Most copies get a higher counter so that they
+ * pass the replay check.
+ */
 function forge(dice: Prng, real: Uint8Array, count: number): Uint8Array {
   const bytes = Uint8Array.from(real);
   if (!dice.chance(1, 20)) new DataView(bytes.buffer).setUint32(COUNT_AT, 1_000_000 + count);

@@ -1,4 +1,7 @@
-/** Process groups: views and messages in the same order at every member, through splits and merges. */
+/**
+ * Tests that process groups deliver views and messages in the same order on every member, across partitions and
+ * merges.
+ */
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 import { type Instant, instant } from '@holdfast/base';
@@ -88,7 +91,7 @@ function join(member: TotemMember, group: string): Desk {
   return { story, send: (text) => send(new TextEncoder().encode(text)), leave };
 }
 
-void t.test('members join, speak, leave and are lost; everybody is told the same', (t) => {
+void t.test('all members see the same joins, messages, leaves and node losses', (t) => {
   const n = net();
   for (const self of [1, 2, 3]) open(n, self);
   run(n, 500);
@@ -123,7 +126,11 @@ void t.test('members join, speak, leave and are lost; everybody is told the same
   run(n, 100);
   n.cuts.clear();
   run(n, 3000);
-  t.same(a.story.slice(8), ['view 1/1,3/1 +3/1 -'], 'and not what was said without it');
+  t.same(
+    a.story.slice(8),
+    ['view 1/1,3/1 +3/1 -'],
+    'messages sent in the other partition are not delivered',
+  );
   t.same(c.story.slice(6), ['3: alone', 'view 1/1,3/1 +1/1 -']);
   n.members.get(3)?.close();
   n.members.delete(3);
@@ -132,41 +139,38 @@ void t.test('members join, speak, leave and are lost; everybody is told the same
   t.end();
 });
 
-void t.test(
-  'a message sent from a handler, and in the middle of a change, keeps its place',
-  (t) => {
-    const n = net();
-    for (const self of [1, 2]) open(n, self);
-    run(n, 500);
-    const [first, second] = [n.members.get(1), n.members.get(2)];
-    if (first === undefined || second === undefined) throw new Error('two members');
-    const desk = join(first, 'echo');
-    const echo = second.join('echo', {
-      onMessage: (bytes, from) => {
-        if (from.node === 1 && echo.ok) echo.value.send(bytes);
-      },
-    });
-    run(n, 100);
-    for (let count = 0; count < 30; count += 1) desk.send(`n${count}`);
-    open(n, 3);
-    for (let count = 30; count < 60; count += 1) desk.send(`n${count}`);
-    run(n, 3000);
-    const said = desk.story.filter((line) => line.startsWith('1: '));
-    const echoed = desk.story.filter((line) => line.startsWith('2: '));
-    t.same(
-      said,
-      Array.from({ length: 60 }, (_, count) => `1: n${count}`),
-    );
-    t.same(
-      echoed,
-      Array.from({ length: 60 }, (_, count) => `2: n${count}`),
-    );
-    t.equal(first.status().members.length, 3);
-    t.end();
-  },
-);
+void t.test('messages sent from a handler or during a membership change stay in order', (t) => {
+  const n = net();
+  for (const self of [1, 2]) open(n, self);
+  run(n, 500);
+  const [first, second] = [n.members.get(1), n.members.get(2)];
+  if (first === undefined || second === undefined) throw new Error('two members');
+  const desk = join(first, 'echo');
+  const echo = second.join('echo', {
+    onMessage: (bytes, from) => {
+      if (from.node === 1 && echo.ok) echo.value.send(bytes);
+    },
+  });
+  run(n, 100);
+  for (let count = 0; count < 30; count += 1) desk.send(`n${count}`);
+  open(n, 3);
+  for (let count = 30; count < 60; count += 1) desk.send(`n${count}`);
+  run(n, 3000);
+  const said = desk.story.filter((line) => line.startsWith('1: '));
+  const echoed = desk.story.filter((line) => line.startsWith('2: '));
+  t.same(
+    said,
+    Array.from({ length: 60 }, (_, count) => `1: n${count}`),
+  );
+  t.same(
+    echoed,
+    Array.from({ length: 60 }, (_, count) => `2: n${count}`),
+  );
+  t.equal(first.status().members.length, 3);
+  t.end();
+});
 
-void t.test('what a user gets wrong is a sentence', (t) => {
+void t.test('incorrect use of the API returns an error message', (t) => {
   const n = net();
   const member = open(n, 1);
   run(n, 500);
@@ -181,7 +185,7 @@ void t.test('what a user gets wrong is a sentence', (t) => {
   t.match(big.value.send(new Uint8Array(1024 * 1024)), /too large/);
   t.equal(big.value.send(new Uint8Array(1024 * 1024 - 100)), undefined);
   for (let count = 0; count < 15; count += 1) big.value.send(new Uint8Array(1024 * 1024 - 100));
-  t.equal(big.value.send(new Uint8Array(10)), undefined, 'a member alone sends at once');
+  t.equal(big.value.send(new Uint8Array(10)), undefined, 'a single member sends immediately');
   t.equal(member.room().payloads > 1000, true);
   member.close();
   t.match(big.value.send(new Uint8Array(10)), /has left the ring/);

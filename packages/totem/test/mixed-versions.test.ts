@@ -1,4 +1,4 @@
-/** A cluster is upgraded node by node: the ring speaks what all its members know. */
+/** Tests rolling upgrades: the ring uses the newest protocol version that all members support. */
 import t, { type Test } from 'tap';
 import { nodeId, type NodeId } from '@holdfast/base';
 import { type RingProtocolRange, ringStatus } from '@holdfast/totem';
@@ -18,7 +18,10 @@ function ringOf(count: number, ranges: Map<NodeId, RingProtocolRange>): World {
   return w;
 }
 
-/** What every member says of the protocol, after a message of each has been everywhere. */
+/**
+ * Multicasts a message from every member, waits for delivery, and returns the protocol version that each member
+ * reports.
+ */
 function versions(t: Test, w: World): readonly unknown[] {
   for (const id of w.ids) say(w, id, `${id} at ${w.time}`, true);
   run(w, w.time + 1500);
@@ -34,7 +37,7 @@ function replace(w: World, id: NodeId): void {
   run(w, w.time + 1000);
 }
 
-void t.test('a ring speaks the older version until the last member is upgraded', (t) => {
+void t.test('a ring uses the older version until the last member is upgraded', (t) => {
   const ranges = new Map<NodeId, RingProtocolRange>([[nodeId(1), NEXT]]);
   const w = ringOf(3, ranges);
   t.same(versions(t, w), [2, 2, 2]);
@@ -51,11 +54,11 @@ void t.test('a ring speaks the older version until the last member is upgraded',
   t.ok(one.told.some((text) => /all members now use protocol version 3/.test(text)));
   ranges.delete(nodeId(1));
   replace(w, nodeId(1));
-  t.same(versions(t, w), [2, 2, 2], 'one goes back, and the ring with it');
+  t.same(versions(t, w), [2, 2, 2], 'downgrading one member downgrades the ring');
   t.end();
 });
 
-void t.test('nodes without a common version name each other, and form no ring', (t) => {
+void t.test('nodes without a common version report each other and form no ring', (t) => {
   const w = ringOf(2, new Map([[nodeId(2), { oldest: 4, newest: 5 }]]));
   const [one, two] = [...w.alive.values()];
   if (one === undefined || two === undefined) throw new Error('no nodes');
@@ -75,7 +78,7 @@ void t.test('nodes without a common version name each other, and form no ring', 
 });
 
 void t.test(
-  'a range of versions takes a byte that the first version reads as "not leaving"',
+  'a version range is encoded in one byte that the first version reads as "not leaving"',
   (t) => {
     for (let oldest = 2; oldest <= 17; oldest += 1) {
       for (let newest = oldest; newest <= 17; newest += 1) {

@@ -1,9 +1,9 @@
-/** A daemon that is killed and started again, while the token of its ring is still waited for. */
+/** Tests a daemon that is killed and restarted before the token timeout of its ring expires. */
 import { ringStatus, totemTimeouts } from '@holdfast/totem';
 import t from 'tap';
 import { boot, crash, run, world } from './support/world.ts';
 
-void t.test('a member that was started anew is back long before the token counts as lost', (t) => {
+void t.test('a restarted member rejoins long before the token timeout', (t) => {
   const w = world(1, 2);
   const timeouts = totemTimeouts({ tokenMs: 10_000, nodeCount: 2 });
   w.config = (self) => ({ ...timeouts, self, nodes: w.ids, clusterName: 'test' });
@@ -11,7 +11,7 @@ void t.test('a member that was started anew is back long before the token counts
   run(w, 1000);
   for (const id of w.ids) {
     crash(w, id);
-    // Links that are not up yet carry no join, so that it begins alone.
+    // The links are not up yet and drop its join messages, so the node starts alone.
     w.cuts = new Set(['1>2', '2>1']);
     boot(w, id);
     run(w, w.time + 50);

@@ -1,6 +1,4 @@
-/**
- * Rings under drawn faults. SEED=n replays one seed, SEEDS=n runs more.
- */
+/** Tests rings under random faults. SEED=n replays one seed; SEEDS=n sets the number of seeds. */
 import t from 'tap';
 import { instant, type NodeId, nodeId } from '@holdfast/base';
 import { decodeRingFrame, encodeRingFrame, ringStatus, totemTimeouts } from '@holdfast/totem';
@@ -18,7 +16,7 @@ function range(first: number, last: number): number[] {
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 }
 
-/** A drawn period of faults, then a heal. */
+/** Injects random faults for a while, heals the network, and returns the violations found. */
 function simulate(seed: number, plant?: World['tamper']): readonly string[] {
   const draw = prng(seed * 7919 + 1);
   const w = world(seed, 2 + draw.below(seed % 7 === 0 ? 6 : 3));
@@ -81,7 +79,7 @@ function disturb(w: World, what: number, detail: number): void {
 }
 
 void t.test(
-  'whatever the network does, members deliver alike, and one ring forms in the end',
+  'under any network fault, members deliver consistently and eventually form one ring',
   (t) => {
     for (const seed of SEEDS) {
       const found = simulate(seed);
@@ -92,7 +90,7 @@ void t.test(
   },
 );
 
-void t.test('planted faults of the protocol are found', (t) => {
+void t.test('injected protocol bugs are detected', (t) => {
   const plants: Record<string, World['tamper']> = {
     'a message is delivered twice': (effects) =>
       effects.flatMap((effect) =>
@@ -126,7 +124,7 @@ function swapDelivered(effects: Parameters<World['tamper']>[0]): Parameters<Worl
     : [...effects.slice(0, at), b, a, ...effects.slice(at + 2)];
 }
 
-void t.test('a node alone forms a ring of its own at once', (t) => {
+void t.test('a single node immediately forms its own ring', (t) => {
   const w = world(1, 2);
   boot(w, nodeId(1));
   run(w, 5);
@@ -138,7 +136,7 @@ void t.test('a node alone forms a ring of its own at once', (t) => {
   t.end();
 });
 
-void t.test('a lost member is missed within token and consensus time', (t) => {
+void t.test('a lost member is detected within the token and consensus timeouts', (t) => {
   const w = world(1, 2);
   boot(w, nodeId(1));
   boot(w, nodeId(2));
@@ -151,7 +149,7 @@ void t.test('a lost member is missed within token and consensus time', (t) => {
   t.end();
 });
 
-void t.test('garbage never throws and changes nothing', (t) => {
+void t.test('decoding malformed datagrams never throws', (t) => {
   const dice = prng(99);
   const good = encodeRingFrame({
     header: { cluster: 1, sender: nodeId(2), incarnation: 3, count: 1 },
@@ -176,7 +174,7 @@ void t.test('garbage never throws and changes nothing', (t) => {
   t.end();
 });
 
-void t.test('the greatest life of a node counts as long as it is heard', (t) => {
+void t.test('the highest incarnation of a node is current until it falls silent', (t) => {
   const lives = new Map<NodeId, TotemPeerIncarnation>();
   const at = (incarnation: number, now: number): string =>
     checkRingDatagram(lives, nodeId(1), {
@@ -189,34 +187,38 @@ void t.test('the greatest life of a node counts as long as it is heard', (t) => 
   t.equal(at(7, 500), 'stale');
   t.equal(at(900, 600), 'new');
   t.equal(at(7, 1600), 'stale');
-  t.equal(at(7, 1601), 'new', 'the wrong clock is forgotten');
+  t.equal(at(7, 1601), 'new', 'an incarnation from a wrong clock expires');
   t.equal(at(7, 1601), 'replayed');
-  t.equal(at(900, 1700), 'new', 'and a greater number is always later');
+  t.equal(at(900, 1700), 'new', 'a higher incarnation is always accepted as newer');
   t.end();
 });
 
-void t.test('nodes that start at once do not wait for a lost token to form one ring', (t) => {
-  const slow: string[] = [];
-  for (const seed of range(1, 60)) {
-    const w = world(seed, 8);
-    const timeouts = totemTimeouts({ tokenMs: 2000, nodeCount: 2 });
-    w.config = (self) => ({ ...timeouts, self, nodes: w.ids, clusterName: 'test' });
-    w.delayMax = 8;
-    for (const id of w.ids) {
-      boot(w, id);
-      run(w, w.time + w.dice.below(25));
+void t.test(
+  'nodes that start simultaneously form one ring without waiting for a token timeout',
+  (t) => {
+    const slow: string[] = [];
+    for (const seed of range(1, 60)) {
+      const w = world(seed, 8);
+      const timeouts = totemTimeouts({ tokenMs: 2000, nodeCount: 2 });
+      w.config = (self) => ({ ...timeouts, self, nodes: w.ids, clusterName: 'test' });
+      w.delayMax = 8;
+      for (const id of w.ids) {
+        boot(w, id);
+        run(w, w.time + w.dice.below(25));
+      }
+      const started = w.time;
+      const areOne = (): boolean =>
+        [...w.alive.values()].every(({ state }) => ringStatus(state).members.length === 8);
+      while (!areOne() && w.time < started + timeouts.tokenMs) run(w, w.time + 5);
+      if (w.time - started >= timeouts.tokenMs / 2)
+        slow.push(`seed ${seed}: ${w.time - started} ms`);
     }
-    const started = w.time;
-    const areOne = (): boolean =>
-      [...w.alive.values()].every(({ state }) => ringStatus(state).members.length === 8);
-    while (!areOne() && w.time < started + timeouts.tokenMs) run(w, w.time + 5);
-    if (w.time - started >= timeouts.tokenMs / 2) slow.push(`seed ${seed}: ${w.time - started} ms`);
-  }
-  t.same(slow, []);
-  t.end();
-});
+    t.same(slow, []);
+    t.end();
+  },
+);
 
-void t.test('sixteen nodes form one ring soon, though a token of it may be lost', (t) => {
+void t.test('sixteen nodes form one ring quickly even if a token is lost', (t) => {
   const slow: string[] = [];
   for (const seed of range(1, 6)) {
     const w = world(seed, 16);
@@ -234,7 +236,7 @@ void t.test('sixteen nodes form one ring soon, though a token of it may be lost'
   t.end();
 });
 
-void t.test('the token waits for the next message, and is called for by whoever has one', (t) => {
+void t.test('an idle token is held until a member with a message requests it', (t) => {
   const w = world(1, 3);
   w.delayMax = 1;
   for (const id of w.ids) boot(w, id);
@@ -246,7 +248,7 @@ void t.test('the token waits for the next message, and is called for by whoever 
     const before = rotations();
     say(w, id, `from ${id}`);
     run(w, w.time + 20);
-    t.ok(rotations() - before <= 3, `${rotations() - before} rotations for one message of ${id}`);
+    t.ok(rotations() - before <= 3, `${rotations() - before} rotations for one message from ${id}`);
     for (const { events } of members) {
       const [last] = events.slice(-1);
       t.match(last, { kind: 'message', text: `from ${id}` });
@@ -255,7 +257,7 @@ void t.test('the token waits for the next message, and is called for by whoever 
   t.end();
 });
 
-void t.test('the holder of an idle token speaks without letting it go, but not for long', (t) => {
+void t.test('the holder of an idle token can send without passing it on, but only briefly', (t) => {
   const w = world(1, 2);
   w.delayMax = 1;
   for (const id of w.ids) boot(w, id);
@@ -267,27 +269,35 @@ void t.test('the holder of an idle token speaks without letting it go, but not f
   const before = rotations();
   say(w, nodeId(1), 'alone');
   run(w, w.time + 2);
-  t.same([heard(), rotations() - before], [['alone'], 0], 'one datagram, and no token');
+  t.same(
+    [heard(), rotations() - before],
+    [['alone'], 0],
+    'one datagram is sent and the token is not passed',
+  );
   run(w, w.time + 8);
-  t.equal(rotations() - before, 1, 'then the other is asked whether it has it');
+  t.equal(rotations() - before, 1, 'the token then rotates to confirm receipt');
 
   w.cuts.add('1>2');
   say(w, nodeId(1), 'lost');
   w.cuts.delete('1>2');
   run(w, w.time + 15);
-  t.same(heard(), ['alone', 'lost'], 'what was lost is soon sent again');
+  t.same(heard(), ['alone', 'lost'], 'a lost message is retransmitted promptly');
 
   const quiet = rotations();
   for (let count = 1; count <= 4; count += 1) say(w, nodeId(1), `row ${count}`);
   run(w, w.time + 2);
-  t.ok(rotations() > quiet, 'after a few the token goes on at once');
+  t.ok(rotations() > quiet, 'after a few messages the token is passed on immediately');
   const flow = one?.state.phase.kind === 'operational' ? one.state.phase.rotation.sent?.flow : -1;
-  t.equal(flow, 0, 'and what was sent meanwhile is counted once, and forgotten after a rotation');
+  t.equal(
+    flow,
+    0,
+    'messages sent while holding the token count toward flow control for one rotation only',
+  );
   t.end();
 });
 
 void t.test(
-  'the token overtakes half of a full visit, so that the next member need not wait',
+  'the token is forwarded halfway through a full burst so that the next member need not wait',
   (t) => {
     const w = world(1, 2);
     const steps: string[] = [];
@@ -304,10 +314,13 @@ void t.test(
     for (let count = 0; count < 60; count += 1) say(w, nodeId(1), 'x'.repeat(1300));
     run(w, w.time + 50);
     const full = [...Array<string>(24).fill('mcast'), 'token', ...Array<string>(24).fill('mcast')];
-    t.ok(steps.includes(full.join(' ')), 'as many before the token as behind it');
+    t.ok(
+      steps.includes(full.join(' ')),
+      'equally many messages are sent before and after the token',
+    );
     t.ok(
       steps.every((step) => !step.endsWith('token mcast')),
-      'a few messages stay before it',
+      'a short burst is sent entirely before the token',
     );
     t.end();
   },

@@ -1,4 +1,4 @@
-/** What a ring promises besides its order: safe delivery, limits, counters, and words about trouble. */
+/** Tests the ring's guarantees other than ordering: safe delivery, limits, counters and diagnostic messages. */
 import t from 'tap';
 import { instant, milliseconds, nodeId } from '@holdfast/base';
 import {
@@ -47,31 +47,38 @@ function words(life: Life): readonly string[] {
 }
 
 void t.test(
-  'a safe message is handed up only when all have it, and what follows waits for it',
+  'a safe message is delivered only when all members have it, and later messages wait for it',
   (t) => {
     const w = formed(3);
-    // Node 3 hears nothing of what is said: it has not got it, and nobody may be handed it as safe.
+    // Node 3 does not receive the message, so no member may deliver it as safe.
     w.cuts.add('1>3');
     w.cuts.add('2>3');
     say(w, one, 'safe', true);
     say(w, one, 'after');
     run(w, w.time + 30);
-    t.notOk(words(lifeOf(w, one)).includes('safe'), 'not at the sender');
-    t.notOk(words(lifeOf(w, two)).includes('safe'), 'not at who has it');
-    t.notOk(words(lifeOf(w, two)).includes('after'), 'the order is kept');
+    t.notOk(words(lifeOf(w, one)).includes('safe'), 'not delivered on the sender');
+    t.notOk(
+      words(lifeOf(w, two)).includes('safe'),
+      'not delivered on a member that has received it',
+    );
+    t.notOk(words(lifeOf(w, two)).includes('after'), 'the order is preserved');
     run(w, w.time + 2000);
     for (const id of [one, two]) {
       const all = words(lifeOf(w, id));
       const at = all.indexOf('safe');
       const story = [...all.slice(at - 1, at + 1), all.filter((word) => word === 'after').length];
-      t.same(story, ['transitional', 'safe', 1], `safe for those who go on: ${id}`);
+      t.same(
+        story,
+        ['transitional', 'safe', 1],
+        `delivered as safe in the transitional membership: ${id}`,
+      );
       t.ok(all.indexOf('after') > at, 'in order');
     }
     t.end();
   },
 );
 
-void t.test('on an idle ring a safe message needs no hold time', (t) => {
+void t.test('on an idle ring a safe message does not wait for the token hold time', (t) => {
   const w = formed(3);
   run(w, w.time + 500);
   for (const id of [one, two, three]) {
@@ -84,7 +91,7 @@ void t.test('on an idle ring a safe message needs no hold time', (t) => {
   t.end();
 });
 
-void t.test('what cannot be taken is refused as a whole, with a sentence', (t) => {
+void t.test('a payload that does not fit is rejected whole, with an error message', (t) => {
   const w = formed(2);
   const life = lifeOf(w, one);
   const refused = (bytes: number): RingEffect | undefined =>
@@ -94,20 +101,24 @@ void t.test('what cannot be taken is refused as a whole, with a sentence', (t) =
   t.match(large, {
     text: /1048577 bytes is too large: the limit is 1048576 bytes; send it in parts/,
   });
-  t.not(refused(RING_PAYLOAD_BYTES_MAX)?.kind, 'refused', 'a mebibyte is taken');
+  t.not(refused(RING_PAYLOAD_BYTES_MAX)?.kind, 'refused', 'a 1 MiB payload is accepted');
   let taken = 1;
   for (; ringSendCapacity(life.state).bytes >= RING_PAYLOAD_BYTES_MAX; taken += 1)
-    t.not(refused(RING_PAYLOAD_BYTES_MAX)?.kind, 'refused', `number ${taken}`);
+    t.not(refused(RING_PAYLOAD_BYTES_MAX)?.kind, 'refused', `payload ${taken} is accepted`);
   t.match(refused(RING_PAYLOAD_BYTES_MAX), { kind: 'refused', why: 'queue-full' });
   t.equal(ringStatus(life.state).counters.refused, 2);
   run(w, w.time + 3000);
   const depths = ringStatus(life.state).depths;
-  t.same([depths.queuePayloads, depths.queueBytes], [0, 0], 'there is room again');
-  t.equal(ringStatus(lifeOf(w, two).state).counters.payloadsDelivered, taken, 'all of it arrived');
+  t.same([depths.queuePayloads, depths.queueBytes], [0, 0], 'the queue has drained');
+  t.equal(
+    ringStatus(lifeOf(w, two).state).counters.payloadsDelivered,
+    taken,
+    'all payloads were delivered',
+  );
   t.end();
 });
 
-void t.test('what is foreign, old or heard already is dropped and counted', (t) => {
+void t.test('foreign, stale and replayed datagrams are dropped and counted', (t) => {
   const w = formed(2);
   const life = lifeOf(w, one);
   const { state } = life;
@@ -123,24 +134,32 @@ void t.test('what is foreign, old or heard already is dropped and counted', (t) 
   );
   if (own === undefined) throw new Error('a leave is said');
   feed(w, life, { kind: 'datagram', bytes: own.bytes });
-  t.not(JSON.stringify([state.phase.kind, state.members]), before, 'the leave counts once');
+  t.not(
+    JSON.stringify([state.phase.kind, state.members]),
+    before,
+    'the leave message takes effect',
+  );
   run(w, w.time + 1000);
   const after = JSON.stringify([state.phase.kind, state.members]);
   const { replayed } = state.counters;
   feed(w, life, { kind: 'datagram', bytes: own.bytes });
   t.equal(state.counters.replayed, replayed + 1);
-  t.equal(JSON.stringify([state.phase.kind, state.members]), after, 'and never again');
+  t.equal(
+    JSON.stringify([state.phase.kind, state.members]),
+    after,
+    'the replayed leave message is ignored',
+  );
   crash(w, two);
   boot(w, two);
   run(w, w.time + 1000);
   feed(w, life, { kind: 'datagram', bytes: own.bytes });
-  t.equal(state.counters.stale, 1, 'nor when its sender has a new life');
+  t.equal(state.counters.stale, 1, 'it is also ignored after its sender has restarted');
   t.same(state.members, [one, two]);
   t.end();
 });
 
 void t.test(
-  'a node that leaves is gone at once; a crashed one after token and consensus time',
+  'a leaving node is removed immediately, a crashed one after the token and consensus timeouts',
   (t) => {
     const w = formed(3);
     feed(w, lifeOf(w, three), { kind: 'leave' });
@@ -154,34 +173,37 @@ void t.test(
   },
 );
 
-void t.test('a frozen node says for how long, and says nothing of its old view', (t) => {
-  const w = formed(2);
-  const life = lifeOf(w, two);
-  const wanted = life.state.wantedAt ?? 0;
-  const thawed = instant(wanted + 14_700);
-  t.equal(
-    ringFrozenMs(life.state, thawed),
-    milliseconds(14_700),
-    'its driver can ask before it acts',
-  );
-  t.equal(ringFrozenMs(life.state, instant(wanted + 100)), undefined);
-  const payload = new Uint8Array(5);
-  const effects = stepRing(life.state, { kind: 'multicast', payload }, thawed);
-  t.match(effects[0], {
-    kind: 'note',
-    event: 'frozen',
-    text: /^this node was frozen for 14\.7\s?s:/,
-  });
-  const frames = effects.flatMap((effect) =>
-    effect.kind === 'send' ? [decodeRingFrame(effect.bytes)?.message.kind] : [],
-  );
-  t.same(frames, ['join'], 'it only asks who is there');
-  t.notOk(effects.some(({ kind }) => kind === 'delivered'));
-  t.equal(life.state.counters.frozenMsMax, 14_700);
-  t.end();
-});
+void t.test(
+  'a frozen node reports the duration of the freeze and sends nothing in its old view',
+  (t) => {
+    const w = formed(2);
+    const life = lifeOf(w, two);
+    const wanted = life.state.wantedAt ?? 0;
+    const thawed = instant(wanted + 14_700);
+    t.equal(
+      ringFrozenMs(life.state, thawed),
+      milliseconds(14_700),
+      'the driver can check for a freeze before acting',
+    );
+    t.equal(ringFrozenMs(life.state, instant(wanted + 100)), undefined);
+    const payload = new Uint8Array(5);
+    const effects = stepRing(life.state, { kind: 'multicast', payload }, thawed);
+    t.match(effects[0], {
+      kind: 'note',
+      event: 'frozen',
+      text: /^this node was frozen for 14\.7\s?s:/,
+    });
+    const frames = effects.flatMap((effect) =>
+      effect.kind === 'send' ? [decodeRingFrame(effect.bytes)?.message.kind] : [],
+    );
+    t.same(frames, ['join'], 'the node sends only a join message');
+    t.notOk(effects.some(({ kind }) => kind === 'delivered'));
+    t.equal(life.state.counters.frozenMsMax, 14_700);
+    t.end();
+  },
+);
 
-void t.test('nodes with different configurations name each other, once', (t) => {
+void t.test('nodes with different configurations report each other once', (t) => {
   const w = world(1, 2);
   const { config } = w;
   w.config = (id) => ({ ...config(id), digest: id === one ? 11 : 12 });
@@ -198,11 +220,11 @@ void t.test('nodes with different configurations name each other, once', (t) => 
   run(w, w.time + 1500);
   heal(w);
   run(w, w.time + 1500);
-  t.same(ringStatus(life.state).differing, [], 'equal again');
+  t.same(ringStatus(life.state).differing, [], 'the configurations match again');
   t.end();
 });
 
-void t.test('while a ring synchronises, only what that needs is sent', (t) => {
+void t.test('while a ring synchronizes, only synchronization messages are sent', (t) => {
   const w = world(1, 2);
   const { config } = w;
   w.config = (id) => ({ ...config(id), hasBarrier: true });
@@ -217,14 +239,18 @@ void t.test('while a ring synchronises, only what that needs is sent', (t) => {
   t.same(words(lifeOf(w, two)).slice(-1), ['in step']);
   feed(w, life, { kind: 'synced', ringId: { representative: two, seq: 1 } });
   run(w, w.time + 100);
-  t.same(words(lifeOf(w, two)).slice(-1), ['in step'], 'another ring may be in step, not this');
+  t.same(
+    words(lifeOf(w, two)).slice(-1),
+    ['in step'],
+    'synchronization of another ring does not release the messages',
+  );
   feed(w, life, { kind: 'synced', ringId: life.state.store.ringId });
   run(w, w.time + 100);
   t.same(words(lifeOf(w, two)).slice(-2), ['in step', 'held back']);
   t.end();
 });
 
-void t.test('the token time grows with the number of nodes', (t) => {
+void t.test('the token timeout grows with the number of nodes', (t) => {
   const rows = [
     { nodeCount: 2, tokenMs: 3000, retransmit: 714, hold: 561, consensus: 3600 },
     { nodeCount: 3, tokenMs: 3650, retransmit: 869, hold: 685, consensus: 4380 },
@@ -241,14 +267,14 @@ void t.test('the token time grows with the number of nodes', (t) => {
   t.end();
 });
 
-void t.test('the ring counts rotations, their time, and what waits', (t) => {
+void t.test('the ring reports rotation counts, rotation times and queue depths', (t) => {
   const w = formed(3);
   for (let n = 0; n < 500; n += 1) say(w, one, `${n}-${'x'.repeat(900)}`);
   t.ok(ringStatus(lifeOf(w, one).state).depths.queuePayloads > 300);
   run(w, w.time + 500);
   const { counters, depths } = ringStatus(lifeOf(w, one).state);
   t.ok(counters.rotations > 50 && counters.rotationMsMean > 0 && counters.rotationMsMax >= 20);
-  t.ok(counters.throttled > 0, `${counters.throttled} visits could not send all`);
+  t.ok(counters.throttled > 0, `${counters.throttled} token visits were throttled`);
   t.equal(depths.queuePayloads, 0);
   t.ok(counters.queuePayloadsMax > 300 && counters.queueBytesMax > 300_000);
   t.ok(counters.framesSent > 300 && counters.bytesSent > 300_000);

@@ -132,7 +132,7 @@ for (const each of WALKS) {
   });
 }
 
-void t.test('what is postponed holds up neither the others nor an abort', (t) => {
+void t.test('a postponed action blocks neither other actions nor an abort', (t) => {
   const actions = [run(1), run(2), run(3, { after: [1] })];
   const graph = { actions, batchLimit: 1, migrationLimit: 0 };
   t.same(walk(graph, ['start', 'postponed 1', 'ok 2', 'due 1', 'ok 1', 'ok 3']), [

@@ -1,4 +1,4 @@
-/** What still goes on after a failure or an abort, and how much at once. */
+/** Tests which actions continue after a failure or an abort, and how many run concurrently. */
 import t from 'tap';
 import { INFINITY } from '@holdfast/base';
 import { walkTransitionGraphAtOnce } from '#src/machine.js';
@@ -181,7 +181,7 @@ for (const each of WALKS) {
   });
 }
 
-void t.test('a rehearsal begins what the walk would begin', (t) => {
+void t.test('a dry run starts the same actions as a real execution', (t) => {
   const actions = [
     run(1, { after: [2] }),
     run(2),

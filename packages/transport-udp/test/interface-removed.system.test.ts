@@ -1,4 +1,4 @@
-/** An interface that vanishes, in a network namespace of its own. */
+/** Tests the removal of a network interface, in a separate network namespace. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import t from 'tap';
@@ -8,7 +8,7 @@ const SCRIPT = fileURLToPath(new URL('support/vanish.js', import.meta.url));
 const canUnshare = spawnSync('unshare', ['-rn', 'ip', 'link', 'set', 'lo', 'up']).status === 0;
 
 void t.test(
-  'a vanished interface is told, nothing else is bound for it, and it is rebound',
+  'a removed interface is reported, no other address is bound instead, and it is rebound on return',
   {
     skip: !canUnshare && 'needs ip (Debian package iproute2) and leave to make network namespaces',
   },

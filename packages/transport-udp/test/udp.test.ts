@@ -1,4 +1,4 @@
-/** Real sockets on loopback addresses. */
+/** Tests the UDP transport with real sockets on loopback addresses. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,11 +18,11 @@ import {
 type Heard = {
   readonly datagrams: string[];
   readonly troubles: string[];
-  /** Per link: the payload that its interface takes. */
+  /** Maximum payload size of each link's interface. */
   readonly interfaces: Map<number, number | undefined>;
 };
 
-/** Ports nobody uses, found by asking for any and letting go of it. */
+/** Finds an unused port by binding to an ephemeral port and closing the socket again. */
 async function freePort(address: string): Promise<UdpAddress> {
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
   socket.bind(0, address);
@@ -33,7 +33,7 @@ async function freePort(address: string): Promise<UdpAddress> {
   return { address, port };
 }
 
-/** The same addresses for every link: one row a link, one column a node; `self` counts from 1. */
+/** Returns the link configuration of node `self` (1-based). `rows` has one row per link and one column per node. */
 function linksOf(rows: readonly (readonly UdpAddress[])[], self: number): UdpLinkAddresses[] {
   return rows.map((row, link) => {
     const bind = row[self - 1];
@@ -75,32 +75,35 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const ONE = nodeId(1);
 const TWO = nodeId(2);
 
-void t.test('three nodes on two links hear what is sent to them, and on which link', async (t) => {
-  const rows = await Promise.all(
-    [10, 20].map((net) => Promise.all([1, 2, 3].map((host) => freePort(`127.0.${net}.${host}`)))),
-  );
-  const [a, b, c] = await Promise.all([1, 2, 3].map((self) => open(linksOf(rows, self))));
-  if (a === undefined || b === undefined || c === undefined) throw new Error('not open');
-  a.transport.send(TWO, 0, bytes('first'));
-  a.transport.send(TWO, 1, bytes('second'));
-  a.transport.send(nodeId(3), 1, bytes('to three'));
-  c.transport.send(ONE, 0, bytes('to one'));
-  await eventually(
-    'both peers receive their datagrams',
-    () => b.heard.datagrams.length === 2 && c.heard.datagrams.length === 1,
-  );
-  await eventuallyValue(
-    'the reply arrives',
-    () => a.heard.datagrams,
-    (seen) => seen.length === 1,
-  );
-  t.same(a.heard.datagrams, ['0: to one'], 'nobody hears itself');
-  t.same([...b.heard.datagrams].sort(), ['0: first', '1: second']);
-  t.same(c.heard.datagrams, ['1: to three']);
-  t.same([...a.heard.interfaces.keys()], [0, 1], 'both interfaces are told of');
-  t.ok([...a.heard.interfaces.values()].every((payload) => (payload ?? 0) > 1200));
-  await Promise.all([a, b, c].map(({ transport }) => transport.close()));
-});
+void t.test(
+  'three nodes on two links receive their datagrams along with the link number',
+  async (t) => {
+    const rows = await Promise.all(
+      [10, 20].map((net) => Promise.all([1, 2, 3].map((host) => freePort(`127.0.${net}.${host}`)))),
+    );
+    const [a, b, c] = await Promise.all([1, 2, 3].map((self) => open(linksOf(rows, self))));
+    if (a === undefined || b === undefined || c === undefined) throw new Error('not open');
+    a.transport.send(TWO, 0, bytes('first'));
+    a.transport.send(TWO, 1, bytes('second'));
+    a.transport.send(nodeId(3), 1, bytes('to three'));
+    c.transport.send(ONE, 0, bytes('to one'));
+    await eventually(
+      'both peers receive their datagrams',
+      () => b.heard.datagrams.length === 2 && c.heard.datagrams.length === 1,
+    );
+    await eventuallyValue(
+      'the reply arrives',
+      () => a.heard.datagrams,
+      (seen) => seen.length === 1,
+    );
+    t.same(a.heard.datagrams, ['0: to one'], 'a node does not receive its own datagrams');
+    t.same([...b.heard.datagrams].sort(), ['0: first', '1: second']);
+    t.same(c.heard.datagrams, ['1: to three']);
+    t.same([...a.heard.interfaces.keys()], [0, 1], 'both interfaces are reported');
+    t.ok([...a.heard.interfaces.values()].every((payload) => (payload ?? 0) > 1200));
+    await Promise.all([a, b, c].map(({ transport }) => transport.close()));
+  },
+);
 
 void t.test('IPv6 on one link and IPv4 on another work side by side', async (t) => {
   const rows = [
@@ -120,7 +123,7 @@ void t.test('IPv6 on one link and IPv4 on another work side by side', async (t) 
   await Promise.all([a.transport.close(), b.transport.close()]);
 });
 
-void t.test('strangers are not heard where they are blocked', async (t) => {
+void t.test('datagrams from unlisted addresses are dropped if blocking is enabled', async (t) => {
   const row = await Promise.all(['127.0.0.11', '127.0.0.12', '127.0.0.66'].map(freePort));
   const known = row.slice(0, 2);
   const a = await open(linksOf([known], 1), { blocksUnlisted: true });
@@ -145,7 +148,7 @@ void t.test('strangers are not heard where they are blocked', async (t) => {
   await Promise.all([a, b, stranger].map(({ transport }) => transport.close()));
 });
 
-void t.test('after close nothing is sent or heard, and closing again does no harm', async (t) => {
+void t.test('nothing is sent or received after close, and close is idempotent', async (t) => {
   const row = await Promise.all(['127.0.0.11', '127.0.0.12'].map(freePort));
   const a = await open(linksOf([row], 1));
   const b = await open(linksOf([row], 2));
@@ -162,7 +165,7 @@ void t.test('after close nothing is sent or heard, and closing again does no har
   await again.transport.close();
 });
 
-void t.test('links come and go while others carry on', async (t) => {
+void t.test('links can be added and removed without affecting the others', async (t) => {
   const rows = await Promise.all(
     [30, 40].map((net) => Promise.all([1, 2].map((host) => freePort(`127.0.${net}.${host}`)))),
   );
@@ -176,7 +179,7 @@ void t.test('links come and go while others carry on', async (t) => {
     (seen) => seen.length === 1,
   );
   t.ok((await a.transport.configure(linksOf(rows, 1).slice(1))).ok);
-  t.equal(a.heard.interfaces.get(0), undefined, 'the old one is told to be gone');
+  t.equal(a.heard.interfaces.get(0), undefined, 'the removed link is reported as gone');
   a.transport.send(TWO, 0, bytes('nowhere'));
   a.transport.send(TWO, 1, bytes('still here'));
   await eventuallyValue(
@@ -188,20 +191,23 @@ void t.test('links come and go while others carry on', async (t) => {
   await Promise.all([a.transport.close(), b.transport.close()]);
 });
 
-void t.test('one missing interface is waited for, all of them are a fault', async (t) => {
-  const here = await freePort('127.0.0.11');
-  const nowhere = { address: '192.0.2.1', port: 5405 };
-  const both = [
-    { link: 0, bind: nowhere, peers: new Map() },
-    { link: 1, bind: here, peers: new Map() },
-  ];
-  const a = await open(both);
-  t.same([...a.heard.interfaces.keys()], [1]);
-  t.match(a.heard.troubles, [/192\.0\.2\.1 yet/]);
-  await a.transport.close();
-});
+void t.test(
+  'opening succeeds and waits for a missing interface if another one is present',
+  async (t) => {
+    const here = await freePort('127.0.0.11');
+    const nowhere = { address: '192.0.2.1', port: 5405 };
+    const both = [
+      { link: 0, bind: nowhere, peers: new Map() },
+      { link: 1, bind: here, peers: new Map() },
+    ];
+    const a = await open(both);
+    t.same([...a.heard.interfaces.keys()], [1]);
+    t.match(a.heard.troubles, [/192\.0\.2\.1 yet/]);
+    await a.transport.close();
+  },
+);
 
-void t.test('a wrong address or port is a fault, in words', async (t) => {
+void t.test('an invalid address or port returns a descriptive error', async (t) => {
   const taken = await freePort('127.0.0.11');
   const holder = await open([{ link: 0, bind: taken, peers: new Map() }]);
   const events = {
@@ -249,7 +255,7 @@ void t.test('a wrong address or port is a fault, in words', async (t) => {
   await holder.transport.close();
 });
 
-void t.test('sends that fail are told once a second, not once a datagram', async (t) => {
+void t.test('send errors are reported once per second, not once per datagram', async (t) => {
   const row = [await freePort('127.0.0.11'), { address: '127.0.0.12', port: 9 }];
   const a = await open(linksOf([row], 1));
   const tooLong = new Uint8Array(70_000);

@@ -5,7 +5,7 @@ import { milliseconds } from '@holdfast/base';
 import t from 'tap';
 import { setWatchdogTimeout } from '#src/device-timeout.js';
 
-/** As util-linux 2.38 says it, and as it says it on a German host. */
+/** A fake `wdctl` that prints the output of util-linux 2.38, in English or German depending on the locale. */
 const WDCTL = `#!/bin/sh
 [ "$1" != --settimeout ] || exit 0
 [ -z "$WDCTL_SILENT" ] || exit 0
@@ -35,7 +35,7 @@ t.teardown(() => {
 
 const wanted = milliseconds(5000);
 
-void t.test('what wdctl says is understood on a German host', (t) => {
+void t.test('wdctl output is parsed on a host with a German locale', (t) => {
   process.env['WDCTL_TIMEOUT'] = '60';
   const late = setWatchdogTimeout(device, wanted, join(folder, 'none'));
   t.match(late, { ok: false, fault: /has a timeout of 60 s instead of 5s/ });
@@ -45,7 +45,7 @@ void t.test('what wdctl says is understood on a German host', (t) => {
   t.end();
 });
 
-void t.test('what the kernel says of the device goes first', (t) => {
+void t.test('the values reported by the kernel take precedence over wdctl', (t) => {
   process.env['WDCTL_TIMEOUT'] = '5';
   writeFileSync(join(folder, 'class/watchdog0/timeout'), '60\n');
   writeFileSync(join(folder, 'class/watchdog0/nowayout'), '1\n');

@@ -1,4 +1,4 @@
-/** The keeper reads only the slot, and the disk, that it claimed. */
+/** Tests that the watchdog keeper reads only the slot and the disk that it claimed. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
@@ -14,7 +14,7 @@ const TIMES = {
   msgwaitMs: milliseconds(10_000),
 };
 
-void t.test('a disk that is initialized again no longer counts as watched', async (t) => {
+void t.test('a reinitialized disk no longer counts as monitored', async (t) => {
   const path = join(t.testdir(), 'disk');
   writeFileSync(path, Buffer.alloc(1024 * 1024));
   await createSbdDisk(path, TIMES);

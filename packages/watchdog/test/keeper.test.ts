@@ -1,4 +1,4 @@
-/** When a watchdog is fed, and what a word on the disk does. */
+/** Tests when the watchdog is fed and how messages in an SBD slot are handled. */
 import { instant, milliseconds } from '@holdfast/base';
 import {
   newWatchdogGuard,
@@ -26,7 +26,7 @@ function give(state: WatchdogGuardState, lease: Lease, at: number, ageMs = 0): s
   );
 }
 
-/** One disk answers in one round. */
+/** Simulates the result of reading one disk in one round. */
 function read(
   state: WatchdogGuardState,
   [disk, round]: readonly [disk: number, round: number],
@@ -39,7 +39,7 @@ function read(
   return say(stepWatchdogGuard(state, input, instant(at)));
 }
 
-void t.test('without disks every good lease feeds, and nothing else does', (t) => {
+void t.test('without disks, only a valid lease feeds the watchdog', (t) => {
   const rows: readonly [Lease, number, string, string][] = [
     ['idle', 0, 'feed', 'nothing runs here'],
     ['allowed', 0, 'feed', 'the partition has its quorum'],
@@ -53,26 +53,34 @@ void t.test('without disks every good lease feeds, and nothing else does', (t) =
   t.end();
 });
 
-void t.test('with three disks two readings feed, unless the cluster vouches', (t) => {
+void t.test('with three disks, feeding requires two successful reads or a vouched lease', (t) => {
   const state = newWatchdogGuard(TIMEOUT, 3, instant(0));
-  t.equal(give(state, 'allowed', 100), '', 'a lease alone does not');
+  t.equal(give(state, 'allowed', 100), '', 'an allowed lease alone is not enough');
   t.equal(read(state, [0, 1], 110), '');
-  t.equal(read(state, [1, 1], 120), 'feed', 'the second makes a majority');
-  t.equal(read(state, [2, 1], 130), '', 'the third proves nothing new');
+  t.equal(read(state, [1, 1], 120), 'feed', 'the second read makes a majority');
+  t.equal(read(state, [2, 1], 130), '', 'the third read does not feed again');
   t.equal(read(state, [0, 2], 140), '');
-  t.equal(read(state, [2, 1], 150), '', 'an answer from the last round is late');
+  t.equal(read(state, [2, 1], 150), '', 'a read from the previous round is too late');
   t.equal(read(state, [1, 2], 160, 'dead'), '');
-  t.equal(read(state, [2, 2], 170, 'dead'), '', 'one of three is no majority');
-  t.equal(give(state, 'vouched', 180), 'feed', 'nobody outside could go on without this node');
+  t.equal(read(state, [2, 2], 170, 'dead'), '', 'one of three is not a majority');
+  t.equal(
+    give(state, 'vouched', 180),
+    'feed',
+    'no other partition could continue without this node',
+  );
   t.equal(give(state, 'lost', 1100), '');
   t.equal(read(state, [0, 3], 1110), '');
-  t.equal(read(state, [1, 3], 1120), 'feed', 'with its disks it can be fenced: it needs no quorum');
+  t.equal(
+    read(state, [1, 3], 1120),
+    'feed',
+    'a node that can be fenced through its disks does not need quorum',
+  );
   t.equal(read(state, [0, 4], 2200), '');
-  t.equal(read(state, [1, 4], 2210), '', 'but it needs a daemon');
+  t.equal(read(state, [1, 4], 2210), '', 'but it needs a running daemon');
   t.end();
 });
 
-void t.test('words on the disk are obeyed', (t) => {
+void t.test('messages in the slot are acted on', (t) => {
   const rows: readonly [string, string, string][] = [
     ['test', 'clear-slot feed', 'is only told'],
     ['exit', 'clear-slot leave feed', 'leaves the cluster cleanly'],
@@ -85,18 +93,18 @@ void t.test('words on the disk are obeyed', (t) => {
     give(state, 'allowed', 10);
     t.equal(read(state, [0, 1], 20, word), expected, `${word}: ${why}`);
     if (expected === word) {
-      t.equal(give(state, 'vouched', 30), '', 'and never fed again');
+      t.equal(give(state, 'vouched', 30), '', 'the watchdog is never fed again');
       t.equal(
         say(stepWatchdogGuard(state, { kind: 'goodbye' }, instant(40))),
         '',
-        'nor switched off',
+        'the watchdog is not disarmed',
       );
     }
   }
   t.end();
 });
 
-void t.test('only a goodbye switches it off, or an end before anything was run', (t) => {
+void t.test('the watchdog is disarmed only by a goodbye, or by a daemon exit while idle', (t) => {
   const rows: readonly [Lease, 'goodbye' | 'daemon-lost', string][] = [
     ['allowed', 'goodbye', 'disarm'],
     ['lost', 'goodbye', 'disarm'],
@@ -112,19 +120,23 @@ void t.test('only a goodbye switches it off, or an end before anything was run',
   t.end();
 });
 
-void t.test('before anything runs it is fed by the clock: a slow start resets nobody', (t) => {
+void t.test('the watchdog is fed by a timer while idle, so a slow start causes no reset', (t) => {
   const state = newWatchdogGuard(TIMEOUT, 0, instant(0));
   for (const at of [1000, 2000]) {
     t.equal(watchdogGuardDeadline(state), at);
     t.equal(say(stepWatchdogGuard(state, { kind: 'tick' }, instant(at))), 'feed');
   }
   give(state, 'allowed', 2100);
-  t.equal(watchdogGuardDeadline(state), 4500, 'from the first agent on the next tick only warns');
+  t.equal(
+    watchdogGuardDeadline(state),
+    4500,
+    'once an agent has run, the next tick only logs a warning',
+  );
   t.equal(say(stepWatchdogGuard(state, { kind: 'tick' }, instant(4500))), '');
   t.end();
 });
 
-void t.test('it tells why before it fires, since nobody can afterwards', (t) => {
+void t.test('the reason for a reset is logged before the watchdog fires', (t) => {
   const rows: readonly [(state: WatchdogGuardState) => void, RegExp][] = [
     [
       (state) => give(state, 'allowed', 0),

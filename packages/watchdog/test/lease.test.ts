@@ -1,4 +1,4 @@
-/** What a daemon may vouch for, as its ring, its quorum and its own pauses come and go. */
+/** Tests which lease the daemon grants after ring changes, quorum changes and its own pauses. */
 import { instant, milliseconds } from '@holdfast/base';
 import {
   endIdleLease,
@@ -17,7 +17,10 @@ type Row = readonly [
   given: string,
 ];
 
-/** Looks at these moments; at 0 it was in a partition that may run things, unless it never was. */
+/**
+ * Renews the lease at the time of each row, and returns the actual and the expected leases. At time 0 the node is in
+ * a partition that may run resources, unless `runs` is false.
+ */
 function story(rows: readonly Row[], runs = true): string[][] {
   const state = newLeaseState();
   const standing = runs ? 'allowed' : 'lost';
@@ -30,7 +33,7 @@ function story(rows: readonly Row[], runs = true): string[][] {
   return [given, rows.map(([, , , expected]) => expected)];
 }
 
-void t.test('a lease follows the quorum, and the ring for as long as it may take to form', (t) => {
+void t.test('a lease follows quorum, with a grace period while a ring forms', (t) => {
   const stories: readonly { why: string; rows: readonly Row[] }[] = [
     {
       why: 'a lost quorum counts at once, and so does its return',
@@ -67,7 +70,7 @@ void t.test('a lease follows the quorum, and the ring for as long as it may take
   t.end();
 });
 
-void t.test('a node that waits for the others after its start is not reset', (t) => {
+void t.test('a node that waits for its peers after startup is not reset', (t) => {
   const [given] = story(
     [
       [500, true, 'lost', ''],
@@ -77,12 +80,20 @@ void t.test('a node that waits for the others after its start is not reset', (t)
     ],
     false,
   );
-  t.same(given, ['idle', 'idle', 'allowed', 'lost'], 'but once it was among those who may run');
+  t.same(
+    given,
+    ['idle', 'idle', 'allowed', 'lost'],
+    'the lease is no longer idle once the node may run resources',
+  );
   const state = newLeaseState();
-  t.same(endIdleLease(state, 'monitor'), [], 'to look whether something runs is no reason');
+  t.same(endIdleLease(state, 'monitor'), [], 'a monitor does not end the idle lease');
   t.same(endIdleLease(state, 'stop'), []);
-  t.match(endIdleLease(state, 'start'), [{ kind: 'lease', lease: 'lost' }], 'a start is, at once');
-  t.same(endIdleLease(state, 'start'), [], 'and only the first');
+  t.match(
+    endIdleLease(state, 'start'),
+    [{ kind: 'lease', lease: 'lost' }],
+    'a start ends it immediately',
+  );
+  t.same(endIdleLease(state, 'start'), [], 'only the first start has an effect');
   t.end();
 });
 

@@ -1,4 +1,7 @@
-/** The sbd file is a shell fragment, and every setting in it takes effect or is reported. */
+/**
+ * Tests that the sbd file is parsed as a shell fragment, and that every setting in it either takes effect or is
+ * reported.
+ */
 import { readFileSync } from 'node:fs';
 import { readWatchdogSettings, type WatchdogSettings } from '@holdfast/watchdog';
 import t from 'tap';
@@ -9,7 +12,7 @@ function settingsOf(text: string): WatchdogSettings {
   return read.value;
 }
 
-void t.test('disks are read as the shell and systemd read them', (t) => {
+void t.test('SBD_DEVICE is parsed as the shell and systemd parse it', (t) => {
   const rows: readonly [string, readonly string[]][] = [
     ['SBD_DEVICE=/x # shared', ['/x']],
     ['SBD_DEVICE="/x"\t# it\'s "shared"', ['/x']],
@@ -45,7 +48,7 @@ void t.test('options take precedence over the other settings', (t) => {
   t.end();
 });
 
-void t.test('a setting without effect is reported with its line', (t) => {
+void t.test('a setting that has no effect is reported with its line number', (t) => {
   const rows: readonly [string, RegExp][] = [
     ['\nSBD_OPTS="-n other -vZ"', /^f:2: SBD_OPTS: .*no effect.*: -n other -v -Z$/],
     ['SBD_OPTS="-W -W"', /the watchdog is always used/],
@@ -63,7 +66,7 @@ void t.test('a setting without effect is reported with its line', (t) => {
   t.end();
 });
 
-void t.test('a file that cannot be read without running it is refused', (t) => {
+void t.test('a file that cannot be parsed without executing it is rejected', (t) => {
   const rows: readonly [string, RegExp][] = [
     ['\nSBD_DEVICE="/x', /^f:2: SBD_DEVICE: the closing " is missing/],
     ["SBD_DEVICE='/x", /the closing ' is missing/],

@@ -1,9 +1,9 @@
-/** The host's file, and times that cannot go together. */
+/** Tests parsing of the host's sbd file and the detection of incompatible timeouts. */
 import { milliseconds } from '@holdfast/base';
 import { type WatchdogTimes, impossibleTimes, readWatchdogSettings } from '@holdfast/watchdog';
 import t from 'tap';
 
-void t.test("SBD's own file is understood", (t) => {
+void t.test('a standard sbd configuration file is parsed', (t) => {
   const text = `# comment
 SBD_DEVICE="/dev/disk/by-id/a;/dev/disk/by-id/b; /dev/disk/by-id/c"
 SBD_PACEMAKER=yes
@@ -32,7 +32,7 @@ SBD_OPTS=
   t.end();
 });
 
-void t.test('what cannot be is refused with its line, its value and the way out', (t) => {
+void t.test('an invalid setting is rejected with its line, its value and a fix', (t) => {
   const rows: readonly [string, RegExp][] = [
     ['\nSBD_DEVICE=/a;/b;/c;/d', /^f:2: SBD_DEVICE=\/a;\/b;\/c;\/d: expected one, two or three/],
     ['SBD_DEVICE=/dev/a;/dev/a;/dev/b', /three different disks/],
@@ -49,7 +49,7 @@ void t.test('what cannot be is refused with its line, its value and the way out'
   t.end();
 });
 
-void t.test('times that would call a living node dead are refused with both values', (t) => {
+void t.test('timeouts that could declare a live node dead are rejected with both values', (t) => {
   const s = (seconds: number): WatchdogTimes['watchdogMs'] => milliseconds(seconds * 1000);
   const rows: readonly [WatchdogTimes, RegExp | undefined][] = [
     [{ watchdogMs: s(5), msgwaitMs: s(10) }, undefined],
@@ -72,22 +72,30 @@ void t.test('times that would call a living node dead are refused with both valu
   t.end();
 });
 
-void t.test('stonith-watchdog-timeout covers the token and the device too', (t) => {
-  const rows = [
-    [3000, 2500, 10_000, /the watchdog timeout is 5s: .* at least 10s$/],
-    [3000, 10_000, 15_000, /quorum.device.timeout is 10s: .* least 15s .*timeout to at most 9999$/],
-    [20_000, 10_000, 25_000, /totem.token is 20s: .* least 25s .*totem.token to at most 19999$/],
-  ] as const;
-  for (const [token, device, least, words] of rows) {
-    const said = (waitMs: number): readonly string[] =>
-      impossibleTimes({
-        watchdogMs: milliseconds(5000),
-        tokenMs: milliseconds(token),
-        deviceTimeoutMs: milliseconds(device),
-        watchdogWaitMs: milliseconds(waitMs),
-      });
-    t.match(said(least - 1).join(), words);
-    t.same(said(least), []);
-  }
-  t.end();
-});
+void t.test(
+  'stonith-watchdog-timeout must also cover the token and quorum device timeouts',
+  (t) => {
+    const rows = [
+      [3000, 2500, 10_000, /the watchdog timeout is 5s: .* at least 10s$/],
+      [
+        3000,
+        10_000,
+        15_000,
+        /quorum.device.timeout is 10s: .* least 15s .*timeout to at most 9999$/,
+      ],
+      [20_000, 10_000, 25_000, /totem.token is 20s: .* least 25s .*totem.token to at most 19999$/],
+    ] as const;
+    for (const [token, device, least, words] of rows) {
+      const said = (waitMs: number): readonly string[] =>
+        impossibleTimes({
+          watchdogMs: milliseconds(5000),
+          tokenMs: milliseconds(token),
+          deviceTimeoutMs: milliseconds(device),
+          watchdogWaitMs: milliseconds(waitMs),
+        });
+      t.match(said(least - 1).join(), words);
+      t.same(said(least), []);
+    }
+    t.end();
+  },
+);

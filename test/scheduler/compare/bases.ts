@@ -1,4 +1,4 @@
-/** The recorded clusters on which the installed version still decides as it is recorded. */
+/** Selects the recorded clusters for which the installed Pacemaker version still produces the recorded result. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatXml, parseXml } from '@holdfast/cib';
@@ -8,22 +8,22 @@ import { speakOlder } from './dialect.ts';
 import { judge, type Level, LEVELS } from './judge.ts';
 import { askReference, type Outcome } from './reference.ts';
 
-/** When nothing is recorded: later than most histories. */
+/** Execution date for inputs that have none. It is later than most operation histories. */
 export const NOW_SECONDS = 1_700_000_000;
 
 export type Base = {
   readonly name: string;
   readonly root: Tree;
-  /** Where it stands, if it is no case of the recorded suite. */
+  /** Directory of the example, or undefined if the case belongs to the recorded suite. */
   readonly examplesOf: string | undefined;
 };
 
-/** All recorded clusters, in the installed version's words. */
+/** Returns all recorded clusters, translated to the syntax of the installed version. */
 export function recorded(): readonly Base[] {
   return basesIn(join(CASES, 'xml'), undefined);
 }
 
-/** The small ones: for many changes at once. */
+/** Returns the small example clusters, which are suitable for many simultaneous changes. */
 export function examples(): readonly Base[] {
   return basesIn(EXAMPLES, EXAMPLES);
 }
@@ -49,8 +49,8 @@ export function textOf(root: Tree): string {
 }
 
 /**
- * On which levels the installed version gives the recorded result; none where it refuses the input, or
- * does something else.
+ * Returns the comparison levels at which the installed version reproduces the recorded result. Returns none if it
+ * rejects the input or schedules different actions.
  */
 export async function trustedLevels(base: Base, folder: string): Promise<readonly Level[]> {
   if (base.examplesOf !== undefined) return isTheSameStill(base) ? LEVELS : [];
@@ -60,7 +60,7 @@ export async function trustedLevels(base: Base, folder: string): Promise<readonl
   return differing.has('action') ? [] : LEVELS.filter((level) => !differing.has(level));
 }
 
-/** Both versions' words stand one after the other. */
+/** Returns true if both versions give the same output for an example. Its `.out` file contains one after the other. */
 function isTheSameStill({ name, examplesOf = '' }: Base): boolean {
   const text = readFileSync(join(examplesOf, `${name}.out`), 'utf8').replace(/pcmk__\w+: /g, '');
   const [newer = '', older = ''] = text.replace('--HEAD', '').split('--2.1.5');

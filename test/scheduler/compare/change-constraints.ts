@@ -1,4 +1,4 @@
-/** Constraints between two resources, or a resource and a node: added, altered, taken out. */
+/** Random changes that add, modify or remove constraints between two resources, or between a resource and a node. */
 import { elements } from '../tree.ts';
 import {
   type Change,
@@ -43,7 +43,7 @@ function anyResource(scene: Scene): string {
   return idOf(pick(scene, topResources(scene)));
 }
 
-/** Two that differ; undefined where there is only one. */
+/** Returns two different resource IDs, or undefined if there is only one resource. */
 export function anyTwo(scene: Scene): readonly [string, string] | undefined {
   const one = anyResource(scene);
   const other = idOf(
@@ -55,7 +55,7 @@ export function anyTwo(scene: Scene): readonly [string, string] | undefined {
   return other === '' ? undefined : [one, other];
 }
 
-/** The attribute now and then; nothing else is said then. */
+/** Returns the attribute with a random value one time in three, and otherwise no attribute. */
 export function maybe(scene: Scene, name: string, values: readonly string[]): Attributes {
   return scene.chance.chance(1, 3) ? { [name]: pick(scene, values) ?? '' } : {};
 }

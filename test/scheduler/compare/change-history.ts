@@ -1,4 +1,4 @@
-/** What nodes remember of their resources: other results, other places, failures counted. */
+/** Random changes to the operation history of nodes: different results, different locations and fail counts. */
 import { below, elements, loosen, tighten, type Tree } from '../tree.ts';
 import {
   type Change,
@@ -28,7 +28,7 @@ export const historyChanges: readonly Change[] = [
   { name: 'a newer operation', make: addResult },
 ];
 
-/** When the decision is made. */
+/** Returns the time at which the scheduler runs. */
 function nowOf({ root }: Scene): number {
   return Number(root.attributes.get('execution-date'));
 }
@@ -81,7 +81,9 @@ function changeDigest(scene: Scene): boolean {
   return true;
 }
 
-/** What one node remembers is remembered by another: moved by hand, or started twice. */
+/**
+ * Moves or copies a resource's history to another node, as if the resource had been moved manually or started twice.
+ */
 function moveHistory(scene: Scene, isCopied = false): boolean {
   const history = pick(scene, histories(scene));
   const to = pick(
@@ -116,13 +118,14 @@ type Result = {
   readonly more?: Readonly<Record<string, string>>;
 };
 
-/** One result more, newer than all others. */
+/** Appends a result that is newer than all others. */
 function push(scene: Scene, entry: Tree, { task, code = '0', more = {} }: Result): void {
   const calls = elements(entry, 'lrm_rsc_op').map((op) => Number(op.attributes.get('call-id')));
   const call = String(Math.max(0, ...calls.filter((each) => Number.isFinite(each))) + 1);
   const key = `1:1:0:${freshId(scene)}`;
   const status = code === '0' ? '0' : '4';
-  // Said by all or by none: entries of "different nodes" would be ordered by another rule (A2.6.4).
+  // Set `on_node` on all entries or on none. Entries that appear to come from different nodes are sorted by a
+  // different rule (A2.6.4).
   const [neighbour] = elements(entry, 'lrm_rsc_op');
   const node =
     neighbour === undefined ? more['migrate_target'] : neighbour.attributes.get('on_node');
@@ -148,7 +151,7 @@ function addResult(scene: Scene): boolean {
   return true;
 }
 
-/** Told to leave one node for another; what the other says of it is drawn. Instances do not migrate. */
+/** Records a migration to another node, with a random result on the target. Clone instances are not migrated. */
 function migrate(scene: Scene): boolean {
   const movable = new Set(
     topResources(scene)

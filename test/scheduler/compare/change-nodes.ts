@@ -1,4 +1,4 @@
-/** What happens to nodes: leaving, being lost, being told to rest, falling ill. */
+/** Random changes to nodes: leaving, being lost, entering standby and becoming unhealthy. */
 import { elements, type Tree } from '../tree.ts';
 import {
   type Change,
@@ -95,7 +95,7 @@ export const nodeChanges: readonly Change[] = [
   },
 ];
 
-/** Of a full member: remote nodes have no presence of their own. */
+/** Picks the state of a full cluster node. Remote nodes have no membership state of their own. */
 function clusterState(scene: Scene): Tree | undefined {
   return pick(
     scene,

@@ -1,4 +1,4 @@
-/** Cluster options, and defaults of all resources. */
+/** Random changes to cluster options and resource defaults. */
 import { META } from './change-resources.ts';
 import { type Change, pick, type Scene, section, setPair } from './scene.ts';
 

@@ -1,4 +1,4 @@
-/** What an operator does to resources: options, operations, parameters, taking them out. */
+/** Random changes that an operator might make to resources: options, operations, parameters and removal. */
 import { elements, type Tree } from '../tree.ts';
 import {
   type Change,
@@ -17,7 +17,7 @@ type Values = readonly (readonly [name: string, values: readonly string[]])[];
 
 const BOOLEAN = ['true', 'false'];
 
-/** Options that every kind of resource has or hands down. */
+/** Options that every kind of resource has or passes on to its children. */
 export const META: Values = [
   ['target-role', ['Started', 'Stopped', 'Unpromoted', 'Promoted']],
   ['is-managed', BOOLEAN],
@@ -90,7 +90,10 @@ function meta(
   };
 }
 
-/** Unique is said, too: it is the default today, and was not. */
+/**
+ * Allows two instances per node. Also sets `globally-unique` explicitly, because only newer versions default to it in
+ * this case.
+ */
 function placeSeveral(scene: Scene): boolean {
   const of = pick(scene, resources(scene, 'clone', 'master'));
   if (of === undefined) return false;
@@ -149,7 +152,7 @@ function addNeed(scene: Scene): boolean {
   return true;
 }
 
-/** With the constraints that name it, as the schema demands; its history stays. */
+/** Removes a resource and, as the schema requires, the constraints that refer to it. Its history remains. */
 function removeResource(scene: Scene): boolean {
   const victim = pick(scene, topResources(scene));
   if (victim === undefined) return false;

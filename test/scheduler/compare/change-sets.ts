@@ -1,4 +1,4 @@
-/** Constraints between sets of resources. */
+/** Random changes that add constraints with resource sets. */
 import type { Tree } from '../tree.ts';
 import { maybe } from './change-constraints.ts';
 import {
@@ -53,7 +53,7 @@ export const setChanges: readonly Change[] = [
   },
 ];
 
-/** Puts one to `most` sets into `constraint`, of resources that stand in none of the others. */
+/** Adds between one and `most` disjoint resource sets to `constraint`. */
 function add(
   scene: Scene,
   constraint: Tree,

@@ -1,4 +1,4 @@
-/** Which changes are made to a recorded cluster: drawn from a seed. */
+/** Selects random changes to a recorded cluster, determined by a seed. */
 import { prng } from '@holdfast/base';
 import { loosen, tighten, type Tree } from '../tree.ts';
 import type { Base } from './bases.ts';
@@ -10,10 +10,10 @@ import { resourceChanges } from './change-resources.ts';
 import { setChanges } from './change-sets.ts';
 import type { Change } from './scene.ts';
 
-/** A change and the seed of its own choices: it does the same whichever others are left out. */
+/** A change with its own seed, so that it behaves the same regardless of which other changes are omitted. */
 export type Drawn = { readonly change: Change; readonly seed: number };
 
-/** By room, so that a room with many small changes is not met more often. */
+/** A category is chosen first, so that categories with many small changes are not selected more often. */
 const ROOMS: readonly (readonly Change[])[] = [
   nodeChanges,
   optionChanges,
@@ -36,7 +36,7 @@ export function draw(seed: number, countMax: number): readonly Drawn[] {
   }).flat();
 }
 
-/** The recorded cluster after all of it. */
+/** Returns a copy of the recorded cluster with all the changes applied. */
 export function changed({ root }: Base, drawn: readonly Drawn[]): Tree {
   const copy = loosen(tighten(root));
   for (const [index, { change, seed }] of drawn.entries()) {

@@ -1,4 +1,4 @@
-/** One input, both engines, what differs and is not explained by the version. */
+/** Runs both schedulers on one input and reports the differences that the Pacemaker version does not explain. */
 import { errorMessage } from '@holdfast/base';
 import { simulate } from '@holdfast/scheduler';
 import type { Tree } from '../tree.ts';
@@ -10,15 +10,15 @@ import { askReference, type Outcome } from './reference.ts';
 export type Compared =
   | { readonly kind: 'refused' }
   | { readonly kind: 'same' }
-  /** Named in the table of known differences. */
+  /** The difference is listed in the table of known differences. */
   | { readonly kind: 'known'; readonly name: string }
   | { readonly kind: 'different'; readonly differences: readonly Difference[] };
 
 export type Asked = {
   readonly root: Tree;
-  /** Where files may be written; one comparison at a time. */
+  /** Working directory, which only one comparison may use at a time. */
   readonly folder: string;
-  /** What is looked at; the others differ because of the version. */
+  /** The levels to compare. The others are known to differ between versions. */
   readonly levels?: readonly Level[];
 };
 
@@ -42,7 +42,7 @@ export async function compare({ root, folder, levels = LEVELS }: Asked): Promise
   return { kind: 'known', name: first === undefined ? '' : (known(first, root) ?? '') };
 }
 
-/** What we say; a sentence where the engine breaks. */
+/** Returns Holdfast's result, or an error message if the scheduler throws. */
 function decide(text: string, wantsSummary: boolean): Outcome | string {
   try {
     return simulate(text, {

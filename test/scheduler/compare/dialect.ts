@@ -1,6 +1,6 @@
 /**
- * A recorded CIB in the words that the installed `crm_simulate` (2.1.5) knows. Both engines are given
- * the same text; the newer words mean the same to ours (docs/spec/scheduler-b.md, B0.3 and B10.3).
+ * Translates a recorded CIB to the syntax that the installed `crm_simulate` (2.1.5) understands. Both schedulers get
+ * the same text, and Holdfast treats the old and new names alike (docs/spec/scheduler-b.md, B0.3 and B10.3).
  */
 import { below, elements, type Tree } from '../tree.ts';
 
@@ -12,11 +12,11 @@ const OLDER_NAMES: ReadonlyMap<string, string> = new Map([
   ['cancel-removed-actions', 'stop-orphan-actions'],
 ]);
 
-/** The newest that 2.1.5 takes; below 3.0.13 it would read failures by their old names. */
+/** The newest feature set that 2.1.5 accepts. Below 3.0.13, it would read failures under their legacy names. */
 const FEATURE_SET = '3.16.1';
 const SCHEMA = 'pacemaker-3.9';
 
-/** Changes `root` in place. */
+/** Translates `root` in place. */
 export function speakOlder(root: Tree): void {
   root.attributes.set('crm_feature_set', FEATURE_SET);
   if (/^pacemaker-[34]\./.test(root.attributes.get('validate-with') ?? '')) {
@@ -30,7 +30,10 @@ export function speakOlder(root: Tree): void {
   fenceTogether(root);
 }
 
-/** Old histories have none, and 2.1.5 then looks for the operation by the entry's id. */
+/**
+ * Adds `operation_key` to old history entries that lack it. Otherwise 2.1.5 identifies the operation by the entry's
+ * ID.
+ */
 function nameOperations(history: Tree): void {
   for (const { attributes } of elements(history, 'lrm_rsc_op')) {
     if (attributes.has('operation_key')) continue;
@@ -40,7 +43,7 @@ function nameOperations(history: Tree): void {
   }
 }
 
-/** Its default is true today and was false then: it is said. */
+/** Sets `concurrent-fencing=true` unless it is configured, because the default is true now but was false in 2.1.5. */
 function fenceTogether(root: Tree): void {
   const options = below(root).find(({ tree }) => tree.name === 'crm_config')?.tree;
   if (options === undefined) return;

@@ -1,11 +1,11 @@
-/** What two engines said about one input, side by side, as the scorer of the recorded cases does it. */
+/** Compares the output of two schedulers for one input, in the same way as the scorer of the recorded cases. */
 import type { Outcome } from './reference.ts';
 
-/** From what matters most to what matters least. */
+/** Comparison levels, from most to least important. */
 export const LEVELS = ['action', 'edge', 'score', 'summary', 'status'] as const;
 export type Level = (typeof LEVELS)[number];
 
-/** One line that only one of them has. */
+/** A line that appears in only one of the two outputs. */
 export type Difference = {
   readonly level: Level;
   readonly by: 'ours' | 'reference';
@@ -32,7 +32,7 @@ function linesOf({ dot, scores, summary }: Outcome): Readonly<Record<Level, read
   };
 }
 
-/** `"web_start_0 haone" [ style=bold color="green" fontcolor="black"]` as `web_start_0 haone`. */
+/** Converts `"web_start_0 haone" [ style=bold color="green" fontcolor="black"]` to `web_start_0 haone`. */
 function actionText(line: string): string {
   const [, name = line, style = '', font = ''] =
     /"(.*?)" \[ ?style ?= ?(\w+) .*fontcolor="(\w+)"/.exec(line) ?? [];
@@ -45,12 +45,15 @@ function edgeText(line: string): string {
   return `${first} -> ${then}${style === 'bold' ? '' : ' (not waited for)'}`;
 }
 
-/** What has no node gets no promotion; how that is said changed between versions. */
+/**
+ * Returns true for a score line. Promotion scores of unassigned instances are skipped because their wording differs
+ * between versions.
+ */
 function isScore(line: string): boolean {
   return line.includes(' score ') && !/promotion score (on none|\(inactive\)):/.test(line);
 }
 
-/** The name of the printing function changed between versions. */
+/** Normalizes a score line and removes its function name prefix, which differs between versions. */
 function scoreText(line: string): string {
   return line
     .trim()
@@ -69,7 +72,7 @@ function sections(summary: string): { decided: readonly string[]; others: readon
   };
 }
 
-/** Texts that mean the same in both versions (docs/spec/scheduler-b.md, B10.3). */
+/** Normalizes wording that differs between versions but has the same meaning (docs/spec/scheduler-b.md, B10.3). */
 function newerWords(line: string): string {
   return line
     .replace(/\s+/g, ' ')
@@ -82,7 +85,7 @@ function newerWords(line: string): string {
     .trim();
 }
 
-/** The lines of `some` beyond those `others` has as often. */
+/** Returns the multiset difference: the lines of `some` that are not matched by a line of `others`. */
 function extra(some: readonly string[], others: readonly string[]): readonly string[] {
   const left = new Map<string, number>();
   for (const line of others) left.set(line, (left.get(line) ?? 0) + 1);

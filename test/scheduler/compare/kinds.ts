@@ -1,10 +1,13 @@
-/** Differences that look alike, whatever the resources and nodes are called. */
+/** Groups similar differences, ignoring resource and node names. */
 import { type Difference, LEVELS } from './judge.ts';
 
 const TASKS =
   /_(pre_notify_\w+?|post_notify_\w+?|confirmed-\w+?|monitor|start|stop|promote|demote|running|stopped|promoted|demoted|migrate_to|migrate_from|clear_failcount|delete|reload-agent|notify)_(\d+)/;
 
-/** The gravest level that differs, and its lines without names: equal for differences of one kind. */
+/**
+ * Returns a key that is equal for differences of the same kind. It consists of the most important level that differs
+ * and its lines with names removed.
+ */
 export function kindOf(differences: readonly Difference[]): string {
   const level = LEVELS.find((each) => differences.some((one) => one.level === each)) ?? 'action';
   const lines = differences

@@ -1,10 +1,13 @@
-/** Where the installed version decides unlike the recorded, newer one: named, so that nobody looks twice. */
+/**
+ * Lists the known differences between the installed Pacemaker version and the newer, recorded one, so that they need
+ * not be investigated again.
+ */
 import { below, elements, type Tree } from '../tree.ts';
 import type { Difference } from './judge.ts';
 
 type Known = {
   readonly name: string;
-  /** The rule of docs/spec, or the recorded cases, that say so. */
+  /** The rule in docs/spec, or the recorded cases, that justify the difference. */
   readonly reason: string;
   readonly explains: (difference: Difference, root: Tree) => boolean;
 };
@@ -44,7 +47,7 @@ type KnownInput = {
   readonly isIn: (root: Tree, differences: readonly Difference[]) => boolean;
 };
 
-/** What a smallest input holds, when nothing else is left that could make the difference. */
+/** Known differences that are recognized by a pattern in the minimized input, where no other cause remains. */
 const KNOWN_INPUTS: readonly KnownInput[] = [
   {
     name: 'mandatory colocations first',
@@ -92,7 +95,10 @@ const KNOWN_INPUTS: readonly KnownInput[] = [
   },
 ];
 
-/** Are all actions that differ those of clones, and does the reference stop what stays with us? */
+/**
+ * Returns true if all differing actions belong to clones, and Pacemaker stops an instance that Holdfast leaves in
+ * place.
+ */
 function movesMoreInstances(root: Tree, differences: readonly Difference[]): boolean {
   const actions = differences.filter(({ level }) => level === 'action');
   const isOfClone = ({ line }: Difference): boolean =>
@@ -116,7 +122,7 @@ function hasRole(colocation: Tree): boolean {
   );
 }
 
-/** Does the way from dependents to primaries lead back to where it began? */
+/** Returns true if the colocations form a cycle from dependents to primaries. */
 function hasCircle(root: Tree): boolean {
   const primaries = new Map<string, string[]>();
   for (const { tree } of below(root)) {
@@ -134,7 +140,9 @@ function hasCircle(root: Tree): boolean {
   return [...primaries.keys()].some((each) => leadsTo(each, each, new Set()));
 }
 
-/** Who is to be with whom: in sets each member with those before it, and with all later sets. */
+/**
+ * Returns the colocated pairs. In sets, each member is colocated with the members before it and with all later sets.
+ */
 function pairsOf(colocation: Tree): readonly (readonly [dependent: string, primary: string])[] {
   const { attributes } = colocation;
   const [dependent, primary] = [attributes.get('rsc'), attributes.get('with-rsc')];
@@ -149,7 +157,7 @@ function pairsOf(colocation: Tree): readonly (readonly [dependent: string, prima
   );
 }
 
-/** Is a resource the dependent of a mandatory colocation and of a finite one? */
+/** Returns true if a resource is the dependent of both a mandatory and an optional colocation. */
 function hasBothColocations(root: Tree): boolean {
   const kinds = new Map<string, Set<boolean>>();
   for (const { tree } of below(root)) {
@@ -166,7 +174,7 @@ function hasBothColocations(root: Tree): boolean {
   return [...kinds.values()].some(({ size }) => size > 1);
 }
 
-/** The group that has the resource as its member, else itself. */
+/** Returns the ID of the group that contains the resource, or the resource's own ID if there is none. */
 function topOf(root: Tree, id: string): string {
   const isMember = (tree: Tree): boolean =>
     elements(tree, 'primitive').some(({ attributes }) => attributes.get('id') === id);
@@ -184,7 +192,10 @@ function isStopBeforeEarlierStart(line: string, root: Tree): boolean {
   });
 }
 
-/** `web:0 allocation score on haone: 5`, also where the instances have no numbers. */
+/**
+ * Returns true if a line such as `web:0 allocation score on haone: 5` refers to part of a clone or bundle, with or
+ * without an instance number.
+ */
 function isInCollective(line: string, root: Tree): boolean {
   const id = line.split(' ')[0] ?? '';
   return below(root).some(
@@ -198,7 +209,7 @@ function isInCollective(line: string, root: Tree): boolean {
   );
 }
 
-/** `web:0_start_0 haone -> web:2_start_0 hathree`. */
+/** Returns true for an edge between instances of one clone, such as `web:0_start_0 haone -> web:2_start_0 hathree`. */
 function isBetweenInstances(line: string): boolean {
   const [, one, task, other, again] =
     /^(\S+?)(?::\d+)?_(start|stop|monitor)_0 .* -> (\S+?)(?::\d+)?_(start|stop)_0 /.exec(
@@ -207,7 +218,7 @@ function isBetweenInstances(line: string): boolean {
   return one !== undefined && one === other && (task === again || task === 'monitor');
 }
 
-/** Why the difference of that name is none of ours. */
+/** Returns the reason why the named difference is not a Holdfast bug. */
 export function reasonOf(name: string): string {
   return [...KNOWN, ...KNOWN_INPUTS].find((each) => each.name === name)?.reason ?? '';
 }
@@ -220,7 +231,10 @@ export function knownInput(smallest: Tree, differences: readonly Difference[]): 
   return KNOWN_INPUTS.find(({ isIn }) => isIn(smallest, differences))?.name;
 }
 
-/** Differences that are gone when instances have no numbers: another one of the same clone was chosen. */
+/**
+ * Returns true if the differences disappear without instance numbers, which means that a different instance of the
+ * same clone was chosen.
+ */
 export function isAnotherInstance(differences: readonly Difference[]): boolean {
   const by = (who: Difference['by']): string =>
     differences

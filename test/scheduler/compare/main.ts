@@ -1,6 +1,6 @@
 /**
- * `npm run compare:scheduler`: recorded clusters, changed as operators and accidents change them, decided
- * by us and by the installed `crm_simulate`. What differs is made as small as it can be, and told by kind.
+ * Entry point of `npm run compare:scheduler`. Applies random operator changes and failures to recorded clusters, and
+ * schedules them with both Holdfast and the installed `crm_simulate`. Differences are minimized and reported by kind.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -44,7 +44,7 @@ type Choice = {
   readonly runs: number;
   readonly seed: number;
   readonly words: ProgramOptions<keyof typeof KINDS>;
-  /** The reference's. */
+  /** Version of the installed `crm_simulate`. */
   readonly version: string;
 };
 
@@ -89,7 +89,7 @@ function keep(folder: string, findings: readonly Finding[]): void {
   }
 }
 
-/** The same clusters unchanged, with the options operators use. */
+/** Compares the unchanged clusters under the what-if options that operators use. */
 async function tellWhatIf(bases: readonly Base[], folder: string, choice: Choice): Promise<void> {
   const { runs } = choice;
   let [alike, refused] = [0, 0];

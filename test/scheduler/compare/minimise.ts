@@ -1,14 +1,14 @@
-/** The smallest input that still differs: fewer changes first, then fewer elements. */
+/** Minimizes an input that shows a difference, first by dropping changes and then by removing elements. */
 import { elements, loosen, tighten, type Tree } from '../tree.ts';
 import type { Base } from './bases.ts';
 import { changed, type Drawn } from './change.ts';
 
-/** Is the difference still there? */
+/** Returns true if the input still shows the difference. */
 export type Differs = (root: Tree) => Promise<boolean>;
 
 const PASSES = 2;
 
-/** Leaves out, one after the other, each change that is not needed. */
+/** Tries to drop each change in turn, and returns those that are needed. */
 export async function fewerChanges(
   base: Base,
   drawn: readonly Drawn[],
@@ -23,7 +23,7 @@ export async function fewerChanges(
   return left;
 }
 
-/** Takes out elements, outer ones and many at once first, until hardly one can be missed. */
+/** Removes elements until nearly all remaining ones are needed, starting with outer elements and large chunks. */
 export async function fewerElements(root: Tree, differs: Differs): Promise<Tree> {
   const copy = loosen(tighten(root));
   for (let pass = 0; pass < PASSES; pass += 1) await shrink(copy, () => differs(copy));

@@ -1,10 +1,10 @@
-/** The installed `crm_simulate`, asked as its own regression suite asks it. */
+/** Runs the installed `crm_simulate` in the same way as Pacemaker's regression suite does. */
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export type Outcome = {
-  /** In Graphviz' language: actions and what they wait for. */
+  /** The actions and their dependencies, in Graphviz format. */
   readonly dot: string;
   readonly scores: string;
   readonly summary: string;
@@ -29,7 +29,7 @@ function run(args: readonly string[], folder: string): Promise<Ended> {
   });
 }
 
-/** Its version, undefined where the program is absent. */
+/** Returns the version of `crm_simulate`, or undefined if it is not installed. */
 export async function referenceVersion(folder: string): Promise<string | undefined> {
   const { ok, out } = await run(['--version'], folder);
   return ok ? /\d+\.\d+\.\d+/.exec(out)?.[0] : undefined;
@@ -37,15 +37,15 @@ export async function referenceVersion(folder: string): Promise<string | undefin
 
 export type Question = {
   readonly text: string;
-  /** Where files may be written; one question at a time. */
+  /** Working directory, which only one call may use at a time. */
   readonly folder: string;
-  /** The summary costs a second run. */
+  /** Whether to produce the summary, which requires a second run. */
   readonly wantsSummary?: boolean;
-  /** What is to be pretended. */
+  /** Additional options that inject simulated events. */
   readonly options?: readonly string[];
 };
 
-/** Undefined where it refuses the input, or calls its own decision invalid. */
+/** Returns Pacemaker's result, or undefined if it rejects the input or reports an invalid transition. */
 export async function askReference({
   text,
   folder,

@@ -1,4 +1,4 @@
-/** Many drawn inputs, two at a time; what differs is gathered by kind. */
+/** Compares many random inputs, two at a time, and groups the differences by kind. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { prng } from '@holdfast/base';
@@ -35,9 +35,9 @@ export type Plan = {
   readonly runs: number;
   readonly seed: number;
   readonly changesMax: number;
-  /** Elements are taken out, too: some hundred questions for each kind. */
+  /** Whether to also remove elements, which takes several hundred scheduler runs for each kind. */
   readonly isMinimised: boolean;
-  /** Told of the first of each kind, as soon as it is small. */
+  /** Called with the first finding of each kind, as soon as it has been minimized. */
   readonly onFinding: (finding: Finding) => void;
 };
 
@@ -48,7 +48,7 @@ type Tally = {
   same: number;
   readonly known: Map<string, number>;
   readonly findings: Map<string, Finding>;
-  /** By base: the levels on which the installed version gives the recorded result. */
+  /** For each base cluster, the levels at which the installed version reproduces the recorded result. */
   readonly trusted: Map<string, Promise<readonly Level[]>>;
 };
 
@@ -102,7 +102,7 @@ type Suspect = {
   readonly ask: (root: Tree, among?: readonly Level[]) => Promise<Compared>;
 };
 
-/** Makes it smaller, and puts it to its kind; only the first of a kind is made as small as can be. */
+/** Reduces a difference and files it under its kind. Only the first finding of a kind is fully minimized. */
 async function examine(
   { plan, base, drawn, ask }: Suspect,
   found: readonly Difference[],

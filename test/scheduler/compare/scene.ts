@@ -1,18 +1,18 @@
-/** A CIB being changed: where its parts are, and how something is put there that its schema allows. */
+/** Helpers for modifying a CIB: they locate its sections and add elements that its schema allows. */
 import type { Prng } from '@holdfast/base';
 import { below, elements, type Tree } from '../tree.ts';
 
 export type Scene = {
   readonly root: Tree;
   readonly chance: Prng;
-  /** The next number for an id of something new. */
+  /** Counter for the IDs of new elements. */
   next: number;
 };
 
-/** One thing that could have happened to a cluster, or that its operator could have done. */
+/** One possible cluster event or operator action. */
 export type Change = {
   readonly name: string;
-  /** Changes the scene in place; false where there is nothing to do it to. */
+  /** Modifies the scene in place. Returns false if the change is not applicable. */
   readonly make: (scene: Scene) => boolean;
 };
 
@@ -31,7 +31,7 @@ export function element(name: string, attributes: Readonly<Record<string, string
   return { name, attributes: new Map(Object.entries(attributes)), children: [] };
 }
 
-/** `configuration`'s or `cib`'s part of that name, made where it is missing. */
+/** Returns the named section of `configuration` or `cib`, creating it if it is missing. */
 export function section({ root }: Scene, name: string): Tree {
   const found = below(root).find(({ tree }) => tree.name === name)?.tree;
   if (found !== undefined) return found;
@@ -47,7 +47,7 @@ export function resources(scene: Scene, ...kinds: readonly string[]): readonly T
     .filter(({ name }) => RESOURCES.has(name) && (kinds.length === 0 || kinds.includes(name)));
 }
 
-/** Those at the top: constraints name them. */
+/** Returns the top-level resources, to which constraints refer. */
 export function topResources(scene: Scene): readonly Tree[] {
   return elements(section(scene, 'resources')).filter(({ name }) => RESOURCES.has(name));
 }
@@ -68,7 +68,7 @@ export function nameOf(node: Tree | undefined): string {
   return node?.attributes.get('uname') ?? idOf(node);
 }
 
-/** Sets one value in the first set of that kind which holds always; `kind`: `meta_attributes`, …. */
+/** Sets a value in the first unconditional set of the given `kind`, such as `meta_attributes`. */
 export function setPair(
   scene: Scene,
   { of, kind }: { readonly of: Tree; readonly kind: string },
@@ -90,7 +90,7 @@ export function setPair(
   }
 }
 
-/** A node's transient attribute, as its own daemon would write it. */
+/** Sets a transient node attribute as the node's own daemon would. */
 export function setTransient(scene: Scene, state: Tree, name: string, value: string): void {
   let [attributes] = elements(state, 'transient_attributes');
   if (attributes === undefined) {

@@ -1,4 +1,7 @@
-/** What operators ask `simulate`: a node that goes, a monitor that fails, a ticket that is lost. */
+/**
+ * Compares the what-if queries that operators run with `simulate`, such as a lost node, a failed monitor or a revoked
+ * ticket.
+ */
 import { type Prng, prng } from '@holdfast/base';
 import { readCib } from '@holdfast/cib';
 import {
@@ -12,11 +15,11 @@ import { type Base, textOf } from './bases.ts';
 import { type Difference, judge } from './judge.ts';
 import { askReference, type Outcome } from './reference.ts';
 
-/** One question, in the reference's words and in ours. */
+/** One simulated event, both as a `crm_simulate` option and in Holdfast's form. */
 export type Pretence = {
   readonly words: readonly [option: string, value: string];
   readonly injection?: WhatIfInjection;
-  /** Of an operation that fails when it is done. */
+  /** Specification of an operation that fails when it is executed. */
   readonly failing?: string;
 };
 
@@ -27,7 +30,7 @@ const TICKET: Pretence = {
 
 export type Answer = {
   readonly words: string;
-  /** Undefined where the reference refuses. */
+  /** Undefined if Pacemaker rejects the input. */
   readonly differences: readonly Difference[] | undefined;
 };
 
@@ -36,7 +39,7 @@ export async function askWhatIf(base: Base, seed: number, folder: string): Promi
   const first = drawPretence(base.root, chance);
   const second = chance.chance(1, 2) ? [drawPretence(base.root, chance)] : [];
   const asked = [first, ...second];
-  // Quorum is heard of only beside something else.
+  // `crm_simulate` applies the quorum option only in combination with another injected event.
   if (asked.every(({ words }) => ['--quorum', '--op-fail'].includes(words[0]))) asked.push(TICKET);
   const options = asked.flatMap(({ words }) => words);
   const text = textOf(base.root);

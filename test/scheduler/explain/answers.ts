@@ -1,10 +1,13 @@
-/** What an operator reads. The only place that asks why: all else in this folder has the words alone. */
+/**
+ * Produces the explanations that an operator reads. This is the only module in this directory that requests them from
+ * the scheduler; all others see only their text.
+ */
 import { assert } from '@holdfast/base';
 import { explainText, scheduleAnswer } from '@holdfast/scheduler';
 import type { Tree } from '../tree.ts';
 import { simulated } from './decision.ts';
 
-/** The short answer, and that of `--all`; of a node there is the short one only. */
+/** Returns the short explanation and that of `--all`. A node has only the short one. */
 export function answersAbout(root: Tree, name: string): readonly [short: string, all: string] {
   const { ledger } = simulated(root, true);
   assert(ledger !== undefined, 'it was asked for');

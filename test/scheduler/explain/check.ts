@@ -1,4 +1,4 @@
-/** Asks why in many clusters, and counts what was not true, by kind. */
+/** Requests explanations in many clusters, and counts the false statements by kind. */
 import { prng } from '@holdfast/base';
 import { draw, changed } from '../compare/change.ts';
 import { treesIn } from '../fuzz-run.ts';
@@ -10,9 +10,9 @@ import { Experiment } from './experiment.ts';
 import { judge } from './judge.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Asked of one cluster: many are better than much of one. */
+/** Maximum number of resources to explain per cluster. Covering many clusters is better than covering one in depth. */
 const ASKED_MAX = 5;
-/** Larger documents take the time of hundreds of others. */
+/** Maximum number of XML elements. A larger CIB takes as long as hundreds of small ones. */
 const ELEMENTS_MAX = 400;
 
 export type JudgedLine = { readonly line: string; readonly verdict: Verdict };
@@ -21,9 +21,9 @@ export type JudgedAnswer = {
   readonly seed: number;
   readonly subject: string;
   readonly isOfNode: boolean;
-  /** The short answer, and that of `--all`. */
+  /** The short explanation and that of `--all`. */
   readonly texts: readonly [short: string, all: string];
-  /** A line that says several things is here once for each. */
+  /** One entry per claim, so a line that makes several claims appears several times. */
   readonly lines: readonly JudgedLine[];
 };
 
@@ -37,7 +37,7 @@ function sizeOf({ children }: Tree): number {
   return children.reduce((sum, child) => sum + ('kind' in child ? 0 : sizeOf(child)), 1);
 }
 
-/** The cluster of a seed: a recorded one, every second time changed by chance. */
+/** Returns the recorded cluster for a seed. For odd seeds, random changes are applied to it. */
 export function clusterOf(clusters: readonly Tree[], seed: number): Tree {
   const root = clusters[prng(seed).below(clusters.length)];
   if (root === undefined) throw new Error('there are no recorded clusters');
@@ -45,7 +45,7 @@ export function clusterOf(clusters: readonly Tree[], seed: number): Tree {
   return changed(base, seed % 2 === 0 ? [] : draw(seed, 3));
 }
 
-/** Asks about some resources of a cluster, and about one of its nodes that take nothing. */
+/** Checks the explanations for several resources of a cluster and for one of its unavailable nodes. */
 export function checkCluster(root: Tree, seed: number): readonly JudgedAnswer[] {
   const experiment = new Experiment(root);
   const { resources, nodes, isUsable } = experiment.before;

@@ -1,18 +1,20 @@
-/** What the lines of an answer claim, as a reader would understand them. No line is passed over. */
+/** Parses the lines of an explanation into the claims that a reader would take from them. No line is skipped. */
 import { readCommand } from './commands.ts';
 import { scoreOf } from './decision.ts';
 import type { NamedElement } from './elements.ts';
 import { type Phrase, readPhrase, readPhrases } from './phrases.ts';
 
-/** What would be so without the causes of a line. `node` or `resource` is empty where it is about none. */
+/**
+ * The outcome that would hold without the causes named in a line. `node` or `resource` is empty if it does not apply.
+ */
 export type Goal = {
   readonly kind:
     | 'runs'
-    /** One more instance of it, where it is cloned. */
+    /** For a cloned resource, one more instance runs. */
     | 'part-runs'
     | 'may-run-there'
     | 'is-there'
-    /** Its score there is as high as where it is now. */
+    /** The resource's score on that node is as high as on its current node. */
     | 'as-good'
     | 'may-be-promoted'
     | 'managed'
@@ -36,19 +38,19 @@ export type ClaimBody =
       readonly isEnough: boolean;
     }
   | ({
-      /** So much of the score, or of the promotion score, comes from the cause. */
+      /** The cause contributes `amount` to the score or the promotion score. */
       readonly kind: 'term';
       readonly sum: SumKind;
       readonly amount: number;
       readonly phrase: Phrase;
-      /** With and without it, where the line tells that. */
+      /** The scores with and without the cause, if the line states them. */
       readonly tried: readonly number[] | undefined;
     } & Place)
-  /** Its score there, and where it is: the two numbers, or none where they are said to be equal. */
+  /** `scores` holds the score on that node and on the chosen node, or is empty if they are claimed to be equal. */
   | ({ readonly kind: 'weaker'; readonly scores: readonly number[] } & Place)
   | ({ readonly kind: 'below-zero'; readonly score: number } & Place)
   | ({ readonly kind: 'less-promoted'; readonly other: string; readonly scores: number[] } & Place)
-  /** Where things are and will be, and what is done: words that name no cause. */
+  /** Statements about current and future placement and about actions, which name no cause. */
   | { readonly kind: 'state' | 'node-state'; readonly subject: string; readonly words: string }
   | { readonly kind: 'part'; readonly part: string; readonly words: string }
   | { readonly kind: 'fence'; readonly node: string; readonly op: string }
@@ -62,7 +64,7 @@ export type ClaimBody =
 
 export type Claim = ClaimBody & { readonly line: string };
 
-/** What the lines before have said. */
+/** Context established by the preceding lines. */
 type Context = { subject: string; sum: SumKind; action: string; goal: Goal | undefined };
 type Reader = (words: readonly (string | undefined)[], context: Context) => readonly ClaimBody[];
 

@@ -1,4 +1,4 @@
-/** What the commands that an answer offers do to a CIB. */
+/** Models the effect on a CIB of the commands that an explanation suggests. */
 import { below, elements, type Tree } from '../tree.ts';
 import { idOf, nameOf, nodes, resources, type Scene, section } from '../compare/scene.ts';
 import { withoutInstance } from './decision.ts';
@@ -40,7 +40,7 @@ const COMMANDS: readonly (readonly [form: string, read: Reader])[] = [
   ['resource (move|ban) @ @', ([verb, id = '', node = '']) => move(id, node, verb === 'ban')],
 ];
 
-/** Undefined: the checker does not know the command. */
+/** Returns the change that a command makes, or undefined if the checker does not know the command. */
 export function readCommand(text: string): NamedElement | undefined {
   for (const [form, read] of COMMANDS) {
     const match = new RegExp(`^crm ${form.replaceAll('@', '(\\S+)')}$`).exec(text);
@@ -49,12 +49,12 @@ export function readCommand(text: string): NamedElement | undefined {
   return undefined;
 }
 
-/** The shell refuses a node that is not configured as one. */
+/** Returns true if the node is configured. The shell rejects any other node name. */
 function isKnown(scene: Scene, node: string): boolean {
   return nodes(scene).some((each) => nameOf(each) === node);
 }
 
-/** A cloned resource is started, managed and moved as its clone. */
+/** Returns the resource that a command acts on. A cloned resource is started, managed and moved through its clone. */
 function targetOf(scene: Scene, id: string): Tree | undefined {
   const own = resourceCalled(scene, id);
   return (
@@ -62,7 +62,7 @@ function targetOf(scene: Scene, id: string): Tree | undefined {
   );
 }
 
-/** Sets the first of `names`; what says any of them inside goes. */
+/** Sets the first of `names` on the resource, after removing all of them from it and its children. */
 function wholeMeta(id: string, names: readonly string[], value: string): NamedElement {
   return {
     key: '',
@@ -80,7 +80,7 @@ function wholeMeta(id: string, names: readonly string[], value: string): NamedEl
   };
 }
 
-/** Fail counts go, and the history wherever something did not end as expected. */
+/** Removes the fail counts, and the history on every node where an operation had an unexpected result. */
 function cleanup(id: string, node: string): NamedElement {
   return {
     key: '',
@@ -98,7 +98,7 @@ function cleanup(id: string, node: string): NamedElement {
   };
 }
 
-/** Without an id: all that any history knows. */
+/** Returns the primitives that a cleanup affects. If `id` is empty, these are all resources that have a history. */
 function cleanedResources(scene: Scene, id: string): readonly string[] {
   const [root, kind] =
     id === '' ? [scene.root, 'lrm_resource'] : [resourceCalled(scene, id), 'primitive'];
@@ -110,7 +110,10 @@ function cleanedResources(scene: Scene, id: string): readonly string[] {
   ];
 }
 
-/** The third field of the transition key is the exit code that was expected. */
+/**
+ * Returns true if an operation had an unexpected result. The third field of the transition key is the expected exit
+ * code.
+ */
 function isUnexpected({ attributes }: Tree): boolean {
   const status = Number(attributes.get('op-status'));
   const expected = attributes.get('transition-key')?.split(':')[2] ?? '0';
@@ -123,7 +126,7 @@ function clear(id: string): NamedElement {
   return { key: '', change: (scene) => remove(section(scene, 'constraints'), isManual) };
 }
 
-/** Each takes back what the other has said. */
+/** Models `move` and `ban`, each of which removes the constraint created by the other. */
 function move(id: string, node: string, isBan: boolean): NamedElement {
   return {
     key: '',

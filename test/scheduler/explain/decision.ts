@@ -1,4 +1,4 @@
-/** A cluster that is decided and not asked why: what comes of it, and the scores that it rests on. */
+/** Schedules a cluster without explanations, and exposes the result and the scores on which it is based. */
 import { assert } from '@holdfast/base';
 import { readCibElement } from '@holdfast/cib';
 import { scheduleTimeOf, simulateWhatIf, type WhatIfResult } from '@holdfast/scheduler';
@@ -10,39 +10,39 @@ import {
 } from '@holdfast/status';
 import { tighten, type Tree } from '../tree.ts';
 
-/** `db:0` is an instance of `db`. */
+/** Removes the instance number, so that `db:0` becomes `db`. */
 export function withoutInstance(resource: string): string {
   return resource.replace(/:\d+$/, '');
 }
 
-/** A primitive, or an instance of one. */
+/** The decision for a primitive or for one of its instances. */
 export type DecidedPart = {
   readonly id: string;
   readonly isManaged: boolean;
   readonly now: readonly string[];
   readonly next: readonly string[];
   readonly isPromoted: boolean;
-  /** It is to stop somewhere, and that is not done. */
+  /** The resource must stop on some node, but the stop cannot be executed. */
   readonly isStuck: boolean;
 };
 
 export type Decision = {
-  /** What can be asked about: everything configured, and what is left of things that were. */
+  /** The resources that can be explained: all configured ones and all orphans. */
   readonly resources: readonly string[];
   readonly nodes: readonly string[];
-  /** Of a resource; `db` stands for all its instances, `db:0` for one. */
+  /** Returns the parts of a resource. `db` selects all its instances, and `db:0` a single one. */
   readonly partsOf: (resource: string) => readonly DecidedPart[];
-  /** Where the resource, or any instance or part of it, will run. */
+  /** Returns the nodes on which the resource, or any of its instances or parts, will run. */
   readonly placesOf: (resource: string) => readonly string[];
   readonly hasInstances: (resource: string) => boolean;
-  /** Undefined: the node is not in question at all. */
+  /** Returns the resource's score on the node, or undefined if the node is not a candidate. */
   readonly scoreOn: (resource: string, node: string) => number | undefined;
-  /** Of the best instance there. */
+  /** Returns the highest promotion score of any instance on the node. */
   readonly promotionScoreOn: (clone: string, node: string) => number | undefined;
   readonly isUsable: (node: string) => boolean;
-  /** `reboot`, `off`; undefined: it is not fenced. */
+  /** Returns the fencing action, `reboot` or `off`, or undefined if the node is not fenced. */
   readonly fenceOf: (node: string) => string | undefined;
-  /** The transition, as `crm simulate --save-dotfile` writes it. */
+  /** Returns the transition graph as `crm simulate --save-dotfile` writes it. */
   readonly dot: () => string;
 };
 
@@ -76,7 +76,7 @@ export function decide(root: Tree): Decision {
       const [found] = named(resource);
       if (found?.variant === 'clone' || found?.variant === 'bundle')
         return collectiveScores(scores()).get(`${found.id} ${name}`);
-      // A group goes where its first member goes.
+      // A group is placed with its first member.
       const deciding = found?.variant === 'group' ? (found.children[0] ?? found) : found;
       return deciding?.allowed.get(node(name)?.id ?? '')?.score;
     },
@@ -108,7 +108,10 @@ function primitivesBelow(resources: readonly ClusterResource[]): readonly Cluste
   return everyResourcePart(resources).filter(({ variant }) => variant === 'primitive');
 }
 
-/** It will run where it is and is not stopped, and where it is started. */
+/**
+ * Returns the decision for each primitive. It will run on the nodes where it is active and not stopped, and on those
+ * where it is started.
+ */
 function decidedParts({ cluster, work }: Calculation): ReadonlyMap<ClusterResource, DecidedPart> {
   const actions = work.actions.filter(({ task }) => /^(start|stop|promote|demote)$/.test(task));
   return new Map(
@@ -132,7 +135,10 @@ function decidedParts({ cluster, work }: Calculation): ReadonlyMap<ClusterResour
   );
 }
 
-/** Of clones and bundles, as they are printed before their instances are placed: by resource and node. */
+/**
+ * Returns the scores of clones and bundles as printed before their instances are assigned, keyed by resource and
+ * node.
+ */
 function collectiveScores(text: string): ReadonlyMap<string, number> {
   const lines = text.matchAll(
     /^pcmk__(?:clone|bundle)_assign: (\S+) allocation score on (\S+): (\S+)$/gm,

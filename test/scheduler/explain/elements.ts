@@ -1,4 +1,7 @@
-/** What a line of an answer can name of the input, and the smallest change that takes exactly that away. */
+/**
+ * The input elements that a line of an explanation can name, each with the smallest change that removes exactly that
+ * element.
+ */
 import { below, elements, type Tree } from '../tree.ts';
 import {
   element,
@@ -16,13 +19,13 @@ import {
 import { withoutInstance } from './decision.ts';
 
 export type NamedElement = {
-  /** Equal for the same change. */
+  /** Identifies the change. Identical changes have the same key. */
   readonly key: string;
-  /** Changes the scene in place; false where the input has no such thing. */
+  /** Modifies the scene in place. Returns false if the input does not contain the element. */
   readonly change: (scene: Scene) => boolean;
 };
 
-/** `node` is empty: wherever it may be. */
+/** An empty `node` means any node. */
 export type Place = { readonly resource: string; readonly node: string };
 
 export function elementWithId(id: string): NamedElement {
@@ -32,7 +35,7 @@ export function elementWithId(id: string): NamedElement {
   };
 }
 
-/** Takes out what `isMeant`; whole elements, wherever they stand. */
+/** Removes every element, at any depth, for which `isMeant` returns true. */
 export function remove(root: Tree, isMeant: (tree: Tree) => boolean): boolean {
   const found = below(root).filter(({ tree }) => isMeant(tree));
   for (const { tree, parent } of found) {
@@ -53,7 +56,7 @@ export const QUORUM: NamedElement = {
   },
 };
 
-/** All that is said of a node: in the configuration, and by itself. */
+/** Returns the elements that describe a node, from both the configuration and the status. */
 export function placesOfNode(scene: Scene, node: string): readonly Tree[] {
   if (node === '') return [...nodes(scene), ...nodeStates(scene)];
   const configured = nodes(scene).filter((each) => nameOf(each) === node);
@@ -78,7 +81,7 @@ export function nodeAttribute(node: string, attribute: string): NamedElement {
   };
 }
 
-/** The node has none of that name so far. */
+/** Adds an attribute that the node must not have yet. */
 export function newAttribute(node: string, name: string, value: string): NamedElement {
   return {
     key: `${name}=${value} of ${node}`,
@@ -119,7 +122,7 @@ export function promotionScore({ resource, node }: Place): NamedElement {
   const name = `master-${withoutInstance(resource)}`;
   return {
     key: `${name} of ${node}`,
-    // Without one it would stand below those that have 0.
+    // Set the score to 0 instead of removing it. Without a score, the instance would rank below those that have 0.
     change: (scene) => {
       const pairs = placesOfNode(scene, node)
         .flatMap((place) => below(place))
@@ -136,7 +139,7 @@ export function resourceCalled(scene: Scene, resource: string): Tree | undefined
   return resources(scene).find((each) => idOf(each) === id);
 }
 
-/** Wherever it is said now; several sets may say it. */
+/** Sets a value in every set that currently defines it, or adds it if none does. */
 function say(
   scene: Scene,
   where: { readonly of: Tree; readonly kind: string },
@@ -163,7 +166,7 @@ export function meta(resource: string, name: string, value: string): NamedElemen
   };
 }
 
-/** The history forgets it, as if it had never been tried. */
+/** Removes the operation from the history, as if it had never run. */
 export function failedOperation(key: string, node: string): NamedElement {
   return {
     key: `${key} on ${node}`,
@@ -189,7 +192,7 @@ export function utilization(resource: string): NamedElement {
       const template = elements(section(scene, 'resources'), 'template').filter(
         (each) => idOf(each) === of.attributes.get('template'),
       );
-      // The template keeps its own: other resources use it.
+      // Leave the template unchanged because other resources use it.
       const inherited = template.flatMap((each) => elements(each, 'utilization'));
       const isOwn = remove(of, isUtilization);
       for (const { attributes } of inherited.flatMap((set) => elements(set, 'nvpair'))) {
@@ -200,7 +203,7 @@ export function utilization(resource: string): NamedElement {
   };
 }
 
-/** More than any recorded cluster has nodes. */
+/** Raises the bundle's replicas above the node count of any recorded cluster. */
 export function replicas(bundle: string): NamedElement {
   return {
     key: `replicas of ${bundle}`,
@@ -225,7 +228,7 @@ export function property(name: string, value: string): NamedElement {
 
 const ONLINE = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };
 
-/** The node is here, with its daemon, as a full member. */
+/** Makes the node an online, full member with a running daemon. */
 export function presence(node: string): NamedElement {
   return {
     key: `presence of ${node}`,
@@ -245,7 +248,7 @@ export function presence(node: string): NamedElement {
   };
 }
 
-/** Every other node is forbidden: could it be there at all? */
+/** Bans the resource from all other nodes, to test whether it can run on this one at all. */
 export function onlyNode({ resource, node }: Place): NamedElement {
   return {
     key: `${resource} only on ${node}`,
@@ -261,7 +264,7 @@ export function onlyNode({ resource, node }: Place): NamedElement {
   };
 }
 
-/** A location constraint that nobody had, in place of the one with that id. */
+/** Adds a new location constraint, replacing any with the same ID. */
 export function location(id: string, { resource, node }: Place, score: string): NamedElement {
   return {
     key: `${id}: ${score} for ${resource} on ${node}`,

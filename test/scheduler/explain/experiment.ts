@@ -1,4 +1,4 @@
-/** One cluster with some of its elements changed, each combination decided once. */
+/** Schedules one cluster with some of its elements changed, and caches the result for each combination. */
 import { prng } from '@holdfast/base';
 import type { Tree } from '../tree.ts';
 import { decide, type Decision } from './decision.ts';
@@ -14,7 +14,7 @@ export class Experiment {
     this.before = decide(root);
   }
 
-  /** Undefined: one of the elements is not in the input. */
+  /** Returns the decision without these elements, or undefined if one of them is not in the input. */
   without(elements: readonly NamedElement[]): Decision | undefined {
     if (elements.length === 0) return this.before;
     const unique = new Map(elements.map((each) => [each.key, each]));
@@ -23,20 +23,20 @@ export class Experiment {
     return this.#decided.get(key);
   }
 
-  /** Is it in the input at all? */
+  /** Returns true if the element is in the input. */
   has({ change }: NamedElement): boolean {
     return change({ root: copyOf(this.#root), chance: prng(1), next: FIRST_ID });
   }
 
   #decide(elements: readonly NamedElement[]): Decision | undefined {
     const scene = { root: copyOf(this.#root), chance: prng(1), next: FIRST_ID };
-    // One change may take along what another one names.
+    // One change may already have removed the element that another one names.
     const isFound = elements.every((each) => each.change(scene) || this.has(each));
     return isFound ? decide(scene.root) : undefined;
   }
 }
 
-/** Above those of the changes that made the cluster. */
+/** Higher than the IDs used by the random changes that generated the cluster. */
 const FIRST_ID = 10_000;
 
 function copyOf({ name, attributes, children }: Tree): Tree {

@@ -1,4 +1,4 @@
-/** `npm run check:explain` in small: the project's own recorded clusters, every second one changed. */
+/** A short form of `npm run check:explain` on the project's own recorded clusters, half of them with random changes. */
 import t from 'tap';
 import { treesIn } from '../fuzz-run.ts';
 import { COLLECTIONS } from '../places.ts';
@@ -6,7 +6,7 @@ import { loosen } from '../tree.ts';
 import { checkCluster, clusterOf } from './check.ts';
 import { Report } from './report.ts';
 
-void t.test('every line about 150 resources is true', (t) => {
+void t.test('every line of the explanations for 150 resources is true', (t) => {
   const clusters = treesIn(COLLECTIONS[0].folder).map(loosen);
   const report = new Report();
   for (let seed = 1; report.asked < 150; seed += 1) {

@@ -1,4 +1,4 @@
-/** Lines that say where things are and what is done: they are compared with the decision. */
+/** Checks statements about placement and actions by comparing them with the decision. */
 import type { Claim } from './claims.ts';
 import type { DecidedPart, Decision } from './decision.ts';
 import { elementWithId, type NamedElement } from './elements.ts';
@@ -84,7 +84,10 @@ function judgeNodeState(decision: Decision, node: string, words: string): Verdic
   return factVerdict(isListed(now, 'now') && isListed(next, 'next'));
 }
 
-/** `bold`: it is done; `dashed`: it is needed, and cannot be done. */
+/**
+ * Returns the styles of an action in the graph: `bold` if it is executed, and `dashed` if it is required but cannot
+ * run.
+ */
 function stylesOf({ dot }: Decision, action: string): readonly string[] {
   const start = `"${action}" [ style=`;
   const lines = dot()
@@ -116,7 +119,7 @@ function needElements(reason: string): readonly NamedElement[] | undefined {
   return NAMES_ELEMENT.test(reason) ? readPhrase(reason, '')?.elements : [];
 }
 
-/** Of a resource that is not cloned: what becomes of it after its stop. */
+/** Checks the stated reason for the stop of an uncloned resource against where it runs afterwards. */
 function isStopAsSaid(decision: Decision, action: string, reason: string): boolean {
   const [, id = '', node = ''] = /^([^\s:]+)_stop_0 (\S+)$/.exec(action) ?? [];
   const part = decision.partsOf(id).find((each) => each.id === id);
@@ -127,7 +130,10 @@ function isStopAsSaid(decision: Decision, action: string, reason: string): boole
   return next === undefined || part.next.includes(next);
 }
 
-/** `which is on hatwo`; what is only meant to be, or would be, is no fact of this decision. */
+/**
+ * Checks a location clause such as `which is on hatwo`. Intended or hypothetical locations are not facts of this
+ * decision and are not checked.
+ */
 export function isWhereSaid(decision: Decision, { whereabouts }: Phrase, there: string): boolean {
   if (whereabouts === undefined) return true;
   const { resource, words } = whereabouts;

@@ -1,4 +1,6 @@
-/** A term of a score: the terms add up, and without its cause the score differs by its amount. */
+/**
+ * Checks one term of a score. The terms must add up, and removing a term's cause must change the score by its amount.
+ */
 import { addRawScores } from '@holdfast/status';
 import type { Claim } from './claims.ts';
 import { type Decision, INFINITE } from './decision.ts';
@@ -13,12 +15,15 @@ function isInfinite({ amount }: Term): boolean {
   return Math.abs(amount) >= INFINITE;
 }
 
-/** A node that is not in question has no terms. */
+/** Returns the score to which the term belongs, or 0 if the node is not a candidate and so has no terms. */
 function scoreIn(decision: Decision, { sum, resource, node }: Term): number {
   return (sum === 'score' ? decision.scoreOn : decision.promotionScoreOn)(resource, node) ?? 0;
 }
 
-/** What is infinite hides the other terms, and so does all else that is said to keep it from the node or role. */
+/**
+ * Returns the elements that mask the other terms: the causes of infinite terms, and all other stated reasons that bar
+ * the resource from the node or role.
+ */
 function hidingElements(terms: readonly Term[], claims: readonly Claim[]): readonly NamedElement[] {
   const infinite = terms.filter(isInfinite);
   const [first] = infinite;
@@ -55,7 +60,7 @@ export function judgeTerm(experiment: Experiment, term: Term, claims: readonly C
     if (more !== amount) return 'untrue';
     return less === amount ? 'not enough' : 'true';
   }
-  // The same element may stand in several lines.
+  // The same element may appear in several lines.
   const shared = terms
     .filter((each) => !isInfinite(each))
     .filter((each) => [...each.phrase.elements, ...(each.phrase.through ?? [])].some(isOwn))

@@ -1,4 +1,4 @@
-/** The checker itself: what is true passes, and each kind of lie is found. */
+/** Tests the checker itself: true statements must pass, and each kind of false statement must be detected. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
@@ -10,7 +10,10 @@ import { judgeAnswer } from './check.ts';
 import { Experiment } from './experiment.ts';
 import type { Verdict } from './verdict.ts';
 
-/** haone: +100 and 3 failures; hathree: forbidden; hafour: on standby; web runs on hatwo. */
+/**
+ * Returns the example cluster. `web` runs on hatwo, has +100 and 3 failures on haone, and is banned from hathree.
+ * hafour is in standby.
+ */
 function example(): Experiment {
   const file = join(ROOT, 'examples/explain/why-not-there.xml');
   const read = parseXml(readFileSync(file, 'utf8'));
@@ -56,7 +59,7 @@ const table: readonly (readonly [why: string, said: string, ...is: Verdict[]])[]
 ];
 
 for (const [why, said, ...is] of table) {
-  void t.test(`${why} is ${is.join(', ')}`, (t) => {
+  void t.test(`${why}: the verdict is ${is.join(', ')}`, (t) => {
     const [, ...lines] = judgeAnswer(example(), `web runs on hatwo\n${said}\n`);
     t.same(
       lines.map(({ verdict }) => verdict),

@@ -1,4 +1,4 @@
-/** Is a claim true? What it names is changed, and the cluster is decided again. */
+/** Checks a claim by changing the elements that it names and scheduling the cluster again. */
 import type { Claim, Goal } from './claims.ts';
 import { type Decision, INFINITE, withoutInstance } from './decision.ts';
 import { location, type NamedElement, onlyNode, type Place } from './elements.ts';
@@ -8,7 +8,7 @@ import { judgeTerm } from './judge-terms.ts';
 import type { Phrase } from './phrases.ts';
 import type { Verdict } from './verdict.ts';
 
-/** `claims`: all of one answer. */
+/** Returns the verdict on one claim. `claims` holds all claims of the same explanation. */
 export function judge(experiment: Experiment, claim: Claim, claims: readonly Claim[]): Verdict {
   if (claim.kind === 'unknown') return 'not understood';
   if (claim.kind === 'causes') return judgeCauses(experiment, claim.goal, claim.phrases);
@@ -21,7 +21,7 @@ export function judge(experiment: Experiment, claim: Claim, claims: readonly Cla
   return isDone ? 'true' : 'true, and open-ended';
 }
 
-/** Undefined: one of the elements is not in the input. */
+/** Returns whether the goal is reached without these elements, or undefined if one of them is not in the input. */
 function isReached(
   experiment: Experiment,
   { kind, resource, node }: Goal,
@@ -74,7 +74,7 @@ function isReached(
   }
 }
 
-/** It is, or only a score elsewhere that is at least as high keeps it from that. */
+/** Returns true if the clone is promoted on the node, or if only an equal or higher score elsewhere prevents that. */
 function mayBePromoted(decision: Decision, clone: string, node: string): boolean {
   const score = (on: string): number => decision.promotionScoreOn(clone, on) ?? -1;
   const promoted = decision
@@ -86,7 +86,7 @@ function mayBePromoted(decision: Decision, clone: string, node: string): boolean
   );
 }
 
-/** Without them the goal is reached; without all but one of them it is not. */
+/** Checks that removing all the causes reaches the goal, and that keeping any one of them does not. */
 function judgeCauses(experiment: Experiment, goal: Goal, phrases: readonly Phrase[]): Verdict {
   const reachedWithout = (removed: readonly Phrase[]): boolean | undefined =>
     isReached(
@@ -110,8 +110,8 @@ function judgeCauses(experiment: Experiment, goal: Goal, phrases: readonly Phras
 }
 
 /**
- * A preference with which the node has the highest score. In a circle of colocations, part of a preference
- * comes back against its own resource: that is made up for.
+ * Returns a location preference that is just strong enough to give the node the highest score. In a colocation cycle,
+ * part of the preference feeds back against its own resource, so the value compensates for that.
  */
 function justEnough(experiment: Experiment, place: Place, gap: number): NamedElement {
   const { resource, node } = place;
@@ -123,7 +123,7 @@ function justEnough(experiment: Experiment, place: Place, gap: number): NamedEle
   return preference(gap + 1 + (left >= 0 && left <= gap ? 2 * left + 2 : 0));
 }
 
-/** The scores are those, and with a preference that is just strong enough it goes there. */
+/** Checks that the stated scores are correct, and that a just sufficient preference moves the resource to the node. */
 function judgeWeaker(
   experiment: Experiment,
   { resource, node, scores }: Extract<Claim, { kind: 'weaker' }>,
@@ -141,7 +141,7 @@ function judgeWeaker(
   if (best < INFINITE && isThereWith(justEnough(experiment, { resource, node }, best - own))) {
     return 'true';
   }
-  // No preference is stronger than an infinite one, or breaks every tie: the other nodes are forbidden.
+  // No preference can outweigh an infinite one or break every tie, so ban the other nodes instead.
   const isTie = best >= INFINITE || best === own;
   return isTie && isThereWith(onlyNode({ resource, node })) ? 'true' : 'untrue';
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run check:explain`: for every line of an answer that names something of the input, exactly that is
- * changed, the cluster is decided again, and the outcome or the sum must differ as the line says.
+ * Entry point of `npm run check:explain`. For every line of an explanation that names an input element, changes
+ * exactly that element and schedules the cluster again. The outcome or the score must then differ as the line claims.
  */
 import { formatXml } from '@holdfast/cib';
 import { COUNT, runTool, SEED } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** The causes in a line, read from the words alone. Every word must be understood. */
+/** Parses the causes in a line of an explanation from its text alone. Every word must be recognized. */
 import {
   elementWithId,
   failedOperation,
@@ -17,23 +17,29 @@ import {
   utilization,
 } from './elements.ts';
 
-/** What is said of where another resource is. */
+/** A statement about the location of another resource. */
 export type Whereabouts = { readonly resource: string; readonly words: string };
 
 export type Phrase = {
-  /** Empty: it holds in every cluster, or nothing in the input stands for it. */
+  /**
+   * The input elements that the phrase names. Empty if the cause holds in every cluster or has no counterpart in the
+   * input.
+   */
   readonly elements: readonly NamedElement[];
-  /** The colocations that bring it. */
+  /** The colocations through which the cause applies. */
   readonly through?: readonly NamedElement[];
-  /** It only leads to the causes that follow it. */
+  /** The phrase is only a link to the causes that follow it. */
   readonly isLink?: boolean;
   readonly whereabouts?: Whereabouts;
 };
 
-/** `node`: what `there` means; empty where the line is about none. */
+/**
+ * Converts the matched groups to a phrase. `node` is the node that `there` refers to, or empty if the line is not
+ * about a node.
+ */
 type Reader = (words: readonly string[], node: string) => Phrase | undefined;
 
-/** What would be said if it were not as it is said. */
+/** For each option that can be named as a cause, a value that removes its effect. */
 const OTHERWISE: Readonly<Record<string, string>> = {
   'resource-stickiness': '0',
   'target-role': 'Started',
@@ -50,7 +56,7 @@ const constraint: Reader = ([id = '']) => named(elementWithId(id));
 const ungrouped = (group: string): NamedElement => meta(group, 'collocated', 'false');
 const unchangeable: Reader = () => named();
 
-/** Where a phrase says `there` or `on NODE`. */
+/** Returns a reader for a phrase that contains `there` or `on NODE`. */
 function placed(read: (first: string, node: string) => NamedElement): Reader {
   return ([first = '', said], there) => {
     const node = said ?? there;
@@ -72,7 +78,7 @@ const THERE = '(?: there| on (@))';
 const UNCLEAN = '(?:must be fenced first|is lost and not confirmed off)';
 const AWAY = '(?:is offline|is shutting down|has not joined yet)';
 
-/** `@` stands for a name. */
+/** The recognized phrases as patterns, in which `@` matches a name. */
 const FORMS: readonly (readonly [form: string, read: Reader])[] = [
   ['(?:ticket )?constraint (@)', constraint],
   ['constraint (@) names other nodes, with resource-discovery=exclusive', constraint],
@@ -185,7 +191,7 @@ function withElements(
   return phrase && { ...phrase, elements: [...more, ...phrase.elements] };
 }
 
-/** Undefined: it is not understood. */
+/** Parses one phrase. Returns undefined if it is not recognized. */
 export function readPhrase(text: string, node: string): Phrase | undefined {
   const [, referring] = /^(.+) \(see crm explain \S+\)$/.exec(text) ?? [];
   if (referring !== undefined) {
@@ -204,11 +210,14 @@ export function readPhrase(text: string, node: string): Phrase | undefined {
   return undefined;
 }
 
-/** That a lost node is not fenced belongs to its loss: either of them may change. */
+/**
+ * Reasons why a lost node is not fenced. They are merged with the loss of the node into one cause, because changing
+ * either one is enough.
+ */
 const UNFENCED =
   /^(?:this partition has no quorum|stonith-enabled=false$|no fence device is available)/;
 
-/** Causes that hold together. Undefined: one of them is not understood. */
+/** Parses a list of causes that apply together. Returns undefined if any of them is not recognized. */
 export function readPhrases(text: string, node: string): Phrase[] | undefined {
   const phrases: Phrase[] = [];
   let isUnclean = false;

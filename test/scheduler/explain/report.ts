@@ -1,20 +1,21 @@
-/** Counts what was judged, and tells the wrong lines by kind. */
+/** Counts the verdicts and reports the incorrect lines by kind. */
 import type { JudgedAnswer } from './check.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Lines that are read at a glance. */
+/** Maximum number of lines that can be read at a glance. */
 const SHORT = 6;
 const LONGEST = 12;
 /**
- * A line may say that its causes are not all, or that a score changes by another amount. Wrong records
- * would end up there, so there may be few: of 100 lines that name an element.
+ * Maximum percentage of qualified lines among those that name an element. A qualified line admits that its causes are
+ * incomplete or that a score changes by a different amount. Incorrectly recorded causes would show up as such lines,
+ * so only a few are allowed.
  */
 const QUALIFIED_MAX = 10;
 
 type Kind = { readonly example: string; readonly seeds: Set<number>; count: number };
 
 export class Report {
-  /** Resources that were asked about. */
+  /** Number of resources that were explained. */
   asked = 0;
   #nodes = 0;
   #short = 0;
@@ -72,7 +73,7 @@ export class Report {
 const TELLING =
   /\b(?:not|promoted|cannot|nothing|stopped|way|have|lower|below|good|nowhere|fenced|constraint|colocation|order|group|failed|fail-count|utilization|health|quorum|offline|standby|leaving|needs|after|held|tried|INFINITY|[a-z-]+(?==))\b/gi;
 
-/** Lines that differ in names and numbers alone have the same. */
+/** Returns a key that is the same for lines that differ only in names and numbers. */
 function formOf(line: string): string {
   return [...new Set(line.match(TELLING))].join(' ');
 }

@@ -1,18 +1,18 @@
 export type Verdict =
   | 'true'
-  /** It is true, and says that its causes are not all, or that one of them cannot be changed. */
+  /** The line is true, and states that its causes are incomplete or that one of them cannot be changed. */
   | 'true, and open-ended'
-  /** It is true, and says that the score changes by another amount. */
+  /** The line is true, and states that the score changes by a different amount. */
   | 'true, as tried'
-  /** What it says of the decision is so; it names nothing that could be changed. */
+  /** The line describes the decision correctly, but names nothing that could be changed. */
   | 'true, without an element'
-  /** What it names makes no difference, or another one. */
+  /** The named element has no effect, or a different effect than stated. */
   | 'untrue'
-  /** It is true, and not all: the rest would still be in the way. */
+  /** The line is true but incomplete: other causes would still prevent the outcome. */
   | 'not enough'
-  /** It also names something that makes no difference. */
+  /** The line also names an element that has no effect. */
   | 'too much'
-  /** What it names is nowhere in the input. */
+  /** The named element does not exist in the input. */
   | 'not in the input'
   | 'not understood';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Notes that are served while somebody wants them. */
+/** A deliberately faulty agent that keeps its state only in memory. */
 import { defineAgent, notRunning, success } from '@holdfast/agent';
 
 let isOpen = false;

@@ -1,4 +1,6 @@
-/** Recorded clusters: the project's own, and those beside the checkout; and small ones written here. */
+/**
+ * Provides test CIBs: the project's recorded cases, those in the shared directory, and helpers for small inline ones.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GOLDEN, missing, SHARED } from '@holdfast/base/test/needs.js';
@@ -8,9 +10,9 @@ export type CibCase = { readonly name: string; readonly text: string };
 
 export type Collection = {
   readonly name: string;
-  /** Why a test with these cases is skipped. */
+  /** The reason for skipping tests that use these cases, if any. */
   readonly skip: string | false;
-  /** Fewer cannot be all of them. */
+  /** Minimum number of cases in a complete collection. */
   readonly countMin: number;
   readonly cases: () => readonly CibCase[];
 };
@@ -45,7 +47,7 @@ export function parsed(text: string): XmlElement {
   return read.value;
 }
 
-/** A whole CIB around the given sections: text inside `<configuration>`, and inside `<status>`. */
+/** Builds a CIB from the contents of its `<configuration>` and `<status>` elements. */
 export function cibWith(configuration: string, status = ''): XmlElement {
   return parsed(
     `<cib have-quorum="true"><configuration>${configuration}</configuration><status>${status}</status></cib>`,

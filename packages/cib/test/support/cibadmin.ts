@@ -1,4 +1,4 @@
-/** The installed `cibadmin` and `crm_diff`, on files of our own. */
+/** Runs the installed `cibadmin` and `crm_diff` on temporary files. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -44,7 +44,7 @@ export function scopeWords(scope: CibScope): readonly string[] {
   return scope.name === 'cib' ? [] : ['-o', scope.name];
 }
 
-/** The CIB after the operation, and the exit code. */
+/** Runs the operation with `cibadmin`, and returns the resulting CIB and the exit code. */
 export function changedByPeer(
   cib: XmlElement,
   operation: CibOperation,

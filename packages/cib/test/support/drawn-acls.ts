@@ -1,4 +1,4 @@
-/** Drawn access rules for a user called ann. */
+/** Generates random ACL rules for the user ann. */
 import fc from 'fast-check';
 import { changeChild, newXmlElement, withChildren, type XmlElement } from '@holdfast/cib';
 
@@ -28,7 +28,7 @@ export const drawnAclRules = fc
     ),
   );
 
-/** The drawn CIB with an id for each element, and these rules for ann. */
+/** Returns the generated CIB with unique IDs, ACLs enabled, and the given rules for ann. */
 export function withAclRules(drawn: XmlElement, permissions: readonly XmlElement[]): XmlElement {
   const option = { id: 'o1', name: 'enable-acl', value: 'true' };
   const options = newXmlElement('cluster_property_set', { id: 'o' }, [

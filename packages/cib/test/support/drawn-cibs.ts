@@ -1,4 +1,7 @@
-/** Small CIBs and operations on them, drawn so that they often meet. */
+/**
+ * Generates small random CIBs and operations. Both use only a few names and IDs, so that operations often match an
+ * element.
+ */
 import fc from 'fast-check';
 import type { CibOperation, CibScope, XmlElement } from '@holdfast/cib';
 
@@ -7,12 +10,12 @@ const SECTIONS = ['crm_config', 'nodes', 'resources', 'constraints'];
 const name = fc.constantFrom('a', 'b');
 const id = fc.constantFrom(undefined, 'i1', 'i2', 'i3', 'i4');
 const value = fc.constantFrom('u', 'v', 'U', "it's", '<&">', '7', '');
-/** In one order: `crm_diff` takes another order for a change. */
+/** Attributes are sorted, because `crm_diff` treats a different order as a change. */
 const attributes = fc
   .dictionary(fc.constantFrom('x', 'y', 'score'), value, { maxKeys: 2 })
   .map((drawn) => Object.fromEntries(Object.entries(drawn).sort()));
 
-/** A tree of `levels` levels at most. */
+/** Generates a tree that is at most `levels` deep. */
 export function drawnElement(levels: number, ids = id): fc.Arbitrary<XmlElement> {
   const children =
     levels <= 1 ? fc.constant([]) : fc.array(drawnElement(levels - 1, ids), { maxLength: 3 });
@@ -34,7 +37,7 @@ export const drawnCib: fc.Arbitrary<XmlElement> = cibOf(
   fc.array(drawnElement(2), { maxLength: 3 }),
 );
 
-/** Siblings can be told apart, as in a CIB that keeps to its schema. */
+/** Generates CIBs in which siblings are distinguishable, as in a schema-valid CIB. */
 export const drawnTidyCib: fc.Arbitrary<XmlElement> = cibOf(tidyChildren(3));
 
 function tidyChildren(levels: number): fc.Arbitrary<readonly XmlElement[]> {
@@ -43,7 +46,7 @@ function tidyChildren(levels: number): fc.Arbitrary<readonly XmlElement[]> {
     .tuple(drawnElement(1, fc.constantFrom('i1', 'i2', 'i3', 'i4')), children)
     .map(([parent, inside]) => ({
       ...parent,
-      // One besides the id: where an attribute goes, crm_diff sets those behind it again.
+      // Keep at most one attribute besides the ID: when an attribute is removed, crm_diff sets those after it again.
       attributes: Object.fromEntries(Object.entries(parent.attributes).slice(0, 2)),
       children: inside,
     }));
@@ -101,7 +104,7 @@ const scope = fc.oneof(
 
 const counting = fc.constantFrom('score++', 'score+=5', 'x++', '1');
 
-/** Sometimes counting, sometimes wrapped in its section. */
+/** Input for operations. It sometimes contains an increment, or is wrapped in a section element. */
 const data: fc.Arbitrary<XmlElement> = fc.oneof(
   { weight: 4, arbitrary: drawnElement(2) },
   {

@@ -1,4 +1,4 @@
-/** One member of a cluster of two in an agreed view, without a ring: functions are called by hand. */
+/** Provides one member of a two-node cluster in an agreed view. There is no ring; tests call the handlers directly. */
 import { nodeId, nodeName } from '@holdfast/base';
 import { emptyCib } from '@holdfast/cib';
 import { type ClusterCommand } from '#src/commands.js';
@@ -9,7 +9,7 @@ import { controller, type ControllerState } from '#src/state.js';
 export const [ONE, TWO] = [nodeId(1), nodeId(2)];
 export const [HAONE, HATWO] = [nodeName('haone'), nodeName('hatwo')];
 
-/** `haone`, who is the DC, with these members. */
+/** Returns the state of `haone`, the DC, in a view with the given members. */
 export function member(members = [ONE, TWO]): ControllerState {
   const config = {
     self: ONE,
@@ -39,12 +39,12 @@ export function member(members = [ONE, TWO]): ControllerState {
   return state;
 }
 
-/** What was asked of the world since the last time. */
+/** Returns and clears the pending effects. */
 export function taken(state: ControllerState): readonly ControllerEffect[] {
   return state.effects.splice(0);
 }
 
-/** What was said to the others since the last time. */
+/** Returns the commands among the pending effects, and clears all effects. */
 export function said(state: ControllerState): readonly ClusterCommand[] {
   return taken(state).flatMap((effect) => {
     const envelope = effect.kind === 'multicast' ? decodeClusterCommand(effect.payload) : undefined;

@@ -5,7 +5,10 @@ import { isWitnessed } from '#src/view/witness.js';
 
 const TARGET = nodeName('target');
 
-/** Every node has one vote. `members` holds, for each member of a ring, whether it lists the absent node. */
+/**
+ * Applies the rule with one vote per node. `members` indicates, for each member of the ring, whether it lists the
+ * absent node as down.
+ */
 export function isWitnessedBy(
   members: readonly boolean[],
   nodes: number,

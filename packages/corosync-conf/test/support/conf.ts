@@ -1,7 +1,7 @@
-/** Configurations to test with. */
+/** Sample configurations and helpers for tests. */
 import { type CorosyncConf, describeConfFault, parseCorosyncConf } from '@holdfast/corosync-conf';
 
-/** The two-node guide's configuration, word for word but for the two addresses. */
+/** The configuration from the two-node guide, verbatim except for the two addresses. */
 export const SEED = `totem {
   version: 2
   cluster_name: ha
@@ -39,7 +39,7 @@ quorum {
 
 type Parts = { readonly totem?: string; readonly nodes?: string; readonly quorum?: string };
 
-/** One line for each part that a case changes; everything else stays a sound cluster. */
+/** Builds a valid two-node configuration, in which a test can override individual parts. */
 export function conf({ totem = '', nodes = nodelist(2), quorum = 'two_node: 1' }: Parts): string {
   return [
     `totem {\nversion: 2\ncluster_name: ha\nsecauth: on\ntransport: udpu\n${totem}\n}`,
@@ -62,7 +62,7 @@ export function read(text: string): CorosyncConf {
   return result.value;
 }
 
-/** Why a daemon would not start with it: what the reference refuses, and what we do. */
+/** Returns the errors that prevent the daemon from starting: those that Corosync also reports, and Holdfast's own. */
 export function faults(text: string): string[] {
   const result = parseCorosyncConf(text, 'c');
   return (result.ok ? result.value.refusals : result.fault).map(describeConfFault);

@@ -1,4 +1,4 @@
-/** Slips of the keyboard, of the clipboard and of the disk, drawn from a seed. */
+/** Generates seeded random typing errors, paste errors and byte corruption. */
 import type { Prng } from '@holdfast/base';
 
 const INSERTED: readonly string[] = [
@@ -11,7 +11,7 @@ function pick<Item>(dice: Prng, items: readonly Item[], otherwise: Item): Item {
   return items[dice.below(items.length)] ?? otherwise;
 }
 
-/** One slip. `others` are lines that a piece may have been pasted from. */
+/** Applies one mutation. `others` are lines from which text may be pasted. */
 function mutateOnce(line: string, others: readonly string[], dice: Prng): string {
   const at = dice.below(line.length + 1);
   const to = Math.min(line.length, at + 1 + dice.below(6));
@@ -33,7 +33,7 @@ function mutateOnce(line: string, others: readonly string[], dice: Prng): string
   }
 }
 
-/** Up to three slips in one line. */
+/** Applies one to three mutations to a line. */
 export function mutateLine(line: string, others: readonly string[], dice: Prng): string {
   let mutated = line;
   for (let times = 1 + dice.below(3); times > 0; times -= 1)
@@ -43,13 +43,13 @@ export function mutateLine(line: string, others: readonly string[], dice: Prng):
 
 export type MutatedText = {
   readonly text: string;
-  /** From 1. */
+  /** Number of the mutated line, starting at 1. */
   readonly line: number;
   readonly before: string;
   readonly after: string;
 };
 
-/** A text with one line of it spoilt. */
+/** Mutates one line of a text. */
 export function mutateText(text: string, dice: Prng): MutatedText {
   const lines = text.split('\n');
   const index = dice.below(lines.length);
@@ -58,7 +58,7 @@ export function mutateText(text: string, dice: Prng): MutatedText {
   return { text: lines.with(index, after).join('\n'), line: index + 1, before, after };
 }
 
-/** Up to three bytes are others. */
+/** Replaces up to three bytes with random values. */
 export function mutateBytes(bytes: Uint8Array, dice: Prng): Uint8Array {
   const mutated = Uint8Array.from(bytes);
   for (let times = 1 + dice.below(3); times > 0; times -= 1)

@@ -1,4 +1,4 @@
-/** Every kind of spoilt input, each in its share, from one seed. */
+/** Runs the fuzzer for every kind of input, in fixed proportions, from one seed. */
 import { errorStack, type Prng, prng } from '@holdfast/base';
 import { openScriptPlace } from './scripts.js';
 import {
@@ -10,7 +10,7 @@ import {
   tryXml,
 } from './texts.js';
 
-/** Of a hundred inputs; whole scripts take the longest by far. */
+/** Percentage of inputs for each kind. Complete scripts are by far the slowest. */
 const SHARES = {
   lines: 70,
   'lines among others': 10,
@@ -31,7 +31,7 @@ export type FuzzedInputs = {
 
 type Try = (dice: Prng) => Strangeness | Promise<Strangeness>;
 
-/** Tries `count` inputs in all; `onProgress` hears of every thousand of a kind. */
+/** Tries `count` inputs in total. `onProgress` is called after every thousand inputs of one kind. */
 export async function fuzzShellInputs(
   count: number,
   seed: number,
@@ -61,7 +61,7 @@ export async function fuzzShellInputs(
   return done;
 }
 
-/** Whatever is thrown is strange. */
+/** Runs one attempt, and reports any exception as an anomaly. */
 async function attempt(work: Try, dice: Prng): Promise<Strangeness> {
   try {
     return await work(dice);

@@ -1,4 +1,7 @@
-/** Scripts with one spoilt line, typed into the real shell: all of it is committed, or nothing is. */
+/**
+ * Fuzzes the real shell with scripts that have one mutated line. A script must be committed either completely or not
+ * at all.
+ */
 import type { Prng } from '@holdfast/base';
 import { emptyCib, type XmlElement } from '@holdfast/cib';
 import { everyCrmObject } from '#src/draft/cib-objects.js';
@@ -17,7 +20,7 @@ const SOUND_OBJECTS = everyCrmObject(SOUND_CIB).map((object) => ({
   form: shellNormalForm(object),
 }));
 
-/** Their lines add to what is there already. */
+/** Matches lines that add to an existing object instead of creating one. */
 const SETS = /property|_defaults|fencing.topology|cib-bootstrap-options/;
 
 export type ScriptPlace = {
@@ -62,7 +65,7 @@ async function tryScript(
   return strange.map((what) => `line ${line}: ${after}: ${what}`);
 }
 
-/** What other lines made is as it was, unless the spoilt one names it. */
+/** Reports objects from other lines that have changed, unless the mutated line names them. */
 function missingObjects(cib: XmlElement, before: string, after: string): Strangeness {
   const found = new Set(everyCrmObject(cib).map(shellNormalForm));
   const named = new Set(`${before} ${after}`.split(/[^\p{L}\p{N}._-]+/u));
@@ -71,7 +74,10 @@ function missingObjects(cib: XmlElement, before: string, after: string): Strange
   ).map(({ id }) => `${id} is another object now`);
 }
 
-/** Each message names a line, and the first the spoilt one, unless another one misses what that made, or makes the same. */
+/**
+ * Checks that every error names a line, and that the first error names the mutated line or an ID that this line
+ * defines. Another line can fail because such an ID is now missing or duplicated.
+ */
 function isPlaced(said: string, line: number, forms: readonly string[]): boolean {
   const errors = said.split('\n').filter((each) => /^ERROR: (?!nothing was committed)/.test(each));
   const [first = ''] = errors;
@@ -83,7 +89,7 @@ function isPlaced(said: string, line: number, forms: readonly string[]): boolean
   );
 }
 
-/** Of the object, and of the sets in it that other lines may take: `$id=o`, `$n:fake=1`. */
+/** Returns the ID of the object, and those of the sets in it that other lines can reference: `$id=o`, `$n:fake=1`. */
 function idsMadeBy(line: string): readonly string[] {
   const made = line.matchAll(/^\w+ (?:\d+: )?([\w-]+)|(?:\$(?:id=)?|\bid="?)([\w-]+)/g);
   return Array.from(made, ([, object, set]) => object ?? set ?? '');

@@ -1,4 +1,4 @@
-/** What is right before it is spoilt: something of every kind that the shell knows, and a corosync.conf. */
+/** Valid inputs for the fuzzer to mutate: every kind of object that the shell supports, and a corosync.conf. */
 
 export const SHELL_LINES: readonly string[] = [
   'node 1: haone attributes rack=left utilization cpu=4',

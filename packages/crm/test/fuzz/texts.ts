@@ -1,4 +1,4 @@
-/** Spoilt lines, files and bytes for whatever reads without a cluster: is anything strange about the answer? */
+/** Feeds mutated lines, files and bytes to the parsers that need no cluster, and checks the results for anomalies. */
 import { decodeTextFile, type Prng } from '@holdfast/base';
 import {
   describeCibFault,
@@ -21,7 +21,7 @@ import {
 import { mutateBytes, mutateLine, mutateText } from './mutate.js';
 import { COROSYNC_CONF, SHELL_LINES } from './sound-input.js';
 
-/** What is strange; empty where nothing is. */
+/** Descriptions of the anomalies found, or an empty list. */
 export type Strangeness = readonly string[];
 
 export const SOUND_CIB = loadConfiguration(emptyCib(), SHELL_LINES.join('\n'));
@@ -32,15 +32,17 @@ function drawLine(dice: Prng): string {
   return mutateLine(SHELL_LINES[dice.below(SHELL_LINES.length)] ?? '', SHELL_LINES, dice);
 }
 
-/** A line is taken or refused whole: no object goes, and what is shown can be read. */
+/**
+ * A line must be accepted or rejected as a whole: no object may disappear, and the displayed result must be parsable.
+ */
 export function tryLine(dice: Prng): Strangeness {
   const line = drawLine(dice);
   const put = putConfigurationLine(SOUND_CIB, line, { isUpdate: true });
   if (!put.ok) return isSentence(put.fault) ? [] : [`${line}: ${put.fault}`];
-  // The topology is one object: a line that names none of it empties it.
+  // The topology is a single object, so a line without levels empties it.
   if (/^\s*fencing_topology\s*$/.test(line)) return [];
   const isLost = everyCrmObject(SOUND_CIB).length > everyCrmObject(put.value).length;
-  // Showing everything is slow; a sample of it will do.
+  // Showing the whole configuration is slow, so only a sample is checked.
   const text = dice.chance(1, 16) ? showConfiguration(put.value) : '';
   const isBroken = joinContinuedLines(text).some((each) => !splitCommandLine(each.text).ok);
   return isLost || isBroken ? [line] : [];
@@ -48,20 +50,20 @@ export function tryLine(dice: Prng): Strangeness {
 
 const SOUND_WORDS = SHELL_LINES.map((line) => JSON.stringify(splitCommandLine(line)));
 
-/** The other lines of a script say what they said. */
+/** Mutating one line of a script must not change how the other lines are parsed. */
 export function tryNeighbours(dice: Prng): Strangeness {
   const { text, line, after } = mutateText(SHELL_LINES.join('\n'), dice);
-  // A quote or a backslash may rightly reach into the next line.
+  // A quote or backslash may legitimately continue into the next line.
   if (/["'\\\n\r]/.test(after)) return [];
   const read = joinContinuedLines(text).map((each) => JSON.stringify(splitCommandLine(each.text)));
   const isSame = SOUND_WORDS.every((each, index) => index === line - 1 || read[index] === each);
   return isSame ? [] : [after];
 }
 
-/** A refusal is of the spoilt line or of a later one, where the reader could not go on. */
+/** An error must be reported at the mutated line, or at a later line where the parser could not continue. */
 export function tryXml(dice: Prng): Strangeness {
   const { text: spoilt, line, after } = mutateText(SOUND_XML, dice);
-  // As a file would hold it.
+  // Encode and decode the text, as saving it to a file would.
   const text = Buffer.from(spoilt).toString();
   const read = parseXml(text);
   if (!read.ok) {
@@ -101,7 +103,7 @@ const SAVED: readonly Buffer[] = [
   Buffer.from(SOUND_SCRIPT, 'latin1'),
 ];
 
-/** Bytes are read as text, or the refusal names their line. */
+/** The bytes must be decoded as text, or rejected with a line number. */
 export function tryBytes(dice: Prng): Strangeness {
   const bytes = mutateBytes(SAVED[dice.below(SAVED.length)] ?? Buffer.of(), dice);
   const read = decodeTextFile(bytes);

@@ -1,4 +1,4 @@
-/** A configuration as lines of the shell, and such lines as a configuration. */
+/** Converts between a configuration and crm shell syntax. */
 import type { Result } from '@holdfast/base';
 import type { XmlElement } from '@holdfast/cib';
 import { putCrmObject, type PutOptions } from '#src/draft/put.js';
@@ -6,14 +6,14 @@ import { selectCrmObjects, showCrmObjects } from '#src/draft/select.js';
 import { parseCrmObject } from '#src/language/parse.js';
 import { joinContinuedLines, splitCommandLine } from '#src/language/tokens.js';
 
-/** As `crm configure show` prints it. */
+/** Formats the configuration like `crm configure show`. */
 export function showConfiguration(cib: XmlElement): string {
   const request = { before: cib, cib };
   const objects = selectCrmObjects(request, []);
   return objects.ok ? showCrmObjects(request, objects.value) : objects.fault;
 }
 
-/** `cib` with the object of that line in it, or why the line is refused. */
+/** Returns `cib` with the line's object added, or the reason why the line is rejected. */
 export function putConfigurationLine(
   cib: XmlElement,
   line: string,
@@ -24,7 +24,7 @@ export function putConfigurationLine(
   return parsed.ok ? putCrmObject(cib, parsed.value, options) : parsed;
 }
 
-/** `cib` with every line in it; throws where one is refused. */
+/** Returns `cib` with the objects of all lines added. Throws if a line is rejected. */
 export function loadConfiguration(cib: XmlElement, text: string): XmlElement {
   let next = cib;
   let comments: string[] = [];

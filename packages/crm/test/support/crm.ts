@@ -41,10 +41,10 @@ export function crmProcess(
 export type InProcess = {
   readonly place: ShellSession;
   readonly said: { out: string; err: string };
-  /** What the shell can read and write, by path. */
+  /** The simulated files that the shell can read and write, by path. */
   readonly files: Map<string, string>;
   run(line: string): Promise<number>;
-  /** As `crm WORDS…` does: changes are committed at once. */
+  /** Runs a command as `crm WORDS…` does, committing changes immediately. */
   runCommand(...words: readonly string[]): Promise<number>;
 };
 

@@ -1,4 +1,4 @@
-/** A daemon without a cluster: keeps one CIB, knows some agents, answers over a real socket. */
+/** A fake daemon without a cluster. It stores one CIB, provides a few agents, and responds on a real socket. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -52,7 +52,7 @@ const PARAMETERS: Readonly<Record<string, readonly string[]>> = {
   'stonith:fence_apc_snmp': ['ip*', 'community', 'plug'],
 };
 
-/** Installed, and without a word about itself. */
+/** An agent that is installed but provides no metadata. */
 const MUTE = 'stonith:fence_mute';
 
 export type FakeDaemon = {
@@ -60,17 +60,17 @@ export type FakeDaemon = {
   cib: XmlElement;
   epoch: number;
   isDurable: boolean;
-  /** Its ring is sealed. */
+  /** Whether the ring is encrypted, so that it can distribute secrets. */
   takesSecrets: boolean;
-  /** Like one of 0.1.0, it knows no cleanup of what has failed alone. */
+  /** Whether to behave like release 0.1.0, which does not support cleaning up only failed resources. */
   isOld: boolean;
-  /** A change waits for its confirmation. */
+  /** Whether a change is waiting for confirmation. */
   isUnconfirmed: boolean;
-  /** Earlier configurations, the newest first. */
+  /** Earlier configurations, newest first. */
   versions: readonly { readonly record: CibVersionRecord; readonly cib: XmlElement }[];
-  /** The newest first. */
+  /** Stored decisions, newest first. */
   decisions: readonly Methods['decision.query']['result'][];
-  /** Called before a replacement is judged: lets another user be faster. */
+  /** Called before a change is checked, so that a test can simulate a concurrent change. */
   beforeReplace: () => void;
   readonly asked: { readonly method: string; readonly params: unknown }[];
   refusals: Methods['cib.refusals']['result']['refusals'];
@@ -78,9 +78,9 @@ export type FakeDaemon = {
   fences: FenceRecord[];
   fencing: FencingStatus;
   race: FenceRace;
-  /** What a node that leaves waits for, one answer after the other. */
+  /** Successive responses that report what a stopping node is waiting for. */
   stopping: RpcStopProgress[];
-  /** How long a stop takes. */
+  /** Duration of `cluster.stop` in milliseconds. */
   stopMs: number;
   status: ClusterStatus;
   attributes: readonly AttributeRecord[];
@@ -111,7 +111,7 @@ export function withNodes(cib: XmlElement, ...names: readonly string[]): XmlElem
   );
 }
 
-/** Puts what a node would report into the status section. */
+/** Returns `cib` with its status section replaced by `xml`. */
 export function withStatus(cib: XmlElement, xml: string): XmlElement {
   const parsed = parseXml(xml);
   if (!parsed.ok) throw new Error(parsed.fault.what);

@@ -1,4 +1,4 @@
-/** Recorded work with crmsh, done again in our shell: what differs in the end, case by case. */
+/** Replays recorded crmsh cases in Holdfast's shell, and reports the differences for each case. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '@holdfast/base/test/needs.js';
@@ -25,7 +25,7 @@ import { type FakeDaemon, fakeDaemon, withNodes } from './fake-daemon.js';
 
 export const GIVEN_CASES = 'cases/crmsh';
 
-/** Where we end elsewhere on purpose, each with the reason. */
+/** Cases with an intentionally different result, each with the reason. */
 export const INTENDED_DIFFERENCES: Readonly<Record<string, string>> = {
   'live-rules-params': 'without a fence device the change is made, with a warning',
   'live-seed-k8s-two-node-2': 'the agent that was missing there is here',
@@ -34,14 +34,14 @@ export const INTENDED_DIFFERENCES: Readonly<Record<string, string>> = {
   'live-acl': 'acl_group is known here',
 };
 
-/** Undefined: as recorded. */
+/** `difference` is undefined if the result matches the recording. */
 export type GivenCaseResult = { readonly id: string; readonly difference: string | undefined };
 
 type GivenCase = {
   readonly id: string;
   readonly input: readonly string[];
   readonly rc?: number;
-  /** How it was recorded. */
+  /** Describes how the case was recorded. */
   readonly reference?: string;
   readonly query?: string;
   readonly expected_xml?: string;
@@ -51,11 +51,11 @@ type GivenCase = {
 type Ended = {
   readonly want: XmlElement;
   readonly got: XmlElement | undefined;
-  /** Was any line refused? */
+  /** Whether any line was rejected. */
   readonly isRefused: boolean;
 };
 
-/** `sessions.json` and the like. */
+/** Reads a JSON file of recorded cases, such as `sessions.json`. */
 export function readGivenFile(name: string): unknown {
   return JSON.parse(readFileSync(join(SHARED, GIVEN_CASES, name), 'utf8'));
 }
@@ -71,7 +71,10 @@ const EMPTY_IS_NOTHING =
 const UNORDERED =
   /^cib$|attributes$|utilization|property_set|configuration|resources|constraints|primitive|group|clone|nodes|bundle|operations/;
 
-/** Attributes and blocks of pairs in any order; empty sections and blocks are as good as none. */
+/**
+ * Returns a form for comparison that ignores the order of attributes and nvpair sets, and omits empty sections and
+ * sets.
+ */
 export function canonicalCib(object: XmlElement): unknown {
   const attributes = Object.entries(object.attributes).sort(([a], [b]) => (a < b ? -1 : 1));
   const children = childElements(object)
@@ -82,7 +85,10 @@ export function canonicalCib(object: XmlElement): unknown {
   return [object.name, attributes, ...children];
 }
 
-/** Newer releases of crmsh add operations and timeouts that agents advise; ours leaves them to the user. */
+/**
+ * Removes from `want` the operations and timeouts that newer crmsh releases add from agent metadata. Holdfast does
+ * not add them.
+ */
 function withoutAdvice(want: XmlElement, got: XmlElement): XmlElement {
   const ops = new Map(
     [...everyElement(got)]
@@ -124,14 +130,14 @@ async function openPlace(
   return { daemon, shell };
 }
 
-/** Was any of them refused? */
+/** Runs all lines, and returns whether any was rejected. */
 async function runAll({ shell }: Place, lines: readonly string[]): Promise<boolean> {
   let isRefused = false;
   for (const line of lines) isRefused = (await shell.run(line)) !== 0 || isRefused;
   return isRefused;
 }
 
-/** Sessions of `configure`, and the part of the configuration they show at the end. */
+/** Replays a `configure` session, and returns the part of the configuration that it shows at the end. */
 async function endSession(place: Place, each: GivenCase): Promise<Ended> {
   const lines = each.input.filter((line) => line !== 'quit');
   const isRefused = await runAll(place, ['configure', ...lines, 'commit']);
@@ -146,7 +152,7 @@ async function endSession(place: Place, each: GivenCase): Promise<Ended> {
 
 const OPS =
   'op monitor timeout=20s interval=10s op start timeout=20s interval=0s op stop timeout=20s interval=0s';
-/** What the recorded commands began with. */
+/** The initial configuration of the recorded commands. */
 const BASIC_SET = [
   'property stonith-enabled=false',
   ...['p0', 'p1', 'p3'].map((id) => `primitive ${id} ocf:pacemaker:Dummy ${OPS}`),
@@ -156,7 +162,7 @@ const BASIC_SET = [
   'op_defaults timeout=60s',
 ];
 
-/** Commands on resources and nodes, and one object after them. */
+/** Replays resource and node commands, and returns the one object that the case queries. */
 async function endCommands(place: Place, each: GivenCase): Promise<Ended> {
   await runAll(
     place,
@@ -170,7 +176,7 @@ async function endCommands(place: Place, each: GivenCase): Promise<Ended> {
   return { want, got: findCrmObject(place.daemon.cib, id), isRefused };
 }
 
-/** Whole configurations. */
+/** Replays a session, and returns the whole configuration. */
 async function endRecorded(place: Place, each: GivenCase): Promise<Ended> {
   const isRefused = await runAll(place, ['configure', ...each.input]);
   const want = givenConfiguration(each.expected_xml ?? '');
@@ -193,13 +199,13 @@ export async function runGivenCases(
   const { end, start } = KINDS[kind];
   const results: GivenCaseResult[] = [];
   for (const each of readGivenFile(`${kind}.json`) as readonly GivenCase[]) {
-    // Some only record what was said.
+    // Some cases record only messages, and no configuration.
     if ((each.expected_xml ?? each.expected_show) === undefined) continue;
     const isForced = kind !== 'recorded' || each.reference?.includes('-F') === true;
     const place = await openPlace(t, start(), isForced);
     const ended = await end(place, each);
     place.shell.place.shell.client?.close();
-    // What the reference refuses is refused here, too; which of the good lines are kept may differ.
+    // If crmsh rejected the input, Holdfast must reject it too. The valid lines that are kept may differ.
     const isRight = each.rc !== undefined && each.rc !== 0 && ended.isRefused;
     results.push({ id: each.id, difference: isRight ? undefined : differenceOf(ended) });
   }

@@ -1,4 +1,6 @@
-/** Every configuration among the recorded cases of others, whatever it was recorded for. */
+/**
+ * The directory of third-party recorded cases. Every configuration in it is used, regardless of its original purpose.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARED } from '@holdfast/base/test/needs.js';
@@ -7,7 +9,7 @@ import { GIVEN_CASES, readGivenFile } from './given-cases.js';
 
 export const ALL_CASES = 'cases';
 
-/** `root`: a `<cib>`, with nothing around its configuration where only that was recorded. */
+/** `root` is a `<cib>` element. If only a configuration was recorded, it is wrapped in an otherwise empty `<cib>`. */
 export type GivenCib = { readonly name: string; readonly root: XmlElement };
 
 export function givenCibs(): readonly GivenCib[] {
@@ -31,7 +33,7 @@ export function givenCibs(): readonly GivenCib[] {
 
 function cibOf(root: XmlElement): XmlElement | undefined {
   if (root.name === 'cib') return root;
-  // Some hold only what a node reported.
+  // Some files contain only a node's status.
   if (root.name !== 'configuration') return undefined;
   return { kind: 'element', name: 'cib', attributes: {}, children: [root] };
 }

@@ -1,4 +1,4 @@
-/** The two-node guide: its two blocks of configuration, and the cluster once it runs. */
+/** The two configuration blocks of the two-node guide, and the status of the running cluster. */
 
 export const FIRST = `property stonith-enabled=false
 property no-quorum-policy=ignore

@@ -1,10 +1,10 @@
-/** A small cluster, and a host that would join it. */
+/** Fixtures for a small cluster and a joining host. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Test } from 'tap';
 
-/** The corosync.conf of one node, with more lines for `totem`. */
+/** Returns the corosync.conf of a one-node cluster, with additional lines in `totem`. */
 export function confOf(totem: string): string {
   return `totem {
   version: 2

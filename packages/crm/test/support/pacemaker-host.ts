@@ -1,4 +1,4 @@
-/** A root directory with the files of a stopped Pacemaker. */
+/** Creates a root directory with the files of a stopped Pacemaker node. */
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,13 +7,13 @@ import type { EndedProgram } from '@holdfast/base/test/run-program.js';
 import type { Test } from 'tap';
 import { shellFor } from './crm.js';
 
-/** What Debian's Corosync 3.1.7 and Pacemaker 2.1.5 left on the disk of a pair that was stopped. */
+/** The files that Debian's Corosync 3.1.7 and Pacemaker 2.1.5 left on a stopped two-node cluster. */
 export const RECORDED = join(import.meta.dirname, '../../test/pacemaker-host');
 export const PACEMAKER_CIB = 'var/lib/pacemaker/cib/cib.xml';
 
 export const WANTS = 'etc/systemd/system/multi-user.target.wants';
 const UNIT = '[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n';
-/** Runs where a file of its name is in the host's root. */
+/** An agent that reports a resource as running if the file `RESOURCE.runs` exists in the host's root. */
 const AGENT = `#!/bin/sh
 case "$1" in
 monitor) [ -e "$HOLDFAST_ROOT/$OCF_RESOURCE_INSTANCE.runs" ] || exit 7 ;;
@@ -31,7 +31,7 @@ export function put(root: string, path: string, content: string, mode = 0o644): 
   writeFileSync(join(root, path), content, { mode });
 }
 
-/** A root folder with everything that a stopped Pacemaker leaves. */
+/** Creates a root directory with all files of a stopped Pacemaker node. */
 export async function pacemakerHost(t: Test): Promise<Host> {
   const root = await mkdtemp(join(tmpdir(), 'holdfast-host-'));
   t.teardown(() => {
@@ -40,7 +40,7 @@ export async function pacemakerHost(t: Test): Promise<Host> {
   mkdirSync(join(root, 'var/lib/pacemaker/cib'), { recursive: true });
   for (const name of ['cib.xml', 'cib.xml.sig'])
     cpSync(join(RECORDED, name), join(root, 'var/lib/pacemaker/cib', name));
-  // A node without a name has its host's in the CIB.
+  // A node without a name in corosync.conf appears under its host name in the CIB.
   const conf = readFileSync(join(RECORDED, 'corosync.conf'), 'utf8');
   put(root, 'etc/corosync/corosync.conf', conf.replace('    name: node2\n', ''));
   put(root, 'etc/corosync/authkey', 'k'.repeat(256), 0o400);

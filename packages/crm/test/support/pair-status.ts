@@ -1,4 +1,4 @@
-/** What the daemon on haone says of a pair where all is well. */
+/** The status that the daemon on haone reports for a healthy two-node cluster. */
 import type { ClusterStatus } from '@holdfast/ipc';
 
 export const PAIR_STATUS: ClusterStatus = {

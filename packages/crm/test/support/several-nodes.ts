@@ -1,4 +1,7 @@
-/** Three nodes for commands that reach all of them: the others are folders, and commands there run here. */
+/**
+ * A three-node fixture for cluster-wide commands. The other nodes are simulated by directories, and their commands
+ * run locally.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,11 +28,11 @@ quorum {
 export type NodesBench = {
   readonly shell: InProcess;
   readonly daemon: FakeDaemon;
-  /** Where a path of this node is on another one. */
+  /** Maps a local path to the corresponding path on another node. */
   readonly at: (node: string, path: string) => string;
   readonly path: string;
   readonly ran: string[];
-  /** How commands end on other nodes that have this word in them, instead of as they would. */
+  /** Overrides the exit code of remote commands that contain the given argument. */
   readonly ends: Map<string, number>;
 };
 

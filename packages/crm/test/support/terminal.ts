@@ -1,4 +1,4 @@
-/** A real terminal, of tmux, with the real `crm` in it. */
+/** Runs the real `crm` in a tmux terminal. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,21 +11,21 @@ import type { FakeDaemon } from './fake-daemon.js';
 const MAIN = programPath('crm');
 
 export type Terminal = {
-  /** Keys by the names of tmux (`Tab`, `C-c`); other words are typed as they are. */
+  /** Sends keys by their tmux names (`Tab`, `C-c`). Other strings are typed literally. */
   readonly press: (...keys: readonly string[]) => void;
   readonly paste: (text: string) => void;
-  /** What is on the screen, as soon as it has `text`. A line that does not fit counts as one. */
+  /** Waits until the screen contains `text`, and returns its content. Wrapped lines are joined. */
   readonly waitForText: (text: string | RegExp) => Promise<string>;
   readonly screen: (isColored?: boolean) => string;
   readonly resize: (columns: number) => void;
 };
 
 type TerminalOptions = {
-  /** Where the history is kept. */
+  /** The directory for the command history. */
   readonly home: string;
-  /** Behind `crm`. */
+  /** Arguments for `crm`. */
   readonly words?: readonly string[];
-  /** In place of `crm`. */
+  /** A program to run instead of `crm`. */
   readonly program?: readonly string[];
   readonly columns?: number;
   readonly environment?: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export function openTerminal(
   tmux(
     ...['new-session', '-d', '-x', String(columns), '-y', '40'],
     ...Object.entries(environment).flatMap(([name, value]) => ['-e', `${name}=${value}`]),
-    // What it said last stays on the screen.
+    // Keep the final output on the screen after the program exits.
     ...['sh', '-c', '"$@"; echo "ended with $?"; exec sleep 1000', 'crm'],
     ...program,
   );
@@ -55,7 +55,7 @@ export function openTerminal(
     try {
       tmux('kill-server');
     } catch {
-      // It has ended with its last program.
+      // The tmux server has already exited with its last program.
     }
     rmSync(folder, { recursive: true, force: true });
   });

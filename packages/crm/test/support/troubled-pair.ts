@@ -1,4 +1,4 @@
-/** A pair in some trouble, as a fake daemon tells it. */
+/** Fake daemons for a two-node cluster in various failure states. */
 import { parseXml } from '@holdfast/cib';
 import type { ClusterStatus, FenceRecord, RefusalRecord } from '@holdfast/ipc';
 import type { CrmShell } from '#src/shell/shell.js';
@@ -6,7 +6,7 @@ import type { Test } from 'tap';
 import { shellFor } from './crm.js';
 import { fakeDaemon, type FakeDaemon } from './fake-daemon.js';
 
-/** As `shellFor` has it. */
+/** The current time used by `shellFor`. */
 export const NOW = Date.UTC(2026, 10, 25);
 
 const NODE_STATES = {
@@ -27,12 +27,12 @@ const APP_HISTORY = `<lrm_resource id="app" class="ocf" provider="pacemaker" typ
 
 export type Situation = {
   readonly hatwo?: keyof typeof NODE_STATES;
-  /** Of web on hatwo. */
+  /** The operation history of web on hatwo. */
   readonly ops?: string;
   readonly isFencing?: boolean;
   readonly webMeta?: string;
   readonly device?: string;
-  /** `app` runs on hatwo after web, and its stop has failed. */
+  /** Adds `app`, which is ordered after web and has failed to stop on hatwo. */
   readonly hasApp?: boolean;
   readonly status?: Partial<ClusterStatus>;
   readonly quorum?: Partial<ClusterStatus['quorum']>;

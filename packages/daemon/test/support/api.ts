@@ -1,4 +1,4 @@
-/** The daemon's socket in front of a node that a test drives: its real handler, and no daemon. */
+/** Serves the daemon's real API handler on a socket, backed by a node that the test drives instead of a daemon. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ type Parts = ConstructorParameters<typeof NodeDriver>[0];
 export type DrivenNode = {
   readonly machine: NodeMachine;
   readonly request: (request: OperatorRequest) => OperatorAnswer | undefined;
-  /** Of every agent that is asked about. */
+  /** The metadata returned for every agent. */
   readonly metadata: string;
 };
 
@@ -40,7 +40,7 @@ class TestDriver extends NodeDriver {
   }
 }
 
-/** Answers with the path of the socket. */
+/** Starts the server and returns the path of its socket. */
 export async function serveNode(t: Test, node: DrivenNode): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-api-'));
   const path = join(folder, 'a.sock');

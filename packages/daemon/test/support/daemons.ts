@@ -1,4 +1,4 @@
-/** Real daemons on loopback addresses of their own, in temporary folders, ended with the test. */
+/** Helpers for running real daemons, each on its own loopback address and in a temporary directory. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ export function writeConf(place: Place, name: string, text: string): string {
   return path;
 }
 
-/** Runs a daemon that should not start; its code and what it says. */
+/** Runs a daemon that is expected to fail at startup, and returns its exit code and stderr. */
 export function startAndFail(
   place: Place,
   name: string,
@@ -51,7 +51,7 @@ export function startDaemon(place: Place, name: string): ChildProcess {
   return spawn(process.execPath, args, { stdio: 'ignore' });
 }
 
-/** The socket's file is there a moment before anybody listens on it. */
+/** Connects to a daemon. Retries, because the socket file exists shortly before the daemon listens on it. */
 export async function clientOf(place: Place, name: string): Promise<Client> {
   const path = join(rootOf(place, name), 'run/holdfast/holdfast.sock');
   const clients: Client[] = [];
@@ -69,7 +69,7 @@ export async function clientOf(place: Place, name: string): Promise<Client> {
   return client;
 }
 
-/** Waits until these members are quorate and have nothing left to do. A ring alone takes no changes yet. */
+/** Waits until these members are quorate and idle. A formed ring alone does not accept changes yet. */
 export async function waitForMembers(client: Client, members: readonly string[]): Promise<void> {
   await eventuallyValue(
     `${members.join(' and ')} form an idle cluster`,
@@ -86,12 +86,15 @@ export function logOf(place: Place, name: string): string {
   return readOrEmpty(join(rootOf(place, name), 'var/log/holdfast/holdfast.log'));
 }
 
-/** A change is answered before it is renamed to this file: wait for it, or see `storedCib`. */
+/** Reads a CIB file. A change is acknowledged before it is renamed to `cib.xml`, so wait for it or use `storedCib`. */
 export function cibOnDisk(place: Place, name: string, file = 'cib.xml'): string {
   return readOrEmpty(join(rootOf(place, name), 'var/lib/holdfast', file));
 }
 
-/** What a daemon would start with. The prepared files are read first: they may be renamed at any time. */
+/**
+ * Returns the CIB that a daemon would load at startup. The prepared files are read first, because they can be renamed
+ * at any time.
+ */
 export function storedCib(place: Place, name: string): string {
   const prepared = PREPARED_CIB_FILES.map((file) => cibOnDisk(place, name, file));
   return prepared.reduce(
@@ -121,7 +124,7 @@ export async function endDaemon(
   return ended;
 }
 
-/** Agents outlive a daemon that was killed, and may write while their folder is removed. */
+/** Removes the directory. Retries, because agents outlive a killed daemon and may still write to it. */
 export function removePlace(place: Pick<Place, 'folder'>): void {
   for (let triesLeft = 20; ; triesLeft -= 1) {
     try {

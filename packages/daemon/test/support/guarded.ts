@@ -1,4 +1,4 @@
-/** Daemons whose host has a stand-in for a watchdog: each leads a process group, which is its machine. */
+/** Helpers for daemons with a simulated watchdog. Each daemon leads a process group, which represents its machine. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { encodeCibFile, parseXml } from '@holdfast/cib';
 import { logOf, type Place, rootOf, writeConf } from './daemons.ts';
 
 const MAIN = programPath('holdfastd');
-/** A main loop that a signal blocks for good. */
+/** A preloaded module that blocks the event loop forever on SIGUSR2. */
 const BLOCKED_BY_USR2 = "data:text/javascript,process.on('SIGUSR2',()=>{for(;;);})";
 
 const CIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0">
@@ -18,7 +18,7 @@ const CIB = `<cib crm_feature_set="3.19.0" validate-with="pacemaker-3.9" admin_e
   <resources><primitive id="shop" class="ocf" provider="holdfast" type="dummy"/></resources>
   <constraints/></configuration><status/></cib>`;
 
-/** A cluster of these nodes, without `two_node`: whoever is left alone loses its quorum. */
+/** Configures a cluster of these nodes without `two_node`, so that a node that is left alone loses quorum. */
 export function writeGuarded(place: Place, names: readonly string[], guard: string): void {
   const nodes = names.map(
     (name, index) =>
@@ -52,7 +52,7 @@ export function startGuarded(
   });
 }
 
-/** It has run an agent: from here on only a clean goodbye keeps its machine from a reset. */
+/** Waits until the daemon has run an agent. From then on, only a clean shutdown prevents a watchdog reset. */
 export async function untilItRuns(place: Place, name: string): Promise<void> {
   const marker = join(rootOf(place, name), 'run/holdfast/watchdog-armed');
   await eventually(`${name} runs something: ${logOf(place, name)}`, () => existsSync(marker), {
@@ -60,7 +60,10 @@ export async function untilItRuns(place: Place, name: string): Promise<void> {
   });
 }
 
-/** When the stand-in fired, in ms since 1970; undefined: it has not. */
+/**
+ * Returns the time at which the simulated watchdog fired, in milliseconds since the epoch, or undefined if it has
+ * not.
+ */
 export function firedAt(place: Place, name: string): number | undefined {
   const path = join(rootOf(place, name), 'var/log/holdfast/watchdog.log');
   const lines = existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];
@@ -74,7 +77,7 @@ export function firedAt(place: Place, name: string): number | undefined {
   return undefined;
 }
 
-/** The keeper that a daemon has started. */
+/** Returns the PID of the daemon's watchdog keeper. */
 export function keeperOf({ pid = 0 }: ChildProcess): number {
   const found = readdirSync('/proc').find((name) => {
     try {
@@ -89,11 +92,11 @@ export function keeperOf({ pid = 0 }: ChildProcess): number {
   return Number(found);
 }
 
-/** The power goes: nothing of this machine is left. */
+/** Simulates a power loss by killing the daemon's process group. */
 export function cutPower({ pid }: ChildProcess): void {
   try {
     if (pid !== undefined) process.kill(-pid, 'SIGKILL');
   } catch {
-    // It was gone already.
+    // The processes have already exited.
   }
 }

@@ -1,4 +1,4 @@
-/** Two real daemons, and the shell on either of them. */
+/** Starts two real daemons, and runs `crm` on either of them. */
 import type { ChildProcess } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -24,12 +24,12 @@ const NODES = ['haone', 'hatwo'] as const;
 export type DaemonPair = {
   readonly place: Place;
   readonly daemons: Map<string, ChildProcess>;
-  /** Splits `line` at spaces. */
+  /** Runs `crm` on a node. `line` is split at spaces. */
   readonly crm: (node: string, line: string, input?: string) => Promise<EndedProgram>;
   readonly configure: (...lines: readonly string[]) => Promise<void>;
   /** Repeats the command until its output matches all patterns, and returns that output. */
   readonly waitFor: (node: string, line: string, ...patterns: readonly RegExp[]) => Promise<string>;
-  /** Writes an executable shell script below the root of both nodes. */
+  /** Writes an executable shell script under the root directory of both nodes. */
   readonly install: (path: string, script: string) => void;
 };
 
@@ -77,7 +77,7 @@ export async function startDaemonPair(t: Test): Promise<DaemonPair> {
   return pair;
 }
 
-/** Returns an OCF agent that keeps a state file. Each hook runs first in its action. */
+/** Returns an OCF agent that keeps a state file. Each hook runs at the start of its action. */
 export function ocfScript(hooks: { start?: string; stop?: string; monitor?: string }): string {
   return `state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE.on
 case $1 in

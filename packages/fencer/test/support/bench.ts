@@ -1,4 +1,4 @@
-/** A fencer on the bench: inputs by hand, effects in words. */
+/** A test harness for the fencer that takes inputs from the test and formats effects as text. */
 import { callId, type Instant, instant, nodeName } from '@holdfast/base';
 import {
   fencerDeadline,
@@ -18,14 +18,14 @@ export const OFF = 2;
 export const DONE = 0;
 export const FAILED = 1;
 
-/** What is asked for: an action, or an action with what goes with it. */
+/** The content of a request: an action, optionally with further options. */
 export type Wish = FenceAction | Omit<FenceOrder, 'target'>;
 
 export type Bench = {
   readonly state: FencerState;
   readonly send: (input: FencerInput, ms: number) => string[];
   readonly ask: (id: string, target: string, wish: Wish, ms: number) => string[];
-  /** A device's answer; `code` as fence agents exit. */
+  /** Delivers the result of a device call. `code` is the exit code of the fence agent. */
   readonly answer: (call: number, code: number, ms: number, output?: string) => string[];
   readonly tick: (ms: number) => string[];
   readonly due: () => Instant | undefined;
@@ -51,7 +51,7 @@ export function bench(setup: FencingConfig, seed = 1): Bench {
   };
 }
 
-/** `run pdu off hatwo(2) #1`: an effect as one would say it. */
+/** Formats an effect as short text, such as `run pdu off hatwo(2) #1`. */
 function say(effect: FencerEffect): string | readonly string[] {
   switch (effect.kind) {
     case 'run-device': {

@@ -1,7 +1,7 @@
 /** Small configurations for tests. */
 import { parseXml, type XmlElement } from '@holdfast/cib';
 
-/** A CIB around what stands in its `<configuration>`. */
+/** Returns a CIB with the given content in its `<configuration>` element. */
 export function cibWith(configuration: string): XmlElement {
   const read = parseXml(
     `<cib have-quorum="true"><configuration>${configuration}</configuration><status/></cib>`,

@@ -1,4 +1,4 @@
-/** Fence devices and levels, as short as a table wants them. */
+/** Short constructors for fence devices and levels, for use in test tables. */
 import { milliseconds, nodeName } from '@holdfast/base';
 import type { FenceDevice, FenceLevel, FencingConfig } from '@holdfast/fencing';
 

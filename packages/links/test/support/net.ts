@@ -1,4 +1,4 @@
-/** A simulated network of link machines: delays, cuts, sizes that pass, lives that end. */
+/** A simulated network of link state machines, with delays, cuts, size limits and node restarts. */
 import { instant, milliseconds, type NodeId, nodeId, prng } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import {
@@ -25,10 +25,10 @@ type SimNode = {
   counter: number;
   readonly proven: Map<NodeId, number>;
   isRunning: boolean;
-  /** What came up, in words. */
+  /** Link and reachability events, as text. */
   readonly story: string[];
   readonly frames: string[];
-  /** What the operator was told of the sizes that pass. */
+  /** Log messages about the path MTU. */
   readonly notes: string[];
 };
 
@@ -44,7 +44,7 @@ const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 export class Net {
   now = 0;
   readonly nodes = new Map<NodeId, SimNode>();
-  /** Datagrams from one node to another on a link pass only where this says so. */
+  /** Decides whether a datagram from one node to another gets through on a link. */
   passes: (from: NodeId, to: NodeId, link: number, bytes: number) => boolean = () => true;
   delayMs: (link: number) => number = () => 0.2;
   lossPercent = 0;
@@ -74,7 +74,7 @@ export class Net {
     };
   }
 
-  /** Starts a node, or starts it anew as another life. */
+  /** Starts a node, or restarts it as a new incarnation. */
   boot(id: NodeId): void {
     const config = this.configOf(id);
     const old = this.nodes.get(id);
@@ -117,7 +117,7 @@ export class Net {
     });
   }
 
-  /** Lets time pass. */
+  /** Advances the simulated time. */
   run(forMs: number): void {
     const end = this.now + forMs;
     const withinLimit = loopLimit('the simulated network advances');
@@ -132,7 +132,7 @@ export class Net {
   }
 
   #nextArrival(): number {
-    // What reaches a frozen node waits in its socket.
+    // Datagrams for a frozen node stay queued in its socket.
     const due = this.#inFlight.filter(({ to }) => this.node(to).isRunning);
     return Math.min(Infinity, ...due.map(({ at }) => at));
   }

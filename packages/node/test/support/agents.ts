@@ -1,4 +1,6 @@
-/** What the resource agents and fence devices of a test cluster do, and the input that reports it. */
+/**
+ * Simulates the resource agents and fence devices of a test cluster, and builds the inputs that report their results.
+ */
 import { type CallId, epochMs, milliseconds } from '@holdfast/base';
 import type { NodeEffect, NodeInput } from '@holdfast/node';
 import type { Cluster, Host } from './hosts.ts';

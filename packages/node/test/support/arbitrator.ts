@@ -1,4 +1,4 @@
-/** An arbitrator that remembers its votes; the test says what it answers. */
+/** A mock arbitrator that claims to persist its votes. The test supplies its responses. */
 import { milliseconds } from '@holdfast/base';
 import { encodeQdeviceMessage, newQdeviceClient, type QdeviceMessage } from '@holdfast/qdevice';
 import { controllerVoting } from '#src/state.js';

@@ -1,6 +1,7 @@
 /**
- * Whole nodes over a perfect ring: messages are ordered by one list, views change when the test says
- * so, disks and agents answer at once. For what nodes decide together; the simulator does the rest.
+ * Runs complete nodes on an ideal ring. A single queue orders all messages, views change only when the test changes
+ * them, and disks and agents respond immediately. Use it to test decisions that nodes make together; the simulator
+ * covers everything else.
  */
 import { type CallId, epochMs, type Instant, instant, milliseconds } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
@@ -14,7 +15,7 @@ import { type Cluster, type Host, machineOf } from './hosts.ts';
 
 export { cluster, type Cluster, type Host } from './hosts.ts';
 
-/** Powers a host on: a new life, with what its disk holds. */
+/** Powers a host on as a new incarnation, with the state stored on its disk. */
 export function boot(c: Cluster, host: Host): void {
   host.runs.clear();
   host.promoted.clear();
@@ -38,13 +39,13 @@ export function restart(c: Cluster, host: Host): void {
   feed(c, host, { kind: 'clock', wall: epochMs(1_700_000_000_000 + c.time) });
 }
 
-/** The hosts that hear each other from now on; each of them gets a new view. */
+/** Forms a new view of the given hosts and runs until the cluster is idle. */
 export function form(c: Cluster, members: readonly Host[]): void {
   beginView(c, members);
   settle(c);
 }
 
-/** The same, while the members have yet to agree. */
+/** Starts a new view like `form`, but returns before the members have agreed on it. */
 export function beginView(c: Cluster, members: readonly Host[]): void {
   c.ringSeq += 4;
   c.view = members;
@@ -83,7 +84,7 @@ export function ask(
   return () => host.answers.get(id);
 }
 
-/** A configuration given as the inside of `<configuration>`. */
+/** Replaces the configuration. `inside` is the content of the `<configuration>` element. */
 export function configure(
   c: Cluster,
   host: Host,
@@ -103,13 +104,13 @@ export function configure(
   });
 }
 
-/** Delivers what was said, to all members in one order, until nobody says anything more. */
+/** Delivers messages to all members in the same order until none are left. */
 export function settle(c: Cluster): void {
   for (let round = 0; round < 5000; round += 1) if (!deliverNext(c)) return;
   throw new Error('the nodes do not come to rest');
 }
 
-/** The next message, to all members; false: there is none. */
+/** Delivers the next message to all members. Returns false if there is none. */
 export function deliverNext(c: Cluster): boolean {
   deliveryLimitOf(c)();
   for (let ask = c.questions.shift(); ask !== undefined; ask = c.questions.shift()) ask();
@@ -128,14 +129,20 @@ export function deliverNext(c: Cluster): boolean {
 
 const deliveryLimits = new WeakMap<Cluster, () => boolean>();
 
-/** Bounds every loop around `deliverNext`, including one that waits for a message in vain. */
+/**
+ * Returns the limit that bounds every loop around `deliverNext`, including one that waits for a message that never
+ * comes.
+ */
 function deliveryLimitOf(c: Cluster): () => boolean {
   const limit = deliveryLimits.get(c) ?? loopLimit('the cluster reaches the expected state');
   deliveryLimits.set(c, limit);
   return limit;
 }
 
-/** The next batch of changes waits for others: so much time passes by itself. */
+/**
+ * If the next batch is waiting for more changes, advances the time to the end of that wait. Returns true if this
+ * produced a message.
+ */
 function endGathering(c: Cluster): boolean {
   const first = c.view.find(({ isUp, machine }) => {
     const { gathering } = machine.controller;
@@ -148,10 +155,10 @@ function endGathering(c: Cluster): boolean {
   return c.stream.length > 0;
 }
 
-/** A tick at least so often, as the world would give when it is due. */
+/** Maximum interval between ticks. The real driver would tick at each deadline. */
 const TICK_MS = 500;
 
-/** Lets time pass: what is due is done. */
+/** Advances the time and runs everything that becomes due. */
 export function pass(c: Cluster, ms: number): void {
   const until = c.time + ms;
   while (c.time < until) {
@@ -161,12 +168,12 @@ export function pass(c: Cluster, ms: number): void {
   }
 }
 
-/** Its processes do not run any more; what comes in waits. */
+/** Freezes a host. Its inputs are queued until `thaw`. */
 export function freeze(host: Host): void {
   host.held = [];
 }
 
-/** It runs again. `isOver`: the others have given it up, as its ring finds out. */
+/** Resumes a frozen host. If `isOver` is set, its ring reports that the other nodes have dropped it. */
 export function thaw(c: Cluster, host: Host, isOver: boolean): void {
   const held = host.held ?? [];
   host.held = undefined;
@@ -274,7 +281,7 @@ function perform(c: Cluster, host: Host, effect: NodeEffect): void {
   }
 }
 
-/** Slow devices have done what they were asked, one after the other. */
+/** Completes the pending calls to slow fence devices, one at a time. */
 export function answerDevices(c: Cluster): void {
   for (let next = c.unanswered.shift(); next !== undefined; next = c.unanswered.shift()) {
     next();
@@ -313,7 +320,7 @@ function onRun(
   feed(c, host, endRun(c, host, call, op));
 }
 
-/** What took its time has ended everywhere. */
+/** Completes the given slow operation on all hosts. */
 export function endSlow(c: Cluster, what: string): void {
   c.slow.delete(what);
   const ended = c.running.filter((each) => each.what === what);

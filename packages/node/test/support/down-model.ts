@@ -1,33 +1,42 @@
 /**
- * An abstract model of who counts as down, searched exhaustively for a second owner of a service.
+ * An abstract model of which nodes count as down, searched exhaustively for a state in which a service has two
+ * owners.
  *
- * Sets of nodes are bit masks. By symmetry only node 0 runs the service, and only its watchdog is modelled; the reset
- * of any other node is a fence. A step is a whole ring, and any ring may follow any other. A node that is cut off
- * may take any time to stop. Proofs need no quorum and beliefs are only dropped where the rules require it, which
- * covers `crm fence confirm`, results repeated in later views, and members that miss the end of an agreement.
+ * Sets of nodes are bit masks. By symmetry, only node 0 runs the service and only its watchdog is modeled; a reset of
+ * any other node is treated as fencing. One step is a complete ring, and any ring may follow any other. A partitioned
+ * node may take arbitrarily long to stop its service.
+ *
+ * Confirming that a node is down needs no quorum, and beliefs are dropped only when the rules require it. This covers
+ * `crm fence confirm`, results that are repeated in later views, and members that miss the end of an agreement.
  */
 export type ModelRules = {
   readonly nodes: number;
   /**
-   * `half`: any half may be quorate, with two_node both at once. `any`: every ring may act. `last-man`: a
-   * majority of the previous quorate ring, whose expected votes may shrink.
+   * The quorum rule:
+   * - `half`: any half may be quorate; with two_node, both at once.
+   * - `any`: every ring may act.
+   * - `last-man`: a majority of the previous quorate ring, whose expected votes may shrink.
    */
   readonly quorum: 'majority' | 'half' | 'two-node' | 'any' | 'last-man' | 'last-man-waits';
   /** Returns true if a ring believes what `witnesses` among its members attest. */
   readonly believes: (ring: number, witnesses: number) => boolean;
   /**
-   * Keeps large models small by assuming the worst about all nodes but the owner: every ring takes them for down.
-   * With last_man_standing the owner's ring does so only if they hold no belief about the owner, as after a fence.
+   * Keeps large models small by assuming the worst case for all nodes except the owner: every ring considers them
+   * down. With last_man_standing, the owner's ring does so only if they hold no belief about the owner, as is the
+   * case after fencing.
    */
   readonly tracksOwnerOnly?: boolean;
-  /** Undefined if waiting for a watchdog proves nothing. */
+  /** Rules for watchdog fencing, or undefined if waiting for a watchdog does not count as fencing. */
   readonly watchdog?:
     | {
-        /** Returns true if a ring relies on the promise that `witnesses` among its members hold. */
+        /**
+         * Returns true if a ring relies on the owner's promise to reset, given that `witnesses` among its members
+         * hold it.
+         */
         readonly believes: (ring: number, witnesses: number) => boolean;
-        /** A wrong rule: the promise may be withdrawn in any ring. */
+        /** A deliberately wrong rule: the promise may be withdrawn in any ring. */
         readonly isWithdrawnAnywhere?: boolean;
-        /** A wrong rule: a daemon that has never had quorum promises to reset. */
+        /** A deliberately wrong rule: a daemon that has never had quorum promises to reset. */
         readonly isPromisedWhileIdle?: boolean;
       }
     | undefined;
@@ -37,9 +46,9 @@ const [REFUSED, PENDING, GIVEN] = [0, 1, 2];
 const OWNER = 1;
 
 type State = {
-  /** The list of each node. */
+  /** For each node, the set of nodes that it lists as down. */
   readonly down: number[];
-  /** The nodes that hold the owner's promise. */
+  /** The nodes that hold the owner's promise to reset. */
   holders: number;
   promise: number;
   isRunning: boolean;
@@ -92,7 +101,10 @@ function endDaemon(state: State, node: number): void {
   if (node === 0) state.promise = Math.min(state.promise, PENDING);
 }
 
-/** A daemon restarts, with or without a watchdog. The service survives that unless the watchdog is engaged. */
+/**
+ * Emits the states that follow a daemon restart, with or without a watchdog. The service survives the restart unless
+ * the watchdog is engaged.
+ */
 function restarts(rules: ModelRules, state: State, emit: Emit): void {
   for (let node = 0; node < rules.nodes; node += 1) {
     const next = copy(state);
@@ -206,7 +218,10 @@ function listedBy(state: State, ring: number, target: number): State {
   return next;
 }
 
-/** An absent node is fenced, or a member stops its service, leaves and keeps its list for the next daemon. */
+/**
+ * Emits the states in which an absent node is fenced, or a member stops its service, leaves, and keeps its down list
+ * for the next daemon.
+ */
 function fencesAndGoodbyes(rules: ModelRules, state: State, ring: number, emit: Emit): void {
   for (let node = 0; node < rules.nodes; node += 1) {
     const next = listedBy(state, node > 0 && rules.tracksOwnerOnly === true ? 0 : ring, node);
@@ -232,10 +247,10 @@ function watchdogSteps(
 ): void {
   const { watchdog, nodes } = rules;
   if (ring & OWNER) {
-    // It disarms its watchdog and leaves the service running, or starts to ignore quorum.
+    // The owner disarms its watchdog and leaves the service running, or starts to ignore quorum.
     const isMajority =
       2 * sizeOf(ring) > nodes && (quorate || !rules.quorum.startsWith('last-man'));
-    // The complete models show that nodes which the owner's ring takes for down hold no promise.
+    // The complete models show that nodes that the owner's ring considers down hold no promise.
     const areOthersDown = rules.tracksOwnerOnly === true ? (state.holders & ~ring) === 0 : isClean;
     if (isMajority || areOthersDown || watchdog?.isWithdrawnAnywhere === true)
       emit({ ...state, promise: REFUSED, holders: state.holders & ~ring });
@@ -256,7 +271,7 @@ function areOthersQuorate(rules: ModelRules, state: State, absent: number): bool
   return rules.quorum !== 'half' && isQuorate(rules, state, absent);
 }
 
-/** Returns the same number for many states that differ only in the names of nodes 1 and up. */
+/** Returns a key for the state. Many states that differ only in the numbering of nodes 1 and up get the same key. */
 function keyOf({ down, holders, promise, isRunning, group, expected }: State): number {
   const marks = down.map(
     (list, node) =>

@@ -1,4 +1,4 @@
-/** Small clusters with fence devices, for what whole nodes agree on about fences. */
+/** Small clusters with fence devices, for testing how complete nodes agree on fencing. */
 import type { OperatorAnswer } from '@holdfast/controller';
 import { readNodeMachine } from '@holdfast/node';
 import { boot, cluster, type Cluster, configure, form, type Host } from './cluster.ts';
@@ -21,7 +21,7 @@ export function device(id: string, more = ''): string {
   return `<primitive id="${id}" class="stonith" type="fence-pdu"><instance_attributes id="${id}-i"><nvpair id="${id}-l" name="pcmk_host_list" value="a b c"/>${more}</instance_attributes></primitive>`;
 }
 
-/** The inside of a configuration: these nodes, the devices, and a service that likes a. */
+/** Returns the content of a configuration with the given nodes and devices, and a service that prefers node a. */
 export function configuration(
   names: readonly string[],
   { properties = '', devices = device('kill'), topology = '' }: Options,
@@ -31,7 +31,7 @@ export function configuration(
 
 type Named = { readonly c: Cluster; readonly a: Host; readonly b: Host; readonly d: Host };
 
-/** Three nodes a, b, c (here `d`, since `c` is the cluster), all formed and configured. */
+/** Returns a configured cluster of the nodes a, b and c. Node c is returned as `d`, because `c` is the cluster. */
 export function three(options: Options = {}, watchdogMs?: number): Named {
   const c = cluster(['a', 'b', 'c'], false, watchdogMs);
   const [a, b, d] = c.hosts;

@@ -1,11 +1,11 @@
-/** What a host of a test cluster has on its disk, as the daemon would write and read it. */
+/** Simulates the disk of a test host, as the daemon would write and read it. */
 import { decodeCibFile, isNewerCibFile } from '@holdfast/cib';
 import type { NodeEffect } from '@holdfast/node';
 import type { Host } from './hosts.ts';
 
 export type HostDiskEffect = NodeEffect & { readonly kind: `disk-${string}` };
 
-/** Why the disk refuses; undefined: it is written. */
+/** Applies a disk effect. Returns the error, or undefined on success. */
 export function writeHostDisk(disk: Host['disk'], effect: HostDiskEffect): string | undefined {
   switch (effect.kind) {
     case 'disk-discard':
@@ -28,7 +28,7 @@ export function writeHostDisk(disk: Host['disk'], effect: HostDiskEffect): strin
   }
 }
 
-/** What was prepared, and not decided on, counts for the next daemon. */
+/** Recovers the CIB at startup. A change that was prepared but not decided takes effect for the next daemon. */
 export function takePreparedCib(disk: Host['disk']): void {
   const read = decodeCibFile(disk.prepared ?? '');
   if (disk.isPreparedKept && read.ok && isNewerCibFile(read.value, disk))

@@ -1,4 +1,4 @@
-/** Hosts of a test cluster: what they are made of, before anything happens. */
+/** The types and initial state of the hosts in a test cluster. */
 import { RING_PROTOCOL_VERSIONS } from '@holdfast/totem';
 import type { AlertEvent } from '@holdfast/alerts';
 import {
@@ -20,45 +20,45 @@ export type Host = {
   machine: NodeMachine;
   isUp: boolean;
   life: number;
-  /** The sequence number of its last ring; 0 after a start. */
+  /** Sequence number of the host's last ring, or 0 after a start. */
   ringSeq: number;
-  /** What the disk holds; `fails` makes it refuse. */
+  /** Contents of the disk. If `fails` is set, writes fail with that error. */
   disk: {
     text: string | undefined;
     prepared: string | undefined;
-    /** The next daemon looks for it. */
+    /** Whether the next daemon recovers the prepared CIB. */
     isPreparedKept: boolean;
     root: XmlElement;
     term: number;
     fails: string | undefined;
-    /** Configurations that others' took the place of. */
+    /** Configurations that were superseded by another node's. */
     replaced: readonly string[];
-    /** Somebody has looked at them. */
+    /** Whether an operator has reviewed the superseded configurations. */
     isReplacedSeen?: boolean | undefined;
     fences?: string | undefined;
     attributes?: RejoinAttributes | undefined;
-    /** What a daemon that left cleanly has kept for `restart`. */
+    /** State that a daemon saved on a clean exit, for use by `restart`. */
     stopped?: StoppedNodes | undefined;
   };
   quorum: QuorumRecord | undefined;
-  /** Resources that run here. */
+  /** Resources that run on this host. */
   readonly runs: Set<string>;
-  /** Of them those that are promoted. */
+  /** The running resources that are promoted. */
   readonly promoted: Set<string>;
-  /** What agents here were told last, by operation: `web start`. */
+  /** The parameters last passed to each agent operation, by a key such as `web start`. */
   readonly told: Map<string, Readonly<Record<string, string>>>;
-  /** Files with secrets: `pdu/community`; null: removed. */
+  /** Secret files by a path such as `pdu/community`. Null means that the file was removed. */
   readonly secrets: Map<string, string | null>;
   readonly said: string[];
   readonly notes: Note[];
-  /** What alert programs would be told here. */
+  /** Events that would be passed to alert agents on this host. */
   readonly alerts: AlertEvent[];
-  /** What came in while it was frozen; undefined: it runs. */
+  /** Inputs queued while the host is frozen, or undefined if it is running. */
   held: NodeInput[] | undefined;
-  /** Rings up to this sequence are over for it, as its ring would say. */
+  /** The highest ring sequence number that the host's ring would report as ended. */
   voidUpTo: number;
   answers: Map<string, OperatorAnswer>;
-  /** What it finds when it reads its corosync.conf again. */
+  /** The result of rereading the host's corosync.conf. */
   file: (NodeInput & { kind: 'reread' })['reading'] | undefined;
 };
 
@@ -73,31 +73,31 @@ export type Cluster = {
   readonly hosts: readonly Host[];
   time: number;
   ringSeq: number;
-  /** The version of the protocol that the ring speaks. */
+  /** The protocol version of the ring. */
   protocol: number;
-  /** Which hosts hear each other now. */
+  /** The hosts in the current view. */
   view: readonly Host[];
   readonly stream: StreamMessage[];
-  /** What fence devices answer: exit codes for off and status. */
+  /** Exit codes that fence devices return for off and status. */
   device: { off: number; status: number };
-  /** Hosts that reach no device: whatever they ask fails. */
+  /** Hosts that cannot reach any fence device, so that all their device calls fail. */
   readonly cutOff: Set<string>;
-  /** Operations that fail everywhere: `web stop`. */
+  /** Operations that fail on every host, such as `web stop`. */
   readonly broken: Set<string>;
-  /** Operations that take their time: they end with `endSlow`. */
+  /** Operations that keep running until `endSlow` is called. */
   readonly slow: Set<string>;
   readonly running: { readonly host: Host; readonly what: string; readonly end: () => void }[];
-  /** Devices take their time: answers wait here until `answerDevices`. */
+  /** If true, fence device calls stay in `unanswered` until `answerDevices` is called. */
   isSlow: boolean;
   readonly unanswered: (() => void)[];
-  /** Hosts whose disks write only while nobody says anything; the writes wait here. */
+  /** Hosts whose disk writes are queued in `writes` and complete only when no message is pending. */
   readonly slowDisks: Set<Host>;
   readonly writes: (() => void)[];
-  /** Nodes that asked their ring whether the view still stands. */
+  /** Pending queries from nodes to their ring about whether the view is still current. */
   readonly questions: (() => void)[];
-  /** The watchdog every host says it has armed; undefined: none has. */
+  /** Timeout of the watchdog that every host reports as armed, or undefined if there are no watchdogs. */
   readonly watchdogMs: number | undefined;
-  /** Everything worth telling, in order: `web start on a`, `fence b`. */
+  /** Notable events in order, such as `web start on a`. */
   readonly log: string[];
   requests: number;
 };

@@ -1,4 +1,4 @@
-/** Clusters whose nodes are named by letters, for scenarios about who owns `web`. It starts on `a`. */
+/** Clusters with single-letter node names, for scenarios about which node owns `web`. The service starts on `a`. */
 import { assert } from '@holdfast/base';
 import type { OperatorAnswer } from '@holdfast/controller';
 import type { QuorumAsk, QuorumConfig } from '@holdfast/quorum';
@@ -114,7 +114,7 @@ export function askQuorum(
   return node(s, letter).answers.get('votes');
 }
 
-/** Replaces the configuration by the initial one with these properties, optionally edited as text. */
+/** Replaces the configuration with the initial one plus these properties, optionally edited as text. */
 export function reconfigure(
   s: Scenario,
   letter: string,
@@ -149,8 +149,8 @@ export function deliverUntil(c: Cluster, kind: string): void {
 }
 
 /**
- * Only `hearing` receive the remaining messages, and then the ring breaks. A safe message holds up all that follow
- * it. Those are delivered in the transitional membership of `hearing`, whose responses are void.
+ * Delivers the remaining messages only to `hearing`, and then breaks the ring. A safe message blocks all messages
+ * after it. These are delivered in the transitional membership of `hearing`, whose responses are discarded.
  */
 export function breakRing(c: Cluster, hearing: string): void {
   c.view = hosts(c, hearing);

@@ -1,4 +1,4 @@
-/** An arbitrator's machine, with nodes that say what a scenario lets them say. */
+/** A test harness for the arbitrator's state machine, with nodes whose messages are scripted by the test. */
 import { type Instant, instant } from '@holdfast/base';
 import {
   qnetd,
@@ -24,16 +24,16 @@ export type NodeOptions = {
   readonly configured?: readonly number[];
 };
 
-/** Connections have the numbers of their nodes. */
+/** Drives the arbitrator. Each connection uses the ID of its node as its number. */
 export class ArbiterBench {
   readonly state: QnetdState;
-  /** Everything that was sent, as `2 vote-info nack`. */
+  /** All sent messages, in a form such as `2 vote-info nack`. */
   readonly said: string[] = [];
   readonly effects: QnetdEffect[] = [];
   #now: Instant;
   #seq = 0;
 
-  /** `unknown`: there are no records. */
+  /** Pass `unknown` to simulate an arbitrator without stored records. */
   constructor(records: readonly QnetdClusterRecord[] | 'unknown' = [], nowMs = 0) {
     this.#now = instant(nowMs);
     const config = { tls: 'unsupported', isClientCertRequired: true } as const;
@@ -47,7 +47,7 @@ export class ArbiterBench {
     }
   }
 
-  /** The answers to one thing that a node says. */
+  /** Sends one message from a node and returns the responses. */
   say(client: number, message: QdeviceMessage): readonly string[] {
     this.said.length = 0;
     this.step({ kind: 'message', client, message });
@@ -58,7 +58,7 @@ export class ArbiterBench {
     return ++this.#seq;
   }
 
-  /** Connects a node and lets it tell its configuration, but no ring. */
+  /** Connects a node and sends its configuration, but no membership. */
   join(client: number, options: NodeOptions = {}): void {
     const { algorithm = 'ffsplit', tieBreaker = { mode: 'lowest' }, configured = [1, 2] } = options;
     this.step({ kind: 'connected', client });
@@ -94,7 +94,7 @@ export class ArbiterBench {
     });
   }
 
-  /** The node acknowledges what it was told last. */
+  /** Acknowledges the last vote that the node received. */
   acknowledge(client: number): readonly string[] {
     const seq = this.effects
       .flatMap((effect) =>
@@ -118,7 +118,7 @@ export class ArbiterBench {
     return [...this.said];
   }
 
-  /** Lets time pass, with a tick whenever the machine wants one. */
+  /** Advances the time, with a tick at each deadline of the state machine. */
   wait(ms: number): readonly string[] {
     this.said.length = 0;
     const end = this.#now + ms;
@@ -131,7 +131,7 @@ export class ArbiterBench {
     return [...this.said];
   }
 
-  /** Another process, which finds what this one has stored. */
+  /** Returns a restarted arbitrator that loads the records that this one has stored. */
   restart(records = qnetdRecords(this.state).clusters): ArbiterBench {
     return new ArbiterBench(records, this.#now + 1000);
   }

@@ -1,4 +1,4 @@
-/** One client of an arbitrator, its clock, and what it has done. */
+/** A test harness for one quorum device client, which controls its clock and records its effects. */
 import { instant, milliseconds, nodeId } from '@holdfast/base';
 import {
   decodeQdeviceMessage,
@@ -32,12 +32,12 @@ export const CLIENT_CONFIG: QdeviceClientConfig = {
 
 export type TestClient = {
   readonly give: (atMs: number, input: QdeviceClientInput) => QdeviceClientEffect[];
-  /** A message of the server, on the connection that is. */
+  /** Delivers a server message on the current connection. */
   readonly hear: (atMs: number, message: QdeviceMessage) => QdeviceClientEffect[];
   readonly join: (atMs: number, ringSeq: number, members: readonly number[]) => void;
-  /** From the first packet to the reports. */
+  /** Runs the handshake, from the first packet to the initial reports. */
   readonly connect: (atMs: number, supportedOptions?: readonly number[]) => void;
-  /** What it has sent since the last look. */
+  /** Returns the messages that the client has sent since the last call. */
   readonly sent: () => readonly QdeviceMessage[];
   readonly vote: () => QdeviceCast | undefined;
   readonly connection: () => number;

@@ -1,4 +1,4 @@
-/** Histories of a cluster beside its arbitrator, drawn from a seed. */
+/** Generates random histories of a cluster and its arbitrator from a seed. */
 import type { Prng } from '@holdfast/base';
 import type { QdeviceAlgorithm, QdeviceMessage, QdeviceTieBreaker } from '#src/index.js';
 
@@ -14,7 +14,7 @@ type Ring = {
 
 const HEARTBEAT_MS = 120000;
 
-/** Node ids are the numbers of their connections. */
+/** A randomly generated cluster. Each connection uses the ID of its node as its number. */
 export class DrawnCluster {
   readonly #prng: Prng;
   readonly #name: string;
@@ -22,7 +22,7 @@ export class DrawnCluster {
   readonly #tieBreaker: QdeviceTieBreaker;
   readonly #ids: readonly number[];
   readonly #keeps: boolean;
-  /** What a node's commands find out. */
+  /** The heuristics result of each node. */
   readonly #heuristics = new Map<number, 'none' | 'pass' | 'fail'>();
   readonly #connected = new Set<number>();
   readonly #rings = new Map<number, Ring>();
@@ -37,7 +37,7 @@ export class DrawnCluster {
     const sizes = algorithm === '2nodelms' ? [2] : [2, 2, 3, 4, 4];
     const size = this.#pick(sizes);
     this.#ids = Array.from({ length: size }, (_, index) => index + 1);
-    // corosync-qnetd takes a named node for the tie-breaker of `lms` only when that node itself asks.
+    // With `lms`, corosync-qnetd honors a named tie-breaker node only when that node itself sends the request.
     const isNamable = algorithm !== 'lms' || size === 2;
     this.#tieBreaker = this.#pick<QdeviceTieBreaker>([
       { mode: 'lowest' },
@@ -53,12 +53,14 @@ export class DrawnCluster {
     const client = this.#pick(this.#ids);
     if (!this.#connected.has(client)) return this.#introduce(client);
     const dice = this.#prng.below(10);
-    // It counts a node that has just left for its old partition; of two nodes, that makes no difference.
+    // corosync-qnetd counts a node that has just left toward its old partition. This makes no difference with two
+    // nodes.
     if (dice === 0 && this.#ids.length === 2) {
       this.#connected.delete(client);
       return [{ kind: 'close', client }];
     }
-    // corosync-qnetd counts a change for some members of a partition only; two nodes have one member.
+    // corosync-qnetd applies a heuristics change to only some members of a partition. With two nodes, each partition
+    // of a split has one member.
     if (dice === 1 && this.#ids.length === 2) {
       const heuristics = this.#pick(['pass', 'fail'] as const);
       this.#heuristics.set(client, heuristics);
@@ -68,7 +70,7 @@ export class DrawnCluster {
       return [this.#say(client, { kind: 'ask-for-vote', seq: ++this.#seq })];
     }
     if (dice === 3) return [this.#quorum(client)];
-    // Memberships are told one by one, so that some nodes know of a new ring and others do not.
+    // Memberships are reported one node at a time, so that some nodes know about a new ring and others do not.
     const [late] = this.#late;
     if (late !== undefined && this.#connected.has(late)) {
       this.#late.delete(late);

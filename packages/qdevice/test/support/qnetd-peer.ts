@@ -1,4 +1,4 @@
-/** An installed corosync-qnetd on a port of the loopback, without TLS. */
+/** Runs the installed corosync-qnetd on a loopback port, without TLS. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';

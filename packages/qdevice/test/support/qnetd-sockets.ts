@@ -1,4 +1,4 @@
-/** Nodes that speak by hand to an installed corosync-qnetd, and wait until it has said everything. */
+/** Simulated nodes that send scripted messages to the installed corosync-qnetd and wait for all of its responses. */
 import {
   decodeQdeviceMessage,
   encodeQdeviceMessage,
@@ -36,7 +36,8 @@ export class QnetdSockets {
           continue;
         }
         peer.received.push(message.value);
-        // Bytes that go back at once carry the acknowledgement that the server's next message waits for.
+        // Send something back immediately, so that it carries the TCP acknowledgment that the server's next message
+        // is waiting for.
         this.send(client, { kind: 'echo-request', seq: 0 });
       }
     });
@@ -56,8 +57,8 @@ export class QnetdSockets {
   }
 
   /**
-   * What has come since the last call. The server answers in turn, so that an answered echo on the
-   * sender's connection, and then on the others, means that there is no more.
+   * Returns the messages received since the last call. The server responds in order, so an echo reply on the sender's
+   * connection, and then on all others, means that no more messages are pending.
    */
   async settle(first: number): Promise<ReadonlyMap<number, readonly QdeviceMessage[]>> {
     const order = [...this.#peers.keys()].sort((a, b) => Number(b === first) - Number(a === first));
@@ -73,7 +74,7 @@ export class QnetdSockets {
   }
 }
 
-/** Before INIT, an echo is answered too: with a refusal. */
+/** Returns true if the message is a reply to an echo request. Before INIT, that reply is an error. */
 function isEcho(message: QdeviceMessage): boolean {
   if (message.kind === 'server-error') return message.error === QDEVICE_ERROR.initRequired;
   return message.kind === 'echo-reply';

@@ -1,11 +1,11 @@
 /**
- * Appendix B of docs/spec/totem-quorum.md: corosync-qdevice of two nodes with corosync-qnetd.
- * It gives some messages of node 2 by their options alone; their bytes follow from node 1's.
+ * The session from Appendix B of docs/spec/totem-quorum.md, between corosync-qdevice on two nodes and corosync-qnetd.
+ * The appendix lists only the options of some messages from node 2; their bytes are derived from those of node 1.
  */
 export type RecordedMessage = {
   readonly atMs: number;
   readonly from: 'client' | 'server';
-  /** Whose connection it is. */
+  /** The node that owns the connection. */
   readonly node: 1 | 2;
   readonly hex: string;
 };

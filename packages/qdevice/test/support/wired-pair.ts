@@ -22,7 +22,7 @@ const SERVER_CONFIG = { tls: 'unsupported', isClientCertRequired: false } as con
 
 export type WiredNode = {
   readonly state: QdeviceClientState;
-  /** While true, all traffic in both directions is delayed, as TCP does. */
+  /** While true, all traffic in both directions is delayed, as with TCP. */
   isCut: boolean;
   /** Every change of the vote, with its time. */
   readonly casts: { readonly atMs: number; readonly cast: QdeviceCast }[];

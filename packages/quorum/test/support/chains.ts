@@ -1,4 +1,4 @@
-/** Chains of events, each followed by what every part of the cluster says. */
+/** Runs chains of events and checks the state of every partition after each step. */
 import t from 'tap';
 import { cluster, type Rules } from './cluster.ts';
 

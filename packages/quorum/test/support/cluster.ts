@@ -1,6 +1,6 @@
 /**
- * A cluster of quorum machines: who is up, who sees whom; everybody is told of every new ring, and
- * every order reaches all members of its ring in one order.
+ * A cluster of quorum state machines that tracks which nodes are up and how they are partitioned. Every member is
+ * notified of each new ring, and commands reach all members of a ring in the same order.
  */
 import { instant, milliseconds, type NodeId, nodeId } from '@holdfast/base';
 import {
@@ -29,7 +29,7 @@ export type Rules = {
   readonly atb?: 'lowest' | 'highest' | readonly number[];
   readonly device?: number;
   readonly masterWins?: boolean;
-  /** allow_downscale, down to so many. */
+  /** Enables allow_downscale, with this minimum of expected votes. */
   readonly floor?: number;
   readonly tracks?: boolean;
   readonly digests?: QuorumDigests;
@@ -71,25 +71,35 @@ type Reading = (QuorumInput & { kind: 'reread' })['reading'];
 
 export type Cluster = {
   readonly machines: Map<number, QuorumState>;
-  /** Running nodes, part by part. */
+  /** The running nodes, grouped by partition. */
   groups: readonly (readonly number[])[];
   readonly act: (event: string) => void;
   readonly give: (id: number, input: QuorumInput) => void;
-  /** What is said meanwhile reaches nobody before the end. */
+  /** Runs `say` and delays all of its multicasts until it returns. */
   readonly hold: (say: () => void) => void;
-  /** `{1,2}:Q t2/EV3/q2; {3}:– t1/EV3/q2`, as the specification's scenario table has it. */
+  /**
+   * Returns the state in the notation of the specification's scenario table, such as `{1,2}:Q t2/EV3/q2; {3}:–
+   * t1/EV3/q2`.
+   */
   readonly say: () => string;
-  /** What the last event made each node do, orders and their echoes included. */
+  /**
+   * The effects that the last event caused on each node, including multicast commands and the effects of their
+   * delivery.
+   */
   readonly lastEffects: Map<number, QuorumEffect[]>;
-  /** What each node finds when it reads its file again. */
+  /** The result of rereading each node's corosync.conf. */
   readonly files: Map<number, Reading>;
 };
 
 /**
- * Events: `up 1,2` (started afresh, they join the first part), `crash 3`, `leave 3` (politely),
- * `split 12|34` (of all that run; also for regrouping and healing), `window` (last_man_standing's
- * window passes everywhere), `wait 500` (so many ms), `ack 1,2`, `nack 1`, `none 1` (what the device
- * says to them), `expected 4`, `unblock` and `reload` (asked on the first node of the first part).
+ * Creates a cluster that accepts these events:
+ * - `up 1,2`: the nodes start fresh and join the first partition.
+ * - `crash 3`, `leave 3`: the node crashes or leaves cleanly.
+ * - `split 12|34`: partitions all running nodes; also used to regroup and to heal.
+ * - `window`: the last_man_standing window expires on all nodes.
+ * - `wait 500`: that many milliseconds pass.
+ * - `ack 1,2`, `nack 1`, `none 1`: the device's vote for these nodes.
+ * - `expected 4`, `unblock`, `reload`: commands, issued on the first node of the first partition.
  */
 export function cluster(rules: Rules): Cluster {
   const machines = new Map<number, QuorumState>();
@@ -233,7 +243,10 @@ export function cluster(rules: Rules): Cluster {
   return self;
 }
 
-/** All members of one ring must say the same (T9.26); where they do not, all are told. */
+/**
+ * Formats the state of one partition. All members of a ring must agree (T9.26); if they do not, every distinct state
+ * is shown.
+ */
 function sayGroup(machines: Map<number, QuorumState>, group: readonly number[]): string {
   const said = group.map((id) => {
     const { quorate, totalVotes, expectedVotes, needed } = quorumView(stateOf(machines, id));

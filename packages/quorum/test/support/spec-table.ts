@@ -1,4 +1,4 @@
-/** The specification's scenario table (section 5.7), read as it stands: words to events. */
+/** Parses the specification's scenario table (section 5.7) as written, and translates its phrases into events. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Rules } from './cluster.ts';
@@ -8,13 +8,13 @@ const SPEC = join(import.meta.dirname, '../../../../docs/spec/totem-quorum.md');
 export type SpecRow = {
   readonly id: string;
   readonly rules: Rules;
-  /** Events of `cluster`, from nobody up to the state that `result` is about. */
+  /** Events for `cluster` that lead from a stopped cluster to the state that `result` describes. */
   readonly events: readonly string[];
   readonly words: string;
   readonly result: string;
 };
 
-/** Every row, in order. */
+/** Returns all rows in order. */
 export function specRows(): readonly SpecRow[] {
   return readFileSync(SPEC, 'utf8')
     .split('\n')
@@ -40,7 +40,7 @@ function readRow(line: string): SpecRow {
   return { id, rules, events, words, result };
 }
 
-/** `lms, wfa, atb, 5 nodes` and its like. */
+/** Parses a configuration such as `lms, wfa, atb, 5 nodes`. */
 function rulesOf(text: string): Rules {
   const has = (word: string): boolean => new RegExp(`\\b${word}\\b`).test(text);
   const list = /atb list "([\d ]+)"/.exec(text)?.[1]?.split(' ').map(Number);
@@ -65,20 +65,20 @@ function rulesOf(text: string): Rules {
     ...(unequal === undefined ? {} : { votes: unequal }),
     ...(expected === undefined ? {} : { expected: Number(expected) }),
     ...(device === undefined ? {} : { device: Number(device) }),
-    // Without votes of its own in the file a device is expected from the start (T5.40).
+    // If the file sets no votes for the device, its votes are expected from the start (T5.40).
     ...(text.includes('default votes') ? { expected: 2 * nodes - 1 } : {}),
   };
 }
 
 const ALL = (nodes: number): string => Array.from({ length: nodes }, (_, i) => i + 1).join(',');
 
-/** One phrase of the table; what is in brackets or bold is its writer's remark. */
+/** Translates one phrase of the table into events. Text in parentheses or in bold is a remark and is ignored. */
 function eventsOf(phrase: string, nodes: number, groups: readonly string[]): string[] {
   const text = phrase
     .replaceAll(/\*\*[^*]*\*\*/g, '')
     .replaceAll(/\(.*?\)/g, '')
     .trim();
-  // Its client on node 1 is asked again about every new ring, as long as it is there.
+  // The device client on node 1 is polled again for every new ring as long as it is running.
   if (phrase.includes('no qdevice daemon')) return [`up ${text.slice(0, 1)}`, 'ack 1'];
   const known = PHRASES.find(([pattern]) => pattern.test(text));
   if (known === undefined) {
@@ -131,7 +131,7 @@ function sorted(ids: string): string {
   return ids.split('').sort().join('');
 }
 
-/** Who is with whom after an event: `heal` joins all that run. */
+/** Returns the partitions after an event. They are tracked so that `heal` can merge all running nodes. */
 function groupsAfter(groups: readonly string[], event: string): string[] {
   const [verb = '', words = ''] = event.split(' ');
   const ids = words.split(',');

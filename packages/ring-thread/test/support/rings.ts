@@ -1,4 +1,4 @@
-/** Rings of real threads and sockets on loopback addresses of their own. */
+/** Starts rings of real threads and sockets, each on its own loopback addresses. */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -76,7 +76,6 @@ export async function startMember(options: RingThreadOptions): Promise<Member> {
   return { id: options.ring.self, thread, ...heard };
 }
 
-/** All of them, and only them, are in the last regular membership of each. */
 /** Returns true if the members form one ring, and otherwise the last membership of each. */
 export function areTogether(members: readonly Member[]): unknown {
   const ids = members.map(({ id }) => id).join();

@@ -1,4 +1,4 @@
-/** Debian's `sbd` on a loop device, as a peer. Needs root. */
+/** Helpers for running Debian's `sbd` on a loop device. Requires root. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,7 @@ export function run(command: string, ...args: readonly string[]): string {
   return done.status === 0 ? done.stdout : `failed: ${done.stdout}${done.stderr}`;
 }
 
-/** A disk of its own. */
+/** Creates a loop device for one test and returns its path. */
 export function loop(t: Test): string {
   const folder = mkdtempSync(join(tmpdir(), 'hf-sbd-'));
   const image = join(folder, 'disk');

@@ -1,4 +1,4 @@
-/** Small clusters, and what is answered about them. */
+/** Helpers for building small clusters and checking the scheduler's explanations of them. */
 import t from 'tap';
 import { explainText, scheduleAnswer } from '@holdfast/scheduler';
 import { decide, meta, type NodeShape, primitive, type Shape } from './cluster.js';
@@ -27,11 +27,11 @@ export function colocation(dependent: string, primary: string, more = 'score="IN
 export type Answered = {
   readonly why: string;
   readonly about: string;
-  /** Without fencing, unless it has properties. */
+  /** The cluster. Fencing is disabled unless the shape has its own properties. */
   readonly shape: Shape;
-  /** The whole short answer. */
+  /** The complete short explanation. */
   readonly answer?: readonly string[];
-  /** Some lines of `--all`. */
+  /** Lines that the output of `--all` must contain. */
   readonly all?: readonly string[];
 };
 

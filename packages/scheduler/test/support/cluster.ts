@@ -1,4 +1,4 @@
-/** Small clusters, written as CIBs, and what is decided about them, in words. */
+/** Builds the CIBs of small clusters and formats the scheduler's decisions as text. */
 import t from 'tap';
 import { assert, epochMs, type EpochMs, milliseconds } from '@holdfast/base';
 import { type Cib, readCib } from '@holdfast/cib';
@@ -6,8 +6,11 @@ import type { GraphAction } from '@holdfast/transition';
 import { schedule, type Schedule } from '@holdfast/scheduler';
 
 /**
- * `start 0`, `migrate_to:haone:hatwo 0`, `stop 1`, `probe 7`, `monitor/10000 0`, `start pending`, `monitor/10000 8=8` where that was
- * expected, `!monitor/10000 1` where it is kept as the last failure; in the order they were done.
+ * The operation history of a resource, in execution order. Examples of entries:
+ * - `start 0`, `stop 1`, `probe 7`, `monitor/10000 0`, `migrate_to:haone:hatwo 0`: an operation and its exit code.
+ * - `start pending`: an operation in progress.
+ * - `monitor/10000 8=8`: the value after `=` is the expected exit code.
+ * - `!monitor/10000 1`: the entry is kept as the last failure.
  */
 export type Done = readonly string[];
 
@@ -16,9 +19,12 @@ export type NodeShape = {
   readonly attributes?: Readonly<Record<string, string>>;
   readonly capacity?: Readonly<Record<string, string>>;
   readonly transient?: Readonly<Record<string, string>>;
-  /** A remote node that was fenced, and has not been connected to since. */
+  /** True for a remote node that was fenced and has not been reconnected since. */
   readonly fenced?: boolean;
-  /** By resource; `b-0 remote pacemaker`, `s fence_scsi - stonith` where its agent is another one than the usual. */
+  /**
+   * Operation history by resource. For an agent other than the default, add its type, provider and class to the key,
+   * as in `b-0 remote pacemaker` or `s fence_scsi - stonith`.
+   */
   readonly has?: Readonly<Record<string, Done>>;
 };
 
@@ -26,17 +32,17 @@ export type Shape = {
   readonly properties?: Readonly<Record<string, string>>;
   readonly resources?: string;
   readonly constraints?: string;
-  /** Meta attributes of every resource. */
+  /** Default meta attributes for all resources. */
   readonly defaults?: Readonly<Record<string, string>>;
   readonly nodes: Readonly<Record<string, NodeShape>>;
   readonly quorate?: boolean;
 };
 
-/** Of no parameters at all, and of a recurring operation with the usual timeout (A2.11.2). */
+/** Digests of an empty parameter list, and of a recurring operation with the default timeout (A2.11.2). */
 const PLAIN_DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 const RECURRING_DIGEST = '4811cef7f7f94e3a35a70be7916cb2fd';
 
-/** A moment in the test's life: seconds since 1970. */
+/** The current time in tests, in seconds since the Unix epoch. */
 export const NOW_SECONDS = 1_700_000_000;
 
 export function primitive(id: string, body = ''): string {
@@ -59,7 +65,7 @@ export function group(id: string, members: readonly string[], body = ''): string
   return `<group id="${id}">${body}${members.map((member) => primitive(member)).join('')}</group>`;
 }
 
-/** `haone: web` where it was started, and looked for in vain elsewhere. */
+/** History of a resource on the node where it was started. `STOPPED` is for nodes where a probe found it stopped. */
 export const RUNS: Done = ['start 0'];
 export const STOPPED: Done = ['probe 7'];
 
@@ -140,7 +146,7 @@ export function decide(shape: Shape, now: EpochMs = epochMs(NOW_SECONDS * 1000))
   return schedule({ cib: read(shape), now, explain: true });
 }
 
-/** In an order in which they may be done: what waits comes behind what it waits for. */
+/** Returns the actions in a valid execution order, with each action after those that it depends on. */
 function inOrder(actions: readonly GraphAction[]): readonly GraphAction[] {
   const left = [...actions].sort((a, b) => a.id - b.id);
   const done = new Set<number>();
@@ -158,12 +164,12 @@ function inOrder(actions: readonly GraphAction[]): readonly GraphAction[] {
   return ordered;
 }
 
-/** It stands for a moment in which several things meet. */
+/** Returns true for a pseudo-action without a node, which only synchronizes other actions. */
 function isRendezvous(action: GraphAction): boolean {
   return action.kind === 'pseudo' && action.node === undefined;
 }
 
-/** What an action waits for, through all rendezvous. */
+/** Returns the actions that an action waits for, following dependencies through synchronizing pseudo-actions. */
 function realInputs(
   { after }: GraphAction,
   byId: ReadonlyMap<number, GraphAction>,
@@ -178,7 +184,7 @@ function realInputs(
   return [...found];
 }
 
-/** One line for each action: `start web on haone after fence hatwo`. */
+/** Schedules the cluster and returns one line per action, such as `start web on haone after fence hatwo`. */
 export function say(shape: Shape): readonly string[] {
   const all = inOrder(decide(shape).graph.actions);
   const byId = new Map(all.map((action) => [action.id, action]));
@@ -211,7 +217,7 @@ export function nameOf(action: GraphAction): string {
   }
 }
 
-/** What an operator expects of a cluster in this shape. */
+/** A test case with a cluster and the actions that an operator expects for it. */
 export type Behaviour = {
   readonly why: string;
   readonly shape: Shape;

@@ -1,4 +1,6 @@
-/** Puts the daemon's link machines between the rings of simulated hosts, so that single cables can be cut. */
+/**
+ * Inserts the daemon's link state machines between the rings of simulated hosts, so that individual links can be cut.
+ */
 import { milliseconds, type NodeId } from '@holdfast/base';
 import {
   links,
@@ -16,14 +18,14 @@ type End = {
   readonly host: SimulatedHost;
   readonly daemon: SimulatedDaemon;
   readonly state: LinksState;
-  /** The life of each peer that has answered a ping. */
+  /** The incarnation of each peer that has responded to a ping. */
   readonly proven: Map<NodeId, number>;
   counter: number;
   wakeAt: number | undefined;
 };
 
 export class SimulatedCables {
-  /** Numbers of the links on which nothing passes. */
+  /** Numbers of the links that are cut. */
   readonly cut = new Set<number>();
   readonly #cluster: SimulatedCluster;
   readonly #count: number;
@@ -37,7 +39,7 @@ export class SimulatedCables {
     };
   }
 
-  /** Undefined: no daemon runs there. */
+  /** Returns the link endpoint of a node, or undefined if no daemon runs there. */
   #endOf(id: NodeId): End | undefined {
     const { hosts, plan } = this.#cluster;
     const host = hosts.find((each) => each.id === id);
@@ -45,7 +47,7 @@ export class SimulatedCables {
     if (host === undefined || daemon === undefined) return undefined;
     const known = this.#ends.get(id);
     if (known?.daemon === daemon) return known;
-    // What corosync.conf derives from the token.
+    // Use the values that corosync.conf derives from the token timeout.
     const settings = Array.from({ length: this.#count }, (_, link) => ({
       link,
       priority: 1,

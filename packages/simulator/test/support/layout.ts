@@ -1,4 +1,7 @@
-/** A pair with its PDUs, links, arbitrator and watchdogs in virtual time, and what one failure does to it. */
+/**
+ * Simulates a two-node cluster with its PDUs, links, arbitrator and watchdogs in virtual time, and reports the
+ * outcome of a single failure.
+ */
 import { assert, milliseconds, nodeName } from '@holdfast/base';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import { readNodeMachine } from '@holdfast/node';
@@ -9,13 +12,13 @@ import { SimulatedCables } from './cables.js';
 import { pairPlan } from './pair.js';
 
 export type Layout = {
-  /** One feeds both nodes; of two, each feeds one. */
+  /** Number of PDUs. A single PDU supplies both nodes; with two, each supplies one node. */
   readonly pdus: number;
   readonly links: number;
   readonly hasArbitrator: boolean;
   readonly hasWatchdogs: boolean;
   readonly heuristics?: 'on' | 'sync';
-  /** Absent: Corosync's default. */
+  /** Token timeout in milliseconds. The default is Corosync's. */
   readonly tokenMs?: number;
 };
 
@@ -32,9 +35,9 @@ const NAMES = ['haone', 'hatwo'].map((name) => nodeName(name));
 const STICKY =
   '<meta_attributes id="d"><nvpair id="d-s" name="resource-stickiness" value="100"/></meta_attributes>';
 const START_MS = 20_000;
-/** Of a real server; a simulated one would be back before anything is recovered. */
+/** Boot time of a real server. Otherwise, a simulated server would be back before anything is recovered. */
 const BOOT_MS = 60_000;
-/** Enough for all tries of a device that does not answer, and for a watchdog after them. */
+/** Long enough for all attempts on an unresponsive device, followed by a watchdog timeout. */
 const WATCHED_MS = 100_000;
 
 export function pduOf({ pdus }: Layout, node: string): string {
@@ -51,7 +54,10 @@ function device(id: string, type: string, values: Readonly<Record<string, string
   return `<primitive id="${id}" class="stonith" type="${type}"><instance_attributes id="${id}-set">${pairs(id, values)}</instance_attributes></primitive>`;
 }
 
-/** `web` runs on haone, which a delay protects. A node's watchdog is the level after its PDU. */
+/**
+ * Returns a CIB in which `web` runs on haone, which has a fencing delay. A node's watchdog is the fencing level after
+ * its PDU.
+ */
 function layoutCib(layout: Layout): string {
   const { pdus, hasWatchdogs } = layout;
   const ids = pdus === 0 ? [] : [...new Set(NAMES.map((name) => pduOf(layout, name)))];
@@ -84,7 +90,7 @@ function layoutCib(layout: Layout): string {
   return encodeCibFile({ root: cib.value, term: 0 });
 }
 
-/** It has started, and `web` runs. */
+/** Returns a started two-node cluster in which `web` is running. */
 export function layOutPair(layout: Layout): LaidOutPair {
   const { hasArbitrator, hasWatchdogs, heuristics, tokenMs = 3000 } = layout;
   const watchdogMs = hasWatchdogs ? milliseconds(5000) : undefined;
@@ -108,7 +114,10 @@ export function layOutPair(layout: Layout): LaidOutPair {
   return { cluster, layout, haone, hatwo, cables, run };
 }
 
-/** In the words of docs/racks-and-sites.md. A promise of the simulator that is broken is thrown. */
+/**
+ * Injects a failure and returns its outcome in the terms of docs/racks-and-sites.md. Throws if a simulator invariant
+ * is violated.
+ */
 export function outcomeOfFailure(
   pair: LaidOutPair,
   fail: (pair: LaidOutPair) => void,
@@ -137,7 +146,7 @@ export function outcomeOfFailure(
   return [service, ...ended, ...(isBlocked ? ['blocked'] : [])].join(', ');
 }
 
-/** It has quorum, and its last fence is not proven. */
+/** Returns true if the host has quorum and its last fencing operation is not confirmed. */
 function waitsForProof(host: SimulatedHost): boolean {
   if (host.daemon === undefined || host.isFrozen()) return false;
   const { quorum, fences } = readNodeMachine(host.daemon.node);

@@ -1,4 +1,7 @@
-/** Two nodes in virtual time, on a network without faults; `web` runs on the first, fencing on the second. */
+/**
+ * A simulated two-node cluster on a fault-free network. `web` runs on the first node and the fence device on the
+ * second.
+ */
 import { assert, nodeId, nodeName } from '@holdfast/base';
 import { encodeCibFile, parseXml } from '@holdfast/cib';
 import { simulatedCibXml } from '#src/draw-cib.js';
@@ -18,7 +21,7 @@ const CONSTRAINTS =
 export type Pair = {
   readonly first: SimulatedHost;
   readonly second: SimulatedHost;
-  /** Lets time pass until it is so; throws where that takes more than a virtual minute. */
+  /** Runs the simulation until `isSo` returns true. Throws after one minute of virtual time. */
   readonly runUntil: (what: string, isSo: () => boolean) => void;
 };
 

@@ -1,4 +1,4 @@
-/** Small clusters of two nodes, by what their status section says. */
+/** Builds small two-node clusters from fragments of a status section. */
 import { epochMs } from '@holdfast/base';
 import { type Cib, readCib } from '@holdfast/cib';
 import {
@@ -30,7 +30,7 @@ function cibOf({ properties = '', resources = '', status = '' }: Parts): Cib {
 
 type Read = {
   readonly cluster: Cluster;
-  /** Node → why it is to be fenced. */
+  /** Fencing reason by node name. */
   readonly fences: ReadonlyMap<string, string>;
 };
 
@@ -68,7 +68,10 @@ export function transient(id: number, values: Record<string, string>): string {
   return `<transient_attributes id="${id}"><instance_attributes id="status-${id}">${pairs.join('')}</instance_attributes></transient_attributes>`;
 }
 
-/** Operations as `task rc [target rc]`, oldest first, `monitor` recurring but for `probe`. */
+/**
+ * Returns the operation history of a resource. Each of `ops` has the form `task rc [target rc]`, oldest first.
+ * `monitor` is a recurring monitor and `probe` a one-time monitor.
+ */
 export function history(resource: string, ...ops: string[]): string {
   const entries = ops.map((op, at) => {
     const [task = '', rc = '0', target = '0', status = ''] = op.split(' ');

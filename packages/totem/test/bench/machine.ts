@@ -1,6 +1,6 @@
 /**
- * How fast the machine is by itself: rings whose datagrams are handed over in memory, no sockets.
- * `node packages/totem/dist-test/bench/machine.js [seconds]` prints one line per case.
+ * Benchmarks the ring state machine in isolation: datagrams are passed in memory, without sockets. `node
+ * packages/totem/dist-test/bench/machine.js [seconds]` prints one line per case.
  */
 import { performance } from 'node:perf_hooks';
 import { instant, monotonicNow, type NodeId, nodeId } from '@holdfast/base';
@@ -44,7 +44,7 @@ function feed(bench: Bench, index: number, input: RingInput): void {
   }
 }
 
-/** Hands over what was sent until now. */
+/** Delivers all datagrams sent so far. */
 function hop(bench: Bench): void {
   const { post } = bench;
   bench.post = [];

@@ -1,15 +1,15 @@
-/** What extended virtual synchrony promises (T1.67), checked on what every life has seen. */
+/** Checks the guarantees of extended virtual synchrony (T1.67) against the events seen by every incarnation. */
 import type { Life, World } from './world.ts';
 
 type Stretch = {
   readonly ring: string;
   readonly members: readonly number[];
   readonly messages: readonly string[];
-  /** The transitional membership that ended it, and the ring that came next. */
+  /** The next ring, and the transitional membership that ended this one. */
   readonly next: { readonly ring: string; readonly together: readonly number[] } | undefined;
 };
 
-/** Everything that is broken, in words; empty where all holds. */
+/** Returns a description of each violated guarantee, or an empty array if there is none. */
 export function violations(w: World): readonly string[] {
   const found: string[] = [];
   const all = w.lives.map((life) => ({ life, stretches: stretchesOf(life) }));
@@ -98,7 +98,7 @@ function pairViolations(
   return found;
 }
 
-/** After a heal: one ring with everybody. */
+/** Checks that all nodes are in a single ring after the network has healed, and returns any violations. */
 export function convergence(w: World): readonly string[] {
   const rings = new Set(
     [...w.alive.values()]

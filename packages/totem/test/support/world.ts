@@ -1,6 +1,6 @@
 /**
- * Rings in a drawn world: a network that loses, delays, doubles, reorders and parts; nodes that crash,
- * freeze and come back. Virtual time; the seed decides everything.
+ * Simulates rings under random faults. The network drops, delays, duplicates and reorders datagrams and can
+ * partition; nodes crash, freeze and restart. Time is virtual, and the seed determines the entire run.
  */
 import { type Instant, instant, type NodeId, nodeId, type Prng, prng } from '@holdfast/base';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
@@ -25,11 +25,11 @@ export type Event =
 
 export type Life = {
   readonly id: NodeId;
-  /** Which life of which node: `2#3`. */
+  /** Node ID and incarnation, such as `2#3`. */
   readonly name: string;
   readonly state: RingState;
   readonly events: Event[];
-  /** Notes and refusals. */
+  /** Text of the `note` and `refused` effects. */
   readonly told: string[];
   frozenUntil: number;
   isDead: boolean;
@@ -49,7 +49,7 @@ export type World = {
   readonly alive: Map<NodeId, Life>;
   readonly lives: Life[];
   readonly disk: Map<NodeId, number>;
-  /** Sent by whom, in which life, so that nothing is delivered that was never said. */
+  /** All multicast messages with their senders, used to check that only messages that were sent are delivered. */
   readonly said: Set<string>;
   cuts: Set<string>;
   lossPercent: number;
@@ -58,7 +58,7 @@ export type World = {
   pending: Pending[];
   order: number;
   incarnations: number;
-  /** Changes effects on their way out: planted faults of the protocol. */
+  /** Modifies effects before they are performed, to inject protocol bugs. */
   tamper: (effects: readonly RingEffect[], life: Life) => readonly RingEffect[];
 };
 
@@ -166,7 +166,7 @@ function post(w: World, from: NodeId, to: NodeId, bytes: Uint8Array): void {
   }
 }
 
-/** Runs until `until`, event by event. */
+/** Processes events in order until the virtual time `until`. */
 export function run(w: World, until: number): void {
   const withinLimit = loopLimit('virtual time advances');
   for (; ; withinLimit()) {
@@ -207,7 +207,7 @@ function deliverDue(w: World): void {
   }
 }
 
-/** Parts the nodes into two; `isOneWay` lets one side still be heard. */
+/** Splits the nodes into two partitions. If `isOneWay` is set, only traffic from `side` is dropped. */
 export function part(w: World, side: ReadonlySet<NodeId>, isOneWay: boolean): void {
   for (const a of w.ids) {
     for (const b of w.ids) {

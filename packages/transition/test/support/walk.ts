@@ -1,4 +1,4 @@
-/** Graphs of a few actions, and scripts that walk them. */
+/** Builds small transition graphs and executes them according to test scripts. */
 import type { Test } from 'tap';
 import { INFINITY, milliseconds, type NodeName, nodeName } from '@holdfast/base';
 import type { ActionId, TransitionGraph, GraphAction } from '#src/graph.js';
@@ -10,7 +10,7 @@ type Shape = {
   readonly node?: string;
   readonly task?: string;
   readonly intervalMs?: number;
-  /** For a migration, from `node`. */
+  /** Target node of a migration; `node` is the source. */
   readonly to?: string;
 };
 
@@ -46,7 +46,7 @@ export function fence(id: ActionId): GraphAction {
   return { kind: 'fence', id, after: [], priority: 0, action: 'reboot', ...why };
 }
 
-/** Tells instances how something ended. */
+/** Returns an action that notifies clone instances of an operation's result. */
 export function notify(id: ActionId, after: readonly ActionId[]): GraphAction {
   return run(id, { after, priority: INFINITY, task: 'notify' });
 }
@@ -61,7 +61,10 @@ function say(effects: readonly TransitionEffect[]): string {
     .join(', ');
 }
 
-/** A script of words: `start`, `ok N`, `bad N`, `postponed N`, `due N`, `monitors-due`, `abort`; one line of effects for each. */
+/**
+ * Runs a script and returns one line of effects per command. The commands are `start`, `ok N`, `bad N`, `postponed
+ * N`, `due N`, `monitors-due` and `abort`.
+ */
 export function walk(
   graph: TransitionGraph,
   script: readonly string[],
@@ -85,7 +88,7 @@ export type Walk = {
   readonly why: string;
   readonly actions: readonly GraphAction[];
   readonly limit?: number;
-  /** Of each node. */
+  /** Job limit per node. */
   readonly jobs?: number;
   readonly migrations?: number;
   readonly script: readonly (readonly [string, string])[];

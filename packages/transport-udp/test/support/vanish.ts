@@ -1,4 +1,7 @@
-/** Runs in a network namespace of its own: an interface loses its address, its size, and gets them back. */
+/**
+ * Runs in a separate network namespace. Removes and restores the address of an interface, changes its MTU, and
+ * deletes it.
+ */
 import { spawnSync } from 'node:child_process';
 import { nodeId } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';

@@ -77,7 +77,7 @@ const NAMED: readonly [configuration: string, fault: RegExp][] = [
   [properties({ 'shutdown-lock': 'true' }), /start elsewhere immediately/],
   [properties({ 'dc-deadtime': '5s' }), /there is no DC election/],
   [properties({ 'load-threshold': '50%' }), /set node-action-limit/],
-  [properties({ 'pe-input-series-max': '5' }), /are not kept/],
+  [properties({ 'pe-input-series-max': '5' }), /scheduler inputs is fixed/],
   [properties({ 'cluster-ipc-limit': '1000' }), /has no effect in Holdfast/],
   [monitor('depth="10"'), /use OCF_CHECK_LEVEL/],
   [monitor('trace_ra="1"'), /use op_params trace_ra=1/],

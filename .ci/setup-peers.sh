@@ -1,12 +1,13 @@
 #!/bin/sh
-# Installs the Debian packages that some tests use as peers (real SNMP tools and agents, real fence
-# agents, the OpenSSH client, IPMI clients and two BMCs, SBD), and those that the benchmarks measure beside
-# ours: Corosync with its library and a C compiler, Pacemaker's simulator. For `npm run accept:agents` Debian's
-# resource agents, with what they manage.
-# Needs root; `npm run setup:peers` calls it, and so does .ci/run on a new machine.
-# With --nightly it also installs what `npm run test:nightly` needs: crmsh, PAF, debootstrap and QEMU.
+# Installs the Debian packages that tests and benchmarks need:
+# - for interoperability tests: SNMP tools and agents, fence agents, the OpenSSH client, IPMI clients, two BMC
+#   simulators and SBD;
+# - for benchmark comparisons: Corosync with its library, a C compiler and Pacemaker's simulator;
+# - for `npm run accept:agents`: Debian's resource agents and the services that they manage;
+# - with --nightly, for `npm run test:nightly`: crmsh, PAF, debootstrap and QEMU.
+# Requires root. Called by `npm run setup:peers`, and by .ci/run on a new machine.
 set -eu
-# The arbitrator's peers are unpacked, not installed: that would add users and services to this host.
+# The quorum device packages are only unpacked, because installing them would add users and services to this host.
 unpack_peers() {
   peers="$(dirname "$0")/../.peers"
   [ ! -x "$peers/usr/bin/corosync-qnetd" ] || return 0
@@ -74,7 +75,7 @@ if [ "$(id -u)" != 0 ]; then
   exit 1
 fi
 export DEBIAN_FRONTEND=noninteractive
-# Tests start what they need by themselves: no server of these packages is to run on this host.
+# Prevent the packages from starting their services. The tests start the servers that they need.
 policy=/usr/sbin/policy-rc.d
 if [ ! -e "$policy" ]; then
   trap 'rm -f "$policy"' EXIT

@@ -1,6 +1,6 @@
-# Starts a program of this checkout: `exec sh .ci/start.sh NAME COMPILED ARGUMENT …` takes NAME from the bundle
-# (`npm run bundle`) where that is newer than all sources, else the compiled file. So nobody runs old code
-# unknowingly.
+# Starts a program from this checkout. Usage: `exec sh .ci/start.sh NAME COMPILED ARGUMENT …`
+# Runs NAME from the bundle (`npm run bundle`) if the bundle is newer than all sources. Otherwise runs the file
+# COMPILED, so that a stale bundle is never used.
 root="$(readlink -f "$0")"
 root="${root%/.ci/*}"
 bundled="$root/build/lib/$1.js"

@@ -22,11 +22,11 @@ const KINDS = { '--row': { from: 1, to: SCENES.length }, '--write': 'flag' } as 
 
 const PAGE = new URL('../../../docs/transcripts.md', import.meta.url);
 
-const INTRODUCTION = `# Five troubles at the terminal
+const INTRODUCTION = `# Troubleshooting transcripts
 
-What [\`crm status\` and \`crm explain\`](explain.md) say when something breaks, and what happens when the command that they name is typed.
+These transcripts show the output of [\`crm status\` and \`crm explain\`](explain.md) for five failures, and the result of running the commands that they suggest.
 
-\`npm run accept:explain -- --write\` makes this page. It runs two real daemons in network namespaces with a simulated PDU ([the lab](lab.md)), takes each command from the answer before it, and fails unless the cluster is well again. \`web\` starts on hatwo; the token time is 1 s. Lines in parentheses are what happens off the screen, \`…\` stands for the first part of the status, and paths are shown without each node's root folder.
+\`npm run accept:explain -- --write\` generates this page. It runs two real daemons in network namespaces with a [simulated PDU](lab.md), copies each fix from the preceding output, and fails unless the cluster recovers. In every scenario, \`web\` starts on hatwo and the token timeout is 1 s. Lines in parentheses describe events outside the terminal, \`…\` replaces the first part of the status, and paths omit each node's root directory.
 `;
 
 let running: PoweredPair | undefined;

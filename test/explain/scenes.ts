@@ -37,7 +37,7 @@ const STEPS = /noticed (\S+) s, agreed (\S+) s, fenced (\S+) s, started (\S+) s/
 async function pullPlug(session: OperatorSession): Promise<void> {
   const { pair } = session;
   pair.enableAtBoot('hatwo', false);
-  session.tell('the power cord of hatwo is pulled');
+  session.tell('the power cord of hatwo is unplugged');
   const pulledAtMs = Date.now();
   await pair.plugPower('hatwo', false);
   await session.waitFor('haone', 'crm status', RECOVERED);
@@ -50,7 +50,7 @@ async function pullPlug(session: OperatorSession): Promise<void> {
     /stopped responding/,
     /by haone using fence-hatwo/,
   );
-  session.tell('hatwo is plugged in again; holdfastd is not enabled at boot there');
+  session.tell('power to hatwo is restored; holdfastd is not enabled at boot on that node');
   await pair.plugPower('hatwo', true);
   await session.follow(answer, 'Fix');
   await session.showAllWell('haone');
@@ -76,16 +76,16 @@ async function checkFailoverTime(session: OperatorSession, pulledAtMs: number): 
 }
 
 async function cutLink(session: OperatorSession): Promise<void> {
-  session.tell('the cluster cable of hatwo is pulled; both nodes still reach the PDU');
+  session.tell('the cluster cable of hatwo is unplugged; both nodes can still reach the PDU');
   session.pair.plugRingCable('hatwo', false);
   await session.waitFor('haone', 'crm status', RECOVERED);
   await session.waitFor('hatwo', 'crm status', /waiting for its network/);
   await session.status('haone', /hatwo is offline: it was fenced/);
   const answer = await session.explain('haone', 'hatwo', /no response on link 0/);
-  session.tell('hatwo is on');
+  session.tell('hatwo is powered on, so the second suggestion applies');
   const there = await session.follow(answer, 'Or', { code: 102 });
   assert.match(there.text, /eth0 on hatwo .* has no carrier\nFix: reconnect eth0/);
-  session.tell('the cable is plugged in again');
+  session.tell('the cable is reconnected');
   session.pair.plugRingCable('hatwo', true);
   await session.seeAllWell('haone');
   await session.explain(
@@ -101,7 +101,7 @@ async function cutLink(session: OperatorSession): Promise<void> {
 async function breakFenceDevice(session: OperatorSession): Promise<void> {
   const { pair } = session;
   pair.enableAtBoot('hatwo', false);
-  session.tell('the PDU stops answering; then hatwo loses its power');
+  session.tell('the PDU stops responding, and then hatwo loses power');
   await pair.silencePdu(true);
   await pair.plugPower('hatwo', false);
   // The other fence device also fails to start, and each such change triggers another fencing attempt.
@@ -118,7 +118,7 @@ async function breakFenceDevice(session: OperatorSession): Promise<void> {
   await session.waitFor('haone', 'crm status', RECOVERED);
   await session.explain('haone', 'failover', STEPS, /failed fencing attempt/);
   const rest = await session.explain('haone', 'hatwo', /hatwo is offline/);
-  session.tell('hatwo has power again');
+  session.tell('power to hatwo is restored');
   await pair.plugPower('hatwo', true);
   await session.follow(rest, 'Fix');
   await session.waitFor(
@@ -162,24 +162,24 @@ async function fillDisk(session: OperatorSession): Promise<void> {
 async function askWhy(session: OperatorSession): Promise<void> {
   const busy = join(session.pair.rootOf('hatwo'), 'busy');
   writeFileSync(busy, '');
-  session.tell('hatwo is to be serviced, but web does not leave it');
+  session.tell('hatwo needs maintenance, but web does not move off it');
   await session.type('haone', 'crm node standby hatwo');
   await session.waitFor('haone', 'crm status', /blocked/);
   await session.status('haone', /web could not be stopped on hatwo/);
   const answer = await session.explain('haone', 'stop', /a backup still has/, /on-fail=block/);
-  session.tell('the backup on hatwo is ended');
+  session.tell('the backup on hatwo is stopped');
   rmSync(busy);
   await session.follow(answer, 'Fix');
   await session.waitFor('haone', 'crm status', RECOVERED);
-  session.tell('later: why is web not on hatwo?');
+  session.tell('later, the administrator checks why web is not running on hatwo');
   await session.follow(await session.explain('haone', 'web', /standby/), 'To have it on hatwo');
   await session.showAllWell('hatwo');
 }
 
 export const SCENES: readonly Scene[] = [
-  { title: 'The plug is pulled', play: pullPlug },
-  { title: 'The link is cut', play: cutLink },
-  { title: 'The fence device is broken', play: breakFenceDevice },
+  { title: 'A node loses power', play: pullPlug },
+  { title: 'The cluster link fails', play: cutLink },
+  { title: 'The fence device fails', play: breakFenceDevice },
   { title: 'A disk is full', play: fillDisk },
   { title: 'A resource does not move', play: askWhy },
 ];

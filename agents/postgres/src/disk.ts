@@ -34,6 +34,20 @@ export async function writePostgresFile(
   await syncDirectory(dirname(path));
 }
 
+/** Does not wait for the disk, so a power cut in the next seconds may lose the file. */
+export async function createEmptyPostgresFile(
+  { settings }: PostgresWorld,
+  path: string,
+): Promise<void> {
+  const { uid, gid } = await stat(settings.data);
+  const file = await open(path, 'wx', 0o600);
+  try {
+    await file.chown(uid, gid);
+  } finally {
+    await file.close();
+  }
+}
+
 export async function removePostgresFile(path: string): Promise<void> {
   await rm(path, { force: true });
   await syncDirectory(dirname(path));

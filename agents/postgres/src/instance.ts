@@ -91,10 +91,12 @@ export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
   if (await isStandby(world, server)) return success;
   const stopped = await stopPostgresServer(world);
   if (stopped.code !== OCF.ok || server === undefined) return stopped;
-  await publishStoppedPostgres(world);
-  const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
-  if (!isStopping && !(world.settings.isSynchronous && isOtherNodePromoted(world)))
-    return launchPostgresStandby(world);
+  // A synchronous standby has every acknowledged commit, and needs nothing more from this server.
+  if (!world.settings.isSynchronous || !isOtherNodePromoted(world)) {
+    const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
+    if (!isStopping) return launchPostgresStandby(world);
+    await publishStoppedPostgres(world);
+  }
   await deferStart(world);
   return success;
 }

@@ -1,5 +1,5 @@
 /** Files next to the data directory, which survive when a copy or pg_rewind replaces its content. */
-import { removePostgresFile, writePostgresFile } from './disk.ts';
+import { createEmptyPostgresFile, removePostgresFile, writePostgresFile } from './disk.ts';
 import type { PostgresWorld } from './world.ts';
 
 export type PostgresMarks = {
@@ -18,7 +18,7 @@ export type PostgresMarks = {
 
 /** This server has acknowledged commits that some node may lack. */
 export type PostgresAlone = {
-  /** The timeline on which it was the primary; 0 while the promotion is in progress. */
+  /** The timeline on which it was the primary; 0 until the first monitor after the promotion. */
   readonly timeline: number;
   /** The nodes that have these commits nevertheless. */
   readonly covered: readonly string[];
@@ -63,7 +63,7 @@ export async function markPostgresAlone(
 /** With this file, a server that something else starts after a crash is a standby. */
 export async function keepPostgresStandbySignal(world: PostgresWorld): Promise<void> {
   const signal = `${world.settings.data}/standby.signal`;
-  if ((await world.files.read(signal)) === undefined) await writePostgresFile(world, signal, '');
+  if ((await world.files.read(signal)) === undefined) await createEmptyPostgresFile(world, signal);
 }
 
 /** Follows a change of the parameter `password`. */

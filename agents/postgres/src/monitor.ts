@@ -1,10 +1,14 @@
 /** The monitor. A probe only reads and reports; a recurring monitor also keeps the servers replicating. */
 import { failed, notRunning, OCF, type Outcome, promoted, success } from '@holdfast/agent';
 import { checkPostgresCreateOn } from './checks.ts';
-import { readPostgresView } from './cluster.ts';
+import { publishPostgresRole, readPostgresView } from './cluster.ts';
 import { readPostgresControl } from './control.ts';
 import { checkPostgresDisks, listDirectory } from './disk.ts';
-import { findPostgresPrimary, hasPromotablePostgresServer } from './election.ts';
+import {
+  findPostgresPrimary,
+  hasPromotablePostgresServer,
+  POSTGRES_PRIMARY_SCORE,
+} from './election.ts';
 import { type PostgresFacts, readPostgresFacts } from './facts.ts';
 import { tendPostgresStandby } from './follow.ts';
 import { publishRunningPostgres, publishStoppedPostgres } from './inventory.ts';
@@ -62,10 +66,17 @@ async function monitorServer(
     return (await readPostgresControl(world)).state === 'in production' ? promoted : success;
   }
   if (!isProbe) return tendPostgres(world, server, facts.value);
-  await warnOnError(world, UNREPORTED, async () =>
-    publishRunningPostgres(world, await readPostgresView(world), facts.value),
-  );
+  await warnOnError(world, UNREPORTED, () => reportProbedServer(world, facts.value));
   return facts.value.isStandby ? success : promoted;
+}
+
+/** A restart of the daemon loses the transient attributes. Without its score, the primary would be demoted. */
+async function reportProbedServer(world: PostgresWorld, facts: PostgresFacts): Promise<void> {
+  const view = await publishRunningPostgres(world, await readPostgresView(world), facts);
+  if (facts.isStandby || view.states.get(view.self) !== 'complete') return;
+  if (findPostgresPrimary(view.roles, view.self) !== undefined) return;
+  await publishPostgresRole(world, { kind: 'primary', timeline: facts.position.timeline }, view);
+  await world.promotionScore.set(POSTGRES_PRIMARY_SCORE);
 }
 
 async function monitorUnreadyServer(

@@ -7,7 +7,7 @@ import { checkPostgresDisks } from './disk.ts';
 import { findPostgresPrimary, postgresPromotionScore, type PostgresView } from './election.ts';
 import { type PostgresFacts, requirePostgresFacts } from './facts.ts';
 import { publishRunningPostgres } from './inventory.ts';
-import { keepPostgresStandbySignal, markPostgresAlone } from './marks.ts';
+import { keepPostgresStandbySignal, markPostgresAlone, readPostgresAlone } from './marks.ts';
 import { readPostgresMemory } from './memory.ts';
 import type { PostgresProcess } from './query.ts';
 import { changePostgresRecord } from './record.ts';
@@ -31,6 +31,10 @@ export async function tendPostgresPrimary(
   }
   const role = { kind: 'primary', timeline } as const;
   await publishPostgresRole(world, role, before);
+  await warnOnError(world, ['disk-space', 'cannot write next to the data directory'], async () => {
+    const alone = await readPostgresAlone(world);
+    if (alone !== undefined) await markPostgresAlone(world, { ...alone, timeline });
+  });
   await publishRunningPostgres(world, before, facts);
   await notePostgresPrimary(world, true);
   await checkPostgresDisks(world);

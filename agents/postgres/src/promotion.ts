@@ -45,12 +45,13 @@ export async function promotePostgres(world: PostgresWorld): Promise<Outcome> {
   }
   const { server, facts, view } = checked.value;
   const others = [...view.states.keys()].filter((node) => node !== world.node);
-  if (facts.isStandby)
-    await warnOnError(world, ['slots', 'cannot create the replication slots'], async () => {
+  const [unclean] = await Promise.all([
+    recordPromotion(world, facts, others),
+    warnOnError(world, ['slots', 'cannot create the replication slots'], async () => {
       await createPostgresSlots(world, server, others);
       await publishPostgresReport(world, { slots: others });
-    });
-  const unclean = await recordPromotion(world, facts, others);
+    }),
+  ]);
   if (unclean.length > 0)
     return failed(`${unclean.join(', ')} may still be a primary: it is not confirmed off`);
   let after = facts;
@@ -179,17 +180,19 @@ async function recordPromotion(
   const before = await findUnclean();
   if (before.length > 0) return before;
   const timeline = isStandby ? UNKNOWN_TIMELINE : position.timeline;
-  await markPostgresAlone(world, { timeline, covered: [] });
-  await changePostgresRecord(
-    world,
-    system,
-    (states) =>
-      new Map([...outdatePostgresNodes(states, [...states.keys()]), [world.node, 'complete']]),
-  );
+  await Promise.all([
+    markPostgresAlone(world, { timeline, covered: [] }),
+    changePostgresRecord(
+      world,
+      system,
+      (states) =>
+        new Map([...outdatePostgresNodes(states, [...states.keys()]), [world.node, 'complete']]),
+    ),
+  ]);
   return findUnclean();
 }
 
-/** The standbys are left to the next monitor. */
+/** Clients wait for this, so the standbys and the mark's timeline are left to the next monitor. */
 async function publishPromotion(
   world: PostgresWorld,
   view: PostgresView,
@@ -198,9 +201,7 @@ async function publishPromotion(
   const { timeline } = facts.position;
   await Promise.all([
     keepPostgresStandbySignal(world),
-    markPostgresAlone(world, { timeline, covered: [] }).then(() =>
-      publishRunningPostgres(world, view, facts),
-    ),
+    publishRunningPostgres(world, view, facts),
     publishPostgresRole(world, { kind: 'primary', timeline }),
     setPromotionScore(world, POSTGRES_PRIMARY_SCORE),
     rememberPostgres(world, { barrier: undefined, unconfirmed: undefined }).then(() =>

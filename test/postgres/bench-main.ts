@@ -1,5 +1,8 @@
 /** `npm run bench:postgres`: a client's outage with ocf:holdfast:postgres, and with PAF under Pacemaker. */
+import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { monotonicNow } from '@holdfast/base';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import { MACHINE_WAIT } from '../agents-debian/machines.ts';
@@ -8,7 +11,6 @@ import { COMPARISON_OPTIONS, comparePairs, type PairMeasure } from '../bench-run
 import type { BenchmarkedPair } from '../bench-runtime/pair.ts';
 import { median } from '../bench-runtime/promises.ts';
 import { runTool } from '../command.ts';
-import { startWriter, type Writer } from './writer.ts';
 
 const REPEATS = 10;
 const USAGE = `npm run bench:postgres -- [--check] [--rounds N] [--json]
@@ -20,6 +22,7 @@ Measures the longest pause between two commits of a client, in ${REPEATS} switch
   --json      prints a JSON object as the last line
 `;
 
+const CLIENT = join(import.meta.dirname, 'client-main.js');
 const DATA = '/var/lib/postgresql/main';
 const ADDRESS = networkAddress(110);
 const OPERATIONS = `op start timeout=120s op stop timeout=60s op promote timeout=120s op demote timeout=120s \\
@@ -75,56 +78,56 @@ order address-after-promotion Mandatory: databases:promote db-address:start symm
 order address-after-demotion Mandatory: databases:demote db-address:stop symmetrical=false`;
 }
 
-/** Returns the primary and the standby, once the standby streams and may take over. */
-async function untilReplicating(pair: BenchmarkedPair): Promise<readonly [string, string]> {
+/** Returns the primary, once the standby streams and may take over. */
+async function untilReplicating(pair: BenchmarkedPair): Promise<string> {
   const { run, machines } = pair;
   const senders = asPostgres(
-    `psql -XAtc "select count(*) from pg_stat_replication where state = 'streaming'"`,
+    `psql -XAtc "select count(*) from pg_stat_replication where state = 'streaming' and not pg_is_in_recovery()"`,
   );
   const score = (name: string): Promise<string> =>
     run(
       name,
       `crm_attribute -N ${name} -n master-db -l reboot -Gq || crm_attribute -N ${name} -n master-db -l forever -Gq`,
     );
-  let order = machines;
+  let [primary] = machines;
+  await pair.settled();
   await eventually(
     'the standby may take over',
     async () => {
       const counts = await Promise.all(machines.map((name) => run(name, senders).catch(String)));
       const scores = await Promise.all(machines.map((name) => score(name).catch(String)));
-      order = Number(counts[0]) === 1 ? machines : [machines[1], machines[0]];
+      primary = machines[Number(counts[0]) === 1 ? 0 : 1];
       const isReady = counts.map(Number).includes(1) && scores.every((each) => Number(each) > 1);
       return isReady || { counts, scores };
     },
     { ...MACHINE_WAIT, intervalMs: 500 },
   );
   await pair.settled();
-  return order;
+  return primary;
 }
 
-async function untilCommit({ commits }: Writer): Promise<void> {
+type Commit = { readonly atMs: number; readonly server: string };
+
+async function untilCommit(commits: readonly Commit[]): Promise<void> {
   const from = monotonicNow();
-  await eventually('a commit', () => (commits.at(-1)?.startedMs ?? 0) > from, MACHINE_WAIT);
+  await eventually('a commit', () => (commits.at(-1)?.atMs ?? 0) > from, MACHINE_WAIT);
 }
 
-/** Runs no other command until the client has lost its server and commits again. */
+/** Runs no other command until the client commits on another server. */
 async function measureOutage(
   pair: BenchmarkedPair,
-  writer: Writer,
-  fault: (standby: string) => string,
+  commits: readonly Commit[],
+  fault: (primary: string) => string,
 ): Promise<number> {
-  const [primary, standby] = await untilReplicating(pair);
-  await untilCommit(writer);
-  const from = writer.commits.length - 1;
-  await pair.run(primary, fault(standby));
-  const hasReconnected = (): boolean =>
-    writer.commits
-      .slice(from + 1)
-      .some(({ number }, at) => number > (writer.commits[from + at]?.number ?? 0) + 1);
-  await eventually('the client commits again', hasReconnected, MACHINE_WAIT);
+  const primary = await untilReplicating(pair);
+  await untilCommit(commits);
+  const from = commits.length - 1;
+  await pair.run(primary, fault(primary));
+  const hasMoved = (): boolean => commits.at(-1)?.server !== commits[from]?.server;
+  await eventually('a commit on another server', hasMoved, MACHINE_WAIT);
   await pair.settled();
-  await untilCommit(writer);
-  const times = writer.commits.slice(from).map(({ atMs }) => atMs);
+  await untilCommit(commits);
+  const times = commits.slice(from).map(({ atMs }) => atMs);
   await pair.run(primary, 'crm_resource --clear -r databases; crm_resource --cleanup');
   return Math.max(...times.slice(1).map((atMs, at) => atMs - (times[at] ?? atMs))) / 1000;
 }
@@ -132,24 +135,27 @@ async function measureOutage(
 const measure: PairMeasure = async (pair) => {
   await createDatabases(pair);
   await pair.configure(configuration(pair));
-  const writer = startWriter({
-    psql: [...pair.enterOutside, `${bindir()}/psql`, `--dbname=host=${ADDRESS} user=postgres`],
-    ...{ firstNumber: 0, pauseMs: 10, timeoutMs: 200, reconnectMs: 30 },
+  const [program, ...words] = [...pair.enterOutside, process.execPath, CLIENT, ADDRESS];
+  const client = spawn(program, words, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const commits: Commit[] = [];
+  createInterface({ input: client.stdout }).on('line', (line) => {
+    const [atMs, server = ''] = line.split(' ');
+    commits.push({ atMs: Number(atMs), server });
   });
   const faults = {
-    switchover: (standby: string) => `crm_resource --move --promoted -r databases -N ${standby}`,
+    switchover: (primary: string) => `crm_resource --ban --promoted -r databases -N ${primary}`,
     killed: () => `kill -KILL $(head -1 ${DATA}/postmaster.pid)`,
   };
   const figures: Record<string, number> = {};
   try {
     for (const [name, fault] of Object.entries(faults)) {
       const outages: number[] = [];
-      while (outages.length < REPEATS) outages.push(await measureOutage(pair, writer, fault));
+      while (outages.length < REPEATS) outages.push(await measureOutage(pair, commits, fault));
       process.stderr.write(`    ${name}: ${outages.map((each) => each.toFixed(2)).join(' ')}\n`);
       figures[name] = median(outages);
     }
   } finally {
-    await writer.stop();
+    client.stdin.end();
   }
   return figures;
 };

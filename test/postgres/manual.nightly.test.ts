@@ -127,7 +127,7 @@ for (const release of RELEASES.filter(({ version }) => version === '0.2.0')) {
       }
       await machines.configure(readFileSync(join(ROOT, 'examples/postgres/cluster.crm'), 'utf8'));
       await untilSynchronous(machines);
-      t.match(await must('haone', 'crm status'), `version ${release.version}`);
+      t.match(await must('haone', 'pgrep --list-full node'), '/media/release/');
       await askPostgresPair(machines, 'create table orders as select 42 n');
       const onBoth = (command: string): Promise<string[]> =>
         Promise.all(MACHINE_NAMES.map((name) => must(name, command)));

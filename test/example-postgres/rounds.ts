@@ -62,7 +62,8 @@ export async function runLeaderRounds(
     );
     const diverged: MachineName[] = [];
     for (const name of MACHINE_NAMES) {
-      const { code } = await machines.run(name, `test -e ${POSTGRES_DATA}.saved`);
+      const saves = `ls ${POSTGRES_DATA}.saved 2>&- | grep -qv unconfirmed`;
+      const { code } = await machines.run(name, saves);
       if (code === 0) diverged.push(name);
     }
     return { ...result, writableAtOnce: watch.most(), diverged };

@@ -106,7 +106,10 @@ function startWriter(machines: Machines, name: MachineName): Writer {
 
 /** The folder is a server's whole data: one is started on it, as docs/postgres.md says. */
 async function readSaved(machines: Machines, name: MachineName): Promise<readonly number[]> {
-  const folder = await machines.must(name, `ls -d ${POSTGRES_DATA}.saved/*/data`);
+  const folder = await machines.must(
+    name,
+    `ls -d ${POSTGRES_DATA}.saved/*/data | grep -v unconfirmed`,
+  );
   const pgctl = `cd / && runuser -u postgres -- $(ls -d /usr/lib/postgresql/*/bin | tail -1)/pg_ctl --pgdata=${folder}`;
   const options = `-c port=${SAVED_PORT} -c listen_addresses= -c primary_conninfo= -c recovery_target_timeline=current`;
   await machines.must(

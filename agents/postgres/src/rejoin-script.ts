@@ -148,10 +148,11 @@ function saveLines(world: Settings, { directory, unconfirmedFrom }: PostgresSave
     `rm -rf ${quoteShellWord(postgresMarks(world).saved)}/*${UNCONFIRMED_SUFFIX}`,
     create,
     'size=$(du -skL "$data" | cut -f 1)',
-    `free=$(df -Pk "$parent" | awk 'NR == 2 { print $4 }')`,
+    `free=$(df -Pk "$parent" | { read -r _; read -r _ _ _ available _; echo "$available"; })`,
     `[ "$size" -le ${UNCONFIRMED_COPY_KB_MAX} ] && [ "$size" -le $((free / 3)) ] && ${copy} || {`,
     discard,
-    `mkdir ${wal} && ls "$data/pg_wal" | awk '/^[0-9A-F]+$/ && $0 "" >= "${unconfirmedFrom}"' | head -n 64 |`,
+    `mkdir ${wal} && ls "$data/pg_wal" | grep -E '^[0-9A-F]+$' |`,
+    `while read -r name; do [ "$name" '<' "${unconfirmedFrom}" ] || echo "$name"; done | head -n 64 |`,
     `while read -r name; do cp "$data/pg_wal/$name" ${wal} && sync ${wal}/"$name" || { rm -f ${wal}/"$name"; break; }; done || :`,
     '}',
   ];

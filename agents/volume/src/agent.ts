@@ -82,7 +82,8 @@ async function withResource(context: VolumeContext, act: Act): Promise<Outcome> 
   // A replication link can lose its address just when the peer dies. That must not block the failover.
   const { commonFault } = resource;
   const known = commonFault === undefined ? undefined : await readKnownResource(context);
-  if (known?.safety !== undefined && known.commonFault === undefined) return act(context, known);
+  const isUnchanged = known?.definition !== undefined && known.definition === resource.definition;
+  if (isUnchanged && known.commonFault === undefined) return act(context, known);
   await keepKnownResource(context, resource);
   return act(context, resource);
 }

@@ -1,5 +1,5 @@
 /** Tests transient DRBD states, the warnings for a running volume, and the reserved resource name `all`. */
-import { createAgentTestHost } from '@holdfast/agent/test-host';
+import { createAgentTestHost, type TestHostAnswer } from '@holdfast/agent/test-host';
 import { FakeDrbdPair } from '@holdfast/drbd/test/fake-pair.js';
 import { agent } from '@holdfast/volume';
 import t from 'tap';
@@ -50,16 +50,27 @@ void t.test('a running volume reports lost redundancy and unsafe settings', asyn
 });
 
 void t.test('the last known settings apply while the common section cannot be read', async (t) => {
-  const { ask, host } = survivor(0);
-  await ask('monitor');
-  const withoutCommon = new FakeDrbdPair({ version: 9, isGuarded: false });
-  const missing = { code: 10, stdout: '', stderr: 'IP 10.0.0.2 not found on this host.' };
-  const dumping = createAgentTestHost({
-    run: (command) => (command[2] === 'all' ? missing : withoutCommon.run('hatwo', command)),
-  });
-  const run = (command: readonly string[]) => (command[1] === 'dump' ? dumping : host).run(command);
-  const asked = { task: 'promote', resource: 'disk', parameters: { drbd_resource: 'r0' } };
-  t.match(await agent.perform(asked, { ...host, run }), { code: 0 });
+  const { host, drbd } = survivor(0, { isGuarded: false });
+  const named = drbd.run('hatwo', ['drbdadm', 'dump', 'r0'])?.stdout ?? '';
+  const common = 'common { net { fencing resource-and-stonith; } handlers { fence-peer own; } }';
+  const missing = { code: 10, stderr: 'IP 10.0.0.2 not found on this host.' };
+  const ask = (task: string, r0: string, all: TestHostAnswer) => {
+    const dumping = createAgentTestHost({ run: (command) => (command[2] === 'all' ? all : r0) });
+    const run = (command: readonly string[]) =>
+      (command[1] === 'dump' ? dumping : host).run(command);
+    return agent.perform(
+      { task, resource: 'disk', parameters: { drbd_resource: 'r0' } },
+      { ...host, run },
+    );
+  };
+  await ask('monitor', named, `${common}\n${named}`);
+  t.match(await ask('promote', named, missing), { code: 0 });
+  const edited = named.replace('r0 {', 'r0 { protocol A;');
+  t.match(
+    await ask('validate-all', edited, missing),
+    { code: 6, reason: /instead of A/ },
+    'unless the resource has changed',
+  );
 });
 
 void t.test('drbd_resource=all runs no commands', async (t) => {

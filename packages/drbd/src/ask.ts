@@ -43,9 +43,9 @@ export async function readDrbdResources(
   const resources = parseDrbdConf(text, hostName, await readHostFacts(host, text)).filter(
     (each) => name === 'all' || each.name === name,
   );
-  if (all.code === 0) return ok(resources);
-  const commonFault = describeDrbdFailure(ALL, all);
-  return ok(resources.map((resource) => ({ ...resource, commonFault })));
+  if (name === 'all') return ok(resources);
+  const common = all.code === 0 ? {} : { commonFault: describeDrbdFailure(ALL, all) };
+  return ok(resources.map((resource) => ({ ...resource, ...common, definition: dumped.stdout })));
 }
 
 /** Queries only the facts that this configuration depends on. */

@@ -26,6 +26,8 @@ export type DrbdResource = {
   readonly safety?: DrbdSafety;
   /** The reason why the common section is missing. drbdadm omits it while any resource's local address is missing. */
   readonly commonFault?: string;
+  /** The text of the resource without the common section, if it was read by name. */
+  readonly definition?: string;
 };
 
 export type DrbdHostFacts = {

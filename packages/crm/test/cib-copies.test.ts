@@ -1,59 +1,19 @@
 /** Tests changes to shadow copies of the configuration. */
 import { execFileSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import { emptyCib, formatXml } from '@holdfast/cib';
-import t, { type Test } from 'tap';
+import t from 'tap';
 import { findCrmObject } from '#src/draft/cib-objects.js';
 import { runHostProgram } from '#src/host/run-program.js';
 import { runCrmScript } from '#src/shell/run.js';
 import { closeShell } from '#src/shell/shell.js';
-import { crm, type InProcess, shellFor } from './support/crm.js';
-import { type FakeDaemon, fakeDaemon, withNodes, withStatus } from './support/fake-daemon.js';
+import { crm, shellFor } from './support/crm.js';
+import { withNodes, withStatus } from './support/fake-daemon.js';
 import { RUNNING } from './support/guide.js';
-
-type Copies = {
-  readonly daemon: FakeDaemon;
-  readonly folder: string;
-  readonly shell: InProcess;
-  /** Runs a command that must succeed, and returns its output. */
-  readonly run: (line: string) => Promise<string>;
-};
-
-const FILES = {
-  readFile: (path: string): Promise<string> => Promise.resolve(readFileSync(path, 'utf8')),
-  replaceFile: (path: string, text: string): Promise<void> => {
-    writeFileSync(path, text);
-    return Promise.resolve();
-  },
-};
-
-async function withCopies(t: Test): Promise<Copies> {
-  const daemon = await fakeDaemon(t);
-  const root = mkdtempSync(join(tmpdir(), 'holdfast-copies-'));
-  const shell = await shellFor(daemon, false, root, FILES);
-  t.teardown(() => {
-    shell.place.shell.client?.close();
-    rmSync(root, { recursive: true });
-  });
-  const run = async (line: string): Promise<string> => {
-    shell.said.out = '';
-    t.equal(await shell.run(line), 0, `${line}: ${shell.said.err}`);
-    return shell.said.out;
-  };
-  return { daemon, folder: join(root, 'var/lib/pacemaker/cib'), shell, run };
-}
+import { withCopies } from './support/cib-copies.js';
 
 void t.test('changes to a shadow copy reach the cluster when it is committed', async (t) => {
   const { daemon, folder, shell, run } = await withCopies(t);

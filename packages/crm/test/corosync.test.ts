@@ -5,31 +5,9 @@ import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import { shellFor } from './support/crm.ts';
 import { fakeDaemon } from './support/fake-daemon.ts';
+import { FILE } from './support/corosync-file.js';
 
 const PATH = '/etc/corosync/corosync.conf';
-const FILE = `totem {
-  version: 2
-  cluster_name: ha
-  transport: udpu
-  token: 1000
-}
-nodelist {
-  node {
-    ring0_addr: 192.0.2.1
-    name: haone
-    nodeid: 1
-  }
-  node {
-    ring0_addr: 192.0.2.2
-    name: hatwo
-    nodeid: 2
-  }
-}
-quorum {
-  provider: corosync_votequorum
-  two_node: 1
-}
-`;
 
 type Row = {
   readonly line: string;

@@ -25,20 +25,7 @@ import {
 } from '#src/attribute-access.js';
 import { composeDaemonCib, type DaemonCibReading } from '#src/cib-document.js';
 import { PAIR_CONF } from './support/pair-conf.js';
-
-const NODES = [1, 2].map((id) => `<node id="${id}" uname="ha${id}"/>`).join('');
-const STATES = [1, 2]
-  .map((id) => `<node_state id="${id}" uname="ha${id}" in_ccm="true" crmd="online"/>`)
-  .join('');
-
-function readingOf(rules: string): DaemonCibReading {
-  const acls = `<acls><acl_target id="ann"><role id="r"/></acl_target><acl_role id="r">${rules}</acl_role></acls>`;
-  const read = readCib(
-    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes>${NODES}</nodes><resources/><constraints/>${acls}</configuration><status>${STATES}</status></cib>`,
-  );
-  if (!read.ok) throw new Error('the test writes no XML');
-  return read.value;
-}
+import { readingOf } from './support/acl-reading.js';
 
 const rule = (kind: string, xpath: string): string =>
   `<acl_permission id="${kind}-${xpath.length}" kind="${kind}" xpath="${xpath}"/>`;

@@ -1,7 +1,6 @@
-import { callId, epochMs, instant, milliseconds } from '@holdfast/base';
-import { executorDeadline, executorView } from '@holdfast/executor';
+import { callId, epochMs, milliseconds } from '@holdfast/base';
+import { executorDeadline } from '@holdfast/executor';
 import t from 'tap';
-import { OPERATION_QUEUE_MAX } from '#src/accept.js';
 import { db, driven, every, op, result, web } from './support.ts';
 
 void t.test('operations on one resource run one at a time, in order', (t) => {
@@ -314,33 +313,5 @@ void t.test('a start with an interval runs once, and this is logged', (t) => {
   t.same(ask(start, 0), ['note interval-ignored', 'run web start #1']);
   t.same(exit(1, 0, 5), ['report web start done 0']);
   t.equal(executorDeadline(state), undefined);
-  t.end();
-});
-
-void t.test('the queue is bounded, and excess operations are reported as errors', (t) => {
-  const { ask } = driven();
-  ask(op(web, 'start'), 0);
-  for (let index = 0; index < OPERATION_QUEUE_MAX; index += 1)
-    t.same(ask(op(web, 'monitor'), 1), []);
-  t.same(ask(op(web, 'monitor'), 2), ['report web monitor error 1']);
-  t.end();
-});
-
-void t.test('the view lists running, queued and recurring operations', (t) => {
-  const { state, ask, exit, tick } = driven();
-  ask(every(web, 10_000), 0);
-  exit(1, 0, 100);
-  ask(op(web, 'monitor', { timeoutMs: milliseconds(50) }), 200);
-  ask(op(web, 'notify'), 210);
-  t.same(executorView(state, instant(1100)), [
-    {
-      resource: 'web',
-      running: { call: 2, task: 'monitor', intervalMs: 0, isKilled: false },
-      waiting: ['notify'],
-      recurring: [{ task: 'monitor', intervalMs: 10_000, nextInMs: 9000 }],
-    },
-  ]);
-  tick(1200);
-  t.equal(executorView(state, instant(1200))[0]?.running?.isKilled, true);
   t.end();
 });

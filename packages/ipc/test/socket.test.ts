@@ -1,5 +1,5 @@
 import { chmod, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
-import { createConnection, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
@@ -9,6 +9,7 @@ import { connect, type Handler, IpcError, type Methods, serve, socketPath } from
 import t, { type Test } from 'tap';
 import { RPC_SERVER_LIMITS } from '#src/clients.js';
 import { newRpcLineFraming, splitRpcLines } from '#src/framing.js';
+import { raw } from './support/raw-client.js';
 
 /** A mock daemon that handles a few methods. One returns an invalid result, and one never responds. */
 const handler: Handler = (method) => {
@@ -44,16 +45,6 @@ async function reason(promise: Promise<unknown>): Promise<string> {
   } catch (error) {
     return error instanceof IpcError ? `${error.fault.code}: ${error.message}` : String(error);
   }
-}
-
-/** Sends raw bytes and returns everything received until the server closes the connection. */
-async function raw(path: string, bytes: string): Promise<string> {
-  const socket = createConnection({ path });
-  let text = '';
-  socket.on('data', (chunk: Buffer) => (text += chunk.toString()));
-  socket.write(bytes);
-  await once(socket, 'close');
-  return text;
 }
 
 void t.test('requests, results and errors make the round trip', async (t) => {

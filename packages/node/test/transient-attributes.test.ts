@@ -18,6 +18,7 @@ import {
   pass,
   settle,
 } from './support/cluster.js';
+import { counted, valuesOf } from './support/attribute-values.js';
 
 type Pair = { readonly c: Cluster; readonly a: Host; readonly b: Host };
 
@@ -42,12 +43,6 @@ function set(name: string, value: string | null, more: Details = {}): OperatorRe
     ...more,
   } as const;
   return { kind: 'update-attributes', update };
-}
-
-/** Returns the values of the attribute on `a` and `b` that the scheduler would see, according to the given host. */
-function counted({ machine }: Host, name: string): readonly (string | undefined)[] {
-  const { nodes } = machine.controller.replica;
-  return ['a', 'b'].map((node) => nodes.get(nodeName(node))?.transientAttributes[name]);
 }
 
 function decisions(hosts: readonly Host[]): number {
@@ -308,15 +303,6 @@ void t.test('a private value can be queried on any node, but is not in the CIB',
   t.same([counted(a, 'colour'), counted(b, 'colour')], Array(2).fill([undefined, 'red']));
   t.end();
 });
-
-function valuesOf(
-  nodes: ReturnType<typeof attributesHere>['nodes'],
-  name: string,
-): Parameters<typeof newestAttribute>[0] {
-  const found = nodes.get(nodeName(name));
-  if (found === undefined) throw new Error(`there is no ${name}`);
-  return found;
-}
 
 void t.test('merging partitions keep the values of their own nodes', (t) => {
   const { c, a, b } = pair();

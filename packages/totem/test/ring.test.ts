@@ -5,7 +5,8 @@ import { decodeRingFrame, encodeRingFrame, ringStatus, totemTimeouts } from '@ho
 import { prng } from '@holdfast/base';
 import { checkRingDatagram, type TotemPeerIncarnation } from '#src/peer-incarnations.js';
 import { convergence, violations } from './support/check.ts';
-import { boot, crash, heal, part, run, say, world, type World } from './support/world.ts';
+import { boot, crash, heal, run, say, world, type World } from './support/world.ts';
+import { disturb } from './support/disturb.js';
 
 const SEEDS =
   process.env['SEED'] === undefined
@@ -45,37 +46,6 @@ function simulate(seed: number, plant?: World['tamper']): readonly string[] {
       : [`${id} heard ${heard ?? 0} of ${w.ids.length} after the heal`];
   });
   return [...violations(w), ...convergence(w), ...last];
-}
-
-function disturb(w: World, what: number, detail: number): void {
-  const id = nodeId(1 + (detail % w.ids.length));
-  switch (what) {
-    case 0:
-      w.lossPercent = detail % 31;
-      w.delayMax = 1 + (detail % 20);
-      return;
-    case 1:
-      w.cuts = new Set();
-      part(w, new Set([id]), detail % 4 === 0);
-      return;
-    case 2:
-      w.cuts = new Set();
-      return;
-    case 3:
-      crash(w, id);
-      return;
-    case 4:
-    case 5:
-      if (!w.alive.has(id)) boot(w, id);
-      return;
-    case 6: {
-      const life = w.alive.get(id);
-      if (life !== undefined) life.frozenUntil = w.time + 50 + detail * 6;
-      return;
-    }
-    default:
-      return;
-  }
 }
 
 void t.test(

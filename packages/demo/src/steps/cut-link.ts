@@ -39,17 +39,7 @@ export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
     'PDU',
     `the first fencing command arrived ${formatDemoSeconds((shot?.at ?? from) - from)} after the cut`,
   );
-  const waitingFor = await waitForDemoValue(
-    `${loser} has rebooted and is waiting for its peer`,
-    LIMIT_MS,
-    async () => {
-      if (!(await hasBooted(stage, cursor, loser))) return undefined;
-      const status = await stage.status(loser);
-      return status !== undefined && status.quorum.waitingFor.length > 0
-        ? status.quorum.waitingFor
-        : undefined;
-    },
-  );
+  const waitingFor = await waitUntilBlocked(stage, cursor, loser);
   timeline.say(loser, `is up again and waiting for ${waitingFor.join(', ')}`);
   const isCalm = await staysTrue(WATCH_MS, async () => {
     const [shots, status] = await Promise.all([pdu.shots(cursor), stage.status(loser)]);
@@ -83,6 +73,23 @@ export async function demoCutLinkStep(stage: DemoContext): Promise<void> {
     held: isCalm && waitingFor.join() === active.node,
   });
   await heal(stage, { cursor, starts, pid: active.pid });
+}
+
+/** Returns the nodes for which the fenced node waits after its reboot. */
+function waitUntilBlocked(
+  stage: DemoContext,
+  cursor: number,
+  node: DemoNodeName,
+): Promise<readonly string[]> {
+  return waitForDemoValue(
+    `${node} has rebooted and is waiting for its peer`,
+    LIMIT_MS,
+    async () => {
+      if (!(await hasBooted(stage, cursor, node))) return undefined;
+      const waitingFor = (await stage.status(node))?.quorum.waitingFor ?? [];
+      return waitingFor.length > 0 ? waitingFor : undefined;
+    },
+  );
 }
 
 async function heal(

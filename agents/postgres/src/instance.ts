@@ -43,9 +43,7 @@ export async function startPostgres(world: PostgresWorld): Promise<Outcome> {
 async function awaitStart(world: PostgresWorld): Promise<Outcome> {
   // A copy may take hours.
   if ((await readPostgresRoles(world)).get(world.node)?.kind === 'empty') return success;
-  await pollPostgres(world, START_WAIT_MS, async () => {
-    return (await readPostgresJob(world))?.kind !== 'running';
-  });
+  await waitForJob(world);
   const ended = await readPostgresJob(world);
   if (ended?.kind !== 'failed' || (await checkPostgresDisks(world))) return success;
   const problems = await checkStoppedPostgres(world);
@@ -94,11 +92,24 @@ export async function demotePostgres(world: PostgresWorld): Promise<Outcome> {
   // A synchronous standby has every acknowledged commit, and needs nothing more from this server.
   if (!world.settings.isSynchronous || !isOtherNodePromoted(world)) {
     const isStopping = world.instances?.stop.some(({ node }) => node === world.node) === true;
-    if (!isStopping) return launchPostgresStandby(world);
+    if (!isStopping) return restartAsStandby(world);
     await publishStoppedPostgres(world);
   }
   await deferStart(world);
   return success;
+}
+
+/** Unless a promotion is waiting, this returns only when the server is up, so that the next action finds a standby. */
+async function restartAsStandby(world: PostgresWorld): Promise<Outcome> {
+  const launched = await launchPostgresStandby(world);
+  if (launched.code === OCF.ok && !isOtherNodePromoted(world)) await waitForJob(world);
+  return launched;
+}
+
+async function waitForJob(world: PostgresWorld): Promise<void> {
+  await pollPostgres(world, START_WAIT_MS, async () => {
+    return (await readPostgresJob(world))?.kind !== 'running';
+  });
 }
 
 export async function notifyPostgres(world: PostgresWorld): Promise<Outcome> {

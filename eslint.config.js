@@ -127,7 +127,7 @@ export default defineConfig(
     },
   },
   {
-    // Their functions follow the numbered rules of docs/spec, each a list of cases in a given order.
+    // Their functions follow the numbered rules of docs/internals/spec, each a list of cases in a given order.
     files: ['packages/scheduler/src/**/*.ts', 'packages/status/src/**/*.ts'],
     rules: {
       complexity: ['error', { max: 18, variant: 'modified' }],

@@ -1,4 +1,4 @@
-/** Tests that the examples for agent authors in docs/agents.md work as written. */
+/** Tests that the examples for agent authors in docs/reference/writing-agents.md work as written. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Agent } from '@holdfast/agent';
@@ -6,7 +6,7 @@ import { createAgentTestHost } from '@holdfast/agent/test-host';
 import { type Harness, harness, PROJECT, script } from '@holdfast/runners/test/support.js';
 import t from 'tap';
 
-const page = readFileSync(join(PROJECT, 'docs/agents.md'), 'utf8');
+const page = readFileSync(join(PROJECT, 'docs/reference/writing-agents.md'), 'utf8');
 const examples = [...page.matchAll(/^```js\n(.*?)^```/gms)]
   .map(([, text = '']) => text)
   .filter((text) => text.includes('defineAgent('));

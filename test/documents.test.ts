@@ -65,7 +65,7 @@ void t.test('every link resolves', (t) => {
 void t.test('a broken link is detected', (t) => {
   const text =
     '# One, two\n[a](#one-two) [b](#three) [c](quorum.md) [d](nothing.md) [e](quorum.md#no)\n';
-  t.same(deadLinks(text, 'docs'), ['#three', 'nothing.md', 'quorum.md#no']);
+  t.same(deadLinks(text, 'docs/operate'), ['#three', 'nothing.md', 'quorum.md#no']);
   t.end();
 });
 

@@ -1,5 +1,5 @@
 /**
- * Sets up a two-node cluster with heuristics, using the commands in docs/racks-and-sites.md, and then partitions it.
+ * Sets up a two-node cluster with heuristics, using the commands in docs/operate/racks-and-sites.md, and then partitions it.
  */
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { firedAt } from '@holdfast/daemon/test/support/guarded.js';

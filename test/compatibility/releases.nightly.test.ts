@@ -99,7 +99,7 @@ async function untilIdle(pair: Pair): Promise<void> {
   }
 }
 
-/** Replaces one daemon as docs/upgrading.md describes. */
+/** Replaces one daemon as docs/operate/upgrading.md describes. */
 async function replaceDaemon(t: Test, pair: Pair, name: string, checkout: string): Promise<void> {
   await crm(t, pair, CHECKOUT, 'configure property maintenance-mode=true');
   await untilIdle(pair);

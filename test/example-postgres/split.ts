@@ -114,7 +114,7 @@ function startWriter(machines: Machines, name: MachineName): Writer {
 
 /**
  * Returns the numbers in the saved data. The saved directory is a complete data directory, so this starts a server on
- * it, as described in docs/postgres.md.
+ * it, as described in docs/operate/postgres.md.
  */
 async function readSaved(machines: Machines, name: MachineName): Promise<readonly number[]> {
   const folder = await machines.must(

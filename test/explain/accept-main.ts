@@ -1,6 +1,6 @@
 /**
  * Entry point of `npm run accept:explain`. Causes five problems on a real two-node cluster and fixes each with the
- * suggested command. Also generates docs/transcripts.md.
+ * suggested command. Also generates docs/operate/transcripts.md.
  */
 import { writeFileSync } from 'node:fs';
 import { errorMessage, type ProgramOptions } from '@holdfast/base';
@@ -13,14 +13,14 @@ import { OperatorSession } from './session.ts';
 const USAGE = `npm run accept:explain -- [--row N] [--write]
 
   --row N  this trouble only, from 1 to ${SCENES.length}
-  --write  writes docs/transcripts.md anew, if all have passed
+  --write  writes docs/operate/transcripts.md anew, if all have passed
 
 Needs root. Exit code 1 where an answer is wrong, too long, or its command does not mend the trouble.
 `;
 
 const KINDS = { '--row': { from: 1, to: SCENES.length }, '--write': 'flag' } as const;
 
-const PAGE = new URL('../../../docs/transcripts.md', import.meta.url);
+const PAGE = new URL('../../../docs/operate/transcripts.md', import.meta.url);
 
 const INTRODUCTION = `# Troubleshooting transcripts
 

@@ -1,6 +1,6 @@
 /**
  * Clusters for which the recorded Pacemaker version prints different scores than later versions. Each is the smallest
- * example of one rule in A6 of docs/spec/scheduler-a.md.
+ * example of one rule in A6 of docs/internals/spec/scheduler-a.md.
  */
 import { AGAIN, type Cluster, type Step, UNFENCED, up } from './cluster.ts';
 

@@ -69,7 +69,7 @@ function untilOneIsFenced({ pair: { machines } }: FaultContext): Promise<void> {
   return eventually('a machine is fenced', isOneOff, WAIT);
 }
 
-/** As docs/postgres.md describes it. */
+/** As docs/operate/postgres.md describes it. */
 async function restartInMaintenance({ pair, primary }: FaultContext): Promise<void> {
   await pair.machines.must(
     primary,

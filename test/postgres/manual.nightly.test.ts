@@ -1,4 +1,4 @@
-/** Runs the commands of docs/postgres.md on two fresh machines, and takes over a pair from release 0.2.0. */
+/** Runs the commands of docs/operate/postgres.md on two fresh machines, and takes over a pair from release 0.2.0. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { builtRelease, missingRelease, RELEASES } from '../compatibility/build-r
 import { askPostgresPair, findPrimary, untilSynchronous } from '../example-postgres/pair.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const MANUAL = readFileSync(join(ROOT, 'docs/postgres.md'), 'utf8');
+const MANUAL = readFileSync(join(ROOT, 'docs/operate/postgres.md'), 'utf8');
 const OPTIONS = { tokenMs: 3000 };
 const skip = missing({ root: true, packages: ['iproute2', 'postgresql'] });
 

@@ -1,6 +1,6 @@
 /**
  * Compares the logs of real members. All must deliver in the same order and without duplicates, no member may miss a
- * safe message, and every member must deliver its own messages (T9.14–T9.22 of docs/spec/totem-quorum.md).
+ * safe message, and every member must deliver its own messages (T9.14–T9.22 of docs/internals/spec/totem-quorum.md).
  */
 import type { Entry, LifeName, Said } from './log.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Feeds random and mutated datagrams to every layer that parses them: encryption, links and the ring. The mutations
  * flip bits in real traffic, and truncate, duplicate and splice it. No layer may throw or leak memory (T9.48 of
- * docs/spec/totem-quorum.md).
+ * docs/internals/spec/totem-quorum.md).
  */
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';

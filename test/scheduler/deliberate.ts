@@ -9,7 +9,7 @@ import { CASES } from './places.ts';
 
 /**
  * A service on which a virtual machine depends stops only after the machine has migrated away, even if the ordering
- * between them is optional (B10.7.2 of docs/spec/scheduler-b.md).
+ * between them is optional (B10.7.2 of docs/internals/spec/scheduler-b.md).
  */
 export const WAITS_FOR_MIGRATION: ReadonlySet<string> = new Set([
   'migrate-5',

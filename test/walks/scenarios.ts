@@ -1,4 +1,4 @@
-/** Runs the walkthroughs in docs/architecture.md with the real code in virtual time. */
+/** Runs the walkthroughs in docs/internals/architecture.md with the real code in virtual time. */
 import { shellFor } from '@holdfast/crm/test/support/crm.js';
 import { serveNode } from '@holdfast/daemon/test/support/api.js';
 import { agent } from '@holdfast/dummy';

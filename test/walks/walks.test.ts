@@ -1,12 +1,15 @@
 /**
- * Tests that the walkthroughs in docs/architecture.md name existing functions, in the order in which they are called.
+ * Tests that the walkthroughs in docs/internals/architecture.md name existing functions, in the order in which they are called.
  */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
 import { type ExportedFunction, traceCalls } from './call-trace.js';
 import { failedMonitor, lostToken, newPrimitive, type Scenario } from './scenarios.js';
 
-const PAGE = readFileSync(new URL('../../../docs/architecture.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(
+  new URL('../../../docs/internals/architecture.md', import.meta.url),
+  'utf8',
+);
 
 const WALKS: readonly (readonly [string, Scenario])[] = [
   ['From a lost token to a running service', lostToken],

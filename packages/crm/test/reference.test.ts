@@ -32,7 +32,7 @@ function render(page: string): { readonly text: string; readonly complaints: str
 
 void t.test('the manual page lists every documented exit code and option', async (t) => {
   const page = formatManualPage(await crmManualPage());
-  const promised = readFileSync(join(ROOT, 'docs/compatibility.md'), 'utf8');
+  const promised = readFileSync(join(ROOT, 'docs/reference/compatibility.md'), 'utf8');
   const [, table = ''] = /\n### Exit codes\n(.*?)\n###/s.exec(promised) ?? [];
   const codes = [...table.matchAll(/^\| (\d+) +\| (\S.*?) +\|/gm)].filter(
     ([, , crm]) => crm !== '|',

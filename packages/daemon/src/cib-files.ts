@@ -3,7 +3,7 @@
  *
  * A prepared change is flushed to a file next to the committed CIB, and at startup the daemon loads the newest file.
  * Therefore no client has to wait for the rename to `cib.xml`, which may even be deferred to a later change. For the
- * same reason, a rejected change must be removed from disk (`docs/decisions/0008`).
+ * same reason, a rejected change must be removed from disk (`docs/internals/decisions/0008`).
  */
 import {
   closeSync,

@@ -1,4 +1,4 @@
-/** The daemon's exit codes (docs/spec/interfaces.md, 4a) and startup error reporting. */
+/** The daemon's exit codes (docs/internals/spec/interfaces.md, 4a) and startup error reporting. */
 
 export const HOLDFASTD_EXIT = {
   ok: 0,

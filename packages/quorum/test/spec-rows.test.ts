@@ -1,5 +1,5 @@
 /**
- * Reads the scenario table directly from docs/spec/totem-quorum.md (section 5.7), and runs each row to its end on a
+ * Reads the scenario table directly from docs/internals/spec/totem-quorum.md (section 5.7), and runs each row to its end on a
  * fresh cluster.
  */
 import t from 'tap';

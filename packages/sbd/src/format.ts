@@ -1,5 +1,5 @@
 /**
- * The layout of an SBD disk (docs/spec/fencing-devices.md, 5.4, and what Debian's `sbd` writes): sector 0
+ * The layout of an SBD disk (docs/internals/spec/fencing-devices.md, 5.4, and what Debian's `sbd` writes): sector 0
  * is the header; slot i has its name in sector 1 + 2i and its mailbox in sector 2 + 2i. Numbers are
  * big-endian, times are whole seconds.
  */

@@ -1,4 +1,4 @@
-/** Tests that the example output in docs/explain.md matches the actual output. */
+/** Tests that the example output in docs/operate/explain.md matches the actual output. */
 import { readFileSync } from 'node:fs';
 import t from 'tap';
 import { assert, epochMs } from '@holdfast/base';
@@ -6,7 +6,7 @@ import { readCib } from '@holdfast/cib';
 import { explainText, schedule, scheduleAnswer } from '@holdfast/scheduler';
 
 const ROOT = new URL('../../../', import.meta.url);
-const DOCUMENT = readFileSync(new URL('docs/explain.md', ROOT), 'utf8');
+const DOCUMENT = readFileSync(new URL('docs/operate/explain.md', ROOT), 'utf8');
 
 function explain(name: string, resource: string, answer = scheduleAnswer): string | undefined {
   const read = readCib(readFileSync(new URL(`examples/explain/${name}.xml`, ROOT), 'utf8'));

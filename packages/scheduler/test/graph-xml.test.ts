@@ -17,7 +17,7 @@ const DIFFERENT_MAX = 3;
 
 /**
  * Cases in which a service deliberately waits until the virtual machine on it has migrated away (B10.7.2 of
- * docs/spec/scheduler-b.md).
+ * docs/internals/spec/scheduler-b.md).
  */
 const WAITS_FOR_MIGRATION: ReadonlySet<string> = new Set([
   'migrate-5',

@@ -1,5 +1,5 @@
 /**
- * Tests cases that Pacemaker 2.1.5 schedules differently. Holdfast follows later versions (A6 of docs/spec), and in
+ * Tests cases that Pacemaker 2.1.5 schedules differently. Holdfast follows later versions (A6 of docs/internals/spec), and in
  * one case neither (B10.7).
  */
 import t from 'tap';

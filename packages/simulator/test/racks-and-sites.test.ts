@@ -1,5 +1,5 @@
 /**
- * Simulates the scenario of every table cell in docs/racks-and-sites.md, and checks that the outcome matches the
+ * Simulates the scenario of every table cell in docs/operate/racks-and-sites.md, and checks that the outcome matches the
  * cell.
  */
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,10 @@ import {
   pduOf,
 } from './support/layout.js';
 
-const PAGE = readFileSync(new URL('../../../docs/racks-and-sites.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(
+  new URL('../../../docs/operate/racks-and-sites.md', import.meta.url),
+  'utf8',
+);
 const FOR_GOOD_MS = 3_600_000;
 const DEAF = { workMsMin: 0, workMsMax: 0, backMsMax: 1, mutePerMille: 0, deafPerMille: 1000 };
 

@@ -8,7 +8,7 @@
  * any phase → gather, on token loss, join, merge or timeout
  *
  * See Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: The Totem single-ring ordering and membership protocol, ACM
- * TOCS 13(4), 1995, and rules T1.x of docs/spec/totem-quorum.md.
+ * TOCS 13(4), 1995, and rules T1.x of docs/internals/spec/totem-quorum.md.
  */
 import {
   instantAfter,

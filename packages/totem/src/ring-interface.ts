@@ -2,7 +2,7 @@
  * The interface between a node and its message ordering layer, which is the embedded ring or another engine with the
  * same guarantees.
  *
- * The guarantees are those of extended virtual synchrony (rules T1.35 ff. of docs/spec/totem-quorum.md). Members of a
+ * The guarantees are those of extended virtual synchrony (rules T1.35 ff. of docs/internals/spec/totem-quorum.md). Members of a
  * ring deliver the same messages in the same order. A `transitional` membership precedes the messages that can be
  * delivered only among the members that continue from the old ring. A `regular` membership starts a new ring. A node
  * receives its own multicasts, ordered with those of the other nodes.

@@ -86,7 +86,10 @@ void t.test('a file that cannot be parsed without executing it is rejected', (t)
 });
 
 void t.test('the example in the manual is accepted', (t) => {
-  const manual = readFileSync(new URL('../../../docs/watchdog.md', import.meta.url), 'utf8');
+  const manual = readFileSync(
+    new URL('../../../docs/operate/watchdog.md', import.meta.url),
+    'utf8',
+  );
   const settings = settingsOf(/```sh\n([^`]*)```/.exec(manual)?.[1] ?? '');
   t.same([settings.disks, settings.warnings], [['/dev/disk/by-id/a'], []]);
   t.end();

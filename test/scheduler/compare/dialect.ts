@@ -1,6 +1,6 @@
 /**
  * Translates a recorded CIB to the syntax that the installed `crm_simulate` (2.1.5) understands. Both schedulers get
- * the same text, and Holdfast treats the old and new names alike (docs/spec/scheduler-b.md, B0.3 and B10.3).
+ * the same text, and Holdfast treats the old and new names alike (docs/internals/spec/scheduler-b.md, B0.3 and B10.3).
  */
 import { below, elements, type Tree } from '../tree.ts';
 

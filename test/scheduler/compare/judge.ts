@@ -72,7 +72,7 @@ function sections(summary: string): { decided: readonly string[]; others: readon
   };
 }
 
-/** Normalizes wording that differs between versions but has the same meaning (docs/spec/scheduler-b.md, B10.3). */
+/** Normalizes wording that differs between versions but has the same meaning (docs/internals/spec/scheduler-b.md, B10.3). */
 function newerWords(line: string): string {
   return line
     .replace(/\s+/g, ' ')

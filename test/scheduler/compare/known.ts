@@ -7,7 +7,7 @@ import type { Difference } from './judge.ts';
 
 type Known = {
   readonly name: string;
-  /** The rule in docs/spec, or the recorded cases, that justify the difference. */
+  /** The rule in docs/internals/spec, or the recorded cases, that justify the difference. */
   readonly reason: string;
   readonly explains: (difference: Difference, root: Tree) => boolean;
 };
@@ -27,7 +27,8 @@ const KNOWN: readonly Known[] = [
   },
   {
     name: 'waits for migrations',
-    reason: 'B10.7.2 of docs/spec: a service stops only after the machine on it has migrated away',
+    reason:
+      'B10.7.2 of docs/internals/spec: a service stops only after the machine on it has migrated away',
     explains: ({ level, by, line }, root) =>
       level === 'edge' &&
       by === 'ours' &&

@@ -5,7 +5,7 @@
  * - If all members have prepared it, it is committed and counts as stored, and the side file is renamed.
  * - If a member failed or the view changed, it is discarded, and the side file is removed.
  *
- * A restarting daemon loads the most recently prepared file (`docs/decisions/0008`). A commit therefore need not wait
+ * A restarting daemon loads the most recently prepared file (`docs/internals/decisions/0008`). A commit therefore need not wait
  * for the rename, but a rejected batch must be removed from the disk. The whole cluster processes one batch at a
  * time, serialized by the agreed message order, and each member runs one disk operation at a time.
  */

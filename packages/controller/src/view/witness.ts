@@ -1,6 +1,6 @@
 /**
  * The witness rule, which determines the absent nodes that a new view may treat as down
- * (`docs/decisions/0010-witness-rule.md`).
+ * (`docs/internals/decisions/0010-witness-rule.md`).
  *
  * Invariant: a view treats X as down only if X has run nothing since it was fenced or left. X can run resources again
  * only after every member of some ring has sent an offer, and each member removes X from its own list before sending

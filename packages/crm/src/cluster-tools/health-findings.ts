@@ -172,7 +172,7 @@ function fencingProblems(
     return [
       ...failing.map((way) => error(`${failureOf(way)}; fix the cause, then run ${drill}`, node)),
       ...(ways.length === 0
-        ? [error('no fence device can fence this node: add one (docs/fencing.md)', node)]
+        ? [error('no fence device can fence this node: add one (docs/operate/fencing.md)', node)]
         : good === -Infinity
           ? [error(`fencing has never been verified: run ${drill}`, node)]
           : days > PROOF_DAYS_MAX
@@ -194,7 +194,7 @@ function unprovableDevices(configuration: Configuration | undefined): ReadonlySe
 
 function withoutProof(node: string): HealthFinding {
   const text =
-    'only a watchdog or manual fencing is available, and neither can be tested with a drill (docs/watchdog.md)';
+    'only a watchdog or manual fencing is available, and neither can be tested with a drill (docs/operate/watchdog.md)';
   return { severity: 'note', node, text };
 }
 
@@ -204,7 +204,7 @@ function failureOf({ device, executor, last }: FencePath): string {
 
 function withoutWatchdog({ node }: NodeHealthFacts): HealthFinding {
   const text =
-    'no watchdog: if this node hangs, only its fence device can stop it (docs/watchdog.md)';
+    'no watchdog: if this node hangs, only its fence device can stop it (docs/operate/watchdog.md)';
   return { severity: 'note', node, text };
 }
 

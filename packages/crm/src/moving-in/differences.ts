@@ -21,7 +21,7 @@ type Concern = {
   readonly what: string;
 };
 
-/** Entries of docs/compatibility.md that `crm verify` does not report. */
+/** Entries of docs/reference/compatibility.md that `crm verify` does not report. */
 const DIFFERENCES: readonly Concern[] = [
   {
     concerns: (configuration) =>

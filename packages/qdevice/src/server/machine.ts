@@ -1,6 +1,6 @@
 /**
  * The arbitrator state machine, equivalent to Corosync's qnetd. Nodes of many clusters connect and report their
- * memberships. If a cluster splits, one partition gets the vote. See rules T7 in docs/spec/totem-quorum.md.
+ * memberships. If a cluster splits, one partition gets the vote. See rules T7 in docs/internals/spec/totem-quorum.md.
  */
 import {
   assert,

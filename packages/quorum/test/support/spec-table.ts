@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Rules } from './cluster.ts';
 
-const SPEC = join(import.meta.dirname, '../../../../docs/spec/totem-quorum.md');
+const SPEC = join(import.meta.dirname, '../../../../docs/internals/spec/totem-quorum.md');
 
 export type SpecRow = {
   readonly id: string;

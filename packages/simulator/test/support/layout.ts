@@ -115,7 +115,7 @@ export function layOutPair(layout: Layout): LaidOutPair {
 }
 
 /**
- * Injects a failure and returns its outcome in the terms of docs/racks-and-sites.md. Throws if a simulator invariant
+ * Injects a failure and returns its outcome in the terms of docs/operate/racks-and-sites.md. Throws if a simulator invariant
  * is violated.
  */
 export function outcomeOfFailure(

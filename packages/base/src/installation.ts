@@ -17,8 +17,8 @@ export const INSTALLED_PROGRAMS = {
   'ring-thread': 'packages/ring-thread/dist/thread.js',
   'scheduler-thread': 'packages/daemon/dist/scheduler-thread.js',
   'tool-thread': 'packages/daemon/dist/tool-thread.js',
-  'plugin-thread': 'packages/runners/dist/plugin-thread.js',
-  'agent-module': 'packages/runners/dist/agent-module-main.js',
+  'plugin-thread': 'packages/runners/dist/plugins/thread.js',
+  'agent-module': 'packages/runners/dist/plugins/agent-module-main.js',
   'watchdog-keeper': 'packages/watchdog-keeper/dist/main.js',
   'watchdog-stand-in': 'packages/watchdog-keeper/dist/stand-in-main.js',
 } as const;

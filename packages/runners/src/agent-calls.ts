@@ -1,6 +1,6 @@
 import type { CallId } from '@holdfast/base';
-import type { PluginHost } from './plugin-host.ts';
-import { type AgentRun, ENDED_AGENT_RUN } from './work.ts';
+import type { PluginHost } from './plugins/host.ts';
+import { type AgentRun, ENDED_AGENT_RUN } from './types.ts';
 
 /**
  * Tracks agent calls in progress. Each result is reported exactly once, and never synchronously from the call that

@@ -4,14 +4,18 @@ import { chownSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
 import { redactSecrets } from '@holdfast/base';
-import { type AgentRunnerChild, type AgentRunnerChildEnd, startAgentRunnerChild } from './child.ts';
-import { clusterUser } from './cluster-user.ts';
-import { agentRunnerEnvironment } from './environment.ts';
-import type { AgentRunJournal } from './operation-book.ts';
-import { printableLine } from './printable-text.ts';
-import type { AgentRunnerTools } from './work.ts';
+import {
+  type AgentRunnerChild,
+  type AgentRunnerChildEnd,
+  startAgentRunnerChild,
+} from './process/child.ts';
+import { clusterUser } from './process/cluster-user.ts';
+import { agentRunnerEnvironment } from './ocf/environment.ts';
+import type { AgentRunJournal } from './journal/operation-journal.ts';
+import { printableLine } from './output/printable-text.ts';
+import type { AgentRunnerTools } from './types.ts';
 
-type AlertTools = AgentRunnerTools & { readonly book: AgentRunJournal };
+type AlertTools = AgentRunnerTools & { readonly journal: AgentRunJournal };
 
 /**
  * How long alert agents may keep running at shutdown. The daemon sends the alerts for its final stops but does not
@@ -35,16 +39,16 @@ export class AlertProgramRunner {
   /** Runs an alert agent. `onEnd` is called exactly once, and never before this function returns. */
   readonly call = (call: AlertCall, onEnd: (end: AlertCallEnd) => void): void => {
     if (this.#onIdle !== undefined) return;
-    const { book, childOptions, alertFolder } = this.#tools;
-    const path = call.path.includes('/') ? call.path : join(alertFolder ?? '', call.path);
+    const { journal, childOptions, alertDirectory } = this.#tools;
+    const path = call.path.includes('/') ? call.path : join(alertDirectory ?? '', call.path);
     const mark = `${randomUUID()}-alert`;
-    book.beginRun(mark, basename(path), 'alert');
+    journal.beginRun(mark, basename(path), 'alert');
     const env = { ...agentRunnerEnvironment(this.#tools), ...call.parameters, ...call.environment };
     const user = clusterUser();
     const command = { path, args: [], env, options: childOptions, mark, user, leadsGroup: true };
     const child = startAgentRunnerChild(command, (ended) => {
       clearTimeout(timer);
-      book.endRun(mark);
+      journal.endRun(mark);
       this.#running.delete(mark);
       onEnd(endOf(ended, call, path));
       if (this.#running.size === 0) this.#onIdle?.();

@@ -1,6 +1,6 @@
 /** Runs an agent on behalf of a waiting client, independently of the cluster's own operations. */
 import type { OperationResult } from '@holdfast/executor';
-import type { AgentRun } from './work.ts';
+import type { AgentRun } from './types.ts';
 
 const LATE = {
   rc: 1,

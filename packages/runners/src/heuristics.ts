@@ -4,10 +4,14 @@
  */
 import { randomUUID } from 'node:crypto';
 import { formatDuration, type Milliseconds } from '@holdfast/base';
-import { type AgentRunnerChild, type AgentRunnerChildEnd, startAgentRunnerChild } from './child.ts';
-import { agentRunnerEnvironment } from './environment.ts';
-import type { AgentRunJournal } from './operation-book.ts';
-import type { AgentRunnerTools } from './work.ts';
+import {
+  type AgentRunnerChild,
+  type AgentRunnerChildEnd,
+  startAgentRunnerChild,
+} from './process/child.ts';
+import { agentRunnerEnvironment } from './ocf/environment.ts';
+import type { AgentRunJournal } from './journal/operation-journal.ts';
+import type { AgentRunnerTools } from './types.ts';
 
 /**
  * Maximum number of heuristics processes. Killed processes can linger, for example in a read from a dead disk, and
@@ -28,7 +32,7 @@ export type HeuristicsRun = {
 /** `failure` describes the first command that failed, or is undefined if all passed. */
 type OnEnd = (failure: string | undefined) => void;
 
-type Tools = AgentRunnerTools & { readonly book: AgentRunJournal };
+type Tools = AgentRunnerTools & { readonly journal: AgentRunJournal };
 
 export class HeuristicsRunner {
   readonly #tools: Tools;
@@ -77,15 +81,15 @@ export class HeuristicsRunner {
   };
 
   #start({ name, words: [path = '', ...args] }: Command, onEnd: OnEnd): AgentRunnerChild {
-    const { book, childOptions: options } = this.#tools;
+    const { journal, childOptions: options } = this.#tools;
     const mark = `${randomUUID()}-heuristics`;
     const env = agentRunnerEnvironment(this.#tools);
     const finish: OnEnd = (failure) => {
       this.#processes -= 1;
-      book.endRun(mark);
+      journal.endRun(mark);
       onEnd(failure === undefined ? undefined : `${name} ${failure}`);
     };
-    book.beginRun(mark, 'heuristics', name);
+    journal.beginRun(mark, 'heuristics', name);
     this.#processes += 1;
     try {
       const command = { path, args, env, options, mark, leadsGroup: true };

@@ -1,12 +1,12 @@
-export { unitsAtBoot } from './boot-units.ts';
-export type { FenceAgentRunnerExit } from './work.ts';
-export { endLeftoverProcesses } from './leftovers.ts';
+export { unitsAtBoot } from './systemd/boot-units.ts';
+export type { FenceAgentRunnerExit } from './types.ts';
+export { endLeftoverProcesses } from './journal/leftovers.ts';
 export { createRunners, type Runners } from './runners.ts';
-export { writeAgentSecret } from './secrets.ts';
+export { writeAgentSecret } from './ocf/secrets.ts';
 export {
   createStandaloneRunner,
   type StandaloneRun,
   type StandaloneRunner,
   type StandaloneRunEnd,
-} from './standalone.ts';
-export { isTypeScriptFile, whyNoTypeScript } from './typescript-hooks.ts';
+} from './ocf/standalone.ts';
+export { isTypeScriptFile, whyNoTypeScript } from './plugins/typescript-hooks.ts';

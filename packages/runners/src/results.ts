@@ -1,8 +1,8 @@
 /** Converts a process's exit status into an operation result for the history (C1.6). */
 import { epochMs, milliseconds, OCF, wallClockNow } from '@holdfast/base';
 import type { OperationResult } from '@holdfast/executor';
-import type { AgentRunnerChildEnd } from './child.ts';
-import { printableLine } from './printable-text.ts';
+import type { AgentRunnerChildEnd } from './process/child.ts';
+import { printableLine } from './output/printable-text.ts';
 
 export const AGENT_RUNNER_EXIT_CODES = OCF;
 

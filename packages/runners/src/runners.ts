@@ -8,26 +8,26 @@ import type { AlertCall, AlertCallEnd } from '@holdfast/alerts';
 import { type CallId, formatAgentName } from '@holdfast/base';
 import type { Operation, OperationResult, RepeatEnded } from '@holdfast/executor';
 import { AgentCalls } from './agent-calls.ts';
-import { AgentLauncher } from './agent-launcher.ts';
+import { AgentLauncher } from './process/launcher.ts';
 import { AlertProgramRunner } from './alerts.ts';
-import { findAgentModules, type FoundAgentModules } from './agent-modules.ts';
+import { findAgentModules, type FoundAgentModules } from './plugins/discovery.ts';
 import {
-  type AgentQuestions,
-  agentQuestions,
+  type AgentQueries,
+  agentQueries,
   type AskAgents,
   waitForPlugins,
   refreshAgentModules,
-  recordedAgentQuestions,
-} from './agent-questions.ts';
-import { AgentReloads } from './agent-reloads.ts';
-import { agentVersion, readAgentMetadata } from './catalogue.ts';
+  recordedAgentQueries,
+} from './metadata/queries.ts';
+import { AgentReloads } from './ocf/reloadable-parameters.ts';
+import { agentVersion, readAgentMetadata } from './metadata/installed-agents.ts';
 import { runAgentDirectly } from './direct-run.ts';
-import type { AgentRunnerChildOptions } from './child.ts';
-import { agentRunnerEnvironment, readHostEnvironment } from './environment.ts';
+import type { AgentRunnerChildOptions } from './process/child.ts';
+import { agentRunnerEnvironment, readHostEnvironment } from './ocf/environment.ts';
 import { HeuristicsRunner } from './heuristics.ts';
-import { AgentRunJournal } from './operation-book.ts';
-import { OperationOutput } from './operation-output.ts';
-import { OutputPipes } from './output-pipes.ts';
+import { AgentRunJournal } from './journal/operation-journal.ts';
+import { OperationOutput } from './output/operation-output.ts';
+import { OutputPipes } from './process/output-pipes.ts';
 import {
   type Context,
   continueRepeated,
@@ -35,21 +35,21 @@ import {
   type Recording,
   startAgent,
   startAttended,
-} from './recorded-runs.ts';
-import { RepeatedMonitors } from './repeated-monitors.ts';
-import { PluginHost } from './plugin-host.ts';
+} from './dispatch.ts';
+import { RepeatedMonitors } from './ocf/repeated-monitors.ts';
+import { PluginHost } from './plugins/host.ts';
 import { agentResultWithoutRun, AGENT_RUNNER_EXIT_CODES } from './results.ts';
 import {
   createResourceLogDirectory,
-  openAgentStateFolder,
-  openRunnerCoresFolder,
-} from './state-folder.ts';
+  openAgentStateDirectory,
+  openRunnerCoresDirectory,
+} from './ocf/state-directory.ts';
 import {
   type AgentRunnerOptions,
   type AgentRun,
   type AgentRunnerTools,
   type FenceAgentRunnerExit,
-} from './work.ts';
+} from './types.ts';
 import type { FenceAgentRun } from '@holdfast/fencing';
 
 export type RunnersOptions = AgentRunnerOptions & {
@@ -67,7 +67,7 @@ export type RunnersOptions = AgentRunnerOptions & {
   readonly onFenceExit: (call: CallId, end: FenceAgentRunnerExit) => void;
 };
 
-export type Runners = AgentQuestions & {
+export type Runners = AgentQueries & {
   readonly run: (call: CallId, op: Operation) => void;
   /** Kills the operation and everything that it started, or only the agent if `isAlone` is true. `onExit` follows. */
   readonly kill: (call: CallId, isAlone?: boolean) => void;
@@ -99,7 +99,7 @@ export type Runners = AgentQuestions & {
 const POSTPONED_EVERY_MS = 1000;
 
 /** The directory for agent output pipes, relative to the node's root. */
-const PIPES_FOLDER = 'run/holdfast/pipes';
+const PIPES_DIRECTORY = 'run/holdfast/pipes';
 
 /** Makes all paths absolute, because agents run in a different working directory. */
 function withWholePaths(options: RunnersOptions): RunnersOptions {
@@ -114,27 +114,27 @@ function withWholePaths(options: RunnersOptions): RunnersOptions {
 export function createRunners(given: RunnersOptions): Runners {
   const options = withWholePaths(given);
   const { root, log, onExit, onFenceExit } = options;
-  const stateFolder = openAgentStateFolder(root);
+  const stateFolder = openAgentStateDirectory(root);
   createResourceLogDirectory(root);
   const hostEnvironment = readHostEnvironment();
   const env = agentRunnerEnvironment({ ...options, stateFolder, hostEnvironment });
   const find = (): FoundAgentModules => findAgentModules(root);
   const host = new PluginHost({ modules: options.plugins, find, stateFolder, env }, log);
   host.onProcessExit = options.onProcessExit;
-  const book = new AgentRunJournal(root, log);
-  const childOptions = openChildOptions(root, book);
+  const journal = new AgentRunJournal(root, log);
+  const childOptions = openChildOptions(root, journal);
   const life = randomUUID();
   const launcher = new AgentLauncher(life, log);
   const started = new Set<string>();
   const operations = new AgentCalls<OperationResult>(host, onExit);
   const fences = new AgentCalls<FenceAgentRunnerExit>(host, onFenceExit);
   const base = { ...options, host, hostEnvironment, stateFolder, childOptions, launcher };
-  const ask = recordedAgentQuestions(book, life);
+  const ask = recordedAgentQueries(journal, life);
   const metadata = (agent: string): Promise<string | undefined> =>
     ask(agent, 'meta-data', (mark) => readAgentMetadata(base, agent, mark));
   const reloads = new AgentReloads(metadata, (agent) => agentVersion(base, agent));
   const output = new OperationOutput(base, reloads.privateNames);
-  const tools = { ...base, book, reloads, output };
+  const tools = { ...base, journal, reloads, output };
   const alerts = new AlertProgramRunner(tools);
   const heuristics = new HeuristicsRunner(tools);
   const postponing = setInterval(() => {
@@ -158,7 +158,7 @@ export function createRunners(given: RunnersOptions): Runners {
     callAlert: alerts.call,
     readLog: output.read,
     heuristics,
-    ...agentQuestions(tools, ask, metadata),
+    ...agentQueries(tools, ask, metadata),
     isLoading: () => host.isLoading,
     close: async () => {
       clearInterval(postponing);
@@ -168,7 +168,7 @@ export function createRunners(given: RunnersOptions): Runners {
       launcher.close();
       output.close();
       await Promise.all([host.close(), alerts.close()]);
-      book.close();
+      journal.close();
     },
   };
 }
@@ -215,8 +215,8 @@ function operationCalls(
 }
 
 function openChildOptions(root: string, { onSpawned }: AgentRunJournal): AgentRunnerChildOptions {
-  const pipes = new OutputPipes(join(root, PIPES_FOLDER));
-  return { directory: openRunnerCoresFolder(root), pipes, onSpawned };
+  const pipes = new OutputPipes(join(root, PIPES_DIRECTORY));
+  return { directory: openRunnerCoresDirectory(root), pipes, onSpawned };
 }
 
 function killedBeforeItBegan(): OperationResult {

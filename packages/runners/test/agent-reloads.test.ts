@@ -1,6 +1,6 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readReload } from '#src/agent-reloads.js';
+import { readReload } from '#src/ocf/reloadable-parameters.js';
 import t from 'tap';
 import { harness } from './support.ts';
 

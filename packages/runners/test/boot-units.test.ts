@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import t from 'tap';
-import { unitsAtBoot } from '#src/boot-units.js';
+import { unitsAtBoot } from '#src/systemd/boot-units.js';
 
 void t.test('a unit starts at boot if a target wants it', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-boot-'));

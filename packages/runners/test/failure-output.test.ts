@@ -14,10 +14,10 @@ import { join } from 'node:path';
 import { milliseconds } from '@holdfast/base';
 import { eventuallyValue } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
-import { appendToLog, readLogFrom, readLogTail } from '#src/log-files.js';
-import { outputExcerpt } from '#src/output-excerpt.js';
-import { ResourceLogs } from '#src/resource-logs.js';
-import { resourceLogPath } from '#src/state-folder.js';
+import { appendToLog, readLogFrom, readLogTail } from '#src/output/log-files.js';
+import { outputExcerpt } from '#src/output/excerpt.js';
+import { ResourceLogs } from '#src/output/resource-logs.js';
+import { resourceLogPath } from '#src/ocf/state-directory.js';
 import { fakeSystemd } from './fake-systemd.ts';
 import { harness, script } from './support.ts';
 

@@ -5,8 +5,12 @@ import { join } from 'node:path';
 import type { Note } from '@holdfast/base';
 import { missing } from '@holdfast/base/test/needs.js';
 import t from 'tap';
-import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher, type LaunchedAgent } from '#src/agent-launcher.js';
-import type { LaunchedAgentEnd } from '#src/launcher-frames.js';
+import {
+  AGENT_LAUNCHER_PROGRAMS,
+  AgentLauncher,
+  type LaunchedAgent,
+} from '#src/process/launcher.js';
+import type { LaunchedAgentEnd } from '#src/process/launcher-protocol.js';
 import { groupOf } from './support.ts';
 
 const MARK = '00000000-0000-0000-0000-000000000000-op-1';

@@ -4,7 +4,7 @@ import {
   continuePluginHangCheck,
   isPluginThreadHung,
   type PluginThreadUse,
-} from '#src/plugin-hang-check.js';
+} from '#src/plugins/hang-check.js';
 
 const LOOK_MS = 500;
 const LIMIT_MS = 3000;

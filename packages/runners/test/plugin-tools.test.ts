@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAgentTestHost } from '@holdfast/agent/test-host';
 import t from 'tap';
-import { withDirectTools } from '#src/plugin-tools.js';
+import { withDirectTools } from '#src/plugins/tools.js';
 
 const frame = (kind: string, text: string): string =>
   `${kind}\0\0\0${String.fromCharCode(text.length)}${text}`;

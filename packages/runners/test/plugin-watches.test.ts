@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { eventually } from '@holdfast/base/test/eventually.js';
 import t from 'tap';
-import { PluginWatches } from '#src/plugin-watches.js';
+import { PluginWatches } from '#src/plugins/watches.js';
 
 void t.test(
   'the exit of a watched process is reported, except during or after a stop',

@@ -7,8 +7,8 @@ import { eventually, eventuallyValue } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import type { Operation } from '@holdfast/executor';
 import t from 'tap';
-import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher } from '#src/agent-launcher.js';
-import type { LaunchedRepeatEnd } from '#src/launcher-frames.js';
+import { AGENT_LAUNCHER_PROGRAMS, AgentLauncher } from '#src/process/launcher.js';
+import type { LaunchedRepeatEnd } from '#src/process/launcher-protocol.js';
 import { groupOf, type Harness, harness, pidsIn } from './support.ts';
 
 /** Only the Python launcher repeats monitors. */

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import t from 'tap';
-import { removeRunTimeState } from '#src/run-time-state.js';
+import { removeRunTimeState } from '#src/ocf/run-time-state.js';
 
 const AN_HOUR_AGO = Date.now() / 1000 - 3600;
 

@@ -1,0 +1,148 @@
+/** Starts the agent of an operation or a fencing action according to its class, and records the run in the journal. */
+import { epochMs, milliseconds } from '@holdfast/base';
+import type { Operation, OperationResult } from '@holdfast/executor';
+import { type FenceAgentRun, isSbdFenceDevice } from '@holdfast/fencing';
+import type { AgentReloads } from './ocf/reloadable-parameters.ts';
+import { fenceAgentRequest, runFenceAgent, runFenceAgentAsResource } from './fence/runner.ts';
+import { runOcfScript } from './ocf/runner.ts';
+import type { AgentRunJournal } from './journal/operation-journal.ts';
+import type { OperationOutput } from './output/operation-output.ts';
+import type { ContinuedAgentRun } from './ocf/repeated-monitors.ts';
+import {
+  agentResultWithoutRun,
+  agentNotInstalledResult,
+  AGENT_RUNNER_EXIT_CODES,
+} from './results.ts';
+import { runSbdFenceAgent } from './fence/sbd.ts';
+import { runLsb, runService } from './systemd/init-scripts.ts';
+import { runSystemd } from './systemd/runner.ts';
+import {
+  ENDED_AGENT_RUN,
+  type AgentRun,
+  type AgentRunnerTools,
+  type FenceAgentRunnerExit,
+} from './types.ts';
+
+export type Recording = AgentRunnerTools & {
+  readonly journal: AgentRunJournal;
+  readonly reloads: AgentReloads;
+  readonly output: OperationOutput;
+};
+
+export type Context = { readonly mark: string; readonly started: Set<string> };
+
+/** An OCF agent also says which parameters may change while its resource runs. */
+export function startAttended(
+  tools: Recording,
+  op: Operation,
+  context: Context,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  const isOcf = op.agent.class === 'ocf';
+  const named = isOcf ? { ...op, task: tools.reloads.taskOf(op) } : op;
+  return withCompletion(tools, op, onEnd, (onAgentEnd) =>
+    startRecorded(tools, named, context, onAgentEnd),
+  );
+}
+
+/** Masks and logs the output, and explains a failure, before the result is reported. */
+function withCompletion(
+  { reloads, output }: Recording,
+  op: Operation,
+  onEnd: (result: OperationResult) => void,
+  begin: (onEnd: (result: OperationResult) => void) => AgentRun,
+): AgentRun {
+  const attend = op.agent.class === 'ocf' ? reloads.attend(op) : undefined;
+  let isKilled = false;
+  output.begin(op);
+  const run = begin((raw) => {
+    const wasKilled = isKilled;
+    void Promise.resolve(attend?.(raw) ?? raw)
+      .then((result) => output.complete(op, result, wasKilled))
+      .then(onEnd);
+  });
+  return {
+    kill: (isAlone) => {
+      isKilled = true;
+      run.kill(isAlone);
+    },
+    isWaiting: () => run.isWaiting?.() === true,
+  };
+}
+
+/**
+ * Records the operation before starting it, and keeps the record until it finishes. If the record cannot be written,
+ * the operation fails without being started.
+ */
+function startRecorded(
+  tools: Recording,
+  op: Operation,
+  context: Context,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  const { journal } = tools;
+  const fault = journal.begin(context.mark, op);
+  if (fault !== undefined) {
+    onEnd(agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.error, 'error', fault));
+    return ENDED_AGENT_RUN;
+  }
+  return startAgent(tools, op, context, (result) => {
+    journal.end(context.mark, op, result);
+    onEnd(result);
+  });
+}
+
+/** Its time began before it was handed over. */
+export function continueRepeated(
+  tools: Recording,
+  { op, mark, launcher, runningForMs }: ContinuedAgentRun,
+  started: Set<string>,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  return withCompletion(tools, op, onEnd, (onAgentEnd) =>
+    startRecorded({ ...tools, launcher }, op, { mark, started }, (result) => {
+      const startedAt = epochMs(result.startedAt - runningForMs);
+      onAgentEnd({ ...result, startedAt, execMs: milliseconds(result.execMs + runningForMs) });
+    }),
+  );
+}
+
+export function fenceRecorded(
+  tools: Recording,
+  run: FenceAgentRun,
+  mark: string,
+  onEnd: (end: FenceAgentRunnerExit) => void,
+): AgentRun {
+  const begin = (onAgentEnd: typeof onEnd): AgentRun => {
+    tools.journal.beginRun(mark, run.agent, run.action);
+    return runFenceAgent(tools, fenceAgentRequest(run, mark), (end) => {
+      tools.journal.endRun(mark);
+      onAgentEnd(end);
+    });
+  };
+  return isSbdFenceDevice(run) ? runSbdFenceAgent(tools, run, begin, onEnd) : begin(onEnd);
+}
+
+export function startAgent(
+  tools: AgentRunnerTools,
+  op: Operation,
+  context: Context,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  const { mark } = context;
+  switch (op.agent.class) {
+    case 'ocf':
+      return runOcfScript(tools, op, mark, onEnd);
+    case 'stonith':
+      return runFenceAgentAsResource(tools, op, context, onEnd);
+    case 'systemd':
+      return runSystemd({ tools, op, mark, onEnd });
+    case 'lsb':
+      return runLsb({ tools, op, mark, onEnd });
+    case 'service':
+      return runService({ tools, op, mark, onEnd });
+    default:
+      onEnd(agentNotInstalledResult(`nothing here runs agents of class ${op.agent.class}`));
+      return ENDED_AGENT_RUN;
+  }
+}

@@ -1,0 +1,278 @@
+/** Runs fence agents, which are either plugins or executables that read all parameters from stdin. */
+import { privateAgentParameters } from '@holdfast/cib';
+import { join } from 'node:path';
+import { milliseconds, redactSecrets } from '@holdfast/base';
+import type { Operation, OperationResult } from '@holdfast/executor';
+import { type AgentRunnerChildEnd, startAgentRunnerChild } from '../process/child.ts';
+import { agentRunnerEnvironment } from '../ocf/environment.ts';
+import { whyAgentIsMissing } from '../ocf/missing-agent.ts';
+import { isFile } from '../ocf/runner.ts';
+import type { PluginEnd } from '../plugins/pending-operations.ts';
+import {
+  agentResultWithoutRun,
+  agentNotInstalledResult,
+  AGENT_RUNNER_EXIT_CODES,
+} from '../results.ts';
+import { withDefaultSbdDisks } from './sbd.ts';
+import { hideSecrets, resolveSecrets } from '../ocf/secrets.ts';
+import {
+  ENDED_AGENT_RUN,
+  type AgentRun,
+  type AgentRunnerTools,
+  type FenceAgentRunnerExit,
+} from '../types.ts';
+import { type FenceAgentRun, isRetryableFencingFailure, fenceDeviceTries } from '@holdfast/fencing';
+
+const DONE = 0;
+const FAILED = 1;
+const OFF = 2;
+
+/**
+ * If an agent has not started because its plugin is not ready, its timeout is extended by `WAIT_MS`, at most
+ * `WAITS_MAX` times.
+ */
+const WAIT_MS = 1000;
+const WAITS_MAX = 20;
+
+type FenceRequest = {
+  /** The device whose secrets are passed to the agent. Absent for a metadata query. */
+  readonly device?: string;
+  readonly agent: string;
+  readonly given: Readonly<Record<string, string>>;
+  /** The timeout, or 0 for no limit. */
+  readonly timeoutMs: number;
+  readonly mark: string;
+};
+
+export function fenceAgentRequest(run: FenceAgentRun, mark: string): FenceRequest {
+  const given = { ...run.parameters, action: run.action, nodename: run.target };
+  return { device: run.device, agent: run.agent, given, timeoutMs: run.timeoutMs, mark };
+}
+
+/**
+ * Runs a fence agent and calls `onEnd` exactly once. A run that times out is killed, and is reported only after it
+ * has exited.
+ */
+export function runFenceAgent(
+  tools: AgentRunnerTools,
+  asked: FenceRequest,
+  onEnd: (end: FenceAgentRunnerExit) => void,
+): AgentRun {
+  const { agent, timeoutMs, device = '' } = asked;
+  const resolved = resolveSecrets(tools.root, device, asked.given);
+  const request = { ...asked, given: withDefaultSbdDisks(tools, agent, resolved.parameters) };
+  let timedOut = false;
+  let timer: NodeJS.Timeout | undefined;
+  const end = (code: number, output: string): void => {
+    clearTimeout(timer);
+    const privateNames = privateAgentParameters(tools.host.metadata(`stonith:${agent}`));
+    onEnd({ code, output: hideSecrets(output, resolved, privateNames), timedOut });
+  };
+  if (resolved.fault !== undefined) {
+    end(FAILED, resolved.fault);
+    return ENDED_AGENT_RUN;
+  }
+  const running = start(tools, request, end);
+  if (running === undefined) {
+    end(FAILED, whyFenceAgentIsMissing(tools, agent));
+    return ENDED_AGENT_RUN;
+  }
+  const endAfter = (ms: number, waitsMax: number): void => {
+    timer = setTimeout(() => {
+      if (running.isWaiting?.() === true && waitsMax > 0) {
+        endAfter(WAIT_MS, waitsMax - 1);
+        return;
+      }
+      timedOut = true;
+      running.kill();
+    }, ms);
+  };
+  if (timeoutMs > 0) endAfter(timeoutMs, WAITS_MAX);
+  return running;
+}
+
+function start(
+  tools: AgentRunnerTools,
+  { agent, given, mark }: FenceRequest,
+  end: (code: number, output: string) => void,
+): AgentRun | undefined {
+  const plugin = `stonith:${agent}`;
+  if (tools.host.has(plugin)) {
+    const ticket = tools.host.perform({ kind: 'fence', plugin, given }, mark, (ended) => {
+      end(...pluginEnd(ended));
+    });
+    return {
+      kill: () => {
+        tools.host.abort(ticket);
+      },
+      isWaiting: () => tools.host.isWaiting(ticket),
+    };
+  }
+  const path = findFenceAgent(tools.fencePaths, agent);
+  if (path === undefined) return undefined;
+  const stdin = Object.entries(given)
+    .map(([name, value]) => `${name}=${value.replaceAll('\n', ' ')}\n`)
+    .join('');
+  const { childOptions: options } = tools;
+  const env = agentRunnerEnvironment(tools);
+  return startAgentRunnerChild({ path, args: [], env, options, mark, stdin }, (ended) => {
+    end(...processEnd(ended));
+  });
+}
+
+function whyFenceAgentIsMissing(tools: AgentRunnerTools, agent: string): string {
+  const what = `the fence agent ${agent}`;
+  return whyAgentIsMissing(tools, { what, type: agent, folders: tools.fencePaths });
+}
+
+export function findFenceAgent(paths: readonly string[], agent: string): string | undefined {
+  if (/[/\0]/.test(agent)) return undefined;
+  return paths.map((path) => join(path, agent)).find(isFile);
+}
+
+function pluginEnd(ended: PluginEnd): [number, string] {
+  switch (ended.kind) {
+    case 'done':
+      return [ended.answer.code, ended.answer.output];
+    case 'killed':
+      return [FAILED, 'the fence agent was killed'];
+    case 'died':
+      return [FAILED, ended.reason];
+  }
+}
+
+function processEnd({ how, stdout, stderr }: AgentRunnerChildEnd): [number, string] {
+  switch (how.kind) {
+    case 'exited':
+      return [how.code, wordsOf(how.code, stdout, stderr)];
+    case 'signalled':
+      return [FAILED, `the fence agent was terminated by ${how.signal}`];
+    case 'killed':
+      return [FAILED, 'the fence agent was killed'];
+    case 'not-started':
+      return [FAILED, `the fence agent could not be run: ${how.errno}`];
+  }
+}
+
+/**
+ * Selects the relevant output. A result is on stdout, regardless of any warnings on stderr. The reason for a failure
+ * is on stderr.
+ */
+function wordsOf(code: number, stdout: string, stderr: string): string {
+  const isAnswer = code === DONE || code === OFF;
+  const [first, second] = isAnswer ? [stdout, stderr] : [stderr, stdout];
+  return first.trim() === '' ? second : first;
+}
+
+/**
+ * Runs an operation on a fence device as a resource (C1.10). The device counts as running on the node that monitors
+ * it. This node tracks that state in `started`, because the device itself has no such concept.
+ */
+export function runFenceAgentAsResource(
+  tools: AgentRunnerTools,
+  op: Operation,
+  context: { readonly mark: string; readonly started: Set<string> },
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  const { started, mark } = context;
+  const isProbe = op.task === 'monitor' && op.intervalMs === 0;
+  if (isProbe) {
+    onEnd(
+      agentResultWithoutRun(
+        started.has(op.resource) ? AGENT_RUNNER_EXIT_CODES.ok : AGENT_RUNNER_EXIT_CODES.notRunning,
+        'done',
+        '',
+      ),
+    );
+    return ENDED_AGENT_RUN;
+  }
+  switch (op.task) {
+    case 'stop':
+      started.delete(op.resource);
+      onEnd(agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', ''));
+      return ENDED_AGENT_RUN;
+    case 'start':
+    case 'monitor':
+      return monitorDevice(tools, op, mark, (result) => {
+        if (op.task === 'start' && result.rc === AGENT_RUNNER_EXIT_CODES.ok)
+          started.add(op.resource);
+        onEnd(result);
+      });
+    default:
+      onEnd(
+        agentResultWithoutRun(
+          AGENT_RUNNER_EXIT_CODES.unimplemented,
+          'done',
+          `a fence device cannot ${op.task}`,
+        ),
+      );
+      return ENDED_AGENT_RUN;
+  }
+}
+
+function monitorDevice(
+  tools: AgentRunnerTools,
+  op: Operation,
+  mark: string,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  const agent = op.agent.type;
+  if (
+    !tools.host.has(`stonith:${agent}`) &&
+    findFenceAgent(tools.fencePaths, agent) === undefined
+  ) {
+    onEnd(agentNotInstalledResult(whyFenceAgentIsMissing(tools, agent)));
+    return ENDED_AGENT_RUN;
+  }
+  const begun = agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
+  const from = performance.now();
+  const own = Object.entries(op.parameters).filter(([name]) => !isForOthers(name));
+  const action = op.parameters['pcmk_monitor_action'] ?? 'monitor';
+  const given = { ...Object.fromEntries(own), action };
+  const request = { device: op.resource, agent, given, timeoutMs: 0, mark };
+  const tries = fenceDeviceTries({ id: op.resource, agent, parameters: op.parameters }, 'monitor');
+  return tryAgent(tools, request, tries, ({ code, output: said }) => {
+    const output = redactSecrets(said, op.parameters);
+    const execMs = milliseconds(Math.round(performance.now() - from));
+    const isWell = code === 0;
+    const reason = isWell ? '' : (output.trim().split('\n').at(-1) ?? '');
+    onEnd({
+      ...begun,
+      execMs,
+      rc: isWell ? AGENT_RUNNER_EXIT_CODES.ok : AGENT_RUNNER_EXIT_CODES.error,
+      reason,
+      output,
+    });
+  });
+}
+
+/** Runs an agent up to `tries` times, because a single lost response does not mean that the device is broken. */
+function tryAgent(
+  tools: AgentRunnerTools,
+  request: FenceRequest,
+  tries: number,
+  onEnd: (end: FenceAgentRunnerExit) => void,
+): AgentRun {
+  let isKilled = false;
+  let running = ENDED_AGENT_RUN;
+  const begin = (left: number): void => {
+    running = runFenceAgent(tools, request, (end) => {
+      const isLast = left <= 1 || isKilled || !isRetryableFencingFailure(end.output);
+      if (end.code === DONE || isLast) onEnd(end);
+      else begin(left - 1);
+    });
+  };
+  begin(tries);
+  return {
+    kill: () => {
+      isKilled = true;
+      running.kill();
+    },
+    isWaiting: () => running.isWaiting?.() === true,
+  };
+}
+
+/** Returns true for parameters that are meant for the fencer or the cluster and are not passed to the agent. */
+function isForOthers(name: string): boolean {
+  return name.startsWith('pcmk_') || name.startsWith('CRM_meta_') || name === 'crm_feature_set';
+}

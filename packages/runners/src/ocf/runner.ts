@@ -1,0 +1,191 @@
+/**
+ * Runs OCF resource agents, which are either plugins or executables that receive all parameters in their environment.
+ */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { errorMessage, milliseconds, note } from '@holdfast/base';
+import type { Operation, OperationResult } from '@holdfast/executor';
+import { cleanAgentWarnings, parseAgentWarnings } from '../output/warnings.ts';
+import {
+  agentRunnerParameters,
+  ocfLogFileEnvironment,
+  ocfOperationEnvironment,
+  ocfScriptBaseEnvironment,
+} from './environment.ts';
+import { type LaunchedAgentCommand, startLaunchedAgent } from '../process/launched-child.ts';
+import { whyAgentIsMissing } from './missing-agent.ts';
+import {
+  agentResultWithoutRun,
+  agentNotInstalledResult,
+  ocfScriptExitCode,
+  AGENT_RUNNER_EXIT_CODES,
+  agentRunResult,
+} from '../results.ts';
+import { hideSecrets, resolveSecrets } from './secrets.ts';
+import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
+
+export function runOcfScript(
+  tools: AgentRunnerTools,
+  asked: Operation,
+  mark: string,
+  onEnd: (result: OperationResult) => void,
+): AgentRun {
+  const resolved = resolveSecrets(tools.root, asked.resource, asked.parameters);
+  const { parameters, fault } = resolved;
+  if (fault !== undefined && asked.task !== 'stop') {
+    onEnd(agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.badArgument, 'no-secrets', fault));
+    return ENDED_AGENT_RUN;
+  }
+  const op = { ...asked, parameters };
+  const onDone = (result: OperationResult): void => {
+    const { reason, output, warnings: reported, ...rest } = result;
+    const mask = (text: string): string => hideSecrets(text, resolved);
+    const warnings = cleanAgentWarnings(reported, mask);
+    onEnd({
+      ...rest,
+      reason: mask(reason),
+      output: mask(output),
+      ...(warnings.length > 0 && { warnings }),
+    });
+  };
+  const { provider, type } = op.agent;
+  const plugin = `ocf:${provider}:${type}`;
+  const secretNames = Object.keys(resolved.secrets);
+  if (tools.host.has(plugin))
+    return runPlugin(tools, plugin, op, { mark, secretNames, onEnd: onDone });
+  const found = findOcfAgent(tools.ocfPaths, provider, type);
+  if (found.kind !== 'found') {
+    const why = { what: plugin, type, folders: tools.ocfPaths };
+    onEnd(
+      found.kind === 'missing'
+        ? agentNotInstalledResult(whyAgentIsMissing(tools, why))
+        : unreachable(found),
+    );
+    return ENDED_AGENT_RUN;
+  }
+  return runExecutable(tools, found.path, op, { mark, onEnd: onDone });
+}
+
+type Run = { readonly mark: string; readonly onEnd: (result: OperationResult) => void };
+
+function runExecutable(
+  tools: AgentRunnerTools,
+  path: string,
+  op: Operation,
+  { mark, onEnd }: Run,
+): AgentRun {
+  return startLaunchedAgent(tools.launcher, ocfScriptCommand(tools, path, op, mark), (ended) => {
+    if (ended.isTruncated) {
+      const text = `${op.task} of ${op.resource} printed too much output; the rest was discarded`;
+      tools.log(note('warning', 'output-truncated', text));
+    }
+    const warnings = parseAgentWarnings(ended.stderr);
+    onEnd({ ...agentRunResult(ended, ocfScriptExitCode, path), warnings });
+  });
+}
+
+export function ocfScriptCommand(
+  tools: AgentRunnerTools,
+  path: string,
+  op: Operation,
+  mark: string,
+): LaunchedAgentCommand {
+  return {
+    ...{ path, args: [op.task], options: tools.childOptions, mark },
+    commonEnv: ocfScriptBaseEnvironment(tools),
+    env: { ...ocfLogFileEnvironment(tools, op), ...ocfOperationEnvironment(op) },
+  };
+}
+
+type Unreachable = Extract<FoundAgent, { kind: 'unreachable' }>;
+
+/**
+ * Returns the result for an agent whose directory is inaccessible, so that it is unknown whether the agent exists
+ * (C1.2.3).
+ */
+function unreachable({ errno, reason }: Unreachable): OperationResult {
+  const isForbidden = errno === 'EACCES' || errno === 'EPERM';
+  const rc = isForbidden ? AGENT_RUNNER_EXIT_CODES.noPrivilege : AGENT_RUNNER_EXIT_CODES.error;
+  return agentResultWithoutRun(rc, 'error', reason);
+}
+
+export type FoundAgent =
+  | { readonly kind: 'found'; readonly path: string }
+  | { readonly kind: 'missing' }
+  | { readonly kind: 'unreachable'; readonly errno: string; readonly reason: string };
+
+/**
+ * Finds the first existing `<dir>/<provider>/<type>`. Execute permission is checked only when the agent is run
+ * (C1.2.1).
+ */
+export function findOcfAgent(paths: readonly string[], provider: string, type: string): FoundAgent {
+  if (/[/\0]/.test(provider) || /[/\0]/.test(type)) return { kind: 'missing' };
+  try {
+    const found = paths
+      .map((path) => join(path, provider, type))
+      .find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
+    return found === undefined ? { kind: 'missing' } : { kind: 'found', path: found };
+  } catch (cause) {
+    const reason = errorMessage(cause);
+    const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
+    return { kind: 'unreachable', errno, reason };
+  }
+}
+
+/** Returns true if the path is a regular file, and false if it is not or cannot be accessed. */
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  } catch {
+    return false;
+  }
+}
+
+function runPlugin(
+  { host }: AgentRunnerTools,
+  plugin: string,
+  op: Operation,
+  { mark, secretNames, onEnd }: Run & { readonly secretNames: readonly string[] },
+): AgentRun {
+  const begun = agentResultWithoutRun(AGENT_RUNNER_EXIT_CODES.ok, 'done', '');
+  const from = performance.now();
+  const { task, resource } = op;
+  const parameters = agentRunnerParameters(op);
+  const ticket = host.perform(
+    { kind: 'resource', plugin, task, resource, parameters, secretNames },
+    mark,
+    (end) => {
+      const timed = { ...begun, execMs: milliseconds(Math.round(performance.now() - from)) };
+      switch (end.kind) {
+        case 'done': {
+          const { code, reason, output, warnings = [] } = end.answer;
+          onEnd({ ...timed, rc: ocfScriptExitCode(code), reason, output, warnings });
+          return;
+        }
+        case 'killed':
+          onEnd({
+            ...timed,
+            rc: AGENT_RUNNER_EXIT_CODES.error,
+            status: 'error',
+            reason: 'the agent was killed',
+            output: end.output ?? '',
+          });
+          return;
+        case 'died':
+          onEnd({
+            ...timed,
+            rc: AGENT_RUNNER_EXIT_CODES.error,
+            status: 'error',
+            reason: end.reason,
+          });
+          return;
+      }
+    },
+  );
+  return {
+    kill: () => {
+      host.abort(ticket);
+    },
+    isWaiting: () => host.isWaiting(ticket),
+  };
+}

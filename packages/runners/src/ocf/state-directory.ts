@@ -1,0 +1,76 @@
+/** The directories for the run-time state of agents and for their working directory. */
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  existsSync,
+  renameSync,
+  rmdirSync,
+  symlinkSync,
+} from 'node:fs';
+import { join } from 'node:path';
+
+/**
+ * The directory that agents also use without a cluster, so that the state is the same when an agent is run manually
+ * or after a migration from Pacemaker.
+ */
+const STATE_FOLDER = 'run/resource-agents';
+/** The state directory of version 0.1.0, whose resources may still be running. */
+const FORMER_DIRECTORY = 'run/holdfast/agents';
+/** The working directory of agents, which receives their core dumps (C1.4.3). */
+const CORES_DIRECTORY = 'var/lib/holdfast/cores';
+
+/**
+ * Returns the resource log directory. It is a subdirectory so that logrotate's pattern for the daemon's logs does not
+ * match its files.
+ */
+export function resourceLogDirectory(root: string): string {
+  return join(root, 'var/log/holdfast/resources');
+}
+
+export function resourceLogPath(root: string, resource: string, kind: 'agent' | 'service'): string {
+  return join(resourceLogDirectory(root), `${resource.replaceAll('/', '_')}.${kind}.log`);
+}
+
+export function createResourceLogDirectory(root: string): void {
+  try {
+    mkdirSync(resourceLogDirectory(root), { recursive: true });
+    // Agents and services write unmasked output here.
+    chmodSync(resourceLogDirectory(root), 0o700);
+  } catch {
+    // Resources must run even if their output cannot be logged.
+  }
+}
+
+export function openAgentStateDirectory(root: string): string {
+  const folder = join(root, STATE_FOLDER);
+  // Use the same mode as the resource-agents package.
+  if (mkdirSync(folder, { recursive: true }) !== undefined) chmodSync(folder, 0o1755);
+  const former = join(root, FORMER_DIRECTORY);
+  if (lstatSync(former, { throwIfNoEntry: false })?.isDirectory() !== true) return folder;
+  for (const name of readdirSync(former)) {
+    if (!existsSync(join(folder, name))) renameSync(join(former, name), join(folder, name));
+  }
+  try {
+    rmdirSync(former);
+    symlinkSync(folder, former);
+  } catch {
+    // Some files exist in both directories. Those in the new directory take precedence.
+  }
+  return folder;
+}
+
+/**
+ * Creates the working directory for agents. Falls back to `/` if the disk is not writable, so that agents can still
+ * run.
+ */
+export function openRunnerCoresDirectory(root: string): string {
+  const folder = join(root, CORES_DIRECTORY);
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  } catch {
+    return '/';
+  }
+  return folder;
+}

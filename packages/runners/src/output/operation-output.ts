@@ -1,0 +1,220 @@
+/** Logs the output of operations, and adds the last lines of the agent or service to the result of a failure. */
+import {
+  formatAgentName,
+  formatDuration,
+  maskSecretsInText,
+  OCF,
+  ocfExitCodeText,
+  redactSecretValues,
+  secretsInValue,
+  wallClockNow,
+} from '@holdfast/base';
+import type { Operation, OperationResult } from '@holdfast/executor';
+import { cleanAgentWarnings } from './warnings.ts';
+import { ocfLogFileEnvironment } from '../ocf/environment.ts';
+import { outputExcerpt } from './excerpt.ts';
+import { printableLine, printableText } from './printable-text.ts';
+import {
+  OPERATION_LINE_PREFIX,
+  type ResourceLogPart,
+  type ResourceLogRequest,
+  ResourceLogs,
+} from './resource-logs.ts';
+import { REASON_MAX } from '../results.ts';
+import { resolveSecrets, secretFileLines, storedSecretLines } from '../ocf/secrets.ts';
+import { readUnitJournal } from '../systemd/unit-journal.ts';
+import type { AgentRunnerTools } from '../types.ts';
+
+type Mask = (text: string) => string;
+
+/** Returns the names of the parameters that the operation's agent declares as private. */
+type PrivateNames = (op: Operation, mayWait: boolean) => Promise<readonly string[]>;
+
+const GOOD: ReadonlySet<number> = new Set([
+  ...[OCF.ok, OCF.promoted, OCF.degraded, OCF.promotedDegraded],
+]);
+/** Recovery is delayed by at most this time for the sake of an explanation. */
+const COLLECT_MS_MAX = 600;
+const FLUSH_MS_MAX = 100;
+const OUTPUT_LOGGED_MAX = 64 * 1024;
+/** An agent that quotes its service may have shortened the lines. */
+const QUOTE_LENGTH = 40;
+const SECRETS_PER_RESOURCE_MAX = 64;
+
+export class OperationOutput {
+  readonly #tools: AgentRunnerTools;
+  readonly #privateNames: PrivateNames;
+  readonly #logs: ResourceLogs;
+  /** Includes earlier values, which old lines of a log may still contain. */
+  readonly #secrets = new Map<string, readonly string[]>();
+  /** The last result of each recurring monitor, which is logged only when it changes. */
+  readonly #lastLogged = new Map<string, string>();
+
+  constructor(tools: AgentRunnerTools, privateNames: PrivateNames) {
+    this.#tools = tools;
+    this.#privateNames = privateNames;
+    this.#logs = new ResourceLogs(tools.root);
+  }
+
+  begin({ resource, task }: Operation): void {
+    this.#logs.beginOperation(resource, task);
+  }
+
+  async complete(op: Operation, raw: OperationResult, isKilled: boolean): Promise<OperationResult> {
+    // A monitor is also killed when it is cancelled, long before its timeout.
+    if (isKilled && op.intervalMs > 0 && raw.execMs < op.timeoutMs / 2) return raw;
+    const hasFailed = isFailure(op, raw);
+    const isQuiet = !hasFailed && raw.output === '' && raw.warnings === undefined;
+    if (isQuiet && op.task === 'monitor' && !this.#lastLogged.has(keyOf(op))) {
+      // The log of a service that an earlier daemon has started may contain its current secrets.
+      if (op.intervalMs === 0 && GOOD.has(raw.rc)) await this.#maskFor(op, true);
+      return raw;
+    }
+    return this.#explain(op, raw, { hasFailed, isQuiet, isKilled });
+  }
+
+  async #explain(
+    op: Operation,
+    raw: OperationResult,
+    {
+      hasFailed,
+      isQuiet,
+      isKilled,
+    }: Readonly<Record<'hasFailed' | 'isQuiet' | 'isKilled', boolean>>,
+  ): Promise<OperationResult> {
+    const [mask, others] = await Promise.all([
+      this.#maskFor(op, !isKilled && (!isQuiet || op.task === 'start')),
+      hasFailed ? this.#otherOutput(op, raw) : { agent: '', service: '', journal: '' },
+    ]);
+    // The reason may quote the service, whose output can contain more than the configured secrets.
+    const reason = others.service === '' ? raw.reason : mask.all(raw.reason);
+    const result = {
+      ...raw,
+      reason: printableLine(reason, REASON_MAX),
+      ...(raw.warnings && { warnings: cleanAgentWarnings(raw.warnings, mask.known) }),
+    };
+    const output = mask.all(lastWholeLines(raw.output));
+    const journal = mask.all(others.journal);
+    this.#log(op, result, [output, journal], isKilled);
+    await this.#flushSharedLog(op);
+    if (!hasFailed) return result;
+    const own = outputExcerpt(output) || outputExcerpt(mask.all(others.agent));
+    const service = outputExcerpt(journal || mask.all(others.service));
+    return withLastOutput(result, own, service);
+  }
+
+  /** `secrets`: those of the current configuration. */
+  readonly read = (
+    request: ResourceLogRequest,
+    { secrets, privateNames }: { secrets: readonly string[]; privateNames: readonly string[] },
+  ): Promise<readonly ResourceLogPart[]> => {
+    const stored = storedSecretLines(this.#tools.root, request.resource);
+    const known = [...secrets, ...stored, ...(this.#secrets.get(request.resource) ?? [])];
+    return this.#logs.read(request, (text) =>
+      maskSecretsInText(redactSecretValues(text, known), privateNames),
+    );
+  };
+
+  close(): void {
+    this.#logs.close();
+  }
+
+  /** If the agent appends to the log itself, this operation's line must precede the output of the next one. */
+  async #flushSharedLog(op: Operation): Promise<void> {
+    if (op.agent.class !== 'ocf' || this.#tools.host.has(formatAgentName(op.agent))) return;
+    if (!('HA_LOGFILE' in ocfLogFileEnvironment(this.#tools, op))) return;
+    await inTime(
+      this.#logs.flush().then(() => ''),
+      FLUSH_MS_MAX,
+    );
+  }
+
+  async #maskFor(op: Operation, mayWait: boolean): Promise<{ known: Mask; all: Mask }> {
+    const names = await this.#privateNames(op, mayWait);
+    const resolved = resolveSecrets(this.#tools.root, op.resource, op.parameters);
+    const current = Object.entries(resolved.parameters).flatMap(([name, value]) =>
+      secretsInValue(name, value, names),
+    );
+    const resource = op.resource.replace(/:\d+$/, '');
+    const earlier = this.#secrets.get(resource) ?? [];
+    const secrets = [...new Set([...current, ...secretFileLines(resolved), ...earlier])];
+    if (secrets.length > 0 && mayWait)
+      this.#secrets.set(resource, secrets.slice(0, SECRETS_PER_RESOURCE_MAX));
+    const known: Mask = (text) => redactSecretValues(text, secrets);
+    return { known, all: (text) => maskSecretsInText(known(text), names) };
+  }
+
+  async #otherOutput(
+    op: Operation,
+    result: OperationResult,
+  ): Promise<Record<'agent' | 'service' | 'journal', string>> {
+    const [agent, service, journal] = await Promise.all([
+      inTime(this.#logs.agentOutput(op.resource)),
+      inTime(this.#logs.serviceOutput(op.resource)),
+      inTime(readUnitJournal(this.#tools, op, result, COLLECT_MS_MAX)),
+    ]);
+    return { agent, service, journal };
+  }
+
+  #log(op: Operation, result: OperationResult, texts: readonly string[], isKilled: boolean): void {
+    const output = texts.map((text) => printableText(text).trim()).filter((text) => text !== '');
+    const { rc, reason, execMs } = result;
+    if (op.intervalMs > 0) {
+      const summary = [rc, reason, ...output].join('\n').slice(0, 2 * REASON_MAX);
+      if (this.#lastLogged.get(keyOf(op)) === summary) return;
+      if (output.length === 0 && GOOD.has(rc)) this.#lastLogged.delete(keyOf(op));
+      else this.#lastLogged.set(keyOf(op), summary);
+    } else if (op.task === 'start')
+      for (const key of this.#lastLogged.keys())
+        if (key.startsWith(`${op.resource} `)) this.#lastLogged.delete(key);
+    const outcome = isKilled ? 'timed out' : describeOutcome(rc, reason);
+    const time = new Date(wallClockNow()).toISOString();
+    const line = `${OPERATION_LINE_PREFIX}${time} ${op.task} (${formatDuration(execMs)}): ${outcome}`;
+    this.#logs.append(op.resource, `${[...output, line].join('\n')}\n`);
+  }
+}
+
+function keyOf({ resource, intervalMs }: Operation): string {
+  return `${resource} ${intervalMs}`;
+}
+
+function describeOutcome(rc: number, reason: string): string {
+  return `${ocfExitCodeText(rc) ?? `exit code ${rc}`}${reason === '' ? '' : `: ${reason}`}`;
+}
+
+/** "Not running" is the normal answer of a probe, and of a monitor for the role Stopped. */
+function isFailure({ task, intervalMs, parameters }: Operation, result: OperationResult): boolean {
+  if (result.status !== 'done') return true;
+  if (result.rc !== OCF.notRunning || task !== 'monitor') return !GOOD.has(result.rc);
+  return intervalMs > 0 && parameters['CRM_meta_role'] !== 'Stopped';
+}
+
+/** An agent's own reason takes the place of its output, but not of the service's. */
+function withLastOutput(result: OperationResult, agent: string, service: string): OperationResult {
+  const hasOwnReason = result.reason !== '' && result.status === 'done';
+  const isQuoted = service
+    .split(' | ')
+    .some((line) => result.reason.includes(line.slice(0, QUOTE_LENGTH)));
+  const lastOutput = [hasOwnReason ? '' : agent, isQuoted ? '' : service].filter(
+    (text) => text !== '',
+  );
+  return lastOutput.length === 0 ? result : { ...result, lastOutput: lastOutput.join(' | ') };
+}
+
+function lastWholeLines(output: string): string {
+  if (output.length <= OUTPUT_LOGGED_MAX) return output;
+  const tail = output.slice(-OUTPUT_LOGGED_MAX);
+  return tail.slice(tail.trimEnd().indexOf('\n') + 1);
+}
+
+function inTime(reading: Promise<string>, limitMs = COLLECT_MS_MAX): Promise<string> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, limitMs, '');
+    void reading
+      .catch(() => '')
+      .then((text) => {
+        clearTimeout(timer);
+        resolve(text);
+      });
+  });
+}

@@ -1,0 +1,153 @@
+/** Finds third-party agents in `/etc/holdfast/agents` and in installed npm packages. */
+import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errorMessage } from '@holdfast/base';
+import { isTypeScriptFile, nodeRunsTypeScript } from './typescript-hooks.ts';
+
+/** A module that exports agents. */
+export type AgentModule = {
+  readonly path: string;
+  /** A string that changes whenever the file changes. Empty for built-in agents. */
+  readonly version: string;
+};
+
+/** A file that cannot be used as an agent, with the reason. */
+export type BrokenAgentModule = { readonly path: string; readonly reason: string };
+
+export type FoundAgentModules = {
+  readonly modules: readonly AgentModule[];
+  readonly broken: readonly BrokenAgentModule[];
+};
+
+/** Relative to the node's root directory. */
+const AGENTS_DIRECTORY = 'etc/holdfast/agents';
+const MODULE = /\.(?:js|mjs|ts|mts)$/;
+const DECLARED = `"holdfast": { "agents": ["agent.js"] }`;
+
+/**
+ * The directories that `npm install --global` uses: next to the running Node binary, and the distributions' standard
+ * locations.
+ */
+const GLOBAL_PACKAGES: readonly string[] = [
+  ...new Set([
+    join(dirname(dirname(process.execPath)), 'lib/node_modules'),
+    '/usr/local/lib/node_modules',
+    '/usr/lib/node_modules',
+  ]),
+];
+
+type Finding = { readonly modules: AgentModule[]; readonly broken: BrokenAgentModule[] };
+
+export function agentModulesDirectory(root: string): string {
+  return join(root, AGENTS_DIRECTORY);
+}
+
+export function findAgentModules(root: string): FoundAgentModules {
+  const found: Finding = { modules: [], broken: [] };
+  const folder = agentModulesDirectory(root);
+  for (const name of namesIn(folder)) {
+    const path = join(folder, name);
+    if (name === 'node_modules') continue;
+    if (MODULE.test(name) && !/\.d\.m?ts$/.test(name)) addModule(found, path);
+    else if (isDirectory(path)) addPackage(found, path, true);
+  }
+  for (const packages of [join(folder, 'node_modules'), ...GLOBAL_PACKAGES])
+    for (const path of packagesIn(packages)) addPackage(found, path, false);
+  return found;
+}
+
+function packagesIn(folder: string): readonly string[] {
+  return namesIn(folder).flatMap((name) => {
+    const path = join(folder, name);
+    return name.startsWith('@') ? namesIn(path).map((each) => join(path, each)) : [path];
+  });
+}
+
+/**
+ * Adds the agents of a package. Most npm packages have none, but a package that was placed in the agents directory
+ * must declare some.
+ */
+function addPackage(found: Finding, folder: string, mustHaveAgents: boolean): void {
+  const path = join(folder, 'package.json');
+  const text = textOf(path);
+  if (!mustHaveAgents && text?.includes('"holdfast"') !== true) return;
+  if (text === undefined) {
+    found.broken.push({
+      path: folder,
+      reason: `an agent directory must contain a package.json with ${DECLARED}`,
+    });
+    return;
+  }
+  const declared = declaredAgents(text);
+  if (typeof declared !== 'string')
+    for (const each of declared) addModule(found, join(folder, each), /"build"\s*:/.test(text));
+  else if (mustHaveAgents || declared !== NOT_DECLARED)
+    found.broken.push({ path, reason: declared });
+}
+
+const NOT_DECLARED = `it declares no agents: ${DECLARED} is missing`;
+
+/** Returns the agent files as declared in package.json, or an error message. */
+function declaredAgents(text: string): readonly string[] | string {
+  let manifest: unknown;
+  try {
+    manifest = JSON.parse(text);
+  } catch (cause) {
+    return `it is not valid JSON: ${errorMessage(cause)}`;
+  }
+  const declared = memberOf(manifest, 'holdfast');
+  const agents = memberOf(declared, 'agents');
+  if (agents === undefined) return NOT_DECLARED;
+  const isList = Array.isArray(agents) && agents.every((each) => typeof each === 'string');
+  return isList ? agents : `"agents" must be a list of files, as in ${DECLARED}`;
+}
+
+function memberOf(value: unknown, name: string): unknown {
+  return typeof value === 'object' && value !== null
+    ? (value as Readonly<Record<string, unknown>>)[name]
+    : undefined;
+}
+
+/** Adds one module. `isBuilt` means that its package has a build script that creates it. */
+function addModule({ modules, broken }: Finding, path: string, isBuilt = false): void {
+  const stat = statOf(path);
+  const hint = isBuilt ? '; run "npm run build" in the package directory to create it' : '';
+  if (stat?.isFile() !== true) broken.push({ path, reason: `the file does not exist${hint}` });
+  else if (isTypeScriptFile(path) && !nodeRunsTypeScript())
+    broken.push({
+      path,
+      reason: `Node ${process.versions.node} cannot run TypeScript: compile the agent to JavaScript, or use Node 22.18 or newer`,
+    });
+  else modules.push({ path, version: `${stat.ino}-${stat.size}-${stat.mtimeMs}` });
+}
+
+function textOf(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return undefined;
+  }
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder)
+      .filter((name) => !name.startsWith('.'))
+      .sort();
+  } catch {
+    return [];
+  }
+}
+
+function isDirectory(path: string): boolean {
+  return statOf(path)?.isDirectory() === true;
+}
+
+/** Returns undefined on any error, such as a symlink loop or a failing file system. */
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,123 @@
+/** Pings the plugin thread and detects when it is blocked. */
+import {
+  beginPluginHangCheck,
+  continuePluginHangCheck,
+  isPluginThreadHung,
+  readPluginThreadUse,
+  type PluginHangCheck,
+} from './hang-check.ts';
+
+/** The ping interval. It is shorter while an aborted action is still running. */
+const ASK_EVERY_MS = 500;
+const ASK_HURRIED_MS = 50;
+
+/**
+ * How much of its own time a thread may spend unresponsive. Separate limits apply while it loads plugins and while an
+ * aborted action is still running.
+ */
+const SILENT_MS_MAX = 3000;
+const SILENT_LOADING_MS_MAX = 30_000;
+const SILENT_HURRIED_MS_MAX = 250;
+
+/**
+ * After a thread is found blocked, its successor temporarily gets twice the limit, up to this factor, because the
+ * host may just be slow.
+ */
+const PATIENCE_MAX = 16;
+const PATIENCE_KEPT_MS = 600_000;
+
+type HeartbeatEvents = {
+  readonly onAsk: () => void;
+  /** Returns true if an aborted action is still running. */
+  readonly isHurried: () => boolean;
+  /** Called if the thread has not responded within its limit. */
+  readonly onBlocked: () => void;
+};
+
+/** The heartbeat of the plugin thread. Holds a timer until `stop` is called. */
+export class PluginHeartbeat {
+  readonly #events: HeartbeatEvents;
+  /** The kernel thread ID, or undefined until the thread has started. */
+  #thread: number | undefined;
+  #isLoaded = false;
+  #silence: PluginHangCheck | undefined;
+  #isOverdue = false;
+  #patience = 1;
+  #blockedAt = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(events: HeartbeatEvents) {
+    this.#events = events;
+  }
+
+  /** Whether a ping is outstanding. */
+  get isAsking(): boolean {
+    return this.#silence !== undefined;
+  }
+
+  /** Whether the last ping was still unanswered when the next one was due. */
+  get isSilent(): boolean {
+    return this.#isOverdue;
+  }
+
+  begin(thread: number): void {
+    this.#thread = thread;
+    this.#isLoaded = false;
+    this.answered();
+    this.lookSoon();
+  }
+
+  loaded(): void {
+    this.#isLoaded = true;
+  }
+
+  answered(): void {
+    this.#silence = undefined;
+    this.#isOverdue = false;
+  }
+
+  stop(): void {
+    this.#thread = undefined;
+    clearTimeout(this.#timer);
+  }
+
+  /** Reschedules the next check. Call this when an action is aborted. */
+  lookSoon(): void {
+    clearTimeout(this.#timer);
+    const pauseMs = this.#events.isHurried() ? ASK_HURRIED_MS : ASK_EVERY_MS;
+    this.#timer = setTimeout(() => {
+      this.#look();
+    }, pauseMs).unref();
+  }
+
+  #look(): void {
+    if (this.#thread === undefined) return;
+    this.lookSoon();
+    const use = readPluginThreadUse(this.#thread);
+    const now = performance.now();
+    if (this.#silence === undefined) {
+      this.#silence = beginPluginHangCheck(use, now);
+      this.#events.onAsk();
+      return;
+    }
+    this.#isOverdue = true;
+    this.#silence = continuePluginHangCheck(this.#silence, use, now);
+    const isHurried = this.#events.isHurried();
+    if (
+      !isPluginThreadHung(this.#silence, isHurried ? SILENT_HURRIED_MS_MAX : this.#silentMsMax(now))
+    )
+      return;
+    if (!isHurried) this.#losePatience(now);
+    this.#events.onBlocked();
+  }
+
+  #silentMsMax(now: number): number {
+    if (now - this.#blockedAt > PATIENCE_KEPT_MS) this.#patience = 1;
+    return this.#patience * (this.#isLoaded ? SILENT_MS_MAX : SILENT_LOADING_MS_MAX);
+  }
+
+  #losePatience(now: number): void {
+    this.#patience = Math.min(PATIENCE_MAX, 2 * this.#patience);
+    this.#blockedAt = now;
+  }
+}

@@ -1,0 +1,75 @@
+/** The messages between the daemon's main thread and the plugin thread. */
+import type { Warning } from '@holdfast/agent';
+import type { LogSeverity } from '@holdfast/base';
+import type { AgentModule, BrokenAgentModule } from './discovery.ts';
+
+/** A plugin name such as `ocf:holdfast:dummy` or `stonith:fence-pdu`. */
+export type PluginName = string;
+
+export type PluginJob =
+  | {
+      readonly kind: 'resource';
+      readonly plugin: PluginName;
+      readonly task: string;
+      readonly resource: string;
+      readonly parameters: Readonly<Record<string, string>>;
+      /** The parameters whose values come from secret files. */
+      readonly secretNames?: readonly string[];
+    }
+  | {
+      readonly kind: 'fence';
+      readonly plugin: PluginName;
+      readonly given: Readonly<Record<string, string>>;
+    };
+
+export type ToPluginThread =
+  | {
+      readonly kind: 'perform';
+      readonly ticket: number;
+      readonly job: PluginJob;
+      readonly mark: string;
+    }
+  /** Aborts an action. Its context rejects all further calls, so a well-behaved action exits on its own. */
+  | { readonly kind: 'abort'; readonly ticket: number }
+  /** Replaces the set of modules. */
+  | { readonly kind: 'load'; readonly modules: readonly AgentModule[] }
+  | { readonly kind: 'ping' };
+
+export type PluginAnswer = {
+  readonly code: number;
+  readonly reason: string;
+  readonly output: string;
+  readonly warnings?: readonly Warning[];
+};
+
+export type LoadedPlugin = {
+  readonly key: PluginName;
+  readonly metadata: string;
+  readonly module: AgentModule;
+};
+
+export type FromPluginThread =
+  /** The thread has started. `thread` is its kernel thread ID, or 0 if that is unavailable. */
+  | { readonly kind: 'begun'; readonly thread: number }
+  /** A module is being loaded. It is held responsible if the thread fails now. */
+  | { readonly kind: 'loading'; readonly module: AgentModule }
+  | {
+      readonly kind: 'ready';
+      readonly plugins: readonly LoadedPlugin[];
+      readonly broken: readonly BrokenAgentModule[];
+    }
+  | { readonly kind: 'done'; readonly ticket: number; readonly answer: PluginAnswer }
+  | { readonly kind: 'log'; readonly severity: LogSeverity; readonly text: string }
+  | { readonly kind: 'process-exited'; readonly resource: string }
+  /**
+   * The response to a ping. `finishing` lists canceled operations that are waiting for file I/O or another short
+   * context call.
+   */
+  | { readonly kind: 'pong'; readonly finishing: readonly number[] };
+
+export type PluginThreadData = {
+  readonly modules: readonly AgentModule[];
+  readonly stateFolder: string;
+  /** The environment for commands run by plugins, so that they find the same commands as executable agents do. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+};

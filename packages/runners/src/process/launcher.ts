@@ -1,0 +1,336 @@
+/**
+ * Manages the helper process that spawns agents. If the daemon forked them itself, all of its threads would stall
+ * while the kernel copies its page tables for each new process.
+ */
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { join } from 'node:path';
+import type { Readable, Writable } from 'node:stream';
+import { assert, note, type Note } from '@holdfast/base';
+import { installedFolder } from '@holdfast/base/installation';
+import {
+  type LaunchedAgentEnd,
+  type LaunchedRepeatEnd,
+  launcherEnvironmentWords,
+  LauncherFrames,
+  launcherRequest,
+  readLaunchedAgentEnd,
+  readLaunchedRepeatEnd,
+  withoutNul,
+} from './launcher-protocol.ts';
+import { AGENT_RUN_MARK, killProcesses, resetProcessPriority } from './process-tree.ts';
+
+type LauncherProgram = {
+  readonly interpreter: string;
+  readonly options: readonly string[];
+  /** The file name in the `libexec` directory. */
+  readonly file: string;
+  /** Whether the program can repeat a run on its own. */
+  readonly canRepeat: boolean;
+};
+
+/**
+ * The launcher programs in order of preference. Python spawns a process at a third of the cost. If neither is
+ * available, the daemon spawns agents itself.
+ */
+export const AGENT_LAUNCHER_PROGRAMS: readonly LauncherProgram[] = [
+  {
+    interpreter: '/usr/bin/python3',
+    options: ['-I', '-S'],
+    file: 'agent-launcher.py',
+    canRepeat: true,
+  },
+  { interpreter: '/usr/bin/perl', options: [], file: 'agent-launcher', canRepeat: false },
+];
+/** Interval between liveness checks of the launcher while it is repeating runs. */
+const ALIVE_EVERY_MS = 10_000;
+/** A run number that refers to no run. */
+const NO_RUN = 0;
+
+type LaunchedEnvironment = Readonly<Record<string, string | undefined>>;
+
+export type LaunchedAgent = {
+  readonly path: string;
+  readonly args: readonly string[];
+  /** Environment variables shared by many agents. They are serialized only once per object. */
+  readonly commonEnv?: LaunchedEnvironment | undefined;
+  readonly env: LaunchedEnvironment;
+  readonly directory: string;
+  /** The user to run as, or undefined for the daemon's own user. */
+  readonly user: { readonly uid: number; readonly gid: number } | undefined;
+};
+
+/** The settings for a repeated agent run. */
+export type LaunchedRepetition = {
+  readonly intervalMs: number;
+  /** A run that takes longer than this is reported. */
+  readonly longRunMs: number;
+  /** The expected exit code, which is not reported. */
+  readonly code: number;
+};
+
+type Run = {
+  /** Called with the result, or with undefined if the launcher exited before the agent. */
+  readonly onEnd: (end: LaunchedAgentEnd | undefined) => void;
+  /** Undefined if the run is not repeated. */
+  onRepeatEnd?: ((end: LaunchedRepeatEnd) => void) | undefined;
+  readonly onProcess: ((pid: number | undefined) => void)[];
+};
+
+type Process = ChildProcessByStdio<Writable, Readable, null>;
+
+/**
+ * Returns the launcher's mark. It can be derived from the mark of any agent, because all marks of one daemon start
+ * with the same UUID.
+ */
+export function agentLauncherMark(mark: string): string {
+  return `${mark.slice(0, '00000000-0000-0000-0000-000000000000'.length)}-launcher`;
+}
+
+export class AgentLauncher {
+  readonly #mark: string;
+  readonly #log: (note: Note) => void;
+  readonly #aliveEveryMs: number;
+  readonly #runs = new Map<number, Run>();
+  readonly #frames = new LauncherFrames((frame) => {
+    this.#hear(frame);
+  });
+  #common: { readonly env: LaunchedEnvironment; readonly text: string } | undefined;
+  #process: Process | undefined;
+  #lastRun = 0;
+  #hasRunAnAgent = false;
+  #isTooOldToRepeat = false;
+  #isAnswering = true;
+  #aliveTimer: NodeJS.Timeout | undefined;
+  /** The launcher programs that may work, with the one in use first. */
+  #programs: readonly LauncherProgram[];
+
+  /** `mark` is the mark of any agent of this daemon. */
+  constructor(
+    mark: string,
+    log: (note: Note) => void,
+    programs = AGENT_LAUNCHER_PROGRAMS,
+    aliveEveryMs = ALIVE_EVERY_MS,
+  ) {
+    this.#aliveEveryMs = aliveEveryMs;
+    this.#mark = agentLauncherMark(mark);
+    this.#log = log;
+    this.#programs = programs.filter(({ interpreter }) => existsSync(interpreter));
+  }
+
+  get isUsable(): boolean {
+    return this.#programs.length > 0;
+  }
+
+  get canRepeat(): boolean {
+    return this.#programs[0]?.canRepeat === true && !this.#isTooOldToRepeat;
+  }
+
+  /** Starts an agent and returns the run number, for use with `processOf`. */
+  start(agent: LaunchedAgent, onEnd: Run['onEnd']): number {
+    return this.#send('S', this.#wordsOf(agent), { onEnd, onProcess: [] });
+  }
+
+  /**
+   * Runs an agent periodically, starting after one interval. `onRepeatEnd` is called once. If the agent is running at
+   * that time, `onEnd` follows. If the launcher exits or hangs, only `onEnd` is called, with undefined.
+   */
+  repeat(
+    agent: LaunchedAgent,
+    { intervalMs, longRunMs, code }: LaunchedRepetition,
+    on: Required<Pick<Run, 'onEnd' | 'onRepeatEnd'>>,
+  ): number {
+    const words = [intervalMs, longRunMs, code, ...this.#wordsOf(agent)];
+    const run = this.#send('R', words, { ...on, onProcess: [] });
+    this.#aliveTimer ??= setInterval(() => {
+      this.#askWhetherAlive();
+    }, this.#aliveEveryMs).unref();
+    return run;
+  }
+
+  /** Stops a repetition. `onRepeatEnd` follows unless it has already been called. */
+  endRepeat(run: number): void {
+    this.#process?.stdin.write(launcherRequest('H', run, ''));
+  }
+
+  #send(kind: 'S' | 'R', words: readonly (string | number)[], run: Run): number {
+    this.#lastRun = (this.#lastRun % (2 ** 32 - 1)) + 1;
+    const process = (this.#process ??= this.#begin());
+    if (this.#runs.size === 0) hold(process);
+    this.#runs.set(this.#lastRun, run);
+    process.stdin.write(launcherRequest(kind, this.#lastRun, words.join('\0')));
+    return this.#lastRun;
+  }
+
+  #wordsOf(agent: LaunchedAgent): readonly string[] {
+    const { path, args, directory, user } = agent;
+    const place = [directory, user?.uid ?? '', user?.gid ?? ''];
+    const words = [...place, args.length + 1, path, ...args].map(withoutNul);
+    return [...words, ...this.#environmentOf(agent)];
+  }
+
+  /**
+   * Checks that the launcher is responsive. If it is not, its repeated runs are handled as if it had exited, so that
+   * running them again reveals the problem.
+   */
+  #askWhetherAlive(): void {
+    const repeated = [...this.#runs].filter(([, { onRepeatEnd }]) => onRepeatEnd !== undefined);
+    const hasAnswered = this.#isAnswering;
+    this.#isAnswering = repeated.length === 0;
+    if (repeated.length === 0) {
+      clearInterval(this.#aliveTimer);
+      this.#aliveTimer = undefined;
+    } else if (hasAnswered) this.#process?.stdin.write(launcherRequest('P', NO_RUN, ''));
+    else {
+      for (const [run, { onEnd }] of repeated) {
+        this.endRepeat(run);
+        this.#forget(run);
+        onEnd(undefined);
+      }
+    }
+  }
+
+  /** Returns the environment entries. If a name occurs twice, the last value wins. */
+  #environmentOf({ commonEnv, env }: LaunchedAgent): readonly string[] {
+    if (commonEnv === undefined) return launcherEnvironmentWords(env);
+    if (this.#common?.env !== commonEnv)
+      this.#common = { env: commonEnv, text: launcherEnvironmentWords(commonEnv).join('\0') };
+    const { text } = this.#common;
+    return [...(text === '' ? [] : [text]), ...launcherEnvironmentWords(env)];
+  }
+
+  /** Returns the PID of a run, or undefined if it has exited. */
+  processOf(run: number): Promise<number | undefined> {
+    return new Promise((resolve) => {
+      const found = this.#runs.get(run);
+      if (found === undefined || this.#process === undefined) {
+        resolve(undefined);
+        return;
+      }
+      found.onProcess.push(resolve);
+      this.#process.stdin.write(launcherRequest('P', run, ''));
+    });
+  }
+
+  /** Shuts down the launcher. Running agents are killed without reporting their results. */
+  close(): void {
+    const process = this.#process;
+    const isBusy = this.#runs.size > 0;
+    const waiting = [...this.#runs.values()].flatMap(({ onProcess }) => onProcess);
+    clearInterval(this.#aliveTimer);
+    this.#programs = [];
+    this.#process = undefined;
+    this.#runs.clear();
+    if (process === undefined) return;
+    release(process);
+    if (isBusy && process.pid !== undefined)
+      killProcesses({ marks: new Set([this.#mark]), roots: [process.pid] });
+    process.stdin.end();
+    // Let pending kills continue. They use the mark to find processes that are no longer descendants of the launcher.
+    for (const tell of waiting) tell(undefined);
+  }
+
+  #begin(): Process {
+    const [program] = this.#programs;
+    assert(program !== undefined, 'the caller has checked that a launcher is usable');
+    const { interpreter, options, file } = program;
+    const path = join(installedFolder('libexec'), file);
+    const started: Process = spawn(interpreter, [...options, path], {
+      cwd: '/',
+      // Pass no other variables, because Perl warns about a locale that the host does not have.
+      env: { [AGENT_RUN_MARK]: this.#mark },
+      stdio: ['pipe', 'pipe', 'ignore'],
+      detached: true,
+    });
+    if (started.pid !== undefined) resetProcessPriority(started.pid);
+    started.stdin.on('error', () => undefined);
+    started.stdout.on('data', (bytes: Buffer) => {
+      this.#frames.take(bytes);
+    });
+    started.once('error', () => {
+      this.#onLauncherExit(started);
+    });
+    started.once('close', () => {
+      this.#onLauncherExit(started);
+    });
+    return started;
+  }
+
+  /**
+   * Handles an unexpected exit of the launcher. The next agent starts a new one, unless this program never ran an
+   * agent successfully.
+   */
+  #onLauncherExit(process: Process): void {
+    if (this.#process !== process) return;
+    this.#process = undefined;
+    this.#isAnswering = true;
+    this.#frames.clear();
+    if (!this.#hasRunAnAgent) this.#giveUpProgram();
+    const runs = [...this.#runs.values()];
+    this.#runs.clear();
+    for (const { onEnd, onProcess } of runs) {
+      for (const tell of onProcess) tell(undefined);
+      onEnd(undefined);
+    }
+  }
+
+  #giveUpProgram(): void {
+    const [failed, next] = this.#programs;
+    this.#programs = this.#programs.slice(1);
+    if (failed === undefined || next !== undefined) return;
+    const text = `${failed.interpreter} could not run the agent launcher; holdfastd starts agents itself, which uses more CPU`;
+    this.#log(note('warning', 'agent-launcher', text));
+  }
+
+  #hear(frame: Buffer): void {
+    const kind = frame.toString('latin1', 0, 1);
+    const id = frame.readUInt32BE(1);
+    if (id === NO_RUN) this.#isAnswering = true;
+    const run = this.#runs.get(id);
+    if (run === undefined) return;
+    if (kind === 'H') this.#onRepeatEnd(id, run, readLaunchedRepeatEnd(frame));
+    else if (kind === 'P') this.#onProcess(id, run, frame.readUInt32BE(5));
+    else {
+      this.#hasRunAnAgent = true;
+      this.#forget(id);
+      for (const tell of run.onProcess) tell(undefined);
+      run.onEnd(readLaunchedAgentEnd(frame));
+    }
+  }
+
+  #onRepeatEnd(id: number, run: Run, end: LaunchedRepeatEnd): void {
+    const { onRepeatEnd } = run;
+    run.onRepeatEnd = undefined;
+    if ('dueInMs' in end) this.#forget(id);
+    onRepeatEnd?.(end);
+  }
+
+  #onProcess(id: number, run: Run, pid: number): void {
+    const tell = run.onProcess.shift();
+    if (tell !== undefined) {
+      tell(pid === 0 ? undefined : pid);
+      return;
+    }
+    // A launcher from an older release interprets the repeat request as a PID query.
+    this.#isTooOldToRepeat = true;
+    this.#onRepeatEnd(id, run, { dueInMs: 0 });
+  }
+
+  #forget(id: number): void {
+    this.#runs.delete(id);
+    if (this.#runs.size === 0 && this.#process !== undefined) release(this.#process);
+  }
+}
+
+/** Keeps this process alive while an agent is running. An idle launcher does not prevent it from exiting. */
+function hold(process: Process): void {
+  process.ref();
+  for (const stream of [process.stdin, process.stdout]) if (stream instanceof Socket) stream.ref();
+}
+
+function release(process: Process): void {
+  process.unref();
+  for (const stream of [process.stdin, process.stdout])
+    if (stream instanceof Socket) stream.unref();
+}

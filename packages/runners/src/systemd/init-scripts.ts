@@ -1,0 +1,75 @@
+/**
+ * Runs resources of class `lsb` (init scripts) and class `service` (either an init script or a systemd unit) (C3.2).
+ */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Operation, OperationResult } from '@holdfast/executor';
+import type { AgentRunnerChildEnd } from '../process/child.ts';
+import { agentRunnerEnvironment } from '../ocf/environment.ts';
+import { startLaunchedAgent } from '../process/launched-child.ts';
+import { isFile } from '../ocf/runner.ts';
+import { lsbCode, lsbStatusCode, agentNotInstalledResult, agentRunResult } from '../results.ts';
+import { runSystemd } from './runner.ts';
+import { ENDED_AGENT_RUN, type AgentRun, type AgentRunnerTools } from '../types.ts';
+
+type Asked = {
+  readonly tools: AgentRunnerTools;
+  readonly op: Operation;
+  readonly mark: string;
+  readonly onEnd: (result: OperationResult) => void;
+};
+
+/** Runs a `service` resource with its init script if one exists, otherwise as a systemd unit (C3.2.2). */
+export function runService(asked: Asked): AgentRun {
+  return scriptOf(asked) === undefined ? runSystemd(asked) : runLsb(asked);
+}
+
+export function runLsb(asked: Asked): AgentRun {
+  const { op, onEnd } = asked;
+  const path = scriptOf(asked);
+  if (path === undefined) {
+    onEnd(
+      agentNotInstalledResult(
+        `${op.agent.class}:${op.agent.type} is not installed: there is no such init script`,
+      ),
+    );
+    return ENDED_AGENT_RUN;
+  }
+  const isQuery = op.task === 'monitor' || op.task === 'status';
+  return command(asked, [path, isQuery ? 'status' : op.task], (ended) => {
+    onEnd(agentRunResult(ended, isQuery ? lsbStatusCode : lsbCode, path));
+  });
+}
+
+function scriptOf({ tools, op }: Asked): string | undefined {
+  return findInitScript(tools.root, op.agent.type);
+}
+
+export function initScriptFolders(root: string): readonly string[] {
+  return [...new Set([join(root, 'etc/init.d'), '/etc/init.d'])];
+}
+
+/** Finds an init script by name or by absolute path. */
+export function findInitScript(root: string, type: string): string | undefined {
+  if (type.startsWith('/')) return isFile(type) ? type : undefined;
+  if (type.includes('/')) return undefined;
+  return initScriptFolders(root)
+    .map((folder) => join(folder, type))
+    .find(isFile);
+}
+
+/** Runs an init script. Its environment has no parameters or OCF variables, only our mark (C1.3.5). */
+function command(
+  { tools, mark }: Asked,
+  [path = '', ...args]: readonly string[],
+  onEnd: (ended: AgentRunnerChildEnd) => void,
+): AgentRun {
+  const env = agentRunnerEnvironment(tools);
+  const options = tools.childOptions;
+  return startLaunchedAgent(tools.launcher, { path, args, env, options, mark }, onEnd);
+}
+
+export function isExecutable(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found?.isFile() === true && (found.mode & 0o111) !== 0;
+}

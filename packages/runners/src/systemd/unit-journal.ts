@@ -1,0 +1,36 @@
+/** The journal of a failed systemd unit, which has the service's output and its exit code or signal. */
+import { randomUUID } from 'node:crypto';
+import type { Operation, OperationResult } from '@holdfast/executor';
+import { findInitScript } from './init-scripts.ts';
+import { systemdUnitName } from './runner.ts';
+import { findSystemdProgram, systemctlOf } from './unit-commands.ts';
+import type { AgentRunnerTools } from '../types.ts';
+
+const LINES = 40;
+
+/** Returns an empty text if the resource is not a unit, or if the host has no journal. */
+export function readUnitJournal(
+  tools: AgentRunnerTools,
+  { agent, task }: Operation,
+  { status, startedAt }: OperationResult,
+  timeoutMs: number,
+): Promise<string> {
+  const isUnit =
+    agent.class === 'systemd' ||
+    (agent.class === 'service' && findInitScript(tools.root, agent.type) === undefined);
+  const path = isUnit && status !== 'not-installed' && findSystemdProgram(tools, 'journalctl');
+  if (typeof path !== 'string') return Promise.resolve('');
+  // A monitor detects the failure after the fact.
+  const since = task === 'monitor' ? '--boot' : `--since=@${Math.floor(startedAt / 1000)}`;
+  const unit = `--unit=${systemdUnitName(agent.type)}`;
+  const args = ['--no-pager', '--quiet', '--output=cat', `--lines=${LINES}`, since, unit];
+  const childOptions = { ...tools.childOptions, onSpawned: () => undefined };
+  const run = systemctlOf({ ...tools, childOptions }, path, `journal-${randomUUID()}`);
+  return new Promise((resolve) => {
+    const child = run(args, ({ stdout }) => {
+      clearTimeout(timer);
+      resolve(stdout);
+    });
+    const timer = setTimeout(child.kill, timeoutMs);
+  });
+}

@@ -1,0 +1,94 @@
+/** Queries the state of systemd units. Concurrent requests are batched into one systemctl call. */
+import type { AgentRunnerChild, AgentRunnerChildEnd } from '../process/child.ts';
+
+export type SystemdUnitState = {
+  /** The LoadState of the unit file: `loaded`, `masked`, `not-found`, `bad-setting` or `error`. */
+  readonly load: string;
+  /** The ActiveState of the unit, which is independent of its LoadState. */
+  readonly active: string;
+};
+
+type UnitReading =
+  | { readonly kind: 'read'; readonly state: SystemdUnitState }
+  | { readonly kind: 'failed'; readonly ended: AgentRunnerChildEnd };
+
+type Asker = { readonly unit: string; readonly onRead: (reading: UnitReading) => void };
+
+/** Runs `systemctl` with these arguments. */
+export type Systemctl = (
+  args: readonly string[],
+  onEnd: (ended: AgentRunnerChildEnd) => void,
+) => AgentRunnerChild;
+
+export class SystemdUnitStates {
+  readonly #systemctl: Systemctl;
+  #waiting: Asker[] = [];
+  /** The requests covered by the query in progress. */
+  #asking = new Set<Asker>();
+  #child: AgentRunnerChild | undefined;
+  #isDue = false;
+
+  constructor(systemctl: Systemctl) {
+    this.#systemctl = systemctl;
+  }
+
+  /** Calls `onRead` once with a state that was read after this call, unless the request is canceled. */
+  read(unit: string, onRead: (reading: UnitReading) => void): { readonly cancel: () => void } {
+    const asker: Asker = { unit, onRead };
+    this.#waiting.push(asker);
+    this.#ask();
+    return {
+      cancel: () => {
+        this.#waiting = this.#waiting.filter((each) => each !== asker);
+        if (this.#asking.delete(asker) && this.#asking.size === 0) this.#child?.kill();
+      },
+    };
+  }
+
+  #ask(): void {
+    if (this.#isDue || this.#child !== undefined) return;
+    this.#isDue = true;
+    // Let the other requests of this event loop turn join the batch.
+    setImmediate(() => {
+      this.#isDue = false;
+      const askers = this.#waiting;
+      this.#waiting = [];
+      if (askers.length > 0) this.#show(askers);
+    });
+  }
+
+  #show(askers: readonly Asker[]): void {
+    this.#asking = new Set(askers);
+    const units = [...new Set(askers.map(({ unit }) => unit))];
+    const args = ['show', '--property=LoadState', '--property=ActiveState', '--', ...units];
+    this.#child = this.#systemctl(args, (ended) => {
+      this.#child = undefined;
+      const left = this.#asking;
+      this.#asking = new Set();
+      const states = readStates(ended, units);
+      for (const asker of left) {
+        const state = states?.get(asker.unit);
+        asker.onRead(state === undefined ? { kind: 'failed', ended } : { kind: 'read', state });
+      }
+      if (this.#waiting.length > 0) this.#ask();
+    });
+  }
+}
+
+/** Parses `systemctl show` output: one block per unit, in request order, separated by blank lines. */
+function readStates(
+  { how, stdout }: AgentRunnerChildEnd,
+  units: readonly string[],
+): ReadonlyMap<string, SystemdUnitState> | undefined {
+  if (how.kind !== 'exited' || how.code !== 0) return undefined;
+  const blocks = stdout.trim().split(/\n\s*\n/);
+  if (blocks.length !== units.length) return undefined;
+  const states = new Map<string, SystemdUnitState>();
+  for (const [index, unit] of units.entries()) {
+    const block = blocks[index] ?? '';
+    const load = /^LoadState=(.*)$/m.exec(block)?.[1];
+    const active = /^ActiveState=(.*)$/m.exec(block)?.[1];
+    if (load !== undefined && active !== undefined) states.set(unit, { load, active });
+  }
+  return states;
+}

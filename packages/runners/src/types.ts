@@ -1,0 +1,59 @@
+/** The options and result types shared by all ways of running an agent. */
+import type { Note } from '@holdfast/base';
+import type { SbdDiskId } from '@holdfast/fencing';
+import type { AgentRunnerChildOptions } from './process/child.ts';
+import type { AgentRunLauncher } from './process/launched-child.ts';
+import type { PluginHost } from './plugins/host.ts';
+
+export type AgentRunnerOptions = {
+  /** The root of this node's files: `/`, or a directory if several nodes share a machine. */
+  readonly root: string;
+  /** Directories that contain `<provider>/<type>`. The first one that has the agent is used. */
+  readonly ocfPaths: readonly string[];
+  /** Directories that are searched for fence agents by name. */
+  readonly fencePaths: readonly string[];
+  /** Modules that export agents. A plugin takes precedence over an executable with the same name. */
+  readonly plugins: readonly string[];
+  /** The directory of Pacemaker-compatible commands for agents. It precedes the host's directories in PATH. */
+  readonly toolFolder?: string | undefined;
+  /** The directory of alert agents that are configured without a path. */
+  readonly alertDirectory?: string | undefined;
+  /** The shared disks that this node monitors. */
+  readonly sbdDisks?: readonly SbdDiskId[];
+  readonly log: (note: Note) => void;
+  /** systemd's directory for runtime unit files, which last until the next boot. Defaults to /run/systemd/system. */
+  readonly unitFolder?: string | undefined;
+};
+
+export type AgentRunnerEnvironment = Record<string, string | undefined>;
+
+export type AgentRunnerTools = AgentRunnerOptions & {
+  readonly host: PluginHost;
+  /** The environment that the daemon was started with. */
+  readonly hostEnvironment: AgentRunnerEnvironment;
+  /** The directory for the run-time state of agents, passed to executables as HA_RSCTMP. */
+  readonly stateFolder: string;
+  readonly childOptions: AgentRunnerChildOptions;
+  readonly launcher: AgentRunLauncher;
+};
+
+/** An agent run in progress. Its result is reported exactly once, even after a kill. */
+export type AgentRun = {
+  /**
+   * Kills the run and everything that it started. With `isAlone`, only the agent's own process is killed, if it has
+   * one.
+   */
+  readonly kill: (isAlone?: boolean) => void;
+  /** Returns true if the agent has not started because the plugin thread is not ready. */
+  readonly isWaiting?: () => boolean;
+};
+
+/** A run that finished immediately, so there is nothing to kill. */
+export const ENDED_AGENT_RUN: AgentRun = { kill: () => undefined };
+
+/** The result of a fence agent. Exit code 0 means success or on, 2 means off, and any other code means failure. */
+export type FenceAgentRunnerExit = {
+  readonly code: number;
+  readonly output: string;
+  readonly timedOut: boolean;
+};

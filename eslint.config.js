@@ -101,7 +101,7 @@ export default defineConfig(
     rules: { 'no-restricted-properties': ['error', ...WALL_CLOCK] },
   },
   {
-    files: PURE,
+    files: [...PURE, 'packages/agent-tester/src/conformance/**/*.ts'],
     rules: {
       'no-restricted-globals': ['error', ...IMPURE_GLOBALS],
       'no-restricted-properties': [

@@ -48,6 +48,13 @@ module.exports = {
       to: { dependencyTypes: ['core'] },
     },
     {
+      name: 'pure-conformance-checks',
+      severity: 'error',
+      comment: 'The conformance checks of agent-tester perform no I/O.',
+      from: { path: '^packages/agent-tester/src/conformance/' },
+      to: { pathNot: '^packages/(agent-tester/src/conformance|base|cib)/' },
+    },
+    {
       name: 'no-dead-files',
       severity: 'error',
       comment: 'Every file is imported, or is an entry point.',

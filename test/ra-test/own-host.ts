@@ -1,6 +1,6 @@
 /** Runs `crm ra test` in a disposable simulated host that is created for a single agent. */
 import { fileURLToPath } from 'node:url';
-import type { AgentTestReport } from '@holdfast/agent-checks';
+import type { AgentTestReport } from '@holdfast/agent-tester';
 import { programPath } from '@holdfast/base/test/programs.js';
 import { runProgram } from '@holdfast/base/test/run-program.js';
 

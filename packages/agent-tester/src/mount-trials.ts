@@ -1,7 +1,7 @@
 /** Trials for an agent that mounts a filesystem. They run only in an isolated sandbox. */
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { AgentTrialResult } from '@holdfast/agent-checks';
+import type { AgentTrialResult } from './conformance/protocol.ts';
 import type { SandboxMount } from './sandbox.ts';
 import type { TrialRun } from './trial-run.ts';
 

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AgentTrialResult } from '@holdfast/agent-checks';
+import type { AgentTrialResult } from './conformance/protocol.ts';
 import { OCF } from '@holdfast/base';
 import { readProcFile, readProcLink } from './sandbox.ts';
 import { quoteShellArgument } from './subject.ts';

@@ -3,26 +3,25 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { availableParallelism, hostname, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type AgentCheckResult,
-  type AgentTestCall,
-  type AgentTestCallEnd,
-  type AgentTestEffect,
-  type AgentTestInput,
-  type AgentTestProcess,
-  type AgentTestReport,
-  type AgentTestObservation,
-  type AgentTrialResult,
-  newAgentTest,
-  stepAgentTest,
-  type TestedResource,
-} from '@holdfast/agent-checks';
+import type {
+  AgentCheckResult,
+  AgentTestCall,
+  AgentTestCallEnd,
+  AgentTestEffect,
+  AgentTestInput,
+  AgentTestProcess,
+  AgentTestReport,
+  AgentTestObservation,
+  AgentTrialResult,
+  TestedResource,
+} from './conformance/protocol.ts';
+import { newAgentTest, stepAgentTest } from './conformance/machine.ts';
 import { fail, instantAfter, milliseconds, monotonicNow, ok, type Result } from '@holdfast/base';
 import { installedFolder } from '@holdfast/base/installation';
 import { createStandaloneRunner, type StandaloneRunner } from '@holdfast/runners';
-import { type NumberedProcess, startProcessNumbered } from './process-number.ts';
+import { type NumberedProcess, startProcessNumbered } from './pid-reuse.ts';
 import { findTestedAgent, type TestedAgent } from './subject.ts';
-import { serveVirtualTools } from './tool-answers.ts';
+import { serveVirtualTools } from './tool-responses.ts';
 import { createTrialRunner, type TrialRunner } from './trials.ts';
 import { VirtualCluster } from './virtual-cluster.ts';
 

@@ -8,7 +8,7 @@ import type {
   AgentTestCallEnd,
   AgentTrialRequest,
   AgentTrialResult,
-} from '@holdfast/agent-checks';
+} from './conformance/protocol.ts';
 import { milliseconds } from '@holdfast/base';
 import type { StandaloneRunner } from '@holdfast/runners';
 import {

@@ -1,6 +1,6 @@
 /** Runs the trials. The first one finds out what the agent starts, and so which others apply. */
 import { existsSync, realpathSync } from 'node:fs';
-import type { AgentTrial, AgentTrialRequest, AgentTrialResult } from '@holdfast/agent-checks';
+import type { AgentTrial, AgentTrialRequest, AgentTrialResult } from './conformance/protocol.ts';
 import {
   tryCoveredMount,
   tryMountByHand,

@@ -1,6 +1,5 @@
 /** Implements `crm ra test`, which checks that an agent behaves as the cluster requires. */
-import { agentCheckText, agentTestReportText } from '@holdfast/agent-checks';
-import { testAgent } from '@holdfast/agent-tester';
+import { agentCheckText, agentTestReportText, testAgent } from '@holdfast/agent-tester';
 import {
   type CrmShell,
   reportShellError,

@@ -1,13 +1,12 @@
 import { instant, milliseconds } from '@holdfast/base';
-import {
-  type AgentTestCall,
-  type AgentTestCallEnd,
-  type AgentTestEffect,
-  type AgentTestProcess,
-  type AgentTestReport,
-  newAgentTest,
-  stepAgentTest,
-} from '@holdfast/agent-checks';
+import type {
+  AgentTestCall,
+  AgentTestCallEnd,
+  AgentTestEffect,
+  AgentTestProcess,
+  AgentTestReport,
+} from '#src/conformance/protocol.js';
+import { newAgentTest, stepAgentTest } from '#src/conformance/machine.js';
 import { loopLimit } from '@holdfast/base/test/loop-limit.js';
 import t from 'tap';
 

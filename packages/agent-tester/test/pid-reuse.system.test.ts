@@ -8,7 +8,7 @@ import { eventually } from '@holdfast/base/test/eventually.js';
 import { missing } from '@holdfast/base/test/needs.js';
 import { createStandaloneRunner } from '@holdfast/runners';
 import t from 'tap';
-import { startProcessNumbered } from '#src/process-number.js';
+import { startProcessNumbered } from '#src/pid-reuse.js';
 
 void t.test(
   'a PID file identifies only the original process',

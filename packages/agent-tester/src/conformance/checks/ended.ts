@@ -1,7 +1,7 @@
 /** Checks that stop an active service, whether it is healthy, crashed or hung. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import {
   type AgentCheck,
   type AgentCheckRun,

@@ -4,7 +4,7 @@
  */
 import { OCF } from '@holdfast/base';
 import { agentTestCall } from '../calls.ts';
-import { describeCallEnd, exitCodeOfCall } from '../ends.ts';
+import { describeCallEnd, exitCodeOfCall } from '../outcomes.ts';
 import { type AgentCheck, defineAgentChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, joinFindings, NO_FINDINGS } from '../findings.ts';
 import type { AgentTestCallEnd, AgentTrial, AgentTrialResult } from '../protocol.ts';

@@ -1,7 +1,7 @@
 /** Steps between checks that set up the state for the next check. They are reported only if they fail. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import type { AgentCheck, AgentCheckRun } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS } from '../findings.ts';
 

@@ -16,7 +16,7 @@ import { CHECKS_WHILE_RUNNING } from './checks/running.ts';
 import { CHECKS_OF_START } from './checks/started.ts';
 import { CHECKS_BEFORE_START } from './checks/stopped.ts';
 import { CHECKS_OF_TRIALS } from './checks/trials.ts';
-import { exitCodeOfCall, findCallFaults, findScriptErrors } from './ends.ts';
+import { exitCodeOfCall, findCallFaults, findScriptErrors } from './outcomes.ts';
 import type { AgentCheck, AgentCheckRun, AgentTestFacts } from './facts.ts';
 import { type CheckFindings, checkFault, joinFindings, NO_FINDINGS } from './findings.ts';
 import type {

@@ -1,7 +1,7 @@
 /** Checks that the agent does not confuse two of its resources on the same node. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import { type AgentTestFacts, defineAgentChecks } from '../facts.ts';
 import { checkAdvice, checkFault, NO_FINDINGS } from '../findings.ts';
 

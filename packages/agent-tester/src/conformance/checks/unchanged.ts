@@ -1,7 +1,7 @@
 /** Checks for actions that must leave a running service unchanged. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import type { AgentCheck, AgentCheckRun } from '../facts.ts';
 import { checkFault, NO_FINDINGS } from '../findings.ts';
 

@@ -1,7 +1,7 @@
 /** Checks live migration to a peer and back, as far as that is possible on a single host. */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import { type AgentCheck, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
 import { checkAdvice, checkFault, NO_FINDINGS } from '../findings.ts';
 import { expectStopped, judgeStop } from './ended.ts';

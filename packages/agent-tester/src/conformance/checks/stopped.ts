@@ -2,10 +2,10 @@
 import { nearestWord, OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
 import { describeAgentCrash } from '../crash.ts';
-import { agentReasons, agentWords, describeCallEnd, exitCodeOfCall } from '../ends.ts';
+import { agentReasons, agentWords, describeCallEnd, exitCodeOfCall } from '../outcomes.ts';
 import { type AgentCheckRun, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS, NOT_USABLE_HERE } from '../findings.ts';
-import { findMetadataFaults } from '../metadata-faults.ts';
+import { findMetadataFaults } from '../metadata-errors.ts';
 import { type AgentMetadata, readTestedMetadata } from '../metadata.ts';
 import type { AgentTestCallEnd, AgentTestSubject } from '../protocol.ts';
 

@@ -1,6 +1,6 @@
 import t from 'tap';
-import { findMetadataFaults } from '#src/metadata-faults.js';
-import { readTestedMetadata } from '#src/metadata.js';
+import { findMetadataFaults } from '#src/conformance/metadata-errors.js';
+import { readTestedMetadata } from '#src/conformance/metadata.js';
 
 const SUBJECT = {
   ...{ file: './web', type: 'web', resource: 'r', node: 'n', peers: [], parameters: {} },

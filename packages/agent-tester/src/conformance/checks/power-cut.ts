@@ -4,7 +4,7 @@
  */
 import { OCF } from '@holdfast/base';
 import { callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import { type AgentCheck, type AgentCheckRun, defineAgentChecks } from '../facts.ts';
 import { type CheckFindings, checkFault, NO_FINDINGS } from '../findings.ts';
 import { isPromotableProcess, PROMOTE_AGAIN } from './clone.ts';

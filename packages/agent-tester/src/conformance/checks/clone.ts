@@ -1,7 +1,7 @@
 /** Checks for clone instances: notifications and promotion. */
 import { OCF } from '@holdfast/base';
 import { agentTestCall, callAgent, notificationMeta, type TestedEvent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import { type AgentCheck, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
 import { checkAdvice, checkFault, NO_FINDINGS } from '../findings.ts';
 import { hasTestedAction } from '../metadata.ts';

@@ -1,7 +1,7 @@
 /** Checks the actions that the cluster calls while the service is running. */
 import { OCF } from '@holdfast/base';
 import { agentTestCall, callAgent } from '../calls.ts';
-import { describeCallEnd } from '../ends.ts';
+import { describeCallEnd } from '../outcomes.ts';
 import { type AgentCheck, type AgentTestFacts, defineAgentChecks } from '../facts.ts';
 import { checkFault, NO_FINDINGS } from '../findings.ts';
 import { hasTestedAction } from '../metadata.ts';

@@ -1,7 +1,7 @@
 /** Checks a start, the processes that it leaves running, and a second start. */
 import { milliseconds, OCF } from '@holdfast/base';
 import { agentTestCall, callAgent } from '../calls.ts';
-import { agentWords, describeCallEnd } from '../ends.ts';
+import { agentWords, describeCallEnd } from '../outcomes.ts';
 import {
   type AgentCheck,
   type AgentCheckRun,
